@@ -189,7 +189,7 @@ def case(paths: Sequence[Path], **options: Unpack[Options]) -> ExportSource:
     from pcmklog.query.sql import BundleSession
 
     done = _run_pipeline(paths, **options)
-    done.write_tables()
+    done = done.write_tables()
     clean = _redactor_for(done, options)
     return ExportSource(
         BundleSession(done.store, clean.texts if clean else None),

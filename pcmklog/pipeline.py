@@ -87,7 +87,7 @@ def examine(paths: Sequence[Path], *, with_tables: bool = False, **options: Unpa
         done = _find_incidents(Examined(store, bundle, checks, []), saved_findings, options, step)
         # 4. Save everything, then filter what the report is about.
         if target or with_tables:
-            done.write_tables()
+            done = done.write_tables()
         if target:
             _save(done, Path(target), paths[0] if database else None, options)
         if accepted:

@@ -45,13 +45,19 @@ class Examined(NamedTuple):
     accepted: Sequence[tuple[Finding, baseline.Accepted]] = ()
     reports: Sequence[IncidentReport] | None = None
 
-    def write_tables(self) -> None:
-        """Put the findings, incidents, diagnoses and changes into the store, for SQL and for saved databases."""
+    def write_tables(self) -> Examined:
+        """Put the findings, incidents, diagnoses and changes into the store, for SQL and for saved databases.
+
+        Returns the same analysis with the reports that were made for that.
+        """
         with shown_in(self.store.zone):
             is_saved = has_diagnoses(self.store) and load_saved_findings(self.store) == self.findings
             tables.write_finding_tables(self.store, self.findings, self.incidents, [part.name for part in self.parts])
-            if not is_saved:
-                write_diagnoses(self.store, explain_incidents(self.store, self.incidents, self.findings, self.parts))
+            if is_saved:
+                return self
+            reports = explain_incidents(self.store, self.incidents, self.findings, self.parts)
+            write_diagnoses(self.store, reports)
+            return self._replace(reports=reports)
 
     def build_story(self, report: IncidentReport, *, application_lines: bool = True) -> Story:
         """Return the timeline of an incident; without `application_lines`, only those that its report cites."""

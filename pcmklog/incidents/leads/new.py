@@ -27,6 +27,7 @@ NEW_AT_STARTUP, COINCIDENCE, OF_BYSTANDER = 2.0, 3.0, 0.6
 OF_CLUSTER, NAMED_BY_CLUSTER, WITHOUT_TROUBLE, AT_START_OR_STOP, OF_SYSTEMD = 0.8, 0.5, 0.75, 0.5, 0.6
 LEAST, SYMPTOM = 2.5, 3.5  # the second is the least for a rare line that proves a finding
 SAME_BURST_S, MAX_COMPANIONS = 2.0, 2
+MAX_COMPARED = 50  # leads of one second; a flood would cost its square
 MIN_SHARED = 12  # characters; a shorter message, such as "failed", stands in other lines too
 MAX_ERRORS, LEAST_OF_ERROR = 5, 6.0  # whose words tie the other lists
 MIN_REGULAR, MISSED_INTERVALS, STOPPED_WITHIN_S = 10, 5, 3600.0
@@ -125,7 +126,8 @@ def _join_bursts(leads: Sequence[Lead]) -> list[Lead]:
     by_second: dict[tuple[str | None, int], list[int]] = {}
     for lead in leads:
         line, second = _get_line(lead), int(lead.at or 0)
-        places = [place for at in range(second - 2, second + 3) for place in by_second.get((lead.node, at), ())]
+        near = (by_second.get((lead.node, at), []) for at in range(second - 2, second + 3))
+        places = [place for own in near for place in own[-MAX_COMPARED:]]
         if _is_repeated(line.message, [_get_line(joined[place]).message for place in places]):
             continue
         same = (place for place in sorted(places) if _is_same_burst(joined[place], line))

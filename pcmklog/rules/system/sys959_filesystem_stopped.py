@@ -21,6 +21,7 @@ file system that was withdrawn cannot be used on that node until the node restar
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 
 from pcmklog.model import Event, Finding
@@ -36,6 +37,7 @@ UNNAMED = "an unnamed node"
 ERROR = "kernel.filesystem_failed"
 BEFORE = 60.0  # seconds from an I/O error to what it led to
 KINDS = ("kernel.read_only", "kernel.filesystem_withdrawn", ERROR)
+JOURNAL_INODE = re.compile(r"(?<!^dm)-8$")  # ext4's journal on sda is called sda-8
 
 
 @rule("SYS959", "filesystem-stopped", "error", reads=(*KINDS, "kernel.booted"))
@@ -68,5 +70,5 @@ def _why(errors: list[Event]) -> str:
 
 def _names(events: list[Event]) -> str:
     names = (event.fields.get("device") or event.fields.get("filesystem") or "" for event in events)
-    known = dict.fromkeys(name.rstrip(".:") for name in names if name)
+    known = dict.fromkeys(JOURNAL_INODE.sub("", name.rstrip(".:")) for name in names if name)
     return f"file system {listing(known)}" if known else "a file system"

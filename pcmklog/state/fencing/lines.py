@@ -71,8 +71,10 @@ def _list_fencer_events(store: Store) -> Iterator[_Targeted]:
     watchdogs = TimeIndex(
         event._replace(node=get_first_field(event, "target")) for event in store.events("fencing.self")
     )
+    names = map_node_ids(store)
     for event in store.events("fencing.*", "fenced.*"):
         target, ts = get_first_field(event, "target"), coalesce(event.ts, inf)
+        target = target if target in names.values() else names.get(target, target)  # DLM asks by the id
         if target is not None and not (event.kind == "fencing.no_device" and watchdogs.has(target, ts, ts + 5)):
             by_hand = event.kind == "fenced.needs_operator"
             yield event, target, "an operator has to reset it by hand" if by_hand else get_first_field(event, "reason")

@@ -19,6 +19,7 @@ from pcmklog.state.config.token_timeout import find_token_ms
 from pcmklog.state.fencing.requests import FencingRow, read_fencings
 from pcmklog.state.nodes.absences import Absence, read_absences, select_departures
 from pcmklog.state.nodes.departures import Departure
+from pcmklog.state.nodes.ends.pauses import find_pauses
 from pcmklog.state.onset import Onset, read_timeout
 from pcmklog.state.sequences.daemon_run import parse_boot_duration, parse_int, read_runs
 from pcmklog.store import Query, Row, Store, once
@@ -193,6 +194,8 @@ class _LossDater:
             since = coalesce(onset.earliest, onset.ts)
             if is_cut_off:  # so were its clients
                 onset = onset._replace(earliest=last)
+            elif paused := self._find_pause(node, since):
+                onset = onset._replace(earliest=paused)
             elif silence and self._tokens.has(node, silence.expired - SLACK_S, silence.expired + SLACK_S):
                 # It lost its peers as they lost it: clients may have been cut off as well.
                 onset = onset._replace(earliest=min(since, coalesce(silence.began, silence.expired)))
@@ -202,6 +205,12 @@ class _LossDater:
         noticed = noticed if noticed is None or noticed >= since - FENCING_S else None  # it ran on for long
         onset = onset._replace(noticed=noticed, is_coarse=self._precise.isdisjoint(observers))
         return NodeLoss(node, min(since, onset.latest), onset, signs.event, last)
+
+    def _find_pause(self, node: str, ended: float) -> float | None:
+        """Return since when the whole machine had stood still, if it did shortly before its end."""
+        whole = (pause for pause in find_pauses(self._store) if pause.extent in ("machine", "all-silent"))
+        own = ((pause.ended, pause.seconds) for pause in whole if pause.node == node and pause.ended)
+        return next((woke - seconds for woke, seconds in own if 0 <= ended - woke <= REBOOT_S), None)
 
     def _is_managed(self, departure: Departure) -> bool:
         """Return whether the daemons that log the results of operations outlived the departure."""
