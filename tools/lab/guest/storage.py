@@ -124,8 +124,15 @@ def add_drbd(cluster: GuestCluster, name: str, options: str = "", minor: int = 0
     """Give two nodes a DRBD resource with ext4, in sync and replicated over eth1, and return its device."""
     meta = f"drbdmeta --force {minor} v08 $DISK internal"
     up_to_date = f"{secrets.token_hex(7).upper()}10:0:0:0:1:1"
-    commands = f"{EXT4} $DISK {DISK_MB - 1}M; {meta} create-md; {meta} set-gi {up_to_date}"
-    backing = attach_local(cluster, create_disk(cluster, name, commands))
+    commands = [
+        f"{EXT4} $DISK {DISK_MB - 1}M; {meta} create-md; modprobe drbd",
+        f"drbdsetup new-resource {name}; drbdsetup new-minor {name} {minor} 0",
+        f"drbdsetup attach {minor} $DISK $DISK internal",  # the first time, this marks all blocks as out of sync
+        f"drbdsetup new-current-uuid {minor} --clear-bitmap; drbdsetup down {name}",
+        f"{meta} set-gi {up_to_date}",
+    ]
+    backing = attach_local(cluster, create_disk(cluster, name, "; ".join(commands)))
+    cluster.install(f"/var/lib/drbd/drbd-minor-{minor}.lkbd", f"{DISK_MB << 20}\t{backing}\n")  # the last known size
     lines = [f"device /dev/drbd{minor};", f"disk {backing};", "meta-disk internal;", *options.splitlines()]
     lines += [
         f"on {one.name} {{ address {network.get_address(one.number, 1)}:{7788 + minor}; }}" for one in cluster.nodes
