@@ -30,6 +30,7 @@ from pcmklog.words import clock, duration
 LEAST = 2.0
 SECONDS = 1.0
 ROUND = 30.0  # seconds that a round of Proxmox VE's HA daemons may take by itself
+QUEUED_S = 60.0  # for which an entry may wait for a busy journald
 DAY = 86400.0
 ORDERLY = 3  # times that a log may go back; what does so more often is not in the order of time
 STEPS = Query(
@@ -70,6 +71,12 @@ select * from (
 where logged - previous between ? - 2 and ? + 60
 order by line desc limit 1
 """
+# The journal has the order in which it got its entries, with the times at which they were sent.  Only those of one
+# process are in order of time.
+SAME_PROCESS = """
+select 1 from event where source = $1 and logged between $3 and $4 and pid is not null group by pid
+having max(logged) filter (line < $2) - min(logged) filter (line >= $2) >= 1 limit 1
+"""
 ANCHORS = "select event from clock_anchor where node = ? order by event limit 6"
 FILES = "select id from source where role in ('log', 'text') and same_as is null"
 ALIVE = "select 1 from life where node = ? and role = 'messaging' and began <= ? and coalesce(ended, ?) >= ? limit 1"
@@ -98,7 +105,7 @@ def clock_jump(store: Store) -> Iterator[Finding]:
 def _own(store: Store, told: set[str]) -> Iterator[Finding]:
     """Stamps of a node that go back by the same amount in two of its files."""
     falls: dict[str, list[Row]] = {}
-    found = store.rows(BACK, LEAST, LEAST)
+    found = [row for row in store.rows(BACK, LEAST, LEAST) if not _is_late_entry(store, row)]
     often = Counter(row.source for row in found)
     pasted = is_excerpt(store) and len(store.rows(FILES)) == 1  # pieces of a log in any order, with gaps between them
     for row in found:
@@ -133,6 +140,13 @@ def _own(store: Store, told: set[str]) -> Iterator[Finding]:
             at=at,
             evidence=tuple(Line(row.source, line) for row in alike for line in (row.line, row.before_line)),
         )
+
+
+def _is_late_entry(store: Store, fall: Row) -> bool:
+    """Return whether the time in a journal goes back only because an entry had waited in a queue."""
+    if not store.is_binary_journal(fall.source) or fall.before - fall.logged > QUEUED_S:
+        return False
+    return store.one(SAME_PROCESS, fall.source, fall.line, fall.logged, fall.before) is None
 
 
 def _forward(store: Store, fall: Row) -> Row | None:
