@@ -25,6 +25,7 @@ from __future__ import annotations
 from bisect import bisect_left, bisect_right
 from collections import defaultdict
 from collections.abc import Iterator
+from itertools import dropwhile
 
 from pcmklog.database.near import TimeIndex
 from pcmklog.model import Event, Finding
@@ -50,7 +51,7 @@ def child_unresponsive(store: Store) -> Iterator[Finding]:
         if event.node is not None and event.ts is not None:
             kept[event.node, daemons.get_role(event.fields.get("child", ""))].append((event.ts, event))
     for (node, role), events in kept.items():
-        for group in group_episodes(events, EPISODE):
+        for group in map(_drop_earlier_process, group_episodes(events, EPISODE)):
             kills = [event for event in group if event.kind == KILLED]
             tries = max((parse_leading_number(event.fields.get("tries")) or 1) for event in group)
             if (not kills and tries < 2) or _in_a_loop(store, node, role, group):
@@ -72,6 +73,12 @@ def child_unresponsive(store: Store) -> Iterator[Finding]:
                 severity=None if kills else "info" if is_starting else "warning",
                 daemon=first.fields.get("child", ""),
             )
+
+
+def _drop_earlier_process(group: list[Event]) -> list[Event]:
+    """Return an episode without the single tries that an earlier process missed, as one does while it exits."""
+    pid = next((one.fields.get("pid") for one in group if one.fields.get("tries") != "1"), None)
+    return [*dropwhile(lambda one: pid is not None and one.fields.get("pid") != pid, group)]
 
 
 def _is_starting(store: Store, node: str, role: str, first: Event) -> bool:

@@ -12,8 +12,10 @@ NAME = "syslog-rfc5424"
 HEADER = re.compile(
     rb"(?:<(?P<sev>\d{1,3})>\d |\d (?=- ))?"
     rb"(?:(?P<ts>\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d{1,9})?(?:Z|[+-]\d\d:\d\d))|(?<=\d )-) "
-    rb"(?P<host>[^\s:]\S*) (?P<prog>[^\s:\[]+) (?:(?P<pid>\d+)|-|[^\s:]+) [^\s:]+ "
-    rb'(?:-|(?:\[[^\s"\]\n]+(?: [^\s="]+="(?:[^"\\\n]|\\.)*")*\])+)(?: \xef\xbb\xbf)?(?=[ \t]|\r?$)'
+    rb"(?P<host>[^\s:]\S*) (?P<prog>(?P<dlm>dlm_controld)(?= )|[^\s:\[]+) (?:(?P<pid>\d+)|-|[^\s:]+) [^\s:]+ "
+    rb'(?:-|(?:\[[^\s"\]\n]+(?: [^\s="]+="(?:[^"\\\n]|\\.)*")*\])+)'
+    rb"(?(dlm)(?:(?: [a-z]+:)? \d+(?= ))?)"  # DLM 4 counts the seconds in front of its texts
+    rb"(?: \xef\xbb\xbf)?(?=[ \t]|\r?$)"
 )
 STAMP = "iso"
 ORDER = 49
