@@ -30,8 +30,6 @@ from pcmklog.words import COMMAND, full_stop, join_first
 
 HEIGHT = 39
 """A terminal of 40 lines keeps one for the prompt."""
-BRIEF_HEIGHT = 11
-"""Up to so many lines, the summary of planned work that went well is filled with remarks."""
 
 NARROWEST, WIDTH = 20, 80
 INDENT, LABEL_WIDTH = "   ", 9
@@ -98,7 +96,7 @@ def render(report: Report, colour: bool = False, width: int = WIDTH) -> str:  # 
     It has at most 39 lines, unless the heading, the first incident's title and the next step alone need more.
     """
     screen = _Screen(report, max(width, NARROWEST))
-    chosen = _choose_brief(screen) if _is_planned_work(report) else _choose_full(screen)
+    chosen = _choose([*screen.write_brief_blocks()], HEIGHT) if _is_planned_work(report) else _choose_full(screen)
     return "".join(f"{_paint(line, colour=colour)}\n" for block in chosen for line in block.lines)
 
 
@@ -107,13 +105,6 @@ def _is_planned_work(report: Report) -> bool:
     told: Postmortem = report["postmortem"]
     has_more = told["incidents"] or told["summary"] or told.get("other_stops") or facts.get_section(report, "window")
     return told["mood"] == "healthy" and bool(told["planned"]) and not (has_more or facts.is_excerpt(report))
-
-
-def _choose_brief(screen: _Screen) -> list[LineBlock]:
-    """Return all that was interrupted or is missing, and the remarks that keep the summary brief."""
-    blocks = [*screen.write_brief_blocks()]
-    needed = sum(len(block.lines) for block in blocks if block.rank < LAST)
-    return _choose(blocks, min(max(needed, BRIEF_HEIGHT), HEIGHT))
 
 
 def _choose_full(screen: _Screen) -> list[LineBlock]:
@@ -197,10 +188,9 @@ class _Screen:
         yield LineBlock(ALWAYS, [*self._write_head()])
         yield from self._write_planned(SECOND)
         yield from self._write_not_covered(FIRST, without=list_usual_limits(self.report))
-        yield from self._write_needed()
-        yield from _chain(LAST, map(self._write_note, self.postmortem["notes"]), _heading("Also noted"))
-        yield from _chain(LAST, self._write_nodes(), [()])
-        yield LineBlock(ALWAYS, [(), *self._write_checks(), *self.wrap(ALL_WELL, indent="", style="quiet")])
+        if any(row["kind"] != "clock" for row in facts.get_rows(self.report, "lacks")):  # no faults are to be ordered
+            yield from self._write_needed()
+        yield LineBlock(ALWAYS, [*(self._write_checks() or [()]), *self.wrap(ALL_WELL, indent="", style="quiet")])
 
     def _write_checks(self) -> list[Line]:
         checks = self.postmortem["configuration"]
