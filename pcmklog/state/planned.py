@@ -93,7 +93,7 @@ def find_planned(store: Store, since: float = -inf, until: float = inf) -> list[
 
 def list_interrupted(store: Store) -> list[Outage]:
     """Return the outages of services, but for the moves of clones in the first start, before anything else has run."""
-    rows = [row for row in list_outages(store) if row.form not in NO_SERVICES]
+    rows = [row for row in list_outages(store) if row.form not in NO_SERVICES and not row.is_partial]
     if not rows or rows[0].form == "primitive":
         return rows
     plain = {name for name, service in index_services(store).items() if service.form == "primitive"}

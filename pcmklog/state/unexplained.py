@@ -80,10 +80,7 @@ def find_other_stops(store: Store, planned: Iterable[Interruption]) -> list[Stop
     """Return the latest outages and absences that are in none of these interruptions, in order of time."""
     told = {part for one in planned for part in (*one.outages, *one.absences)}
     rows = (row for row in list_interrupted(store) if row not in told)
-    found = [
-        Stop(own[0].began, _find_order(store, own), tuple(own))
-        for own in group_by_service(row for row in rows if not row.is_partial)[-MAX_EXAMINED:]
-    ]
+    found = [Stop(own[0].began, _find_order(store, own), tuple(own)) for own in group_by_service(rows)[-MAX_EXAMINED:]]
     absences = [one for one in read_absences(store) if one.is_planned and one not in told][-MAX_EXAMINED:]
     found += (Stop(one.left, find_shutdown_command(store, one.node, one.left), absences=(one,)) for one in absences)
     merged: dict[Order | Stop, Stop] = {}

@@ -72,3 +72,10 @@ def test_drbd_may_see_the_socket_close_before_its_peer_says_why(tmp_path, state,
     closed = (104, "n2", "kernel: error: drbd r0: meta connection shut down by peer.")
     left = (104.1, "n2", f"kernel: drbd r0: peer( Secondary -> Unknown ) conn( Connected -> {state} )")
     assert (analyze_shop(tmp_path, closed, left)["postmortem"]["result"] == "No faults found") == is_routine
+
+
+@pytest.mark.parametrize(("nodes", "stops"), [(["n1"], 0), (["n1", "n2"], 1)])
+def test_a_clone_from_before_the_logs_is_down_only_if_all_nodes_stopped_it(tmp_path, nodes, stops):
+    planned = (99, "n1", "pacemaker-schedulerd[64]:  notice:  * Stop       disk:0     ( n1 )")
+    lines = [result(at, node, task, "disk") for node in nodes for at, task in ((100, "stop"), (150, "start"))]
+    assert len(analyze_shop(tmp_path, planned, *lines)["postmortem"]["other_stops"]) == stops

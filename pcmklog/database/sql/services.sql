@@ -40,7 +40,7 @@ create table outage (
   is_coarse boolean,      -- the timestamps have whole seconds
   is_end_seen boolean,    -- false: it was found running at `ended`, and its start is not in the logs
   is_removed boolean,     -- the resource was removed from the configuration; `ended` is then if it was created again
-  is_partial boolean,     -- other copies may have run on nodes whose logs are missing
+  is_partial boolean,     -- other copies may have run on nodes whose logs are missing or begin after their start
   stalled double,         -- when its last start elsewhere failed, if `target` was out of the cluster then
   resumed double          -- when the cluster first asked for a start on `target` after that
 );

@@ -141,6 +141,7 @@ class _History:
     outages: list[_Downtime] = field(default_factory=list)
     runs: list[Run] = field(default_factory=list)
     unconfirmed: dict[str, int] = field(default_factory=dict)  # by node: the run that ended without a stop so far
+    first_result: dict[str, float] = field(default_factory=dict)  # by node: of a start, stop or probe
     configured: float = -inf  # its last start or probe, which a deleted resource does not get
 
     def up(self, role: _Role, node: str, at: _Step, *, is_found: bool = False) -> None:
@@ -319,6 +320,8 @@ class _Tracker:
             return
         if row.result in INCONCLUSIVE:
             return
+        if row.task in ("start", "stop", "probe"):
+            service.first_result.setdefault(row.node, row.ts)
         match row.task:
             case "start" | "migrate_from" | "promote":
                 self._apply_start(service, row, at, ok=row.ok)
@@ -454,13 +457,12 @@ def _write(store: Store, services: list[_History]) -> None:
         form = (
             "promotable" if service.promoted.known else forms.get(service.name, "clone" if has_copies else "primitive")
         )
-        is_partial = form in ("clone", "promotable") and bool(
-            unlogged - {run.node for run in service.runs} - {*service.running.nodes}
-        )
+        is_clone = form in ("clone", "promotable")
+        lacks_logs = bool(unlogged - {run.node for run in service.runs} - {*service.running.nodes})
         own = [
             Outage(
                 resource=service.name, form=form, parent=keys.get("group"), **_describe_outage(one, fencings),
-                is_partial=is_partial and one.role == "started",
+                is_partial=is_clone and one.role == "started" and (lacks_logs or _may_run_unseen(store, service, one)),
                 is_removed=one.is_removed
                 or (one.ended is None and _is_removed(store, service.name, one.onset.latest, config)),
             )
@@ -476,6 +478,14 @@ def _write(store: Store, services: list[_History]) -> None:
     store.add("service", rows)
     store.add("outage", sorted(outages, key=lambda row: (row.began, row.resource)))
     store.add("resource_run", [run for service in services for run in service.runs])
+
+
+def _may_run_unseen(store: Store, service: _History, outage: _Downtime) -> bool:
+    """Return whether a clone was started before the logs begin, and some node did nothing to it during a clean stop."""
+    if outage.cause != "stopped" or outage.ended is None or service.first_result.get(outage.source) != outage.stopped:
+        return False
+    until = outage.ended.ts
+    return any(service.first_result.get(node.name, inf) > until for node in store.table("node"))
 
 
 def _is_removed(store: Store, name: str, since: float, config: Config) -> bool:
