@@ -318,8 +318,10 @@ class _Tracker:
             if down and down.requested is None:
                 down.requested = self._starts[row.node].date_request(row, coalesce(down.stopped, down.onset.latest))
             return
-        if row.result in INCONCLUSIVE:
-            return
+        if row.result not in INCONCLUSIVE:
+            self._apply_result(service, row, at)
+
+    def _apply_result(self, service: _History, row: ResourceOperation, at: _Step) -> None:
         if row.task in ("start", "stop", "probe"):
             service.first_result.setdefault(row.node, row.ts)
         match row.task:
