@@ -4,7 +4,7 @@
 `Corosync main process was not scheduled for ... ms`, and `Process pause detected` of Corosync 1.x and of unknown
 releases. A pause whose length increases from second to second is caused by membership changes (MEM403) and not
 reported. The node's other logs show whether the whole machine stood still or only Corosync. A pause shorter than the
-token timeout does not explain a lost node, and is only information beside one.
+token timeout does not explain a lost node, and is only information beside one or during the start of Corosync.
 
 ## Why it matters
 If the pause is longer than the token timeout, the other nodes drop the node from the cluster and fence it.
@@ -27,7 +27,9 @@ from dataclasses import replace
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.state.nodes.absences import read_absences
+from pcmklog.state.nodes.away import find_last_run
 from pcmklog.state.nodes.ends.pauses import Pause, find_pauses
+from pcmklog.state.sequences.daemon_run import MESSAGING
 from pcmklog.state.virtual_time import get_real_time
 from pcmklog.store import Store
 from pcmklog.words import clock, duration, times
@@ -45,13 +47,14 @@ def not_scheduled(store: Store) -> Iterator[Finding]:
         at = get_real_time(events[0].ts)
         until = "" if at is None else f" until {clock(at)}"
         short = f", less than the token timeout ({token})" if pause.is_short else ""
+        is_minor = pause.is_short and (_is_beside_loss(store, pause) or _is_in_start(store, pause))
         found = Finding(
             pause.node,
             f"Corosync on {pause.node} was paused for {length}{until}{again}{short}.",
             at=at,
             until=get_real_time(events[-1].ts) if len(events) > 1 else None,
             evidence=tuple(event.id for event in events),
-            severity="info" if pause.is_short and _is_beside_loss(store, pause) else None,
+            severity="info" if is_minor else None,
             variant=pause.extent,
             extra={"length": length, "token": token} if pause.extent else {},
         )
@@ -69,3 +72,10 @@ def _date_from_timeout(found: Finding, pause: Pause) -> Finding:
 def _is_beside_loss(store: Store, pause: Pause) -> bool:
     since, until = (pause.events[0].ts or 0.0) - LOSS_S, (pause.events[-1].ts or 0.0) + LOSS_S
     return any(since <= ts <= until for one in read_absences(store) if (ts := one.lost or one.fenced))
+
+
+def _is_in_start(store: Store, pause: Pause) -> bool:
+    """Return whether Corosync was still initialising: its timer counts that time, and it has no token to lose."""
+    first, last = pause.events[0].ts or 0.0, pause.events[-1].ts or 0.0
+    run = find_last_run(store, pause.node, MESSAGING, first)
+    return run is not None and run.began is not None and run.ready is not None and last <= run.ready
