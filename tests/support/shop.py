@@ -88,12 +88,16 @@ FAILED = [
 END = (500, "n2", "CRON[9]: (root) CMD (true)")
 
 
-def analyze_shop(folder, *lines, digits=3, nodes=("n1", "n2"), more=None, start=RUNNING, **options):
+def examine_shop(folder, *lines, digits=3, nodes=("n1", "n2"), more=None, start=RUNNING, **options):
     files = {"n2/cib.xml": CIB, **(more or {})}
     for at, node, text in sorted([*start, *lines, END], key=lambda line: line[0]):
         if node in nodes:
             stamp = f"2026-11-02T10:{int(at // 60):02d}:{at % 60:06.3f}"[: 20 + digits].rstrip(".")
             files[f"{node}/messages"] = files.get(f"{node}/messages", "") + f"{stamp}+00:00 {node} {text}\n"
-    report = assemble_report(examine([bundle(folder, files)], **options), None)
+    return examine([bundle(folder, files)], **options)
+
+
+def analyze_shop(folder, *lines, **options):
+    report = assemble_report(examine_shop(folder, *lines, **options), None)
     assert list_contradictions(report) == []
     return report
