@@ -20,6 +20,7 @@ CASES = find_cases([LAB])
 MISSES = load_misses(LAB)
 
 
+@pytest.mark.needs("journalctl")
 @pytest.mark.parametrize("case", CASES, ids=lambda case: case.name)
 def test_a_case_fails_exactly_the_checks_that_are_listed_for_it(case):
     truth = load_truth(case)

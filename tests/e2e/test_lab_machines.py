@@ -4,8 +4,9 @@ import pytest
 
 from tests.support.paths import SAMPLES
 from tests.support.reports import sample_report
+from tools.score.runner import render_output
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.needs("journalctl")]
 
 
 def load_report(case):
@@ -24,3 +25,10 @@ def test_the_id_by_which_dlm_asks_for_fencing_is_no_further_node():
 def test_downtime_may_have_begun_with_the_pause_of_the_machine():
     outages = [outage for service in load_report("k06")["services"] for outage in service["outages"]]
     assert min(outage["down_earliest"] for outage in outages).startswith("2026-12-28T10:38:3")
+
+
+@pytest.mark.parametrize("case", [f"{day}_{step}" for day in ("k07", "k08") for step in range(1, 6)])
+def test_a_healthy_reboot_or_switchover_has_no_fault_and_a_short_summary(case):
+    lines = render_output(load_report(case)).screen.splitlines()
+    assert "No faults found" in lines
+    assert len(lines) <= 15

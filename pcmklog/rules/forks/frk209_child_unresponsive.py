@@ -91,7 +91,7 @@ def _is_starting(store: Store, node: str, role: str, first: Event) -> bool:
     later = (
         event.pid for event in _progress(store).between([node], at, at + STARTUP) if event.kind == "daemon.started"
     )
-    return (bool(own) and own[-1].kind == "daemon.started") or first.fields.get("pid") in map(str, later)
+    return (bool(own) and own[-1].kind == "daemon.started") or first.fields.get("pid", "") in map(str, later)
 
 
 _progress = once(lambda store: TimeIndex(store.events("daemon.started", "daemon.ready", "controller.operational")))
