@@ -6,6 +6,7 @@ nodes/      when nodes were lost, booted and rejoined
 fencing/    what fencers were asked to do, and what came of it
 resources/  operations, failures, outages, and where each resource runs
 hana/       the system replication of SAP HANA
+storage/    what each resource stands on, when each layer came and went, and who holds it
 replication/ when DRBD did not replicate, and which copy was promoted then
 placement/  a CIB as the scheduler reads it
 releases/   the releases of the nodes, and which can run together
