@@ -264,7 +264,8 @@ def examine(paths: Sequence[Path], **options: Unpack[Options]) -> Examined:
     """Analyse a bundle and return its tables and findings, without building a report."""
     from pcmklog import pipeline
 
-    return pipeline.examine(paths, with_tables=True, **options)
+    # A caller may change the findings before it builds a report.
+    return pipeline.examine(paths, with_tables=True, **options)._replace(reports=None)
 
 
 def _run_pipeline(paths: Sequence[Path], **options: Unpack[Options]) -> Examined:
