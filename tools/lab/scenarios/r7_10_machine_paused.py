@@ -10,7 +10,7 @@ TRUTH = Truth(
     cause="All processes of vm-int1 stood still for 16 s, as under a snapshot of its VM, so the others lost the token and"
     " fenced it. The bundle shows the pause, but not its reason.",
     fix="Look at the hypervisor's logs for that time.",
-    kind="hidden cause",
+    deciding_lines=["was not scheduled"],
     cause_texts=["not scheduled", "paused", "stood still", "stopped answering"],
     fix_texts=["hypervisor", "snapshot", "token"],
     false_texts=["failed to stop", "firewall", "an operator"],
