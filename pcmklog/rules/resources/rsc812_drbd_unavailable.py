@@ -205,9 +205,15 @@ def detect_status(store: Store) -> Iterator[Candidate]:
 
 
 def _resources_of_devices(store: Store) -> dict[str, str]:
-    """Map devices such as `drbd0` to their resources, as far as some output names them: /proc/drbd does not."""
+    """Map devices such as `drbd0` to their resources, as far as an output or a log names them: /proc/drbd does not."""
     names: dict[str, set[str]] = {}
     for fact in facts_about(store, "replica"):
         if fact.action and fact.name != fact.action:
             names.setdefault(fact.action, set()).add(fact.name)
+    if store.has("drbd.connection"):
+        from pcmklog.state.replication.lines import read_lines  # noqa: PLC0415 - only a bundle with DRBD needs it
+
+        for line in read_lines(store):
+            if line.device and line.resource != line.device:
+                names.setdefault(line.device, set()).add(line.resource)
     return {device: known.pop() for device, known in names.items() if len(known) == 1}

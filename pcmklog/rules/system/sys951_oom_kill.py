@@ -117,9 +117,10 @@ def _finding(node: str, killed: list[Event], group: list[Event]) -> Finding:
 
 
 def _is_echo(kernel: TimeIndex, event: Event) -> bool:
-    """Whether systemd names the unit of a process that the kernel has just killed."""
+    """Whether systemd names the unit of a process that the kernel has just killed, or later the slice above it."""
     at = event.ts or 0.0
-    return event.kind == "unit.oom_killed" and kernel.has(event.node or "", at - 2, at + 2)
+    lag = EPISODE if event.fields.get("unit", "").endswith(".slice") else 2
+    return event.kind == "unit.oom_killed" and kernel.has(event.node or "", at - lag, at + 2)
 
 
 def _who(node: str) -> str:

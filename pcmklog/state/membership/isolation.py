@@ -45,7 +45,8 @@ def find_isolation(store: Store, node: str, at: float) -> Isolation | None:
         # A peer that has seen the node leave may have nothing more to log.
         has_logged_on = ends.get(other.node, -inf) >= left
         ended = coalesce(other.ended, inf if has_logged_on else -inf)
-        if min(until, ends[node], ended) - max(views[0].since, coalesce(other.began, -inf)) >= MIN_ALONE_S:
+        both_ready = max(views[0].since, coalesce(other.ready, other.began, -inf))
+        if min(until, ends[node], ended) - both_ready >= MIN_ALONE_S:
             peers.add(other.node)
     return Isolation(node, run.began, tuple(sorted(peers)), views[0].proof) if peers else None
 
