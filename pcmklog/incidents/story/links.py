@@ -6,6 +6,7 @@ from collections.abc import Iterable, Iterator, Sequence
 
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import cite
+from pcmklog.incidents.claims.concluded import NotRuledOut
 from pcmklog.incidents.claims.observed import CommandRun, Found, NodeReturned
 from pcmklog.incidents.impact import get_time_of_effect
 from pcmklog.incidents.incident_report import IncidentReport
@@ -54,7 +55,7 @@ def _list_chains(report: IncidentReport) -> Iterator[StoryEntry]:
     parts: dict[Kind, Sequence[AnyClaim]] = {"trigger": report.trigger, "cause": report.cause, "worse": report.worse}
     failures = report.select_graded("failure")
     for kind, claims in parts.items():
-        for claim in claims:
+        for claim in (one for one in claims if not isinstance(one, NotRuledOut)):  # a possibility is no event
             is_link = claim.basis != "same time" and (kind != "cause" or claim.role == "cause")
             yield _cite(claim, "fault" if claim in failures else kind, CHAIN) if is_link else _cite_unlinked(claim)
     yield from map(_cite_unlinked, report.nearby)

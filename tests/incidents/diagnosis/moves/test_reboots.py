@@ -2,6 +2,7 @@
 
 import pytest
 
+from pcmklog.analyze import analyze
 from pcmklog.incidents.diagnosis.suspects.reboots import count_ties
 from pcmklog.state.host.commands.runtime_changes import LostChange, match_setting
 from tests.incidents.diagnosis.moves.scenes import (
@@ -54,6 +55,9 @@ def test_a_saved_rule_leaves_candidates(tmp_path):
     told = stay_alone(tmp_path, "firewall-cmd --permanent --add-port=5415/udp", RULE)
     assert not told.said("cause")
     assert "a firewall drops Corosync's packets" in told.said("candidate")
+    timeline = analyze([tmp_path])["postmortem"]["incidents"][0]["timeline"]
+    assert timeline
+    assert "a firewall drops" not in str(timeline)
     assert "UDP port 5415" in told.steps
 
 
