@@ -63,6 +63,11 @@ def assign_outages(
             names = {member for name in finding.resources for member in members.get(name, [strip_instance(name)])}
             named = (row for name in sorted(names) for row in _select(by_resource[name], since, until, earlier=ROLES))
             own.update((row, None) for row in named if row not in timed and _is_about(finding, row))
+            # A group is stopped from its last member, so the turn of the named one may come later.
+            later = (row for name in sorted(names) for row in _select(by_resource[name], until, until + AFTER_S)[:1])
+            for row in later:
+                sooner = _select(by_group[row.parent], since, until) if row.parent and row not in timed else ()
+                own.update((row, None) for other in sooner if other not in timed and _overlap(row, other))
         for row in [row for row in own if row.parent]:
             near = _select(by_group[row.parent], row.began - AFTER_S, coalesce(row.stopped, row.latest) + AFTER_S)
             own.update((other, None) for other in near if other.cause == "stopped" and _overlap(row, other))
