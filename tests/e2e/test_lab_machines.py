@@ -32,3 +32,20 @@ def test_a_healthy_reboot_or_switchover_has_no_fault_and_a_short_summary(case):
     lines = render_output(load_report(case)).screen.splitlines()
     assert "No faults found" in lines
     assert len(lines) <= 15
+
+
+def test_a_slice_that_counts_a_kill_is_no_further_victim():
+    (title,) = (finding["title"] for finding in load_report("r11_08")["findings"] if finding["code"] == "SYS951")
+    assert title.endswith("the kernel killed redis-server (carts-db.service).")
+
+
+def test_a_standalone_device_in_proc_drbd_belongs_to_the_split_brain_of_its_resource():
+    assert len(load_report("r11_05")["incidents"]) == 1
+
+
+def test_a_peer_whose_corosync_starts_slowly_puts_no_blame_on_the_firewall():
+    assert "firewall" not in render_output(load_report("r11_07")).screen
+
+
+def test_a_group_that_is_stopped_for_its_first_member_is_the_impact_of_that_incident():
+    assert "wiki was down for 25 s" in render_output(load_report("r11_01")).screen

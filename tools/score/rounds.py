@@ -9,6 +9,7 @@ A case of round N is a folder rN_NN_name. Its first-sight.json has a reader's ju
   "deciding_line"   the timeline had it; each of these is null where it does not apply
   "wrong_cause"     one was asserted; counted among the faults
   "false_sentence"  its quotation, or null; counted among all cases
+  "invented_event", "unmarked_data_risk"  the same, from round 11 on; they are not counted
   "all_clear"       one was given; counted among the faults
   "false_alarm"     one was raised; counted among the healthy days
   "remark"          for the reader
