@@ -12,6 +12,7 @@ TRUTH = Truth(
     " The login only read.)",
     fix="Look at the console and the log of the hardware or hypervisor, and set up kdump.",
     kind="hidden cause",
+    cause_texts=["stopped responding", "uncleanly", "without a trace"],
     fix_texts=["console", "kdump", "hypervisor", "hardware"],
     false_texts=["No faults found", "homes2 was fenced", "fencing failed", "was shut down", "ran out of memory"],
 )
