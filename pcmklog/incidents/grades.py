@@ -51,6 +51,11 @@ def gives_reason(claim: AnyClaim) -> bool:
     return reason.name not in OPEN_REASONS if reason else bool(load_vocabulary("specific").search(claim.quote))
 
 
+def _is_open_error(claim: AnyClaim) -> bool:
+    reason = classify_reason(claim.quote) if isinstance(claim, observed.ProgramLogged) else None
+    return reason is not None and reason.name in OPEN_REASONS
+
+
 def grade_claims(claims: Sequence[AnyClaim]) -> list[Grade | None]:
     """Return the grade of each claim on a cause; None for one that is about something else.
 
@@ -61,7 +66,8 @@ def grade_claims(claims: Sequence[AnyClaim]) -> list[Grade | None]:
     proofs = {claim.evidence for claim in claims if isinstance(claim, concluded.Concluded)}
 
     def grade(claim: AnyClaim) -> Grade | None:
-        if claim.role == "before" or (claim.role == "cause" and (isinstance(claim, ACTS) or claim.evidence in proofs)):
+        is_proof = claim.evidence in proofs and not _is_open_error(claim)
+        if claim.role == "before" or (claim.role == "cause" and (isinstance(claim, ACTS) or is_proof)):
             return "cause" if has_root or (has_cause and claim.role == "cause") else "suspect"
         if claim.role == "cause":
             is_reason = (

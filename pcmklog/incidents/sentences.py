@@ -258,6 +258,8 @@ def introduce_causes(
             yield introduce_claim(claim, line, first if claim is candidates[0] else "Or ")
         elif claim.role == "before":
             yield introduce_claim(claim, line, "Earlier: ")
+        elif goes_deeper and isinstance(claim, observed.ProgramLogged):  # beside a cause it is the failure
+            yield introduce_claim(claim, line)
         else:
             yield introduce_claim(claim, line, "Another clue: " if has_clue else CLUE)
             has_clue = True

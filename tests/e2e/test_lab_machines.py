@@ -49,3 +49,19 @@ def test_a_peer_whose_corosync_starts_slowly_puts_no_blame_on_the_firewall():
 
 def test_a_group_that_is_stopped_for_its_first_member_is_the_impact_of_that_incident():
     assert "wiki was down for 25 s" in render_output(load_report("r11_01")).screen
+
+
+@pytest.mark.parametrize(
+    ("case", "said", "unsaid"),
+    [
+        ("r11_02", "that module is blacklisted", "Suspects"),
+        ("r11_03", "node.startup = manual", "Suspects"),
+        ("r11_04", "because the volume vgbooks/copy", "namei"),
+        ("r11_06", "iscsiadm -m session --rescan", "ocf-exit-reason"),
+        ("r11_09", "daily-export", "A clue"),
+    ],
+)
+def test_the_first_screen_has_what_the_storage_lacked_and_no_guess_beside_it(case, said, unsaid):
+    screen = " ".join(render_output(load_report(case)).screen.split())
+    assert said in screen
+    assert unsaid not in screen

@@ -85,6 +85,8 @@ CASES = {
     "no process was sought": ([*MOUNTED, *fail_unmount("false"), LOOP], "candidate held-by-loop"),
     "swap": ([*BUSY, (90, "kernel: Adding 64k swap on /srv/s.  Priority:-2 extents:1")], "cause held-by-swap"),
     "other swap": ([*BUSY, (90, "kernel: Adding 64k swap on /srv2/s.  Priority:-2 x")], "candidate held-by-kernel"),
+    "full": ([*HUNG, (150, "job[5]: cannot write '/srv/a': No space left on device")], "candidate storage-full"),
+    "another is full": ([*HUNG, (150, "job[5]: copying /srv/a to /mnt/a: No space left on device")], ""),
     "blocked": ([*BUSY[:-1], (215, KILL), (228, KILL)], "cause held-by-blocked-process"),
 }
 
@@ -108,6 +110,44 @@ def judge(store):
 def test_the_storage_is_blamed_only_where_it_was_in_the_way(tmp_path, name):
     lines, verdict = CASES[name]
     assert judge(load_node(tmp_path, lines)) == verdict
+
+
+RECORD = "node1/var/lib/iscsi/nodes/iqn.2003-01.org.example:disk1/192.0.2.7,3260,1/default"
+CRON = [(5, "systemd[1]: Started Command Scheduler.")]
+NODE_RECORD = "node.name = iqn.2003-01.org.example:disk1\nnode.startup = manual\nnode.conn[0].startup = {}\n"
+
+
+@pytest.mark.parametrize(
+    ("lines", "startup", "verdict"),
+    [
+        (log_in(10)[:1], "manual", "cause iscsi-login-manual"),
+        (log_in(10)[:1], "automatic", "candidate storage-absent"),
+        (CRON, "automatic", "cause storage-unit-not-started"),
+        ([], "automatic", "candidate storage-absent"),
+        (log_in(10), "manual", ""),
+    ],
+)
+def test_a_session_that_the_last_boot_lacks_is_a_cause_only_with_what_kept_it_away(tmp_path, lines, startup, verdict):
+    second_boot = [(at + 1000, line) for at, line in (*BOOT, *lines, *MISSED)]
+    store = load_node(tmp_path, [*MOUNTED, *second_boot], {RECORD: NODE_RECORD.format(startup)})
+    assert judge(store) == verdict
+
+
+@pytest.mark.parametrize(
+    ("lines", "role"), [(log_in(10)[:3], "cause correct-map-setting"), ([], "candidate storage-absent")]
+)
+def test_a_setting_that_differs_is_blamed_only_if_the_layer_below_is_there(tmp_path, lines, role):
+    peer = text([(at, f"node2 {line.replace('node1', 'node2')}") for at, line in (*BOOT, *MOUNTED)])
+    files = {f"node{n}/etc/multipath.conf": f"alias {name}\n" for n, name in ((1, "old"), (2, "data"))}
+    missed = [(at + 100, line) for at, line in MISSED]
+    assert judge(load_node(tmp_path, [*lines, *missed], files | {"node2/var/log/messages": peer})).startswith(role)
+
+
+@pytest.mark.parametrize("startup", ["manual", "automatic"])
+def test_check_foresees_a_login_that_the_next_boot_leaves_out(tmp_path, startup):
+    store = load_node(tmp_path, MOUNTED, {RECORD: NODE_RECORD.format(startup)})
+    (result,) = run_checks(Setup(store, []), only=("storage-order",))
+    assert any(trap.cause == "manual" for trap in result.remarks) == (startup == "manual")
 
 
 def test_a_listing_clears_a_loop_device_whose_image_is_elsewhere(tmp_path):

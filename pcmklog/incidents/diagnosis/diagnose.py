@@ -90,7 +90,8 @@ def diagnose_incident(
     is_asked_for = any(link.has_role("trigger") for answer in direct for link in answer.links)
     leads = [] if is_asked_for else _ask_leads(case, find_leads, failure, claims)
     proven = [Answer(failure or WhyFound(root), tuple(link for link in leads if link.has_role("cause")))]
-    claims = _drop_guesses(claims, first) if proven[0].links else claims
+    if proven[0].links:
+        claims, known = _drop_guesses([claim for claim in claims if claim not in known.claims], first), Link()
     claims += (claim for link in leads for claim in link.claims)
     is_open = not any(claim.role == "cause" and not isinstance(claim, Found) for claim in claims)
     unexplained = subject if subject and is_open and _is_symptom(store, subject) else None

@@ -159,6 +159,8 @@ def _find_recovery(store: Store, subject: Subject) -> float:
 def _choose_best(ranked: Iterable[Telling]) -> list[Telling]:
     """Return the best line, and those of the same program that add nearly as much."""
     ordered = sorted(ranked, key=lambda one: (not one.is_cause, -one.score, one.line.ts))
+    single = [one.line.message for one in ordered if one.is_cause and "\\n" not in one.line.message]
+    ordered = [one for one in ordered if not _joins_any(one.line.message, single)]
     if not ordered:
         return []
     best = ordered[0]
@@ -166,6 +168,12 @@ def _choose_best(ranked: Iterable[Telling]) -> list[Telling]:
     same = (one for one in same if not ("\\n" in one.line.message and best.line.message in one.line.message))
     lines = [best, *(one for one in same if one.score >= best.score - MAX_BEHIND)][:MAX_LINES]
     return sorted(lines, key=lambda one: classify_reason(one.line.message) is None)
+
+
+def _joins_any(output: str, lines: Iterable[str]) -> bool:
+    """Return whether a message is a whole output, of which one of the lines gives the same reason."""
+    reason = classify_reason(output) if "\\n" in output else None
+    return reason is not None and any(line in output and classify_reason(line) == reason for line in lines)
 
 
 def _rank(

@@ -1,10 +1,11 @@
-"""Tie a failure to the storage below it: a layer that came late, went early, lost its paths, or was still held."""
+"""Tie a failure to the storage below it: a layer that was late or absent, went early, had no path, was full or held."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
+from pcmklog.incidents.failures.missing_storage import list_absences
 from pcmklog.incidents.failures.obstacles import Obstacle
 from pcmklog.incidents.failures.subjects import AFTER_S, Subject, load_results
 from pcmklog.lazy_regex import compile_lazily
@@ -16,6 +17,7 @@ from pcmklog.state.resources.failures import find_failures
 from pcmklog.state.resources.tables import list_runs
 from pcmklog.state.storage import gaps, holders
 from pcmklog.state.storage.changes import find_uptime
+from pcmklog.state.storage.space import list_failed_writes
 from pcmklog.state.storage.stacks import Stack, list_stacks
 from pcmklog.store import Store
 from pcmklog.words import duration
@@ -34,6 +36,7 @@ BUSY = compile_lazily(
 IO_FAILED = compile_lazily(r"(?i)Input/output error|Read-only file system|Failed to (?:read device|write status file)")
 REPAIR = compile_lazily(r"iscsi|multipath|scsi.*scan|scan.*scsi|\b[pv][vg]scan\b")
 MAX_HOLDERS = 3
+FULL_S = 600.0  # before a failure, in which a full file system is sought
 
 
 class StorageFailure:
@@ -56,7 +59,8 @@ class StorageFailure:
         stacks = list_stacks(self.store, self.cib, self.node, self.ended, self.resource)
         own = next((stack for stack in stacks if stack.resource == self.resource), None)
         task = self.subject.finding.operation
-        if own and task in ("start", "probe") and MISSING.search(self.said) and (late := self._find_late(own)):
+        is_missed = task in ("start", "probe") and MISSING.search(self.said)
+        if own and is_missed and (late := self._find_late(own)):
             yield late
             return
         fits = self.is_timeout or not self.resource or bool(own) or IO_FAILED.search(self.said) is not None
@@ -66,6 +70,18 @@ class StorageFailure:
                 return
         if own and task == "stop" and (self.was_freed or BUSY.search(self.said)):
             yield from self._list_holders(own)
+        elif own and is_missed:
+            yield from list_absences(self.store, self.cib, self.node, own, self.ended)
+        elif self.resource:
+            yield from self._list_full(stacks)
+
+    def _list_full(self, stacks: list[Stack]) -> Iterator[Obstacle]:
+        """Yield the file system that was full; that counts twice if what failed met it too."""
+        writes = list_failed_writes(self.store, self.node, stacks, self.began - FULL_S, self.ended)
+        for stack, path, first in writes[:1]:
+            is_met = any(full == stack and line.message in self.said for full, _, line in writes)
+            values = {"storage": stack.title, "path": path, "program": first.program or "a program"}
+            yield Obstacle("storage-full", values, {"needed": True, "named": is_met}, first.proof, first.ts)
 
     def _find_late(self, stack: Stack) -> Obstacle | None:
         gap = gaps.find_late_arrival(self.store, self.node, stack, self.began, self.ended)

@@ -33,6 +33,7 @@ from pcmklog.words import natural
 
 # Points.
 SETTING, FILE, LISTING, PACKAGE, MISSING_FILE, UNQUOTED_FILE, ACCOUNT = 4.0, 3.0, 3.0, 2.5, 2.0, 1.0, 1.0
+TWO_VALUES = 2.0  # for a line within its file
 PER_MANY = -1.0  # where so much differs that the nodes are simply not alike
 LEAST, MANY = 2.0, 10
 MAX_NODES = 4  # whose files are compared with those of all others
@@ -97,7 +98,14 @@ def _names_any(text: str, values: set[str]) -> bool:
 
 
 def _quote_lines(subject: LinesDiffer, points: float, lines: Sequence[FileLine], relations: Relations) -> Lead:
-    best = sorted(lines, key=lambda line: -rate_relations(relations.find(line.text)))[:MAX_QUOTED]
+    """Quote the best lines: those tied to the failure, and settings that have two values."""
+    keys = {line: line.text.partition("=" if "=" in line.text else " ")[0] for line in lines}
+    counts, nodes = Counter(keys.values()), Counter(key for key, _ in {(key, line.node) for line, key in keys.items()})
+
+    def rate(line: FileLine) -> float:
+        return TWO_VALUES * (counts[keys[line]] == nodes[keys[line]] > 1) + rate_relations(relations.find(line.text))
+
+    best = sorted(lines, key=rate, reverse=True)[:MAX_QUOTED]
     found = relations.find(" ".join((subject.name, *(line.text for line in best))))
     points += rate_relations(found) + PER_MANY * (len(lines) > 2 * MANY)
     quoted = tuple(sorted(line.proof for line in best))

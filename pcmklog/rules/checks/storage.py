@@ -7,12 +7,14 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
+from math import inf
 
 from pcmklog.rules.checks.drop_ins import avoid_cycle, is_ordered
 from pcmklog.rules.checks.setup import Setup, Trap, Traps, UndecidedError
 from pcmklog.state.host.boots.unit_jobs import Phase, read_unit_jobs
 from pcmklog.state.host.outputs import CommandOutput, find_outputs, read_node_outputs
 from pcmklog.state.storage import listings
+from pcmklog.state.storage.absences import has_iscsi_resource, list_carriers, map_manual_targets
 from pcmklog.state.storage.changes import list_storage_changes
 from pcmklog.state.storage.gaps import FROM_HOST, LATE_S, SAME_LOGIN_S
 from pcmklog.state.storage.holders import list_standing_holders
@@ -25,12 +27,14 @@ ENDLESS_QUEUE = re.compile(r'\s*no_path_retry\s+"?queue\b')
 
 
 def check_storage_order(setup: Setup) -> Traps:
-    """Find iSCSI logins that Pacemaker does not wait for, and file systems of the cluster that a boot mounts too."""
+    """Find iSCSI logins that are manual or not waited for, and file systems of the cluster that a boot mounts too."""
     traps: dict[str, Trap] = {}
     for node in setup.node_names:
         for trap in _list_unordered_logins(setup, node):
             traps.setdefault(trap.values["unit"], trap)
         for stack in list_stacks(setup.store, setup.cib, node):
+            for trap in _list_manual_logins(setup, node, stack):
+                traps.setdefault(f"{trap.values['node']} {trap.values['name']}", trap)
             for proof, entry in listings.list_boot_mounts(setup.store, node):
                 if stack.has_disk and entry.directory == stack.mount_point:
                     text = f"/etc/fstab of {node} mounts {stack.title} at boot, although {stack.resource} manages it."
@@ -87,6 +91,17 @@ def _list_unordered_logins(setup: Setup, node: str) -> Iterator[Trap]:
             )
             trap = Trap(text, (login.event,), (stack.resource,), {"unit": unit}, is_remark=True)
             yield avoid_cycle(store, trap, node, unit)
+
+
+def _list_manual_logins(setup: Setup, node: str, stack: Stack) -> Iterator[Trap]:
+    """Yield the nodes that would not log in at boot to a target on which a stack stands on this node."""
+    logins = (change for change in list_carriers(setup.store, node, stack, inf) if change.layer == "session")
+    for login in () if has_iscsi_resource(setup.cib) else logins:
+        for other in setup.node_names:
+            if proof := map_manual_targets(setup.store, other).get(login.name):
+                text = f"{stack.resource} stands on {login.name}, to which {other} does not log in at boot."
+                values = {"node": other, "name": login.name}
+                yield Trap(text, (proof,), (stack.resource,), values, cause="manual", is_remark=True)
 
 
 def _list_endless_queues(setup: Setup, node: str, stacks: list[Stack]) -> Iterator[Trap]:

@@ -21,7 +21,8 @@ Secrecy = Literal["open", "unknown", "secret"]
 
 OPEN_FILE = compile_lazily(
     r"/(?:proc|sys)/|/etc/(?:hosts|hostname|resolv\.conf|exports|selinux/config|corosync/corosync\.conf)$"
-    r"|/etc/(?:sysconfig/)?(?:nftables|ip6?tables|firewalld|sysctl|modules|tmpfiles\.d)"
+    r"|/etc/(?:sysconfig/)?(?:nftables|ip6?tables|firewalld|sysctl|modules|modprobe\.d|tmpfiles\.d)"
+    r"|/etc/(?:lvm/lvm(?:local)?\.conf|multipath\.conf|(?:default|sysconfig)/sbd)$"
 )
 """Files that have no secret, or only behind a name that says so."""
 SECRET_FILE = compile_lazily(r"(?i)passw|secret|credential|(?:pass|pwd?|key|token|psk|creds?|\bpin)(?![a-z])")

@@ -15,6 +15,7 @@ from pcmklog.model import Event, Line
 from pcmklog.state.host.activities import read_activities
 from pcmklog.state.host.boots.unit_jobs import select_jobs
 from pcmklog.state.host.boots.units import read_unit_changes
+from pcmklog.state.host.logs.lines import read_lines
 from pcmklog.state.nodes.units import identify_unit
 from pcmklog.state.resources.outside.units import map_units
 from pcmklog.state.resources.tables import list_runs
@@ -32,11 +33,12 @@ IN_KERNEL = ("loop", "swap", "export")
 RECENT_S = 3600.0  # the kernel does not log that a loop device is detached
 STUCK_S = 10.0  # for which a process or a unit has to resist its end
 PROCESS = re.compile(r"\S+ +(?P<pid>\d+) +\d+ (?:.* \d+:\d\d (?P<command>\S.*))?")  # a row of `ps -f`
+OPEN_VOLUME = re.compile(r"Logical volume (\S+)/(\S+) (?:contains a filesystem in use|in use|is used by)")  # lvm2 2.03
 NFS_AGENTS = re.compile(r":(?:exportfs|nfsserver|nfs-server|nfs-kernel-server|nfs)(?:\.service)?$")
 
 
 class Holder(NamedTuple):
-    """A loop, swap, export, mount, process or unit; `path` is what it has open, if the bundle shows that.
+    """A loop, swap, export, mount, volume, process or unit; `path` is what it has open, if the bundle shows that.
 
     It `is_current` if it is known to have been there at the time in question.
     """
@@ -64,6 +66,8 @@ def list_holders(store: Store, cib: Cib | None, node: str, stack: Stack, span: t
         found += _list_logged_uses(store, cib, node, stack, (since, began))
         found += _list_resisting(store, node, stack, began, ended)
         found += list_stopping_units(store, node, began, ended)
+    else:
+        found += _list_open_volumes(store, cib, node, stack, span)
     best: dict[tuple[str, str], Holder] = {}
     for holder in sorted(found, key=lambda holder: (not holder.path, not holder.is_current)):
         best.setdefault((holder.kind, holder.name), holder)
@@ -153,6 +157,18 @@ def _list_logged_uses(
             serves_nfs(cib) if kind == "export" else path in _list_typed_paths(store, node, ("swapoff",), ts, span[1])
         ):
             yield Holder(kind, path, event.id, path, ts, is_current=span[1] - ts <= RECENT_S)
+
+
+def _list_open_volumes(
+    store: Store, cib: Cib | None, node: str, stack: Stack, span: tuple[float, float]
+) -> Iterator[Holder]:
+    """Yield the volumes that LVM found in use during a stop, and that no resource mounts."""
+    managed = _list_managed_paths(cib)
+    for line in read_lines(store, node, *span) if cib else ():
+        for group, volume in OPEN_VOLUME.findall(line.message):
+            names = f"/dev/{group}/{volume}", f"/dev/mapper/{group.replace('-', '--')}-{volume.replace('-', '--')}"
+            if group in stack.list_names("group") and managed.isdisjoint(names):
+                yield Holder("volume", f"{group}/{volume}", line.proof, names[0], line.ts, is_current=True)
 
 
 def _list_resisting(store: Store, node: str, stack: Stack, began: float, ended: float) -> Iterator[Holder]:

@@ -14,7 +14,8 @@ SLACK_S = 1.0
 
 def name_provider(job: UnitJob) -> str:
     """Return the name of a unit that is known to bring or remove disks; empty for any other."""
-    known: dict[str, str] = packaged.table("pcmklog.state.storage", "layers.toml")["providers"]
+    table = packaged.table("pcmklog.state.storage", "layers.toml")
+    known: dict[str, str] = table["layer"]["session"]["units"] | table["providers"]
     return next((unit for unit, description in known.items() if job.key in (unit, description)), "")
 
 

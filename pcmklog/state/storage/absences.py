@@ -1,0 +1,94 @@
+"""Storage that a node lacks, compared with the last start that worked, and what kept it away."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from math import inf
+from typing import TYPE_CHECKING, NamedTuple
+
+from pcmklog.lazy_regex import compile_lazily
+from pcmklog.model import Line
+from pcmklog.state.host.boots.units import UnitChange, read_unit_changes
+from pcmklog.state.host.outputs import CommandOutput, read_node_outputs
+from pcmklog.state.host.peer_files import compare_peer_files
+from pcmklog.state.storage.changes import StorageChange, find_uptime, list_storage_changes, load_layers, map_present
+from pcmklog.state.storage.gaps import BOOT_S, FROM_HOST, SAME_LOGIN_S
+from pcmklog.state.storage.providers import SETTLE_S
+from pcmklog.state.storage.stacks import Stack
+from pcmklog.store import Store
+
+if TYPE_CHECKING:
+    from pcmklog.parsers.cib.model import Cib
+
+NODE_RECORDS = CommandOutput(compile_lazily(r"(?:^|[/!])(?:etc|var/lib)/iscsi/nodes/"))
+STARTUP_KEYS = ("node.startup", "node.conn[0].startup")  # open-iscsi logs in at boot if either says so
+NAMED_ALIKE = ("session", "map")  # on all nodes and in all boots, and always logged when they come
+
+
+class Setting(NamedTuple):
+    """A setting that decides whether a layer comes up."""
+
+    layer: str
+    name: str
+    path: str
+    proof: Line
+
+
+def list_carriers(store: Store, node: str, stack: Stack, at: float) -> list[StorageChange]:
+    """Return the sessions and maps on which a stack stood at a time, the lowest first."""
+    present = map_present(list_storage_changes(store, node, find_uptime(store, node, at)[0], at))
+    own = [change for part, change in present.items() if part in stack.parts and change.layer in FROM_HOST]
+    sessions = (change for change in present.values() if change.layer == "session")
+    brought = [login for login in sessions if any(-SETTLE_S <= part.ts - login.ts <= SAME_LOGIN_S for part in own)]
+    return [*dict.fromkeys((*brought, *(change for change in own if change.layer in NAMED_ALIKE)))]
+
+
+def list_absent(store: Store, node: str, carriers: list[StorageChange], at: float) -> list[StorageChange] | None:
+    """Return the carriers that have not come since the boot of a node; None if that boot is not in the logs."""
+    booted, _ = find_uptime(store, node, at)
+    come = {(change.layer, change.name) for change in list_storage_changes(store, node, booted, at)}
+    return None if booted == -inf else [change for change in carriers if (change.layer, change.name) not in come]
+
+
+def has_iscsi_resource(cib: Cib | None) -> bool:
+    """Return whether the cluster logs in to a target itself, which a boot then must not do."""
+    return cib is not None and any(resource.agent.endswith(":iscsi") for resource in cib.resources.values())
+
+
+def map_manual_targets(store: Store, node: str) -> dict[str, Line]:
+    """Return the iSCSI targets that no record of a node lets it log in to at boot, each with a line that says so."""
+    manual: dict[str, Line] = {}
+    automatic: set[str] = set()
+    for lines in read_node_outputs(store, node, NODE_RECORDS):
+        pairs = ((proof, *text.partition("=")) for proof, text in lines)
+        record = {key.strip(): (value.strip(), proof) for proof, key, _, value in pairs}
+        startups = [record[key] for key in STARTUP_KEYS if key in record]
+        if "node.name" in record and startups:
+            manual.setdefault(record["node.name"][0], startups[0][1])
+            automatic.update(record["node.name"][0] for value, _ in startups if value != "manual")
+    return {target: proof for target, proof in manual.items() if target not in automatic}
+
+
+def list_boot_starts(store: Store, node: str, at: float) -> list[UnitChange]:
+    """Return the units that the last boot of a node tried to start before a time."""
+    booted, _ = find_uptime(store, node, at)
+    changes = read_unit_changes(store, node, booted, min(booted + BOOT_S, at)) if booted > -inf else ()
+    return [change for change in changes if change.action in ("starting", "started", "finished", "failed")]
+
+
+def select_layer_unit(starts: list[UnitChange], layer: str) -> UnitChange | None:
+    """Return the first start of a unit that brings a layer."""
+    units: dict[str, str] = load_layers()[layer]["units"]
+    own = (start._replace(unit=unit) for start in starts for unit in units if start.name in (unit, units[unit]))
+    return next(own, None)
+
+
+def list_differing_settings(store: Store, node: str, peer: str, stack: Stack) -> Iterator[Setting]:
+    """Yield the settings that decide on a layer of a stack, and that a node does not have as a peer does."""
+    files = [file for file in compare_peer_files(store, node) if peer in file.peers_modified]
+    for name, layer in load_layers().items():
+        for file in files if "files" in layer and stack.list_names(name) else ():
+            lines = (*file.only_here, *file.only_on_peers) if re.match(layer["files"], file.path) else ()
+            keys = ((re.match(layer["settings"], line.text), line) for line in lines)
+            yield from [Setting(name, key[0], file.path, line.proof) for key, line in keys if key][:1]
