@@ -59,7 +59,7 @@ def test_help_lists_the_commands(run):
 
 
 def test_the_manual_and_the_help_name_the_limits(run):
-    text = (ROOT / "docs/use/inputs.md").read_text("utf-8")
+    text = (ROOT / "docs/reference/limits.md").read_text("utf-8")
     files, unpacked = f"{Limits().members:,}", f"{Limits().unpacked >> 30} GiB"
     assert f"| `members` | {files} |" in text
     assert f"| `unpacked` | {unpacked} |" in text

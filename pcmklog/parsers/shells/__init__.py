@@ -1,4 +1,4 @@
-"""Translate what `crm configure show` and `pcs config` print into a CIB; docs/use/inputs.md has the forms and limits.
+"""Translate what `crm configure show` and `pcs config` print into a CIB; see docs/reference/input-formats.md.
 
 `paste` removes what people and their programs put around a listing, `crmsh` and `pcs` read it into a `document`.
 The readers are imported when there is a listing.
