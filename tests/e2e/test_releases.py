@@ -159,7 +159,7 @@ def test_a_script_reads_its_own_tables_beside_the_findings(tmp_path, release):
 @pytest.mark.parametrize("release", WITH_FILES)
 def test_a_fleet_archive_answers_with_all_its_rows(run, tmp_path, release):
     unpack_sample(RELEASES[release].files / "fleet.tar.gz", tmp_path)
-    tables = list_documented_tables("use/fleet.md", "The archive")
+    tables = list_documented_tables("reference/fleet-archive.md", "Tables")
     assert "findings" in tables
     for table in tables:
         with duckdb.connect() as reader:
