@@ -29,6 +29,7 @@ from pcmklog.state.resources.stranded import find_stranded
 from pcmklog.state.resources.tables import (
     NO_SERVICES,
     Outage,
+    date_by_request,
     group_by_service,
     index_services,
     list_outages,
@@ -162,7 +163,7 @@ def find_order_of_stop(store: Store, rows: Sequence[Outage], earlier: Iterable[I
 
     A service that is stopped as soon as another one has stopped shares the order of that one.
     """
-    first = rows[0]
+    first = date_by_request(store, rows[0])
     if find_shutdown(store, first.source, first.began):
         return _find_order_of_shutdown(store, first.source, first.began)
     if change := _find_change(store, first):

@@ -30,7 +30,8 @@ create table outage (
   earliest double,        -- the bounds of `began`; null: the logs give none
   latest double,
   basis varchar,          -- seen (a line dates the begin), assumed (estimated within the bounds)
-  sign varchar,           -- what dates the begin: operation (the request for its stop, a failed start), last words (of
+  sign varchar,           -- what dates the begin: operation (the request for its stop, a failed start), slow stop (the
+                          -- line with which a stop reached the service, seconds after the request), last words (of
                           -- the service), monitor (it failed within an interval before), last line (of its node), no
                           -- response (of its node, by the peers' token timer), fencing, noticed (the loss of its node)
   noticed double,         -- when the cluster found it gone; null where the cluster itself stopped it

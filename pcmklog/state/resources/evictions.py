@@ -11,7 +11,14 @@ from pcmklog.model import Finding, Line
 from pcmklog.state.placement.history import find_input, load_cib
 from pcmklog.state.resources.blocked import find_blockages
 from pcmklog.state.resources.failbacks import was_asked_for
-from pcmklog.state.resources.tables import NO_SERVICES, Outage, group_by_service, list_outages, list_runs
+from pcmklog.state.resources.tables import (
+    NO_SERVICES,
+    Outage,
+    date_by_request,
+    group_by_service,
+    list_outages,
+    list_runs,
+)
 from pcmklog.store import Query, Row, Store, once
 
 if TYPE_CHECKING:
@@ -76,7 +83,7 @@ def _may_evict(change: Row) -> bool:
 def _explain_stop(store: Store, rows: Sequence[Outage], change: Row) -> Eviction | None:
     from pcmklog.state.placement.attributes import blame_attribute, set_attribute  # noqa: PLC0415 - seldom needed
 
-    first, is_new = rows[0], change.old in UNSET
+    first, is_new = date_by_request(store, rows[0]), change.old in UNSET
     since = change.ts - SETTLED_S * is_new
     own = (run for run in list_runs(store) if (run.resource, run.node) == (first.resource, first.source))
     if not any(run.first_seen <= since and first.began - SLACK_S <= (run.until or inf) for run in own):

@@ -7,7 +7,7 @@ from typing import NamedTuple
 
 from pcmklog.state.config.changes import read_changes
 from pcmklog.state.nodes.absences import Absence, read_absences
-from pcmklog.state.resources.tables import Outage, group_by_service, list_outages
+from pcmklog.state.resources.tables import Outage, date_by_request, group_by_service, list_outages
 from pcmklog.store import Store
 
 MIN_OUTAGE_S = 10.0  # a shorter move hurts less than a warning about it
@@ -27,7 +27,7 @@ def find_failbacks(store: Store) -> Iterator[Failback]:
     returned = [one for one in read_absences(store) if one.rejoined is not None]
     outages = [row for row in list_outages(store) if row.form == "primitive"] if returned else []
     for rows in group_by_service(outages):
-        first, ended = rows[0], max(row.ended or 0.0 for row in rows)
+        first, ended = date_by_request(store, rows[0]), max(row.ended or 0.0 for row in rows)
         is_move = all(
             row.cause == "stopped" and row.is_end_seen and row.target not in (None, row.source) for row in rows
         )
@@ -47,6 +47,7 @@ def _has_left(outages: list[Outage], move: Outage, absence: Absence) -> bool:
 
 def was_asked_for(store: Store, move: Outage, ended: float) -> bool:
     """Return whether a change by hand came with a move, or its node left the cluster."""
+    move = date_by_request(store, move)
     nodes = {node.name for node in store.table("node")}  # the CIB that a joining node is sent looks like their change
     changes = (one for one in read_changes(store) if one.by_hand and one.tool not in nodes)
     leaves = (one for one in read_absences(store) if one.node == move.source)

@@ -73,8 +73,10 @@ HANDOVER_S = 1.0  # from the result of a start to the request for one that is or
 PLANNING_S = 60.0  # from the loss of a node to the transition that recovers its resources
 MAX_SEARCHED = 20
 """For so many failed monitors, the latest, the last words of the service are sought: each unpacks logs."""
+MAX_SLOW_STOPS = 50  # the same for the effect of slow stops, of which few unpack logs
 MAX_COPIES = 64  # of a clone: two roles on each of 32 nodes
 MAX_SEARCH_S = 600.0
+SLOW_STOP_S = 3.0  # from the request for a stop to its effect; below that, the request dates the outage
 
 
 Config = dict[str, dict[str, str]]
@@ -447,6 +449,7 @@ def _write(store: Store, services: list[_History]) -> None:
     forms = {row.name: row.form for row in store.rows(FORMS)}
     forms |= {name: "fencing" for name, keys in config.items() if keys.get("class") == "stonith"}
     _date_by_last_words(store, services, config)
+    _date_slow_stops(store, services, config)
     _bound_by_cut_off(store, services)
     done = (row for row in store.table("fencing") if row.outcome in ("succeeded", "confirmed"))
     fencings = TimeIndex(make_row(id=row.id, node=row.target, ts=row.ended) for row in done)
@@ -518,6 +521,23 @@ def _date_by_last_words(store: Store, services: list[_History], config: Config) 
         if line := find_last_words(store, outage.source, names, since, noticed - 1):  # not those of the recovery
             seen = Onset.seen(line.ts, "last words", onset.event, is_coarse=onset.is_coarse or line.ts % 1 == 0)
             outage.onset = seen._replace(noticed=noticed)
+
+
+def _date_slow_stops(store: Store, services: list[_History], config: Config) -> None:
+    """Move the begin of the latest outages by a clean stop to when it reached the service, if that took long."""
+    slow = [
+        (one, one.stopped, service.name)
+        for service in services
+        for one in service.outages
+        if service.name in config and (one.cause, one.onset.sign) == ("stopped", "operation")
+        if one.stopped is not None and one.stopped - one.onset.ts >= SLOW_STOP_S
+    ]
+    for outage, stopped, name in sorted(slow, key=lambda found: -found[1])[:MAX_SLOW_STOPS]:
+        from pcmklog.state.resources.slow_stops import find_stop_effect  # noqa: PLC0415 - only where a stop was slow
+
+        effect = find_stop_effect(store, name, config[name], outage.source, (outage.onset.ts, stopped))
+        if effect is not None and effect - outage.onset.ts >= SLOW_STOP_S:
+            outage.onset = outage.onset.no_earlier_than(effect)._replace(sign="slow stop")
 
 
 def _bound_by_cut_off(store: Store, services: list[_History]) -> None:

@@ -97,6 +97,21 @@ def list_outages(store: Store) -> list[Outage]:
     return [*map(Outage._make, store.table("outage"))]
 
 
+def date_by_request(store: Store, outage: Outage) -> Outage:
+    """Return an outage as if it began with the request for its stop: its reason is to be sought at that time."""
+    if outage.sign != "slow stop" or outage.began_event is None:
+        return outage
+    return outage._replace(began=_load_stop_requests(store)[outage.began_event] or outage.began)
+
+
+@once
+def _load_stop_requests(store: Store) -> dict[int, float | None]:
+    numbers = [
+        row.began_event for row in list_outages(store) if row.sign == "slow stop" and row.began_event is not None
+    ]
+    return {number: event.ts for number, event in store.known(numbers).items()}
+
+
 def group_by_service(outages: Iterable[Outage]) -> list[list[Outage]]:
     """Return the outages of each time that a service was down, in order of time; a group is one service."""
     groups: list[list[Outage]] = []

@@ -1,0 +1,27 @@
+"""Find when a slow stop reached its service: on a busy node, that runs on for a while after the request."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+from pcmklog.state.host.boots.units import read_unit_changes
+from pcmklog.state.host.logs.lines import read_lines
+from pcmklog.store import Store
+
+ADDRESS_FOUND = "IP status = ok"
+"""What `ip_stop` of the agent IPaddr2 logs before it removes an address that is still there."""
+
+
+def find_stop_effect(
+    store: Store, resource: str, agent: Mapping[str, str], node: str, span: tuple[float, float]
+) -> float | None:
+    """Return until when in the `span` of its stop a resource was untouched; `agent` has its class and type."""
+    name = agent.get("type", "")
+    if agent.get("class") in ("systemd", "service"):
+        own = (one for one in read_unit_changes(store, node, *span) if one.unit in (name, f"{name}.service"))
+        first = next(own, None)
+        return first.ts if first and first.action == "stopping" else None
+    if name == "IPaddr2":
+        lines = (one for one in read_lines(store, node, *span) if one.program.lower() == f"{name}({resource})".lower())
+        return max((one.ts for one in lines if one.node == node and ADDRESS_FOUND in one.message), default=None)
+    return None
