@@ -3,15 +3,16 @@
 from __future__ import annotations
 
 from bisect import bisect_left, bisect_right
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from math import inf
 from operator import attrgetter
 from typing import NamedTuple
 
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import add_columns, coalesce, group_rows, make_row
-from pcmklog.model import Finding
+from pcmklog.model import GRAVE, Finding
 from pcmklog.parsers.resource_names import strip_instance
+from pcmklog.rules.engine.causes import load_graph
 from pcmklog.state.resources.places import find_places
 from pcmklog.state.resources.tables import NO_SERVICES, Outage, group_by_service
 from pcmklog.store import Row, Store
@@ -40,7 +41,8 @@ def assign_outages(
 
     An outage that a fault began belongs to the incident that hit its node or resource at that moment, or else to the
     latest that had begun.  Any outage, also one that began with a clean stop, belongs to an incident whose findings
-    name its resource, and so do those of the rest of its group.
+    name its resource, and so do those of the rest of its group.  An incident without any gets those in whose stop the
+    machine had a fault.
     """
     deleted = {name for group in groups for one in group if one.variant.startswith("deleted") for name in one.resources}
     outages = [row for row in outages if row.cause != "removed" or row.resource in deleted]
@@ -68,10 +70,21 @@ def assign_outages(
             for row in later:
                 sooner = _select(by_group[row.parent], since, until) if row.parent and row not in timed else ()
                 own.update((row, None) for other in sooner if other not in timed and _overlap(row, other))
+        own.update(dict.fromkeys(() if own else _list_disturbed_stops(outages, findings)))
         for row in [row for row in own if row.parent]:
             near = _select(by_group[row.parent], row.began - AFTER_S, coalesce(row.stopped, row.latest) + AFTER_S)
             own.update((other, None) for other in near if other.cause == "stopped" and _overlap(row, other))
     return [tuple(sorted(own, key=lambda row: (row.began, row.resource, row.role))) for own in found]
+
+
+def _list_disturbed_stops(outages: Sequence[Row], findings: Iterable[Finding]) -> Iterator[Row]:
+    """Yield the outages of the moves whose stop was under way on a machine when that had a fault."""
+    for fault in findings:
+        if fault.at is not None and fault.severity in GRAVE and fault.code in load_graph().of_machine:
+            for row in _select(outages, fault.at - AFTER_S, fault.at):
+                is_move = row.cause == "stopped" and coalesce(row.ended, inf) <= fault.at + AFTER_S
+                if is_move and row.source == fault.node and fault.at <= coalesce(row.stopped, -inf):
+                    yield row
 
 
 def select_shut_down(store: Store, outages: Sequence[Row]) -> list[Row]:

@@ -30,7 +30,17 @@ def describe_harm_and_cause(report: IncidentReport) -> str:
     finding, is_trigger = report.headline.finding, report.diagnosis and report.diagnosis.is_trigger
     if finding.code in load_graph().halting and not (report.outages or is_trigger or finding.names_end):
         return f"{describe_effect([finding, *report.headline.also_on])} because {because}."
+    if _is_fault_in_move(report) and (harm := describe_harm(report.outages, report.state)):
+        return f"{harm} During the stop, {describe_effect([finding])} because {because}."
     return describe_harm(report.outages, report.state, because)
+
+
+def _is_fault_in_move(report: IncidentReport) -> bool:
+    """Return whether a machine failed while its services were being stopped anyway: it did not take them down."""
+    fault, rows = report.headline.finding, [claim.outage for claim in report.outages]
+    if fault.code not in load_graph().of_machine or fault.at is None:
+        return False
+    return all(row.cause == "stopped" and row.began <= fault.at <= (row.stopped or 0.0) for row in rows)
 
 
 def name_cause(claim: AnyClaim) -> str:

@@ -2,7 +2,7 @@
 
 ## What it finds
 A file system that its agent could unmount only after 20 seconds or more of attempts. A stop that failed is reported as
-RSC801.
+RSC801. It is an error if the wait prolonged the outage of a move or a restart.
 
 ## Why it matters
 The services on the file system have stopped by then, and no other node can start them. If the wait outlasts the stop
@@ -20,8 +20,11 @@ from collections.abc import Iterator
 
 from pcmklog.model import Finding
 from pcmklog.rule import rule
+from pcmklog.state.resources.tables import list_outages
 from pcmklog.store import Store
 from pcmklog.words import clock, duration
+
+MOVE_S = 120.0  # a start that follows the unmount so soon has waited for it
 
 
 @rule("ORD115", "unmount-held", "warning", reads=("agent.unmounted",))
@@ -38,4 +41,11 @@ def unmount_held(store: Store) -> Iterator[Finding]:
             evidence=held.events,
             resources=(held.resource,),
             operation="stop",
+            severity="error" if _has_delayed_start(store, held.resource, held.ended) else None,
         )
+
+
+def _has_delayed_start(store: Store, resource: str, unmounted: float) -> bool:
+    """Return whether the file system was mounted nowhere else, and was needed again at once."""
+    own = (row for row in list_outages(store) if row.resource == resource and not row.is_partial)
+    return any(row.ended is not None and row.began <= unmounted <= row.ended <= unmounted + MOVE_S for row in own)
