@@ -53,7 +53,7 @@ class IncidentReport:
 
     `findings` are its own, in the order of telling.  `nearby` is a first fault that is not shown to have led to the
     headline, with its own cause.  `prolonging` is the finding that the cause is about where that is not the root: what
-    kept a service from being recovered.  `next_step` is the most important of the steps.
+    kept a service from being recovered.  `next_step` is the most important of the steps, but never a stopgap.
     `diagnosis` is None where no cause was sought.
     """
 

@@ -6,11 +6,13 @@ from collections.abc import Iterator, Mapping, Sequence
 from math import inf
 from typing import TYPE_CHECKING, NamedTuple
 
+from pcmklog.incidents.claims.concluded import ParameterChanged
+from pcmklog.incidents.downtime import is_lasting
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.placement.history import find_input, load_placement
 from pcmklog.state.resources.outside.strays import list_strays
-from pcmklog.store import Store, once
+from pcmklog.store import Row, Store, once
 from pcmklog.words import listing
 
 if TYPE_CHECKING:
@@ -18,6 +20,7 @@ if TYPE_CHECKING:
 
 STOP_STRAY = "<unit> was started on <node> outside the cluster, which runs <resource> elsewhere. Stop it:\n@stop-stray"
 BARRED = "Failures bar <resource> from <barred>. Once their cause is gone, clear them:\n"
+WAY_BACK = "The quickest way back is <node>, where <service> last ran, if it can still run there."
 CLEAN_UP, CLEAN_UP_ON_NODE, CLEAR_MOVES = "@clean-up", "@clean-up-on-node", "@clear-moves"
 FAILED = ("fail-count", "hard-error", "fatal-error")
 SWITCHED_OFF = ("standby", "maintenance", "unmanaged", "target-role", "stop-all")
@@ -36,6 +39,56 @@ class Harm(NamedTuple):
 def list_stray_copies(store: Store, report: IncidentReport) -> Iterator[Harm]:
     """Yield the copies of the incident's services that run outside the cluster."""
     return (Harm(STOP_STRAY, stray._asdict()) for stray in list_strays(store, _list_resources(report)))
+
+
+def has_replication_gap(store: Store, report: IncidentReport) -> bool:
+    """Return whether the incident is about a replication that is still off."""
+    if not store.has("drbd.connection"):
+        return False
+    from pcmklog.state.replication.gaps import list_gaps  # noqa: PLC0415 - only a bundle with DRBD needs it
+
+    proofs = {proof for one in report.findings if one.severity != "info" for proof in one.evidence}
+    return any(line.event.id in proofs for gap in list_gaps(store) if gap.ended is None for line in gap.lines)
+
+
+def list_ways_back(store: Store, report: IncidentReport) -> Iterator[Harm]:
+    """Yield the standby or ban that alone keeps a service from its last node, while it fails to start elsewhere.
+
+    There is none after a failed stop, which may block all starts, or with a wrong parameter, which all nodes share.
+    """
+    failures = [one for one in report.findings if one.resources and one.severity != "info"]
+    if any(one.operation == "stop" for one in failures) or any(isinstance(c, ParameterChanged) for c in report.cause):
+        return
+    starts = {(strip_instance(one.resources[0]), one.node) for one in failures if one.operation == "start"}
+    down = [row for row in report.incident.outages if is_lasting(row) and row.role == "started"]
+    for row in down:
+        nodes = {node for name, node in starts if name == row.resource}
+        if nodes and row.source not in nodes and _has_run_well(store, row) and (last := _load_last_placement(store)):
+            service = row.parent or row.resource
+            members = [one.resource for one in down if (one.parent or one.resource) == service]
+            for harm in _list_settings(last, _find_only_barrier(last, members, row.source)):
+                values = {**harm.values, "node": row.source, "service": service}
+                yield harm._replace(step=f"{WAY_BACK} {harm.step}", values=values)
+
+
+def _has_run_well(store: Store, outage: Row) -> bool:
+    """Return whether the last run of a resource on the node that it left ended with a clean stop."""
+    runs = [one for one in store.table("resource_run") if (one.resource, one.node) == (outage.resource, outage.source)]
+    return bool(runs) and max(runs, key=lambda one: one.first_seen).ending == "stopped"
+
+
+def _find_only_barrier(placement: Placement, resources: Sequence[str], node: str) -> list[Reason]:
+    """Return the standby or ban that somebody has set, if nothing else keeps the resources from a node."""
+    from pcmklog.state.placement.owners import is_agent_standby  # noqa: PLC0415 - only a bundle with a CIB needs it
+
+    if node not in placement.cib.nodes or is_agent_standby(placement.cib.nodes[node]):
+        return []
+    reasons = (one for name in resources if name in placement.resources for one in placement.chain(name, node=node))
+    roots = {one.identity: one for one in reasons if not one.after and one.node in (node, None)}
+    is_alone = len(roots) == 1 and placement.nodes[node].is_online
+    return [
+        one for one in roots.values() if is_alone and (one.kind == "ban" or (one.kind == "standby" and not one.subject))
+    ]
 
 
 def list_barriers(store: Store, report: IncidentReport) -> Iterator[Harm]:

@@ -12,11 +12,12 @@ from pcmklog.incidents.claims.observed import NodeEndState
 from pcmklog.incidents.diagnosis.catalogue import FENCE_DEVICE, Remedy
 from pcmklog.incidents.diagnosis.result import Diagnosis
 from pcmklog.incidents.diagnosis.ruled_out import has_kernel_log, has_system_log
+from pcmklog.incidents.end_states import find_fenced_off
 from pcmklog.incidents.failures.obstacles import has_own_log
 from pcmklog.incidents.failures.subjects import BLOCKING, Subject, describe_subject, is_operation, load_results
 from pcmklog.incidents.impact import get_impact
 from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.incidents.lasting_harms import Harm, list_barriers, list_stray_copies
+from pcmklog.incidents.lasting_harms import Harm, has_replication_gap, list_barriers, list_stray_copies, list_ways_back
 from pcmklog.incidents.lessons import find_lesson
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import GRAVE, KNOWN_LINE, AdviceStep, Finding
@@ -63,6 +64,7 @@ ALLOW = "Then clear the failure, so that <node> may run it again:\n@clean-up-on-
 CLEAR_MOVE = "The move has left the constraint <constraint>; remove it when all is well:\n@clear-moves resource=<moved>"
 START_IF_AWAY = "Start the cluster on <node>, which has not rejoined in these logs:\n@start-cluster"
 POWER_ON = f"If <node> is off, power it on. {START_IF_AWAY}"
+STILL_OFF = "<node> was fenced (<action>) and has not come back; it has to be powered on for commands there."
 VERIFY = "See that all nodes are online and all services run:\n@show-status"
 START_PACEMAKER = "Start Pacemaker on <node>, once the reason for which it ended is gone:\n@start-pacemaker"
 STARTS = frozenset(
@@ -88,6 +90,7 @@ class Action(NamedTuple):
     step: AdviceStep
     nodes: tuple[str | None, ...] = ()
     restores: bool = True
+    is_stopgap: bool = False  # it repairs nothing
 
 
 def choose_most_urgent(headline: Finding, root: Finding) -> Finding:
@@ -110,16 +113,18 @@ def add_actions(store: Store, report: IncidentReport) -> IncidentReport:
             is_first = finding.variant in causes.load_graph().stuck and not _has_reason(report)
             frees = get_impact(finding.code).blocks_recovery or bool(finding.resources)  # else it is for the next time
             actions.insert(
-                0 if is_first else len(actions), Action(whole, restores=(frees or is_first) and not _is_over(report))
+                0 if is_first else len(actions),
+                Action(whole, restores=(frees or is_first) and not _is_over(store, report)),
             )
     actions += islice(_advise_separate_faults(report), 1) if report.diagnosis and is_excerpt(store) else ()
     actions += _list_boot_settings(store, report, [one.step for one in actions])
-    actions = _make_whole(store, report, actions)
+    actions = _make_whole(store, report, [*_mention_power(store, report, actions)])
     now, fix = (dict.fromkeys(one.step for one in actions if one.restores is wanted) for wanted in (True, False))
     asked = report.diagnosis.tests if report.diagnosis else ()
     tests = ((claim, _render(store, report.root, test.step, test.values)) for claim, test in asked if test.step)
     report = replace(report, tests=tuple((claim, step) for claim, step in tests if step))
-    return replace(report, next_step=actions[0].step if actions else None, now=tuple(now), fix=tuple(fix))
+    first = next((one.step for one in actions if not one.is_stopgap), None)
+    return replace(report, next_step=first, now=tuple(now), fix=tuple(fix))
 
 
 def _advise_separate_faults(report: IncidentReport) -> Iterator[Action]:
@@ -131,17 +136,32 @@ def _advise_separate_faults(report: IncidentReport) -> Iterator[Action]:
             yield Action(step, restores=False)
 
 
+def _mention_power(store: Store, report: IncidentReport, actions: Iterable[Action]) -> Iterator[Action]:
+    """Yield the actions; the first with a command for a node that is still off says so."""
+    off, table = find_fenced_off(store) if report.diagnosis else {}, load_commands()
+    for action in actions:
+        step, node = action.step, next(iter(action.nodes), None) or ""
+        if node in off and any(
+            name not in table or table[name].default.on in ("node", "each") for name in step.commands
+        ):
+            note = _render(store, report.root, STILL_OFF, {"node": node, "action": off.pop(node)})
+            step = step._replace(text=f"{note.text} {step.text}") if note else step
+        yield action._replace(step=step)
+
+
 def _make_whole(store: Store, report: IncidentReport, chosen: Sequence[Action]) -> list[Action]:
     """Return the actions with those that they leave to do: stop strays, start nodes, lift barriers, and verify.
 
-    A stray copy is stopped before any cleanup, whose probe would find it and restart the service.
+    What brings a service back without a repair comes first, unless a stray copy of it runs.
+    That is stopped before any cleanup, whose probe would find it and restart the service.
     """
     strays = _undo_harms(store, report, list_stray_copies(store, report), chosen)
-    barriers = _undo_harms(store, report, list_barriers(store, report), chosen)
+    ways_back = [] if strays else _undo_harms(store, report, list_ways_back(store, report), chosen)
+    barriers = _undo_harms(store, report, list_barriers(store, report), [*ways_back, *chosen])
     place = next((at for at, one in enumerate(chosen) if CLEAN_UPS.intersection(one.step.commands)), len(chosen))
     if place < len(chosen) and chosen[place].restores:
         strays = [one._replace(restores=True) for one in strays]
-    actions = [*chosen[:place], *strays, *chosen[place:]]
+    actions = [*(one._replace(is_stopgap=True) for one in ways_back), *chosen[:place], *strays, *chosen[place:]]
     lacking = (one for one in report.findings if one.variant in LACKS_VOTE and one.severity == "error")
     if not any(one.step.commands[:1] in QDEVICE_STARTS for one in actions):
         actions += [Action(step) for one in lacking if (step := find_first_safe_step(one.steps))][:1]
@@ -150,8 +170,8 @@ def _make_whole(store: Store, report: IncidentReport, chosen: Sequence[Action]) 
     away = [one for one in absent if one.state.state != "separated" and one.name not in started]
     actions += (Action(step) for node in away[:MAX_STARTED_NODES] if (step := _advise_start(store, node)))
     closing = [*barriers]
-    if (strays or barriers) and (step := _render(store, report.root, VERIFY, {})):
-        closing.append(Action(step, restores=not _is_over(report)))
+    if (strays or ways_back or barriers) and (step := _render(store, report.root, VERIFY, {})):
+        closing.append(Action(step, restores=not _is_over(store, report)))
     return [*actions, *closing]
 
 
@@ -163,7 +183,7 @@ def _undo_harms(store: Store, report: IncidentReport, harms: Iterable[Harm], cho
         templates = (harm.step, *(f"Or:\n{reference}" for reference in harm.equivalents))
         step, *others = (_render(store, report.root, text, harm.values) for text in templates)
         if step and not any(one and one.commands and given.issuperset(one.command_lines) for one in (step, *others)):
-            actions.append(Action(step, restores=not _is_over(report)))
+            actions.append(Action(step, restores=not _is_over(store, report)))
             given.update(step.command_lines)
     return actions
 
@@ -180,11 +200,11 @@ def _choose_actions(store: Store, report: IncidentReport) -> Iterator[Action]:
     own: list[Action] = []
     if first is not root or not remedies:
         subject = describe_subject(store, first) if report.diagnosis else None
-        step = _advise_without_cause(store, first, subject, is_over=_is_over(report))
+        step = _advise_without_cause(store, first, subject, is_over=_is_over(store, report))
         step = step or find_first_safe_step(report.root.steps)
         if step and not (additions and is_excerpt(store) and _repeats(first, step, additions)):
             has_cause = bool(diagnosis.select("cause")) or causes.is_setting(first)
-            own = [Action(step, (first.node, *first.nodes), restores=not (has_cause and _is_over(report)))]
+            own = [Action(step, (first.node, *first.nodes), restores=not (has_cause and _is_over(store, report)))]
     is_only_search = all(_only_runs(one.step, _list_reading_commands()) for one in own)
     yield from (*additions, *own) if is_only_search else (*own, *additions)
     yield from remedies
@@ -232,10 +252,11 @@ def _has_booted(store: Store, node: str, since: float) -> bool:
     return any(row.node == node and row.ts > since for row in store.table("boot"))
 
 
-def _is_over(report: IncidentReport) -> bool:
+def _is_over(store: Store, report: IncidentReport) -> bool:
     """Return whether the logs show that all that the incident hit is well again."""
     is_known = bool(report.state) or report.incident.recovered is not None
     is_short = any(isinstance(claim, NodeUnavailable) and claim.away.is_lasting for claim in report.cause)
+    is_short = is_short or (report.diagnosis is not None and has_replication_gap(store, report))
     return is_known and not (is_short or report.incident.is_open) and all(claim.is_well for claim in report.state)
 
 
@@ -252,7 +273,7 @@ def _apply_remedy(store: Store, report: IncidentReport, remedy: Remedy) -> Itera
     The resource of a failure may have failed again, and on other nodes.
     """
     finding, steps, values = remedy.failure or report.root, [remedy.step], dict(remedy.values)
-    restores = remedy.restores and not _is_over(report)
+    restores = remedy.restores and not _is_over(store, report)
     if remedy.failure is not None:
         if not remedy.is_specific and not _only_runs(find_first_safe_step(finding.steps), SYSTEM_LOG):
             return  # the rule's advice says more

@@ -12,7 +12,7 @@ STEPS = {
     "r1_01_lost_brace": ["Correct what the error names", "systemctl start corosync pacemaker"],
     "r1_03_arbiter_gone": ["systemctl enable --now corosync-qnetd"],
     "r1_06_stopped_by_hand": ["Only if the cluster has not moved", "--cleanup -r proxy-squid -N px-east", "crm_mon"],
-    "r1_08_removed_keyword": ["line 2 of /etc/haproxy/haproxy.cfg", "resource cleanup", "crm node online lb1"],
+    "r1_08_removed_keyword": ["crm node online lb1", "line 2 of /etc/haproxy/haproxy.cfg", "resource cleanup"],
 }
 
 

@@ -107,6 +107,13 @@ def _is_planned_work(report: Report) -> bool:
     return told["mood"] == "healthy" and bool(told["planned"]) and not (has_more or facts.is_excerpt(report))
 
 
+def _is_first_urgent(report: Report) -> bool:
+    """Return whether the first incident lasts, while all others are over, not critical, and took no service down."""
+    rows = facts.get_rows(report, "incidents")
+    has_rival = any(one.get("open") or one.get("services") or one.get("severity") == "critical" for one in rows[1:])
+    return bool(rows and rows[0].get("open")) and not has_rival
+
+
 def _choose_full(screen: _Screen) -> list[LineBlock]:
     blocks = [*screen.write_blocks()]
     chosen = _choose(blocks, HEIGHT)
@@ -155,6 +162,7 @@ class _Screen:
         self.postmortem: Postmortem = report["postmortem"]
         self.by_id = {finding.get("id"): finding for finding in facts.get_rows(report, "findings")}
         self.first_request: LineBlock | None = None
+        self.is_first_urgent = _is_first_urgent(report)
         self.below_label = INDENT + " " * LABEL_WIDTH * (width >= 2 * NARROWEST)
 
     def write_blocks(self) -> Iterator[LineBlock]:
@@ -262,6 +270,8 @@ class _Screen:
         for part, label, *ranks in PARTS:
             if (rank := ranks[0 if is_alone else 1 if is_first else 2]) is None:
                 continue
+            if self.is_first_urgent and not is_alone:
+                rank = max(rank, THIRD) if not is_first else FIRST if part == "state" else rank
             entries, before = select_entries(incident, part), title
             if part in ("state", "ruled_out") and entries:  # short sentences, as one paragraph
                 entries = [{**entries[0], "text": " ".join(entry["text"] for entry in entries)}]
@@ -285,7 +295,7 @@ class _Screen:
                 lines = self._write_entry("" if at else label, entry, remark, has_place=entry is quoted)
                 later = THIRD if is_first else FOURTH
                 is_main = at < main.get(part, len(entries))
-                leader = title if is_main and part == "cause" and not is_first else None
+                leader = title if is_main and part == "cause" and not (is_first or self.is_first_urgent) else None
                 yield (before := LineBlock(rank if is_main else later, lines, before, leader))
                 if is_first and part in QUOTING and entry["finding"]:
                     yield from (LineBlock(THIRD, self._write_log_line(line), before) for line in entry["lines"])
@@ -304,14 +314,16 @@ class _Screen:
                 )
 
     def _write_steps(self, incident: Incident, title: LineBlock, *, is_first: bool) -> Iterator[LineBlock]:
-        """Yield Now, Fix and Prevent; no incident is shown without its first step."""
-        leader: LineBlock | None = title
+        """Yield Now, Fix and Prevent; an incident comes with its first step, unless it yields to an urgent one."""
+        leader = title if is_first or not self.is_first_urgent else None
         for label, steps in (("Now", incident["now"]), ("Fix", incident["fix"])):
             before = title
             for at, step in enumerate(steps):
                 lines = self._write_step(self._label("Also" if at else label), step, self.below_label)
                 yields_to_fix = at > 1 and label == "Now" and incident["fix"]
                 rank = ALWAYS if leader else FOURTH if not is_first else THIRD if yields_to_fix else SECOND
+                if is_first and self.is_first_urgent and (label, at) == ("Now", 1):
+                    rank = FIRST
                 yield (before := LineBlock(rank, lines, before, leader, is_step=True))
                 leader = None
         for text in incident["prevention"][:1]:
