@@ -89,6 +89,7 @@ TRANSFORMS = (
     _define(UNWRAP, 11, "journal-verbose", "journal.verbose", check.contains(b" [s=")),
     _define(UNWRAP, 12, "journal-json", "journal.json_lines", check.contains(b'"__REALTIME_TIMESTAMP"')),
     _define(UNWRAP, 13, "journal-pretty", "journal.json_pretty", check.contains(b'"__REALTIME_TIMESTAMP"')),
+    _define(UNWRAP, 16, "dlm-log", "pasted.dlm_log", lambda head: head[16:28].partition(b" ")[0].isdigit()),
     _define(UNWRAP, 17, "comma-header", "exports.comma_header", check.contains(b"]:, ")),
     _define(UNWRAP, 18, "source-column", "exports.source_column", check.contains(b"_index:"),
             FROM_MODULE, sampled=True),
