@@ -4,7 +4,8 @@
 Nodes that formed separate memberships although none of them had been shut down, according to the logs of both sides.
 If no log shows the partition itself, members that came back with their old state do (`rejoined the cluster with
 existing state`, `appears to be online even though we think it is dead`), or status output of two nodes that each show
-the other one as offline. A member that died is MEM407.
+the other one as offline. A member that died is MEM407. A node that was paused and rejoined as it woke is MEM405; if
+it first formed a membership of its own, the split is reported here, without blaming the network.
 
 ## Why it matters
 Both sides may run the same resources and damage their data unless fencing works: each assumes that the other is dead.
@@ -27,7 +28,7 @@ In a two-node cluster both keep quorum, so only fencing decides.
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import make_row
@@ -35,6 +36,7 @@ from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
 from pcmklog.state.episodes import group_episodes
 from pcmklog.state.membership.member_losses import MemberLoss, find_partitions, list_unexpected_losses
+from pcmklog.state.nodes.ends.pauses import find_pauses
 from pcmklog.state.status.status_facts import Stated, are_simultaneous, list_status_facts
 from pcmklog.store import Store
 from pcmklog.words import clock, listing
@@ -59,14 +61,23 @@ def partition(store: Store) -> Iterator[Finding]:
         first, last = group[0].ts, group[-1].ts
         nodes = tuple(sorted({loss.observer for loss in group} | {loss.peer for loss in group}))
         sides = _sides(group, nodes)
+        alone = [side[0] for side in sides if len(side) == 1]
+        paused = _find_paused(store, alone, first, last)
+        what = f"After a pause of Corosync on {paused}, the membership split" if paused else "Network partition"
         yield Finding(
             None,
-            f"Network partition at {clock(first)}: {' and '.join(_set(side) for side in sides)} carried on separately.",
+            f"{what} at {clock(first)}: {' and '.join(_set(side) for side in sides)} carried on separately.",
             at=first,
             until=last if last - first > 1 else None,
             evidence=tuple(dict.fromkeys(event for loss in group for event in loss.events)),
             nodes=nodes,
+            variant="after-pause" if paused else "",
         )
+
+
+def _find_paused(store: Store, nodes: Collection[str], lost: float, back: float) -> str | None:
+    """Return the one of these nodes whose pause kept them apart for that time."""
+    return next((one.node for one in find_pauses(store) if one.node in nodes and one.explains(lost, back)), None)
 
 
 def _unnoticed(store: Store) -> Iterator[Finding]:
@@ -88,6 +99,10 @@ def _unnoticed(store: Store) -> Iterator[Finding]:
         peers = listing(names) or "A member"
         lost = [loss for loss in list_unexpected_losses(store) if loss.observer == node and loss.peer in names]
         before = max((loss for loss in lost if loss.ts < (first.ts or 0.0)), key=lambda loss: loss.ts, default=None)
+        if before and _find_paused(store, (node, before.peer), before.ts, first.ts or 0.0):
+            continue
+        if before and before.back <= before.ts:  # it noticed the loss only as they met again
+            before = None
         rejoined = any(event.kind != "node.undead" for event in told)
         split = " (split brain)" if rejoined else ""
         yield Finding(

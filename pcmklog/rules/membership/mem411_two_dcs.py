@@ -60,6 +60,9 @@ def two_dcs(store: Store) -> Iterator[Finding]:
             continue
         if any(first <= begin <= last for first, last in apart) or not _one_ring(store, nodes, end):
             continue
+        begin = _date_merge(store, nodes, begin, end)
+        if end - begin < HELD:
+            continue
         told.add(frozenset(nodes))
         yield Finding(
             None,
@@ -113,6 +116,12 @@ def _end(ends: list[Row], taken: Event) -> float:
     ts = taken.ts or 0.0
     after = islice(ends, bisect_left(ends, ts, key=lambda row: row.ts), None)
     return next((row.ts for row in after if row.ts > ts or not row.anew), ts)
+
+
+def _date_merge(store: Store, nodes: list[str], begin: float, end: float) -> float:
+    """Return the first moment of a time range at which both were in one membership."""
+    formed = (event.ts for node in nodes for event in _group_rings(store).get(node, ()) if begin < event.ts <= end)
+    return next((float(ts) for ts in (begin, *sorted(formed)) if _one_ring(store, nodes, ts)), end)
 
 
 def _one_ring(store: Store, nodes: list[str], ts: float) -> bool:

@@ -26,6 +26,8 @@ Extent = Literal["machine", "all-silent", "corosync-alone", ""]
 EPISODE_S = 60.0
 GROWING = 3  # pauses in a row that are one pause counted up
 THRESHOLD_SHARE, LOOK_SHARE = 0.8, 1 / 3  # of the token timeout
+REFORM_SHARE = 2.2  # ... in which a new membership forms: that timeout and the default one of consensus
+RELINK_S = 30.0  # in which a node that woke has its links again
 SLACK_S = 2.0  # by which a line may be logged late
 USUAL_S = 600.0  # before a pause, which show how quiet the node is
 RARE_SHARE = 0.1  # of that time, which silences as long as the pause may take up
@@ -47,6 +49,13 @@ class Pause(NamedTuple):
     def is_short(self) -> bool:
         """Whether it is known to be shorter than the token timeout, so that no node is dropped for it."""
         return self.token_s is not None and self.seconds < self.token_s
+
+    def explains(self, lost: float, back: float) -> bool:
+        """Return whether it accounts for a time in which the node and its peers were no members of each other."""
+        if self.ended is None or self.token_s is None or self.is_short:
+            return False
+        timed_out, reformed = self.ended - self.seconds + self.token_s, self.ended + REFORM_SHARE * self.token_s
+        return timed_out - SLACK_S <= lost <= reformed + SLACK_S and back <= reformed + RELINK_S
 
 
 @once
