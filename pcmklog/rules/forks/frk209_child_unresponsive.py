@@ -51,7 +51,7 @@ def child_unresponsive(store: Store) -> Iterator[Finding]:
         if event.node is not None and event.ts is not None:
             kept[event.node, daemons.get_role(event.fields.get("child", ""))].append((event.ts, event))
     for (node, role), events in kept.items():
-        for group in map(_drop_earlier_process, group_episodes(events, EPISODE)):
+        for group in map(_drop_other_processes, group_episodes(events, EPISODE)):
             kills = [event for event in group if event.kind == KILLED]
             tries = max((parse_leading_number(event.fields.get("tries")) or 1) for event in group)
             if (not kills and tries < 2) or _in_a_loop(store, node, role, group):
@@ -75,8 +75,13 @@ def child_unresponsive(store: Store) -> Iterator[Finding]:
             )
 
 
-def _drop_earlier_process(group: list[Event]) -> list[Event]:
-    """Return an episode without the single tries that an earlier process missed, as one does while it exits."""
+def _drop_other_processes(group: list[Event]) -> list[Event]:
+    """Return an episode without the single tries of the processes before and after those that hung."""
+    return _drop_leading_tries(_drop_leading_tries(group)[::-1])[::-1]
+
+
+def _drop_leading_tries(group: list[Event]) -> list[Event]:
+    """Drop the leading single tries that another process missed, as one does while it starts or exits."""
     pid = next((one.fields.get("pid") for one in group if one.fields.get("tries") != "1"), None)
     return [*dropwhile(lambda one: pid is not None and one.fields.get("pid") != pid, group)]
 
