@@ -6,7 +6,8 @@ one node are one finding; cluster daemons are named first. Another program that 
 group is a warning: the node itself had memory left. Where no cluster daemon was killed and the node's cluster logs
 have no fault around that time, it is only information.
 Where the logs have the kernel's table of tasks, the program that used the memory up is named: a scheduled job that
-held a tenth of it, or else the largest program if it held 30 %.
+held a tenth of it, or else the largest program if it held 30 %. The shares are resident pages, of the usable memory:
+the RAM without what the kernel has reserved.
 
 ## Why it matters
 If a cluster daemon was killed, the node may be fenced or its services are recovered elsewhere. Even if another

@@ -34,7 +34,7 @@ CHILD_PIDS, NAMED_PIDS = 20, 1000  # after that of a job, which its child has; a
 
 
 class Task(NamedTuple):
-    """A row of the table; `share` is its resident part of the node's memory."""
+    """A row of the table; `share` is its resident part of the usable memory, which is the RAM that is not reserved."""
 
     program: str
     pid: int
