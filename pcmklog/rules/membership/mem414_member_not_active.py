@@ -8,7 +8,8 @@ an error.
 
 From logs, as a warning: a node that was rebooted in order and has not started the cluster after a minute, and the only
 spare node if it has been stopped or in standby for ten minutes when the logs end; and the maintenance mode of the whole
-cluster, if the logs show it set and not ended.
+cluster, if the logs show it set and not ended. That is only information if RSC810 reports a service that is still down
+because of it.
 
 ## Why it matters
 The cluster runs no resources there, so after another failure there may be no node left to run them. In maintenance mode
@@ -37,6 +38,7 @@ from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.state.config.properties import find_change, is_on
 from pcmklog.state.nodes.left_out import LeftOut, find_left_out
+from pcmklog.state.resources.outside.units import find_unmanaged_deaths
 from pcmklog.state.status.status_facts import Stated, has_dated_logs, list_status_facts
 from pcmklog.store import Store
 from pcmklog.words import clock
@@ -128,11 +130,16 @@ def _report_maintenance(store: Store) -> Finding | None:
         title,
         at=change.ts,
         evidence=(change.proof,),
-        severity="warning",
+        severity="info" if _keeps_service_down(store, change.ts) else "warning",
         explanation="A service may have died since: the status still shows what ran when the maintenance began.",
         advice=END_MAINTENANCE,
         variant="in-maintenance",
     )
+
+
+def _keeps_service_down(store: Store, since: float) -> bool:
+    """Return whether a service died in the maintenance mode and is still down, which is the incident then."""
+    return any(one.failed.ts >= since and one.holds and not one.restart for one in find_unmanaged_deaths(store))
 
 
 def _report_left_out(one: LeftOut) -> Finding:
