@@ -17,11 +17,13 @@ from pcmklog.state.host.logs.reset_marks import find_reset_mark
 from pcmklog.state.nodes.absences import find_absence
 from pcmklog.state.nodes.node_losses import find_node_losses
 from pcmklog.state.nodes.run_index import index_starts
+from pcmklog.state.onset import Onset
 from pcmklog.state.sequences.daemon_run import read_runs
 from pcmklog.store import Row, Store, once
 from pcmklog.words import clock
 
 OUTSIDE = ("systemd", "kernel", "syslog", "journal", "time", "init_script", "", *daemons.BYSTANDERS)
+EARLY = ("kernel", "storage")  # which log in a boot before syslog has started
 PARENTS = ("messaging", "mcp", "remote")
 BOOTING = 120.0  # seconds before a boot in which the kernel may speak of that already
 EARLY_LINES_S = 10.0  # by which syslog may have other lines of a boot before the kernel's first
@@ -101,6 +103,13 @@ def _date_break(store: Store, found: UncleanStop) -> UncleanStop:
     if onset.sign == "no response":
         last_line = _read_last_time(store, found.node, earliest, onset.ts)
         return _mark_silence(store, found._replace(at=onset.ts), last_line, onset.latest)
+    return _date_within(store, found, onset, earliest)
+
+
+def _date_within(store: Store, found: UncleanStop, onset: Onset, earliest: float) -> UncleanStop:
+    """Return a break of which only bounds are known; the node still logged at `earliest`."""
+    if onset.sign == "last line" and onset.ts == onset.earliest and onset.ts > earliest:  # a panic without a time
+        return found._replace(at=onset.ts, when=f"at about {clock(onset.ts)}")
     if onset.earliest is not None and onset.earliest > earliest + NEAR:
         return found._replace(at=onset.earliest, when=f"between {clock(onset.earliest)} and {clock(onset.latest)}")
     if onset.latest - earliest <= NEAR and onset.sign != "fencing":
@@ -232,8 +241,9 @@ def _broken(store: Store) -> Iterator[Row]:
     runs = (run for run in read_runs(store) if run.role in PARENTS and run.how in ("running", "lost"))
     unended, shutdowns = group_rows(runs, "node"), TimeIndex(store.events("system.shutting_down", "syslog.stopped"))
     for ts, node, event in sorted({*_restarts(store)}):
-        if (last := _last_word(store, node, ts)) is not None:
-            last = max(last, load_event_times(store)[node].last(["kernel"], ts - BOOTING) or last)
+        own = load_event_times(store)[node]
+        if (last := own.last(own.roles.keys() - {*OUTSIDE, *EARLY}, ts)) is not None:
+            last = max(last, own.last(EARLY, ts - BOOTING) or last)
             ran = any((run.began or 0) <= last and coalesce(run.last, run.began, inf) <= ts for run in unended[node])
             if ran and not shutdowns.has(node, last - 60, ts):
                 yield make_row(node=node, last=last, ts=ts, id=event)

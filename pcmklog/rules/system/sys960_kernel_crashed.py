@@ -33,6 +33,7 @@ from pcmklog.rules.system._oops import OopsPlace, list_oops_proofs, read_oops_pl
 from pcmklog.state.episodes import fill_in_node, group_episodes
 from pcmklog.state.nodes.crash_dumps import find_crash_dumps
 from pcmklog.state.nodes.ends.consoles import Placement, place_last_words
+from pcmklog.state.nodes.node_losses import find_node_losses
 from pcmklog.state.virtual_time import fill_in_times, get_real_time
 from pcmklog.store import Query, Store
 from pcmklog.words import clock, times
@@ -77,7 +78,7 @@ def kernel_crashed(store: Store) -> Iterator[Finding]:
         if first is None or (panic and "watchdog" in panic.text.lower()):
             continue
         at = get_real_time(first.ts)
-        placed = place_last_words(store, panic) if panic and at is None else Placement(at)
+        placed = _place_panic(store, panic) if panic and at is None else Placement(at)
         when = f"about {clock(placed.at)}" if placed.at != at else clock(at)
         is_sysrq = any("sysrq" in event.text.lower() for event in group)
         often = f" ({times(len(bugs))})" if not panic and _count(bugs) > 1 else ""
@@ -113,6 +114,11 @@ def _crashes(store: Store, events: Iterable[Event]) -> Iterator[tuple[str, list[
         by_dump.setdefault(event.source if event.source in dumps else None, []).append(event)
     for own in by_dump.values():
         yield from group_episodes(fill_in_node(fill_in_times(own), UNNAMED), EPISODE)
+
+
+def _place_panic(store: Store, panic: Event) -> Placement:
+    onsets = [one.onset for one in find_node_losses(store) if one.node == panic.node and one.onset]
+    return place_last_words(store, panic, onsets)
 
 
 def _has_trace(store: Store, panic: Event) -> bool:

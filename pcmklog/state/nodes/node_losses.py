@@ -8,12 +8,12 @@ reset.
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from math import inf
 from typing import NamedTuple
 
 from pcmklog.database.near import TimeIndex
-from pcmklog.database.rows import add_columns, coalesce, get_first_field, make_row
+from pcmklog.database.rows import add_columns, coalesce, get_first_field, group_rows, make_row
 from pcmklog.database.stamps import load_event_times
 from pcmklog.state.config.token_timeout import find_token_ms
 from pcmklog.state.fencing.requests import FencingRow, read_fencings
@@ -48,7 +48,7 @@ class NodeLoss(NamedTuple):
     """A node that was lost, fenced or reset.
 
     From `since` on the logs no longer show that its resources ran.  `onset` is when they ended; it is None if the
-    machine ran on and nothing manages them any more.
+    machine ran on and nothing manages them any more.  By `silent_by` it had certainly stopped responding.
     """
 
     node: str
@@ -56,6 +56,7 @@ class NodeLoss(NamedTuple):
     onset: Onset | None
     event: int | None
     last_line: float | None = None
+    silent_by: float | None = None
 
 
 class _Signs(NamedTuple):
@@ -103,8 +104,27 @@ def find_node_losses(store: Store) -> list[NodeLoss]:
     if not every:
         return []
     dater = _LossDater(store)
-    found = filter(None, (dater.date(signs, search=n < MAX_SEARCHED) for n, signs in enumerate(every)))
+    found = [*filter(None, (dater.date(signs, search=n < MAX_SEARCHED) for n, signs in enumerate(every)))]
+    if store.has("kernel.panicked"):
+        found = [loss for own in group_rows(found, "node").values() for loss in _narrow_panics(store, own)]
     return sorted(found, key=lambda loss: (loss.since, loss.node))
+
+
+def _narrow_panics(store: Store, losses: Sequence[NodeLoss]) -> Iterator[NodeLoss]:
+    """Yield the losses of one node; where its kernel panicked, nothing ran on until the fencing."""
+    from pcmklog.state.nodes.ends.panics import date_panics  # noqa: PLC0415 - only where a kernel panicked
+
+    panics = [*date_panics(store, losses[0].node, [*filter(None, map(_assume_panic, losses))])]
+    for loss in losses:
+        has_panicked = loss.onset and any(loss.onset.ts <= at <= loss.onset.latest for at in panics)
+        yield loss._replace(onset=_assume_panic(loss)) if has_panicked else loss
+
+
+def _assume_panic(loss: NodeLoss) -> Onset | None:
+    """Return the onset of a loss if the whole machine ended when it stopped responding."""
+    if loss.onset is None or loss.onset.sign != "no response" or loss.silent_by is None:
+        return loss.onset
+    return loss.onset.no_later_than(loss.silent_by)._replace(sign="last line")
 
 
 def date_absence(store: Store, absence: Absence) -> float:
@@ -204,7 +224,7 @@ class _LossDater:
         observers = {row.observer} if row else {*self._nodes}
         noticed = noticed if noticed is None or noticed >= since - FENCING_S else None  # it ran on for long
         onset = onset._replace(noticed=noticed, is_coarse=self._precise.isdisjoint(observers))
-        return NodeLoss(node, min(since, onset.latest), onset, signs.event, last)
+        return NodeLoss(node, min(since, onset.latest), onset, signs.event, last, missed)
 
     def _find_pause(self, node: str, ended: float) -> float | None:
         """Return since when the whole machine had stood still, if it did shortly before its end."""

@@ -12,7 +12,7 @@ from typing import NamedTuple
 
 from pcmklog.model import Event
 from pcmklog.state.nodes.crash_dumps import find_crash_dumps
-from pcmklog.state.nodes.node_losses import find_node_losses
+from pcmklog.state.onset import Onset
 from pcmklog.store import Store
 
 UPTIME = re.compile(r"\[ *(\d{1,9}\.\d+)\]")
@@ -27,13 +27,12 @@ class Placement(NamedTuple):
     is_unrelated: bool = False
 
 
-def place_last_words(store: Store, event: Event) -> Placement:
-    """Return when a fatal line without a time was written; a crash dump has a date of its own."""
+def place_last_words(store: Store, event: Event, onsets: Sequence[Onset]) -> Placement:
+    """Return when a fatal line without a time was written, given the losses of its node; a dump has its own date."""
     uptime = UPTIME.search("".join(store.raw_lines(event.source, event.line, event.line)))
     if uptime is None or event.source in find_crash_dumps(store):
         return Placement()
     boots = [one.ts for one in store.events("kernel.booted", node=event.node) if one.ts is not None]
-    onsets = (one.onset for one in find_node_losses(store) if one.node == event.node and one.onset)
     return match_uptime(float(uptime[1]), boots, [(one.earliest or one.ts, one.latest) for one in onsets])
 
 
