@@ -48,12 +48,16 @@ def gives_reason(claim: AnyClaim) -> bool:
     if isinstance(claim, observed.ProgramLogged) and is_unanswered(claim.quote):  # a missing socket is no missing file
         return False
     reason = classify_reason(claim.quote)
-    return reason.name not in OPEN_REASONS if reason else bool(load_vocabulary("specific").search(claim.quote))
+    is_specific = load_vocabulary("specific").search(claim.quote) and not _is_open_error(claim)
+    return reason.name not in OPEN_REASONS if reason else bool(is_specific)
 
 
 def _is_open_error(claim: AnyClaim) -> bool:
-    reason = classify_reason(claim.quote) if isinstance(claim, observed.ProgramLogged) else None
-    return reason is not None and reason.name in OPEN_REASONS
+    """Return whether a claim quotes an error that only says what failed."""
+    if not isinstance(claim, observed.ProgramLogged):
+        return False
+    reason = classify_reason(claim.quote)
+    return reason.name in OPEN_REASONS if reason else bool(load_vocabulary("restated").search(claim.quote))
 
 
 def grade_claims(claims: Sequence[AnyClaim]) -> list[Grade | None]:
@@ -73,6 +77,7 @@ def grade_claims(claims: Sequence[AnyClaim]) -> list[Grade | None]:
             is_reason = (
                 has_cause and not has_root and (isinstance(claim, observed.ProgramLogged) or gives_reason(claim))
             )
+            is_reason = is_reason and not load_vocabulary("restated").search(getattr(claim, "quote", ""))
             return "cause" if is_reason or is_root_cause(claim) else "failure"
         if isinstance(claim, concluded.CutOff) or (has_root and isinstance(claim, observed.ProgramLogged)):
             return "failure"

@@ -59,6 +59,10 @@ def test_a_group_that_is_stopped_for_its_first_member_is_the_impact_of_that_inci
         ("r11_04", "because the volume vgbooks/copy", "namei"),
         ("r11_06", "iscsiadm -m session --rescan", "ocf-exit-reason"),
         ("r11_09", "daily-export", "A clue"),
+        ("r12_01", "multipath map mpatha on alder1 holds the disk sda", "Suspects"),
+        ("r12_06", "Do not run create-md", "Correct what the agent"),
+        ("r12_09", "gfs2_jadd -j 1 /srv/oak", "Suspects"),
+        ("r12_10", "because a reload of the NFS server", "Suspects"),
     ],
 )
 def test_the_first_screen_has_what_the_storage_lacked_and_no_guess_beside_it(case, said, unsaid):

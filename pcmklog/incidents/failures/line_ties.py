@@ -9,6 +9,7 @@ from functools import cache, cached_property, lru_cache
 from math import inf
 
 from pcmklog import packaged
+from pcmklog.incidents.failures.reasons import classify_reason
 from pcmklog.incidents.failures.subjects import Subject, find_stems
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.parsers import daemons
@@ -30,6 +31,7 @@ AGENT = compile_lazily(
 """The name under which an agent logs, or under which its output is passed on."""
 CONTROLLED_UNIT = compile_lazily(r"Start(?:ing|ed) .{0,200}?Cluster Controlled ([\w@:.-]*\w)")
 """Pacemaker gives this description to the units that it starts (lib/services/systemd.c)."""
+FILE_SYSTEM_DRIVER = compile_lazily(r"(?i)(?:\[[ \d.]+\] )?(?:gfs2:|ocfs2:|XFS \(|EXT[34]-fs )")
 PROCESS_EXITED = compile_lazily(r"(?i)\b(?:main|control) process exited")
 
 
@@ -74,7 +76,7 @@ class Ties:
             return self._find_for_daemon(line)
         if self._is_writer(line) or (line.program.startswith("fence_") and not self._subject.is_operation):
             return Tie.NAMESAKE if self._is_namesake(line) else Tie.WRITER
-        if self._is_named(line) and not is_kind(line.program, "bystanders"):
+        if self._is_of_driver(line) or (self._is_named(line) and not is_kind(line.program, "bystanders")):
             return Tie.NAME
         if self._is_lost and is_kind(line.program, "hardware"):
             return Tie.MACHINE
@@ -104,6 +106,14 @@ class Ties:
         starts = (line for line in self._lines if line.program == "systemd" and line.ts >= self._subject.began)
         units = {found[1] for line in starts if (found := CONTROLLED_UNIT.match(line.message))}
         return agents or (units if len(units) == 1 and self._subject.finding.operation == "start" else set())
+
+    def _is_of_driver(self, line: LogLine) -> bool:
+        """Return whether a driver of file systems gave a known reason during a mount."""
+        subject = self._subject
+        is_mount = subject.agent_name == "Filesystem" and subject.finding.operation == "start"
+        if not (is_mount and line.program == "kernel" and subject.began <= line.ts):
+            return False
+        return FILE_SYSTEM_DRIVER.match(line.message) is not None and classify_reason(line.message) is not None
 
     def _is_writer(self, line: LogLine) -> bool:
         key = (line.program, line.file)

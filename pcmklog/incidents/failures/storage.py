@@ -16,7 +16,7 @@ from pcmklog.state.host.boots.unit_order import PACEMAKER, find_opposite_order
 from pcmklog.state.resources.failures import find_failures
 from pcmklog.state.resources.tables import list_runs
 from pcmklog.state.storage import gaps, holders
-from pcmklog.state.storage.changes import find_uptime
+from pcmklog.state.storage.changes import find_uptime, list_storage_changes, map_present
 from pcmklog.state.storage.space import list_failed_writes
 from pcmklog.state.storage.stacks import Stack, list_stacks
 from pcmklog.store import Store
@@ -33,6 +33,7 @@ MISSING = compile_lazily(
 BUSY = compile_lazily(
     r"(?i)\bbusy\b|Couldn't unmount|Logical volume .* (?:in use|used by)|open logical volume|failed to deactivate"
 )
+TAKEN = compile_lazily(r"/dev/(sd[a-z]+)\d* (?:is )?already mounted or .* busy")
 IO_FAILED = compile_lazily(r"(?i)Input/output error|Read-only file system|Failed to (?:read device|write status file)")
 REPAIR = compile_lazily(r"iscsi|multipath|scsi.*scan|scan.*scsi|\b[pv][vg]scan\b")
 MAX_HOLDERS = 3
@@ -70,10 +71,22 @@ class StorageFailure:
                 return
         if own and task == "stop" and (self.was_freed or BUSY.search(self.said)):
             yield from self._list_holders(own)
+        elif own and is_missed and (taken := TAKEN.search(self.said)):
+            yield from self._list_maps_on(own, taken[1])
         elif own and is_missed:
             yield from list_absences(self.store, self.cib, self.node, own, self.ended)
         elif self.resource:
             yield from self._list_full(stacks)
+
+    def _list_maps_on(self, stack: Stack, disk: str) -> Iterator[Obstacle]:
+        """Yield the multipath map that has taken the disk which a mount found busy."""
+        changes = list_storage_changes(
+            self.store, self.node, find_uptime(self.store, self.node, self.ended)[0], self.ended
+        )
+        paths = [change for change in changes if change.layer == "map" and change.device == disk]
+        for path in (path for path in paths[-1:] if ("map", path.name) in map_present(changes)):
+            values = {"resource": stack.resource, "name": path.name, "disk": disk}
+            yield Obstacle("path-held-by-map", values, {"fits": True, "named": True}, path.event, path.ts)
 
     def _list_full(self, stacks: list[Stack]) -> Iterator[Obstacle]:
         """Yield the file system that was full; that counts twice if what failed met it too."""

@@ -9,7 +9,7 @@ from pcmklog.report import wording
 from pcmklog.report.postmortem.types import OverviewRow, TimelineEntry
 from pcmklog.words import duration, join_first, times
 
-MAX_TEXT, MAX_CAUSE = 300, 120  # characters
+MAX_TEXT = 300  # characters
 MAX_IDS = 6
 KINDS = {
     "good": "Last good",
@@ -83,7 +83,7 @@ def format_overview(rows: Sequence[OverviewRow], date: str) -> Iterator[Overview
             f"{when} ({times(count)})" if count > 1 else when,
             wording.shorten(wording.flatten_text(what), MAX_TEXT),
             _format_downtime(row),
-            wording.shorten(wording.flatten_text(row["cause"]), MAX_CAUSE),
+            wording.shorten(wording.flatten_text(row["cause"]), MAX_TEXT),
             STATES[row["state"]],
         )
 

@@ -46,6 +46,10 @@ class Guest(Node):
         self._disks.append(disk)
         return f"/dev/ubd{string.ascii_lowercase[len(self._disks)]}"
 
+    def reverse_disks(self) -> None:
+        """Let the next boot find the attached disks in the opposite order, and so under other names."""
+        self._disks.reverse()
+
     def install_link(self, path: str, target: str) -> None:
         """Put a symbolic link on the disk before the first boot."""
         link = self._make_parents(path)

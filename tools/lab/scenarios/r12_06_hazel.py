@@ -39,7 +39,7 @@ def run(cluster: GuestCluster) -> None:
     cluster.watch("hazel-web", 50, 80)
     cluster.wait_until_idle(then_s=5)
     second.attach_disk(storage.create_disk(cluster, "extra", commands="", size_mb=256))
-    second._disks.reverse()  # noqa: SLF001 (the lab has no call for the order of disks)
+    second.reverse_disks()
     first.run("cp /etc/services /srv/hazel/index")
     cluster.reboot_as_root(second)
     second.wait_until_logged("Result of start operation for hazel-drbd")

@@ -154,6 +154,8 @@ def _get_text(lead: Lead) -> str:
             return f"{subject.line.program}: {subject.line.message}"
         case Activity():
             return subject.subject
+        case kinds.UnitsChanged():
+            return f"{subject.action} {' '.join(subject.names)}"
         case HostChange():
             return subject.command or subject.equivalent or " ".join(subject.targets)
         case _:
