@@ -33,10 +33,39 @@ if TYPE_CHECKING:
     from pcmklog.store import Store
 
 __all__ = [
-    "Examined", "Options", "Report", "analyze", "answers", "build_report", "case", "check", "clusters_of", "compare",
-    "derive", "evidence", "examine", "examine_clusters", "find", "lines", "load", "load_messages", "load_rules",
-    "make_redactor", "no_progress", "picture", "reopen", "scheduler_input", "show", "shown", "timeline", "told",
-    "transitions", "unseen", "whois", "why",
+    "Examined",
+    "Options",
+    "Report",
+    "analyze",
+    "answers",
+    "build_report",
+    "case",
+    "check",
+    "clusters_of",
+    "compare",
+    "derive",
+    "draft_notes",
+    "evidence",
+    "examine",
+    "examine_clusters",
+    "find",
+    "lines",
+    "load",
+    "load_messages",
+    "load_rules",
+    "make_redactor",
+    "no_progress",
+    "picture",
+    "reopen",
+    "scheduler_input",
+    "show",
+    "shown",
+    "timeline",
+    "told",
+    "transitions",
+    "unseen",
+    "whois",
+    "why",
 ]  # fmt: skip
 
 SUMMARY_WIDTH = 120
@@ -66,6 +95,14 @@ def analyze(paths: Sequence[Path], **options: Unpack[Options]) -> Report:
         )
 
 
+def draft_notes(paths: Sequence[Path], **options: Unpack[Options]) -> str:
+    """Return notes to fill in, with a heading for each incident."""
+    from pcmklog.query.notes.draft import write_draft
+
+    options |= {"page": False, "stories": False}
+    return write_draft(analyze(paths, **options))
+
+
 def timeline(paths: Sequence[Path], wanted: Wanted, **options: Unpack[Options]) -> Timeline:
     """Return the events of all nodes side by side, on one clock."""
     from pcmklog.query import timeline as timelines
@@ -82,6 +119,7 @@ def evidence(
     wanted: Wanted | None = None,
     *,
     summary: bool = True,
+    question: str = "",
     **options: Unpack[Options],
 ) -> EvidenceLists:
     """List what changed, differs, is new and stands: for an incident or finding, a time range, or the most urgent."""
@@ -96,6 +134,7 @@ def evidence(
         choice = choice._replace(done=pipeline.explain(choice.done))
         clean = _redactor_for(done, options)
         found: EvidenceLists = clean(write_evidence(done, choice)) if clean else write_evidence(done, choice)
+        found["question"] = clean.text(question) if clean else question
         if summary:
             found["summary"] = render(pipeline.assemble_report(choice.done, clean, stories=False), width=SUMMARY_WIDTH)
         return found

@@ -10,7 +10,7 @@ from functools import partial
 from itertools import count
 from pathlib import Path
 from shlex import join
-from typing import Unpack, cast
+from typing import TYPE_CHECKING, Any, Unpack, cast
 
 from pcmklog.bundle import Limits, open_bundle
 from pcmklog.database import saved
@@ -46,6 +46,9 @@ from pcmklog.state.status import output
 from pcmklog.store import Query, Store
 from pcmklog.words import shown_in
 
+if TYPE_CHECKING:
+    from pcmklog.query.notes.parse import Section
+
 Step = Callable[[], None]
 NO_OVERRIDES = Given()
 DERIVE_STEPS = 10  # the stages of `derive`, for the progress bar
@@ -71,6 +74,7 @@ def examine(paths: Sequence[Path], *, with_tables: bool = False, **options: Unpa
         display.parse_display_zone(options.get("display_tz"))
     if target := options.get("database"):
         saved.check_target(Path(target), paths)
+    notes = _load_notes(Path(file), options) if (file := options.get("notes")) else []
 
     # 2. Read the files and derive the tables, except those that a saved database already has.
     store, step = Store(), _count_steps(options.get("steps"), DERIVE_STEPS + len(checks))
@@ -84,7 +88,7 @@ def examine(paths: Sequence[Path], *, with_tables: bool = False, **options: Unpa
         state.reword_invariants(store)
         # 3. Apply the rules, link causes and group the findings into incidents.
         saved_findings = load_saved_findings(store) if database and _is_standard(store, options) else None
-        done = _find_incidents(Examined(store, bundle, checks, []), saved_findings, options, step)
+        done = _find_incidents(Examined(store, bundle, checks, [], notes=notes), saved_findings, options, step)
         # 4. Save everything, then filter what the report is about.
         if target or with_tables:
             done = done.write_tables()
@@ -281,6 +285,8 @@ def assemble_in_steps(
         {"id": finding.id, "code": finding.code, "node": finding.node, "title": finding.title, "reason": entry.reason}
         for finding, entry in done.accepted
     ]
+    if done.notes:
+        result = _add_notes(done, result, secrets=clean is None)
     if not application_lines:
         result["context"] = mask_application_lines(done.store, result)
     report = clean.report(result) if clean else result
@@ -295,7 +301,25 @@ def assemble_in_steps(
     return cast("Report", report), add_page_data
 
 
+def _add_notes(done: Examined, report: dict[str, Any], *, secrets: bool) -> dict[str, Any]:
+    from pcmklog.query.notes.conclude import conclude_notes  # noqa: PLC0415 - only with notes
+    from pcmklog.report.postmortem.notes import lead_with_notes  # noqa: PLC0415
+
+    with shown_in(done.store.zone):
+        notes = conclude_notes(done, report, done.notes, secrets=secrets)
+        lead_with_notes(report, notes)
+    return {"schema": report["schema"], "case_notes": notes} | report
+
+
 # ---------------------------------------------------------------------- helpers
+
+
+def _load_notes(path: Path, options: Options) -> list[Section]:
+    from pcmklog.query.notes.parse import parse_notes, read_notes  # noqa: PLC0415 - only with notes
+    from pcmklog.report.privacy.restore import restore_names  # noqa: PLC0415
+
+    text, standins = read_notes(path), options.get("notes_map") or options.get("redact")
+    return parse_notes(restore_names(text, standins) if standins else text)
 
 
 def _is_standard(store: Store, options: Options) -> bool:

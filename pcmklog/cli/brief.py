@@ -16,7 +16,19 @@ RARE = frozenset(
 """Parameters that no short help has, but for those of these commands, which have many."""
 CHOICE = ["since", "until", "around", "within", "node", "daemon", "min_severity", "where", "exclude"]
 USUAL = {
-    "analyze": ["local", "formats", "output", "show", "since", "until", "around", "database", "redact", "display_tz"],
+    "analyze": [
+        "local",
+        "formats",
+        "output",
+        "show",
+        "notes",
+        "since",
+        "until",
+        "around",
+        "database",
+        "redact",
+        "display_tz",
+    ],
     "lines": [*CHOICE, "source"],
     "redact": ["output", "quiet"],
     "timeline": [*CHOICE, "fmt", "output"],

@@ -25,6 +25,7 @@ from pcmklog.store import Store
 from pcmklog.words import shown_in
 
 if TYPE_CHECKING:
+    from pcmklog.query.notes.parse import Section
     from pcmklog.query.timeline import Wanted
 
 
@@ -32,7 +33,7 @@ class Examined(NamedTuple):
     """An analysed bundle: its tables, the rules that were applied (`checks`), and what they found.
 
     `parts` are its clusters if it has several.  Findings keep their ids when some are filtered out.  `reports` are
-    those of the incidents, once `pipeline.explain` has run.
+    those of the incidents, once `pipeline.explain` has run.  `notes` are the sections of an author's notes.
     """
 
     store: Store
@@ -44,6 +45,7 @@ class Examined(NamedTuple):
     window: Window | None = None
     accepted: Sequence[tuple[Finding, baseline.Accepted]] = ()
     reports: Sequence[IncidentReport] | None = None
+    notes: Sequence[Section] = ()
 
     def write_tables(self) -> Examined:
         """Put the findings, incidents, diagnoses and changes into the store, for SQL and for saved databases.

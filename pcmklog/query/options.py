@@ -30,6 +30,8 @@ class Options(TypedDict, total=False):
     baseline: Path | None  # a file of accepted findings
     window: Wanted | None  # the time range of the report
     # What is shown and saved
+    notes: Path | None  # a file with conclusions, with which the report then leads
+    notes_map: StandIns | None  # the stand-ins that the notes use; by default those that `redact` has already
     display_tz: str | None  # `Europe/Berlin`, `+08:00`, `utc`, or `node` for the zone of the nodes
     secrets: bool  # leave passwords readable
     redact: StandIns | None  # replace names and addresses

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 import sys
+from dataclasses import replace
 from enum import StrEnum
 from pathlib import Path
 from shlex import join
@@ -34,6 +35,7 @@ from pcmklog.cli.outputs import choose_file_mode, is_input, list_input_paths
 from pcmklog.cli.terminal import CLOSED, get_terminal_width, should_use_colour, write_stdout
 from pcmklog.cli.words import parse_arguments
 from pcmklog.model import GRAVE, PcmklogError
+from pcmklog.query.options import Options
 from pcmklog.report.data.types import Report
 
 ARCHIVE = re.compile(
@@ -81,6 +83,9 @@ def analyze(  # noqa: PLR0913 - one parameter an option
     no_application_lines: Annotated[
         bool, typer.Option("--no-application-lines", help="Of applications' log lines, report only the evidence.")
     ] = False,
+    notes: Annotated[
+        Path | None, typer.Option(metavar="FILE", help="Lead with your conclusion; see pcmklog notes.")
+    ] = None,
     window: TimeRangeOptions,
     database: Annotated[
         Path | None, typer.Option(metavar="FILE", help="Save the analysed bundle, or upgrade a saved one.")
@@ -121,7 +126,10 @@ def analyze(  # noqa: PLR0913 - one parameter an option
         if output and not to_stdout:
             require_writable_folder(output)
 
-        with prepare_analysis(reading, () if database else bundles) as options:
+        of_notes = _choose_note_options(notes, bundles, reading)
+        without_map = replace(reading, names=None) if "notes_map" in of_notes else reading
+        with prepare_analysis(without_map, () if database else bundles) as options:
+            options |= of_notes
             options |= {
                 "select": select,
                 "ignore": ignore,
@@ -134,8 +142,7 @@ def analyze(  # noqa: PLR0913 - one parameter an option
             report, add_page_data = assemble_in_steps(
                 done, clean, application_lines=not no_application_lines, stories=not WITH_TIMELINE.isdisjoint(chosen)
             )
-        if local:
-            _say_what_was_not_readable(report)
+        _print_warnings(report, local=local)
         if not (to_stdout or reading.quiet or CLOSED):  # first, so that it is there whatever becomes of the reports
             write_stdout(f"{_summary(report, color).rstrip()}\n\n")
         if ReportFormat.HTML in chosen:
@@ -147,7 +154,7 @@ def analyze(  # noqa: PLR0913 - one parameter an option
             _to_stdout(report, chosen[0], color)
         else:
             stem = _stem(Path(report["bundle"]["name"]) if reading.redact else bundles[0])
-            inputs = list_input_paths([*bundles, baseline, database], reading)
+            inputs = list_input_paths([*bundles, baseline, database, notes], reading)
             written = _to_folder(report, chosen, (output or REPORTS) / stem, inputs, reading)
             if show:
                 _open(written[chosen.index(ReportFormat.HTML)])
@@ -164,12 +171,31 @@ def _status(report: Report) -> int:
     return FAULTS if GRAVE & found else FINE
 
 
-def _say_what_was_not_readable(report: Report) -> None:
-    from pcmklog.bundle import DENIED
+def _choose_note_options(notes: Path | None, bundles: list[Path], reading: ReadOptions) -> Options:
+    """Return the options for notes; without --redact, a map only translates their stand-ins back."""
+    if notes == Path("-") and notes in bundles:
+        raise PcmklogError("Standard input can have either the bundle or the notes, not both.")
+    if not (notes and reading.names) or reading.redact:
+        return {"notes": notes}
+    from pcmklog.report.privacy import standins
 
-    for note in report["unread"]:
+    if not reading.names.exists():
+        raise PcmklogError(f"The map {reading.names} does not exist.")
+    return {"notes": notes, "notes_map": standins.load(reading.names)}
+
+
+def _print_warnings(report: Report, *, local: bool) -> None:
+    """Say what was not readable on this machine, and what is wrong in the notes."""
+    from pcmklog.bundle import DENIED
+    from pcmklog.report.wording import flatten_text
+
+    for note in report["unread"] if local else ():
         if note["text"].startswith(DENIED):
             print(f"pcmklog: {note['text']}", file=sys.stderr)
+    for warning in report["case_notes"]["warnings"] if "case_notes" in report else ():
+        print(
+            f"pcmklog: warning: line {warning['line']} of the notes: {flatten_text(warning['text'])}", file=sys.stderr
+        )
 
 
 def _to_stdout(report: Report, fmt: ReportFormat, color: ColourMode) -> None:

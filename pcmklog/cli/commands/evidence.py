@@ -24,7 +24,7 @@ class OutputFormat(StrEnum):
 
 @app.command()
 @expand_option_groups
-def evidence(
+def evidence(  # noqa: PLR0913 - one parameter an option
     bundles: NamedArgument,
     *,
     window: TimeRangeOptions,
@@ -32,6 +32,8 @@ def evidence(
         int | None, typer.Option(metavar="BYTES", help="Most bytes of the text (16000).", show_default=False)
     ] = None,
     no_summary: Annotated[bool, typer.Option("--no-summary", help="Only the four lists.")] = False,
+    prompt: Annotated[bool, typer.Option("--prompt", help="Add instructions for a language model.")] = False,
+    question: Annotated[str, typer.Option(metavar="TEXT", help="What to ask it.", show_default=False)] = "",
     fmt: Annotated[OutputFormat, typer.Option("--format", "-f", help="What to write.")] = OutputFormat.TEXT,
     reading: ReadOptions,
 ) -> int:
@@ -45,6 +47,7 @@ def evidence(
     with report_errors(debug=reading.debug):
         from pcmklog import analyze
         from pcmklog.query.evidence import text
+        from pcmklog.query.notes.draft import write_prompt
         from pcmklog.report import json_view
 
         bundles, window, names = parse_arguments(bundles, window)
@@ -52,14 +55,20 @@ def evidence(
             raise PcmklogError("Name one finding or incident, such as f1 or i1.")
         if size is not None and size < text.SMALLEST:
             raise PcmklogError(f"--size takes at least {text.SMALLEST} bytes.")
+        if question and not prompt:
+            raise PcmklogError("--question needs --prompt.")
+        if prompt and fmt is OutputFormat.JSON:
+            raise PcmklogError("--prompt writes text, and cannot be used with --format json.")
         with prepare_analysis(reading, bundles) as options:
             name, wanted = next(iter(names), None), build_time_selection(window)
-            found = analyze.evidence(bundles, name, wanted, summary=not no_summary, **options)
-        named = "BUNDLE" if reading.redact or len(bundles) > 1 else shlex.quote(str(bundles[0]))
+            found = analyze.evidence(bundles, name, wanted, summary=not no_summary, question=question, **options)
+        named = "BUNDLE" if reading.redact or prompt or len(bundles) > 1 else shlex.quote(str(bundles[0]))
         if fmt is OutputFormat.JSON:
             content = json_view.render(found if size is None else text.fit_evidence(found, size, named))
         else:
             content = text.render_evidence(found, size or text.SIZE, named)
+        if prompt:
+            content = write_prompt(content, found["heading"], found["question"])
         with use_pager():
             write_stdout(content)
         return FINE

@@ -15,6 +15,7 @@ from pcmklog.model import SEVERITIES, Finding, PcmklogError
 from pcmklog.query.examined import Examined
 from pcmklog.query.timeline import Wanted, resolve_time_range
 from pcmklog.report.leads import write_lead_rows
+from pcmklog.report.postmortem.anchors import write_heading
 from pcmklog.report.postmortem.types import LeadRow
 from pcmklog.words import format_iso, listing, natural, told_on
 
@@ -34,9 +35,11 @@ class EvidenceLists(TypedDict):
     """
 
     about: str
+    heading: str  # under which notes are about the same; empty for a time range
     at: str | None
     until: str | None
     zone: str
+    question: str  # the user's, masked and redacted like the rest
     summary: str
     other_incidents: list[str]
     changed: list[LeadRow]
@@ -84,9 +87,11 @@ def write_evidence(done: Examined, choice: Choice) -> EvidenceLists:
     focus = _make_focus(store, choice, findings, [one for one in done.incidents if one.root in known])
     found: EvidenceLists = {
         "about": choice.about,
+        "heading": _write_heading(own, choice.incident) if choice.incident else "",
         "at": None if focus is None else format_iso(choice.span[0] if choice.span else focus.onset),
         "until": None if focus is None else format_iso(focus.until),
         "zone": done.store.zone.name,
+        "question": "",
         "summary": "",
         "other_incidents": [incident.id for incident in done.incidents if incident.id != choice.about],
         "changed": [], "differs": [], "new": [], "stands": [], "left_out": {}, "limits": [],
@@ -105,6 +110,11 @@ def write_evidence(done: Examined, choice: Choice) -> EvidenceLists:
             found[name] = write_lead_rows(ranked, read_lead_lines(store, ranked))
     found["limits"] = [*map(describe_limit, leads.limits)]
     return found
+
+
+def _write_heading(findings: Sequence[Finding], incident: Incident) -> str:
+    main = next(finding for finding in findings if finding.id == incident.headline)
+    return write_heading({"id": main.id, "code": main.code, "node": main.node, "at": format_iso(main.at)})
 
 
 def _make_focus(

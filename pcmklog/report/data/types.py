@@ -8,7 +8,7 @@ from __future__ import annotations
 from typing import TypedDict
 
 from pcmklog.model import Section
-from pcmklog.report.postmortem.types import Postmortem
+from pcmklog.report.postmortem.types import CaseNotes, Postmortem
 
 """A part or row of the report that has no type of its own."""
 
@@ -93,6 +93,7 @@ class Report(TypedDict, total=False):
     clusters: list[Section]
     nodes: list[NodeRow]
     # What went wrong
+    case_notes: CaseNotes
     postmortem: Postmortem
     verdict: Section
     incidents: list[IncidentRow]

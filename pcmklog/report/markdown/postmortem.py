@@ -19,6 +19,7 @@ from pcmklog.report.postmortem.tables import describe_overview, format_overview
 from pcmklog.report.postmortem.types import (
     LABELS,
     LINES_HEADING,
+    NOTES,
     Entry,
     Incident,
     KnownProblemRow,
@@ -50,7 +51,7 @@ def write_blocks(report: Report, room: int) -> list[str]:
         heading, parts = _write_heading(incident, is_alone=not postmortem["overview"]), [*_write_incident(incident)]
         if incident["number"] == 1:
             parts += _write_timeline(incident)
-        elif _measure(heading, *parts) > room:
+        elif _measure(heading, *parts) > room and "attribution" not in incident:
             parts = [IN_THE_PAGE]
         sections.append([heading, *parts])
         room -= _measure(heading, *parts)
@@ -76,7 +77,11 @@ def _write_opening(report: Report, postmortem: Postmortem) -> Iterator[str]:
     yield f"From {format_code_span(bundle.get('name') or 'bundle')}{escape_markdown(f'{span}.{zone}{software}')}"
     yield escape_markdown(postmortem["assumed"])
     yield escape_markdown(facts.describe_time_range(report))
+    for statement in postmortem.get("statements", ()):
+        yield from (f"## {_write_text(statement['title'])}", f"*{_write_text(statement['attribution'])}*")
+        yield from (*_write_entries(statement["entries"]), *map(format_prose, statement["steps"]))
     if not postmortem["incidents"]:
+        yield "## What pcmklog found" * bool(postmortem.get("statements"))
         yield f"**{escape_markdown(postmortem['result'])}.**"
         yield from _write_entries(postmortem["summary"])
     if rows := postmortem["overview"]:
@@ -104,6 +109,8 @@ def _write_heading(incident: Incident, *, is_alone: bool) -> str:
 
 
 def _write_incident(incident: Incident) -> Iterator[str]:
+    if attribution := incident.get("attribution"):
+        yield f"*{_write_text(attribution)}*"
     for part, label in LABELS.items():
         if (entries := select_entries(incident, part)) and not (part == "related" and incident["timeline"]):
             yield f"### {label}{f' ({basis})' if (basis := name_basis(incident, part)) else ''}"
@@ -155,7 +162,7 @@ def _write_problem(row: KnownProblemRow) -> str:
 
 def _write_entries(entries: Iterable[Entry]) -> Iterator[str]:
     for entry in entries:
-        yield _write_text(entry["text"])
+        yield format_prose(entry["text"]) if entry.get("basis") == NOTES else _write_text(entry["text"])
         for line in entry["lines"]:
             yield format_code_block(
                 [facts.format_location(line), wording.format_log_line(entry["quote"] or line.get("text"))]

@@ -54,7 +54,7 @@ def build_postmortem(
     incidents = [*_write_incidents(report, in_full, build_story)]
     for incident, one in zip(incidents, in_full, strict=False):
         incident["waterfall"] = build_waterfall(one) if build_waterfall else None
-    entries = [entry for incident in incidents for part in LABELS for entry in incident[part]]
+    entries = [entry for incident in incidents for part in LABELS for entry in incident.get(part, ())]
     claims = (claim for one in in_full for claim in (*one.cause, *one.nearby, *one.worse))
     named = {name for claim in claims if isinstance(claim, NoPlace) for name in claim.reason.ids}
     checks = facts.get_section(report, "checks")

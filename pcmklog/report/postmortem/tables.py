@@ -21,6 +21,8 @@ KINDS = {
     "down": "Down",
     "booted": "Booted",
     "up": "Recovered",
+    "cited": "Cited in the notes",
+    "noted": "From the notes",
     "clue": "(clue)",
     "command": "(command)",
     "change": "(change)",

@@ -6,8 +6,9 @@ from collections.abc import Iterable, Mapping
 from typing import Any, Literal, NotRequired, TypedDict
 
 Part = Literal[
-    "impact", "trigger", "failure", "cause", "suspects", "evidence", "nearby", "worse", "related", "ruled_out", "state"
-]
+    "impact", "trigger", "failure", "cause", "suspects", "evidence", "nearby", "worse", "related", "ruled_out", "state",
+    "done", "remarks",
+]  # fmt: skip
 LABELS: dict[Part, str] = {
     "impact": "Impact",
     "trigger": "Trigger",
@@ -20,8 +21,11 @@ LABELS: dict[Part, str] = {
     "related": "Related events",
     "ruled_out": "Ruled out",
     "state": "When the logs end",
+    "done": "Actions",
+    "remarks": "Remarks",
 }
 """The parts of an incident in the order of reading, with their headings."""
+NOTES = "notes"  # the basis of an author's statement
 LINES_HEADING = "What the warnings and errors mean"
 
 
@@ -33,7 +37,7 @@ class Entry(TypedDict):
     lines: list[dict[str, Any]]
     at: str | None
     finding: str | None
-    basis: str | None  # of the claim: logged, inferred, same time, or not in the logs
+    basis: str | None  # of the claim: logged, inferred, same time, not in the logs, or notes
     mark: int | None  # the number of its entry in the timeline, and of its mark in the picture
     grade: NotRequired[str | None]  # under `cause`: cause, failure or suspect
     test: NotRequired[str]  # of a suspect: the step that would decide
@@ -65,7 +69,7 @@ class TimelineEntry(TypedDict):
     number: int
     at: str | None
     node: str | None
-    kind: str  # a `story.entry.Kind`
+    kind: str  # a `story.entry.Kind`; from notes, "cited" or "noted"
     linked: bool
     text: str
     source: str | None  # file:line
@@ -190,6 +194,72 @@ class Incident(TypedDict):
     timeline: list[TimelineEntry]  # views show it in place of `related`, unless it is empty
     timeline_left_out: int
     leads: dict[str, list[LeadRow]]  # the best of `changed`, `differs` and `new`; a list without any is missing
+    # Only with notes on the incident:
+    attribution: NotRequired[str]  # which parts are the author's, and what was checked
+    automatic: NotRequired[dict[str, Any]]  # the keys that notes can change, as they are without
+    done: NotRequired[list[Entry]]
+    remarks: NotRequired[list[Entry]]
+
+
+class CheckedCitation(TypedDict):
+    """A citation in notes.  If it is `verified` it has its `line`, and else a sentence on the `problem`."""
+
+    source: str
+    quote: str
+    remark: str
+    verified: bool
+    problem: str
+    line: dict[str, Any] | None
+    at: str | None
+
+
+class NotedEvent(TypedDict):
+    """An author's entry for the timeline."""
+
+    at: str | None
+    text: str
+
+
+class Conclusion(TypedDict):
+    """What notes say about one incident, or about none."""
+
+    heading: str
+    incident: str | None
+    summary: str
+    cause: str
+    is_established: bool
+    rejected: str  # why the cause that the rules found is wrong
+    evidence: list[CheckedCitation]
+    timeline: list[NotedEvent]
+    now: list[str]
+    fix: list[str]
+    prevention: list[str]
+    actions: list[str]
+    remarks: list[str]
+
+
+class NoteWarning(TypedDict):
+    """What is wrong in a line of the notes."""
+
+    line: int
+    text: str
+
+
+class CaseNotes(TypedDict):
+    """The report's key `case_notes`."""
+
+    author: str
+    conclusions: list[Conclusion]
+    warnings: list[NoteWarning]
+
+
+class Statement(TypedDict):
+    """A conclusion that is about no incident that is told in full."""
+
+    title: str
+    attribution: str
+    entries: list[Entry]
+    steps: list[str]
 
 
 class OverviewRow(TypedDict):
@@ -249,19 +319,29 @@ class Postmortem(TypedDict):
     not_covered: list[Entry]
     needed: list[str]
     requests: list[CollectionRequest]
+    statements: NotRequired[list[Statement]]  # only with notes
 
 
 def select_entries(incident: Incident, part: Part) -> list[Entry]:
     """Return what a view shows under a heading: under "Cause" only causes, or that none is established."""
     if part != "cause" or "grade" not in incident:  # a stored report of an earlier release has no grades
         return incident.get(part, [])
+    if is_concluded(incident):
+        return incident["cause"]
     if incident["not_established"]:
         return [make_entry(incident["not_established"])]
     return [entry for entry in incident["cause"] if entry["grade"] == "cause"]
 
 
+def is_concluded(incident: Incident) -> bool:
+    """Return whether the cause of an incident is that of an author."""
+    return any(entry.get("basis") == NOTES for entry in incident["cause"])
+
+
 def name_basis(incident: Incident, part: Part) -> str:
     """Return how well a trigger or cause is known: `logged` only if the logs state each of its links."""
+    if part == "cause" and is_concluded(incident):
+        return "from the notes"
     bases = (
         {entry["basis"] for entry in select_entries(incident, part)} & {"logged", "inferred"}
         if part in ("trigger", "cause")

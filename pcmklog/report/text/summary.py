@@ -21,6 +21,7 @@ from pcmklog.report.postmortem.types import (
     Note,
     Part,
     Postmortem,
+    is_concluded,
     name_basis,
     select_entries,
 )
@@ -49,6 +50,8 @@ PARTS: tuple[tuple[Part, str, int, int, int | None], ...] = (
     ("worse", "Worse", FIRST, SECOND, FOURTH),
     ("ruled_out", "Checked", THIRD, FOURTH, None),
     ("state", "At end", SECOND, THIRD, FOURTH),
+    ("done", "Actions", THIRD, THIRD, FOURTH),
+    ("remarks", "Remarks", THIRD, THIRD, FOURTH),
 )
 """Parts of an incident with their labels, and their ranks in a lone incident, the first of several, and the rest."""
 
@@ -169,6 +172,7 @@ class _Screen:
         """Yield all that may be said."""
         incidents, notes = self.postmortem["incidents"], self.postmortem["notes"]
         yield LineBlock(ALWAYS, [*self._write_head()])
+        yield from self._write_statements()
         findings = [] if incidents else [note for note in notes if note["severity"] != "info"]
         yield from self._write_incidents()
         yield from _chain(FIRST, map(self._write_note, findings), _heading("Findings"))
@@ -194,11 +198,32 @@ class _Screen:
     def write_brief_blocks(self) -> Iterator[LineBlock]:
         """Yield what may be said of planned work that went well; what holds for every bundle is left to the report."""
         yield LineBlock(ALWAYS, [*self._write_head()])
+        yield from self._write_statements()
         yield from self._write_planned(SECOND)
         yield from self._write_not_covered(FIRST, without=list_usual_limits(self.report))
         if any(row["kind"] != "clock" for row in facts.get_rows(self.report, "lacks")):  # no faults are to be ordered
             yield from self._write_needed()
         yield LineBlock(ALWAYS, [*(self._write_checks() or [()]), *self.wrap(ALL_WELL, indent="", style="quiet")])
+
+    def _write_statements(self) -> Iterator[LineBlock]:
+        """Yield what notes say beside the incidents."""
+        for statement in self.postmortem.get("statements", ()):
+            head = [
+                (),
+                *self.wrap(statement["title"], style="head"),
+                *self._write_attribution(statement["attribution"]),
+            ]
+            paragraphs = [
+                self._write_log_line(entry["lines"][0], INDENT)
+                if entry["lines"]
+                else self.wrap(entry["text"], StyledText(INDENT))
+                for entry in statement["entries"]
+            ]
+            paragraphs += (self._write_step(StyledText(INDENT), step, INDENT) for step in statement["steps"])
+            yield from _chain(FIRST, paragraphs, head)
+
+    def _write_attribution(self, text: str) -> list[Line]:
+        return self.wrap(text, StyledText(INDENT), style="quiet") if text else []
 
     def _write_checks(self) -> list[Line]:
         checks = self.postmortem["configuration"]
@@ -248,6 +273,7 @@ class _Screen:
             )
             text = date + self._refer(incident["title"]["text"], incident["title"]["finding"])
             lines = self._write_title(incident["number"], incident["severity"], text)
+            lines += self._write_attribution(incident.get("attribution", ""))
             title = (
                 LineBlock(ALWAYS, [(), *self.wrap(heading, style="head"), *lines])
                 if is_first
@@ -288,7 +314,9 @@ class _Screen:
             main = {
                 "impact": 1 + is_alone,
                 "failure": entries.index(quoted) + 1 if quoted else len(entries),
-                "cause": len(entries) if is_first or not quoted else entries.index(quoted) + 1,
+                "cause": len(entries)
+                if (is_first and not is_concluded(incident)) or not quoted
+                else entries.index(quoted) + 1,
             }
             for at, entry in enumerate(entries):
                 remark = INFERRED * (part == "cause" and not at and name_basis(incident, part) == "inferred")

@@ -68,9 +68,11 @@ def is_of_application(store: Store, line: Evidence) -> bool:
 
 
 def list_evidence(report: Section) -> Iterator[Section]:
-    """Yield the lines that the findings and diagnoses of a report cite."""
+    """Yield the lines that the findings, diagnoses and notes of a report cite."""
     statements = [one for row in report["incidents"] for one in (row["diagnosis"] or {}).get("statements", ())]
-    return (line for row in (*report["findings"], *statements) for line in row["evidence"])
+    yield from (line for row in (*report["findings"], *statements) for line in row["evidence"])
+    for conclusion in report.get("case_notes", {}).get("conclusions", ()):
+        yield from (citation["line"] for citation in conclusion["evidence"] if citation["line"])
 
 
 def list_application_logs(store: Store, report: Section, raw: Section | None) -> list[Section]:

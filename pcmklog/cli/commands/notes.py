@@ -1,0 +1,31 @@
+"""`pcmklog notes`: a draft of the notes that `analyze --notes` takes."""
+
+from __future__ import annotations
+
+from pcmklog.cli.app import FINE, app, build_time_selection, prepare_analysis, report_errors
+from pcmklog.cli.options import NamedArgument, ReadOptions, TimeRangeOptions, expand_option_groups
+from pcmklog.cli.terminal import write_stdout
+from pcmklog.cli.words import parse_arguments
+from pcmklog.model import PcmklogError
+
+
+@app.command()
+@expand_option_groups
+def notes(bundles: NamedArgument, *, window: TimeRangeOptions, reading: ReadOptions) -> int:
+    """Print a draft for your own conclusion.
+
+    Save it, fill it in, and run pcmklog analyze BUNDLE --notes FILE.
+
+    Exit status: 0 done, 2 the bundle cannot be analysed or an option is wrong.
+    """
+    with report_errors(debug=reading.debug):
+        from pcmklog import analyze
+
+        bundles, window, names = parse_arguments(bundles, window)
+        if names:
+            raise PcmklogError(f"{names[0]} does not exist.")
+        with prepare_analysis(reading, bundles) as options:
+            options["window"] = build_time_selection(window)
+            draft = analyze.draft_notes(bundles, **options)
+        write_stdout(draft)
+        return FINE

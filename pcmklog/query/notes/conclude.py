@@ -1,0 +1,130 @@
+"""Tie the sections of notes to the incidents of a report, and check what can be checked: the key `case_notes`."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Sequence
+
+from pcmklog.model import PcmklogError
+from pcmklog.query.examined import Examined
+from pcmklog.query.notes.citations import CitationChecker
+from pcmklog.query.notes.parse import UNKNOWN, Field, Section
+from pcmklog.query.show.files import list_files
+from pcmklog.query.show.reader import FileReader
+from pcmklog.query.timeline.time_parser import DAY, TimeContext, parse_time
+from pcmklog.report.facts import Report
+from pcmklog.report.postmortem.anchors import is_reference, resolve_heading
+from pcmklog.report.postmortem.types import CaseNotes, CheckedCitation, Conclusion, NotedEvent, NoteWarning
+from pcmklog.report.privacy.redactor import Redactor
+from pcmklog.report.wording import parse_epoch_ms
+from pcmklog.words import format_iso
+
+TIMED = re.compile(
+    r"(?is)[*`]{0,2}(?P<time>(?:\d{4}-\d\d-\d\d[T ])?\d\d?:\d\d(?::\d\d(?:\.\d+)?)?(?: ?[ap]m\b)?"
+    r"(?:Z| ?UTC| \+\d\d:?\d\d|\+\d\d:?\d\d| -\d\d:?\d\d)?)[*`]{0,2}[:,]?\s+(?:[-\u2013\u2014] )?(?P<text>.+)"
+)
+OPEN = re.compile(r"(?i)[*_]*(?:not established\b|(?:unknown|none)[*_]*(?:[.;:]|$))")
+NO = re.compile(r"(?i)(?:no|none|nothing|n/a|-)\.?")
+
+
+def conclude_notes(
+    done: Examined, report: Report, sections: Sequence[Section], *, secrets: bool = False, knows_secrets: bool = True
+) -> CaseNotes:
+    """Return the checked notes.  `report`, the sections and the result have the true names; the result is not masked.
+
+    Unless the author `knows_secrets`, a quotation is compared only with the masked line, so that none can be guessed.
+    """
+    reader = FileReader(done.store, None if secrets else Redactor(done.store))
+    checker = CitationChecker(reader, list_files(done.store, done.bundle.links, list), knows_secrets=knows_secrets)
+    writer = _Writer(done, report, checker)
+    conclusions = [writer.write(name, section) for name, section in writer.group(sections)]
+    checker.locate_quotations()
+    for number, citation in writer.citations:
+        if not citation["verified"]:
+            writer.warn(number, f"{citation['source']} is not verified. {citation['problem']}")
+    if not conclusions:
+        writer.warn(1, "Nothing is filled in, so the report has no conclusion of yours.")
+    authors = dict.fromkeys(field.text for section in sections for field in section.select("author"))
+    warnings = sorted(writer.warnings, key=lambda warning: warning["line"])
+    return {"author": ", ".join(authors), "conclusions": conclusions, "warnings": warnings}
+
+
+class _Writer:
+    """Writes the conclusions, and collects the warnings."""
+
+    def __init__(self, done: Examined, report: Report, checker: CitationChecker) -> None:
+        self._zone, self._report, self._checker = done.store.zone, report, checker
+        self._incidents = {row["id"]: row for row in report["incidents"]}
+        self.warnings: list[NoteWarning] = []
+        self.citations: list[tuple[int, CheckedCitation]] = []
+
+    def warn(self, line: int, text: str) -> None:
+        self.warnings.append({"line": line, "text": text})
+
+    def group(self, sections: Sequence[Section]) -> list[tuple[str | None, Section]]:
+        """Return one section for each incident; without any such heading, a cause is about the only incident."""
+        is_lone = len(self._incidents) == 1 and not any(is_reference(section.heading) for section in sections)
+        groups: dict[tuple[str | None, str], Section] = {}
+        for section in sections:
+            fields = [field for field in section.fields if field.text and field.label != "author"]
+            name = next(iter(self._incidents)) if is_lone else resolve_heading(self._report, section.heading)
+            if fields and name is None and is_reference(section.heading):
+                self.warn(section.line, "This report has no such incident or finding; the section is shown apart.")
+            if fields:
+                key = name, "" if name else section.heading
+                groups.setdefault(key, Section(section.heading, section.line)).fields += fields
+        return [(name, section) for (name, _), section in groups.items()]
+
+    def write(self, name: str | None, section: Section) -> Conclusion:
+        """Return a conclusion; what is not understood becomes a remark."""
+
+        def list_texts(label: str) -> list[str]:
+            return [field.text for field in section.select(label)]
+
+        unread = section.select(UNKNOWN)
+        for field in unread:
+            self.warn(field.line, "This has no known label, such as Cause: or Fix:; it is kept as a remark.")
+        evidence = [*self._check_evidence(section.select("evidence"), unread)]
+        timeline = [*self._date_events(name, section.select("timeline"), unread)]
+        cause, rejected = " ".join(list_texts("cause")), " ".join(list_texts("rejected"))
+        return {
+            "heading": section.heading,
+            "incident": name if name in self._incidents else None,
+            "summary": " ".join(list_texts("summary")),
+            "cause": cause,
+            "is_established": bool(cause) and not OPEN.match(cause),
+            "rejected": "" if NO.fullmatch(rejected) else rejected,
+            "evidence": evidence,
+            "timeline": timeline,
+            "now": list_texts("now"),
+            "fix": list_texts("fix"),
+            "prevention": list_texts("prevention"),
+            "actions": list_texts("actions"),
+            "remarks": [*list_texts("remarks"), *(field.text for field in unread)],
+        }
+
+    def _check_evidence(self, fields: Sequence[Field], unread: list[Field]) -> Iterator[CheckedCitation]:
+        for field in fields:
+            if citation := self._checker.check(field.text):
+                self.citations.append((field.line, citation))
+                yield citation
+            else:
+                self.warn(field.line, 'Write evidence as FILE:LINE "quotation"; this is kept as a remark.')
+                unread.append(field)
+
+    def _date_events(self, name: str | None, fields: Sequence[Field], unread: list[Field]) -> Iterator[NotedEvent]:
+        """Yield the entries for the timeline; a time without a date is the one nearest to the incident."""
+        near = parse_epoch_ms(self._incidents.get(name, {}).get("began") or self._report["bundle"]["span"][1])
+        middle = (near or 0) / 1000
+        known = TimeContext(middle - DAY / 2, middle + DAY / 2, {}, self._zone)
+        for field in fields:
+            timed = TIMED.fullmatch(field.text)
+            try:
+                at = parse_time(timed["time"], known) if timed and near else None
+            except PcmklogError:
+                at = None
+            if timed and at is not None:
+                yield {"at": format_iso(at), "text": timed["text"]}
+            else:
+                self.warn(field.line, "This has no time such as 14:20 to place it by; it is kept as a remark.")
+                unread.append(field)

@@ -1,0 +1,55 @@
+"""The heading of an incident in notes.  Numbers change when logs are added, so it also has code, node and time."""
+
+from __future__ import annotations
+
+import re
+
+from pcmklog.report import wording
+from pcmklog.report.facts import Report, Row
+
+ANCHOR = re.compile(r"\[(?P<code>[A-Z]+\d+)(?: on (?P<node>[^\s\]]+))?(?: at (?P<at>\d{4}-[\d:T-]{14}Z))?\]")
+NUMBER = re.compile(r"(?i)(?:(?:incident|finding) )?([fi]\d+)\b|incident (\d+)\b")
+SAME_FINDING_S = 120.0  # further logs may move the common clock, or date a finding better
+
+
+def write_heading(finding: Row) -> str:
+    """Return `f1 [RSC802 on a1 at 2026-03-01T14:02:11Z]`."""
+    node = f" on {finding['node']}" if re.fullmatch(r"[\w.:-]+", finding["node"] or "") else ""
+    at = f" at {finding['at'][:19]}Z" if finding["at"] else ""
+    return f"{finding['id']} [{finding['code']}{node}{at}]"
+
+
+def is_reference(heading: str) -> bool:
+    """Return whether a heading names a finding or an incident, and is no mere title."""
+    return bool(ANCHOR.search(heading) or NUMBER.match(heading))
+
+
+def resolve_heading(report: Report, heading: str) -> str | None:
+    """Return the id of the incident that a heading means, or of a finding that is in none."""
+    if anchor := ANCHOR.search(heading.replace("\\", "")):
+        name = _find_anchored(report, anchor)
+    else:
+        name = (number[1] or f"i{number[2]}").lower() if (number := NUMBER.match(heading)) else None
+    incidents = (row["id"] for row in report["incidents"] if name in (row["id"], *row["findings"]))
+    return next(incidents, None) or next((row["id"] for row in report["findings"] if row["id"] == name), None)
+
+
+def _find_anchored(report: Report, anchor: re.Match[str]) -> str | None:
+    """Return the nearest finding of that kind, or else the only incident that the node had at that time."""
+
+    def measure(row: Row) -> float:
+        seconds = wording.measure_seconds(anchor["at"], row["at"])
+        return abs(seconds) if seconds is not None else SAME_FINDING_S + (anchor["at"] != row["at"])
+
+    node = (anchor["node"] or "").lower()
+    near = [
+        row
+        for row in report["findings"]
+        if measure(row) <= SAME_FINDING_S
+        and node in ("", *(str(name).lower() for name in (row["node"], *row["nodes"])))
+    ]
+    if alike := [row for row in near if row["code"] == anchor["code"]]:
+        return str(min(alike, key=measure)["id"])
+    names = {row["id"] for row in near if row["at"]}
+    incidents = [row["id"] for row in report["incidents"] if not names.isdisjoint(row["findings"])]
+    return incidents[0] if len(incidents) == 1 else None

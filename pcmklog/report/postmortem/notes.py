@@ -1,0 +1,161 @@
+"""Let the post-mortem lead with the conclusions of an author; what they replace stays under `automatic`."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from copy import deepcopy
+from typing import Literal
+
+from pcmklog.report import facts, wording
+from pcmklog.report.facts import Report
+from pcmklog.report.postmortem.timeline import list_marked
+from pcmklog.report.postmortem.types import (
+    NOTES,
+    CaseNotes,
+    CheckedCitation,
+    Conclusion,
+    Entry,
+    Incident,
+    Postmortem,
+    Statement,
+    TimelineEntry,
+    make_entry,
+)
+from pcmklog.words import full_stop, list_first
+
+STEPS: dict[Literal["now", "fix", "prevention"], str] = {"now": "first steps", "fix": "fix", "prevention": "prevention"}
+REPLACED = ("title", "grade", "cause", "not_established", "suspects", "timeline", *STEPS)
+
+
+def lead_with_notes(report: Report, notes: CaseNotes) -> None:
+    """Change the post-mortem of a report; a conclusion on no incident that is told in full stands before them."""
+    postmortem: Postmortem = report["postmortem"]
+    told = {incident["id"]: incident for incident in postmortem["incidents"]}
+    events = {row["id"]: row["sentence"] for row in report["incidents"]}
+    source = f"the notes of {notes['author']}" if notes["author"] else "the case notes"
+    postmortem["statements"] = []
+    for conclusion in notes["conclusions"]:
+        name = conclusion["incident"] or ""
+        if name in told:
+            _conclude(told[name], conclusion, source, events[name])
+        else:
+            postmortem["statements"].append(_write_statement(conclusion, source, events.get(name, "")))
+        _correct_overview(postmortem, conclusion, source)
+    if told and all(incident["title"]["basis"] == NOTES and incident["grade"] == "cause" for incident in told.values()):
+        postmortem["known_problems"] = [row for row in postmortem["known_problems"] if row["confirmed"]]
+
+
+def _conclude(incident: Incident, conclusion: Conclusion, source: str, event: str) -> None:
+    incident["automatic"] = deepcopy({key: value for key, value in incident.items() if key in REPLACED})
+    is_overruled = bool(conclusion["rejected"] or conclusion["cause"])
+    title = conclusion["summary"] or conclusion["cause"] * conclusion["is_established"]
+    if title and all(entry["finding"] != incident["title"]["finding"] for entry in incident["failure"]):
+        incident["failure"].insert(0, incident["title"] | {"text": event})
+    if title or is_overruled:
+        incident["title"] = incident["title"] | {"text": title or event, "basis": NOTES if title else None}
+    cited = [*map(_write_citation, conclusion["evidence"])]
+    if is_overruled:
+        _replace_cause(incident, conclusion, cited)
+    else:
+        incident["evidence"] += cited
+    for key in STEPS:
+        incident[key] = conclusion[key] or ([] if conclusion["rejected"] else incident[key])
+    incident["actions"] = [*incident["now"], *incident["fix"]]
+    incident["done"] = [make_entry(text, basis=NOTES) for text in conclusion["actions"]]
+    incident["remarks"] = [make_entry(text, basis=NOTES) for text in conclusion["remarks"]]
+    parts: dict[str, object] = {"headline": title, "cause": is_overruled, "cited lines": cited and not is_overruled}
+    parts |= {noun: conclusion[key] for key, noun in STEPS.items()}
+    parts |= {"actions": conclusion["actions"], "remarks": conclusion["remarks"], "noted times": conclusion["timeline"]}
+    named = list_first([noun for noun, value in parts.items() if value], len(parts))
+    incident["attribution"] = f"From {source}: {named}. {_describe_check(conclusion['evidence'])}"
+    _merge_timeline(incident, conclusion)
+
+
+def _replace_cause(incident: Incident, conclusion: Conclusion, cited: Sequence[Entry]) -> None:
+    entries = [make_entry(conclusion["cause"] or "Not established.", basis=NOTES), *cited]
+    if conclusion["rejected"]:
+        entries.append(make_entry(f"pcmklog's own cause is rejected: {conclusion['rejected']}", basis=NOTES))
+        incident["waterfall"] = incident["steps_of"] = None
+    grade = "cause" if conclusion["is_established"] else "failure"
+    incident["cause"] = [entry | {"grade": grade} for entry in entries]
+    incident["grade"], incident["not_established"] = grade, "" if conclusion["is_established"] else entries[0]["text"]
+    if conclusion["is_established"] or conclusion["rejected"]:
+        incident["suspects"] = []
+
+
+def _write_citation(citation: CheckedCitation) -> Entry:
+    remark = citation["remark"] and full_stop(citation["remark"])
+    if citation["line"]:
+        return make_entry(remark, [citation["line"]], at=citation["at"], basis=NOTES)
+    text = f'Citation not verified: {citation["source"]} "{citation["quote"]}". {citation["problem"]} {remark}'
+    return make_entry(text.strip(), basis=NOTES)
+
+
+def _describe_check(citations: Sequence[CheckedCitation]) -> str:
+    if not (quoted := [citation for citation in citations if citation["quote"] or not citation["verified"]]):
+        return "They have no quotation to check, and pcmklog does not check reasoning or commands."
+    count = f"{sum(citation['verified'] for citation in quoted)} of {len(quoted)} verified"
+    return f"pcmklog checked the quotations ({count}), not the reasoning or the commands."
+
+
+def _merge_timeline(incident: Incident, conclusion: Conclusion) -> None:
+    """Add the cited lines and the noted events, drop a cause that is rejected, and number all anew."""
+    rows = incident["timeline"]
+    if conclusion["rejected"] or (conclusion["cause"] and not conclusion["is_established"]):
+        rows = [row for row in rows if row["kind"] != "cause" or row["findings"]]
+        rows = [row | {"kind": "fault"} if row["kind"] == "cause" else row for row in rows]
+    for new in _list_rows(conclusion):
+        same = next((row for row in rows if new["source"] and row["source"] == new["source"]), None)
+        if same is None:
+            rows.append(new)
+        elif not same["linked"]:
+            same["kind"], same["linked"] = new["kind"], True
+    rows.sort(key=lambda row: row["at"] or "")
+    numbers = {row["number"]: number for number, row in enumerate(rows, 1) if row["number"]}
+    incident["timeline"] = [row | {"number": number} for number, row in enumerate(rows, 1)]
+    places = {row["source"]: row["number"] for row in incident["timeline"]}
+    for entry in (*list_marked(incident), *incident["evidence"]):
+        is_cited = entry["basis"] == NOTES and entry["lines"]
+        place = facts.format_location(entry["lines"][0]) if is_cited else ""
+        entry["mark"] = places.get(place) or numbers.get(entry["mark"] or 0)
+    if picture := incident["picture"]:
+        kept = (mark for mark in picture["marks"] if mark["number"] in numbers)
+        picture["marks"] = [mark | {"number": numbers[mark["number"]]} for mark in kept]
+
+
+def _list_rows(conclusion: Conclusion) -> Iterator[TimelineEntry]:
+    row: TimelineEntry = {
+        "number": 0, "at": None, "node": None, "kind": "noted", "linked": True, "text": "", "source": None,
+        "findings": [],
+    }  # fmt: skip
+    yield from (row | {"at": event["at"], "text": event["text"]} for event in conclusion["timeline"])
+    for citation in conclusion["evidence"]:
+        if line := citation["line"]:
+            text, source = citation["quote"] or line["text"], facts.format_location(line)
+            yield row | {"at": citation["at"], "node": line["node"], "kind": "cited", "text": text, "source": source}
+
+
+def _write_statement(conclusion: Conclusion, source: str, event: str) -> Statement:
+    texts = (conclusion["summary"], conclusion["cause"] and f"Cause: {conclusion['cause']}")
+    events = [f"{wording.format_timestamp(row['at']).split('.')[0]} {row['text']}" for row in conclusion["timeline"]]
+    labelled = {
+        "Rejected": [conclusion["rejected"]], "Timeline": events, "Now": conclusion["now"], "Fix": conclusion["fix"],
+        "Prevent": conclusion["prevention"], "Action": conclusion["actions"], "Remark": conclusion["remarks"],
+    }  # fmt: skip
+    is_plain = not (conclusion["cause"] or conclusion["evidence"] or any(conclusion[key] for key in STEPS))
+    return {
+        "title": event or conclusion["heading"] or "Summary",
+        "attribution": f"From {source}." + f" {_describe_check(conclusion['evidence'])}" * (not is_plain),
+        "entries": [
+            *(make_entry(text, basis=NOTES) for text in texts if text),
+            *map(_write_citation, conclusion["evidence"]),
+        ],
+        "steps": [f"{label}: {text}" for label, own in labelled.items() for text in own if text],
+    }
+
+
+def _correct_overview(postmortem: Postmortem, conclusion: Conclusion, source: str) -> None:
+    for row in postmortem["overview"] if conclusion["cause"] or conclusion["rejected"] else ():
+        if (name := conclusion["incident"] or "") in row["ids"]:
+            about = f", on incident {row['numbers'][row['ids'].index(name)]}" * (len(row["ids"]) > 1)
+            row["cause"] = f"From {source}{about}: {conclusion['cause'] or 'not established'}"
