@@ -306,8 +306,8 @@ def _add_notes(done: Examined, report: dict[str, Any], *, secrets: bool) -> dict
     from pcmklog.report.postmortem.notes import lead_with_notes  # noqa: PLC0415
 
     with shown_in(done.store.zone):
-        notes = conclude_notes(done, report, done.notes, secrets=secrets)
-        lead_with_notes(report, notes)
+        notes = conclude_notes(done, cast("Report", report), done.notes, secrets=secrets)
+        lead_with_notes(cast("Report", report), notes)
     return {"schema": report["schema"], "case_notes": notes} | report
 
 

@@ -16,19 +16,8 @@ RARE = frozenset(
 """Parameters that no short help has, but for those of these commands, which have many."""
 CHOICE = ["since", "until", "around", "within", "node", "daemon", "min_severity", "where", "exclude"]
 USUAL = {
-    "analyze": [
-        "local",
-        "formats",
-        "output",
-        "show",
-        "notes",
-        "since",
-        "until",
-        "around",
-        "database",
-        "redact",
-        "display_tz",
-    ],
+    "analyze": ["local", "formats", "output", "show", "notes", "since", "until", "around", "database", "redact"],
+    "evidence": ["since", "until", "around", "within", "size", "no_summary", "prompt", "question", "fmt", "redact"],
     "lines": [*CHOICE, "source"],
     "redact": ["output", "quiet"],
     "timeline": [*CHOICE, "fmt", "output"],
@@ -51,6 +40,11 @@ class BriefHelpMixin:
             self._all.name, self._all.opts = "help_all", [ALL]
             self._all.help, self._all.callback = "Show all options and exit.", _show
         return [*known, self._all]
+
+    def get_help(self, ctx: Any) -> str:
+        """The help; the list of commands fits on a screen only without empty lines."""
+        text: str = super().get_help(ctx)  # type: ignore[misc]
+        return text.replace("\n\n", "\n") if ctx.parent is None and not ctx.meta.get(ALL) else text
 
     def format_options(self, ctx: Any, formatter: Any) -> None:
         """Writes the usual options; all after `--help-all`."""

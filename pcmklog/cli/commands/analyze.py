@@ -129,7 +129,7 @@ def analyze(  # noqa: PLR0913 - one parameter an option
         of_notes = _choose_note_options(notes, bundles, reading)
         without_map = replace(reading, names=None) if "notes_map" in of_notes else reading
         with prepare_analysis(without_map, () if database else bundles) as options:
-            options |= of_notes
+            options.update(of_notes)
             options |= {
                 "select": select,
                 "ignore": ignore,

@@ -114,7 +114,8 @@ class _Writer:
 
     def _date_events(self, name: str | None, fields: Sequence[Field], unread: list[Field]) -> Iterator[NotedEvent]:
         """Yield the entries for the timeline; a time without a date is the one nearest to the incident."""
-        near = parse_epoch_ms(self._incidents.get(name, {}).get("began") or self._report["bundle"]["span"][1])
+        near = parse_epoch_ms(self._report["bundle"]["span"][1])
+        near = parse_epoch_ms(self._incidents[name]["began"]) or near if name in self._incidents else near
         middle = (near or 0) / 1000
         known = TimeContext(middle - DAY / 2, middle + DAY / 2, {}, self._zone)
         for field in fields:

@@ -52,7 +52,10 @@ def _conclude(incident: Incident, conclusion: Conclusion, source: str, event: st
     if title and all(entry["finding"] != incident["title"]["finding"] for entry in incident["failure"]):
         incident["failure"].insert(0, incident["title"] | {"text": event})
     if title or is_overruled:
-        incident["title"] = incident["title"] | {"text": title or event, "basis": NOTES if title else None}
+        incident["title"] = incident["title"] | {
+            "text": title.replace("`", "") or event,
+            "basis": NOTES if title else None,
+        }
     cited = [*map(_write_citation, conclusion["evidence"])]
     if is_overruled:
         _replace_cause(incident, conclusion, cited)
@@ -144,7 +147,7 @@ def _write_statement(conclusion: Conclusion, source: str, event: str) -> Stateme
     }  # fmt: skip
     is_plain = not (conclusion["cause"] or conclusion["evidence"] or any(conclusion[key] for key in STEPS))
     return {
-        "title": event or conclusion["heading"] or "Summary",
+        "title": event or conclusion["heading"] or "Notes",
         "attribution": f"From {source}." + f" {_describe_check(conclusion['evidence'])}" * (not is_plain),
         "entries": [
             *(make_entry(text, basis=NOTES) for text in texts if text),
