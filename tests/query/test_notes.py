@@ -134,7 +134,7 @@ def test_what_is_wrong_is_named_with_its_line_and_still_shown(done, old, new, li
 
 
 def test_a_heading_finds_its_incident_when_an_earlier_one_takes_its_number(tmp_path):
-    later = [(at + 9000, line.replace("shopweb", "db")) for at, line in LOG]
+    later = [(at + 3400, line.replace("shopweb", "db")) for at, line in LOG]
     first = analyze.analyze([bundle(tmp_path / "first", {"alpha1/messages": text(later)})], page=False)
     more = analyze.analyze([bundle(tmp_path / "more", {"alpha1/messages": text([*LOG, *later])})], page=False)
     name = resolve_heading(more, write_heading(first["findings"][0]))
