@@ -166,7 +166,8 @@ def _list_recent(store: Store, rater: _Rater, candidates: Candidates, told: set[
         assert isinstance(lead.subject, UnitsChanged)
         assert isinstance(lead.proof, Line)
         rated = rater.rate(lead, " ".join((lead.subject.action, *lead.subject.names)))
-        is_effect = lead.subject.action == "failed" or _is_orderly(store, rater.focus, lead)
+        is_before = 0 < rater.focus.moments[0].began - (lead.at or 0.0) <= BEFORE_S and not rated.relations
+        is_effect = (lead.subject.action == "failed" and not is_before) or _is_orderly(store, rater.focus, lead)
         rated = rated._replace(score=rated.score * (OF_EFFECT if is_effect else 1))
         yield _add_rarity(rated, candidates.rate_line(lead.proof, lead.at or 0.0, lead.node))
 
