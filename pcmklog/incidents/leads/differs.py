@@ -25,10 +25,11 @@ from pcmklog.state.host.peer_files import (
     compare_peer_files,
     count_differing_files,
     is_compared_by_lines,
+    read_file_lines,
 )
 from pcmklog.state.host.peer_listings import compare_listings
 from pcmklog.state.placement.needs import list_provided
-from pcmklog.store import Store
+from pcmklog.store import Row, Store
 from pcmklog.words import natural
 
 # Points.
@@ -114,7 +115,7 @@ def _quote_lines(subject: LinesDiffer, points: float, lines: Sequence[FileLine],
 
 def _compare_copies(store: Store, relations: Relations) -> Iterator[Lead]:
     """Yield the files that some nodes lack, and those that differ and are not quoted, such as keys and programs."""
-    files = map_node_files(store)
+    files, quoted = map_node_files(store), 0
     counts = Counter(node for copies in files.values() for node in copies)
     for path, copies in files.items():
         groups: dict[str, list[str]] = {}
@@ -127,7 +128,19 @@ def _compare_copies(store: Store, relations: Relations) -> Iterator[Lead]:
             found = relations.find(path)
             subject = ContentDiffers(path, tuple(map(tuple, groups.values())), lacking)
             points = (MISSING_FILE if lacking else UNQUOTED_FILE) + rate_relations(found)
-            yield Lead(subject, points, proof=Line(next(iter(copies.values())).id, 1), relations=found, sort="copies")
+            first = next(iter(copies.values()))
+            is_quoted = len(groups) == 1 and quoted < MAX_FILES and is_compared_by_lines(path, [first])
+            quoted += is_quoted
+            lines = _quote_file(store, first) if is_quoted else ()
+            yield Lead(subject, points, proof=Line(first.id, 1), lines=lines, relations=found, sort="copies")
+
+
+def _quote_file(store: Store, source: Row) -> tuple[Line, ...]:
+    """Return the first lines of a file that are no comments; none if it holds a key."""
+    lines = read_file_lines(store, source)
+    if any("PRIVATE KEY" in text for text in lines):
+        return ()
+    return tuple(line.proof for line in lines.values())[:MAX_QUOTED]
 
 
 def _list_values(store: Store, nodes: Iterable[str], at: float) -> Iterator[tuple[str, float, dict[str, Values]]]:

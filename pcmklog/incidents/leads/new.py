@@ -15,6 +15,7 @@ from pcmklog.incidents.leads.focus import Focus
 from pcmklog.incidents.leads.lead import LastLine, Lead, NewLine, Relation, StoppedLine, load_lead_pattern, rank_leads
 from pcmklog.incidents.leads.rarity import ON_PEERS
 from pcmklog.incidents.leads.relations import Relations, rate_relations
+from pcmklog.state.host.boots.boot_spans import list_boot_spans
 from pcmklog.state.host.logs.lines import LogLine, read_lines
 from pcmklog.state.host.logs.programs import is_kind
 from pcmklog.state.host.packages import HISTORY
@@ -180,7 +181,9 @@ def _list_stopped(store: Store, focus: Focus, relations: Relations, candidates: 
 def _list_last_lines(store: Store, focus: Focus) -> Iterator[Lead]:
     for absence in {absence.node: absence for absence in reversed(focus.absences)}.values():
         ends = (absence.booted and absence.booted - 2, absence.fenced, absence.lost, absence.left)
+        boots = (boot.began - 2 for boot in list_boot_spans(store, absence.node) if boot.is_exact)
         until = next(filter(None, ends))
+        until = min((ts for ts in boots if absence.left - 2 <= ts < until), default=until)
         lines = read_lines(store, absence.node, absence.left - LAST_WITHIN_S, until, limit=LAST_LINES)
         if own := [line for line in lines if line.node and not line.continues][-LAST_LINES:]:
             last, before = own[-1], tuple(line.proof for line in own[:-1])

@@ -18,7 +18,7 @@ AGENT_ATTRIBUTE = (
     "Do not change the rule or its attribute, which seems to be an agent's. Read in the agent's log why it has "
     "this value"
 )
-OUTDATED = "DRBD set this constraint because a copy of the data is outdated, and removes it after the resync."
+OUTDATED = "DRBD set this constraint when a copy was outdated; removing it after the resync takes an unfence handler."
 LIFTING_VALUES = {
     "target-role": "Started", "is-managed": "true", "maintenance": "false", "maintenance-mode": "false",
     "stop-all-resources": "false", "promoted-max": "1", "master-max": "1",
@@ -173,7 +173,7 @@ def _restore_current_copy(fence: Location, outdated: str, cib: Cib) -> str:
     if current and not any(read_node_state(cib, node).is_online for node in current):
         sentence = f"{OUTDATED} Bring back the node with the current data"
         return _write_step(sentence, "@start-cluster", node=current[0].name)
-    return _write_step(f"{OUTDATED} See why the copies are not in sync", "@show-drbd", node=outdated)
+    return _write_step(f"{OUTDATED} See whether both copies are UpToDate", "@show-drbd", node=outdated)
 
 
 def _lift_node_state(reason: Reason, cib: Cib) -> str | None:
