@@ -76,6 +76,7 @@ STARTS = frozenset(
 """Entries of the table of commands that bring a node back."""
 PLAIN_STARTS = ("start-cluster", "start-pacemaker")  # done, once Pacemaker has come up
 AT_BOOT = ("enable-cluster", "enable-service")
+START_REFUSED = "ORD113"  # systemd did try, so enabling the unit mends nothing
 CLEAN_UPS = frozenset({"clean-up", "clean-up-on-node"})
 LACKS_VOTE = ("qnetd-unreachable", "qdevice-ended")  # variants; they are errors if they last
 QDEVICE_STARTS = (("start-qnetd",), ("start-qdevice",))
@@ -241,7 +242,8 @@ def _list_boot_settings(store: Store, report: IncidentReport, chosen: Collection
     """Yield, for each first fault that a start mends, the next step of its rule if that makes it so at boot."""
     away = (claim.away for claim in report.cause if isinstance(claim, NodeUnavailable))
     by_hand = {one.node for one in away if not _has_booted(store, one.node, one.since)}
-    first = (one for one in report.findings if not one.caused_by and one.severity != "info")
+    tried = {one.node for one in report.findings if one.code == START_REFUSED}
+    first = (one for one in report.findings if not one.caused_by and one.severity != "info" and one.node not in tried)
     for finding in (one for one in first if one.node not in by_hand):  # no boot has left those without Pacemaker
         start, setting, *_ = *list_safe_steps(finding.steps), None, None
         if setting and setting not in chosen and _only_runs(start, PLAIN_STARTS) and _only_runs(setting, AT_BOOT):
