@@ -169,7 +169,10 @@ def _make_whole(store: Store, report: IncidentReport, chosen: Sequence[Action]) 
     started = {node for one in actions if not STARTS.isdisjoint(one.step.commands) for node in one.nodes}
     absent = (one for one in report.state if isinstance(one, NodeEndState) and not (one.is_well or one.is_premature))
     away = [one for one in absent if one.state.state != "separated" and one.name not in started]
-    actions += (Action(step) for node in away[:MAX_STARTED_NODES] if (step := _advise_start(store, node)))
+    starts = (
+        _advise_blocked_start(report, node.name) or _advise_start(store, node) for node in away[:MAX_STARTED_NODES]
+    )
+    actions += map(Action, filter(None, starts))
     closing = [*barriers]
     if (strays or ways_back or barriers) and (step := _render(store, report.root, VERIFY, {})):
         closing.append(Action(step, restores=not _is_over(store, report)))
@@ -260,6 +263,14 @@ def _is_over(store: Store, report: IncidentReport) -> bool:
     is_short = any(isinstance(claim, NodeUnavailable) and claim.away.is_lasting for claim in report.cause)
     is_short = is_short or (report.diagnosis is not None and has_replication_gap(store, report))
     return is_known and not (is_short or report.incident.is_open) and all(claim.is_well for claim in report.state)
+
+
+def _advise_blocked_start(report: IncidentReport, node: str) -> AdviceStep | None:
+    """Return the step for the fault that kept systemd from starting the cluster on a node, if that also starts it."""
+    refusals = (finding for finding in report.findings if (finding.code, finding.node) == (START_REFUSED, node))
+    blockers = {name for finding in refusals for name in finding.caused_by}
+    steps = (find_first_safe_step(finding.steps) for finding in report.findings if finding.id in blockers)
+    return next((step for step in steps if step and STARTS.intersection(step.commands)), None)
 
 
 def _advise_start(store: Store, node: NodeEndState) -> AdviceStep | None:

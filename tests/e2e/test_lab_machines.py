@@ -2,6 +2,8 @@
 
 import pytest
 
+from pcmklog.analyze import evidence
+from tests.support.logs import bundle, pacemaker_start, text
 from tests.support.paths import SAMPLES
 from tests.support.reports import sample_report
 from tools.score.runner import render_output
@@ -60,6 +62,11 @@ def test_a_group_that_is_stopped_for_its_first_member_is_the_impact_of_that_inci
         ("r11_06", "iscsiadm -m session --rescan", "ocf-exit-reason"),
         ("r11_09", "daily-export", "A clue"),
         ("r12_01", "multipath map mpatha on alder1 holds the disk sda", "Suspects"),
+        ("r12_02", "only if both copies are connected and UpToDate", "not in sync"),
+        ("r12_03", "TimeoutStopSec=15", "stands out"),
+        ("r12_07", "volume-copy.service", "stands out"),
+        ("r12_08", "message maple1 clear", "systemctl enable"),
+        ("r12_08", "33 to 90 s", "uncleanly at 13:58:49"),
         ("r12_06", "Do not run create-md", "Correct what the agent"),
         ("r12_09", "gfs2_jadd -j 1 /srv/oak", "Suspects"),
         ("r12_10", "because a reload of the NFS server", "Suspects"),
@@ -69,3 +76,15 @@ def test_the_first_screen_has_what_the_storage_lacked_and_no_guess_beside_it(cas
     screen = " ".join(render_output(load_report(case)).screen.split())
     assert said in screen
     assert unsaid not in screen
+
+
+def test_the_last_line_of_a_lost_node_is_not_of_its_next_boot():
+    (last,) = (row for row in evidence([*SAMPLES.glob("lab/r12_08*/*.xz")])["new"] if "last line" in row["text"])
+    assert last["at"].startswith("2026-12-28T13:58:03")
+
+
+def test_a_file_that_only_one_node_has_is_quoted_without_its_unknown_values(tmp_path):
+    files = {f"{node}/var/log/pacemaker.log": text(pacemaker_start(0, node=node)) for node in ("node1", "node2")}
+    files |= {f"{node}/etc/motd": "hello\n" for node in ("node1", "node2")}
+    found = evidence([bundle(tmp_path, files | {"node1/etc/shop/extra.conf": "workers 4\nupstream Winter25xyzzy\n"})])
+    assert [line["text"] for line in found["differs"][0]["lines"]] == ["workers 4", "upstream [hidden by pcmklog]"]

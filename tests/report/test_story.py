@@ -10,7 +10,7 @@ import pytest
 from pcmklog import pipeline
 from pcmklog.analyze import analyze, build_report
 from pcmklog.incidents.claims.base import cite
-from pcmklog.incidents.claims.observed import NothingStandsOut
+from pcmklog.incidents.claims.observed import Found, NothingStandsOut
 from pcmklog.incidents.diagnosis.result import Diagnosis
 from pcmklog.incidents.story.entry import LINKED_KINDS, ContextKind
 from pcmklog.incidents.story.wording import summarize_cause
@@ -176,8 +176,10 @@ def test_the_table_does_not_call_a_service_down_of_which_instances_may_run(done,
 
 
 def test_the_table_does_not_give_the_name_of_a_rule_as_a_cause():
-    rows = sample_report(ROOT / "sample_logs/stopped/three-silent-outages.tar.xz")["postmortem"]["overview"]
-    assert "maintenance mode" in next(row["cause"] for row in rows if "maintenance mode" in row["what"])
+    done = pipeline.explain(examine([ROOT / "sample_logs/stopped/three-silent-outages.tar.xz"]))
+    finding = next(finding for finding in done.findings if finding.variant == "in-maintenance")
+    cause = Found(role="cause", finding=finding, **cite("logged", None))
+    assert "maintenance mode" in summarize_cause(replace(done.reports[0], cause=(cause,)))
 
 
 def test_only_a_cause_that_was_sought_in_vain_is_said_not_to_be_in_the_logs(done):

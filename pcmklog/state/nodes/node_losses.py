@@ -295,7 +295,9 @@ class _LossDater:
         until = min(coalesce(signs.departure and signs.departure.back, inf), coalesce(signs.off, inf) + SLACK_S)
         since = signs.boot.last if signs.boot else coalesce(search_from, signs.departed)
         if since is not None and (startup := self._startups.after(signs.node, since)):
-            until = min(until, startup.ts - parse_boot_duration(startup.fields.get("duration", "")) - SLACK_S)
+            of_boot = self._startups.between([signs.node], startup.ts, startup.ts + REBOOT_S)  # syslog starts late
+            starts = (row.ts - parse_boot_duration(row.fields.get("duration", "")) for row in of_boot)
+            until = min(until, min(starts) - SLACK_S)
         last = load_event_times(self._store)[signs.node].last(before=until)
         last = max(last or -inf, signs.boot.last) if signs.boot else last
         if last is not None and search_from is not None and (begin := max(last, search_from - SLACK_S)) < until:

@@ -173,7 +173,11 @@ def _restore_current_copy(fence: Location, outdated: str, cib: Cib) -> str:
     if current and not any(read_node_state(cib, node).is_online for node in current):
         sentence = f"{OUTDATED} Bring back the node with the current data"
         return _write_step(sentence, "@start-cluster", node=current[0].name)
-    return _write_step(f"{OUTDATED} See whether both copies are UpToDate", "@show-drbd", node=outdated)
+    return _write_step(
+        f"{OUTDATED} Remove it by hand only if both copies are connected and UpToDate; see that",
+        "@show-drbd",
+        node=outdated,
+    )
 
 
 def _lift_node_state(reason: Reason, cib: Cib) -> str | None:
