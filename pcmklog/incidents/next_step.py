@@ -76,6 +76,7 @@ STARTS = frozenset(
 """Entries of the table of commands that bring a node back."""
 PLAIN_STARTS = ("start-cluster", "start-pacemaker")  # done, once Pacemaker has come up
 AT_BOOT = ("enable-cluster", "enable-service")
+START_REFUSED = "ORD113"  # systemd did try, so enabling the unit mends nothing
 CLEAN_UPS = frozenset({"clean-up", "clean-up-on-node"})
 LACKS_VOTE = ("qnetd-unreachable", "qdevice-ended")  # variants; they are errors if they last
 QDEVICE_STARTS = (("start-qnetd",), ("start-qdevice",))
@@ -168,7 +169,10 @@ def _make_whole(store: Store, report: IncidentReport, chosen: Sequence[Action]) 
     started = {node for one in actions if not STARTS.isdisjoint(one.step.commands) for node in one.nodes}
     absent = (one for one in report.state if isinstance(one, NodeEndState) and not (one.is_well or one.is_premature))
     away = [one for one in absent if one.state.state != "separated" and one.name not in started]
-    actions += (Action(step) for node in away[:MAX_STARTED_NODES] if (step := _advise_start(store, node)))
+    starts = (
+        _advise_blocked_start(report, node.name) or _advise_start(store, node) for node in away[:MAX_STARTED_NODES]
+    )
+    actions += map(Action, filter(None, starts))
     closing = [*barriers]
     if (strays or ways_back or barriers) and (step := _render(store, report.root, VERIFY, {})):
         closing.append(Action(step, restores=not _is_over(store, report)))
@@ -241,7 +245,8 @@ def _list_boot_settings(store: Store, report: IncidentReport, chosen: Collection
     """Yield, for each first fault that a start mends, the next step of its rule if that makes it so at boot."""
     away = (claim.away for claim in report.cause if isinstance(claim, NodeUnavailable))
     by_hand = {one.node for one in away if not _has_booted(store, one.node, one.since)}
-    first = (one for one in report.findings if not one.caused_by and one.severity != "info")
+    tried = {one.node for one in report.findings if one.code == START_REFUSED}
+    first = (one for one in report.findings if not one.caused_by and one.severity != "info" and one.node not in tried)
     for finding in (one for one in first if one.node not in by_hand):  # no boot has left those without Pacemaker
         start, setting, *_ = *list_safe_steps(finding.steps), None, None
         if setting and setting not in chosen and _only_runs(start, PLAIN_STARTS) and _only_runs(setting, AT_BOOT):
@@ -258,6 +263,14 @@ def _is_over(store: Store, report: IncidentReport) -> bool:
     is_short = any(isinstance(claim, NodeUnavailable) and claim.away.is_lasting for claim in report.cause)
     is_short = is_short or (report.diagnosis is not None and has_replication_gap(store, report))
     return is_known and not (is_short or report.incident.is_open) and all(claim.is_well for claim in report.state)
+
+
+def _advise_blocked_start(report: IncidentReport, node: str) -> AdviceStep | None:
+    """Return the step for the fault that kept systemd from starting the cluster on a node, if that also starts it."""
+    refusals = (finding for finding in report.findings if (finding.code, finding.node) == (START_REFUSED, node))
+    blockers = {name for finding in refusals for name in finding.caused_by}
+    steps = (find_first_safe_step(finding.steps) for finding in report.findings if finding.id in blockers)
+    return next((step for step in steps if step and STARTS.intersection(step.commands)), None)
 
 
 def _advise_start(store: Store, node: NodeEndState) -> AdviceStep | None:
