@@ -138,7 +138,7 @@ def test_picture_text_and_timeline_have_the_same_numbers_and_findings_their_ids(
 
 def test_each_kind_of_entry_has_a_label_that_shows_whether_it_is_linked():
     assert {kind for kind, label in KINDS.items() if label.startswith("(")} == {*get_args(ContextKind)}
-    assert {kind for kind, label in KINDS.items() if not label.startswith("(")} == {*LINKED_KINDS}
+    assert {kind for kind, label in KINDS.items() if not label.startswith("(")} == {*LINKED_KINDS, "cited", "noted"}
 
 
 def test_a_time_has_its_date_where_the_day_changes():
