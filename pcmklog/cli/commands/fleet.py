@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import importlib.util
+import sys
+from contextlib import closing
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Annotated
@@ -33,6 +35,12 @@ class FleetAddOptions:
 
     customer: Annotated[
         str | None, typer.Option("--customer", metavar="NAME", help="Whose bundles these are; a column of the archive.")
+    ] = None
+    notes: Annotated[
+        Path | None,
+        typer.Option(
+            "--notes", metavar="FILE", help="Notes to keep with it.  [default: NAME.notes.md beside a bundle]"
+        ),
     ] = None
     by_folder: Annotated[bool, typer.Option("--by-folder", help="The archives of a folder are one bundle.")] = False
     scheduler: Annotated[
@@ -70,22 +78,31 @@ def add(
     BUNDLE is a bundle, a folder of bundles, or an address that fsspec knows (s3://...).  Each bundle is analysed once;
     the command can be stopped and started again at any time.
 
-    Exit status: 0 done, 1 some bundles gave no result, 2 not done.
+    Exit status: 0 done, 1 some bundles gave no result or notes were left out, 2 not done.
     """
     with report_errors(debug=adding.debug):
         if importlib.util.find_spec("distributed") is None:
             raise PcmklogError(MISSING)
         from pcmklog.cli.fleet.archive import Archive
+        from pcmklog.cli.fleet.note_files import attach_adjacent_notes, attach_named_notes
         from pcmklog.cli.fleet.sources import list_bundles
         from pcmklog.cli.fleet.work import AddOptions
         from pcmklog.cli.fleet.work import add_bundles as added
+        from pcmklog.report.wording import flatten_text
 
         found, others = list_bundles(bundles, by_folder=adding.by_folder)
+        problems: list[str] = []
+        if adding.notes:
+            found = attach_named_notes(found, adding.notes)
+        else:
+            found, others, problems = attach_adjacent_notes(found, others)
         options = AddOptions(
             adding.customer, adding.scheduler, adding.jobs, tuple(adding.rules), timeout=adding.timeout
         )
         with show_progress(quiet=adding.quiet) as bars:
             done = added(Archive.made(into), found, options, bars and bars[0])
+        for warning in (*problems, *done.warnings):
+            print(f"pcmklog: warning: {flatten_text(warning)}", file=sys.stderr)
         if not adding.quiet:
             lines = [
                 f"{into}: {done.new} bundles added, {done.known} were there, {len(done.failures)} without a result."
@@ -93,10 +110,12 @@ def add(
             lines += [f"  {path}: {reason}" for path, reason in done.failures[:SHOWN]]
             if len(done.failures) > SHOWN:
                 lines.append(f"  and {len(done.failures) - SHOWN} more")
+            if done.noted:
+                lines.append(f"The notes of {done.noted} bundle{'s' * (done.noted > 1)} were stored.")
             if others:
                 lines.append(f"{len(others)} files are no archives and were left out, such as {others[0]}.")
             write_stdout("\n".join(lines) + "\n")
-        return FAULTS if done.failures else FINE
+        return FAULTS if done.failures or problems else FINE
 
 
 @fleet.command()
@@ -115,25 +134,27 @@ def like(
     pcmklog fleet like customer.tar.xz --in fleet
 
     The findings, their causes, the messages, the releases and the stack are compared.  The most similar incidents come
-    first, with the differences.
+    first, with the differences and with what their notes concluded.
 
     Exit status: 0 done, 2 not done.
     """
     with report_errors(debug=debug):
-        from pcmklog.analyze import analyze
         from pcmklog.cli.fleet.archive import Archive
+        from pcmklog.cli.fleet.causes import build_tables
+        from pcmklog.cli.fleet.cited_lines import find_similar_lines
         from pcmklog.cli.fleet.digest import hash_bundle
         from pcmklog.cli.fleet.like import find_similar_incidents, format_similar_incidents
-        from pcmklog.cli.fleet.rows import add_bundle_id, extract_rows
+        from pcmklog.cli.fleet.rows import add_bundle_id
+        from pcmklog.pipeline import examine
 
         known = Archive(archive)
         number = hash_bundle(bundles)
-        given = add_bundle_id(number, extract_rows(analyze(bundles, page=False, stories=False)))
-        write_stdout(
-            format_similar_incidents(
-                given, incident, find_similar_incidents(known, given, number, incident, most), get_terminal_width(100)
-            )
-        )
+        done = examine(bundles, page=False, stories=False)
+        with closing(done.store):
+            given = add_bundle_id(number, build_tables(done))
+            lines = find_similar_lines(known, done, incident)
+        found = find_similar_incidents(known, given, number, incident, most, lines=lines)
+        write_stdout(format_similar_incidents(given, incident, found, get_terminal_width(100)))
         return FINE
 
 

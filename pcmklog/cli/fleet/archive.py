@@ -165,6 +165,18 @@ class Archive:
         with self.reporting_damage():
             self._merge()
 
+    def replace(self, found: Tables) -> None:
+        """Replace all rows of bundles that the archive has; a killed run leaves a bundle's old rows or its new ones."""
+        wanted = {row["bundle"] for row in found["bundles"]}
+        with self.reporting_damage(), duckdb.connect() as reader:
+            for part in self.parts:
+                question = (
+                    f"select bundle from read_parquet({_quoted(self.file('bundles', part))}) where failure is null"
+                )
+                if own := wanted & {bundle for (bundle,) in reader.execute(question).fetchall()}:
+                    rows = {table: [row for row in some if row["bundle"] in own] for table, some in found.items()}
+                    self._publish(self._connect_parts([part], rows), _new_part(part.month, part.bundles), [part])
+
     def remove_failures(self, failures: Sequence[Mapping[str, Any]]) -> None:
         """Remove the records of failed bundles, each given by its `bundle` and `path`; they have no other rows."""
         values = [[row["bundle"], row["path"]] for row in failures]
@@ -178,10 +190,10 @@ class Archive:
                     database.execute("create or replace view archive.bundles as from archive.rest")
                     self._publish(database, _new_part(part.month, part.bundles - len(found)), [part])
 
-    def _connect_parts(self, parts: Sequence[ArchivePart]) -> duckdb.DuckDBPyConnection:
+    def _connect_parts(self, parts: Sequence[ArchivePart], more: Tables | None = None) -> duckdb.DuckDBPyConnection:
         some = Archive(self.folder)
         some.parts = tuple(parts)
-        return some.connect()
+        return some.connect(more)
 
     def _publish(self, database: duckdb.DuckDBPyConnection, part: ArchivePart, gone: Sequence[ArchivePart]) -> None:
         """Writes the tables of a database as a part, which takes the place of others."""

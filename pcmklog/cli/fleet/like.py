@@ -2,14 +2,19 @@
 
 from __future__ import annotations
 
+import json
 from collections.abc import Mapping, Sequence
 from importlib.resources import files
 from textwrap import wrap
 from typing import Any, NamedTuple
 
 from pcmklog.cli.fleet.archive import Archive, fetch_rows
+from pcmklog.cli.fleet.cited_lines import SimilarLines
+from pcmklog.cli.fleet.conclusions import format_conclusions
 from pcmklog.cli.fleet.rows import Tables
 from pcmklog.model import PcmklogError
+from pcmklog.report.postmortem.types import CaseNotes
+from pcmklog.report.wording import flatten_text
 
 SAID = 6  # traits that are told of each kind
 
@@ -27,10 +32,20 @@ class SimilarIncident(NamedTuple):
     common: tuple[str, ...]
     only_there: tuple[str, ...]
     only_here: tuple[str, ...]
+    incident: str = "i1"
+    notes: CaseNotes | None = None
+    similar_lines: tuple[str, ...] = ()  # of the given bundle
+    has_causes: bool = True  # earlier releases kept none
 
 
 def find_similar_incidents(
-    archive: Archive, given: Tables, bundle: str, incident: str = "i1", most: int = 10
+    archive: Archive,
+    given: Tables,
+    bundle: str,
+    incident: str = "i1",
+    most: int = 10,
+    *,
+    lines: SimilarLines | None = None,
 ) -> list[SimilarIncident]:
     """Return the incidents of other bundles that resemble one of the given bundle, the most similar first."""
     known = {row["id"] for row in given["incidents"]}
@@ -38,12 +53,25 @@ def find_similar_incidents(
         said = f"It has {', '.join(sorted(known))}." if known else "It has none."
         raise PcmklogError(f"The bundle has no incident {incident}. {said}")
     question = files("pcmklog.cli.fleet").joinpath("like.sql").read_text("utf-8")
+    lines = lines or {}
+    recurring = [{"bundle": key[0], "incident": key[1]} for key, own in lines.items() for _ in own]
+    given = _mark_rejected_causes(archive, given, bundle)
     with archive.reporting_damage(), archive.connect(given) as database:
+        database.execute("set variable recurring = ?::struct(bundle text, incident text)[]", [recurring])
         found = fetch_rows(database, question, {"bundle": bundle, "incident": incident, "most": most})
-    return [_alike(row) for row in found]
+    return [_alike(row, lines) for row in found]
 
 
-def _alike(row: Mapping[str, Any]) -> SimilarIncident:
+def _mark_rejected_causes(archive: Archive, given: Tables, bundle: str) -> Tables:
+    """Return the rows of a bundle with the rejections from its own notes, if the archive has those."""
+    question = "select id, headline from incidents where bundle = ? and cause_rejected"
+    with archive.reporting_damage(), archive.connect() as database:
+        rejected = database.execute(question, [bundle]).fetchall()
+    rows = [{"cause_rejected": (row["id"], row["headline"]) in rejected} | row for row in given["incidents"]]
+    return given | {"incidents": rows}
+
+
+def _alike(row: Mapping[str, Any], lines: SimilarLines) -> SimilarIncident:
     return SimilarIncident(
         likeness=row["likeness"],
         bundle=row["name"],
@@ -52,8 +80,12 @@ def _alike(row: Mapping[str, Any]) -> SimilarIncident:
         cluster=row["cluster"],
         releases=", ".join(f"{name} {row[name.lower()]}" for name in ("Pacemaker", "Corosync") if row[name.lower()]),
         title=row["title"],
-        common=tuple(row["common"]),
+        common=tuple(row["common"] or ()),
         only_there=tuple(row["only_there"] or ()),
+        incident=row["incident"],
+        notes=json.loads(row["case_notes"]) if row["case_notes"] else None,
+        similar_lines=tuple(lines.get((row["bundle"], row["incident"]), ())),
+        has_causes=row["has_causes"],
         only_here=tuple(row["only_here"] or ()),
     )
 
@@ -72,8 +104,14 @@ def format_similar_incidents(given: Tables, incident: str, found: Sequence[Simil
             ("In common: ", ", ".join(one.common[:SAID])),
             ("Only there: ", ", ".join(one.only_there[:SAID])),
             ("Only here: ", ", ".join(one.only_here[:SAID])),
+            ("", "" if one.has_causes else "An earlier release added it, without its cause."),
             ("File: ", one.path),
         ):
             if said:
                 lines += wrap(label + said, width, initial_indent="   ", subsequent_indent="     ")
+        if one.notes:
+            lines += format_conclusions(one.notes, one.incident, width)
+        if one.similar_lines:
+            lines.append("   Lines here that are like the cited ones:")
+            lines += (f"     {flatten_text(line)}" for line in dict.fromkeys(one.similar_lines[:SAID]))
     return "\n".join(lines) + "\n"

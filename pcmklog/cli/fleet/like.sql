@@ -11,6 +11,11 @@ with trait as (
   union all
   select bundle, id, 'above all ' || headline, 2.0 from incidents
   union all
+  select bundle, id, 'cause: ' || reason, 6.0 from incidents where reason is not null and cause_rejected is not true
+  union all
+  select bundle, id, 'cause: ' || unnest(causes), 4.0 / len(causes) from incidents
+  where len(causes) > 0 and cause_rejected is not true
+  union all
   select bundle, id, 'message ' || unnest(messages), 0.5 from incidents
   union all
   select i.bundle, i.id, 'stack ' || b.stack, 0.5 from incidents i join bundles b using (bundle) where b.stack is not null
@@ -28,9 +33,19 @@ shared as (
   select o.bundle, o.incident, sum(least(t.worth, o.worth)) as worth
   from wanted t join weighed o using (trait) where o.bundle <> $bundle group by all
 ),
-likeness as (
+overlap as (
   select s.bundle, s.incident, s.worth / ((select sum(worth) from wanted) + o.worth - s.worth) as likeness
   from shared s join sum_of o using (bundle, incident)
+),
+-- The variable names an incident once for each cited line that the bundle has too; all of them halve the distance.
+recurring as (
+  select bundle, incident, count(*) / any_value(len(i.cited)) as share
+  from (select unnest(getvariable('recurring')::struct(bundle text, incident text)[], recursive := true)) r
+  join incidents i using (bundle) where i.id = r.incident and bundle <> $bundle group by all
+),
+likeness as (
+  select bundle, incident, 1 - (1 - coalesce(o.likeness, 0)) * (1 - coalesce(r.share, 0) / 2) as likeness
+  from overlap o full join recurring r using (bundle, incident)
 ),
 most_alike as materialized (
   select b.*, l.incident, l.likeness from likeness l join bundles b using (bundle)
@@ -42,6 +57,7 @@ compared as (
   from most_alike m join weighed t using (bundle, incident)
 )
 select b.name, b.path, b.customer, b.cluster, b.stack, b.corosync, b.pacemaker, b.incident, i.began, i.title, b.likeness,
+  b.bundle, b.case_notes, i.causes is not null as has_causes,
   (select list(t.trait order by t.worth desc, t.trait) from wanted t
    where t.trait in (select trait from compared c where c.bundle = b.bundle)) as common,
   (select list(c.trait order by c.worth desc, c.trait) from compared c where c.bundle = b.bundle and not c.common) as only_there,

@@ -90,6 +90,7 @@ def _incident(incident: Mapping[str, Any], codes: Mapping[str, str], marks: Sequ
         "root": codes[incident["root"]],
         "downtime": max((service["seconds"] or 0.0 for service in incident["services"]), default=None),
         "messages": sorted(kinds),
+        "reason": (incident.get("diagnosis") or {}).get("reason"),
     }
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from pathlib import Path, PurePosixPath
 from tempfile import TemporaryDirectory
 
@@ -13,8 +13,19 @@ import fsspec
 from fsspec.core import url_to_fs
 
 from pcmklog.model import PcmklogError
+from pcmklog.query.notes.parse import Section
 
 PACKED = (".tar", ".gz", ".tgz", ".bz2", ".tbz", ".tbz2", ".xz", ".txz", ".zst", ".tzst", ".zip", ".7z", ".rar")
+
+
+@dataclass(frozen=True)
+class NotesFile:
+    """Notes as they were read, not masked yet; `is_named` if the user gave the file, and it was not just found."""
+
+    path: str
+    modified: float
+    sections: tuple[Section, ...]
+    is_named: bool = False
 
 
 @dataclass(frozen=True)
@@ -25,6 +36,7 @@ class BundleSource:
     places: tuple[str, ...]
     size: int
     modified: float
+    notes: NotesFile | None = field(default=None, repr=False, compare=False)
 
     @property
     def path(self) -> str:

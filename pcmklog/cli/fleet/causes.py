@@ -1,0 +1,53 @@
+"""The rows of an analysed bundle, with the causes of its incidents and what its notes say about them."""
+
+from __future__ import annotations
+
+import json
+import re
+
+from pcmklog.analyze import build_report
+from pcmklog.cli.fleet.cited_lines import make_patterns
+from pcmklog.cli.fleet.rows import Tables, extract_rows
+from pcmklog.incidents.claims.observed import CommandRun, Found, ProgramLogged, RuleStates
+from pcmklog.incidents.incident_report import IncidentReport
+from pcmklog.pipeline import explain
+from pcmklog.query.examined import Examined
+from pcmklog.report.data.types import Report
+
+
+def build_tables(done: Examined) -> Tables:
+    """Return the masked rows of a bundle; it has `case_notes` if the analysis has notes."""
+    done = explain(done)
+    report = build_report(done, page=False, stories=False)
+    tables = extract_rows(report)
+    causes = {own.incident.id: _list_cause_kinds(own) for own in done.reports or ()}
+    for row in tables["incidents"]:
+        row["causes"] = causes.get(row["id"])
+    if "case_notes" in report:
+        _add_notes(tables, report)
+    return tables
+
+
+def _list_cause_kinds(report: IncidentReport) -> list[str]:
+    """Return the kinds of the claims on the cause, but for those that any line or command would have."""
+    kinds = set()
+    for claim in report.select_graded("cause"):
+        if isinstance(claim, Found | RuleStates):
+            kinds.add(claim.finding.code if claim.finding else "")
+        elif not isinstance(claim, ProgramLogged | CommandRun):
+            name = re.sub(r"\B(?=[A-Z])", " ", type(claim).__name__).lower()
+            kind = getattr(claim, "kind", None) or getattr(claim, "effect", None)
+            kinds.add(f"{name} ({kind})" if kind else name)
+    return sorted(kinds - {""})
+
+
+def _add_notes(tables: Tables, report: Report) -> None:
+    notes = report["case_notes"]
+    tables["bundles"][0]["case_notes"] = json.dumps(notes)
+    names = {node["name"] for node in report["nodes"]}
+    names |= {service["resource"] for incident in report["incidents"] for service in incident["services"]}
+    conclusions = {conclusion["incident"]: conclusion for conclusion in notes["conclusions"]}
+    for row in tables["incidents"]:
+        if conclusion := conclusions.get(row["id"]):
+            row["cause_rejected"] = bool(conclusion["rejected"])
+            row["cited"] = make_patterns(conclusion["evidence"], names)
