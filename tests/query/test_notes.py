@@ -27,6 +27,7 @@ SAVED = {
     "Windows-1252": PLAIN.encode("cp1252"),
     "bold": PLAIN.replace("Cause:", "**Cause:**").replace("Fix:", "- **Fix**:").encode(),
     "labels as headings": PLAIN.replace("Cause: ", "### Cause\n\n").encode(),
+    "coloured": PLAIN.replace("Fix:", "\x1b[1mFix:\x1b[0m").encode(),
     "wrapped": PLAIN.replace("port was", "port\nwas").encode(),
     "fenced": f"```markdown\n{PLAIN}```".encode(),
     "fence in a fence": ("```\n" + re.sub("`(.*) up`", r"```sh\n\1 \\\n up\n```", PLAIN) + "```").encode(),

@@ -13,7 +13,7 @@ SAME_FINDING_S = 120.0  # further logs may move the common clock, or date a find
 
 
 def write_heading(finding: Row) -> str:
-    """Return `f1 [RSC802 on a1 at 2026-03-01T14:02:11Z]`."""
+    """Return `f1 [CODE on a1 at 2026-03-01T14:02:11Z]`."""
     node = f" on {finding['node']}" if re.fullmatch(r"[\w.:-]+", finding["node"] or "") else ""
     at = f" at {finding['at'][:19]}Z" if finding["at"] else ""
     return f"{finding['id']} [{finding['code']}{node}{at}]"
