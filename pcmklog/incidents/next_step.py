@@ -76,7 +76,6 @@ STARTS = frozenset(
 """Entries of the table of commands that bring a node back."""
 PLAIN_STARTS = ("start-cluster", "start-pacemaker")  # done, once Pacemaker has come up
 AT_BOOT = ("enable-cluster", "enable-service")
-START_REFUSED = "ORD113"  # systemd did try, so enabling the unit mends nothing
 CLEAN_UPS = frozenset({"clean-up", "clean-up-on-node"})
 LACKS_VOTE = ("qnetd-unreachable", "qdevice-ended")  # variants; they are errors if they last
 QDEVICE_STARTS = (("start-qnetd",), ("start-qdevice",))
@@ -245,7 +244,7 @@ def _list_boot_settings(store: Store, report: IncidentReport, chosen: Collection
     """Yield, for each first fault that a start mends, the next step of its rule if that makes it so at boot."""
     away = (claim.away for claim in report.cause if isinstance(claim, NodeUnavailable))
     by_hand = {one.node for one in away if not _has_booted(store, one.node, one.since)}
-    tried = {one.node for one in report.findings if one.code == START_REFUSED}
+    tried = {one.node for one in report.findings if one.code in causes.load_graph().refused_starts}
     first = (one for one in report.findings if not one.caused_by and one.severity != "info" and one.node not in tried)
     for finding in (one for one in first if one.node not in by_hand):  # no boot has left those without Pacemaker
         start, setting, *_ = *list_safe_steps(finding.steps), None, None
@@ -267,8 +266,8 @@ def _is_over(store: Store, report: IncidentReport) -> bool:
 
 def _advise_blocked_start(report: IncidentReport, node: str) -> AdviceStep | None:
     """Return the step for the fault that kept systemd from starting the cluster on a node, if that also starts it."""
-    refusals = (finding for finding in report.findings if (finding.code, finding.node) == (START_REFUSED, node))
-    blockers = {name for finding in refusals for name in finding.caused_by}
+    refusals = (finding for finding in report.findings if finding.code in causes.load_graph().refused_starts)
+    blockers = {name for finding in refusals if finding.node == node for name in finding.caused_by}
     steps = (find_first_safe_step(finding.steps) for finding in report.findings if finding.id in blockers)
     return next((step for step in steps if step and STARTS.intersection(step.commands)), None)
 

@@ -100,6 +100,7 @@ class Graph(NamedTuple):
     symptoms: tuple[str, ...]
     self_explaining: tuple[str, ...]
     halting: tuple[str, ...]
+    refused_starts: tuple[str, ...]
 
 
 @cache
