@@ -23,6 +23,7 @@ from pcmklog.report.excerpts import EVIDENCE, Excerpt, estimate_html_bytes, list
 from pcmklog.report.facts import Report, Row
 from pcmklog.report.html import chapters, embedded_lines, node_cards, process_tree, settings, startup_comparison
 from pcmklog.report.html.layout import BAR, lay_out_picture
+from pcmklog.report.html.notes_form import build_notes_form
 from pcmklog.report.html.prose import (
     format_command,
     format_file_name,
@@ -39,8 +40,8 @@ from pcmklog.report.postmortem.types import LABELS, name_basis, select_entries
 from pcmklog.report.steps import TimedSequence, list_timed_sequences
 from pcmklog.report.text import commands
 
-SCRIPTS = ("time.js", "address.js", "plotly-basic.min.js", "timeline.js", "report.js", "log.js")
-STYLES = ("report.css", "sections.css", "timeline.css", "log.css", "incidents.css", "postmortem.css")
+SCRIPTS = ("time.js", "address.js", "plotly-basic.min.js", "timeline.js", "report.js", "log.js", "notes.js")
+STYLES = ("report.css", "sections.css", "timeline.css", "log.css", "incidents.css", "postmortem.css", "notes.css")
 WORDS = (
     tables,
     chapters,
@@ -156,6 +157,7 @@ def _page(report: Report, limits: PageLimits, packed: embedded_lines.PackedLines
             make_browsable=partial(_browsable, report),
             once=fragments.once,
             packed=packed,
+            notes_form=build_notes_form(report, limits.cases),
             listed={str(entry.finding["id"]) for story in shown for entry in story.entries},
             proofs=_proofs(report, shown, limits, fragments),
             walks=_walks(fragments.once("walks", caller=partial(list_timed_sequences, report)), limits),
