@@ -123,13 +123,27 @@ def evidence(
     **options: Unpack[Options],
 ) -> EvidenceLists:
     """List what changed, differs, is new and stands: for an incident or finding, a time range, or the most urgent."""
+    done = _run_pipeline(paths, **options)
+    with closing(done.store):
+        return collect_evidence(done, options, name, wanted, summary=summary, question=question)
+
+
+def collect_evidence(
+    done: Examined,
+    options: Options,
+    name: str | None = None,
+    wanted: Wanted | None = None,
+    *,
+    summary: bool = True,
+    question: str = "",
+) -> EvidenceLists:
+    """Return what `evidence` does, from an analysis that stays open."""
     from pcmklog import pipeline
     from pcmklog.query.evidence.select import choose_subject, write_evidence
     from pcmklog.report.text.summary import render
     from pcmklog.words import shown_in
 
-    done = _run_pipeline(paths, **options)
-    with closing(done.store), shown_in(done.store.zone):
+    with shown_in(done.store.zone):
         choice = choose_subject(done, name, wanted)
         choice = choice._replace(done=pipeline.explain(choice.done))
         clean = _redactor_for(done, options)
