@@ -1,17 +1,106 @@
+"""The real server process, driven by the SDK's client."""
+
 import asyncio
+import os
+import re
 import sys
 
+import pytest
 from mcp import Client, StdioServerParameters
 
+from pcmklog.cli.serve.tools import NAMES
+from pcmklog.cli.serve.worker import PAGE
+from tests.support.diagnosis import CIB
+from tests.support.logs import bundle, text
+from tests.support.paths import ROOT
 
-def test_every_tool_answers(tmp_path):
-    words = ["-m", "pcmklog", "serve", "sample_logs/lab/y01_config_typo", "--redact", "--map", str(tmp_path / "map")]
-    texts = {"explain": {"text": "ORD101"}, "check_notes": {"text": 'Evidence: none:1 "x"'}}
+pytestmark = pytest.mark.slow
+HIDDEN_VALUE = "Winter25xyzzy"
+LOG = [
+    (50, "alpha1 NetworkManager[7]: device (bond0): released bond slave ens1"),
+    (51, f"alpha1 backup[8]: connecting with password={HIDDEN_VALUE}"),
+    (65, "alpha1 pacemaker-controld[65]: notice: Result of start operation for shopweb on alpha1: error"),
+    *((100 + number, f"alpha1 shop[9]: order {number} is paid") for number in range(400)),
+]
+CALLS = {name: (name, {}) for name in NAMES} | {
+    "explain": ("explain", {"text": "ORD101"}),
+    "check_notes": ("check_notes", {"text": 'Evidence: messages:1 "released"\nEvidence: messages:3 "released"'}),
+    "search": ("lines", {"contains": "RELEASED"}),
+    "masked": ("lines", {"contains": HIDDEN_VALUE[:6]}),
+    "true name": ("lines", {"contains": "alpha"}),
+    "second page": ("lines", {"page": 2}),
+    "outside": ("show", {"place": "/etc/passwd"}),
+    "right guess": ("evidence", {"name": HIDDEN_VALUE}),
+    "wrong guess": ("evidence", {"name": "Wrong"}),
+    "no node": ("lines", {"node": "beta"}),
+}
 
-    async def call_tools():
-        async with Client(StdioServerParameters(command=sys.executable, args=words)) as client:
-            return [await client.call_tool(t.name, texts.get(t.name, {})) for t in (await client.list_tools()).tools]
 
-    answers = asyncio.run(call_tools())
-    assert not [one.content for one in answers if one.is_error]
-    assert "not verified" in answers[-1].content[0].text
+def talk(conversation, *arguments):
+    async def connect():
+        words = ["-m", "pcmklog", "serve", *map(str, arguments)]
+        server = StdioServerParameters(command=sys.executable, args=words, cwd=ROOT, env={**os.environ})
+        async with asyncio.timeout(120), Client(server) as client:
+            return await conversation(client)
+
+    return asyncio.run(connect())
+
+
+@pytest.fixture(scope="module")
+def answers(tmp_path_factory):
+    folder = tmp_path_factory.mktemp("serve")
+
+    async def ask(client):
+        results = {key: await client.call_tool(*call) for key, call in CALLS.items()}
+        place = results["search"].content[0].text.split()[0]
+        results["stand-in"] = await client.call_tool("show", {"place": place})
+        results["cited"] = await client.call_tool("check_notes", {"text": f'Evidence: {place} "released"'})
+        assert "alpha1" in (folder / "map").read_text()
+        assert not (folder / ".map.lock").exists()
+        return {key: "error: " * result.is_error + result.content[0].text for key, result in results.items()}
+
+    logs = bundle(folder / "logs", {"alpha1/messages": text(LOG), "alpha1/cib.xml": CIB})
+    return talk(ask, logs, "--redact", "--map", folder / "map")
+
+
+def test_every_tool_answers_without_secrets_and_names(answers):
+    assert [answers[name] for name in NAMES if answers[name].startswith("error: ")] == []
+    assert "could not be started" in answers["summary"]
+    assert not re.search(f"{HIDDEN_VALUE}|alpha1|shopweb", str(answers))
+
+
+def test_a_question_can_use_the_stand_ins(answers):
+    assert "released bond slave" in answers["stand-in"]
+    assert answers["cited"] == "1 of 1 citations are verified.\n"
+
+
+def test_searches_see_the_masked_text_and_errors_confirm_no_secret(answers):
+    assert answers["masked"] == answers["true name"] == "Nothing found."
+    assert answers["right guess"] == answers["wrong guess"]
+
+
+def test_what_is_not_in_the_bundle_gets_a_sentence(answers):
+    assert "The bundle has no file" in answers["outside"]
+    assert "There is no such node" in answers["no node"]
+
+
+def test_pages_are_bounded_and_lose_nothing(answers):
+    first = answers["lines"].removesuffix("\n[Continued on page 2.]")
+    assert len(first) == PAGE
+    assert len((first + answers["second page"]).splitlines()) == len(LOG)
+
+
+def test_a_wrong_citation_is_told_where_its_quotation_stands(answers):
+    assert re.match(r"1 of 2 .*\nLine 2: .* It stands in \S+/messages:1\.", answers["check_notes"])
+
+
+def test_the_handshake_does_not_wait_for_the_analysis(tmp_path):
+    os.mkfifo(tmp_path / "never written")
+    listed = talk(lambda client: client.list_tools(), tmp_path / "never written")
+    assert [tool.name for tool in listed.tools] == [*NAMES]
+
+
+@pytest.mark.parametrize("arguments", [["-"], ["missing.tar"], [".", "--show-secrets"]])
+def test_a_wrong_request_gets_one_sentence(run, arguments):
+    result = run("serve", *arguments)
+    assert (result.returncode, result.stdout, result.stderr.count("\n")) == (2, "", 1)

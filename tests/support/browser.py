@@ -67,6 +67,16 @@ class Browser:
         logged = [json.dumps(event["params"]) for event in self._events if event["method"] in CONSOLE_EVENTS]
         return dom["result"]["value"], "\n".join(logged)
 
+    def download(self, script):
+        """Run a script in the loaded page as a user would, and return the text of the file that it saves."""
+        self._call("Browser.setDownloadBehavior", behavior="allowAndName", downloadPath=str(self._folder))
+        self._call("Emulation.setVirtualTimePolicy", policy="advance")
+        result = self._call("Runtime.evaluate", expression=script, userGesture=True, awaitPromise=True)
+        assert "exceptionDetails" not in result, result
+        while not (done := [one["params"] for one in self._events if one["params"].get("state") == "completed"]):
+            self._receive()
+        return (self._folder / done[0]["guid"]).read_text("utf-8")
+
     def close(self):
         """Let the browser end, as it does when its pipe is closed."""
         with self._process as process:

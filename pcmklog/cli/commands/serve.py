@@ -1,40 +1,58 @@
 """`pcmklog serve`: a bundle as tools for an assistant."""
 
-from dataclasses import replace
-from importlib.util import find_spec
+from __future__ import annotations
 
-from pcmklog.cli.app import FINE, app, prepare_analysis, report_errors
+from dataclasses import replace
+from pathlib import Path
+
+from pcmklog.cli.app import FAILED, FINE, app, prepare_analysis, report_errors
 from pcmklog.cli.options import BundleArgument, ReadOptions, expand_option_groups
 from pcmklog.model import PcmklogError
+
+EXIT_S = 1.0  # in which an idle worker ends by itself
 
 
 @app.command()
 @expand_option_groups
 def serve(bundles: BundleArgument, *, reading: ReadOptions) -> int:
-    """Serve a bundle by the Model Context Protocol.
+    """Let an assistant read a bundle (Model Context Protocol).
 
-    Exit status: 0 done, 2 an option is wrong.
+    It speaks on standard input and output, and opens no port.
+
+    Exit status: 0 done, 2 the bundle cannot be analysed or an option is wrong.
     """
-    with report_errors(debug=reading.debug):
-        if not find_spec("mcp"):
-            raise PcmklogError("This command needs an extra: pip install 'pcmklog[assistant]'.")
-        if reading.show_secrets:
-            raise PcmklogError("--show-secrets cannot be used with serve.")
+    with report_errors(debug=reading.debug):  # its end releases the map
+        _check_request(bundles, reading)
         from multiprocessing import get_context
 
-        from pcmklog.cli.serve.server import run_server
         from pcmklog.cli.serve.worker import answer_calls
 
         context = get_context("fork")
         ours, theirs = context.Pipe()
         with prepare_analysis(replace(reading, quiet=True), bundles) as options:
             worker = context.Process(target=answer_calls, args=(theirs, ours, bundles, options, reading.names))
+    with report_errors(debug=reading.debug):
         worker.start()
         theirs.close()
         try:
+            from pcmklog.cli.serve.server import run_server
+
             run_server(ours)
         finally:
             ours.close()
-            worker.join(1)
+            worker.join(EXIT_S)
             worker.terminate()
-        return FINE
+        return FAILED if worker.exitcode == FAILED else FINE
+
+
+def _check_request(bundles: list[Path], reading: ReadOptions) -> None:
+    from importlib.metadata import distributions
+
+    if not any(found.version.startswith("2.") for found in distributions(name="mcp")):
+        raise PcmklogError("This command needs an extra: pip install 'pcmklog[assistant]'.")
+    if reading.show_secrets:
+        raise PcmklogError("--show-secrets cannot be used with serve.")
+    if Path("-") in bundles:
+        raise PcmklogError("Standard input carries the protocol, so name the bundle as a file or folder.")
+    if missing := next((path for path in bundles if not path.exists()), None):
+        raise PcmklogError(f"{missing} does not exist.")

@@ -33,7 +33,7 @@ def run_server(pipe: Connection) -> None:
             return str(text)
 
         method = getattr(Tools, name)
-        _, *parameters = inspect.signature(method).parameters.values()
+        _, *parameters = inspect.signature(method, eval_str=True).parameters.values()
         page = inspect.Parameter("page", inspect.Parameter.KEYWORD_ONLY, default=1, annotation=int)
         call.__signature__ = inspect.Signature([*parameters, page])  # type: ignore[attr-defined]
         server.add_tool(call, name, description=method.__doc__, structured_output=False)

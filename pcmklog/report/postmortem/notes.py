@@ -91,7 +91,7 @@ def _write_citation(citation: CheckedCitation) -> Entry:
     if citation["line"]:
         return make_entry(remark, [citation["line"]], at=citation["at"], basis=NOTES)
     text = f'Citation not verified: {citation["source"]} "{citation["quote"]}". {citation["problem"]} {remark}'
-    return make_entry(text.strip(), basis=NOTES)
+    return make_entry(text.strip(), basis=NOTES) | {"unverified": True}
 
 
 def _describe_check(citations: Sequence[CheckedCitation]) -> str:

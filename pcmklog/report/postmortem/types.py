@@ -41,6 +41,7 @@ class Entry(TypedDict):
     mark: int | None  # the number of its entry in the timeline, and of its mark in the picture
     grade: NotRequired[str | None]  # under `cause`: cause, failure or suspect
     test: NotRequired[str]  # of a suspect: the step that would decide
+    unverified: NotRequired[bool]  # a citation of the notes that failed its check
 
 
 class LineEntry(Entry):

@@ -1,35 +1,30 @@
 """Notes that are written in the page go through `--notes`, and come back into the editor."""
 
-import html
 import re
 import subprocess
 import sys
 from pathlib import Path
-
-from pcmklog.report.html.page import hash_script
 
 BUNDLE = Path(__file__).parents[3] / "sample_logs/lab/k04_sbd_disk_lost"
 WRITE = r"""
 get("open").click();
 for (const part of [".quoted", ".course", ".leads", "#log-rows"]) document.querySelector(`${part} .cite`)?.click();
 get("cause").value = "<i>disk</i>\n\n## gone\nFix: none";
-get("cause").dispatchEvent(new Event("input"));
+get("timeline").value = "14:20 the customer called";
+get("fix").value = "Look:\n`lsblk`";
+for (const name of ["cause", "timeline", "fix"]) get(name).dispatchEvent(new Event("input"));
 """
 
 
 def save_notes(browser, steps, *options):
-    """Return the page, and the text that it hands to the download after these steps."""
+    """Return the page, and the text of the file that it saves after these steps."""
     command = [sys.executable, "-m", "pcmklog", "analyze", BUNDLE, "--format", "html", "-o", "-", *options]
     page = subprocess.run(command, capture_output=True, text=True, check=False).stdout
     script = f"""window.report.logReady.then(() => {{
       const get = (name) => document.getElementById(`notes-${{name}}`); {steps}
-      Blob = class extends Blob {{ constructor(parts) {{ super(parts); document.body.dataset.saved = parts[0]; }} }};
-      HTMLAnchorElement.prototype.click = () => {{}};
       get("save").click(); }});"""
-    allowed = page.replace("script-src ", f"script-src 'sha256-{hash_script(script)}' ", 1)
-    dom, logged = browser.load(f"{allowed}<script>{script}</script>")
-    assert not logged
-    return page, html.unescape(re.search('data-saved="([^"]*)"', dom)[1])
+    assert not browser.load(page)[1]
+    return page, browser.download(script)
 
 
 def test_saved_notes_are_verified_and_stay_text(browser, tmp_path):
@@ -39,4 +34,6 @@ def test_saved_notes_are_verified_and_stay_text(browser, tmp_path):
     assert re.search(r"\((\d) of \1 verified\)", page)
     assert "<h2>&lt;i&gt;disk&lt;/i&gt; ## gone Fix: none" in page
     assert "<i>disk" not in page
+    assert "Fix: Look:\n  `lsblk`" in again
+    assert "14:20:00.000Z the customer called" in again
     assert again.count("Evidence:") == saved.count("Evidence:") >= 3
