@@ -110,6 +110,7 @@ def test_each_view_leads_with_the_conclusion_and_the_json_keeps_ours(done):
     assert all(report[key] == ours[key] for key in ("incidents", "findings", "verdict"))
     cited = incident["timeline"][incident["cause"][1]["mark"] - 1]
     assert (cited["source"], cited["linked"], cited["at"][11:19]) == ("alpha1/messages:2", True, "10:00:50")
+    assert incident["automatic"]["prevention"] != incident["prevention"] == []
     assert incident["timeline"][-1]["text"] == "the customer called"
 
 
@@ -134,9 +135,9 @@ def test_what_is_wrong_is_named_with_its_line_and_still_shown(done, old, new, li
     assert ("not verified" in render(report, "postmortem")) == (line == 4)
 
 
-def test_a_heading_finds_its_incident_when_an_earlier_one_takes_its_number(tmp_path):
+def test_a_heading_finds_its_incident_when_another_takes_its_number(tmp_path):
     later = [(at + 3400, line.replace("shopweb", "db")) for at, line in LOG]
-    first = analyze.analyze([bundle(tmp_path / "first", {"alpha1/messages": text(later)})], page=False)
+    first = analyze.analyze([bundle(tmp_path / "first", {"alpha1/messages": text(LOG)})], page=False)
     more = analyze.analyze([bundle(tmp_path / "more", {"alpha1/messages": text([*LOG, *later])})], page=False)
     name = resolve_heading(more, write_heading(first["findings"][0]))
     assert name != resolve_heading(more, "f1")

@@ -5,7 +5,7 @@ Times are ISO 8601 strings in UTC.
 
 from __future__ import annotations
 
-from typing import TypedDict
+from typing import NotRequired, TypedDict
 
 from pcmklog.model import Section
 from pcmklog.report.postmortem.types import CaseNotes, Postmortem
@@ -93,7 +93,7 @@ class Report(TypedDict, total=False):
     clusters: list[Section]
     nodes: list[NodeRow]
     # What went wrong
-    case_notes: CaseNotes
+    case_notes: NotRequired[CaseNotes]  # only with notes
     postmortem: Postmortem
     verdict: Section
     incidents: list[IncidentRow]

@@ -79,6 +79,8 @@ def _replace_cause(incident: Incident, conclusion: Conclusion, cited: Sequence[E
     if conclusion["rejected"]:
         entries.append(make_entry(f"pcmklog's own cause is rejected: {conclusion['rejected']}", basis=NOTES))
         incident["waterfall"] = incident["steps_of"] = None
+    if conclusion["is_established"] and incident["grade"] != "cause":  # ours was about the symptom
+        incident["prevention"] = []
     grade = "cause" if conclusion["is_established"] else "failure"
     incident["cause"] = [entry | {"grade": grade} for entry in entries]
     incident["grade"], incident["not_established"] = grade, "" if conclusion["is_established"] else entries[0]["text"]
