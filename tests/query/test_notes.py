@@ -176,11 +176,23 @@ def test_no_logged_line_can_pass_for_an_instruction():
 
 
 @pytest.mark.slow
-def test_a_rejected_cause_leaves_the_post_mortem_with_its_steps(tmp_path):
+def test_a_rejected_cause_is_ruled_out_and_loses_its_steps(tmp_path):
     (tmp_path / "notes.md").write_text("Rejected: The unit was free again by then.")
     report = analyze.analyze([*SAMPLES.glob("lab/r3_09*/webproxy-report.tar*")], notes=tmp_path / "notes.md")
-    assert not re.search("unmask|because squid|The unit squid was masked", render(report, "postmortem"))
+    shown = render(report, "postmortem")
+    assert not re.search("unmask|because squid", shown)
+    assert shown.count("The unit squid was masked") == 1
+    assert re.search("### Ruled out\n\n.*The unit squid was masked.*free again", shown)
     assert "systemctl unmask squid" in render(report, "json")
+
+
+@pytest.mark.slow
+@pytest.mark.needs("journalctl")
+def test_an_error_that_the_notes_cite_from_another_file_is_not_called_unexplained(tmp_path):
+    (tmp_path / "notes.md").write_text('Cause: One journal.\nEvidence: oak2/kern.log:140 "mount journal"')
+    report = analyze.analyze([*SAMPLES.glob("lab/r12_09*/*.xz")], notes=tmp_path / "notes.md", page=False)
+    assert "mount journal" in str(report["open_lines"])
+    assert "mount journal" not in str(report["postmortem"]["not_covered"])
 
 
 @pytest.mark.slow

@@ -8,6 +8,7 @@ from typing import Literal
 
 from pcmklog.report import facts, wording
 from pcmklog.report.facts import Report
+from pcmklog.report.postmortem.scope import list_limitations
 from pcmklog.report.postmortem.timeline import list_marked
 from pcmklog.report.postmortem.types import (
     NOTES,
@@ -41,8 +42,24 @@ def lead_with_notes(report: Report, notes: CaseNotes) -> None:
         else:
             postmortem["statements"].append(_write_statement(conclusion, source, events.get(name, "")))
         _correct_overview(postmortem, conclusion, source)
+    _drop_cited_errors(report, notes)
     if told and all(incident["title"]["basis"] == NOTES and incident["grade"] == "cause" for incident in told.values()):
         postmortem["known_problems"] = [row for row in postmortem["known_problems"] if row["confirmed"]]
+
+
+def _drop_cited_errors(report: Report, notes: CaseNotes) -> None:
+    """Take what the notes cite out of the errors that are not explained; several files may have the same line."""
+    postmortem = report["postmortem"]
+    cited = [row["line"] for conclusion in notes["conclusions"] for row in conclusion["evidence"] if row["line"]]
+    errors = (row for row in report["open_lines"] if row["evidence"] and row["text"])
+    quoted = [row["evidence"] for row in errors if any(row["text"] in line["text"] for line in cited)]
+    if quoted and any(entry["lines"] for entry in postmortem["not_covered"]):
+        told = (
+            entry for incident in postmortem["incidents"] for entry in (*list_marked(incident), *incident["evidence"])
+        )
+        places = {*map(facts.format_location, (*quoted, *(line for entry in told for line in entry["lines"])))}
+        postmortem["not_covered"] = [entry for entry in postmortem["not_covered"] if not entry["lines"]]
+        postmortem["not_covered"] += (entry for entry in list_limitations(report, places) if entry["lines"])
 
 
 def _conclude(incident: Incident, conclusion: Conclusion, source: str, event: str) -> None:
@@ -77,7 +94,11 @@ def _conclude(incident: Incident, conclusion: Conclusion, source: str, event: st
 def _replace_cause(incident: Incident, conclusion: Conclusion, cited: Sequence[Entry]) -> None:
     entries = [make_entry(conclusion["cause"] or "Not established.", basis=NOTES), *cited]
     if conclusion["rejected"]:
-        entries.append(make_entry(f"pcmklog's own cause is rejected: {conclusion['rejected']}", basis=NOTES))
+        ours = [f"{own['text']} {own['quote']}".strip() for own in incident["cause"] if own.get("grade") == "cause"]
+        proposed = f'The automatic analysis had named as the cause: "{ours[0]}" ' if ours else ""
+        incident["ruled_out"].append(
+            make_entry(f"{proposed}Rejected in the notes: {conclusion['rejected']}", basis=NOTES)
+        )
         incident["waterfall"] = incident["steps_of"] = None
     if conclusion["is_established"] and incident["grade"] != "cause":  # ours was about the symptom
         incident["prevention"] = []
