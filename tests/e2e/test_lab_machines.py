@@ -88,3 +88,13 @@ def test_a_file_that_only_one_node_has_is_quoted_without_its_unknown_values(tmp_
     files |= {f"{node}/etc/motd": "hello\n" for node in ("node1", "node2")}
     found = evidence([bundle(tmp_path, files | {"node1/etc/shop/extra.conf": "workers 4\nupstream Winter25xyzzy\n"})])
     assert [line["text"] for line in found["differs"][0]["lines"]] == ["workers 4", "upstream [hidden by pcmklog]"]
+
+
+def test_a_clone_that_failed_to_start_after_a_reboot_has_not_recovered_with_its_node():
+    assert "recovered" not in {row["state"] for row in load_report("r12_06")["postmortem"]["overview"]}
+
+
+def test_the_mark_between_two_boots_is_no_last_line():
+    rows = evidence([*SAMPLES.glob("lab/r10_08*/cache-report.tar*")], summary=False)["new"]
+    (last,) = (row for row in rows if "last line" in row["text"])
+    assert "-- Boot" not in last["text"]

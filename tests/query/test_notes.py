@@ -110,7 +110,6 @@ def test_each_view_leads_with_the_conclusion_and_the_json_keeps_ours(done):
     assert all(report[key] == ours[key] for key in ("incidents", "findings", "verdict"))
     cited = incident["timeline"][incident["cause"][1]["mark"] - 1]
     assert (cited["source"], cited["linked"], cited["at"][11:19]) == ("alpha1/messages:2", True, "10:00:50")
-    assert incident["automatic"]["prevention"] != incident["prevention"] == []
     assert incident["timeline"][-1]["text"] == "the customer called"
 
 
@@ -206,3 +205,14 @@ def test_notes_on_a_redacted_prompt_come_back_with_the_true_names(run, folder, t
     result = run("analyze", folder, "--notes", tmp_path / "notes.md", "--map", names, "-f", "json", "-o", "-")
     assert (result.returncode, result.stderr) == (1, "")
     assert json.loads(result.stdout)["postmortem"]["incidents"][0]["title"]["text"].startswith("bond0 of alpha1")
+
+
+@pytest.mark.slow
+@pytest.mark.needs("journalctl")
+def test_the_example_of_the_manual_is_verified_and_replaces_our_guesses(tmp_path):
+    page = (SAMPLES.parent / "docs/use/conclude.md").read_text("utf-8")
+    (tmp_path / "notes.md").write_text(re.search("(?s)```markdown.*?```", page)[0])
+    report = analyze.analyze([*SAMPLES.glob("lab/r12_07*/*.xz")], notes=tmp_path / "notes.md", page=False)
+    (incident,) = report["postmortem"]["incidents"]
+    assert not report["case_notes"]["warnings"]
+    assert all(incident["automatic"][key] != incident[key] == [] for key in ("suspects", "prevention"))

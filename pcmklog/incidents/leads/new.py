@@ -33,6 +33,7 @@ MIN_SHARED = 12  # characters; a shorter message, such as "failed", stands in ot
 MAX_ERRORS, LEAST_OF_ERROR = 5, 6.0  # whose words tie the other lists
 MIN_REGULAR, MISSED_INTERVALS, STOPPED_WITHIN_S = 10, 5, 3600.0
 CACHED_LINES = 1 << 14  # incidents that follow each other share most of their candidates
+BOOT_MARKS = ("-- Boot ", "-- Reboot ")  # journalctl prints them between boots, without a time
 LAST_LINES, LAST_WITHIN_S = 3, 900.0
 
 
@@ -185,6 +186,7 @@ def _list_last_lines(store: Store, focus: Focus) -> Iterator[Lead]:
         until = next(filter(None, ends))
         until = min((ts for ts in boots if absence.left - 2 <= ts < until), default=until)
         lines = read_lines(store, absence.node, absence.left - LAST_WITHIN_S, until, limit=LAST_LINES)
-        if own := [line for line in lines if line.node and not line.continues][-LAST_LINES:]:
+        logged = (line for line in lines if not line.message.startswith(BOOT_MARKS))
+        if own := [line for line in logged if line.node and not line.continues][-LAST_LINES:]:
             last, before = own[-1], tuple(line.proof for line in own[:-1])
             yield Lead(LastLine(last), LAST_LINE, last.ts, last.node, last.proof, before)

@@ -105,8 +105,7 @@ def _replace_cause(incident: Incident, conclusion: Conclusion, cited: Sequence[E
     grade = "cause" if conclusion["is_established"] else "failure"
     incident["cause"] = [entry | {"grade": grade} for entry in entries]
     incident["grade"], incident["not_established"] = grade, "" if conclusion["is_established"] else entries[0]["text"]
-    if conclusion["is_established"] or conclusion["rejected"]:
-        incident["suspects"] = []
+    incident["suspects"] = []
 
 
 def _write_citation(citation: CheckedCitation) -> Entry:
@@ -184,4 +183,5 @@ def _correct_overview(postmortem: Postmortem, conclusion: Conclusion, source: st
     for row in postmortem["overview"] if conclusion["cause"] or conclusion["rejected"] else ():
         if (name := conclusion["incident"] or "") in row["ids"]:
             about = f", on incident {row['numbers'][row['ids'].index(name)]}" * (len(row["ids"]) > 1)
-            row["cause"] = f"From {source}{about}: {conclusion['cause'] or 'not established'}"
+            brief = conclusion["summary"] or conclusion["cause"]
+            row["cause"] = f"From {source}{about}: {brief if conclusion['is_established'] else 'not established'}"

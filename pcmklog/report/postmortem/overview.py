@@ -70,6 +70,8 @@ def _find_state(report: IncidentReport) -> str:
     incident = report.incident
     if incident.is_open or any(is_lasting(one.outage) for one in report.outages):
         return "open"
+    if report.headline.finding.operation == "start" and not report.outages:  # a clone may lack that instance
+        return "unknown"
     is_back = any(one.outage.ended for one in report.outages) or any(one.rejoined for one in incident.absences)
     return "recovered" if is_back or incident.recovered else "unknown"
 
