@@ -78,7 +78,7 @@ def add(
     BUNDLE is a bundle, a folder of bundles, or an address that fsspec knows (s3://...).  Each bundle is analysed once;
     the command can be stopped and started again at any time.
 
-    Exit status: 0 done, 1 some bundles gave no result or notes were left out, 2 not done.
+    Exit status: 0 done, 1 some bundles or notes were left out, 2 not done.
     """
     with report_errors(debug=adding.debug):
         if importlib.util.find_spec("distributed") is None:
