@@ -17,6 +17,8 @@ TABLE = (ROOT / "README.md").read_text("utf-8").split("\n## Commands\n")[1].spli
 EXPECTED = {
     "customer.tar.gz": (1, r"pcmk-3 was fenced \(reboot\) by pcmk-1"),
     "evidence": (0, r"# New: .*\n1\. "),
+    "notes": (0, r"## f\d+ \[FEN601 on pcmk-3 at "),
+    "serve": (0, r"\A\Z"),  # without a client it ends silently; tests/cli/test_serve.py has one
     "timeline": (0, r"time \(UTC\) +pcmk-1 +pcmk-2 +pcmk-3"),
     "lines": (0, r"07:00:00\S* pcmk-3 \S+/pacemaker\.log:689: "),
     "show": (0, r"> +689  .*07:00:00"),
@@ -58,6 +60,7 @@ def test_every_command_has_an_example():
 def test_an_example_works(run, folder, words):
     follows = words == ["watch"]  # the logs of this machine; here it gets some that end
     more = {"input": (ROOT / "sample_logs/rules/ORD101/bad/node2/pacemaker.log").read_text("utf-8")} if follows else {}
+    more = {"input": ""} if words[0] == "serve" else more
     own = {"PYTHONPATH": str(ROOT), "HOME": str(folder)}
     # A new interpreter for each: a command that forgets an import would work in a preloaded one.
     done = run(

@@ -40,7 +40,7 @@ def list_claims(report):
         (part, entry | {"text": None} if entry["finding"] else entry)
         for incident in postmortem["incidents"]
         for part in ("title", *LABELS)
-        for entry in ([incident[part]] if part == "title" else incident[part])
+        for entry in ([incident[part]] if part == "title" else incident.get(part, ()))
     ]
     steps = [[one[key] for key in ("actions", "steps_of", "prevention", "picture")] for one in postmortem["incidents"]]
     notes = [note["finding"] for note in (*postmortem["further_incidents"], *postmortem["notes"])]
