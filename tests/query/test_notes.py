@@ -149,7 +149,7 @@ def test_a_draft_that_is_not_filled_in_concludes_nothing(done):
 
 
 def test_notes_stay_text_and_lose_their_secrets_and_names(done):
-    notes = f'{NOTES}Evidence: messages:3 "password={HIDDEN_VALUE}"\nRemark: {HIDDEN_VALUE} <script>x \x1b[2J'
+    notes = f'{NOTES}Evidence: messages:3 "password={HIDDEN_VALUE}"\nRemark: {HIDDEN_VALUE} <script>x \x1b[2J\x1b!'
     report = conclude(done, notes, redact=StandIns())
     assert not report["case_notes"]["warnings"]
     for view in ("text", "postmortem", "html", "json"):
@@ -216,3 +216,10 @@ def test_the_example_of_the_manual_is_verified_and_replaces_our_guesses(tmp_path
     (incident,) = report["postmortem"]["incidents"]
     assert not report["case_notes"]["warnings"]
     assert all(incident["automatic"][key] != incident[key] == [] for key in ("suspects", "prevention"))
+
+
+@pytest.mark.parametrize("form", ["Remark: the key\n{}", "Fix: Install:\n```\n{}\n```", "Cause: x\n\n{}"])
+def test_a_private_key_in_notes_is_hidden(done, form):
+    body = "MIIEvQIBADANBgkqhkiG9w0BAQEFAASCBKcwggSjAgEAAoIBAQC7VJTUt9Us8cKj"
+    key = f"-----BEGIN PRIVATE KEY-----\n{body}\n{body}\n-----END PRIVATE KEY-----"
+    assert body not in render(conclude(done, form.format(key), page=False), "json")

@@ -15,6 +15,8 @@ from pcmklog.store import Store
 if TYPE_CHECKING:
     from pcmklog.parsers.cib.model import Cib
 
+UNEXPLAINED = "storage-absent"  # the entry for a layer that is missing for no known reason
+
 
 def list_absences(store: Store, cib: Cib | None, node: str, stack: Stack, failed: float) -> Iterator[Obstacle]:
     """Yield how the storage of a node differs from that of the nearest start that worked."""
@@ -28,7 +30,7 @@ def list_absences(store: Store, cib: Cib | None, node: str, stack: Stack, failed
     absent = absences.list_absent(store, node, carriers, failed)
     values = {"resource": stack.resource, "storage": stack.title, "peer": good.node}
     lowest = _explain_absence(store, node, absent[0], failed, values) if absent else None
-    if absent and lowest and (absent[0].layer == "session" or sum(lowest.ties.values()) > 1):
+    if absent and lowest and (absent[0].layer == "session" or lowest.entry != UNEXPLAINED):
         yield lowest
         return
     settings = [*absences.list_differing_settings(store, node, good.node, worked)]
@@ -51,4 +53,4 @@ def _explain_absence(store: Store, node: str, absent: StorageChange, at: float, 
     starts = absences.list_boot_starts(store, node, at)  # none if the bundle lacks the lines of systemd
     if unit and starts and not absences.select_layer_unit(starts, absent.layer):
         return Obstacle("storage-unit-not-started", values | {"unit": unit.unit}, proven, unit.proof, None)
-    return Obstacle("storage-absent", values, {"fits": True}, absent.event, None)
+    return Obstacle(UNEXPLAINED, values, {"fits": True}, absent.event, None)

@@ -10,6 +10,7 @@ from pathlib import Path
 
 from pcmklog.bundle.encodings import MARKS
 from pcmklog.model import PcmklogError
+from pcmklog.parsers.cleanup.terminal import strip_terminal_codes
 from pcmklog.words import WESTERN
 
 MAX_BYTES, MAX_FIELDS = 200_000, 500
@@ -26,8 +27,7 @@ LABEL = re.compile(r"(?P<bold>[*_]{0,3})(?P<name>[A-Za-z]{2,20}(?: [A-Za-z]{2,20
 HEADING = re.compile(r"(#{1,6})(?:\s+|(?=[fi]\d))(.*)")
 FENCE = re.compile(r"(?:`{3,}|~{3,}) ?([\w-]*)")
 RULER = re.compile(r"[-*_=]{3,}")
-COLOUR = re.compile(r"\x1b\[[\d;]*m")
-INVISIBLE = dict.fromkeys(map(ord, "\ufeff\u200b\x1a")) | {0xA0: " "}
+INVISIBLE = dict.fromkeys(map(ord, "\ufeff\u200b\x1a"))
 
 
 @dataclass
@@ -75,7 +75,8 @@ def parse_notes(text: str) -> list[Section]:
     if len(text) > MAX_BYTES:
         raise PcmklogError(f"The notes are longer than {MAX_BYTES:,} characters.")
     parser = _Parser()
-    for number, line, is_code in _mark_code(re.split(r"\r*\n|\r", COLOUR.sub("", text).translate(INVISIBLE))):
+    lines = (line.encode(errors="replace") for line in re.split(r"\r*\n|\r", text.translate(INVISIBLE)))
+    for number, line, is_code in _mark_code([strip_terminal_codes(line).decode(errors="replace") for line in lines]):
         (parser.add_code if is_code else parser.add_line)(number, line)
     if sum(len(section.fields) + 1 for section in parser.sections) > MAX_FIELDS:
         raise PcmklogError(f"The notes have more than {MAX_FIELDS} headings and entries.")

@@ -25,7 +25,7 @@ from pcmklog.report.postmortem.types import (
 from pcmklog.words import full_stop, list_first
 
 STEPS: dict[Literal["now", "fix", "prevention"], str] = {"now": "first steps", "fix": "fix", "prevention": "prevention"}
-REPLACED = ("title", "grade", "cause", "not_established", "suspects", "timeline", *STEPS)
+REPLACED = ("title", "grade", "cause", "not_established", "suspects", "timeline", "waterfall", *STEPS)
 
 
 def lead_with_notes(report: Report, notes: CaseNotes) -> None:

@@ -197,7 +197,7 @@ class Incident(TypedDict):
     leads: dict[str, list[LeadRow]]  # the best of `changed`, `differs` and `new`; a list without any is missing
     # Only with notes on the incident:
     attribution: NotRequired[str]  # which parts are the author's, and what was checked
-    automatic: NotRequired[dict[str, Any]]  # the keys that notes can change, as they are without
+    automatic: NotRequired[dict[str, Any]]  # the keys that notes replace, with the values of the rules
     done: NotRequired[list[Entry]]
     remarks: NotRequired[list[Entry]]
 

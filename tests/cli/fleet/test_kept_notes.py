@@ -28,7 +28,7 @@ pytestmark = pytest.mark.slow
 STORED = ROOT / "sample_logs/stored"
 NOTES = """Author: Dana Ito
 ## f1
-Cause: The certificate was not copied.\x1b[2J
+Cause: The certificate was not copied.\x1b[2J\x1b!
 Rejected: The copy job failed.
 Evidence: web2/var/log/syslog:140 "cannot load certificate"
 Evidence: web2/var/log/syslog:1 "no such words"
