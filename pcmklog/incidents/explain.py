@@ -17,6 +17,7 @@ from pcmklog.incidents.next_step import add_actions
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Evidence, Finding, Line
 from pcmklog.rules.engine.limit import MAX_EVIDENCE
+from pcmklog.state.nodes.presence import lacks_pacemaker
 from pcmklog.state.resources.tables import NO_SERVICES, list_outages
 from pcmklog.store import Store
 
@@ -87,7 +88,8 @@ def _explain_cluster(
             incident, by_id, diagnosis, read_line, are_services_logged=is_known, down_meanwhile=down
         )
         impact = _mark_vacuous(report.impact) if is_excerpt(store) else report.impact
-        yield add_actions(store, replace(report, impact=impact, state=tuple(states[incident.id])))
+        returns = tuple(replace(one, lacks_pacemaker=lacks_pacemaker(store, one.absence)) for one in report.returns)
+        yield add_actions(store, replace(report, impact=impact, returns=returns, state=tuple(states[incident.id])))
 
 
 def _make_line_reader(store: Store, findings: Iterable[Finding]) -> ReadLine:

@@ -319,10 +319,12 @@ def describe_returns(returns: Iterable[observed.NodeReturned]) -> Iterator[str]:
     """Yield when nodes booted and rejoined; those that did so in the same seconds share a sentence."""
     alike: dict[tuple[int | None, ...], list[observed.NodeReturned]] = {}
     for claim in returns:
-        alike.setdefault(_in_seconds(claim.absence.booted, claim.absence.rejoined), []).append(claim)
+        times = _in_seconds(claim.absence.booted, claim.absence.rejoined)
+        alike.setdefault((*times, claim.lacks_pacemaker), []).append(claim)
     for same in alike.values():
         nodes = {claim.absence.node: None for claim in same}
-        yield f"{listing(nodes)} {describe_return(same[0].absence, is_plural=len(nodes) > 1)}."
+        lack = ", but Pacemaker did not start" * same[0].lacks_pacemaker
+        yield f"{listing(nodes)} {describe_return(same[0].absence, is_plural=len(nodes) > 1)}{lack}."
 
 
 def describe_end_states(states: Iterable[EndState]) -> Iterator[str]:

@@ -64,8 +64,11 @@ def test_a_group_that_is_stopped_for_its_first_member_is_the_impact_of_that_inci
         ("r12_01", "multipath map mpatha on alder1 holds the disk sda", "Suspects"),
         ("r12_02", "only if both copies are connected and UpToDate", "not in sync"),
         ("r12_03", "TimeoutStopSec=15", "stands out"),
+        ("r12_03", "because systemd did not wait for the stop of cedar-app", "root was logged in"),
+        ("r12_04", "because elm2 does not overcommit memory", "Suspects"),
         ("r12_07", "volume-copy.service", "stands out"),
-        ("r12_08", "message maple1 clear", "systemctl enable"),
+        ("r12_07", "because a failed job left /srv/larch frozen", "Check load"),
+        ("r12_08", "sbd -d /dev/ubdb message maple1 clear", "systemctl enable"),
         ("r12_08", "33 to 90 s", "uncleanly at 13:58:49"),
         ("r12_06", "Do not run create-md", "Correct what the agent"),
         ("r12_09", "gfs2_jadd -j 1 /srv/oak", "Suspects"),
@@ -98,3 +101,18 @@ def test_the_mark_between_two_boots_is_no_last_line():
     rows = evidence([*SAMPLES.glob("lab/r10_08*/cache-report.tar*")], summary=False)["new"]
     (last,) = (row for row in rows if "last line" in row["text"])
     assert "-- Boot" not in last["text"]
+
+
+def test_a_node_whose_pacemaker_did_not_start_has_not_recovered():
+    (incident,) = load_report("r12_08")["postmortem"]["incidents"]
+    (row,) = (row for row in incident["timeline"] if "maple1 booted" in row["text"])
+    assert row["text"].endswith("but Pacemaker did not start.")
+    assert row["kind"] == "booted"
+
+
+def test_a_constraint_of_drbd_that_outlasted_the_resync_has_its_command_in_the_report_only():
+    report = load_report("r12_02")
+    (advice,) = (finding["advice"] for finding in report["findings"] if finding["code"] == "RSC810")
+    assert "cibadmin --delete" in advice
+    assert "lost for good" not in advice
+    assert "cibadmin --delete" not in render_output(report).screen

@@ -202,6 +202,7 @@ class NodeReturned(Claim):
     """A node booted or rejoined after an absence."""
 
     absence: Absence
+    lacks_pacemaker: bool = False  # only Corosync came back, up to the end of the logs
 
 
 class ServiceEndState(Claim):

@@ -24,6 +24,7 @@ from pcmklog.state.host.changes.scripts import parse_script
 from pcmklog.state.host.commands.effects import list_effects
 from pcmklog.state.host.commands.kinds import is_command_of_kind
 from pcmklog.state.host.commands.logged import FOLDER, changes_cluster
+from pcmklog.state.host.job_effects import list_unit_commands
 from pcmklog.state.host.jobs import read_job_runs
 from pcmklog.state.host.logs.routine import MIN_DAYS
 from pcmklog.state.host.written_files import list_written_files
@@ -37,6 +38,7 @@ UNDATED = 0.6  # the nearness of what has no time, such as a line of a shell his
 LEAST = 2.0
 DRASTIC_KINDS = ("reboots", "changes_unit", "changes_network", "ends_process", "sets_password", "reloads_program")
 MANY_EDITS = 4  # of one change of the CIB, which then names nearly everything
+MAX_COMMANDS = 8  # that are quoted of failed units
 MAX_REPEATS = 4  # of one change on a node; more are routine
 LOOK_BACK_S = 900.0  # for jobs, units, logins and the hypervisor
 BEFORE_S, AFTER_S = 60.0, 3.0  # around a moment, in which a job has to run
@@ -169,7 +171,17 @@ def _list_recent(store: Store, rater: _Rater, candidates: Candidates, told: set[
         is_before = 0 < rater.focus.moments[0].began - (lead.at or 0.0) <= BEFORE_S and not rated.relations
         is_effect = (lead.subject.action == "failed" and not is_before) or _is_orderly(store, rater.focus, lead)
         rated = rated._replace(score=rated.score * (OF_EFFECT if is_effect else 1))
-        yield _add_rarity(rated, candidates.rate_line(lead.proof, lead.at or 0.0, lead.node))
+        rated = _add_rarity(rated, candidates.rate_line(lead.proof, lead.at or 0.0, lead.node))
+        if lead.subject.action == "failed" and is_before and not rated.is_routine:
+            rated = _add_commands(store, rater, lead, lead.subject.names)
+        yield rated
+
+
+def _add_commands(store: Store, rater: _Rater, lead: Lead, units: Sequence[str]) -> Lead:
+    """Rate units of other services by what they run, which may be half done, and quote that."""
+    lines = [line for unit in units for line in list_unit_commands(store, lead.node, unit)][:MAX_COMMANDS]
+    quoted = lead._replace(lines=tuple(line.proof for line in lines))
+    return rater.rate(quoted, " ".join(("failed", *units, *(line.text for line in lines))))
 
 
 def _list_left_stopped(store: Store, rater: _Rater, relations: Relations) -> Iterator[Lead]:

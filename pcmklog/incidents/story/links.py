@@ -133,7 +133,7 @@ def _cite_return(store: Store, claim: NodeReturned) -> StoryEntry:
     absence = claim.absence
     boots = (row for row in store.table("boot") if (row.node, row.ts) == (absence.node, absence.booted))
     row = next(boots, None) or store.one(FIRST_STEP, absence.node, absence.left, claim.at)
-    entry = _cite(claim, "booted" if absence.rejoined is None else "up", RETURN)
+    entry = _cite(claim, "booted" if absence.rejoined is None or claim.lacks_pacemaker else "up", RETURN)
     return entry._replace(proof=row.event) if row else entry
 
 

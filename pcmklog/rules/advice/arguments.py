@@ -19,6 +19,7 @@ from pcmklog.ingest.time.local_time import LocalTimes, make_zone
 from pcmklog.model import Event, Finding
 from pcmklog.parsers.resource_names import parse_operation_key
 from pcmklog.state.fencing.agents import is_fence_device
+from pcmklog.state.fencing.sbd_disks import list_sbd_disks
 from pcmklog.store import Store, once
 from pcmklog.words import NOBODY
 
@@ -200,6 +201,14 @@ def _find_fence_device(known: Arguments) -> Iterator[str]:
         yield from (row.value for row in known.store.rows(DEVICE, agent))
 
 
+def _find_sbd_disk(known: Arguments) -> Iterator[str | None]:
+    """Find the disk that the evidence names, or else the only one that its node is configured to use."""
+    yield known.finding.extra.get("device")
+    yield from known.fields("device")
+    if len(disks := list_sbd_disks(known.store, known.finding.node)) == 1:
+        yield disks[0]
+
+
 def _find_agent(known: Arguments) -> Iterator[str]:
     yield from known.fields("agent")
     for name in (*known.fields("device"), *known.resources()):
@@ -274,9 +283,7 @@ TYPES: Mapping[str, ArgumentType] = {
     "new path": ArgumentType(PATH, is_quoted=True),
     "fence device": ArgumentType(r"\w[\w.:-]*", _find_fence_device),
     "fence agent": ArgumentType(r"fence_(?!pcmk$)\w+|external/\w[\w-]*", _find_agent),
-    "sbd disk": ArgumentType(
-        r"/dev/(?!watchdog)[\w./:-]+", lambda known: [known.finding.extra.get("device"), *known.fields("device")]
-    ),
+    "sbd disk": ArgumentType(r"/dev/(?!watchdog)[\w./:-]+", _find_sbd_disk),
     # The kernel may name only the device, such as drbd0, which drbdadm does not take.
     "drbd resource": ArgumentType(r"(?!drbd\d+$)\w[\w.-]*", lambda known: [known.finding.extra.get("resource")]),
     "interface": ArgumentType(NAME, lambda known: known.fields("interface")),

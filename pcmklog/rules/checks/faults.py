@@ -14,6 +14,7 @@ from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.checks.fence_devices import name_agent
 from pcmklog.state.config.origins import find_origin
 from pcmklog.state.fencing.agents import is_fence_device
+from pcmklog.state.fencing.sbd_disks import list_sbd_disks
 from pcmklog.state.placement.history import Input
 from pcmklog.state.resources.failures import find_failures
 from pcmklog.state.resources.operations import Results
@@ -251,15 +252,10 @@ def _find_lost_disks(store: Store, node: str) -> Iterator[Fault]:
         return
     first, disks = next(iter(lost.values()))[0], [disk for disk in lost if disk]
     is_all = any(one.kind in ("sbd.majority_lost", "sbd.start_failed") for own in lost.values() for one in own)
-    total = max(_count_disks(store), len(known - {""}))
+    total = max(1, len(list_sbd_disks(store)), len(known - {""}))
     since = f" since {clock(first.ts)}" if first.ts is not None else ""
     text = f"sbd on {node} cannot use {listing(disks) or 'its disk'}{since}; {STILL}"
     yield Fault("disk", node, text, (first.id,), next(iter(disks), ""), not is_all and 2 * (len(disks) or 1) < total)
-
-
-def _count_disks(store: Store) -> int:
-    rows = store.settings("pacemaker.env", "SBD_DEVICE")
-    return max((len([part for part in row.value.split(";") if part.strip()]) for row in rows), default=1)
 
 
 def _find_lost_watchdogs(store: Store, findings: Sequence[Finding]) -> Iterator[Fault]:
@@ -283,7 +279,7 @@ def _find_stated_sbd_faults(store: Store) -> Iterator[Fault]:
                 yield Fault("watchdog", fact.host, f"sbd does not run{on}, according to {fact.tool}", (fact.proof,))
         elif fact.tool == "sbd" and fact.name != "sbd" and not _is_followed(store, fact.host, fact.at, DISK_BACK):
             text = f"sbd cannot read {fact.name}{on}, according to its own output"
-            yield Fault("disk", fact.host, text, (fact.proof,), fact.name, _count_disks(store) > 2)
+            yield Fault("disk", fact.host, text, (fact.proof,), fact.name, len(list_sbd_disks(store)) > 2)
 
 
 # ---------------------------------------------------------------------- quorum device

@@ -159,8 +159,8 @@ def _name_obstacle(store: Store, found: Finding, stop: Row, signs: list[Row]) ->
     if any(sign.kind == "resource.timed_out" for sign in signs):
         return found
     running = find_running_stop(store, node, stop.stopping, until)
-    if running and running.ts is not None and until - running.ts >= SLOW:
-        is_killed = any(sign.kind.startswith("unit.") for sign in signs)
+    is_killed = any(sign.kind.startswith("unit.") for sign in signs)
+    if running and running.ts is not None and (is_killed or until - running.ts >= SLOW):
         end = "when systemd's stop timeout expired" if is_killed else f"after {duration(until - running.ts)}"
         return replace(
             found,
@@ -173,7 +173,7 @@ def _name_obstacle(store: Store, found: Finding, stop: Row, signs: list[Row]) ->
     children = [sign.child for sign in signs if sign.kind.startswith("child.") and sign.child]
     if hung := next((name for name in children if daemons.get_role(name) != "controller"), None):
         return replace(found, extra={"daemon": hung}, variant="daemon-killed" if is_over else "daemon")
-    if any(sign.kind.startswith("unit.") for sign in signs):
+    if is_killed:
         return replace(found, variant="killed")
     return replace(found, variant="plugin-v0" if stop.stack == "plugin-v0" else "controller") if signs else found
 

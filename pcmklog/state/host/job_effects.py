@@ -10,12 +10,13 @@ from pcmklog.lazy_regex import compile_lazily
 from pcmklog.state.host.activity import Activity
 from pcmklog.state.host.commands.effects import Effect, list_script_effects
 from pcmklog.state.host.jobs import JobRun, read_job_runs
-from pcmklog.state.host.peer_files import MAX_FILE_BYTES, read_etc_files
+from pcmklog.state.host.peer_files import MAX_FILE_BYTES, FileLine, read_etc_files
 from pcmklog.store import Row, Store, once
 
 PROGRAM_FILE = compile_lazily(r"(?:^|[/!])((?:etc|usr|opt|root|home|srv)/[^!]+)$")
 CALLED = compile_lazily(r"(?:^|[;&|({] *|\b(?:(?:ba|da)?sh|nice|run-parts)(?: -\S+)* )(/[\w./+-]+)")
 EXEC_START = compile_lazily(r"ExecStart(?:Pre|Post)?=[-+!@:]*(.+)")
+UNIT_FOLDER = "/etc/systemd/system"
 KNOWN_UNITS = {"systemd-tmpfiles-clean.service": "systemd-tmpfiles --clean"}
 MAX_JOBS = 50  # the latest different ones
 MAX_LINES = 500  # of a script
@@ -56,7 +57,7 @@ def list_job_lines(store: Store, run: JobRun) -> Iterator[tuple[str, str]]:
     commands = [("", f"run-parts /etc/{run.name}" if run.kind == "anacron" else run.name)]
     if run.kind in ("timer", "oneshot"):
         unit = f"{run.name.removesuffix('.service')}.service"
-        file = f"/etc/systemd/system/{unit}"
+        file = f"{UNIT_FOLDER}/{unit}"
         starts = filter(None, map(EXEC_START.match, _read_file(store, run.node, file)))
         commands = [(file, found[1]) for found in starts] or [("", KNOWN_UNITS.get(unit, ""))]
     yield from commands
@@ -64,6 +65,12 @@ def list_job_lines(store: Store, run: JobRun) -> Iterator[tuple[str, str]]:
     for node, path in _index_files(store):
         if node == run.node and not called.isdisjoint((path, posixpath.dirname(path))):
             yield from ((path, line) for line in _read_file(store, node, path))
+
+
+def list_unit_commands(store: Store, node: str | None, unit: str) -> list[FileLine]:
+    """Return the Exec lines of a unit of the site, if the bundle has its file."""
+    path = f"{UNIT_FOLDER}/{unit}"
+    return [line for line in read_etc_files(store, node, path.__eq__).get(path, ()) if line.text.startswith("Exec")]
 
 
 def find_crontab(store: Store, run: JobRun) -> str:

@@ -57,6 +57,14 @@ def find_node_states(store: Store) -> dict[str, NodeState]:
     return found
 
 
+def lacks_pacemaker(store: Store, absence: Absence) -> bool:
+    """Return whether a node rejoined after this absence with Corosync only, and has stayed so."""
+    state = find_node_states(store).get(absence.node)
+    if state is None or state.state != "no pacemaker" or state.absence != absence:
+        return False
+    return coalesce(state.since, inf) < coalesce(absence.booted, absence.rejoined, -inf)
+
+
 def _is_view_of_absent(store: Store, snapshot: int, absences: dict[str, Absence]) -> bool:
     """Return whether status output shows nodes that stayed in the cluster, and none of them as online."""
     nodes = (fact for fact in list_status_facts(store) if fact.snapshot == snapshot and fact.subject == "node")

@@ -67,8 +67,11 @@ def write_last_resort(reason: Reason, cib: Cib) -> str | None:
     """Return a step that lifts a root reason at the cost of data, for the case that `lift_step` cannot be followed."""
     if reason.kind == "ticket" and not _is_granted(reason.subject, cib):
         return _write_step("If no other site has the ticket, grant it here", "@grant-ticket", ticket=reason.subject)
-    if _find_drbd_fence(reason, cib) is None:
+    if (fence := _find_drbd_fence(reason, cib)) is None:
         return None
+    if not _find_absent_current(fence, cib):
+        sentence = "Remove the constraint, and configure crm-unfence-peer in DRBD, which does that after each resync"
+        return _write_step(sentence, "@remove-stale-drbd-fence", constraint=reason.subject)
     sentence = "If the current copy cannot be brought back, go on with the outdated one"
     return _write_step(sentence, "@remove-drbd-fence", constraint=reason.subject)
 
@@ -167,17 +170,20 @@ def _find_drbd_fence(reason: Reason, cib: Cib) -> Location | None:
     return next((one for one in cib.locations if one.id == reason.subject and is_drbd_fence(cib, one)), None)
 
 
-def _restore_current_copy(fence: Location, outdated: str, cib: Cib) -> str:
-    """The nodes that the constraint spares have the current data."""
+def _find_absent_current(fence: Location, cib: Cib) -> str | None:
+    """Return a node with the current data, if all of them are offline; the constraint spares those nodes."""
     current = [node for node in cib.nodes.values() if node.kind == "cluster" and node.name not in fence.scores]
-    if current and not any(read_node_state(cib, node).is_online for node in current):
-        sentence = f"{OUTDATED} Bring back the node with the current data"
-        return _write_step(sentence, "@start-cluster", node=current[0].name)
-    return _write_step(
-        f"{OUTDATED} Remove it by hand only if both copies are connected and UpToDate; see that",
-        "@show-drbd",
-        node=outdated,
+    return current[0].name if current and not any(read_node_state(cib, node).is_online for node in current) else None
+
+
+def _restore_current_copy(fence: Location, outdated: str, cib: Cib) -> str:
+    if current := _find_absent_current(fence, cib):
+        return _write_step(f"{OUTDATED} Bring back the node with the current data", "@start-cluster", node=current)
+    sentence = (
+        f"{OUTDATED} Remove it by hand only if both copies are connected and UpToDate (`pcmklog why` has the "
+        "command). Check that"
     )
+    return _write_step(sentence, "@show-drbd", node=outdated)
 
 
 def _lift_node_state(reason: Reason, cib: Cib) -> str | None:

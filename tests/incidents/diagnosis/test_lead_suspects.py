@@ -103,3 +103,15 @@ def test_a_wording_that_several_faults_share_asserts_none_of_them():
 
 def test_a_follower_that_stayed_down_is_not_called_restarted():
     assert "restarted only" not in str(load_case("r10_05"))
+
+
+@pytest.mark.parametrize(("strict", "is_cause"), [("n2", True), ("n1", False)])
+def test_a_setting_that_differs_is_a_cause_only_on_the_node_that_failed(tmp_path, strict, is_cause):
+    refused = "widgetd[700]: error: mmap failed: Cannot allocate memory"
+    report_of(tmp_path, *start(300, "ok", node="n1"), *start(1200, "error", refused))
+    for node in ("n1", "n2"):
+        (tmp_path / node / "etc").mkdir()
+        (tmp_path / node / "etc/sysctl.conf").write_text(f"vm.overcommit_memory = {2 * (node == strict)}\n")
+    incident = get_incident(analyze([tmp_path], page=False))
+    assert ("sets vm.overcommit_memory" in str(incident["cause"])) is is_cause
+    assert not incident["suspects"]

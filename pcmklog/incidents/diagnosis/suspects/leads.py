@@ -9,7 +9,6 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
-from itertools import chain
 from math import inf
 from typing import Any
 
@@ -47,6 +46,7 @@ TYPING_S = 15.0  # between a command of the trigger and its change of the CIB
 LEAST_SCORE = 4.0  # of a lead in general words
 UNIT_COMMAND = compile_lazily(r"\bsystemctl(?: -\S+)* [a-z-]+(?: -\S+)* ([\w@.-]+)")
 UNIT_STEPS = ("Starting ", "Started ", "Stopping ", "Stopped ")  # the list "changed" has those that count
+DIFFERENCES = (kinds.LinesDiffer, kinds.ContentDiffers)
 TESTS = {"network": "test-network", "storage": "test-storage"}  # by the topic of a lead
 
 
@@ -92,7 +92,10 @@ class OpenCase:
         )
 
     def has_worked_without(self, lead: Lead) -> bool:
-        """Return whether a dated lead is of one node, and what failed has worked on another, or that node before it."""
+        """Return whether a lead is of one node, and what failed has worked on another, or on that node before it."""
+        if isinstance(subject := lead.subject, DIFFERENCES) and self.failure and (peer := self.failure.good_peer):
+            has_no_copy = isinstance(subject, kinds.ContentDiffers) and peer in subject.lacking
+            return has_no_copy or (isinstance(subject, kinds.LinesDiffer) and subject.is_file)
         if lead.at is None or lead.other_nodes or self.failure is None:
             return False
         startups = (
@@ -206,17 +209,29 @@ def _recognise(case: OpenCase, leads: Iterable[Lead], name: str, entry: Mapping[
     for lead in leads if "pattern" in entry else ():
         if entry.get("of_failed") and all(relation.kind != "failed" for relation in lead.relations):
             continue
-        below = (line.text for lines in case.case.store.evidences(lead.lines, most=1) for line in lines)
-        if found := next(
-            filter(None, (re.search(entry["pattern"], text) for text in chain([_get_text(lead)], below))), None
-        ):
+        texts = {None: _get_text(lead), **_read_lines_below(case, lead)}
+        if "unless" in entry and any(re.search(entry["unless"], text) for text in texts.values()):
+            continue
+        for line, found in ((line, re.search(entry["pattern"], text)) for line, text in texts.items()):
+            if found is None:
+                continue
             has_peer = not entry.get("of_failed") and case.has_worked_without(lead)
             is_named = any(relation.kind == "error" for relation in lead.relations)
             ties = Ties(fits=True, named=is_named, followed=case.has_followed(lead), peer=has_peer)
+            if line and isinstance(lead.subject, DIFFERENCES):
+                values = {"path": _get_text(lead), **found.groupdict("")}
+                return _suspect_entry(case, name, ties, values, cite("inferred", line, None, case.finding.node))
             source = _cite_lead(lead)
             support = cite("inferred", next(iter(source.evidence), None), lead.at, lead.node)
             return _suspect_entry(case, name, ties, found.groupdict(""), support, source)
     return None
+
+
+def _read_lines_below(case: OpenCase, lead: Lead) -> dict[Line, str]:
+    """Return the lines that a lead quotes; of files that differ, only those of a node that failed."""
+    quoted = zip(lead.lines, case.case.store.evidences(lead.lines, most=1), strict=True)
+    is_of_peers = isinstance(lead.subject, DIFFERENCES)
+    return {at: line.text for at, lines in quoted for line in lines if not is_of_peers or line.node in case.nodes}
 
 
 def _suspect_entry(
@@ -279,8 +294,8 @@ def _is_symptom(lead: Lead) -> bool:
             unit = subject.line.message.partition(":")[0] if subject.line.program == "systemd" else ""
             is_step = subject.line.message.startswith(UNIT_STEPS) or is_of_cluster(subject.line) or identify_unit(unit)
             return is_own or bool(is_step) or not (subject.is_trouble or lead.times == 1)
-        case kinds.UnitsChanged():
-            return subject.action != "left stopped" and (is_own or subject.action == "stopping")
+        case kinds.UnitsChanged():  # one with lines is tied only by the commands that these quote
+            return subject.action != "left stopped" and ((is_own and not lead.lines) or subject.action == "stopping")
         case _:
             return isinstance(subject, kinds.LastLine)
 
