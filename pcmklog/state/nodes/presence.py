@@ -62,7 +62,7 @@ def lacks_pacemaker(store: Store, absence: Absence) -> bool:
     state = find_node_states(store).get(absence.node)
     if state is None or state.state != "no pacemaker" or state.absence != absence:
         return False
-    return coalesce(state.since, inf) < coalesce(absence.booted, absence.rejoined, -inf)
+    return bool(coalesce(state.since, inf) < coalesce(absence.booted, absence.rejoined, -inf))
 
 
 def _is_view_of_absent(store: Store, snapshot: int, absences: dict[str, Absence]) -> bool:

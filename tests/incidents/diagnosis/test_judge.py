@@ -83,4 +83,5 @@ def test_a_pattern_matches_its_sample_and_fills_each_placeholder(name):
     entry = load_catalogue()[name]
     found = re.search(entry["pattern"], entry["sample"])
     texts = " ".join(entry.get(key, "") for key in ("text", "because", "step", "test"))
-    assert {*PLACEHOLDER.findall(texts)} <= {*GIVEN, *(group for group, value in found.groupdict().items() if value)}
+    given = (*GIVEN, "path") if entry.get("in_file") else GIVEN
+    assert {*PLACEHOLDER.findall(texts)} <= {*given, *(group for group, value in found.groupdict().items() if value)}

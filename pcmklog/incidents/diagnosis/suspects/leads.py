@@ -209,10 +209,12 @@ def _recognise(case: OpenCase, leads: Iterable[Lead], name: str, entry: Mapping[
     for lead in leads if "pattern" in entry else ():
         if entry.get("of_failed") and all(relation.kind != "failed" for relation in lead.relations):
             continue
-        texts = {None: _get_text(lead), **_read_lines_below(case, lead)}
-        if "unless" in entry and any(re.search(entry["unless"], text) for text in texts.values()):
+        if entry.get("in_file") and not isinstance(lead.subject, DIFFERENCES):
             continue
-        for line, found in ((line, re.search(entry["pattern"], text)) for line, text in texts.items()):
+        texts = [(None, _get_text(lead)), *_read_lines_below(case, lead).items()]
+        if "unless" in entry and any(re.search(entry["unless"], text) for _, text in texts):
+            continue
+        for line, found in ((line, re.search(entry["pattern"], text)) for line, text in texts):
             if found is None:
                 continue
             has_peer = not entry.get("of_failed") and case.has_worked_without(lead)
