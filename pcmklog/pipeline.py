@@ -280,6 +280,7 @@ def assemble_in_steps(
             done.store, done.bundle, done.checks, done.findings, done.parts, reports,
             window=done.window, accepted=[finding for finding, _ in done.accepted],
             build_story=partial(done.build_story, application_lines=application_lines) if stories else None,
+            has_notes=bool(done.notes),
         )  # fmt: skip
     result["accepted"] = [
         {"id": finding.id, "code": finding.code, "node": finding.node, "title": finding.title, "reason": entry.reason}

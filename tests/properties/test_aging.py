@@ -105,3 +105,9 @@ def test_an_old_case_spans_three_weeks_and_has_the_same_findings(name, make_old_
     first, last = map(parse_time, report["bundle"]["span"])
     assert AGE_S < last - first < AGE_S + 3600
     assert list_codes(report) == list_codes(sample_report(*list_bundles(LAB / name, load_truth(LAB / name))))
+
+
+@pytest.mark.slow
+def test_a_paused_machine_gets_no_routine(make_old_once):
+    postmortem = analyze([make_old_once("r10_01_paused_machine")], jobs=1, page=False)["postmortem"]
+    assert "ran on" not in str(postmortem["incidents"])

@@ -212,7 +212,7 @@ def test_notes_on_a_redacted_prompt_come_back_with_the_true_names(run, folder, t
 def test_the_example_of_the_manual_is_verified_and_replaces_our_guesses(tmp_path):
     page = (SAMPLES.parent / "docs/use/conclude.md").read_text("utf-8")
     (tmp_path / "notes.md").write_text(re.search("(?s)```markdown.*?```", page)[0])
-    report = analyze.analyze([*SAMPLES.glob("lab/r12_07*/*.xz")], notes=tmp_path / "notes.md", page=False)
+    report = analyze.analyze([*SAMPLES.glob("lab/r12_05*/*.xz")], notes=tmp_path / "notes.md", page=False)
     (incident,) = report["postmortem"]["incidents"]
     assert not report["case_notes"]["warnings"]
     assert all(incident["automatic"][key] != incident[key] == [] for key in ("suspects", "prevention"))
@@ -223,3 +223,14 @@ def test_a_private_key_in_notes_is_hidden(done, form):
     body = "MIIEvQIBADANBgkqhkiG9w0BAQEFAASCBKcwggSjAgEAAoIBAQC7VJTUt9Us8cKj"
     key = f"-----BEGIN PRIVATE KEY-----\n{body}\n{body}\n-----END PRIVATE KEY-----"
     assert body not in render(conclude(done, form.format(key), page=False), "json")
+
+
+def test_notes_on_one_incident_leave_another_all_its_steps(tmp_path):
+    log = [(at, line.replace("alpha1: error", "alpha1: Timed Out")) for at, line in LOG]
+    later = [(at + 3400, line.replace("shopweb", "db")) for at, line in log]
+    done = pipeline.explain(analyze.examine([bundle(tmp_path, {"alpha1/messages": text([*log, *later])})]))
+    first, second = analyze.build_report(done, page=False)["postmortem"]["incidents"]
+    assert first["prevention"]
+    assert not second["prevention"]
+    report = conclude(done, f"## {first['id']}\nCause: A cable.\nPrevent: Add a link.", page=False)
+    assert report["postmortem"]["incidents"][1]["prevention"] == first["prevention"]

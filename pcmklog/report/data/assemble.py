@@ -74,6 +74,7 @@ def build_report_data(  # noqa: PLR0913 - all that was found
     window: Window | None = None,
     accepted: Sequence[Finding] = (),
     build_story: BuildStory | None = None,
+    has_notes: bool = False,
 ) -> Section:
     """Build the report dictionary, without the keys that only the HTML page uses.
 
@@ -140,7 +141,9 @@ def build_report_data(  # noqa: PLR0913 - all that was found
         build_waterfall = partial(_build_waterfall, store, readable, parts)
         meanings = [] if parts or window else answer_lines(store, findings, incidents, unexplained[:MAX_LISTED_TEXTS])
         lines = [*write_line_entries(store, meanings, incidents)]
-        postmortem = build_postmortem(readable, incidents, planned, build_story, build_waterfall, lines=lines)
+        postmortem = build_postmortem(
+            readable, incidents, planned, build_story, build_waterfall, lines=lines, repeats_steps=has_notes
+        )
         postmortem["known_problems"] = list_known_problems(meanings, incidents)
         _add_omissions(store, readable, postmortem["not_covered"])
         postmortem["incomplete"] = summarize_omissions(store)

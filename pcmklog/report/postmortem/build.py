@@ -36,7 +36,7 @@ BuildStory = Callable[[IncidentReport], Story]
 BuildWaterfall = Callable[[IncidentReport], Waterfall | None]
 
 
-def build_postmortem(
+def build_postmortem(  # noqa: PLR0913 - all but two have a default
     report: Report,
     reports: Sequence[IncidentReport],
     planned: Sequence[Entry] = (),
@@ -44,14 +44,16 @@ def build_postmortem(
     build_waterfall: BuildWaterfall | None = None,
     *,
     lines: Sequence[LineEntry] = (),
+    repeats_steps: bool = False,
 ) -> Postmortem:
     """Build the post-mortem from the report dictionary, the `reports` of its incidents, and what was planned.
 
     Without `build_story` the incidents get no timeline, and without `build_waterfall` no waterfall.
-    `lines` are the answers for single lines.
+    `lines` are the answers for single lines.  With `repeats_steps` each incident has all its steps, so that notes can
+    replace those of another.
     """
     in_full = [one for at, one in enumerate(reports[:MAX_INCIDENTS]) if at == 0 or one.incident.severity in GRAVE]
-    incidents = [*_write_incidents(report, in_full, build_story)]
+    incidents = [*_write_incidents(report, in_full, build_story, repeats_steps=repeats_steps)]
     for incident, one in zip(incidents, in_full, strict=False):
         incident["waterfall"] = build_waterfall(one) if build_waterfall else None
     entries = [entry for incident in incidents for part in LABELS for entry in incident.get(part, ())]
@@ -79,7 +81,7 @@ def build_postmortem(
         "checked": list_checked(report),
         "not_covered": list_limitations(
             report,
-            {facts.format_location(line) for entry in (*entries, *lines) for line in entry["lines"]},
+            [line for entry in (*entries, *lines) for line in entry["lines"]],
             are_lines_answered=any(entry["verdict"] not in ("known", "harmless") for entry in lines),
         ),
         "needed": [str(row.get("what")) for row in facts.get_rows(report, "lacks")],
@@ -91,7 +93,7 @@ def build_postmortem(
 
 
 def _write_incidents(
-    report: Report, reports: Sequence[IncidentReport], build_story: BuildStory | None
+    report: Report, reports: Sequence[IncidentReport], build_story: BuildStory | None, *, repeats_steps: bool
 ) -> Iterator[Incident]:
     """Yield the incidents; a state or a further step that an earlier one has named is not repeated."""
     painter = PictureBuilder(report) if reports else None
@@ -106,7 +108,8 @@ def _write_incidents(
             fix=tuple(step for step in whole.fix if step not in said or step == whole.next_step),
             prevention=tuple(lesson for lesson in whole.prevention if lesson not in said),
         )
-        said.update(select_known_states(new.state)[:MAX_STATES], new.actions, new.prevention)
+        said.update(select_known_states(new.state)[:MAX_STATES])
+        said.update(() if repeats_steps else (*new.actions, *new.prevention))
         incident = write_incident(new, number, local_times[whole.headline.finding.id], is_alone=is_alone)
         if build_story:
             story = build_story(whole)

@@ -8,9 +8,10 @@ from typing import Literal
 
 from pcmklog.report import facts, wording
 from pcmklog.report.facts import Report
-from pcmklog.report.postmortem.scope import list_limitations
+from pcmklog.report.postmortem.scope import describe_open_errors
 from pcmklog.report.postmortem.timeline import list_marked
 from pcmklog.report.postmortem.types import (
+    LABELS,
     NOTES,
     CaseNotes,
     CheckedCitation,
@@ -42,24 +43,20 @@ def lead_with_notes(report: Report, notes: CaseNotes) -> None:
         else:
             postmortem["statements"].append(_write_statement(conclusion, source, events.get(name, "")))
         _correct_overview(postmortem, conclusion, source)
-    _drop_cited_errors(report, notes)
+    _recount_open_errors(report, notes)
     if told and all(incident["title"]["basis"] == NOTES and incident["grade"] == "cause" for incident in told.values()):
         postmortem["known_problems"] = [row for row in postmortem["known_problems"] if row["confirmed"]]
 
 
-def _drop_cited_errors(report: Report, notes: CaseNotes) -> None:
-    """Take what the notes cite out of the errors that are not explained; several files may have the same line."""
+def _recount_open_errors(report: Report, notes: CaseNotes) -> None:
+    """Write the entry on unexplained errors anew, without what the notes cite."""
     postmortem = report["postmortem"]
     cited = [row["line"] for conclusion in notes["conclusions"] for row in conclusion["evidence"] if row["line"]]
-    errors = (row for row in report["open_lines"] if row["evidence"] and row["text"])
-    quoted = [row["evidence"] for row in errors if any(row["text"] in line["text"] for line in cited)]
-    if quoted and any(entry["lines"] for entry in postmortem["not_covered"]):
-        told = (
-            entry for incident in postmortem["incidents"] for entry in (*list_marked(incident), *incident["evidence"])
-        )
-        places = {*map(facts.format_location, (*quoted, *(line for entry in told for line in entry["lines"])))}
-        postmortem["not_covered"] = [entry for entry in postmortem["not_covered"] if not entry["lines"]]
-        postmortem["not_covered"] += (entry for entry in list_limitations(report, places) if entry["lines"])
+    limits = postmortem["not_covered"]
+    if cited and (place := next((at for at, entry in enumerate(limits) if entry["lines"]), None)) is not None:
+        entries = (entry for incident in postmortem["incidents"] for part in LABELS for entry in incident.get(part, ()))
+        quoted = [*cited, *(line for entry in (*entries, *postmortem["lines"]) for line in entry["lines"])]
+        limits[place : place + 1] = describe_open_errors(report, quoted)
 
 
 def _conclude(incident: Incident, conclusion: Conclusion, source: str, event: str) -> None:

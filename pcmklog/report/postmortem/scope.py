@@ -5,13 +5,14 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator
 
 from pcmklog.report import facts, wording
-from pcmklog.report.facts import Report
+from pcmklog.report.facts import Report, Row
 from pcmklog.report.postmortem.types import Entry, make_entry
 from pcmklog.words import NOBODY, full_stop, list_first, listing
 
 CLUSTER_FORMATS = ("corosync", "pacemaker")  # how the formats of the daemons' own files begin
 SHORTER_S = 600.0  # by which a node's logs may fall short of the bundle's without a word
 MAX_LISTED = 4
+MIN_SAME_CHARS = 20  # of a message, from which on another line that has it is the same error
 MAX_ERROR_LINES = 1
 MAX_ERROR_LINES_ALONE = 8  # where no incident is told
 
@@ -57,20 +58,31 @@ def list_checked(report: Report) -> list[str]:
     return checked
 
 
-def list_limitations(report: Report, quoted: Collection[str], *, are_lines_answered: bool = False) -> list[Entry]:
-    """Return the limitations of the logs and of the analysis, without requests and the locations in `quoted`."""
+def list_limitations(report: Report, quoted: Collection[Row], *, are_lines_answered: bool = False) -> list[Entry]:
+    """Return the limitations of the logs and of the analysis, without requests and the `quoted` lines."""
     has_incidents = bool(facts.get_rows(report, "incidents"))
     texts = [*([] if has_incidents else _describe_limits(report)), *_describe_gaps(report)]
-    entries = [make_entry(text) for text in texts]
-    rows = [] if are_lines_answered else facts.get_rows(report, "open_lines")
-    if errors := [row for row in rows if facts.format_location(facts.get_section(row, "evidence")) not in quoted]:
-        count = sum(int(row.get("count") or 1) for row in errors)
-        shown = errors[: MAX_ERROR_LINES if has_incidents else MAX_ERROR_LINES_ALONE]
-        text = f"{wording.format_count(count, 'error')} in the logs {'is' if count == 1 else 'are'} not explained"
-        lines = [row["evidence"] for row in shown if row.get("evidence")]
-        end = "." if not lines else ":" if len(lines) == len(errors) else ", among them:"
-        entries.insert(0, make_entry(f"{text}{end}", lines))
-    return [*map(make_entry, list_log_limits(report)), *entries]
+    errors = [] if are_lines_answered else describe_open_errors(report, quoted)
+    return [*map(make_entry, list_log_limits(report)), *errors, *map(make_entry, texts)]
+
+
+def describe_open_errors(report: Report, quoted: Collection[Row]) -> list[Entry]:
+    """Return an entry on the unexplained errors that are not among the `quoted` lines, in whichever file."""
+    places, texts = {*map(facts.format_location, quoted)}, "\n".join(line["text"] or "" for line in quoted)
+    errors = [
+        row
+        for row in facts.get_rows(report, "open_lines")
+        if facts.format_location(facts.get_section(row, "evidence")) not in places
+        and not (len(row.get("text") or "") >= MIN_SAME_CHARS and row["text"] in texts)
+    ]
+    if not errors:
+        return []
+    count = sum(int(row.get("count") or 1) for row in errors)
+    shown = errors[: MAX_ERROR_LINES if facts.get_rows(report, "incidents") else MAX_ERROR_LINES_ALONE]
+    text = f"{wording.format_count(count, 'error')} in the logs {'is' if count == 1 else 'are'} not explained"
+    lines = [row["evidence"] for row in shown if row.get("evidence")]
+    end = "." if not lines else ":" if len(lines) == len(errors) else ", among them:"
+    return [make_entry(f"{text}{end}", lines)]
 
 
 def list_log_limits(report: Report) -> list[str]:

@@ -37,3 +37,21 @@ def test_saved_notes_are_verified_and_stay_text(browser, tmp_path):
     assert "Fix: Look:\n  `lsblk`" in again
     assert "14:20:00.000Z the customer called" in again
     assert again.count("Evidence:") == saved.count("Evidence:") >= 3
+
+
+KEYS_AND_WARNING = """
+const warns = () => !window.dispatchEvent(new Event("beforeunload", { cancelable: true })), seen = [warns()];
+get("open").click();
+seen.push(document.activeElement.id);
+get("cause").value = "typed";
+get("cause").dispatchEvent(new Event("input"));
+get("cause").dispatchEvent(new KeyboardEvent("keydown", { key: "Escape", bubbles: true }));
+seen.push(document.getElementById("notes").hidden, document.activeElement.id, warns());
+get("remarks").value = seen.join(" ");
+get("remarks").dispatchEvent(new Event("input"));
+"""
+
+
+def test_the_editor_takes_and_returns_the_focus_and_warns_only_of_unsaved_text(browser):
+    _, saved = save_notes(browser, KEYS_AND_WARNING)
+    assert "Remark: false notes-about true notes-open true" in saved

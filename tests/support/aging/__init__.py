@@ -8,6 +8,7 @@ import json
 import re
 from collections import defaultdict
 from functools import cached_property
+from itertools import zip_longest
 from math import inf
 from pathlib import Path, PurePosixPath
 from random import Random
@@ -45,7 +46,7 @@ def make_old(case: Path, target: Path, seed: int) -> Path:
         file.mtime -= AGE_S if cut - REACH_S < file.mtime < cut else 0
         if name in texts:
             file.text = shift_text(file.text, cut, logs.offsets[name], is_padded=has_padded_days(name, file.text))
-    own_lines = _add_routine(files, logs, runs, seed, (cut, max(harm or cut + 20, cut), logs.lines[-1].at))
+    own_lines = _add_routine(files, logs, (runs, actions), seed, (cut, max(harm or cut + 20, cut), logs.lines[-1].at))
     write_files(files, target / "bundle")
     binary = sorted(name for name, file in files.items() if file.text is None and file.raw)
     told = {"seed": seed, "cut": cut, "harm": harm, "at_rest": is_at_rest, "binary": binary, "own_lines": own_lines}
@@ -80,6 +81,18 @@ def _list_spans(runs, cut):
     return spans
 
 
+def _cut_out_pauses(spans, actions, host, cut):
+    """The spans without the times in which the lab had paused the machine; it then logs nothing."""
+    began, ended = (
+        [line.at - AGE_S * (line.at < cut) for line in actions if (line.host, line.message) == (host, words)]
+        for words in ("is paused", "is no longer paused")
+    )
+    for since, until in zip_longest(began, ended, fillvalue=inf):
+        parts = (part for first, last in spans for part in ((first, min(last, since)), (max(first, until), last)))
+        spans = [(first, last) for first, last in parts if first < last]
+    return spans
+
+
 def _join_rotated(files, logs):
     """Put the parts of a log that is rotated already into its current file."""
     older = defaultdict(list)
@@ -92,16 +105,16 @@ def _join_rotated(files, logs):
         files[name].text = "".join(files.pop(part).text for part in parts) + (files[name].text or "")
 
 
-def _add_routine(files, logs, runs, seed, times):
+def _add_routine(files, logs, history, seed, times):
     """Fill and rotate the logs; return the numbers of the case's own lines in each file that has others now."""
-    cut = times[0]
+    cut, (runs, actions) = times[0], history
     _join_rotated(files, logs)
     hosts = {line.host for line in logs.lines if CLUSTER.match(line.program) or line.program == "systemd"}
     zone = max(set(logs.offsets.values()), key=list(logs.offsets.values()).count)
     cibs = (file.text for name, file in files.items() if file.text and re.search(r"cib|pengine/", name))
     resources = " ".join(primitive for cib in cibs for primitive in re.findall(r"<primitive [^>]*", cib))
     routine = draw_routine(seed, dict.fromkeys(hosts, zone), times, resources)
-    spans = {host: _list_spans(runs[host], cut) for host in hosts}
+    spans = {host: _cut_out_pauses(_list_spans(runs[host], cut), actions, host, cut) for host in hosts}
     folders = defaultdict(set)
     for path in map(PurePosixPath, files):
         folders[path.parent].add(path.name)
