@@ -97,7 +97,7 @@ golden: .venv/.installed  ## write tests/golden/ and the examples in reports/ an
 gallery: .venv/.dev  ## make the pictures of the README anew from the pages in reports/; needs chromium
 	$(BIN)/python -m tools.gallery
 
-docs: .venv/.dev  ## write the pages that are made from the rules: docs/reference/rules.md, docs/reference/faults.md
+docs: .venv/.dev  ## write the pages that are made from the rules: docs/reference/rules.md, docs/reference/faults.md; and the JSON Schema of the report
 	$(BIN)/python -m tools.docs $(if $(PCMKLOG_CORPUS),--count $(sort $(wildcard $(PCMKLOG_CORPUS)/historic $(PCMKLOG_CORPUS)/modern $(PCMKLOG_CORPUS)/modern2 $(PCMKLOG_CORPUS)/public)))
 
 offline: .venv/.installed  ## build dist/pcmklog-*.tar.gz, which runs without Python or a network; needs micromamba

@@ -110,4 +110,4 @@ def test_what_is_made_here_is_ignored():
 
 def test_the_wheel_takes_the_data_of_the_package():
     """Hatchling leaves out what `.gitignore` names, so no data of the package may be named there."""
-    assert not re.search(r"\.(toml|sql|j2|css|js|html)\b|messages|models|templates|assets", TEXTS[".gitignore"])
+    assert not re.search(r"\.(toml|sql|j2|css|js|json|html)\b|messages|models|templates|assets", TEXTS[".gitignore"])

@@ -3,6 +3,8 @@
 docs/reference/rules.md is the page of every rule; faults.md beside it has the known faults (faults.toml) and what shows
 each rule at work.  How many labelled bundles expect a code stands in labelled.json; `--count` takes it anew from the
 folders of a corpus, for those are not part of the repository.
+
+The JSON Schema of the report is written too; tools/report_schema.py makes it.
 """
 
 from __future__ import annotations
@@ -17,6 +19,7 @@ from typing import Any
 
 from pcmklog.report.upstream import find_documentation
 from pcmklog.rule import REMEDY, WHAT, WHY, Rule, rules
+from tools.report_schema import SCHEMA_FILE, render_schema
 
 ROOT = Path(__file__).resolve().parents[2]
 SAMPLES = ROOT / "sample_logs/rules"
@@ -44,6 +47,7 @@ def pages() -> dict[Path, str]:
     return {
         ROOT / "docs/reference/rules.md": "\n".join(rules_page(known)),
         ROOT / "docs/reference/faults.md": "\n".join(faults_page(known, faults(), labelled())),
+        SCHEMA_FILE: render_schema(),
     }
 
 

@@ -2,14 +2,15 @@
 
 from __future__ import annotations
 
+from typing import cast
+
 from pcmklog.incidents.findings.evidence import build_evidence_row
 from pcmklog.incidents.grades import grade_claims
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.sentences import describe_claim
 from pcmklog.incidents.verdict import narrate_incident
-from pcmklog.model import Section
 from pcmklog.report.data.services import list_outages
-from pcmklog.report.data.types import IncidentRow
+from pcmklog.report.data.types import DiagnosisRow, EvidenceRow, IncidentRow, OutageRow
 from pcmklog.words import format_iso, natural
 
 
@@ -35,13 +36,13 @@ def build_incident_row(report: IncidentReport) -> IncidentRow:
         "headline": incident.headline,
         "root": incident.root,
         "findings": list(incident.findings),
-        "services": list_outages(incident.outages),
+        "services": cast("list[OutageRow]", list_outages(incident.outages)),
         "returned": [{"node": name, "at": format_iso(at)} for name, at in sorted(incident.returned.items())],
         "diagnosis": diagnosis,
     }
 
 
-def _describe_diagnosis(report: IncidentReport) -> Section | None:
+def _describe_diagnosis(report: IncidentReport) -> DiagnosisRow | None:
     if (diagnosis := report.diagnosis) is None:
         return None
     return {
@@ -53,7 +54,9 @@ def _describe_diagnosis(report: IncidentReport) -> Section | None:
                 "at": format_iso(claim.at),
                 "node": claim.node,
                 "text": describe_claim(claim),
-                "evidence": [build_evidence_row(line)] if (line := report.find_line(claim)) else [],
+                "evidence": [cast("EvidenceRow", build_evidence_row(line))]
+                if (line := report.find_line(claim))
+                else [],
             }
             for claim, grade in zip(diagnosis.claims, grade_claims(diagnosis.claims), strict=True)
         ],

@@ -1,20 +1,34 @@
 """The type of the report: the dictionary that `analyze` returns and the JSON report holds (docs/reference/json.md).
 
-Times are ISO 8601 strings in UTC.
+Times are ISO 8601 strings in UTC.  `make docs` writes report.schema.json from these types and their docstrings.
 """
 
 from __future__ import annotations
 
-from typing import NotRequired, TypedDict
+from typing import Literal, NotRequired, TypedDict
 
 from pcmklog.model import Section
 from pcmklog.report.postmortem.types import CaseNotes, Postmortem
 
-"""A part or row of the report that has no type of its own."""
+
+class EvidenceRow(TypedDict):
+    """A line of evidence: the path inside the bundle, the 1-based line number and the raw line."""
+
+    node: str | None
+    file: str
+    line: int
+    text: str
+
+
+class CauseLink(TypedDict):
+    """How a finding is tied to its cause: `basis` is logged or inferred, `by` the id or name that both share."""
+
+    basis: str
+    by: str
 
 
 class FindingRow(TypedDict):
-    """A finding as the JSON report has it, in the key `findings`."""
+    """A fault that a rule found.  `id` is its number in this report; `key` is stable for the same bundle."""
 
     id: str
     key: str
@@ -31,8 +45,8 @@ class FindingRow(TypedDict):
     advice: str
     confidence: float
     caused_by: list[str]  # ids of findings
-    link: dict[str, str] | None  # how it is tied to its cause: `basis` and `by`
-    evidence: list[Section]
+    link: CauseLink | None
+    evidence: list[EvidenceRow]
     against: list[str]
     resources: list[str]
     operation: str | None
@@ -44,8 +58,136 @@ class FindingRow(TypedDict):
     omits_node: bool  # the title names none of its nodes
 
 
+class OutagePart(TypedDict):
+    """A phase of an outage, such as detection, fencing or restart."""
+
+    name: str
+    seconds: float
+
+
+_Move = TypedDict("_Move", {"from": str | None, "to": str | None})  # `from` is a keyword
+
+
+class OutageRow(_Move):
+    """A resource that was unavailable from `down` to `up`.  It ran on the node `from` before, and on `to` after."""
+
+    resource: str
+    role: str
+    cause: str
+    down: str
+    down_earliest: str | None
+    down_latest: str | None
+    down_basis: str  # seen or assumed
+    down_sign: str
+    up: str | None
+    seconds: float | None
+    parts: list[OutagePart]
+    length: str  # in words
+    members: NotRequired[list[str]]  # of a group, in an incident
+
+
+class ImpactRow(OutageRow):
+    """The outage of a service in an incident; a group has one row for all its `resources`."""
+
+    incident: str
+    service: str
+    resources: list[str]
+    text: str
+    parts_text: str
+
+
+class RunRow(TypedDict):
+    """A time range in which a resource had a role on a node."""
+
+    node: str
+    role: str
+    since: str | None
+    until: str | None
+    ending: str | None
+
+
+class ServiceRow(TypedDict):
+    """A resource with its runs and outages.  `nodes` is where it runs at the end of the logs, or null if unknown."""
+
+    resource: str
+    form: str
+    parent: str | None
+    may_run: bool
+    nodes: list[str] | None
+    promoted: list[str] | None
+    since: str | None
+    downtime_s: float
+    outages: list[OutageRow]
+    runs: list[RunRow]
+    evidence: list[EvidenceRow]
+
+
+class ServiceStateRow(TypedDict):
+    """The state of an affected service at the end of the logs."""
+
+    service: str
+    resources: list[str]
+    state: str
+    nodes: list[str]
+    promoted: list[str]
+    well: bool
+    incidents: list[str]
+    text: str
+
+
+class NodeStateRow(TypedDict):
+    """The state of an affected node at the end of the logs."""
+
+    node: str
+    state: str
+    booted: str | None
+    rejoined: str | None
+    well: bool
+    incidents: list[str]
+    text: str
+
+
+class PresentState(TypedDict):
+    """The affected services and nodes at the end of the logs; `sentences` is the short form."""
+
+    at: str | None
+    services: list[ServiceStateRow]
+    nodes: list[NodeStateRow]
+    sentences: list[str]
+
+
+class StatementRow(TypedDict):
+    """A statement of a diagnosis, with the line that supports it."""
+
+    role: str | None
+    grade: str | None
+    basis: str
+    at: str | None
+    node: str | None
+    text: str
+    evidence: list[EvidenceRow]
+
+
+class DiagnosisRow(TypedDict):
+    """Why an incident happened.  `reason` is the class of the cause, `searched` a node searched without result."""
+
+    statements: list[StatementRow]
+    reason: str | None
+    searched: str | None
+    ruled_out: list[str]
+    not_covered: list[str]
+    fix: str | None
+
+
+class ReturnRow(TypedDict):
+    """A node that came back after an incident."""
+
+    node: str
+    at: str | None
+
+
 class IncidentRow(TypedDict):
-    """An incident as the JSON report has it; `headline`, `root` and `findings` are ids of findings."""
+    """Findings that belong together, and their effects; `headline`, `root` and `findings` are ids of findings."""
 
     id: str
     severity: str
@@ -61,13 +203,41 @@ class IncidentRow(TypedDict):
     headline: str
     root: str
     findings: list[str]
-    services: list[Section]
-    returned: list[Section]
-    diagnosis: Section | None
+    services: list[OutageRow]
+    returned: list[ReturnRow]
+    diagnosis: DiagnosisRow | None
+
+
+class ReleaseRow(TypedDict):
+    """The release of a product on a node: `exact`, or from `low` to `high` according to the wording of its messages."""
+
+    exact: str | None
+    how: str | None  # of `exact`: logged or package
+    low: str | None
+    high: str | None
+    range: str
+    wordings: int
+    against: int
+    evidence: EvidenceRow | None
+
+
+class ClockRow(TypedDict):
+    """The clock of a node.  `offset_s` is how far it is ahead of the clock of the node `reference`."""
+
+    reference: str | None
+    offset_s: float | None
+    drift_ppm: float | None
+    timezone: str | None
+    anchors: int
+    residual_ms: float | None
+    error_s: float | None
+    timezone_proof: str | None
+    year_proof: str | None
+    year_assumed: bool | None  # None if all timestamps have a year
 
 
 class NodeRow(TypedDict):
-    """A node as the JSON report has it, in the key `nodes`."""
+    """A node of the cluster.  `span` has the times of its first and last log line."""
 
     name: str
     nodeid: str | None
@@ -75,35 +245,110 @@ class NodeRow(TypedDict):
     stack: str | None
     plugin_ver: int | None
     versions: dict[str, str | None]
-    releases: Section
-    clock: Section
+    releases: dict[str, ReleaseRow]
+    clock: ClockRow
     span: list[str | None]
     files: list[str]
 
 
-class Report(TypedDict, total=False):
-    """The report as a dictionary. Keys for the HTML page are missing with `page=False`."""
+class GeneratorRow(TypedDict):
+    """The program and release that wrote the report."""
 
-    schema: str
-    generator: dict[str, str]
+    name: str
+    version: str
+
+
+class OutsideCounts(TypedDict):
+    """How many incidents and findings lie outside the requested time range."""
+
+    incidents: int
+    findings: int
+
+
+class WindowRow(TypedDict, total=False):
+    """The requested time range.  `causes` are the ids of earlier findings that are reported as causes."""
+
+    since: str | None
+    until: str | None
+    causes: list[str]
+    outside: OutsideCounts
+
+
+class BundleRow(TypedDict):
+    """The input and its size.  `span` has the times of its first and last log line."""
+
+    name: str
+    kind: str
+    inputs: int
+    files: int
+    bytes: int
+    lines: int
+    parsed: int
+    classified: int
+    span: list[str | None]
+
+
+class ClusterRow(TypedDict):
+    """The name, stack and members of the cluster."""
+
+    name: str | None
+    stack: str | None
+    option: int | None  # the number of the stack
+    members: list[str]
+
+
+class VerdictRow(TypedDict):
+    """The result in a few sentences.  `root_causes` are ids of findings, the most likely first."""
+
+    summary: str
+    root_causes: list[str]
+    sentences: list[str]
+    next: str | None
+    unknown: list[str]
+
+
+class ClusterVerdictRow(TypedDict):
+    """One of several clusters in a bundle, with the ids of its findings and its own verdict."""
+
+    name: str
+    nodes: list[str]
+    severity: str | None
+    findings: list[str]
+    verdict: VerdictRow
+
+
+class AcceptedRow(TypedDict):
+    """A finding that `--baseline` left out."""
+
+    id: str
+    code: str
+    node: str | None
+    title: str
+    reason: str
+
+
+class Report(TypedDict, total=False):  # a whole report has all keys that are not marked NotRequired
+    """The report of pcmklog on a bundle.  Times are ISO 8601 in UTC.  Later releases may add keys."""
+
+    schema: Literal["pcmklog.report/1"]
+    generator: GeneratorRow
     display_timezone: str
-    window: Section | None
-    bundle: Section
-    cluster: Section
-    clusters: list[Section]
+    window: WindowRow | None
+    bundle: BundleRow
+    cluster: ClusterRow
+    clusters: list[ClusterVerdictRow]
     nodes: list[NodeRow]
     # What went wrong
     case_notes: NotRequired[CaseNotes]  # only with notes
     postmortem: Postmortem
-    verdict: Section
+    verdict: VerdictRow
     incidents: list[IncidentRow]
     findings: list[FindingRow]
-    accepted: list[Section]
+    accepted: list[AcceptedRow]
     dropped: list[Section]
     open_lines: list[Section]
     open_lines_left_out: int
     context: dict[str, list[Section]]
-    origins: dict[str, list[str]]
     rules: dict[str, dict[str, str]]
     # What the cluster did
     sequences: list[Section]
@@ -116,18 +361,20 @@ class Report(TypedDict, total=False):
     operations: list[Section]
     questions: list[Section]
     questions_left_out: int
-    services: list[Section]
-    impact: list[Section]
-    present: Section
+    services: list[ServiceRow]
+    impact: list[ImpactRow]
+    present: PresentState
     settings: list[Section]
     checks: Section
     changes: list[Section]
     snapshots: list[Section]
     hana_secondaries: list[Section]
-    events: Section
-    applications: Section
-    raw_lines: Section | None
-    transitions: list[Section]
+    # For the HTML page: missing with `page=False`, and in the JSON report
+    origins: NotRequired[dict[str, list[str]]]
+    events: NotRequired[Section]
+    applications: NotRequired[Section]
+    raw_lines: NotRequired[Section | None]
+    transitions: NotRequired[list[Section]]
     # The drawn timeline
     timeline: list[Section]
     marks: list[Section]
