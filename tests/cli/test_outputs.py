@@ -19,9 +19,9 @@ def case(tmp_path):
     """A folder with a bundle `logs`, a database, links to both, and a fleet archive."""
     shutil.copytree(BUNDLE, tmp_path / "logs")
     shutil.copy(BUNDLE / "node1/pacemaker.log", tmp_path / "logs/merged.jsonl")
-    unpack_sample(ROOT / "sample_logs/stored/fleet.tar.gz", tmp_path)
+    unpack_sample(ROOT / "sample_logs/stored/0.1.0/fleet.tar.gz", tmp_path)
     (tmp_path / "case.db").write_bytes(
-        gzip.decompress((ROOT / "sample_logs/databases/format1/findings.gz").read_bytes())
+        gzip.decompress((ROOT / "sample_logs/stored/databases/format1/findings.gz").read_bytes())
     )
     (tmp_path / "soft").symlink_to("case.db")
     (tmp_path / "linked").symlink_to("logs")

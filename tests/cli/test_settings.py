@@ -43,7 +43,9 @@ def test_the_command_line_counts_for_more_than_a_variable_and_that_for_more_than
 def test_a_folder_of_the_user_can_be_named_from_his_home(configured, tmp_path):
     (tmp_path / "own").mkdir()
     assert "LIC001" not in configured('rules = "~/own"', "rules", "list").stdout
-    (tmp_path / "own/licence.py").write_text((ROOT / "sample_logs/stored/rules/lic001_licence_missing.py").read_text())
+    (tmp_path / "own/licence.py").write_text(
+        (ROOT / "sample_logs/stored/0.1.0/rules/lic001_licence_missing.py").read_text()
+    )
     assert "LIC001" in configured('rules = "~/own"', "rules", "list").stdout
     assert "LIC001" in configured("", "rules", "list", PCMKLOG_RULES=str(tmp_path / "own")).stdout
 

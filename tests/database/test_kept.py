@@ -102,7 +102,9 @@ def test_a_file_of_a_later_format_is_one_sentence(kept, tmp_path):
     ],
 )
 def test_what_the_first_release_kept_opens_whole(tmp_path, name, bundle, given):
-    (tmp_path / name).write_bytes(gzip.decompress((ROOT / f"sample_logs/databases/format1/{name}.gz").read_bytes()))
+    (tmp_path / name).write_bytes(
+        gzip.decompress((ROOT / f"sample_logs/stored/databases/format1/{name}.gz").read_bytes())
+    )
     old, fresh = analyze([tmp_path / name]), analyze([ROOT / f"sample_logs/rules/{bundle}/bad"], given=given)
     assert old["findings"] == fresh["findings"] != []
     assert [row["path"] for row in old["sources"]] == [row["path"] for row in fresh["sources"]]

@@ -1,6 +1,6 @@
 """The documented Python names and queries answer on the stored files of every release.
 
-A new release adds its files to `sample_logs/` and a row to `RELEASES`.
+A new release adds its files to `sample_logs/stored/` and a row to `RELEASES`.
 """
 
 import json
@@ -42,9 +42,10 @@ class Release(NamedTuple):
 
 RELEASES = {
     "76fba81": Release(has_scheduler_inputs=False),
-    "cedbf37": Release(STORED, ROOT / "tests/samples/privacy/released"),
+    "cedbf37": Release(STORED / "0.1.0", ROOT / "tests/samples/privacy/released"),
     "a6f075fc": Release(STORED / "0.2.0", STORED / "0.2.0"),
     "0.3.0": Release(STORED / "0.3.0", STORED / "0.2.0"),  # it writes the same map
+    "0.4.0": Release(STORED / "0.4.0", STORED / "0.2.0"),  # so does this one
 }
 WITH_FILES = [name for name, release in RELEASES.items() if release.files]
 
@@ -173,7 +174,8 @@ def test_a_fleet_archive_answers_with_all_its_rows(run, tmp_path, release):
 
 @pytest.mark.parametrize("release", WITH_FILES)
 def test_a_watch_does_not_report_again_what_its_state_has(run, tmp_path, release):
-    log, state = (STORED / "watched.log").read_text(), shutil.copy(RELEASES[release].files / "watch.json", tmp_path)
+    log = (STORED / "0.1.0/watched.log").read_text()
+    state = shutil.copy(RELEASES[release].files / "watch.json", tmp_path)
     assert "node3 was fenced" in run("watch", "-", "--state", tmp_path / "new.json", input=log).stdout
     (key,) = json.loads(Path(state).read_text())["repeats"]
     done = run("watch", "-", "--state", state, input=log)

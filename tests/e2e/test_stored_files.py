@@ -1,13 +1,14 @@
-"""Baselines and settings of an earlier release still apply; test_releases.py has the files that pcmklog writes."""
+"""Baselines, settings and notes of a release still apply; test_releases.py has the files that pcmklog writes."""
 
 import gzip
 import json
 import os
+from pathlib import Path
 
 import pytest
 
 from pcmklog.analyze import analyze
-from tests.support.paths import ROOT
+from tests.support.paths import ROOT, unpack_sample
 
 pytestmark = pytest.mark.slow
 
@@ -15,16 +16,54 @@ STORED = ROOT / "sample_logs/stored"
 BUNDLE = ROOT / "sample_logs/rules/FEN601/bad"
 
 
-@pytest.mark.parametrize("name", ["baseline.toml", "baseline.json.gz"])
+@pytest.mark.parametrize("name", ["0.1.0/baseline.toml", "0.1.0/baseline.json.gz", "0.4.0/baseline.json.gz"])
 def test_a_baseline_still_accepts_its_finding(tmp_path, name):
-    content, path = (STORED / name).read_bytes(), tmp_path / name.removesuffix(".gz")
+    content, path = (STORED / name).read_bytes(), tmp_path / Path(name).name.removesuffix(".gz")
     path.write_bytes(gzip.decompress(content) if name.endswith(".gz") else content)
     report = analyze([BUNDLE], baseline=path)
     assert "FEN601" in [finding["code"] for finding in report["accepted"]]
     assert "FEN601" not in [finding["code"] for finding in report["findings"]]
 
 
-def test_settings_still_apply(run):
-    settings = os.environ | {"PCMKLOG_CONFIG": str(STORED / "config.toml")}
+@pytest.mark.parametrize("release", ["0.1.0", "0.4.0"])
+def test_settings_still_apply(run, release):
+    settings = os.environ | {"PCMKLOG_CONFIG": str(STORED / release / "config.toml")}
     assert json.loads(run("analyze", BUNDLE, env=settings).stdout)["display_timezone"] == "Asia/Tokyo"
     assert run("sql", BUNDLE, "select code from findings limit 1", env=settings).stdout == "code\nFEN601\n"
+
+
+def check_notes(notes):
+    """Assert that the `case_notes` of a report have every entry of `0.4.0/notes.md`."""
+    general, own = notes["conclusions"]
+    assert (notes["author"], notes["warnings"]) == ("Dana Ito", [])
+    assert (general["incident"], general["summary"]) == (None, "One node was fenced during work on the network.")
+    expected = {
+        "incident": "i1",
+        "summary": "node3 was fenced after it lost its only link.",
+        "cause": "The switch port of node3 was shut down.",
+        "rejected": "The lost membership is only the symptom.",
+        "now": ["Enable the port, then start the cluster on node3.\n`pcs cluster start node3`"],
+        "fix": ["Add a second link."],
+        "prevention": ["Label the ports of the cluster.", "Announce work on the switch."],
+        "actions": ["The port was enabled again."],
+        "timeline": [{"at": "2026-11-22T07:05:00.000Z", "text": "the customer called"}],
+        "remarks": ["The logs of node3 were not sent."],
+    }
+    assert {key: own[key] for key in expected} == expected
+    assert [(one["line"]["line"], one["verified"], one["remark"]) for one in own["evidence"]] == [
+        (6, True, "the scheduler's decision"),
+        (8, True, ""),
+    ]
+
+
+def test_notes_still_open_whole(run):
+    options = ("--notes", STORED / "0.4.0/notes.md", "--year", 2026, "--format", "json", "--output", "-")
+    check_notes(json.loads(run("analyze", BUNDLE, *options).stdout)["case_notes"])
+
+
+def test_a_fleet_archive_still_has_its_notes(run, tmp_path):
+    unpack_sample(STORED / "0.4.0/fleet.tar.gz", tmp_path)
+    question = "select case_notes from bundles where case_notes is not null"
+    (row,) = json.loads(run("sql", tmp_path / "fleet", question, "--format", "json").stdout)
+    check_notes(json.loads(row["case_notes"]))
+    assert "The switch port of node3 was shut down." in run("fleet", "like", BUNDLE, "--in", tmp_path / "fleet").stdout

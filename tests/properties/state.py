@@ -209,7 +209,8 @@ def measure_agreement(outcomes, *, with_blind=False):
 
 def list_bundles():
     """Return the sample bundles, the samples of rules that have several files, and the cases of the corpus."""
-    samples = [path for kind in ("bundles", "healthy", "stopped") for path in sorted((SAMPLES / kind).iterdir())]
+    samples = [path for kind in ("bundles", "healthy") for path in sorted((SAMPLES / kind).iterdir())]
+    samples.append(SAMPLES / "outages/three-silent-outages.tar.xz")
     samples += [path for path in sorted(RULE_SAMPLES.glob("*/*")) if path.is_dir() and len([*path.rglob("*")]) > 1]
     folder = corpus_folder()
     labels = sorted([*folder.glob("*/*/expect.json"), *folder.glob("*/*/tests.json")]) if folder else []

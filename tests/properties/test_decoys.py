@@ -20,7 +20,8 @@ LAB = thin_out(sorted(SAMPLES.glob("lab/*/*.tar*")), 40)  # these have decoys of
 GROUPS = {
     **{code: [*folders] for code, folders in groupby(sorted(FOLDERS), lambda folder: folder.parent.name)},
     **{bundle.parent.name: [bundle] for bundle in LAB},
-    **{name: sorted(SAMPLES.glob(f"{name}/*.tar.*")) for name in ("bundles", "stopped")},
+    "bundles": sorted(SAMPLES.glob("bundles/*.tar.*")),
+    "silent-outages": [SAMPLES / "outages/three-silent-outages.tar.xz"],
 }
 
 

@@ -9,7 +9,7 @@ from tests.support.paths import SAMPLES, corpus_folder
 from tests.support.reports import examine_once
 
 pytestmark = pytest.mark.slow
-WITH_INPUTS = ("bundles/corosync3-partition.tar.bz2", "stopped/three-silent-outages.tar.xz")
+WITH_INPUTS = ("bundles/corosync3-partition.tar.bz2", "outages/three-silent-outages.tar.xz")
 LAB_CASES = ("services/v04*", "services/v16*", "services2/w02*", "services2/w10*", "modern/s05b*", "modern/s02-*")
 MAX_UNKNOWN = 0.25
 

@@ -102,7 +102,9 @@ def test_every_view_and_column_is_described_in_the_database(kept, known):
 @pytest.mark.slow
 @pytest.mark.parametrize("name", ["fencing", "configuration"])
 def test_findings_are_looked_for_where_an_older_release_kept_none(tmp_path, name):
-    (tmp_path / name).write_bytes(gzip.decompress((ROOT / f"sample_logs/databases/format1/{name}.gz").read_bytes()))
+    (tmp_path / name).write_bytes(
+        gzip.decompress((ROOT / f"sample_logs/stored/databases/format1/{name}.gz").read_bytes())
+    )
     found = rows(answers([tmp_path / name]), "select id, title from findings")
     assert {*found} == {(f["id"], f["title"]) for f in analyze([tmp_path / name])["findings"]} != set()
 
@@ -271,5 +273,5 @@ def test_findings_say_what_they_are_about(known):
 @pytest.mark.slow
 def test_a_database_of_the_last_release_has_those_columns_too(tmp_path):
     path = tmp_path / "case.db"
-    path.write_bytes(gzip.decompress((ROOT / "sample_logs/databases/format1/findings.gz").read_bytes()))
+    path.write_bytes(gzip.decompress((ROOT / "sample_logs/stored/databases/format1/findings.gz").read_bytes()))
     assert rows(answers([path]), "select resources, operation, daemon, pid, variant from findings")

@@ -80,7 +80,7 @@ def test_a_masked_unit_is_not_like_a_missing_certificate(archive, run):
     assert "like the cited ones" not in text
 
 
-@pytest.mark.parametrize("release", ["", "0.2.0", "0.3.0"])
+@pytest.mark.parametrize("release", ["0.1.0", "0.2.0", "0.3.0", "0.4.0"])
 def test_an_earlier_archive_takes_additions_and_keeps_its_rows(release, certificate, tmp_path):
     unpack_sample(STORED / release / "fleet.tar.gz", tmp_path)
     old = Archive(tmp_path / "fleet")
@@ -102,7 +102,7 @@ def test_an_earlier_archive_takes_additions_and_keeps_its_rows(release, certific
 
 def test_notes_are_added_to_an_archived_bundle_and_not_lost(run, tmp_path):
     unpack_sample(STORED / "0.3.0/fleet.tar.gz", tmp_path)
-    folder, cases = tmp_path / "fleet", shutil.copytree(STORED / "cases", tmp_path / "cases")
+    folder, cases = tmp_path / "fleet", shutil.copytree(STORED / "0.1.0/cases", tmp_path / "cases")
     origins = "select bundle, name, path, customer, added from bundles order by all"
     before = query(folder, origins)
     notes = tmp_path / "mine.md"

@@ -15,7 +15,7 @@ from pcmklog.cli.fleet.work import AddOptions, add_bundles
 from pcmklog.model import PcmklogError
 from tests.support.paths import ROOT, unpack_sample
 
-STORED = ROOT / "sample_logs/stored"
+STORED = ROOT / "sample_logs/stored/0.1.0"
 FAILURES = "select name from bundles where failure is not null order by all"
 pytestmark = pytest.mark.slow
 

@@ -29,7 +29,7 @@ def said(diagnosis, *roles):
 
 @pytest.fixture(scope="module")
 def silent():
-    return sample_report(ROOT / "sample_logs/stopped/three-silent-outages.tar.xz")
+    return sample_report(ROOT / "sample_logs/outages/three-silent-outages.tar.xz")
 
 
 def test_what_was_disabled_is_planned_and_what_it_dragged_down_is_not(silent):

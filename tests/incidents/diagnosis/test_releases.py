@@ -10,7 +10,7 @@ import pytest
 from pcmklog.analyze import analyze
 from tests.support.reports import sample_report
 
-SAMPLE = Path(__file__).parents[3] / "sample_logs" / "releases" / "old-node-cannot-rejoin.tar.xz"
+SAMPLE = Path(__file__).parents[3] / "sample_logs" / "outages" / "old-node-cannot-rejoin.tar.xz"
 DIGEST = "corosync[7]:   [TOTEM ] Received message has invalid digest... ignoring."
 STATUS = """Cluster Summary:
   * Stack: corosync
