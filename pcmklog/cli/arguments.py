@@ -8,7 +8,7 @@ from typing import Any, TypeVar
 import typer
 from typer.core import TyperCommand, TyperGroup
 
-from pcmklog.cli.brief import BriefHelpMixin
+from pcmklog.cli.brief import GROUPS, BriefHelpMixin
 
 AnyCommand = TypeVar("AnyCommand", bound=Callable[..., Any])
 
@@ -19,6 +19,17 @@ class BriefCommand(BriefHelpMixin, TyperCommand):
 
 class BriefGroup(BriefHelpMixin, TyperGroup):
     """A typer group of commands with a short help."""
+
+    def format_commands(self, ctx: Any, formatter: Any) -> None:
+        """Write the program's commands by group; the group has a column, since headings would not fit on a screen."""
+        if ctx.parent is not None:
+            super().format_commands(ctx, formatter)
+            return
+        formatter.write("\n")
+        for group, names in GROUPS.items():
+            for name in names:
+                summary = self.commands[name].get_short_help_str(limit=80)
+                formatter.write(f"{group if name == names[0] else '':13}{name:12}{summary}\n")
 
 
 class BriefTyper(typer.Typer):

@@ -22,6 +22,14 @@ USUAL = {
     "redact": ["output", "quiet"],
     "timeline": [*CHOICE, "fmt", "output"],
 }
+GROUPS = {
+    "Analyse": ["analyze", "check", "watch"],
+    "Look closer": ["evidence", "timeline", "lines", "show", "whois", "why", "transition", "compare", "sql", "explain",
+                    "rules", "man"],
+    "Conclude": ["notes", "serve"],
+    "Share": ["redact", "export", "fleet"],
+}  # fmt: skip
+"""The program's commands in the order of the work, as in the README."""
 
 
 class BriefHelpMixin:

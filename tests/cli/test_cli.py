@@ -8,6 +8,7 @@ import re
 import shutil
 import subprocess
 import sys
+from itertools import chain
 
 import pytest
 import typer
@@ -25,6 +26,7 @@ UNUSED = ("pandas", "plotly", "PIL", "hyperscan", "libarchive", "numpy.ma", "jin
 """What no command needs that looks at a small bundle and writes no page."""
 IN_PROCESS = f"""
 import sys
+from itertools import chain
 from pcmklog.cli import main
 try:
     main()
@@ -51,10 +53,14 @@ def one_line(text):
     return text
 
 
-def test_help_lists_the_commands(run):
+def test_help_lists_the_commands_in_the_groups_of_the_readme(run, root):
     done = run("--help")
     assert done.returncode == 0
-    assert {"analyze", "rules"} <= {line.split()[0] for line in done.stdout.splitlines() if line.startswith("  ")}
+    rows = [(line[:13].strip(), line[13:].split()[0]) for line in done.stdout.splitlines()[2:-1]]
+    assert sorted(name for _, name in rows) == sorted(list_command_names())
+    readme = (root / "README.md").read_text("utf-8").replace("`pcmklog customer", "`pcmklog analyze customer")
+    listed = re.findall(r"^### (.+)|^\| `pcmklog (\w+)", readme, re.MULTILINE)
+    assert [*filter(None, chain(*listed))] == [*filter(None, chain(*rows))]
     assert done.stderr == ""
 
 
@@ -383,7 +389,7 @@ def test_a_code_that_no_rule_has_is_one_line_and_exit_2(run, option):
 @pytest.mark.slow
 def test_a_folder_of_the_user_brings_a_message_and_the_rule_that_reads_it(run, tmp_path):
     """The example of the first release's manual."""
-    shutil.copytree(SAMPLES / "stored/rules", tmp_path / "site")
+    shutil.copytree(SAMPLES / "stored/0.1.0/rules", tmp_path / "site")
     log = tmp_path / "messages"
     log.write_text(
         "Nov 22 10:00:00 node1 pacemakerd[48]:   notice: Starting Pacemaker 1.1.24\n"

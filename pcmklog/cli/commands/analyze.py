@@ -98,7 +98,7 @@ def analyze(  # noqa: PLR0913 - one parameter an option
     color: ColorOption = ColourMode.AUTO,
     reading: ReadOptions,
 ) -> int:
-    """Analyse a bundle: a summary on the terminal, and reports.
+    """Analyse a bundle: print a summary, and write reports.
 
     BUNDLE is an archive, a folder, log files, - for standard input, or a saved database; several are one cluster, up to
     1,000,000 files and 256 GiB unpacked.  TIME is 10:56, "2019-03-22 10:56 +08:00", -2h (before end) or f3.

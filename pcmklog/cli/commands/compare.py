@@ -33,7 +33,7 @@ def compare(
     ] = OutputFormat.TEXT,
     reading: ReadOptions,
 ) -> int:
-    """Show what differs between two bundles, a bad and a good one.
+    """Show what differs between a bad and a good bundle.
 
     Releases, configuration, findings (matched by code and node, not by time), how often nodes were lost and fenced,
     and the steps of startups and shutdowns side by side.  With --sequence and --with two of these in one bundle; their

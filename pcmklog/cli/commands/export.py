@@ -51,7 +51,7 @@ def export(
     output: FileOption = None,
     reading: ReadOptions,
 ) -> int:
-    """Write a bundle for Perfetto, Timesketch, lnav and other tools.
+    """Write a bundle for Perfetto, Timesketch, lnav and more.
 
     pcmklog export BUNDLE --to perfetto -o case.pftrace
 

@@ -18,7 +18,7 @@ from pcmklog.cli.outputs import protect_inputs
 from pcmklog.cli.terminal import get_terminal_width, show_progress, write_stdout
 from pcmklog.model import PcmklogError
 
-fleet = BriefTyper(help="Collect the findings of many bundles; find similar incidents.", **PLAIN)
+fleet = BriefTyper(help="Keep the findings of many bundles; find similar ones.", **PLAIN)
 app.add_typer(fleet, name="fleet")
 
 ArchiveArgument = Annotated[Path, typer.Argument(metavar="ARCHIVE", help="The folder of the archive.")]

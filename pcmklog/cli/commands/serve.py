@@ -15,7 +15,7 @@ EXIT_S = 1.0  # in which an idle worker ends by itself
 @app.command()
 @expand_option_groups
 def serve(bundles: BundleArgument, *, reading: ReadOptions) -> int:
-    """Let an assistant read a bundle (Model Context Protocol).
+    """Connect an assistant by the Model Context Protocol.
 
     It speaks on standard input and output, and opens no port.
 

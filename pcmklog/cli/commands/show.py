@@ -37,7 +37,7 @@ def show(
     fmt: Annotated[OutputFormat, typer.Option("--format", "-f", help="What to write.")] = OutputFormat.TEXT,
     reading: ReadOptions,
 ) -> int:
-    """Show a cited line or a file, or compare it between the nodes.
+    """Show a cited line or a file, or compare nodes' files.
 
     pcmklog show BUNDLE node1/messages:812
 

@@ -47,7 +47,7 @@ def sql(
     output: FileOption = None,
     reading: ReadOptions,
 ) -> int:
-    """Query a bundle with SQL: pcmklog sql BUNDLE "from findings".
+    """Query a bundle: pcmklog sql BUNDLE "from findings".
 
     Without a question there is a prompt, or questions are read from standard input.  The views are incidents, causes,
     findings, changes, events, log, nodes, resources, outages, startups, processes, states, fencing and settings;

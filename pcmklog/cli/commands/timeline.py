@@ -57,7 +57,7 @@ def timeline(  # noqa: PLR0913 - one parameter an option
     color: ColorOption = ColourMode.AUTO,
     reading: ReadOptions,
 ) -> int:
-    """Show what happened on each node, side by side on one clock.
+    """Show what each node did, side by side on one clock.
 
     pcmklog timeline BUNDLE vip around f1 has what is about a name near a finding.
     TIME is 10:56, "2019-03-22 10:56 +08:00", -2h (before end) or f3.

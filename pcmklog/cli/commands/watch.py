@@ -62,7 +62,7 @@ def watch(  # noqa: PLR0913 - one parameter an option
     quiet: Annotated[bool, typer.Option("--quiet", "-q", help="Do not say what is watched.")] = False,
     debug: DebugOption = False,
 ) -> int:
-    """Follow a live cluster and report each new incident once.
+    """Follow a live cluster, and report each new incident.
 
     LOG is a log file, a folder of logs, or - for standard input; without it, the journal and the cluster logs of this
     machine are followed.

@@ -33,7 +33,7 @@ def whois(
     fmt: Annotated[OutputFormat, typer.Option("--format", "-f", help="What to write.")] = OutputFormat.TEXT,
     reading: ReadOptions,
 ) -> int:
-    """Show everything about a node, resource, process or finding.
+    """Show all about a node, resource, process or finding.
 
     pcmklog whois BUNDLE node1
 

@@ -40,7 +40,7 @@ def why(
     fmt: Annotated[OutputFormat, typer.Option("--format", "-f", help="What to write.")] = OutputFormat.TEXT,
     reading: ReadOptions,
 ) -> int:
-    """Explain why a resource is stopped or moved, or a node fenced.
+    """Explain why a resource stopped or a node was fenced.
 
     pcmklog why BUNDLE vip
 
