@@ -34,9 +34,7 @@ LEAST_MEMORY = 390_000 << 10
 NO_MEMORY = "Not enough memory: raise the limit (`ulimit -v`), or use --jobs 1 and fewer logs."
 FIRST_RUN_CPU_S = 25.0  # for compiling modules, tables and templates on a slow machine
 SLOW_ANALYSIS_CPU_S = 5.0  # waiting for input, or for a busy machine, does not count
-DATABASE_HINT = (
-    "To save this time in further commands, run `pcmklog analyze` with `--database FILE` and give them FILE."
-)
+DATABASE_HINT = "Further commands are faster on the FILE of `analyze --database FILE`."
 COMPLETED: dict[str, Any] = {"rich_markup_mode": None, "pretty_exceptions_enable": False, "add_completion": True}
 PLAIN: dict[str, Any] = COMPLETED | {"add_completion": False}
 HELP = {"help_option_names": ["-h", "--help"]}

@@ -21,7 +21,7 @@ BEGIN = 16_384
 """Bytes at the begin of a report in which its bundle is named."""
 IN_HTML = re.compile(r'<meta name="pcmklog-bundle" content="([^"]*)">')
 IN_JSON = re.compile(r'"bundle": (?={)')
-MAX_NAMED_LOGS, MAX_NAMED_PROGRAMS = 5, 3
+MAX_NAMED_APPLICATIONS = 2
 
 
 def check_writable(folder: Path) -> str:
@@ -65,18 +65,15 @@ def identify_bundle(report: Report) -> list[Any]:
 
 
 def describe_application_logs(report: Report) -> str:
-    """Return a notice on which application logs the HTML page quotes, and how to leave them out."""
+    """Return one line on the applications that the HTML page quotes, and how to leave them out."""
     from pcmklog.report.wording import flatten_text
 
     applications = report["applications"]
-    logs = [
-        log["file"] + (f" ({join_first(log['programs'], MAX_NAMED_PROGRAMS)})" if log["programs"] else "")
-        for log in applications["logs"]
-    ]
-    named = flatten_text(join_first(logs, MAX_NAMED_LOGS))
+    names = (name for log in applications["logs"] for name in log["programs"] or [Path(log["file"]).name])
+    named = flatten_text(join_first([*dict.fromkeys(names)], MAX_NAMED_APPLICATIONS))
     if applications["only_evidence"]:
         return f"Of applications the page has only the evidence: {named}"
-    return f"The page has lines of applications; check them before you send it, or use --no-application-lines: {named}"
+    return f"The page quotes {named}; see --no-application-lines."
 
 
 def _bundle_of(path: Path) -> list[Any] | None:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import shlex
 from collections import Counter
 from collections.abc import Collection, Iterable, Mapping
 from typing import Any, NamedTuple
@@ -365,3 +366,11 @@ def _told(mine: list[Row], kind: str) -> str:
 
 def _ended(sequence: Row) -> str:
     return str(sequence.get("ended") or sequence.get("began") or "")
+
+
+def quote_inputs(report: Report) -> str:
+    """Return the input as the argument of a command; a placeholder for several."""
+    bundle = get_section(report, "bundle")
+    name = str(bundle.get("name") or "")
+    is_usable = name and name.isprintable() and "`" not in name and bundle.get("inputs", 1) == 1
+    return shlex.quote(name) if is_usable else "<bundle>"

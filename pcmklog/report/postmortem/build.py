@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import shlex
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 
@@ -139,7 +138,7 @@ def suggest_reading(report: Report) -> str:
     """Suggest where to look next in the logs, for a report in which no finding has advice."""
     if not report["nodes"]:
         return ""
-    bundle = _quote_inputs(report)
+    bundle = facts.quote_inputs(report)
     errors = facts.get_rows(report, "open_lines")
     if errors and errors[0].get("at"):
         at = wording.format_timestamp(errors[0]["at"]).split(".")[0]
@@ -151,14 +150,6 @@ def suggest_reading(report: Report) -> str:
         return "Add the logs of the nodes, if a service failed: most faults show only there."
     command = f"`pcmklog evidence {bundle} --around '<time>'`"
     return f"If a service failed all the same, see what changed and what is new at that time:\n{command}"
-
-
-def _quote_inputs(report: Report) -> str:
-    """Return the input as the argument of a command; a placeholder for several."""
-    bundle = facts.get_section(report, "bundle")
-    name = str(bundle.get("name") or "")
-    is_usable = name and name.isprintable() and "`" not in name and bundle.get("inputs", 1) == 1
-    return shlex.quote(name) if is_usable else "<bundle>"
 
 
 def _list_further(report: Report, reports: Sequence[IncidentReport], in_full: int) -> list[Note]:

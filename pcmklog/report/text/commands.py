@@ -4,13 +4,15 @@ from __future__ import annotations
 
 import re
 
-WORD = re.compile(r"""(?:"[^"]*"|'[^']*'|[^\s"'])+""")
+WORD = r"""(?:"[^"]*"|'[^']*'|<\w[\w -]*>|[^\s"'])+"""
+UNBROKEN = re.compile(rf"(?:(?:--[\w-]+|-\w|[>|]+) (?![-|>]))?{WORD}")
+"""A word or placeholder, with the option, pipe or redirection before it."""
 
 
 def wrap_shell_command(command: str, width: int, indent: str = "    ") -> list[str]:
-    """Break a command into lines with backslashes, never inside quotes."""
+    """Break a command into lines with backslashes, never inside quotes or a placeholder, or before a value."""
     lines: list[str] = []
-    words = WORD.findall(command)
+    words = UNBROKEN.findall(command)
     if " ".join(words) != command:  # more than plain words with single blanks between them
         return [indent + command]
     for word in words:

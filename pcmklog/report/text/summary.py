@@ -437,6 +437,8 @@ class _Screen:
         return lines
 
     def _write_command(self, command: str, indent: str = "") -> list[Line]:
+        if command.startswith("pcmklog "):  # only the reader of the terminal has the bundle by this name
+            command = command.replace("<bundle>", facts.quote_inputs(self.report), 1)
         return [(StyledText(part),) for part in wrap_shell_command(command, self.width, f"{indent}    ")]
 
     def _write_needed(self) -> Iterator[LineBlock]:

@@ -46,13 +46,15 @@ def bundle(tmp_path_factory):
     return folder
 
 
-def test_the_terminal_names_the_logs_of_applications_in_the_page_and_the_option(run, bundle, tmp_path):
+def test_the_terminal_names_the_applications_in_one_line_and_the_page_lists_their_logs(run, bundle, tmp_path):
     done = run("analyze", bundle, "--output", tmp_path)
     (said,) = (text for text in done.stdout.splitlines() if "--no-application-lines" in text)
-    assert "n2/var/log/shopd/orders.log" in said
-    assert "n2/var/log/messages (cron, " in said
-    assert "n1/" not in said
-    assert PRIVATE in with_embedded_lines((tmp_path / "logs.html").read_text())
+    assert said.startswith("The page quotes orders.log, cron and ")
+    assert len(said) <= 80
+    page = (tmp_path / "logs.html").read_text()
+    assert "<li>n2/var/log/shopd/orders.log</li><li>n2/var/log/messages (cron, " in page
+    assert "<li>n1/" not in page
+    assert PRIVATE in with_embedded_lines(page)
     assert "application" not in run("analyze", bundle, "--format", "json", "--output", tmp_path).stdout
 
 
@@ -74,4 +76,4 @@ def test_the_option_can_stand_in_the_settings_and_the_terminal_names_what_is_lef
     (tmp_path / "config.toml").write_text("[analyze]\nno-application-lines = true\n")
     done = run("analyze", bundle, "--output", tmp_path, env={"PCMKLOG_CONFIG": str(tmp_path / "config.toml")})
     assert PRIVATE not in with_embedded_lines((tmp_path / "logs.html").read_text())
-    assert "has only the evidence: n2/var/log/messages (widgetd)\n" in done.stdout
+    assert "has only the evidence: widgetd\n" in done.stdout
