@@ -15,6 +15,7 @@ from pcmklog.report.postmortem.types import Entry, make_entry
 from pcmklog.state.config.changes import Change
 from pcmklog.state.nodes.restarts import Restart
 from pcmklog.state.planned import Interruption, Order, find_planned
+from pcmklog.state.resources.blocked import list_holds
 from pcmklog.state.unexplained import Stop, find_other_stops
 from pcmklog.store import Row, Store
 from pcmklog.words import clock, duration, format_iso, join_first
@@ -45,7 +46,7 @@ def _write_entries(store: Store, stops: Sequence[Stop]) -> list[Entry]:
     proofs = iter(store.evidences([one.order.proof for one in stops if one.order], most=1))
     return [
         make_entry(
-            " ".join((*_describe_effects(one), _describe_order(one.order))),
+            " ".join((*_describe_effects(one), _describe_order(one.order), *_describe_holds(store, one))),
             map(build_evidence_row, next(proofs) if one.order else ()),
             at=format_iso(one.order.ts if one.order else one.ts),
             basis="inferred" if one.order else "not in the logs",
@@ -74,6 +75,12 @@ def _describe_effects(interruption: Stop) -> Iterator[str]:
         left = left if absence.fenced is None else max(left, interruption.ts)  # its last line may be older
         how = "was out" if absence.fenced is None else "was fenced on request, and was out"
         yield f"{absence.node} {how} of the cluster for {duration(back - left)}, from {clock(left)} to {clock(back)}."
+
+
+def _describe_holds(store: Store, stop: Stop) -> list[str]:
+    """Return why the services waited for their node, if a setting kept them from the others."""
+    reasons = (reason for row in stop.outages for reason in list_holds(store, row))
+    return [f"No other node took over: {text}." for text in dict.fromkeys(reason.text for reason in reasons)]
 
 
 def _is_step_of(row: Row, move: Row) -> bool:

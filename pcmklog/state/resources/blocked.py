@@ -111,6 +111,17 @@ def find_blockage(store: Store, finding: Finding) -> Blockage | None:
     return min(own, key=lambda one: abs((one.at or 0.0) - (finding.at or 0.0)), default=None)
 
 
+def list_holds(store: Store, outage: Outage) -> list[Reason]:
+    """Return the settings that held a resource back on purpose during an outage."""
+    return [
+        reason
+        for one in find_blockages(store)
+        if outage.resource in one.resources and outage.began - SLACK_S <= (one.at or -inf) <= (outage.ended or inf)
+        for reason in one.roots
+        if reason.kind in HOLDS_BACK
+    ]
+
+
 def _join(group: Sequence[Blockage]) -> Blockage:
     """Return one blockage for resources with the same roots; the one nearest to the roots leads."""
     ordered = sorted(group, key=lambda one: len(one.chain))

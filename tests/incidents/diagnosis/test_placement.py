@@ -127,6 +127,13 @@ def test_an_anti_colocation_is_fixed_also_when_the_standby_is_over(tmp_path):
 
 
 @pytest.mark.slow
+def test_a_planned_reboot_under_a_shutdown_lock_says_why_no_node_took_over():
+    report = sample_report(ROOT / "sample_logs/outages/reboot-under-shutdown-lock.tar.bz2")
+    (entry,) = report["postmortem"]["planned"]
+    assert entry["text"].count("No other node took over: shutdown-lock=true keeps what ran on oly-1") == 1
+
+
+@pytest.mark.slow
 def test_a_shutdown_lock_is_one_cause_and_needs_no_logs_of_its_node():
     report = sample_report(ROOT / "sample_logs/lab/r2_03_shutdown_lock/erp-report.tar.bz2")
     assert list_told(report) == {"erp-fs erp-pg erp-ip": "error"}
