@@ -61,6 +61,31 @@ def test_kills_and_crashes_of_other_programs_are_information(tmp_path):
     assert {"SYS951", "SYS952"} <= {finding["code"] for finding in report["findings"]}
 
 
+@pytest.mark.parametrize(
+    ("days", "operation", "is_fault"), [(3, "start", False), (2, "start", True), (3, "monitor", True)]
+)
+def test_a_program_that_crashes_day_after_day_is_no_fault_beside_a_failure(tmp_path, days, operation, is_fault):
+    crash = SEGFAULT.format("thumbnailer")
+    log = "".join(f"Nov {day} 10:00:40 node1 kernel: {crash}\n" for day in range(22 - days, 23))
+    failure = system(50, "pacemaker-controld[55]", f"error: Result of {operation} operation for db on node1: error")
+    assert ("SYS952" in faults(analyse(tmp_path, [*RUNNING, *FILLER, failure], {"node1/kern.log": log}))) == is_fault
+
+
+def test_the_restart_of_a_survivor_is_not_the_return_of_the_node_that_it_lost(tmp_path):
+    said = (
+        (60, "[TOTEM ] A processor failed, forming new configuration."),
+        (64, "[TOTEM ] A new membership (1.d) was formed. Members left: 7"),
+        (64, "[TOTEM ] Failed to receive the leave message. failed: 7"),
+        (200, "[MAIN  ] Corosync Cluster Engine 3.1.7 starting up"),
+        (300, "[TOTEM ] A new membership (1.11) was formed. Members joined: 7"),
+    )
+    lines = [system(second, "corosync[67]", text) for second, text in said]
+    reports = analyse(tmp_path / "gone", [*FILLER, *lines[:-1]]), analyse(tmp_path / "back", [*FILLER, *lines])
+    gone, back = (next(one["title"] for one in report["findings"] if one["code"] == "MEM407") for report in reports)
+    assert "was back" not in gone
+    assert back.endswith(":05:00.")
+
+
 def test_a_kill_stays_a_fault_if_it_hit_the_cluster_or_a_failure_follows(tmp_path):
     lines = [
         system(40, "kernel", OOM.format("mysqld")),

@@ -5,13 +5,16 @@ A server that has run for years has killed and crashed many programs.  `causes.t
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Event, Finding, Line
 from pcmklog.parsers import daemons
+from pcmklog.parsers.timestamps.finder import DAY_S
 from pcmklog.rules.engine.causes import Bystander, is_fault, is_known_fault, load_graph
+from pcmklog.state.host.logs.routine import MIN_DAYS
 from pcmklog.state.nodes.run_index import RunIndex, list_started_runs
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Store
@@ -20,6 +23,7 @@ BEFORE_S = 120.0  # memory is short for a while before the kernel kills a proces
 DUMP_S = 900.0  # from a crash until its dump is saved
 PARENTS = ("messaging", "mcp", "controller", "heartbeat", "remote", "cluster_fs")
 UNNOTICED = "No fault of the cluster is logged around that time."
+ROUTINE = "It did so on other days too, without a fault of the cluster."
 
 
 def demote_bystanders(store: Store, findings: Sequence[Finding]) -> Iterator[Finding]:
@@ -31,17 +35,23 @@ def demote_bystanders(store: Store, findings: Sequence[Finding]) -> Iterator[Fin
     lives = RunIndex(list_started_runs(store, *PARENTS))
     faults = [finding for finding in findings if is_known_fault(finding) and finding.code not in kinds]
     events = store.known({number for finding in findings if finding.code in kinds for number in _list_events(finding)})
-    for finding in findings:
-        kind = kinds.get(finding.code)
-        if (
-            kind is not None
-            and is_fault(finding)
-            and not any(_names_cluster_daemon(events[number]) for number in _list_events(finding) if number in events)
-            and _is_aside(store, finding, kind, lives, faults)
-        ):
-            yield replace(finding, severity="info", title=f"{finding.title} {UNNOTICED}")
-        else:
-            yield finding
+    candidates = [
+        (place, finding, kinds[finding.code])
+        for place, finding in enumerate(findings)
+        if finding.code in kinds
+        and is_fault(finding)
+        and not any(_names_cluster_daemon(events[number]) for number in _list_events(finding) if number in events)
+    ]
+    remarks = {place: UNNOTICED for place, one, kind in candidates if _is_aside(store, one, kind, lives, faults)}
+    days: dict[tuple[str, str | None], set[float]] = defaultdict(set)
+    for finding in (findings[place] for place in remarks):
+        days[finding.code, finding.daemon].add((finding.at or 0.0) // DAY_S)
+    for place, finding, kind in candidates:
+        if place not in remarks and kind.routine_effects and len(days[finding.code, finding.daemon]) >= MIN_DAYS:
+            effects = [fault for fault in faults if fault.code in kind.routine_effects]
+            remarks |= {place: ROUTINE} if _is_aside(store, finding, kind, lives, effects) else {}
+    for place, one in enumerate(findings):
+        yield replace(one, severity="info", title=f"{one.title} {remarks[place]}") if place in remarks else one
 
 
 def _is_aside(store: Store, finding: Finding, kind: Bystander, lives: RunIndex, faults: Sequence[Finding]) -> bool:

@@ -61,6 +61,7 @@ class Bystander(NamedTuple):
 
     quiet_s: float
     effects: Mapping[str, float]
+    routine_effects: tuple[str, ...] = ()
 
 
 class Aftermath(NamedTuple):
@@ -126,7 +127,8 @@ def load_graph() -> Graph:
                 for effect in entry.entries("effect")
                 for prefix in effect.strings("codes") or ("",)
             }
-            bystanders |= dict.fromkeys(entry.strings("codes"), Bystander(entry.get("quiet", 0.0), effects))
+            bystander = Bystander(entry.get("quiet", 0.0), effects, entry.strings("routine_effect"))
+            bystanders |= dict.fromkeys(entry.strings("codes"), bystander)
         aftermaths = tuple(
             Aftermath(
                 entry.strings("codes"),

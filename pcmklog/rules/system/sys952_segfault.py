@@ -2,7 +2,8 @@
 
 ## What it finds
 The kernel's `segfault at` and `general protection` lines. Crashes of other programs than the cluster's own are
-warnings, and only information where no resource failed around that time. Crashes of one program with at most an hour
+warnings, and only information where no resource failed around that time. For a program that crashed without effect on
+three days, only a failed monitor or a timeout counts. Crashes of one program with at most an hour
 between them are one finding. Crashes of three or more programs in one library, at most a minute
 apart, are one finding too.
 

@@ -52,9 +52,10 @@ class MemberLoss(NamedTuple):
     peer: str
     ts: float
     events: tuple[int, ...]
-    back: float  # when the observer had the peer again; infinite if never
+    back: float  # when the observer had the peer again, or was itself restarted; infinite if never
     unexpected: bool = True  # unknown where only "is now lost" stands in a few lines
     is_reported: bool = False  # no line of Corosync shows it, only one of Pacemaker or Heartbeat
+    rejoined: float | None = None  # if the observer was restarted: when it had the peer again; infinite if never
 
 
 def list_unexpected_losses(store: Store) -> list[MemberLoss]:
@@ -153,6 +154,7 @@ class _Observer:
         self.known = known
         self.losses: list[MemberLoss] = []
         self.away: dict[str, list[int]] = {}  # the places of those whose peer is not back, by the peer
+        self.unmet: dict[str, list[int]] = defaultdict(list)  # the same, of those from before its own restart
         self.token = NEVER
         self.stopped: dict[str, float] = {}  # when a peer was shut down, as Corosync on both nodes logs it
         self.members: set[str] = set()
@@ -164,7 +166,7 @@ class _Observer:
         fields = event.fields
         if event.kind == "corosync.started":
             self.members, self.token = set(), NEVER
-            self._record_return({*self.away}, ts)
+            self._record_restart(ts)
         elif event.kind == "totem.token_lost":
             self.token = ts
         elif event.kind == "totem.membership_formed":
@@ -239,8 +241,19 @@ class _Observer:
                 found = place
         return found
 
+    def _record_restart(self, ts: float) -> None:
+        """End the losses that last; their peers are not back for that."""
+        for peer, places in self.away.items():
+            self.unmet[peer] += places
+            for place in places:
+                loss = self.losses[place]
+                self.losses[place] = loss._replace(back=max(ts, loss.ts + TICK_S), rejoined=FOREVER)
+        self.away = {}
+
     def _record_return(self, peers: set[str], ts: float, ring: int = 0) -> None:
         """Record who is a member again; a node that joined in the ring of its loss was never gone."""
+        for place in (place for peer in peers for place in self.unmet.pop(peer, ())):
+            self.losses[place] = self.losses[place]._replace(rejoined=ts)
         for place in (place for peer in peers for place in self.away.pop(peer, ())):
             loss = self.losses[place]
             self.losses[place] = loss._replace(back=ts if ring in loss.events else max(ts, loss.ts + TICK_S))
