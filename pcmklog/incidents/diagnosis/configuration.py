@@ -8,7 +8,7 @@ from contextlib import suppress
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pcmklog.incidents.failures.footprints import load_footprints
-from pcmklog.incidents.failures.reasons import list_named_things
+from pcmklog.incidents.failures.reasons import SPEAKER, list_named_things
 from pcmklog.state.host.commands.effects import is_within
 from pcmklog.state.host.commands.runtime_changes import names_value
 from pcmklog.state.host.logs.programs import is_kind, list_other_names
@@ -61,9 +61,11 @@ def select_search_word(message: str) -> str:
     'status'
     >>> select_search_word("/usr/lib/ocf/resource.d/site/shopd: 16: kill: No such process")
     ''
+    >>> "mariadbd" in select_search_word("/usr/sbin/mariadbd: unknown variable 'innodb_log=64M'")
+    False
     """
-    things = (one for one in list_named_things(message) if one.kind in SOUGHT and one.value not in LOCAL)
-    things = (one for one in things if not one.value.startswith(AGENTS))
+    things = (one for one in list_named_things(SPEAKER.sub(" ", message)) if one.kind in SOUGHT)
+    things = (one for one in things if one.value not in LOCAL and not one.value.startswith(AGENTS))
     if (best := min(things, key=lambda one: SOUGHT.index(one.kind), default=None)) is None:
         return ""
     name = posixpath.basename(best.value)

@@ -20,6 +20,9 @@ QUOTED = compile_lazily(
     r"|[»«„“‘「] ?([^»«“”’」]{1,300}?) ?[»«“”’」]"  # noqa: RUF001 - the quotation marks of other languages
 )
 PATH = compile_lazily(r"(?<![\w./\]-])/[\w.+-][\w.+@-]*(?:/+[\w.+@-]+)*")
+SPEAKER = compile_lazily(
+    r"(?:^| )(/\S*bin/[^\s:]+): (?!(?:line )?\d)"
+)  # a program that reports an error of another file
 RELATIVE_PATH = compile_lazily(r"(?<![\w./-])\.\.?/[\w./+@-]+")
 ADDRESS = compile_lazily(
     r"(?<![\w.])\d{1,3}(?:\.\d{1,3}){3}(?!\w|\.\d)"
@@ -88,6 +91,8 @@ def extract_arguments(message: str) -> dict[str, str]:
 
     >>> extract_arguments("cannot open '/srv/my-data/a.db'."), extract_arguments("bind() to [::]:443 failed")
     ({'path': '/srv/my-data/a.db'}, {'port': '443'})
+    >>> extract_arguments("/usr/sbin/mariadbd: unknown variable 'innodb_log=64M'").get("path") is None
+    True
     """
     things = [one for one in list_named_things(message) if one.kind != "path" or one.value.startswith("/")]
     reason = classify_reason(message)
@@ -95,6 +100,8 @@ def extract_arguments(message: str) -> dict[str, str]:
         things.sort(
             key=lambda one: one.kind == "path" and re.search(rf"{re.escape(one.value)}:\d", message) is not None
         )
+    elif speaker := SPEAKER.search(message):
+        things = [one for one in things if one.value != speaker[1]]
     first = {one.kind: one.value for one in reversed(things)}
     named = reason.pattern.search(message) if reason else None
     first |= {"path": named["path"]} if named and named.groupdict().get("path") else {}

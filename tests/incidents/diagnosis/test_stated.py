@@ -4,6 +4,7 @@ import shutil
 
 import pytest
 
+from pcmklog.incidents.failures.reasons import classify_reason, extract_arguments
 from tests.support.diagnosis import said
 from tests.support.paths import ROOT
 from tests.support.reports import analyze_briefly, sample_report
@@ -77,3 +78,15 @@ def test_a_corosync_without_privileges_that_gets_no_further_is_a_fault():
 )  # fmt: skip
 def test_the_cause_is_not_claimed_for_what_only_looks_like_it(tmp_path, sample, old, new, expected):
     assert variants(altered(tmp_path, sample, old, new), sample) == expected
+
+
+@pytest.mark.parametrize(
+    "message",
+    [
+        "could not open pidfile '/run/pgbouncer/pgbouncer.pid': No such file or directory",
+        "(2)No such file or directory: AH00095: failed to remove PID file /var/run/apache2/apache2.pid",
+    ],
+)
+def test_a_pid_file_is_not_to_be_restored(message):
+    assert "do not restore it" in classify_reason(message).fixes["path"]
+    assert extract_arguments(message)["path"].endswith(".pid")
