@@ -26,6 +26,7 @@ from pcmklog.report.postmortem.types import (
 from pcmklog.words import full_stop, list_first
 
 STEPS: dict[Literal["now", "fix", "prevention"], str] = {"now": "first steps", "fix": "fix", "prevention": "prevention"}
+NOT_FOUND_BY_RULES = "The rules did not find the fault that the notes describe"
 REPLACED = ("title", "grade", "cause", "not_established", "suspects", "timeline", "waterfall", *STEPS)
 
 
@@ -44,6 +45,9 @@ def lead_with_notes(report: Report, notes: CaseNotes) -> None:
             postmortem["statements"].append(_write_statement(conclusion, source, events.get(name, "")))
         _correct_overview(postmortem, conclusion, source)
     _recount_open_errors(report, notes)
+    has_cause = any(one["cause"] and one["is_established"] for one in notes["conclusions"])
+    if has_cause and postmortem["mood"] == "healthy":
+        postmortem["result"], postmortem["mood"], postmortem["actions"] = NOT_FOUND_BY_RULES, "warned", []
     if told and all(incident["title"]["basis"] == NOTES and incident["grade"] == "cause" for incident in told.values()):
         postmortem["known_problems"] = [row for row in postmortem["known_problems"] if row["confirmed"]]
 
