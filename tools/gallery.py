@@ -24,7 +24,7 @@ BROWSER = ("--headless", "--no-sandbox", "--disable-gpu", "--no-first-run", "--h
 
 def shot(page: Path, view: tuple[int, int]) -> Image.Image:
     """What a browser shows of a page."""
-    program = shutil.which("chromium")
+    program = shutil.which("chromium") or shutil.which("chromium-headless-shell")
     assert program, "the gallery needs chromium"
     with tempfile.TemporaryDirectory() as folder:
         target = Path(folder) / "shot.png"
