@@ -236,3 +236,9 @@ def test_if_no_line_names_the_monitor_that_failed_the_slowest_that_runs_bounds_t
 def test_a_monitor_that_was_cancelled_is_no_pause_of_another(analyze):
     cancelled = controller(30, "n1", "Result of monitor operation for db on n1: Cancelled | call=8 key=db_monitor_5000")
     assert "between 10:01:20 and 10:01:40" in texts(analyze(initiate(14, 5), cancelled, *FAILED))[0]
+
+
+@pytest.mark.slow
+def test_a_service_whose_start_failed_on_a_node_did_not_recover_there_when_that_was_fenced():
+    (text,) = texts(sample_report(SAMPLES / "outages/fenced-in-turn.tar.xz"))
+    assert "has been unavailable since some time between 18:16:24 and 18:16:34" in text

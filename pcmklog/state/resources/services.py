@@ -109,6 +109,7 @@ class _Downtime:
     is_end_seen: bool = True
     is_removed: bool = False
     failed_start: float | None = None  # the last one
+    failed_on: str | None = None  # its node, where the scheduler takes the service to be active
     stalled: float | None = None  # from then until it was `resumed`, it waited for a node to join
     resumed: float | None = None
 
@@ -290,7 +291,7 @@ class _Tracker:
             is_copy = plan.resource != service.name  # the other copies may be missing in the logs as well
             roles = [service.promoted] * bool(WAS_PROMOTED.match(plan.place)) + [service.running] * (not is_copy)
             for role in roles:
-                is_known_down = role.down is not None and role.down.source == loss.node
+                is_known_down = role.down is not None and loss.node in (role.down.source, role.down.failed_on)
                 if not role.nodes and not is_known_down:
                     service.up(role, loss.node, _Step(loss.since, plan.id), is_found=True)
 
@@ -363,7 +364,7 @@ class _Tracker:
             if role.down and role.down.cause == "stopped" and at.ts - role.down.onset.ts <= MOVE_S:
                 role.down.cause = "failed"  # a planned move that became an outage
             if role.down:
-                role.down.failed_start = row.ts
+                role.down.failed_start, role.down.failed_on = row.ts, row.node
 
     def _note_wait_for_node(self, down: _Downtime, start: ResourceOperation) -> None:
         """Note the time from a failed start to the first start on a node that had to join the cluster first."""

@@ -90,3 +90,9 @@ def test_the_cause_is_not_claimed_for_what_only_looks_like_it(tmp_path, sample, 
 def test_a_pid_file_is_not_to_be_restored(message):
     assert "do not restore it" in classify_reason(message).fixes["path"]
     assert extract_arguments(message)["path"].endswith(".pid")
+
+
+@pytest.mark.slow
+def test_a_shell_that_refuses_logins_closes_the_account_also_where_it_is_not_installed():
+    (incident,) = sample_report(ROOT / "sample_logs/outages/fenced-in-turn.tar.xz")["postmortem"]["incidents"]
+    assert "because the account postgres is closed" in incident["title"]["text"]
