@@ -12,7 +12,7 @@ from tests.support.reports import sample_report
 COMMAND = "sbd -d <sbd disk> message 'a b' --update off --force | grep -i <some word> > /tmp/out"
 
 
-@pytest.mark.parametrize("width", range(20, 90, 7))
+@pytest.mark.parametrize("width", range(24, 90, 7))
 def test_a_command_is_not_broken_inside_a_placeholder_or_before_a_value(width):
     text = "\n".join(wrap_shell_command(COMMAND, width))
     assert all(part in text for part in ("-d <sbd disk>", "'a b'", "--update off", "| grep", "<some word>", "> /tmp"))

@@ -1,7 +1,7 @@
 """The declared type of the report is that of real reports."""
 
 from types import UnionType
-from typing import Any, NotRequired, get_args, get_origin, get_type_hints, is_typeddict
+from typing import Any, Literal, NotRequired, get_args, get_origin, get_type_hints, is_typeddict
 
 import pytest
 
@@ -14,6 +14,8 @@ def mismatches(value, kind, place):
     """The places at which a value is not of its type; a typed dictionary has its required keys, and no others."""
     if kind is Any:
         return []
+    if get_origin(kind) is Literal:
+        return [] if value in get_args(kind) else [f"{place}: {value!r}"]
     if isinstance(kind, UnionType):
         return min((mismatches(value, each, place) for each in get_args(kind)), key=len)
     if is_typeddict(kind) and isinstance(value, dict):
