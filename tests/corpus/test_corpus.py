@@ -66,8 +66,8 @@ def test_year_and_hour_of_public_bundles_are_those_that_their_lines_name():
 @pytest.mark.parametrize(
     ("left_out", "most_missed"),
     [
-        *list_optional(  # the same questions, to smaller archives
-            pytest.param(HARD_KINDS | HARDER_KINDS | HARDEST_KINDS, 1 / 10, id="without the hard kinds"),
+        pytest.param(HARD_KINDS | HARDER_KINDS | HARDEST_KINDS, 1 / 10, id="without the hard kinds"),
+        *list_optional(  # the same questions, to archives between those two
             pytest.param(HARDER_KINDS | HARDEST_KINDS, 8 / 68, id="without the harder kinds"),
             pytest.param(HARDEST_KINDS, 11 / 69, id="without the hardest kinds"),
         ),

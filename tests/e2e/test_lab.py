@@ -1,7 +1,4 @@
-"""The faults and healthy days of the lab meet every check of the scorer, but for the misses that are listed.
-
-Every second case is analysed; PCMKLOG_ALL_SAMPLES and `make score` take all.
-"""
+"""The faults and healthy days of the lab meet every check of the scorer, but for the misses that are listed."""
 
 import json
 
@@ -9,7 +6,6 @@ import pytest
 
 from tests.support.paths import SAMPLES
 from tests.support.reports import sample_report
-from tests.support.selection import thin_out
 from tools.lab.collectors import LARGEST_SAMPLE_BYTES
 from tools.score import answers
 from tools.score.cases import find_cases, list_bundles, load_truth
@@ -25,7 +21,7 @@ MISSES = load_misses(LAB)
 
 
 @pytest.mark.needs("journalctl")
-@pytest.mark.parametrize("case", thin_out(CASES, 2), ids=lambda case: case.name)
+@pytest.mark.parametrize("case", CASES, ids=lambda case: case.name)
 def test_a_case_fails_exactly_the_checks_that_are_listed_for_it(case):
     truth = load_truth(case)
     output = render_output(sample_report(*list_bundles(case, truth)))

@@ -46,7 +46,7 @@ def test_a_reduced_sample_gains_no_error(sample):
 
 
 @pytest.mark.corpus
-@pytest.mark.parametrize("case", thin_out([*FAILED_ONCE, *OF_OTHER_RELEASES], 2))
+@pytest.mark.parametrize("case", [*FAILED_ONCE, *OF_OTHER_RELEASES])
 def test_a_reduced_bundle_of_the_lab_gains_no_error(case):
     assert list_all_gains(corpus_folder() / case) == []
 

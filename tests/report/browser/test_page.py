@@ -151,11 +151,7 @@ def test_hostile_lines_change_nothing(browser, tmp_path):
 @pytest.mark.parametrize(
     ("make", "dark"),
     # `evil` is `rich` with other texts, in the same colours.
-    [
-        ("sample", False),
-        ("rich", True),
-        *list_optional(("sample", True), ("rich", False), *product(["evil"], [False, True])),
-    ],
+    [*product(["sample", "rich"], [False, True]), ("evil", False), *list_optional(("evil", True))],
 )
 def test_axe_finds_no_serious_fault(browser, sample, make, dark):
     """The rules of axe-core for WCAG 2 at the levels A and AA, and its best practices, for all that can be opened.
