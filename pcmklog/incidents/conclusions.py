@@ -363,7 +363,8 @@ def _describe_effect(claim: concluded.EffectStands, at: str, on: str) -> str:
     names = {name: getattr(claim, name) for name in ("target", "detail", "user", "need", "source")}
     state, part = fill_entry(claim.effect, "text", names), PARTS[claim.part].format(**names)
     is_same = claim.need == claim.target or not claim.need.startswith("/")
-    return f"{state}{on}{at and f' at {at}'}; {'it' if is_same else claim.need} {part}"
+    doubt = ", if that task made a change" if claim.is_requested and claim.role != "cause" else ""
+    return f"{state}{on}{at and f' at {at}'}{doubt}; {'it' if is_same else claim.need} {part}"
 
 
 def _describe_parameter(claim: concluded.ParameterChanged, at: str) -> str:

@@ -14,6 +14,7 @@ from pcmklog.incidents.impact import describe_effect
 from pcmklog.incidents.lessons import find_lesson, find_reason_lesson
 from pcmklog.model import Evidence
 from pcmklog.state.host.changes.as_activities import TOOLS
+from pcmklog.state.host.changes.change import choose_run_verb
 from pcmklog.state.nodes.absences import describe_return
 from pcmklog.state.nodes.presence import NodeState
 from pcmklog.state.placement.reasons import Reason
@@ -74,7 +75,7 @@ def describe_claim(claim: AnyClaim) -> str:  # noqa: C901, PLR0911, PLR0912 - on
         case observed.ProgramLogged():
             return f"{_name_failure(claim)}{claim.program}{': ' * bool(claim.program)}{claim.quote}"
         case observed.CommandRun():
-            return f"{claim.user} ran: {claim.quote}"
+            return f"{claim.user} {choose_run_verb(claim.tool)}: {claim.quote}"
         case observed.ConfigurationChanged():
             return _describe_change(claim)
         case observed.AttributeChanged():
@@ -225,7 +226,11 @@ def _introduce_event(claim: AnyClaim, time: str, line: Evidence | None, lead: st
     if not isinstance(claim, observed.CommandRun):
         return Sentence(capitalize_clause(f"{opening}{full_stop(text)}"))
     is_quoted = line is not None and claim.quote in " ".join(line.text.split())
-    return Sentence(f"{opening}{claim.user} ran:", claim.quote) if is_quoted else Sentence(f"{opening}{text}")
+    return (
+        Sentence(f"{opening}{claim.user} {choose_run_verb(claim.tool)}:", claim.quote)
+        if is_quoted
+        else Sentence(f"{opening}{text}")
+    )
 
 
 def introduce_causes(

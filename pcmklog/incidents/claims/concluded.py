@@ -379,6 +379,7 @@ class EffectStands(Claim):
     part: str
     need: str
     source: str = ""
+    is_requested: bool = False  # a tool logged the command before it acted
 
 
 class NotInstalled(Claim):

@@ -126,12 +126,7 @@ def _describe_host_change(change: HostChange) -> str:
     if change.tool == "history":
         return f"in the history of {user}: {change.command}"
     who = TOOLS.get(change.tool, user if change.tool == "audit" else change.tool)
-    what = (
-        f"ran: {change.command}"
-        if change.command
-        else f"applied {change.action}: {change.detail or ' '.join(change.targets)}"
-    )
-    return f"{who} {what}" + (f" ({change.origin})" if change.origin else "")
+    return f"{who} {change.describe_action()}" + (f" ({change.origin})" if change.origin else "")
 
 
 def _describe_job(run: JobRun) -> str:

@@ -27,4 +27,4 @@ class Activity(NamedTuple):
     folder: str = ""  # in which a command was run
     tool: str = ""  # that of a `HostChange`; the subject is then a line for a shell
     is_equivalent: bool = False  # nobody ran that line, but the tool did the same
-    is_undated: bool = False  # `ts` is only assumed
+    is_undated: bool = False  # `ts` is only the latest possible time

@@ -22,7 +22,7 @@ from pcmklog.model import Finding
 from pcmklog.rules.advice.render import PLACEHOLDER
 from pcmklog.rules.engine.user_causes import USER_CAUSES
 
-LIKE = ("reasons", "error", "breaks", "below")
+LIKE = ("reasons", "error", "unless_reasons", "breaks", "below")
 FENCE_DEVICE = "fence device"
 """What a remedy is about if it lets a failed fencing succeed."""
 
@@ -80,7 +80,14 @@ def explains(entry: Mapping[str, Any], error: str) -> bool:
     """Return whether an error is of a kind that the cause of an entry leads to."""
     if (reason := classify_reason(error)) and reason.name in entry.get("reasons", ()):
         return True
-    return bool(entry.get("error")) and re.search(entry["error"], error, re.IGNORECASE) is not None
+    has_wording = bool(entry.get("error")) and re.search(entry["error"], error, re.IGNORECASE) is not None
+    return has_wording and not contradicts(entry, error)
+
+
+def contradicts(entry: Mapping[str, Any], error: str) -> bool:
+    """Return whether an error is of one of the entry's `unless_reasons`, which its cause cannot lead to."""
+    reason = classify_reason(error) if "unless_reasons" in entry else None
+    return reason is not None and reason.name in entry["unless_reasons"]
 
 
 def get_entry(name: str) -> Mapping[str, Any]:

@@ -30,7 +30,9 @@ from pcmklog.incidents.failures import footprints
 from pcmklog.incidents.failures.footprints import Mount, Need
 from pcmklog.incidents.failures.subjects import AFTER_S
 from pcmklog.state.host.activities import read_effects, read_undated_effects
-from pcmklog.state.host.commands.effects import ON_SHARED_FILES, Effect, is_on, is_undone, is_within
+from pcmklog.state.host.changes.change import LOGS_REQUESTS
+from pcmklog.state.host.commands.access import denies_access
+from pcmklog.state.host.commands.effects import ON_SHARED_FILES, Effect, is_on, is_undone, is_within, list_effects
 from pcmklog.state.host.job_effects import JobEffect, list_job_effects, list_last_runs
 from pcmklog.state.resources.tables import list_runs
 from pcmklog.store import Store
@@ -62,6 +64,7 @@ def list_standing_effects(failure: Failure) -> Iterator[Suspect]:
     hits = list_hits((effect for effect in effects if effect not in jobs), needs, errors)
     scheduled = list_hits((effect for effect in effects if effect in jobs), [*needs, *runtime], errors)
     hits += (hit for hit in scheduled if hit.strength > (Strength.TOUCHES if worked else Strength.BREAKS))
+    hits = [hit for hit in hits if _fits_value(failure, hit.effect) is not False]
     hits = sorted(
         _select_standing(failure, hits, effects), key=lambda hit: (-hit.strength, hit.effect.activity.is_undated)
     )
@@ -76,6 +79,7 @@ def list_standing_effects(failure: Failure) -> Iterator[Suspect]:
             part=need.part,
             need=need.name,
             source=need.source,
+            is_requested=_is_request(effect),
             **cite("inferred", effect.activity.proof, None if effect.activity.is_undated else effect.ts, effect.node),
         )
         fix: Iterable[Remedy] = ()
@@ -89,10 +93,10 @@ def list_standing_effects(failure: Failure) -> Iterator[Suspect]:
 
 
 def _date_history(failure: Failure) -> Iterator[Effect]:
-    """Yield the effects of a history without times, as if they had come just before the failure."""
+    """Yield the effects of a history without times, as late before the failure as its file allows."""
     effects = read_undated_effects(failure.store)
     for place, (typed, own) in enumerate(groupby(effects, attrgetter("activity")), -len(effects)):
-        assumed = typed._replace(ts=failure.subject.began + place * TICK_S)
+        assumed = typed._replace(ts=min(typed.ts, failure.subject.began) + place * TICK_S)
         yield from (effect._replace(activity=assumed) for effect in own)
 
 
@@ -125,6 +129,7 @@ def _select_standing(failure: Failure, hits: Iterable[Hit], effects: Sequence[Ef
 def _stands(store: Store, effect: Effect, effects: Sequence[Effect], node: str | None, at: float) -> bool:
     first = bisect_left(effects, effect.ts, key=attrgetter("ts"))
     later = effects[first : bisect_right(effects, at, key=attrgetter("ts"))]
+    later = [other for other in later if effect.activity.is_undated or not other.activity.is_undated]
     has_booted = any(row.node == node and effect.ts < row.ts <= at for row in store.table("boot"))
     return not is_undone(
         effect, dropwhile(lambda other: other.activity is not effect.activity, later), has_booted=has_booted
@@ -134,18 +139,11 @@ def _stands(store: Store, effect: Effect, effects: Sequence[Effect], node: str |
 def _find_ties(failure: Failure, hits: Sequence[Hit], *, has_reason: bool) -> Ties | None:
     """Return the ties of the best hit; None if it is too weak to stand beside what the failure has said."""
     best, effect = hits[0], hits[0].effect
-    if effect.activity.is_undated:  # it may have been an attempt at a repair
-        same = {
-            other.activity
-            for other in read_undated_effects(failure.store)
-            if (other.target, other.node) == (effect.target, effect.node)
-        }
-        is_open = len(same) == 1 and (failure.breakdown is None or failure.breakdown.is_lasting)
-        return (
-            Ties(needed=True, fits=best.strength is Strength.FITS and is_open)
-            if best.strength > Strength.TOUCHES
-            else None
-        )
+    if effect.activity.is_undated:  # it may be years old, or an attempt at a repair
+        is_possible = best.strength is Strength.FITS or (best.strength is Strength.BREAKS and not has_reason)
+        return Ties(needed=True) if is_possible else None
+    if _is_request(effect) and best.strength is Strength.FITS:
+        return Ties(needed=True, fits=bool(_fits_value(failure, effect)))
     if failure.operation == "monitor":  # it has succeeded until shortly before
         is_in_time = effect.ts >= failure.subject.since
     else:  # what has never run may have any other fault
@@ -155,10 +153,22 @@ def _find_ties(failure: Failure, hits: Sequence[Hit], *, has_reason: bool) -> Ti
     if effect.kind == "swept" and (is_alone or best.strength is Strength.FITS):  # which files it took is not known
         worked = failure.last_good_monitor
         return Ties(needed=True, followed=worked is not None and (effect.activity.until or effect.ts) >= worked)
-    ties = Ties(needed=True, fits=best.strength is Strength.FITS, only=is_alone)
+    ties = Ties(needed=True, fits=best.strength is Strength.FITS, only=is_alone and not _is_request(effect))
     may_guess = not has_reason and (not failure.has_spoken if failure.is_operation else failure.is_failed_start)
     is_near = best.strength is Strength.BREAKS or (is_in_time and effect.ts >= failure.at - DAY_S)
-    return ties if ties.fits or ties.only or (may_guess and is_near) else None
+    return ties if ties.fits or is_alone or (may_guess and is_near) else None
+
+
+def _is_request(effect: Effect) -> bool:
+    return effect.activity.tool in LOGS_REQUESTS
+
+
+def _fits_value(failure: Failure, effect: Effect) -> bool | None:
+    """Return whether a requested owner and mode can lead to the failure; None if open, True of other effects."""
+    if not _is_request(effect) or effect.kind not in ("mode", "owner") or failure.reason == "owner or mode":
+        return True
+    alike = (other for other in list_effects(effect.activity) if other.target == effect.target)
+    return denies_access(alike, {need.name for need in failure.needs if need.part == "account"})
 
 
 def _advise_undo(failure: Failure, hits: Sequence[Hit], *, has_reason: bool) -> Iterable[Remedy]:

@@ -77,9 +77,8 @@ class OpenCase:
         elsewhere = [at for node in lead.other_nodes for at in self.failure.list_starts(node)] if self.failure else []
         if isinstance(lead.subject, Change):  # what it has added or changed may have run since
             elsewhere += (run.since or -inf for run in list_runs(self.case.store) if run.resource in lead.subject.ids)
-        return not self._is_told(lead, is_of_cib=is_of_cib) and (lead.at or inf) > max(
-            (*starts, *elsewhere), default=-inf
-        )
+        latest = lead.at or (lead.subject.latest if isinstance(lead.subject, HostChange) else inf)
+        return not self._is_told(lead, is_of_cib=is_of_cib) and latest > max((*starts, *elsewhere), default=-inf)
 
     def _is_told(self, lead: Lead, *, is_of_cib: bool) -> bool:
         """Return whether a claim has a line of a lead, its file or package, or the command behind its change."""

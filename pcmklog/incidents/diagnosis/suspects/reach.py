@@ -8,7 +8,7 @@ from collections.abc import Iterable, Sequence
 from enum import IntEnum
 from typing import NamedTuple
 
-from pcmklog.incidents.diagnosis.catalogue import explains, get_entry
+from pcmklog.incidents.diagnosis.catalogue import contradicts, explains, get_entry
 from pcmklog.incidents.failures.footprints import Need, list_absolute_paths
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.state.host.commands.effects import ON_NAMES, Effect, is_within
@@ -69,7 +69,8 @@ def _rate(effect: Effect, need: Need, needs: Sequence[Need], errors: Sequence[st
     if "text" not in table or _restores_owner(effect, needs):
         return None
     covers = _covers(effect, need, reaches_below=table.get("below", False))
-    if not covers and not _lies_in(effect, need):
+    refuting = (contradicts(table, error) and _is_about(error, effect, need) for error in errors[:1])
+    if not (covers or _lies_in(effect, need)) or any(refuting):
         return None
     if any(explains(table, error) and _is_about(error, effect, need) for error in errors):
         return Hit(Strength.FITS, effect, need)

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import shlex
-from math import inf
 
 from pcmklog.database.once import once
 from pcmklog.database.store import Store
@@ -18,7 +17,7 @@ ACTS_EACH_TIME = ("copy", "systemd", "systemd_service", "service")  # other modu
 
 @once
 def list_tool_activities(store: Store) -> list[Activity]:
-    """Return the changes that ran a command or did the same; those without a time come first, at minus infinity."""
+    """Return the changes that ran a command or did the same; those without a time come first."""
     activities: list[Activity] = []
     asked: set[tuple[str | None, str]] = set()
     for change in (change for change in read_host_changes(store) if not change.is_session):
@@ -33,7 +32,7 @@ def list_tool_activities(store: Store) -> list[Activity]:
 
 def _make_activity(change: HostChange, line: str) -> Activity:
     who = TOOLS.get(change.tool) or change.user or ("cloud-init" if change.tool == "cloud-init" else "somebody")
-    what = f"ran: {line}" if change.command else f"applied {change.action}: {change.detail or ' '.join(change.targets)}"
-    ts = -inf if change.ts is None else change.ts
+    what = change.describe_action()
+    ts = change.latest if change.ts is None else change.ts
     activity = Activity(ts, change.node, "command", f"{who} {what}", line, change.proof, who, folder=change.folder)
     return activity._replace(tool=change.tool, is_equivalent=not change.command, is_undated=change.ts is None)

@@ -3,8 +3,12 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
+from math import inf
 
 from pcmklog.model import Line
+
+LOGS_REQUESTS = ("ansible",)
+"""The tools that log a task before they act, also in a dry run and if nothing differs."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -16,6 +20,7 @@ class HostChange:
     """
 
     ts: float | None  # on the cluster's clock; None in a shell history without times
+    latest: float = inf  # by when it had been made, if it has no time
     until: float | None = None  # the end of a session, if it is known
     node: str | None
     tool: str
@@ -33,3 +38,15 @@ class HostChange:
     def is_session(self) -> bool:
         """Whether it is a login or a shell, in which anything may have been done."""
         return self.tool in ("login", "su")
+
+    def describe_action(self) -> str:
+        """Return what was done, as a clause without its subject."""
+        if self.command:
+            return f"{choose_run_verb(self.tool)}: {self.command}"
+        verb = "was asked to apply" if self.tool in LOGS_REQUESTS else "applied"
+        return f"{verb} {self.action}: {self.detail or ' '.join(self.targets)}"
+
+
+def choose_run_verb(tool: str) -> str:
+    """Return the words before a command that a tool has logged."""
+    return "was asked to run" if tool in LOGS_REQUESTS else "ran"

@@ -1,18 +1,21 @@
 r"""Read the commands of shells from their history files, and from syslog if bash logs them there.
 
     #1795331561                       bash with HISTTIMEFORMAT: the time of the next line
+    #+1795331561                      tcsh: the same
     : 1795331561:0;pcs node standby   zsh with EXTENDED_HISTORY; a command goes on behind a `\`
     bash[812]: HISTORY: PID=812 UID=0 pcs node standby
 
 A file does not tell where one shell's commands end: a folder counts from its `cd` to the next, or to `exit`.
 
-Source: bash, bashhist.c (`bash_syslog_history`); zsh, Src/hist.c (`savehistfile`).
+Source: bash, bashhist.c (`bash_syslog_history`); zsh, Src/hist.c (`savehistfile`); tcsh, sh.hist.c (`phist`).
 """
 
 from __future__ import annotations
 
 import posixpath
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
+from itertools import accumulate
+from math import inf
 
 from pcmklog.bundle.files import SHELL_HISTORY
 from pcmklog.ingest.time.node_clock import get_clock
@@ -26,9 +29,9 @@ from pcmklog.store import Row, Store
 
 WORDS = (b"HISTORY: PID=", b"HISTORY (TRUNCATED): PID=")
 LOGGED = compile_lazily(r"(?s)HISTORY(?: \(TRUNCATED\))?: PID=\d+ UID=(\d+) (?:\(seq=(\d+)\) )?(.*)")
-BASH_TIME = compile_lazily(r"#([0-9]{9,10})\s*")
+TIME_LINE = compile_lazily(r"#\+?([0-9]{9,10})\s*")
 ZSH_TIME = compile_lazily(r": ([0-9]{9,10}):\d+;")
-STRAY_WORD = compile_lazily(r"(?![./~]*/|[a-z][a-z._-]*$|#\d+$)\S+")
+STRAY_WORD = compile_lazily(r"(?![./~]*/|[a-z][a-z._-]*$|#\+?\d+$)\S+")
 HOME = compile_lazily(r"(?:^|[/!])(?:(root)|(?:home|var/lib)/([^/!]+))/[^/!]+$")
 
 
@@ -60,9 +63,12 @@ def may_be_password(line: str) -> bool:
 
 def _read_file(store: Store, source: Row) -> Iterator[HostChange]:
     clock, home, folder = get_clock(store, source.node), HOME.search(source.path), ""
-    for number, epoch, command in _split_entries(store.raw_lines(source.id, 1, source.lines)):
+    entries = [*_split_entries(store.raw_lines(source.id, 1, source.lines))]
+    bounds = _list_latest_times([epoch for _, epoch, _ in entries], source.mtime or None)
+    for (number, epoch, command), latest in zip(entries, bounds, strict=True):
         typed = HostChange(
             ts=None if epoch is None else clock.convert(epoch, 0.0),
+            latest=inf if latest is None else clock.convert(latest, 0.0),
             node=source.node,
             tool="history",
             action="",
@@ -74,11 +80,20 @@ def _read_file(store: Store, source: Row) -> Iterator[HostChange]:
         folder = _follow_folder(folder, command)
 
 
+def _list_latest_times(epochs: Sequence[float | None], modified: float | None) -> list[float | None]:
+    """Return the latest possible time of each entry: its own, that of the next one with a time, or that of the file.
+
+    >>> _list_latest_times([None, 5, None], 9)
+    [5, 5, 9]
+    """
+    return [*accumulate(reversed(epochs), lambda later, own: own or later, initial=modified)][:0:-1]
+
+
 def _split_entries(lines: Iterable[str]) -> Iterator[tuple[int, int | None, str]]:
     """Yield the number of the line, the time and the text of each command."""
     epoch, numbered = None, enumerate(lines, 1)
     for number, line in numbered:
-        if stamp := BASH_TIME.fullmatch(line):
+        if stamp := TIME_LINE.fullmatch(line):
             epoch = int(stamp[1])
             continue
         parts = [line]

@@ -55,3 +55,9 @@ def test_commands_that_only_read(text):
 )  # fmt: skip
 def test_commands_that_may_change_something(text):
     assert parse_script(text) is not None
+
+
+def test_the_times_of_tcsh(tmp_path):
+    files = {"root/.history": f"#+{NOON + 5:.0f}\npcs node standby\n"}
+    assert pick(read_changes(tmp_path, files), "ts", "command") == [(NOON + 5, "pcs node standby")]
+    assert next(make_show([tmp_path])(".history").lines).text == f"#+{NOON + 5:.0f}"

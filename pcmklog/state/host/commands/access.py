@@ -1,0 +1,36 @@
+"""Decide whether the owner and mode that a command sets keep an account from using a path."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Iterable
+
+from pcmklog.state.host.commands.effects import Effect
+
+READ_WRITE = 0o6
+
+
+def denies_access(effects: Iterable[Effect], accounts: Collection[str]) -> bool | None:
+    """Return whether the effects of one command on one path shut a service out; None if they leave that open.
+
+    A service whose `accounts` are not known is taken not to run as root, whom no mode denies.
+    """
+    details = {effect.kind: effect for effect in effects}
+    owner, group = _split_owner(details["owner"]) if "owner" in details else ("", "")
+    mode = details["mode"].detail if "mode" in details else ""
+    is_foreign = owner == "root" or bool(owner and accounts and owner not in accounts and not owner.isdigit())
+    if not re.fullmatch(r"[0-7]{3,5}", mode):
+        return True if is_foreign and not mode else None
+    of_owner, of_group, of_others = (int(digit) & READ_WRITE for digit in mode[-3:])
+    if owner in accounts:
+        possible = {of_owner}
+    elif is_foreign:
+        possible = {of_group} if group in accounts else {of_others} if group == "root" else {of_group, of_others}
+    else:
+        possible = {of_owner, of_group, of_others}
+    return False if possible == {READ_WRITE} else True if possible == {0} else None
+
+
+def _split_owner(effect: Effect) -> tuple[str, str]:
+    owner, _, group = effect.detail.partition(":")
+    return ("", group or owner) if effect.call.program == "chgrp" else (owner, group)
