@@ -2,7 +2,7 @@
 
 A case of round N is a folder rN_NN_name. Its first-sight.json has a reader's judgement, which is never revised:
   "commit"          of pcmklog
-  "true_cause"      the first screen gave it
+  "true_cause"      the first screen gave it; counted among the faults whose bundle has a cause, like the next
   "cause_or_suspect"  it gave it at least as a suspect; from round 9 on, like the next
   "only_causes"     nothing else stood under "Cause"
   "fix_worked"      the printed steps worked on the live cluster
@@ -34,9 +34,10 @@ Marks = dict[str, bool | None]
 def mark_case(truth: Json, first_sight: Json) -> Marks:
     """Return the marks of a case."""
     is_healthy, wrong_cause, false_alarm = truth["healthy"], first_sight["wrong_cause"], first_sight["false_alarm"]
+    has_cause = truth.get("decidable", True)
     return {
-        "true cause": first_sight["true_cause"],
-        "cause or suspect": first_sight.get("cause_or_suspect"),
+        "true cause": first_sight["true_cause"] if has_cause else None,
+        "cause or suspect": first_sight.get("cause_or_suspect") if has_cause else None,
         "only causes under Cause": first_sight.get("only_causes"),
         "fix worked": first_sight["fix_worked"],
         "deciding line in the timeline": first_sight["deciding_line"],
