@@ -220,6 +220,7 @@ class AdviceStep(NamedTuple):
     `commands` are the names of these in the table of commands, with "" for one that the table does not have, and
     `command_lines` the commands as they are typed.
     A step is not safe if it forces an operation, resets a node or discards data.
+    Its `effect` is the gravest of its marks and commands: reads, changes, interrupts or loses-data; else it is empty.
     """
 
     text: str
@@ -227,6 +228,7 @@ class AdviceStep(NamedTuple):
     is_safe: bool = True
     is_numbered: bool = True
     command_lines: tuple[str, ...] = ()
+    effect: str = ""
 
 
 KNOWN_LINE = "known-line"

@@ -27,6 +27,7 @@ from pcmklog.model import SEVERITIES, Finding, Line, PcmklogError
 from pcmklog.rules import NO_FAMILIES
 from pcmklog.rules.advice.arguments import Arguments, EvidenceEvents
 from pcmklog.rules.advice.environment import Environment, stack_environment
+from pcmklog.rules.advice.guard import list_marks
 from pcmklog.rules.advice.render import lay_out_template, print_steps, render_advice, render_for_finding
 from pcmklog.rules.engine.candidates import Candidate
 from pcmklog.rules.engine.describe import describe_detectors
@@ -42,7 +43,7 @@ SECTION = re.compile(r"^## (.+?)\n", re.MULTILINE)
 # What a finding that only quotes its line has in place of the name and the texts of its rule.
 QUOTED_NAME = "quoted-line"
 QUOTED_WHY = "This message is not recognised. The line alone does not show whether anything failed."
-QUOTED_ADVICE = "1. Read what <program> logged on <node> around that time, or send those lines:\n   @read-log"
+QUOTED_ADVICE = "1. [reads] Read what <program> logged on <node> around that time, or send those lines:\n   @read-log"
 WHAT, WHY, REMEDY = "What it finds", "Why it matters", "What to do"
 
 
@@ -86,7 +87,8 @@ class Rule:
     def page(self) -> str:
         """The manual page, with the commands that its advice refers to."""
         head, heading, _ = self.doc.partition(f"## {REMEDY}\n")
-        return f"{head}{heading}{self.remedy}\n" if heading and "`@" in self._sections[REMEDY] else self.doc
+        is_template = heading and ("`@" in self._sections[REMEDY] or any(list_marks(self._sections[REMEDY])))
+        return f"{head}{heading}{self.remedy}\n" if is_template else self.doc
 
     @property
     def table(self) -> RuleTable:

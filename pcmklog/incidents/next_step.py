@@ -4,16 +4,17 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
-from itertools import islice
+from itertools import chain, islice
 from typing import TYPE_CHECKING, NamedTuple
 
 from pcmklog.incidents.claims.concluded import NodeUnavailable
-from pcmklog.incidents.claims.observed import NodeEndState
+from pcmklog.incidents.claims.observed import NodeEndState, ProgramLogged
 from pcmklog.incidents.diagnosis.catalogue import FENCE_DEVICE, Remedy
 from pcmklog.incidents.diagnosis.result import Diagnosis
 from pcmklog.incidents.diagnosis.ruled_out import has_kernel_log, has_system_log
 from pcmklog.incidents.end_states import find_fenced_off
 from pcmklog.incidents.failures.obstacles import has_own_log
+from pcmklog.incidents.failures.reasons import classify_reason
 from pcmklog.incidents.failures.subjects import BLOCKING, Subject, describe_subject, is_operation, load_results
 from pcmklog.incidents.impact import get_impact
 from pcmklog.incidents.incident_report import IncidentReport
@@ -24,8 +25,10 @@ from pcmklog.model import GRAVE, KNOWN_LINE, AdviceStep, Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.advice.arguments import Arguments, EvidenceEvents
 from pcmklog.rules.advice.environment import detect_environment
+from pcmklog.rules.advice.guard import continue_sentence
 from pcmklog.rules.advice.next_step import find_first_safe_step, list_safe_steps
 from pcmklog.rules.advice.render import render_steps
+from pcmklog.rules.advice.signs import list_signs
 from pcmklog.rules.advice.table import load_commands
 from pcmklog.rules.engine import causes
 from pcmklog.state.config.origins import find_origin
@@ -55,8 +58,8 @@ COMMAND_BY_TOOL = {
     "drbdadm status": "show-drbd",
 }
 
-OWN_LOG = "Read the log that <resource> itself writes on <node>, for that time."
-READ_BUNDLE = "The bundle has the log of <node>; read what it logged around that time:\n@read-bundle"
+OWN_LOG = "[reads] Read the log that <resource> itself writes on <node>, for that time."
+READ_BUNDLE = "[reads] The bundle has the log of <node>; read what it logged around that time:\n@read-bundle"
 FENCED = "Fencing has ended this. Before the next stop or move,"
 START_CLUSTER = "If the cluster does not run on <node>, start it:\n@start-cluster"
 CLEAN_UP = "Then clear the failure, so that the cluster tries again:\n@clean-up"
@@ -65,7 +68,7 @@ CLEAR_MOVE = "The move has left the constraint <constraint>; remove it when all 
 START_IF_AWAY = "Start the cluster on <node>, which has not rejoined in these logs:\n@start-cluster"
 POWER_ON = f"If <node> is off, power it on. {START_IF_AWAY}"
 STILL_OFF = "<node> was fenced (<action>) and has not come back; it has to be powered on for commands there."
-VERIFY = "See that all nodes are online and all services run:\n@show-status"
+VERIFY = "[reads] See that all nodes are online and all services run:\n@show-status"
 START_PACEMAKER = "Start Pacemaker on <node>, once the reason for which it ended is gone:\n@start-pacemaker"
 STARTS = frozenset(
     {
@@ -294,7 +297,7 @@ def _apply_remedy(store: Store, report: IncidentReport, remedy: Remedy) -> Itera
         values = {"node": listing(dict.fromkeys(one.node for one in (finding, *blocked) if one.node)), **values}
         if _was_ended_by_fencing(store, finding):
             steps, restores = (
-                [f"{FENCED} {remedy.step[0].lower()}{remedy.step[1:]}"] if remedy.restores else steps,
+                [continue_sentence(FENCED, remedy.step)] if remedy.restores else steps,
                 False,
             )
         elif is_operation(finding):
@@ -302,11 +305,18 @@ def _apply_remedy(store: Store, report: IncidentReport, remedy: Remedy) -> Itera
             restores |= len(steps) > 1
         elif _needs_start(report, finding.node) and "@restart-pacemaker" not in remedy.step:
             steps.append(START_CLUSTER)
-    if step := _render(store, finding, "\n".join(steps), values):
+    if step := _render(store, finding, "\n".join(steps), values, (*remedy.signs, *_list_error_signs(report, finding))):
         yield Action(step, (remedy.values.get("node") or finding.node, *finding.nodes * bool(remedy.failure)), restores)
     if remedy.failure and (left := _find_leftover(store, finding)):
         step = _render(store, finding, CLEAR_MOVE, {"constraint": left.id, "moved": left.resource})
         yield from [Action(step, restores=False)] if step else ()
+
+
+def _list_error_signs(report: IncidentReport, finding: Finding) -> Iterator[str]:
+    """Yield the classes of what a failure said, and of the errors that the diagnosis ties to it."""
+    tied = (report.diagnosis or Diagnosis()).select("cause")
+    quotes = finding.quote, *(claim.quote for claim in tied if isinstance(claim, ProgramLogged))
+    return (f"error:{reason.name}" for reason in map(classify_reason, filter(None, quotes)) if reason)
 
 
 def _needs_start(report: IncidentReport, node: str | None) -> bool:
@@ -344,8 +354,8 @@ def _advise_without_cause(
     if subject.is_operation:
         return _render(store, finding, OWN_LOG if has_own_log(subject) else READ_BUNDLE, {"finding": finding.id})
     # Later steps that change something, or have no command, presuppose what the first one would have shown.
-    reading = _list_reading_commands()
-    unanswered = (step for step in steps if not _only_runs(step, answered) and _only_runs(step, reading))
+    reading = (step for step in steps if step.effect == "reads" and _only_runs(step, _list_reading_commands()))
+    unanswered = (step for step in reading if not _only_runs(step, answered))
     return next(unanswered, None) or _render(store, finding, READ_BUNDLE, {"finding": finding.id})
 
 
@@ -406,9 +416,16 @@ def _only_runs(step: AdviceStep | None, names: Collection[str]) -> bool:
     return step is not None and bool(step.commands) and all(name in names for name in step.commands)
 
 
-def _render(store: Store, finding: Finding, step: str, values: Mapping[str, str]) -> AdviceStep | None:
+def _render(
+    store: Store, finding: Finding, step: str, values: Mapping[str, str], signs: Sequence[str] = ()
+) -> AdviceStep | None:
     arguments = Arguments(EvidenceEvents(store, [finding]), finding)
     environment = detect_environment(store, finding)
     return find_first_safe_step(
-        render_steps(f"1. {step}", environment, lambda name: values.get(name) or arguments.get(name))
+        render_steps(
+            f"1. {step}",
+            environment,
+            lambda name: values.get(name) or arguments.get(name),
+            lambda: chain(signs, list_signs(arguments)),
+        )
     )

@@ -20,6 +20,7 @@ from pcmklog.parsers.result_codes import DecodedNumber, decode_numbers
 from pcmklog.report.upstream import find_documentation
 from pcmklog.report.wording import flatten_text
 from pcmklog.rule import Rule
+from pcmklog.rules.advice.guard import guard_step, strip_marks
 from pcmklog.rules.engine.patterns import UNRECOGNISED
 from pcmklog.rules.engine.suppress import Excuse, list_excuses
 from pcmklog.rules.known.matching import Match, NoSetup, Record, is_harmless, match_problems
@@ -168,7 +169,7 @@ def _list_problems(matches: Sequence[Match]) -> Rows:
 def _list_details(problem: Problem, fields: dict[str, str]) -> Rows:
     yield "what", problem.what
     yield from (("" if at else "check", line) for at, line in enumerate(write_check(problem, fields).splitlines()))
-    yield "remedy", write_remedy(problem)
+    yield "remedy", strip_marks(guard_step(write_remedy(problem), None))
     yield from (("from", source) for source in problem.sources)
 
 

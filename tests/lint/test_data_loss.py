@@ -1,4 +1,4 @@
-"""Advice that discards data asks for a backup, and names the side and what is lost with it."""
+"""Every step declares its effect.  One that discards data asks for a backup, and names the side and what is lost."""
 
 import re
 import tomllib
@@ -6,10 +6,13 @@ from pathlib import Path
 
 import pcmklog
 from pcmklog.rule import rules
+from pcmklog.rules.advice.guard import ANY_DAMAGE, LOSES_DATA, list_marks
 from pcmklog.rules.advice.table import load_commands
+from pcmklog.state.placement import remedies
+from tests.support.advice import templates
 
 PACKAGE = Path(pcmklog.__file__).parent
-STEP_KEYS = ("advice", "remedy", "step", "test", "fix", "fix_path", "repair", "command")
+STEP_KEYS = ("advice", "remedy", "step", "test", "fix", "repair", "command")
 DISCARDS = re.compile(
     r"(?i)discard-my-data|\binvalidate\b|primary --force|--force of drbdadm|force the promotion|overwrite-data|fsck"
     r"|xfs_repair|sr_register|pg_basebackup|pg_rewind|rebuild (?:it|this \S+)(?: data)? from|delete the lock file"
@@ -23,14 +26,14 @@ DEMANDS = {
 }
 
 
-def walk_steps(value, key=""):
+def walk_steps(value, keys=STEP_KEYS, key=""):
     if isinstance(value, dict):
         for name, inner in value.items():
-            yield from walk_steps(inner, name)
+            yield from walk_steps(inner, keys, key if key == "advice_for" else name)
     elif isinstance(value, list):
         for inner in value:
-            yield from walk_steps(inner, key)
-    elif isinstance(value, str) and key in STEP_KEYS:
+            yield from walk_steps(inner, keys, key)
+    elif isinstance(value, str) and key.partition("_")[0] in keys:
         yield value
 
 
@@ -52,3 +55,30 @@ def test_what_discards_data_has_a_backup_a_side_and_a_loss():
     assert [text for text in sentences if "discard-my-data" in text] == []  # a sentence may reach the summary
     texts = (*sentences, *(f"{one.on}: {one.precondition}; {one.consequence}" for one in commands))
     assert [(name, text) for text in texts for name, words in DEMANDS.items() if not re.search(words, text)] == []
+
+
+def list_steps():
+    """Yield each step with its marks and the effects of its commands."""
+    tables = (path for folder in ("rules", "incidents") for path in (PACKAGE / folder).rglob("*.toml"))
+    keys = ("advice", "remedy", "step", "test", "fix")
+    texts = [text for path in tables for text in walk_steps(tomllib.loads(path.read_text()), keys)]
+    commands = load_commands()
+    for text in {*texts, *templates(), *map("\n".join, remedies.STEPS.values())}:
+        for step in (step for step in re.split(r"(?m)^\d+\. ", text) if " " in step.strip()):
+            names = re.findall(r"(?m)^\s*`?@([\w-]+)", step)
+            yield step, [*list_marks(step)], {commands[name].default.effect for name in names}
+
+
+def test_every_step_declares_its_effect():
+    """A command that only reads says nothing of the sentence above it."""
+    assert [step for step, marks, effects in list_steps() if not marks and effects <= {"reads"}] == []
+
+
+def test_every_step_that_can_lose_data_names_its_damage():
+    def is_risky(step, effects):
+        asked = re.sub(r"Do not [^.]*\.", "", " ".join(step.split()))
+        return LOSES_DATA in effects or DISCARDS.search(asked) or re.search(r"(?i)restore (<path|it\b).*backup", asked)
+
+    risky = [(step, marks) for step, marks, effects in list_steps() if is_risky(step, effects)]
+    assert risky
+    assert [step for step, marks in risky if all(mark.damage == ANY_DAMAGE for mark in marks)] == []

@@ -13,10 +13,11 @@ from pcmklog.incidents.diagnosis.judge import Ties, judge_ties
 from pcmklog.incidents.diagnosis.questions import Case, Link
 from pcmklog.incidents.failures.reasons import classify_reason
 from pcmklog.model import Finding
+from pcmklog.rules.advice.guard import PROBLEM_CONFIRMED
 from pcmklog.rules.engine import causes
 from pcmklog.rules.known.lines import is_short_input, match_lines, match_short_input, resolve_proof
 from pcmklog.rules.known.matching import Match, Proof
-from pcmklog.rules.known.words import write_remedy, write_step
+from pcmklog.rules.known.words import write_checked_remedy, write_step
 
 MAX_CANDIDATES = 4
 MAX_EVIDENCE = 5  # of each finding, that is searched
@@ -98,7 +99,9 @@ def _advise(root: Finding, match: Match, *, has_rivals: bool) -> Remedy:
     """Return the remedy of a confirmed problem, in place of that of its failure; else the check with the remedy."""
     values = {**dict(match.fields), "node": match.records[0].node or ""}
     if match.confirmation:
-        return Remedy(name_subject(root), write_remedy(match.problem), failure=root)
+        return Remedy(
+            name_subject(root), write_checked_remedy(match.problem, values), failure=root, signs=(PROBLEM_CONFIRMED,)
+        )
     return Remedy(
         match.problem.id, write_step(match.problem, values, has_rivals=has_rivals), is_proven=False, is_addition=True
     )

@@ -96,9 +96,11 @@ class Chains:
         step = "\n   ".join(filter(None, (lift_step(reason, cib), write_last_resort(reason, cib))))
         if not step:
             return None
-        from pcmklog.rules.advice.render import render_steps  # noqa: PLC0415 - a healthy cluster needs no advice
+        from pcmklog.rules.advice.guard import IN_CIB  # noqa: PLC0415 - a healthy cluster needs no advice
+        from pcmklog.rules.advice.render import render_steps  # noqa: PLC0415
 
-        return next((one.text for one in render_steps(f"1. {step}", self._environment, lambda _: None)), None)
+        steps = render_steps(f"1. {step}", self._environment, lambda _: None, lambda: [IN_CIB])
+        return next((one.text for one in steps), None)
 
     @cached_property
     def _environment(self) -> Environment:

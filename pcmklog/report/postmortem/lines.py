@@ -11,8 +11,9 @@ from pcmklog.ingest.catalog.meanings import describe_kind
 from pcmklog.model import Evidence
 from pcmklog.report.postmortem.numbers import describe_numbers
 from pcmklog.report.postmortem.types import KnownProblemRow, LineEntry, make_entry
+from pcmklog.rules.advice.guard import strip_marks
 from pcmklog.rules.known.matching import Match
-from pcmklog.rules.known.words import describe_match, describe_releases, write_remedy
+from pcmklog.rules.known.words import describe_match, describe_releases, describe_remedy
 from pcmklog.store import Store
 from pcmklog.words import list_first
 
@@ -62,7 +63,7 @@ def _describe(answer: LineAnswer, owner: str) -> str:
         case "incident" | "finding":
             return f"part of {owner if answer.verdict == 'incident' else f'finding {answer.owner}'}."
         case "harmless" if problems:
-            return f"harmless: {problems[0].title}. {problems[0].what} {problems[0].remedy}".strip()
+            return f"harmless: {problems[0].title}. {problems[0].what} {strip_marks(problems[0].remedy)}".strip()
         case "harmless":
             return f"harmless: {answer.reason}."
         case "known":
@@ -78,7 +79,8 @@ def _describe_problems(matches: Sequence[Match]) -> str:
     if len(matches) > 1:
         return f"{lead}: {'; or '.join(f'{describe_match(one)} [{one.problem.id}]' for one in matches)}."
     problem = matches[0].problem
-    parts = f"{lead}: {describe_match(matches[0])}.", problem.what, write_remedy(problem), f"[{problem.id}]"
+    remedy = describe_remedy(problem, is_confirmed=bool(matches[0].confirmation))
+    parts = f"{lead}: {describe_match(matches[0])}.", problem.what, remedy, f"[{problem.id}]"
     return " ".join(filter(None, parts))
 
 
@@ -89,14 +91,15 @@ def list_known_problems(answers: Sequence[LineAnswer], reports: Sequence[Inciden
     matches += (match for answer in answers for match in answer.matches[:MAX_PROBLEMS])
     rows: dict[str, KnownProblemRow] = {}
     for problem, *_ in matches:
+        is_confirmed = any(one.confirmation for one in matches if one.problem is problem)
         rows[problem.id] = {
             "id": problem.id,
             "kind": problem.kind,
             "title": problem.title,
             "what": problem.what,
-            "remedy": write_remedy(problem),
+            "remedy": describe_remedy(problem, is_confirmed=is_confirmed),
             "releases": describe_releases(problem.releases) if problem.releases else None,
-            "confirmed": any(one.confirmation for one in matches if one.problem is problem),
+            "confirmed": is_confirmed,
             "sources": [*problem.sources],
         }
     return [*rows.values()]

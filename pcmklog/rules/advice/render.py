@@ -2,12 +2,12 @@
 
 A step is a sentence, followed by commands on lines of their own:
 
-    1. Check the free space:
+    1. [reads] Check the free space:
        @show-free-space-of files=/var/lib/pacemaker on=each
 
 `@name` refers to the table of commands; `key=value` gives an argument (with `_` for a blank in its name), and `on` the
 place.  The result has the spelling for the node in backticks, the place above it, and a warning where the table
-has one.  A step whose commands all do not exist on the node is left out.
+has one.  A step whose commands all do not exist on the node is left out.  guard.py describes the mark in brackets.
 
 What a command changes in the configuration is tried first.  If a check would then fail, the step ends before the
 sentence of that command, and says why.  Where the sentence has the reader edit corosync.conf, the reference below it
@@ -32,6 +32,8 @@ from pcmklog.model import AdviceStep, PcmklogError
 from pcmklog.rules.advice.arguments import SHARED_MEMORY, Arguments, is_valid, quote_argument
 from pcmklog.rules.advice.changes import SET_COROSYNC, Edit, Forecast
 from pcmklog.rules.advice.environment import Environment, detect_environment
+from pcmklog.rules.advice.guard import Signs, choose_gravest, guard_step, list_marks, strip_marks
+from pcmklog.rules.advice.signs import list_signs
 from pcmklog.rules.advice.table import Choice, Spelling, find_by_spelling, load_commands
 from pcmklog.state.nodes.stacks import CMAN, PLUGIN, SYSV
 from pcmklog.words import COMMAND, STEP, laid_out
@@ -40,6 +42,7 @@ Lookup = Callable[[str], str | None]
 """Gives the value of a placeholder, or None."""
 
 REFERENCE = re.compile(r"(?m)^[ \t]*(@[a-z][a-z0-9-]*(?: .*)?)$")
+LAID_OUT_REFERENCE = re.compile(r"(?m)^[ \t]*`(@[^`\n]+)`[ \t]*$")
 UNQUOTED = re.compile(r"[\w @=<>/.,:-]*")  # `shlex` takes fifty times as long to split it
 PLACEHOLDER = re.compile(r"<([a-z][\w ]*)>")
 CODE = re.compile(r"(`[^`\n]*`)")
@@ -67,10 +70,9 @@ class _Step:
     additions: list[str] = field(default_factory=list)  # what else this cluster needs; they end the step
     place: str | None = None  # of the command in the last line; None below a sentence
     warning: str = ""  # of the last command
-    references: int = 0
-    available: int = 0
     commands: list[str] = field(default_factory=list)
     command_lines: list[str] = field(default_factory=list)
+    effects: list[str] = field(default_factory=list)
     is_safe: bool = True
     edits: list[Edit] = field(default_factory=list)
     refusal: str = ""  # why the last command is not advised
@@ -87,14 +89,19 @@ def print_steps(steps: Sequence[AdviceStep]) -> str:
     return "\n".join(f"{next(numbers)}. {step.text}" if step.is_numbered else step.text for step in steps)
 
 
-def render_steps(template: str, environment: Environment, lookup: Lookup | None = None) -> tuple[AdviceStep, ...]:
-    """Return the steps of an advice for a node; text before the first number is an unnumbered step."""
+def render_steps(
+    template: str, environment: Environment, lookup: Lookup | None = None, signs: Signs = tuple
+) -> tuple[AdviceStep, ...]:
+    """Return the steps of an advice for a node; text before the first number is an unnumbered step.
+
+    With a `lookup` they are for a real cluster, and those that can lose data need one of the `signs`.
+    """
     text = lay_out_template(template) if REFERENCE.search(template) else template
-    renderer = _Renderer(environment, lookup)
+    renderer = _Renderer(environment, lookup, signs)
     preamble, *steps = re.split(rf"(?m)^{STEP.pattern}", text)
     if environment.facts.get("manager", "pacemaker") != "pacemaker":
         steps = [step for step in steps if not ABOUT_PACEMAKER.search(re.sub(r"`@.*", "", step))] or steps
-    numbered = [step for text in steps if (step := renderer.render_step(text))]
+    numbered = dict.fromkeys(filter(None, map(renderer.render_step, steps)))  # two may be left as the same check
     opening = renderer.render_step(preamble) if preamble else None
     return (*([opening._replace(is_numbered=False)] if opening else ()), *numbered)
 
@@ -111,7 +118,7 @@ def render_for_finding(template: str, arguments: Arguments) -> tuple[AdviceStep,
         guest=guest and ("container" if guest.startswith("ct:") else "vm"),
         fence_agent=agent and ("fence-agents" if agent.startswith("fence_") else "glue"),
     )
-    return render_steps(template, environment, arguments.get)
+    return render_steps(template, environment, arguments.get, lambda: list_signs(arguments))
 
 
 def lay_out_template(template: str) -> str:
@@ -217,7 +224,8 @@ def _flatten(text: str) -> str:
 class _Renderer:
     """Renders the steps of one advice."""
 
-    def __init__(self, environment: Environment, lookup: Lookup | None) -> None:
+    def __init__(self, environment: Environment, lookup: Lookup | None, signs: Signs) -> None:
+        self.signs = signs if lookup else None
         self.environment = environment
         self.lookup: Lookup = lookup or (lambda _: None)
         self.unnamed_node = "the node" if lookup else "<node>"
@@ -226,21 +234,25 @@ class _Renderer:
 
     def render_step(self, text: str) -> AdviceStep | None:
         """Return a step; None if all its commands are missing on the node."""
-        step = _Step()
-        for part in _split_parts(self._choose_by_stack(text.removesuffix("\n").split("\n"))):
+        names = [parse_reference(line).name for line in LAID_OUT_REFERENCE.findall(text)]
+        if names and not any(load_commands()[name].choose(self.environment) for name in names):
+            return None
+        step, guarded = _Step(), guard_step(text, self.signs)
+        for part in _split_parts(self._choose_by_stack(guarded.removesuffix("\n").split("\n"))):
             before = deepcopy(step) if step.lines else _Step()
             for line in part:
                 self._add_line(step, line)
             if step.refusal:
                 before.lines.append(f"{INDENT * bool(before.lines)}{step.refusal}")
-                step = replace(before, references=0)
+                step = before
                 break
             step.lines += step.notes  # below the commands that they are about
             step.notes.clear()
-        if not step.lines or (step.references and not step.available):
+        if not step.lines:
             return None
         text = "\n".join((*step.lines, *dict.fromkeys(step.additions)))
-        return AdviceStep(text, tuple(step.commands), step.is_safe, command_lines=tuple(step.command_lines))
+        typed, effect = tuple(step.command_lines), choose_gravest(step.effects)
+        return AdviceStep(text, tuple(step.commands), step.is_safe, command_lines=typed, effect=effect)
 
     def _add_line(self, step: _Step, line: str) -> None:
         code = line.strip()[1:-1] if COMMAND.fullmatch(line.strip()) else ""
@@ -249,7 +261,8 @@ class _Renderer:
         elif code:
             self._add_literal(step, code, line[: line.index("`")])
         else:
-            step.place = None
+            step.effects += (mark.effect for mark in list_marks(line))
+            step.place, line = None, strip_marks(line)
             step.is_safe &= not line.lstrip().startswith(f"{DANGER} ")  # as the author of a rule may write
             step.lines.append(self._fill_text(line, self.lookup))
 
@@ -267,11 +280,9 @@ class _Renderer:
         return forecast
 
     def _add_reference(self, step: _Step, reference: Reference) -> None:
-        step.references += 1
         choice = load_commands()[reference.name].choose(self.environment)
         if choice is None:
             return
-        step.available += 1
         spelling, lookup = choice.spelling, self._bind(reference.arguments)
         commands = [f"{INDENT}{line}" for line in _render_commands(choice, lookup)]
         on = fill_command(reference.arguments["on"], self.lookup) if "on" in reference.arguments else spelling.on
@@ -289,6 +300,7 @@ class _Renderer:
         step.warning = warning
         step.lines += commands
         step.commands.append(reference.name)
+        step.effects.append(spelling.effect)
         step.command_lines += (fill_command(run, lookup) for one in (spelling, *choice.alternatives) for run in one.run)
         step.is_safe &= not spelling.is_drastic
         step.place = "" if choice.alternatives else place  # what follows an alternative must not seem part of it
@@ -310,6 +322,7 @@ class _Renderer:
             step.command_lines.append(fill_command(code, self.lookup))
             step.lines.append(f"{indent}`{step.command_lines[-1]}`")
             return
+        step.effects.append(choice.spelling.effect)
         step.is_safe &= not choice.spelling.is_drastic
         run = (code,) if choice.spelling is command.default else choice.spelling.run
         warning = [self._render_warning(choice.spelling, self.lookup)] if choice.spelling.is_drastic else []

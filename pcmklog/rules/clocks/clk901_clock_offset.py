@@ -9,11 +9,11 @@ The services are not affected, but timestamps of two nodes cannot be compared; t
 Pacemaker's failure timeouts, date rules and fencing history are wrong too.
 
 ## What to do
-1. Check time synchronisation on <node>:
+1. [reads] Check time synchronisation on <node>:
    @show-time-sync
 2. If it is off, switch it on:
    @enable-time-sync
-3. Start the cluster only after the clock is synchronised. With systemd, pacemaker.service is ordered after
+3. [changes] Start the cluster only after the clock is synchronised. With systemd, pacemaker.service is ordered after
    time-sync.target, which takes effect only if a service such as chrony-wait is enabled.
 """
 

@@ -8,9 +8,10 @@ The longer the log, the less its timestamps can be compared with those of other 
 correct the clock with a jump.
 
 ## What to do
-1. Check time synchronisation on <node>:
+1. [reads] Check time synchronisation on <node>:
    @show-time-sync
-2. On a virtual machine check the clock source, and stop a second time service such as that of the guest tools:
+2. [changes] On a virtual machine check the clock source, and stop a second time service such as that of the guest
+   tools:
    @show-clock-source
 """
 

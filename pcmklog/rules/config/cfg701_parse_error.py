@@ -14,9 +14,9 @@ The node runs no resources: Corosync does not start, and Pacemaker needs it.
    Then check it, and start the cluster on <node>:
    @check-corosync-conf
    @start-cluster
-2. If you do not find the error, compare the file with that of a working node:
+2. [reads] If you do not find the error, compare the file with that of a working node:
    @fetch-corosync-conf
-3. If the key is missing, copy it from another node (/etc/corosync/authkey, owner root, mode 0400).
+3. [changes] If the key is missing, copy it from another node (/etc/corosync/authkey, owner root, mode 0400).
 """
 
 from __future__ import annotations
@@ -74,12 +74,12 @@ order by c.node nulls first, c.source, c.line
 """,
 )
 NOT_YET = "The cluster may still run, but this node will not come back after its next restart or fencing."
-NO_KEY = """1. Copy /etc/corosync/authkey to <node> from a node that has it (owner root, mode 0400).
+NO_KEY = """1. [changes] Copy /etc/corosync/authkey to <node> from a node that has it (owner root, mode 0400).
 2. If no node has one, make it on one of them and copy it to all others:
    @make-authkey"""
-CHECK = """1. Correct the line, on every node that has it. Check the file without starting Corosync:
+CHECK = """1. [changes] Correct the line, on every node that has it. Check the file without starting Corosync:
    @check-corosync-conf
-2. If you do not find the error, compare the file with that of another node."""
+2. [reads] If you do not find the error, compare the file with that of another node."""
 CORRECT_AND_START = """1. Correct line <line> of <file> on <node>, and check the file:
    @check-corosync-conf
    Then start the cluster on <node>:

@@ -12,13 +12,13 @@ The node does not join the cluster, or fencing may hit the wrong node. CMAN does
 host; with a copied name two nodes share one name and one node id.
 
 ## What to do
-1. Make the host name of <node> and its name in the configuration agree; compare them:
+1. [changes] Make the host name of <node> and its name in the configuration agree; compare them:
    @show-host-name
    @show-node-list
-2. With CMAN, set `nodename` in the `cman` section of corosync.conf to the name of the host, on each host separately. In
-   cluster.conf the `name` of the clusternode must be the name of the host.
-3. In `nodelist`, use the same `name`, `nodeid` and `ring0_addr` on all nodes.
-4. Check that the host has the configured address, and that its name does not resolve to 127.0.0.1:
+2. [changes] With CMAN, set `nodename` in the `cman` section of corosync.conf to the name of the host, on each host
+   separately. In cluster.conf the `name` of the clusternode must be the name of the host.
+3. [changes] In `nodelist`, use the same `name`, `nodeid` and `ring0_addr` on all nodes.
+4. [reads] Check that the host has the configured address, and that its name does not resolve to 127.0.0.1:
    @resolve-own-name
    @show-addresses
 5. Restart the cluster:
@@ -78,7 +78,7 @@ INVOKED = """
 select id from event where node = ? and kind in ('pacemakerd.invoked', 'daemon.core_directory') order by ts, id limit 3
 """
 CAPITALS = "No service is affected. Pacemaker recommends node names in lower case."
-LOWER = "1. Use lower case when you name new nodes; this one need not be renamed."
+LOWER = "1. [reads] Use lower case when you name new nodes; this one need not be renamed."
 
 
 @rule("CFG702", "nodename-mismatch", "error", reads=("corosync.started", "pacemakerd.invoked", "cman.started"))

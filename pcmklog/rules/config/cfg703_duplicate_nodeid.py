@@ -14,8 +14,8 @@ Corosync and Pacemaker identify a node by its id.
    Give each node its own `nodeid` in `nodelist` (with CMAN in cluster.conf), and use the same file on all nodes.
    Restart the cluster:
    @restart-cluster on='the node that had the wrong id'
-2. If the machine is a clone, change its host name, address and corosync.conf before its first startup, and remove
-   /var/lib/corosync/ringid_*.
+2. [changes] If the machine is a clone, change its host name, address and corosync.conf before its first startup, and
+   remove /var/lib/corosync/ringid_*.
 3. Remove an entry that is left of the wrong node in Pacemaker:
    @remove-node node=<other> on=any
 """
@@ -52,7 +52,8 @@ CONFLICTS = (
 )
 EXITED = "select id from event where node = ? and kind = 'corosync.failed' and ts between ? and ? + 2 limit 2"
 CMAN = "select 1 from node where name = ? and stack = 'cman'"
-COPIED = """1. Set `nodename` in the `cman` section of corosync.conf to the name of the host, on each node. CMAN uses
+COPIED = """\
+1. [changes] Set `nodename` in the `cman` section of corosync.conf to the name of the host, on each node. CMAN uses
    the node id that belongs to this name, so a copied `nodename` gives two nodes the same id:
    @show-node-list on=each
    @show-host-name on=each

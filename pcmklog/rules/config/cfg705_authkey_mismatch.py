@@ -13,15 +13,15 @@ The nodes cannot form one cluster. Without quorum no resource starts; if both si
 resources or fence each other.
 
 ## What to do
-1. Give the node that differs the key of the others, and restart the cluster there.
+1. [interrupts] Give the node that differs the key of the others, and restart the cluster there.
    Compare the keys (with CMAN the file that `keyfile` in cluster.conf names):
    @hash-files files=/etc/corosync/authkey on=each
 2. Copy the right key to the node that differs:
    @copy-authkey
-3. If the keys are equal, set `secauth`, `crypto_cipher` and `crypto_hash` to the same values on all nodes.
+3. [changes] If the keys are equal, set `secauth`, `crypto_cipher` and `crypto_hash` to the same values on all nodes.
 4. Restart the cluster:
    @restart-cluster on='the node whose key was changed'
-5. In future, run `corosync-keygen` on one node only, and copy the new key to all others.
+5. [changes] In future, run `corosync-keygen` on one node only, and copy the new key to all others.
 """
 
 from __future__ import annotations

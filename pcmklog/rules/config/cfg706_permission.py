@@ -11,7 +11,7 @@ The daemon exits, or continues without what it needs, for example without saving
 daemons run as hacluster, not as root.
 
 ## What to do
-1. On <node>, correct owner and mode of the path in the log line; see what they are:
+1. [changes] On <node>, correct owner and mode of the path in the log line; see what they are:
    @show-denied-path
 2. With SELinux, check what was denied, and restore the labels:
    @list-denials
@@ -19,7 +19,7 @@ daemons run as hacluster, not as root.
 3. If a connection to Corosync was refused, allow the user and group in a file in /etc/corosync/uidgid.d (Pacemaker
    1.1.10 and later do this themselves). Then restart Pacemaker:
    @restart-pacemaker
-4. For `not authentic`, find out who runs that process, especially in containers:
+4. [reads] For `not authentic`, find out who runs that process, especially in containers:
    @show-process
 """
 

@@ -11,7 +11,7 @@ The setting has no effect: Corosync ignores unknown options and uses the default
 1. Correct the option on all nodes; the title names the likely one. It then takes effect, so run `pcmklog check` on
    the corrected file and the CIB first. Load the file:
    @reload-corosync-conf
-2. Check the values in use:
+2. [reads] Check the values in use:
    @show-totem-settings
 """
 

@@ -8,12 +8,12 @@ corosync.conf: a log file enabled without a name, all logging disabled, or only 
 The next failure may leave no usable log; without timestamps the events of several nodes cannot be put in order.
 
 ## What to do
-1. Set in the `logging` section of corosync.conf on all nodes (before Corosync 3 `timestamp: on`):
+1. [changes] Set in the `logging` section of corosync.conf on all nodes (before Corosync 3 `timestamp: on`):
    `to_syslog: yes`
    `to_logfile: yes`
    `logfile: /var/log/cluster/corosync.log`
    `timestamp: hires`
-2. Check that the directory exists and has free space:
+2. [reads] Check that the directory exists and has free space:
    @show-free-space-of files=/var/log/cluster on=each
 3. Load the file:
    @reload-corosync-conf

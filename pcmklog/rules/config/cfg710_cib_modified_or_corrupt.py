@@ -11,7 +11,7 @@ Pacemaker ignores a cib.xml that it cannot trust and continues with a backup or 
 starts first, the whole cluster runs with that: resources stop, constraints and fencing devices are missing.
 
 ## What to do
-1. Check which versions of the CIB are on the disk, and whether another node runs with the right configuration:
+1. [reads] Check which versions of the CIB are on the disk, and whether another node runs with the right configuration:
    @list-cib-files
 2. If one does, stop Pacemaker:
    @stop-pacemaker
@@ -19,10 +19,10 @@ starts first, the whole cluster runs with that: resources stop, constraints and 
    @set-cib-aside
 4. Start Pacemaker again; the node gets the current configuration when it joins:
    @start-pacemaker
-5. If no node has the right configuration, plan to stop the whole cluster. Then copy the newest good backup
-   (cib-*.raw) to cib.xml, remove cib.xml.sig, and make hacluster:haclient the owner of cib.xml.
-6. Find the cause: a full disk (SYS953), a failing disk, or an edit by hand.
-7. Change the configuration only with `pcs`, `crm configure` or `cibadmin`, not with an editor.
+5. [loses-data: damaged-cib] If no node has the right configuration, plan to stop the whole cluster. Then copy the
+   newest good backup (cib-*.raw) to cib.xml, remove cib.xml.sig, and make hacluster:haclient the owner of cib.xml.
+6. [reads] Find the cause: a full disk (SYS953), a failing disk, or an edit by hand.
+7. [changes] Change the configuration only with `pcs`, `crm configure` or `cibadmin`, not with an editor.
 """
 
 from __future__ import annotations

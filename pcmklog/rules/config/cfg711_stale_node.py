@@ -8,7 +8,7 @@ two ids, and Pacemaker's messages about a node whose id has changed.
 Services may start late: Pacemaker treats the old entry as an offline node and may fence it before it starts anything.
 
 ## What to do
-1. Check that <node> is not one of the nodes that Corosync is configured for:
+1. [reads] Check that <node> is not one of the nodes that Corosync is configured for:
    @show-node-list on=any
 2. Remove its entry:
    @remove-node
@@ -33,7 +33,7 @@ where kind = 'node.id_changed' or (kind = 'node.conflict_removed' and text like 
 order by ts nulls first, id
 """,
 )
-TWO_IDS = """1. Find the id that <node> uses now:
+TWO_IDS = """1. [reads] Find the id that <node> uses now:
    @list-node-ids
 2. Remove the old id from both sections of the CIB:
    @remove-node-id"""

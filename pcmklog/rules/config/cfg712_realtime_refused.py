@@ -10,17 +10,17 @@ The node may be dropped from the cluster and fenced under load or while the host
 paused for longer than the token timeout.
 
 ## What to do
-1. Check the priority and the limits of Corosync on <node>:
+1. [reads] Check the priority and the limits of Corosync on <node>:
    @show-corosync-priority
    @show-realtime-limits
-2. If its cgroup has no real-time budget, set `system { move_to_root_cgroup: yes }` in corosync.conf (3.0.0 and later;
-   `auto` since 3.1.5; 2.4.3 to 2.4.6 have only a switch on the command line). With cgroup v2, `yes` hides most of
-   Corosync's lines from `journalctl -u`. See its cgroup:
+2. [changes] If its cgroup has no real-time budget, set `system { move_to_root_cgroup: yes }` in corosync.conf (3.0.0
+   and later; `auto` since 3.1.5; 2.4.3 to 2.4.6 have only a switch on the command line). With cgroup v2, `yes` hides
+   most of Corosync's lines from `journalctl -u`. See its cgroup:
    @show-corosync-cgroup
    With cgroup v1 the budget is in `cpu.rt_runtime_us`; with cgroup v2 and CONFIG_RT_GROUP_SCHED only the root group
    may run real-time tasks.
-3. In a container, grant CAP_SYS_NICE and CAP_IPC_LOCK.
-4. If that is not possible, raise `totem.token` to 10000 ms or more on all nodes.
+3. [changes] In a container, grant CAP_SYS_NICE and CAP_IPC_LOCK.
+4. [changes] If that is not possible, raise `totem.token` to 10000 ms or more on all nodes.
 """
 
 from __future__ import annotations

@@ -9,14 +9,14 @@ Pacemaker may fence the wrong machine: it identifies nodes by name and mixes up 
 releases shut down instead.
 
 ## What to do
-1. Find out which host has the wrong name:
+1. [reads] Find out which host has the wrong name:
    @show-host-name on=each
 2. Stop the cluster:
    @stop-cluster on='the host with the wrong name'
 3. Give it its own name:
    @set-host-name
-4. Use the same name in corosync.conf: `name` in `nodelist`, or with CMAN `nodename` in the `cman` section.
-5. Start the cluster there, and check the names:
+4. [changes] Use the same name in corosync.conf: `name` in `nodelist`, or with CMAN `nodename` in the `cman` section.
+5. [changes] Start the cluster there, and check the names:
    @show-node-name
 """
 

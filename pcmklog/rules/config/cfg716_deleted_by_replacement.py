@@ -13,7 +13,7 @@ orphans, and its status shows no failure.
 1. Unless they were meant to go, restore <deleted>. Load the configuration from before the command:
    @extract-configuration file=<file> on=<holder>
    @replace-configuration on=<holder>
-2. Make the change that was intended once more, on a fresh copy of the CIB.
+2. [changes] Make the change that was intended once more, on a fresh copy of the CIB.
 """
 
 from __future__ import annotations

@@ -15,9 +15,9 @@ from pcmklog.store import Store
 from pcmklog.words import full_stop
 
 WHY = "Pacemaker recorded this failure. Its node, operation and time could not be read from this wording."
-ADVICE = """1. Read the entry itself, and see whether the failure is still listed:
+ADVICE = """1. [reads] Read the entry itself, and see whether the failure is still listed:
    @show-status
-2. Collect the logs of the node that it names."""
+2. [reads] Collect the logs of the node that it names."""
 
 
 def detect_unread_actions(store: Store, kind: Literal["resource", "fencing"]) -> Iterator[Candidate]:

@@ -9,6 +9,7 @@ from pathlib import Path
 from typing import Any
 
 from pcmklog.model import PcmklogError
+from pcmklog.rules.advice.guard import guard_step
 from pcmklog.rules.advice.render import PLACEHOLDER, REFERENCE, parse_reference
 from pcmklog.rules.engine.strict_toml import read_section
 
@@ -55,6 +56,7 @@ def parse_cause(data: object, where: str) -> dict[str, Any]:
         if unknown := {name for key in ("text", "because") for name in PLACEHOLDER.findall(entry[key])} - known:
             raise table.error(f"<{min(unknown)}> is no group of its pattern")
         try:
+            guard_step(entry["step"], None)
             for reference in REFERENCE.findall(f"{entry['step']}\n{entry['test']}"):
                 parse_reference(reference)
         except PcmklogError as error:

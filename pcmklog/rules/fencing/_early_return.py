@@ -35,14 +35,14 @@ where path = 'SBD_DEVICE' or (file = 'cib.xml' and value in ('fence_sbd', 'exter
 limit 1
 """,
 )
-DELAY_SBD = """1. Set `SBD_DELAY_START=yes` in /etc/sysconfig/sbd or /etc/default/sbd on all nodes; if msgwait is below
+DELAY_SBD = """\
+1. [changes] Set `SBD_DELAY_START=yes` in /etc/sysconfig/sbd or /etc/default/sbd on all nodes; if msgwait is below
    <seconds> s, write <seconds> in place of `yes`. TimeoutStartSec of sbd.service must be longer than that delay."""
 DELAY_COROSYNC = """1. Let Corosync start <seconds> s later (with sbd, set `SBD_DELAY_START` and
    TimeoutStartSec instead):
    @delay-corosync"""
-DELAY_SYSV = (
-    """1. Let the init script of Corosync or CMAN wait <seconds> s at boot (with sbd, set `SBD_DELAY_START` instead)."""
-)
+DELAY_SYSV = """1. [changes] Let the init script of Corosync or CMAN wait <seconds> s at boot \
+(with sbd, set `SBD_DELAY_START` instead)."""
 START = """
 2. Start the cluster on <node>:
    @start-cluster"""

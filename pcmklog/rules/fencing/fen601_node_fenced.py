@@ -11,10 +11,10 @@ Everything that ran on the node was down until another node took it over. The fe
 data, and the node's last log lines may be missing.
 
 ## What to do
-1. Find out why <node> had to be fenced; the scheduler logs its reason:
+1. [reads] Find out why <node> had to be fenced; the scheduler logs its reason:
    @search-detail-log pattern='will be fenced|Scheduling [Nn]ode .* for (STONITH|fencing)' on='the node that was the DC'
-2. Look at the minute before for a lost token (MEM401), a stopped Corosync (ORD101) or a failed stop (RSC801).
-3. Check that the node is back and runs its resources:
+2. [reads] Look at the minute before for a lost token (MEM401), a stopped Corosync (ORD101) or a failed stop (RSC801).
+3. [reads] Check that the node is back and runs its resources:
    @show-status
 """
 
@@ -44,33 +44,34 @@ from pcmklog.words import clock, duration, listing
 
 RESULT = 30.0  # seconds of log behind the last word on a fencing in which its result would stand
 CONFIRMED = """
-1. Make sure that <node> was really off when its fencing was confirmed.
-2. Find out why no fencing device did it, and test the devices.
+1. [reads] Make sure that <node> was really off when its fencing was confirmed.
+2. [interrupts] Find out why no fencing device did it, and test the devices.
 """.strip()
 TERMINATED = ("termination was requested", "fencing was requested")  # the scheduler's reason, old and new
 ANSWER = 3.0  # seconds from the last word of a device to the result
 LATE_S = 2.0  # a notification that comes later is mentioned
-CRASHED = "1. Read the kernel's last messages in the dump of <node>, by default in /var/crash."
-LEFT_OFF = "1. Switch <node> on by hand, and find out why its fencing device could not."
-WAS_OFF = "1. Find out why the fencing device could not switch <node> on, and test it."
+CRASHED = "1. [reads] Read the kernel's last messages in the dump of <node>, by default in /var/crash."
+LEFT_OFF = "1. [changes] Switch <node> on by hand, and find out why its fencing device could not."
+WAS_OFF = "1. [interrupts] Find out why the fencing device could not switch <node> on, and test it."
 PARTLY_ON = """
-1. Find out why <node> had to be fenced: read its findings of the minute before.
-2. Check that the node is back and runs its resources:
+1. [reads] Find out why <node> had to be fenced: read its findings of the minute before.
+2. [reads] Check that the node is back and runs its resources:
    @show-status
-3. Find out why a fencing device failed to switch <node> on: one of its power supplies may still be off.
+3. [reads] Find out why a fencing device failed to switch <node> on: one of its power supplies may still be off.
 """.strip()
 CUT_OFF = """
-1. Corosync ran on <node> without finding its peers: open its UDP ports between the nodes, and compare corosync.conf.
-   Then see that the links are up:
+1. [changes] Corosync ran on <node> without finding its peers: open its UDP ports between the nodes, and compare
+   corosync.conf. Then see that the links are up:
    @show-links
 """.strip()
 RESOURCE_FAILED = re.compile(r"failed there|resource failure|failed action")
 FAILED_THERE = """
-1. Find out why the resource failed on <node>; unless on-fail=fence is set, it was its stop:
+1. [reads] Find out why the resource failed on <node>; unless on-fail=fence is set, it was its stop:
    @read-log
 """.strip()
 WAS_LOST = """
-1. Find out what happened on <node>: read the minute before in its log (reset, crash of a daemon, memory, network):
+1. [reads] Find out what happened on <node>: read the minute before in its log (reset, crash of a daemon, memory,
+   network):
    @read-log
    @list-boots
 """.strip()
@@ -78,8 +79,8 @@ FORMING_S = 30.0  # in which a Corosync that can reach its peers has joined them
 POST_JOIN = "post_join_delay"  # how long CMAN's fenced waits for the nodes that have not joined
 POST_JOIN_S = 60.0  # from the end of that wait to the result
 BY_HAND = """
-1. Find out who requested the fencing, and why: it was asked for with a command, not decided by the cluster.
-2. Check that the node is back and runs its resources:
+1. [reads] Find out who requested the fencing, and why: it was asked for with a command, not decided by the cluster.
+2. [reads] Check that the node is back and runs its resources:
    @show-status
 """.strip()
 

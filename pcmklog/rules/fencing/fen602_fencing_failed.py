@@ -10,15 +10,15 @@ Nothing that ran on the node may be started elsewhere until the node is known to
 although healthy nodes are there. With CMAN, DLM and GFS wait too.
 
 ## What to do
-1. Repair the fencing of <node>: correct the login, address, plug or permission that the fence agent complained about,
-   or a time limit that is too short (`fencing-timeout`, before Pacemaker 3.0.2 `stonith-timeout`).
-2. Check that the device answers, with the parameters of its configuration:
+1. [changes] Repair the fencing of <node>: correct the login, address, plug or permission that the fence agent
+   complained about, or a time limit that is too short (`fencing-timeout`, before Pacemaker 3.0.2 `stonith-timeout`).
+2. [reads] Check that the device answers, with the parameters of its configuration:
    @query-fence-agent on='the node that tried it'
 3. Fence the node by hand:
    @reboot-node
-4. If the device cannot work, power the node off yourself, and confirm this to the cluster:
+4. [loses-data: unfenced-node] If the device cannot work, power the node off yourself, and confirm this to the cluster:
    @confirm-fencing
-5. With CMAN, confirm it to its fence daemon as well:
+5. [loses-data: untold-cman] With CMAN, confirm it to its fence daemon as well:
    @confirm-fencing-to-cman
 """
 
@@ -42,16 +42,16 @@ from pcmklog.words import clock, times
 
 ATTEMPT = 2.0  # seconds in which all nodes tell of one failure
 NO_DEVICE = """
-1. See which devices can fence <node>:
+1. [reads] See which devices can fence <node>:
    @list-fence-devices
-2. If there is none, configure one, or add the node to `pcmk_host_list` or `pcmk_host_map` of a device.
+2. [interrupts] If there is none, configure one, or add the node to `pcmk_host_list` or `pcmk_host_map` of a device.
    With unfencing, that restarts running resources.
-3. If no device can do it, power the node off yourself, and confirm this to the cluster:
+3. [loses-data: unfenced-node] If no device can do it, power the node off yourself, and confirm this to the cluster:
    @confirm-fencing
 """.strip()
 NOT_TOLD = """
-1. Upgrade Pacemaker to 1.1.6 or later: older controllers are not permitted to connect to CMAN.
-2. Until then, confirm the fencing to CMAN by hand:
+1. [interrupts] Upgrade Pacemaker to 1.1.6 or later: older controllers are not permitted to connect to CMAN.
+2. [loses-data: untold-cman] Until then, confirm the fencing to CMAN by hand:
    @confirm-fencing-to-cman node=<target> on=any
 """.strip()
 

@@ -11,11 +11,11 @@ Without fencing Pacemaker assumes that a lost node is off and starts its resourc
 run there, which can destroy data. After a failed stop the resource stays blocked and a shutdown hangs.
 
 ## What to do
-1. Choose a fence agent for the power switches or management boards of the nodes:
+1. [reads] Choose a fence agent for the power switches or management boards of the nodes:
    @list-fence-agents on=any
 2. Configure a fencing device for every node:
    @create-fence-device
-3. Without power switches or management boards use sbd with a watchdog.
+3. [changes] Without power switches or management boards use sbd with a watchdog.
 4. Test the fencing:
    @reboot-node
 5. Enable fencing:

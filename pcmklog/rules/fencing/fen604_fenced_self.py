@@ -13,12 +13,12 @@ The node went down without stopping its resources. If it kept running although i
 two nodes may have run the same resources, which can destroy data.
 
 ## What to do
-1. Read what sbd and the kernel logged before the reset:
+1. [reads] Read what sbd and the kernel logged before the reset:
    @read-log
-2. With sbd on a shared disk, check the disk and its timeouts; the watchdog timeout must be longer than a failover of
-   the storage's paths:
+2. [reads] With sbd on a shared disk, check the disk and its timeouts; the watchdog timeout must be longer than a
+   failover of the storage's paths:
    @show-sbd-timeouts
-3. If the node was cut off from the cluster, repair its network; the reset was intended then.
+3. [changes] If the node was cut off from the cluster, repair its network; the reset was intended then.
 """
 
 from __future__ import annotations

@@ -10,13 +10,14 @@ Resources that run on the node may be started a second time, because marking it 
 result answers a new request, a node keeps running that should be off.
 
 ## What to do
-1. Check where the resources are really running:
+1. [reads] Check where the resources are really running:
    @show-status
 2. Make Pacemaker check all nodes again:
    @probe-resources
 3. Delete the old record:
    @clear-fencing-history
-4. Upgrade Pacemaker 1.1.8 to 1.1.12: these releases keep an old list of fenced nodes when another node becomes DC.
+4. [interrupts] Upgrade Pacemaker 1.1.8 to 1.1.12: these releases keep an old list of fenced nodes when another node
+   becomes DC.
 """
 
 from __future__ import annotations

@@ -19,10 +19,10 @@ Other output of an agent on stderr is only quoted, unless it says that the agent
 If a node fails while the device cannot be used, it cannot be fenced, and its services stay down.
 
 ## What to do
-1. Look up the parameters of the device, and run its agent by hand with them:
+1. [reads] Look up the parameters of the device, and run its agent by hand with them:
    @show-fence-devices on=node
    @query-fence-agent
-2. Correct what it complains about: address, user, password or role, plug, firewall, expired certificate.
+2. [changes] Correct what it complains about: address, user, password or role, plug, firewall, expired certificate.
 3. Clean up the failure, and check that the device stays started:
    @clean-up-fence-device
 """
@@ -53,13 +53,13 @@ NEEDED_THEN = (
 ONLY_OUTPUT = "The fencer logs what an agent writes to stderr also if it succeeds. No failure of it is in these logs."
 DISK = "its sbd disk"
 DISK_ADVICE = """
-1. Check that the node sees the disk, and all paths to it:
+1. [reads] Check that the node sees the disk, and all paths to it:
    @list-sbd-slots
    @show-paths
 2. If the disk is back, restart the cluster, with which sbd is started:
    @stop-cluster
    @start-cluster
-3. Use three sbd disks, or one disk and `SBD_PACEMAKER=yes`, so that the loss of one disk has no effect.
+3. [changes] Use three sbd disks, or one disk and `SBD_PACEMAKER=yes`, so that the loss of one disk has no effect.
 """.strip()
 NO_DISK_ADVICE = """
 1. Bring the sbd disk back on <node>: see whether its iSCSI session is logged in and its paths are up:
@@ -68,7 +68,7 @@ NO_DISK_ADVICE = """
    When sbd can read the disk, start the cluster:
    @list-sbd-slots
    @start-cluster
-2. Let <node> connect to that storage at each boot.
+2. [changes] Let <node> connect to that storage at each boot.
 """.strip()
 NO_SBD = "Where sbd is enabled, systemd does not start Pacemaker without it, so the node runs no resources."
 WAITED = "The disk came late, but within the time that sbd waits for it."
@@ -81,16 +81,16 @@ OLD_MESSAGE = """1. sbd does not start while the slot of <node> holds the messag
    Clear that, then start the cluster:
    @clear-sbd-slot
    @start-cluster
-2. To let a fenced node start by itself, set `SBD_STARTMODE=always`."""
+2. [changes] To let a fenced node start by itself, set `SBD_STARTMODE=always`."""
 WATCHDOG_ADVICE = """
-1. See which watchdogs <node> has, and whether another program holds them:
+1. [reads] See which watchdogs <node> has, and whether another program holds them:
    @list-watchdogs
-2. If there is none, load the module of the machine's watchdog at each boot (/etc/modules-load.d).
-3. Name the device in `SBD_WATCHDOG_DEV`, and start the cluster again.
+2. [changes] If there is none, load the module of the machine's watchdog at each boot (/etc/modules-load.d).
+3. [changes] Name the device in `SBD_WATCHDOG_DEV`, and start the cluster again.
 """.strip()
 UNUSED_SBD = "The cluster fences with other devices, and is not set to use sbd. Its fencing is not affected."
 UNUSED_SBD_ADVICE = """
-1. If sbd is not meant to run on <node>, disable the unit sbd or sbd_remote. Else list the watchdogs:
+1. [changes] If sbd is not meant to run on <node>, disable the unit sbd or sbd_remote. Else list the watchdogs:
    @list-watchdogs
 """.strip()
 OTHERS = Query(

@@ -11,18 +11,18 @@ Resources can be neither monitored nor stopped, so the node may be fenced. pacem
 `ver: 0`, aborts at once and leaves its daemons behind.
 
 ## What to do
-1. On <node>, compare the number of processes with the limits, and check the memory:
+1. [reads] On <node>, compare the number of processes with the limits, and check the memory:
    @show-task-limit
    @show-process-limit
    @show-memory
-2. Find out which user has the most processes:
+2. [reads] Find out which user has the most processes:
    @count-processes
 3. For Pacemaker before 1.1.18 set `TasksMax=infinity` in a drop-in:
    @edit-unit unit=pacemaker
 4. Restart Pacemaker; until then the configuration is not written to disk:
    @restart-pacemaker
-5. If Corosync itself starts the daemons (plugin with `ver: 0`), change to `ver: 1` with pacemakerd, to CMAN, or to a
-   current Corosync.
+5. [interrupts] If Corosync itself starts the daemons (plugin with `ver: 0`), change to `ver: 1` with pacemakerd, to
+   CMAN, or to a current Corosync.
 """
 
 from __future__ import annotations

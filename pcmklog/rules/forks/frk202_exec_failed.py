@@ -10,11 +10,11 @@ The node runs no resources: with pacemakerd, one daemon that cannot be executed 
 plugin's `ver: 0` the node continues without that daemon.
 
 ## What to do
-1. Check the installed files of the packages on <node>:
+1. [reads] Check the installed files of the packages on <node>:
    @verify-packages
-2. `No such file`: install the missing package. `Permission denied`: check for mode 0755, SELinux or AppArmor, and a
-   `noexec` mount. `Exec format error`: wrong architecture, or a script without `#!`.
-3. `Resource temporarily unavailable`: check the process limit of user hacluster (FRK201).
+2. [changes] `No such file`: install the missing package. `Permission denied`: check for mode 0755, SELinux or AppArmor,
+   and a `noexec` mount. `Exec format error`: wrong architecture, or a script without `#!`.
+3. [reads] `Resource temporarily unavailable`: check the process limit of user hacluster (FRK201).
 4. Start Pacemaker again:
    @start-pacemaker
 """

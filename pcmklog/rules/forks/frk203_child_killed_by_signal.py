@@ -11,15 +11,15 @@ Operations on the node are interrupted, and the other nodes may recover its reso
 restarted within a second.
 
 ## What to do
-1. On <node>, after signal 9 look for the OOM killer, then for scripts and operators who used `kill`:
+1. [reads] On <node>, after signal 9 look for the OOM killer, then for scripts and operators who used `kill`:
    @search-kernel-log pattern='oom|killed process'
-2. After signal 6, 7, 8 or 11 the daemon crashed. Save the core dump and report it with the exact release:
+2. [reads] After signal 6, 7, 8 or 11 the daemon crashed. Save the core dump and report it with the exact release:
    @show-core-dump
-3. After signal 7 check whether /dev/shm is full:
+3. [reads] After signal 7 check whether /dev/shm is full:
    @show-free-space-of files=/dev/shm
-4. pacemakerd with signal 6 and `child->pid != -1` could not create a process: see FRK201.
-5. With the plugin's `ver: 0` such crashes are common because Corosync itself forks: change to `ver: 1`, CMAN or a
-   current Corosync.
+4. [reads] pacemakerd with signal 6 and `child->pid != -1` could not create a process: see FRK201.
+5. [interrupts] With the plugin's `ver: 0` such crashes are common because Corosync itself forks: change to `ver: 1`,
+   CMAN or a current Corosync.
 """
 
 from __future__ import annotations
@@ -39,14 +39,14 @@ from pcmklog.state.disruptions import find_disruptions
 from pcmklog.store import Store
 from pcmklog.words import clock, listing, times
 
-CRASH = """1. On <node>, save the core dump, and note the exact release:
+CRASH = """1. [reads] On <node>, save the core dump, and note the exact release:
    @show-core-dump
-2. Look for a known bug in the change log of later releases, and report it with the backtrace.
-3. SIGBUS often means that /dev/shm is full:
+2. [reads] Look for a known bug in the change log of later releases, and report it with the backtrace.
+3. [reads] SIGBUS often means that /dev/shm is full:
    @show-free-space-of files=/dev/shm"""
-SILENT = """1. On <node>, look for the OOM killer, then for scripts and operators who sent a SIGKILL:
+SILENT = """1. [reads] On <node>, look for the OOM killer, then for scripts and operators who sent a SIGKILL:
    @search-kernel-log pattern='oom|killed process'
-2. Look for a core dump:
+2. [reads] Look for a core dump:
    @list-core-dumps"""
 LEFT = """The node left the cluster at once: Pacemaker's daemons exit, and the resources keep running without
 supervision. The other nodes fence it, or start the same resources a second time if fencing is not available."""

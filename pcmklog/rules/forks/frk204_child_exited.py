@@ -12,14 +12,14 @@ If the controller exits, the other nodes recover the resources of this node or f
 start resources that are still running here.
 
 ## What to do
-1. Find out what happened on <node> just before: a daemon was killed (FRK203), Corosync was lost (ORD101), a disk was
-   full, or a script sent a SIGTERM:
+1. [reads] Find out what happened on <node> just before: a daemon was killed (FRK203), Corosync was lost (ORD101), a
+   disk was full, or a script sent a SIGTERM:
    @read-cluster-errors
-2. If nothing happened before, read the last lines of that daemon's pid.
-3. Raise its log level in /etc/sysconfig/pacemaker or /etc/default/pacemaker for the next startup (before 2.0.0
-   the controller is `crmd`):
+2. [reads] If nothing happened before, read the last lines of that daemon's pid.
+3. [changes] Raise its log level in /etc/sysconfig/pacemaker or /etc/default/pacemaker for the next startup (before
+   2.0.0 the controller is `crmd`):
    `PCMK_debug=pacemaker-controld`
-4. The text in brackets that 1.1.24 logs (`Operation not permitted`) is only the errno name of the exit status.
+4. [reads] The text in brackets that 1.1.24 logs (`Operation not permitted`) is only the errno name of the exit status.
 """
 
 from __future__ import annotations

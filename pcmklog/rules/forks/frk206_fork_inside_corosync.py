@@ -9,14 +9,14 @@ A daemon that is forked from the multi-threaded Corosync process can inherit a l
 line. Corosync waits for it without limit at the next shutdown.
 
 ## What to do
-1. Set `ver: 1` in the `service { name: pacemaker }` block on all nodes, and plan a time in which the whole
+1. [interrupts] Set `ver: 1` in the `service { name: pacemaker }` block on all nodes, and plan a time in which the whole
    cluster can be stopped: that stops every resource.
 2. Start Corosync, then Pacemaker, on each node, and enable both at boot:
    @start-plugin-v1
    @enable-service unit=corosync on=each
    @enable-service unit=pacemaker on=each
-3. Alternatively use CMAN, or better a current Corosync, where only pacemakerd starts the daemons.
-4. If a daemon hangs now, kill it: Corosync starts it again.
+3. [interrupts] Alternatively use CMAN, or better a current Corosync, where only pacemakerd starts the daemons.
+4. [interrupts] If a daemon hangs now, kill it: Corosync starts it again.
 """
 
 from __future__ import annotations

@@ -13,12 +13,13 @@ Nothing supervises these daemons: they are not restarted if they fail, and not s
 ## What to do
 1. With Pacemaker 1.1.9 or later, start it again on <node>; it adopts the running daemons:
    @start-pacemaker
-2. With an older release, put the node into standby first, because ending its daemons can get it fenced. Then find and
-   end the remaining daemons, and check the resources:
+2. [interrupts] With an older release, put the node into standby first, because ending its daemons can get it fenced.
+   Then find and end the remaining daemons, and check the resources:
    @list-daemons
-3. After `Blocked by foreign process` find the process that holds the socket, in containers too, and end it:
+3. [interrupts] After `Blocked by foreign process` find the process that holds the socket, in containers too, and end
+   it:
    @list-ipc-sockets
-4. Find out what killed the parent: see FRK203, FRK201 and ORD109.
+4. [reads] Find out what killed the parent: see FRK203, FRK201 and ORD109.
 """
 
 from __future__ import annotations

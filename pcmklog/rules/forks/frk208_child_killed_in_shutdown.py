@@ -10,13 +10,13 @@ Resources may still be running if the executor was killed, and the last changes 
 was the CIB manager.
 
 ## What to do
-1. Check that no daemon is left on <node> before you start the cluster there again:
+1. [reads] Check that no daemon is left on <node> before you start the cluster there again:
    @list-daemons
-2. Read the last lines of the daemon: usually it waited for a disk or NFS below /var, or for another node, or it was
-   itself stopped (state T).
-3. Look for its core dump:
+2. [reads] Read the last lines of the daemon: usually it waited for a disk or NFS below /var, or for another node, or it
+   was itself stopped (state T).
+3. [reads] Look for its core dump:
    @list-core-dumps
-4. If somebody else killed it, wait next time: pacemakerd kills its daemons itself after three minutes each, but
+4. [reads] If somebody else killed it, wait next time: pacemakerd kills its daemons itself after three minutes each, but
    never the controller, which first has to stop the resources.
 """
 

@@ -10,12 +10,12 @@ Until it responds or is restarted, the node may have no monitors, configuration 
 it after the fifth try, and the daemons that depend on it exit too.
 
 ## What to do
-1. Check the state of the daemons on <node> (T: stopped, continue it with `kill -CONT`; D: waits for a disk):
+1. [changes] Check the state of the daemons on <node> (T: stopped, continue it with `kill -CONT`; D: waits for a disk):
    @list-daemons
-2. Look for a hanging disk (SYS954) or high load (SYS956):
+2. [reads] Look for a hanging disk (SYS954) or high load (SYS956):
    @read-kernel-log
    @show-load
-3. If the controller hangs at startup, check the quorum provider (QRM505) and the executor (FRK205).
+3. [reads] If the controller hangs at startup, check the quorum provider (QRM505) and the executor (FRK205).
 4. If it happens again, save a core dump while the daemon hangs:
    @dump-process
 """

@@ -11,13 +11,13 @@ The node runs no resources until somebody starts Pacemaker again; current releas
 releases the node stays a member without that daemon and cannot shut down.
 
 ## What to do
-1. Read the last errors of that daemon on <node>; they name the reason:
+1. [reads] Read the last errors of that daemon on <node>; they name the reason:
    @read-cluster-errors
-2. If it names `fencing-watchdog-timeout` (before 3.0.2 `stonith-watchdog-timeout`), start sbd, or set the property to
-   twice the watchdog timeout of sbd, or delete it.
-3. Otherwise see the finding for the reason: `incompatible` or `feature set` VER306; `permissions` or `digest` CFG710;
-   `share the same name` CFG713; `allegedly just fenced` FEN604; `Cannot exec` FRK202; `does not support` VER308 and
-   VER313.
+2. [changes] If it names `fencing-watchdog-timeout` (before 3.0.2 `stonith-watchdog-timeout`), start sbd, or set the
+   property to twice the watchdog timeout of sbd, or delete it.
+3. [reads] Otherwise see the finding for the reason: `incompatible` or `feature set` VER306; `permissions` or `digest`
+   CFG710; `share the same name` CFG713; `allegedly just fenced` FEN604; `Cannot exec` FRK202; `does not support` VER308
+   and VER313.
 4. Remove the reason, then start Pacemaker:
    @start-pacemaker
 """

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
+from pcmklog.rules.advice.guard import LOSES_DATA, PROBLEM_CONFIRMED, guard_step, list_marks, strip_marks
 from pcmklog.rules.advice.render import PLACEHOLDER, fill_command
 from pcmklog.rules.known.matching import Match
 from pcmklog.rules.known.table import Problem, Releases
@@ -32,12 +33,26 @@ def describe_match(match: Match) -> str:
     return f"{problem.title} (a bug of {describe_releases(problem.releases)}{here})"
 
 
+def describe_remedy(problem: Problem, *, is_confirmed: bool) -> str:
+    """Return the remedy as plain text; what can lose data only for a confirmed problem, and behind its check."""
+    signs = [PROBLEM_CONFIRMED] if is_confirmed else []
+    return " ".join(strip_marks(guard_step(write_checked_remedy(problem, {}), lambda: signs)).split())
+
+
+def write_checked_remedy(problem: Problem, values: Mapping[str, str]) -> str:
+    """Return the step for a confirmed problem; one that can lose data begins with the check."""
+    remedy = write_remedy(problem)
+    loses_data = any(mark.effect == LOSES_DATA for mark in list_marks(remedy))
+    return f"{write_check(problem, values)}\n{remedy}".strip() if loses_data else remedy
+
+
 def write_remedy(problem: Problem) -> str:
-    """Return what mends a problem: for a bug the release that has the fix, and then the workaround."""
+    """Return what mends a problem, with its marks: for a bug the release that has the fix, then the workaround."""
     releases = problem.releases
     if problem.kind != "bug" or not (releases and releases.fixed):
         return problem.remedy
-    update = f"Update to {releases.product_name} {releases.fixed} or later, or to a package that has the fix."
+    fixed = f"{releases.product_name} {releases.fixed}"
+    update = f"[interrupts] Update to {fixed} or later, or to a package that has the fix."
     return f"{update} Until then: {problem.remedy}" if problem.remedy else update
 
 
@@ -60,7 +75,7 @@ def write_step(problem: Problem, values: Mapping[str, str], *, has_rivals: bool)
     """Return the step for a problem that is not confirmed: its check, and the remedy for the case that it holds."""
     check, remedy = write_check(problem, values), write_remedy(problem)
     condition = "If it is that problem" if check and not has_rivals else f"If {problem.title}, then"
-    return "\n".join(filter(None, (check, remedy and f"{condition}: {remedy}")))
+    return "\n".join(filter(None, (check and f"[reads] {check}", remedy and f"{condition}: {remedy}")))
 
 
 def _is_plain(value: str) -> bool:

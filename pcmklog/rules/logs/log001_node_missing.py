@@ -7,10 +7,10 @@ A node that the configuration or the logs of other nodes name as a member, witho
 What happened on that node, and why it failed, is known only from the logs of the others.
 
 ## What to do
-1. Collect the logs of <node> for the same time:
+1. [reads] Collect the logs of <node> for the same time:
    @collect-report nodes=<node>
    Alternatively use `sos report`, or copy /var/log/messages, corosync.log and pacemaker.log.
-2. Analyse both bundles together:
+2. [reads] Analyse both bundles together:
    @analyze-together
 """
 

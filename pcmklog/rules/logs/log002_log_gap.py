@@ -12,15 +12,15 @@ What a log lacks between a shutdown of the host and its next boot is only a note
 Events of that time may be missing in the log, so the absence of a line proves nothing.
 
 ## What to do
-1. Read another log of <node> for that time; corosync.log and pacemaker.log are written without syslog. See
+1. [reads] Read another log of <node> for that time; corosync.log and pacemaker.log are written without syslog. See
    which there are:
    @list-logs
-2. If lines were dropped, find out which program logs so much, and raise the limit: `RateLimitBurst=` in
+2. [changes] If lines were dropped, find out which program logs so much, and raise the limit: `RateLimitBurst=` in
    journald.conf, `SysSock.RateLimit.Burst` for rsyslog's imuxsock.
-3. If the log service was not running or the disk was full, find out why:
+3. [reads] If the log service was not running or the disk was full, find out why:
    @show-service unit=rsyslog
    @show-free-space-of files=/var/log
-4. Add the missing rotated files to the bundle.
+4. [reads] Add the missing rotated files to the bundle.
 """
 
 from __future__ import annotations

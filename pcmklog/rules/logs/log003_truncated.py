@@ -7,11 +7,11 @@ Archives and compressed files whose data end early or are damaged.
 Everything after that point is missing: the log seems to end there, although the node may have continued.
 
 ## What to do
-1. Copy the bundle again, and compare its size and checksum with the original:
+1. [reads] Copy the bundle again, and compare its size and checksum with the original:
    @hash-files on='both machines'
-2. Check the original itself; with xz use `xz -t`, for an archive `tar -tf`:
+2. [reads] Check the original itself; with xz use `xz -t`, for an archive `tar -tf`:
    @test-archive
-3. Look for a full disk or an upload limit on the way.
+3. [reads] Look for a full disk or an upload limit on the way.
 """
 
 from __future__ import annotations

@@ -8,8 +8,8 @@ Files whose lines look like log lines but have no known format. Logs of other pr
 The file was not read: the report may miss a fault that it shows.
 
 ## What to do
-1. Check whether the file belongs to the cluster. If not, ignore this finding.
-2. If it does, export the log in a known format (syslog, journal, Corosync or Pacemaker), for example:
+1. [reads] Check whether the file belongs to the cluster. If not, ignore this finding.
+2. [reads] If it does, export the log in a known format (syslog, journal, Corosync or Pacemaker), for example:
    @export-journal
 """
 

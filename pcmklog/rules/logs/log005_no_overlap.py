@@ -8,11 +8,11 @@ No event can be compared on both nodes: which node lost the other, and which one
 one log was rotated.
 
 ## What to do
-1. Collect the rotated logs of the node whose logs begin late:
+1. [reads] Collect the rotated logs of the node whose logs begin late:
    @list-logs on='that node'
-2. Or collect the logs of all nodes again, for the same time:
+2. [reads] Or collect the logs of all nodes again, for the same time:
    @collect-report
-3. Check whether the clock or the year of one node is wrong.
+3. [reads] Check whether the clock or the year of one node is wrong.
 """
 
 from __future__ import annotations

@@ -10,15 +10,15 @@ No resource is started or moved until the new membership has formed. A member th
 fenced, and its resources are recovered on another node.
 
 ## What to do
-1. Find out why the token timed out on the node that dropped out: a crash (MEM407), a pause of the host (MEM405),
-   or the network (MEM404, MEM402):
+1. [reads] Find out why the token timed out on the node that dropped out: a crash (MEM407), a pause of the host
+   (MEM405), or the network (MEM404, MEM402):
    @show-links on='the node that dropped out'
    @show-interface-counters on='the node that dropped out'
-2. If all members came back and the hosts were only busy, raise `totem.token` in corosync.conf on all nodes (for
-   example to 5000 ms). Where `consensus` or `SBD_DELAY_START` is set, raise it too.
+2. [changes] If all members came back and the hosts were only busy, raise `totem.token` in corosync.conf on all nodes
+   (for example to 5000 ms). Where `consensus` or `SBD_DELAY_START` is set, raise it too.
 3. Load the changed file:
    @reload-corosync-conf
-4. Add a second knet link over other hardware if there is only one.
+4. [changes] Add a second knet link over other hardware if there is only one.
 """
 
 from __future__ import annotations

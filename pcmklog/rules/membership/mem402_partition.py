@@ -12,17 +12,17 @@ Both sides may run the same resources and damage their data unless fencing works
 In a two-node cluster both keep quorum, so only fencing decides.
 
 ## What to do
-1. Find out what separated the nodes at that time: switch, VLAN, bond, a firewall rule for UDP 5405 and the ports of the
-   links:
+1. [reads] Find out what separated the nodes at that time: switch, VLAN, bond, a firewall rule for UDP 5405 and the
+   ports of the links:
    @show-links on=each
    @show-interface-counters on=each
-2. Check that no resource runs on both sides:
+2. [reads] Check that no resource runs on both sides:
    @show-status
 3. If a node came back with its old state, restart the cluster there (CMAN stops such a node itself):
    @restart-cluster on='that node'
-4. Add a second knet link over other hardware, and a quorum device or a third node in the place of `two_node`. In a
-   two-node cluster give the fence devices a random delay (`pcmk_delay_max`), so that the nodes do not fence each other.
-   With unfencing, a change of a fence device restarts the services.
+4. [interrupts] Add a second knet link over other hardware, and a quorum device or a third node in the place of
+   `two_node`. In a two-node cluster give the fence devices a random delay (`pcmk_delay_max`), so that the nodes do not
+   fence each other. With unfencing, a change of a fence device restarts the services.
 """
 
 from __future__ import annotations

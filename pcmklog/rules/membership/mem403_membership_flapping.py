@@ -9,12 +9,12 @@ Services are recovered late or not at all: while the membership changes, nodes c
 fencing is decided on outdated information.
 
 ## What to do
-1. Look for what breaks the membership each time: token timeouts (MEM401), a link that flaps (MEM404), a node that is
-   paused (MEM405):
+1. [reads] Look for what breaks the membership each time: token timeouts (MEM401), a link that flaps (MEM404), a node
+   that is paused (MEM405):
    @show-links
-2. Compare the totem settings; `token`, `consensus` and encryption must be equal:
+2. [reads] Compare the totem settings; `token`, `consensus` and encryption must be equal:
    @show-totem-settings
-3. Give each cluster in the same network its own multicast address, port and `cluster_name`.
+3. [interrupts] Give each cluster in the same network its own multicast address, port and `cluster_name`.
    Stop the whole cluster for that. The keys of fence_scsi depend on the name.
 """
 

@@ -13,14 +13,16 @@ With a single link the node drops out of the cluster as soon as the token times 
 continues, but the next failure may separate the nodes.
 
 ## What to do
-1. Restore the link: its interface, cable or switch port, or the firewall rule for its UDP port. See which are down:
+1. [changes] Restore the link: its interface, cable or switch port, or the firewall rule for its UDP port. See which are
+   down:
    @show-links on=each
-2. Look at the interface that has the address of that link, at its cable, switch port and bond:
+2. [reads] Look at the interface that has the address of that link, at its cable, switch port and bond:
    @show-interface-counters
    @show-interface
-3. If the MTU is the problem, set the same one on all nodes and switches, and test it (1472 for an MTU of 1500):
+3. [changes] If the MTU is the problem, set the same one on all nodes and switches, and test it (1472 for an MTU of
+   1500):
    @test-mtu
-4. Check firewall rules for its UDP port, and what was changed in the network at that time.
+4. [reads] Check firewall rules for its UDP port, and what was changed in the network at that time.
 5. Never take the interface down with `ifdown` while Corosync runs. Put a ring marked FAULTY back in service:
    @reenable-ring
 """

@@ -10,14 +10,14 @@ not be the one with the fault. If it gets worse, the token times out or the node
 cluster.
 
 ## What to do
-1. Look for packet loss: errors and drops of the switch ports, and of the interfaces:
+1. [reads] Look for packet loss: errors and drops of the switch ports, and of the interfaces:
    @show-interface-counters on=each
    @show-udp-counters on=each
-2. Test the MTU between the nodes (1472 for an MTU of 1500):
+2. [reads] Test the MTU between the nodes (1472 for an MTU of 1500):
    @test-mtu
-3. With multicast, check IGMP snooping on the switch, or change to `transport: knet` or `udpu`.
+3. [interrupts] With multicast, check IGMP snooping on the switch, or change to `transport: knet` or `udpu`.
    Stop the whole cluster for that change.
-4. If one node is much slower than the others, find out what loads it, and lower `totem.window_size`.
+4. [changes] If one node is much slower than the others, find out what loads it, and lower `totem.window_size`.
 """
 
 from __future__ import annotations

@@ -12,13 +12,13 @@ Services that ran there are down until the node has been fenced and another node
 the other nodes wait, or risk running them twice.
 
 ## What to do
-1. Check whether <node> was fenced:
+1. [reads] Check whether <node> was fenced:
    @show-fencing-history
-2. Find out why <node> was lost: read the minute before in its log (reset, power failure, crash of Corosync, memory,
-   network card):
+2. [reads] Find out why <node> was lost: read the minute before in its log (reset, power failure, crash of Corosync,
+   memory, network card):
    @read-log
    @list-boots
-3. If it was running all the time, check the network between the nodes (MEM404) and look for pauses of a virtual
+3. [reads] If it was running all the time, check the network between the nodes (MEM404) and look for pauses of a virtual
    machine (MEM405).
 4. When the cause is known, start the cluster on <node> again:
    @start-pacemaker

@@ -10,15 +10,15 @@ Also a Corosync with udpu that took a loopback address, although its peers have 
 Without quorum no resource starts; nodes that have quorum alone start the same resources twice.
 
 ## What to do
-1. Let UDP 5405 pass between the nodes, and give them the same configuration.
+1. [changes] Let UDP 5405 pass between the nodes, and give them the same configuration.
    Compare addresses, transport, port, `cluster_name`, encryption, and the authkey:
    @hash-files files='/etc/corosync/corosync.conf /etc/corosync/authkey' on=each
-2. Check that the address of `ring0_addr` or `bindnetaddr` belongs to the host and is not a loopback address:
+2. [reads] Check that the address of `ring0_addr` or `bindnetaddr` belongs to the host and is not a loopback address:
    @show-addresses
-3. Open UDP 5405 (before 3.0: 5404 and 5405) in the firewall of all nodes.
+3. [changes] Open UDP 5405 (before 3.0: 5404 and 5405) in the firewall of all nodes.
 4. With firewalld:
    @open-firewall
-5. With multicast, test it between the nodes:
+5. [reads] With multicast, test it between the nodes:
    @test-multicast on='all nodes at the same time'
 """
 
@@ -39,12 +39,12 @@ from pcmklog.state.virtual_time import get_real_time, pair_with_times
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, duration, listing
 
-BLOCKED = """1. Open UDP 5405 (before Corosync 3: 5404 and 5405) in the firewall of all nodes.
+BLOCKED = """1. [changes] Open UDP 5405 (before Corosync 3: 5404 and 5405) in the firewall of all nodes.
 2. With firewalld:
    @open-firewall
-3. Check that the address of `ring0_addr` or `bindnetaddr` belongs to the host and is not a loopback address:
+3. [reads] Check that the address of `ring0_addr` or `bindnetaddr` belongs to the host and is not a loopback address:
    @show-addresses
-4. With multicast, test it between the nodes:
+4. [reads] With multicast, test it between the nodes:
    @test-multicast on='all nodes at the same time'"""
 LEAST = 15.0  # seconds both ran
 ROUNDS = 4  # times that a node gathers members without a membership

@@ -10,15 +10,15 @@ Operations and fencing that need this node time out: it is a member, but misses 
 configuration.
 
 ## What to do
-1. Look for a Corosync that is slow: pauses (MEM405), retransmissions (MEM406), a membership that changes all the time
-   (MEM403):
+1. [reads] Look for a Corosync that is slow: pauses (MEM405), retransmissions (MEM406), a membership that changes all
+   the time (MEM403):
    @show-links
    @show-load
-2. Check the free space for the daemons' message buffers:
+2. [reads] Check the free space for the daemons' message buffers:
    @show-free-space-of files=/dev/shm
 3. If the connection is gone (`Bad handle`, `Bad file descriptor`), restart Pacemaker:
    @restart-pacemaker
-4. If a client is disconnected repeatedly, find out what blocks that daemon. Pacemaker 1.1.17 to 3.0.1 can
+4. [changes] If a client is disconnected repeatedly, find out what blocks that daemon. Pacemaker 1.1.17 to 3.0.1 can
    buffer more with the property `cluster-ipc-limit`; later releases ignore it.
 """
 

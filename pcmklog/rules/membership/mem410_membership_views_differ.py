@@ -7,10 +7,10 @@ One membership (the same ring id at the same time) with different lists of membe
 The nodes may decide differently which node is fenced and where resources run.
 
 ## What to do
-1. Save the flight recorder before anything is restarted:
+1. [reads] Save the flight recorder before anything is restarted:
    @save-blackbox
-2. Look for node ids that two nodes share (CFG703), for two clusters with one address and port, and for different
-   releases of Corosync (VER307).
+2. [reads] Look for node ids that two nodes share (CFG703), for two clusters with one address and port, and for
+   different releases of Corosync (VER307).
 3. Update Corosync, and stop the whole cluster:
    @stop-all-nodes
    When it is stopped everywhere, start it again:

@@ -9,13 +9,13 @@ reported.
 Resources may be started twice, and one node may fence the other, because two schedulers decide independently.
 
 ## What to do
-1. See which node each one takes for the DC, and whether a resource runs twice:
+1. [reads] See which node each one takes for the DC, and whether a resource runs twice:
    @show-status on=each
 2. Stop Pacemaker:
    @stop-pacemaker on='the node that should not be DC'
-3. Find out why the two nodes do not hold one election: Pacemaker releases or stacks that do not understand each
+3. [reads] Find out why the two nodes do not hold one election: Pacemaker releases or stacks that do not understand each
    other (VER302, VER304, VER305), a shared node name or id (CFG703, CFG713), a firewall.
-4. Bring both nodes to the same release and configuration, and start Pacemaker again.
+4. [interrupts] Bring both nodes to the same release and configuration, and start Pacemaker again.
 """
 
 from __future__ import annotations

@@ -10,11 +10,11 @@ The cluster does not learn what happens on that node: changes of the configurati
 fencing requests are lost.
 
 ## What to do
-1. Compare releases and stacks of the two nodes (VER302, VER304, VER305), and look for a node that was renamed
+1. [reads] Compare releases and stacks of the two nodes (VER302, VER304, VER305), and look for a node that was renamed
    (CFG711):
    @show-pacemaker-release
    @show-corosync-release
-2. Bring all nodes to one release and one way of starting Pacemaker.
+2. [interrupts] Bring all nodes to one release and one way of starting Pacemaker.
 3. Restart Pacemaker:
    @restart-pacemaker on='the node whose messages are discarded, then on the one that discards them'
 """

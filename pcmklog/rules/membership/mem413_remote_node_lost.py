@@ -10,11 +10,11 @@ Services that ran on the node are recovered on another node once it has been fen
 down.
 
 ## What to do
-1. Check whether <node> was running at that time, and why it went down:
+1. [reads] Check whether <node> was running at that time, and why it went down:
    @list-boots
-2. Check the service on <node>:
+2. [reads] Check the service on <node>:
    @show-service unit=pacemaker_remote
-3. Check the network and the firewall between the cluster nodes and <node> (TCP port 3121).
+3. [reads] Check the network and the firewall between the cluster nodes and <node> (TCP port 3121).
 4. When <node> is up again, clean up its connection:
    @clean-up
 """
@@ -31,8 +31,8 @@ from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, listing
 
 EPISODE = 60.0  # seconds in which several members report one loss
-GUEST = """1. Read the log of the container or virtual machine <node>, and that of its host, for that time.
-2. Check that the cluster has started it again:
+GUEST = """1. [reads] Read the log of the container or virtual machine <node>, and that of its host, for that time.
+2. [reads] Check that the cluster has started it again:
    @show-status"""
 FOREVER = float("inf")
 LOST = Query(

@@ -16,7 +16,7 @@ The cluster runs no resources there, so after another failure there may be no no
 the cluster does not react to failures at all.
 
 ## What to do
-1. Check whether somebody stopped the cluster or set standby or maintenance mode on purpose.
+1. [reads] Check whether somebody stopped the cluster or set standby or maintenance mode on purpose.
 2. Let a node in standby run resources again:
    @end-standby
 3. End the maintenance mode of the node:
@@ -52,7 +52,8 @@ WORDS = {
 }
 GONE = ("offline", "pending")
 START = "1. Start the cluster on <node>, unless it is to stay out:\n   @start-cluster"
-END_MAINTENANCE = """1. If the work is finished, end the maintenance mode; the cluster then checks all services, and
+END_MAINTENANCE = """\
+1. [interrupts] If the work is finished, end the maintenance mode; the cluster then checks all services, and
    restarts those that are down:
    @set-property property=maintenance-mode value=false"""
 ENABLE = "\n2. If <node> is to rejoin by itself after a boot, enable the cluster there:\n   @enable-cluster"

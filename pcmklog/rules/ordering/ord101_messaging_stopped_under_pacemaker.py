@@ -11,9 +11,9 @@ The node leaves the cluster at once: Pacemaker's daemons exit, and the resources
 other nodes fence it, or start the same resources a second time if fencing is not available.
 
 ## What to do
-1. Check which services run, and where:
+1. [reads] Check which services run, and where:
    @show-status
-2. Find out who stopped or killed Corosync: an operator, a script, the OOM killer or a crash:
+2. [reads] Find out who stopped or killed Corosync: an operator, a script, the OOM killer or a crash:
    @read-log
 3. Start the cluster again:
    @start-cluster

@@ -15,8 +15,8 @@ soon as Pacemaker does.
 ## What to do
 1. On <node>, stop Pacemaker first, wait until it has exited, then stop Corosync or CMAN:
    @stop-cluster
-2. Correct the script or runbook that stops Corosync first.
-3. Do not force the shutdown with `kill` or `--force`: the node would be fenced.
+2. [changes] Correct the script or runbook that stops Corosync first.
+3. [reads] Do not force the shutdown with `kill` or `--force`: the node would be fenced.
 """
 
 from __future__ import annotations

@@ -11,7 +11,7 @@ The node runs no resources. Pacemaker gives up after its last try and does not s
 later.
 
 ## What to do
-1. Check whether Corosync or CMAN is running on <node>, and if not, why:
+1. [reads] Check whether Corosync or CMAN is running on <node>, and if not, why:
    @show-cluster-services
    @read-cluster-log
 2. Start Corosync first, then Pacemaker:

@@ -14,9 +14,10 @@ The node is a member and has a vote, but it runs no resources. The other nodes w
    @start-pacemaker
 2. Enable Pacemaker on <node>, so that it starts at each boot:
    @enable-service unit=pacemaker
-3. If it was enabled and did not run, check for a failed dependency; Pacemaker itself logs nothing about that:
+3. [reads] If it was enabled and did not run, check for a failed dependency; Pacemaker itself logs nothing about that:
    @show-service unit=pacemaker
-4. After a change of the plugin from `ver: 0` to `ver: 1`, Pacemaker is a separate service and must be enabled.
+4. [changes] After a change of the plugin from `ver: 0` to `ver: 1`, Pacemaker is a separate service and must be
+   enabled.
 """
 
 from __future__ import annotations

@@ -11,12 +11,12 @@ A controller that starts before the CIB manager, the fencer or the executor cann
 the node then runs no resources. A different order points to a patched or mixed installation.
 
 ## What to do
-1. Check that all Pacemaker packages on <node> are of one build:
+1. [reads] Check that all Pacemaker packages on <node> are of one build:
    @list-packages
    @verify-packages
 2. Restart Pacemaker:
    @restart-pacemaker
-3. If the order is wrong again, reinstall the packages.
+3. [changes] If the order is wrong again, reinstall the packages.
 """
 
 from __future__ import annotations

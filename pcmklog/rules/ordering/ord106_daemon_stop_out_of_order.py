@@ -11,8 +11,9 @@ The controller stops the resources first and needs the other daemons for that. I
 keep running, the shutdown hangs, or the node is fenced.
 
 ## What to do
-1. Correct the script, monitoring or runbook that signals single daemons on <node>: only pacemakerd may stop them.
-2. Check whether resources or daemons are still running there before you start the cluster again:
+1. [changes] Correct the script, monitoring or runbook that signals single daemons on <node>: only pacemakerd may stop
+   them.
+2. [reads] Check whether resources or daemons are still running there before you start the cluster again:
    @list-daemons
    @show-status on=other
 3. Always stop Pacemaker as a whole:

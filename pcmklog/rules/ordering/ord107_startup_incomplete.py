@@ -16,16 +16,16 @@ The node runs no resources although it looks started, and `systemctl` may show i
 the other nodes.
 
 ## What to do
-1. Read the last errors on <node>: a daemon waits for the CIB manager, the executor, a DC, quorum or memory:
+1. [reads] Read the last errors on <node>: a daemon waits for the CIB manager, the executor, a DC, quorum or memory:
    @read-cluster-errors
 2. Remove the cause, stop Pacemaker and make sure that none of its daemons is left:
    @stop-pacemaker
    @list-daemons
 3. Start it again:
    @start-pacemaker
-4. After `found uncontrolled lockspace` the node needs a reboot. If CMAN timed out waiting for quorum, start all nodes
-   together and raise CMAN_QUORUM_TIMEOUT.
-5. If Pacemaker waits for sbd, set SBD_SYNC_RESOURCE_STARTUP to the same value for both.
+4. [interrupts] After `found uncontrolled lockspace` the node needs a reboot. If CMAN timed out waiting for quorum,
+   start all nodes together and raise CMAN_QUORUM_TIMEOUT.
+5. [changes] If Pacemaker waits for sbd, set SBD_SYNC_RESOURCE_STARTUP to the same value for both.
 """
 
 from __future__ import annotations
@@ -103,9 +103,9 @@ where kind in ('child.forked', 'daemon.start_failed', 'messaging.connect_failed'
 _around = index_by_time(AROUND)
 
 
-UNIT = """1. Read what the daemon itself said:
+UNIT = """1. [reads] Read what the daemon itself said:
    @read-service-log
-2. If it said nothing, check its configuration:
+2. [reads] If it said nothing, check its configuration:
    @check-corosync-conf
 3. Remove the cause, then start the node again:
    @reset-failed-services

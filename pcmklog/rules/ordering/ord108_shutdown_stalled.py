@@ -13,14 +13,16 @@ The resources of the node are unavailable until the shutdown is complete: no oth
 killed now, it must be fenced first.
 
 ## What to do
-1. See which resource or daemon does not stop on <node>:
+1. [reads] See which resource or daemon does not stop on <node>:
    @show-status
    @list-daemons
 2. If a resource does not stop, stop its application by hand, make sure that it is down, and clean up the failure; the
    shutdown then continues:
    @clean-up
-3. Give the stop operation a sufficient timeout, and configure fencing: it recovers from failed stops automatically.
-4. The plugin with `ver: 0` does not kill a controller that hangs: change to `ver: 1`, CMAN or a current Corosync.
+3. [changes] Give the stop operation a sufficient timeout, and configure fencing: it recovers from failed stops
+   automatically.
+4. [interrupts] The plugin with `ver: 0` does not kill a controller that hangs: change to `ver: 1`, CMAN or a current
+   Corosync.
 """
 
 from __future__ import annotations

@@ -13,17 +13,18 @@ All services of the node were cut off: file systems and databases have to recove
 only after fencing.
 
 ## What to do
-1. Find out what reset <node> or cut its power: fencing, a watchdog, an operator, the hypervisor or a kernel crash:
+1. [reads] Find out what reset <node> or cut its power: fencing, a watchdog, an operator, the hypervisor or a kernel
+   crash:
    @list-boots
    @show-fencing-history
-2. Read the end of the previous boot on <node>, if its journal is persistent:
+2. [reads] Read the end of the previous boot on <node>, if its journal is persistent:
    @read-log
-3. Look for the reason outside the system: in the event log of the BMC of <node> or, for a virtual machine, in the
-   hypervisor's log for that time. A power loss, reset or hardware fault is recorded only there:
+3. [changes] Look for the reason outside the system: in the event log of the BMC of <node> or, for a virtual machine, in
+   the hypervisor's log for that time. A power loss, reset or hardware fault is recorded only there:
    @show-bmc-events
    If that has nothing before a fencing, the node or its Corosync hung: look in your monitoring for load, swapping or
    stalled storage at that time.
-4. Check file systems and DRBD before the node runs resources again.
+4. [reads] Check file systems and DRBD before the node runs resources again.
 5. Start the cluster:
    @start-cluster
 """
@@ -39,7 +40,7 @@ from pcmklog.store import Store
 
 ORPHANED = """1. Start Pacemaker again; since 1.1.9 it adopts the daemons that still run, before that stop them first:
    @start-pacemaker
-2. Find out what killed pacemakerd: the OOM killer, a script or an operator with `kill -9`:
+2. [reads] Find out what killed pacemakerd: the OOM killer, a script or an operator with `kill -9`:
    @search-kernel-log pattern='oom|killed process'"""
 MOST_AROUND = 200  # ends whose surroundings are looked up
 # For each end the last lines of each daemon before it and the first ones behind it, and what the peers said.

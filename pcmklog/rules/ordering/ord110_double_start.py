@@ -11,10 +11,10 @@ Services are not affected: the second instance is refused and the first continue
 places, such as an init script and systemd. Corosync before 2.4.4 could crash when a second one was started.
 
 ## What to do
-1. Find out what starts it twice on <node>:
+1. [reads] Find out what starts it twice on <node>:
    @list-starters
-2. Disable one of the two. With CMAN only `service cman start` may start Corosync.
-3. With the plugin, set `ver: 1` on all nodes if pacemakerd is to start the daemons; with `ver: 0` disable the
+2. [changes] Disable one of the two. With CMAN only `service cman start` may start Corosync.
+3. [changes] With the plugin, set `ver: 1` on all nodes if pacemakerd is to start the daemons; with `ver: 0` disable the
    pacemaker init script.
 """
 

@@ -12,9 +12,9 @@ to be restarted.
 ## What to do
 1. Start the cluster on <node> again once the shutdown is complete:
    @start-cluster
-2. Let the script that restarts it wait for `Shutdown complete`; a restart by systemd does.
-3. If shutdowns are slow, find the resource that takes the time (ORD108).
-4. Old init scripts of cman returned before Corosync had ended: update cman to 3.0.12 or later.
+2. [changes] Let the script that restarts it wait for `Shutdown complete`; a restart by systemd does.
+3. [reads] If shutdowns are slow, find the resource that takes the time (ORD108).
+4. [changes] Old init scripts of cman returned before Corosync had ended: update cman to 3.0.12 or later.
 """
 
 from __future__ import annotations

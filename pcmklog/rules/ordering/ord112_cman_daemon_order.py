@@ -16,7 +16,8 @@ After a shutdown in the wrong order lock spaces may be left in the kernel; then 
    @start-cman-stack
 2. Stop them in the reverse order. Since Pacemaker 1.1.9 its init script stops CMAN as well:
    @stop-cman-stack
-3. If quorum comes late at boot, raise CMAN_QUORUM_TIMEOUT in /etc/sysconfig/cman and start all nodes together.
+3. [changes] If quorum comes late at boot, raise CMAN_QUORUM_TIMEOUT in /etc/sysconfig/cman and start all nodes
+   together.
 """
 
 from __future__ import annotations

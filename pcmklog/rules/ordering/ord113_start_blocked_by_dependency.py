@@ -18,7 +18,7 @@ otherwise the network, sbd or a file system.
    @start-cluster
 2. If sbd found a fencing message, find out why the node was fenced, then clear its slot:
    @clear-sbd-slot
-3. With CMAN, configure the interfaces without NetworkManager, then stop and disable it.
+3. [interrupts] With CMAN, configure the interfaces without NetworkManager, then stop and disable it.
 """
 
 from __future__ import annotations

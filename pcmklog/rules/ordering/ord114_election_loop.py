@@ -12,13 +12,13 @@ Elections after a change of the membership, or after a command has replaced the 
 Without a DC no resource is started, moved or recovered, and no node is fenced.
 
 ## What to do
-1. Look for a member that cannot take part in the election: Pacemaker not started (ORD104), another `ver:` of the
-   plugin (VER302) or another release (VER305, VER306):
+1. [reads] Look for a member that cannot take part in the election: Pacemaker not started (ORD104), another `ver:` of
+   the plugin (VER302) or another release (VER305, VER306):
    @show-status on=node
    @show-quorum
 2. Repair that node, or stop the cluster there; the election then ends:
    @stop-cluster on='that node'
-3. If all nodes run the same release and configuration, check the network and the load: lost votes have the same
+3. [reads] If all nodes run the same release and configuration, check the network and the load: lost votes have the same
    effect.
 """
 

@@ -9,9 +9,9 @@ The services on the file system have stopped by then, and no other node can star
 timeout, the node is fenced.
 
 ## What to do
-1. While <resource> runs, see what uses it beside the cluster's services:
+1. [reads] While <resource> runs, see what uses it beside the cluster's services:
    @list-mount-users
-2. Make that a resource which starts after <resource>, or end it before a stop or a reboot.
+2. [changes] Make that a resource which starts after <resource>, or end it before a stop or a reboot.
 """
 
 from __future__ import annotations

@@ -10,11 +10,11 @@ Without quorum Pacemaker stops the services on this node (by default, `no-quorum
 fences no other node. They are down until enough members are back.
 
 ## What to do
-1. Bring back the missing members; see which they are, and how many votes are needed:
+1. [changes] Bring back the missing members; see which they are, and how many votes are needed:
    @show-quorum
-2. Find out why they are missing: a network partition (MEM402), a lost node (MEM407), a link (MEM404), or too many nodes
-   shut down at once. Bring them back.
-3. If they cannot come back, lower the number of expected votes:
+2. [changes] Find out why they are missing: a network partition (MEM402), a lost node (MEM407), a link (MEM404), or too
+   many nodes shut down at once. Bring them back.
+3. [loses-data: no-quorum] If they cannot come back, lower the number of expected votes:
    @lower-expected-votes
 """
 

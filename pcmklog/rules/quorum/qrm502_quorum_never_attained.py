@@ -12,13 +12,13 @@
 The services stay down: Pacemaker runs, but without quorum it starts no resources and fences no node.
 
 ## What to do
-1. Bring back the missing members; see which they are, and how many votes are needed:
+1. [changes] Bring back the missing members; see which they are, and how many votes are needed:
    @show-quorum
-2. Start the missing nodes. If they are running, find out why they are not members: Pacemaker or Corosync not started
-   (ORD104), no common membership (MEM408), another node id, key or address (CFG701 to CFG706), or too many expected
-   votes (QRM504).
-3. `Waiting for all cluster members` means that all nodes must be seen once (`wait_for_all`, set by `two_node`). If
-   the other node cannot come back, cancel this:
+2. [changes] Start the missing nodes. If they are running, find out why they are not members: Pacemaker or Corosync not
+   started (ORD104), no common membership (MEM408), another node id, key or address (CFG701 to CFG706), or too many
+   expected votes (QRM504).
+3. [loses-data: no-quorum] `Waiting for all cluster members` means that all nodes must be seen once (`wait_for_all`, set
+   by `two_node`). If the other node cannot come back, cancel this:
    @cancel-wait-for-all
 """
 
@@ -62,8 +62,9 @@ order by r.at
 )
 GIVEN_WHY = "If the missing members are still running, the same resources may run on both sides and damage their data."
 BY_HAND = """
-1. Make sure that the missing members are off, or fence them: otherwise both sides may run the same resources.
-2. Find out why they did not join: not started, no common membership, another key or address.
+1. [interrupts] Make sure that the missing members are off, or fence them: otherwise both sides may run the same
+   resources.
+2. [reads] Find out why they did not join: not started, no common membership, another key or address.
 3. Start all nodes together next time:
    @start-all-nodes
 """.strip()

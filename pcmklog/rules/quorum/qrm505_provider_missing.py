@@ -12,7 +12,7 @@ The node runs no resources: Pacemaker's controller gets no quorum information, a
    `provider: corosync_votequorum`
    Restart Corosync and Pacemaker on <node>:
    @restart-cluster
-2. `Couldn't load quorum provider` means a misspelt name or a missing package. Corosync 1.x needs the plugin
+2. [changes] `Couldn't load quorum provider` means a misspelt name or a missing package. Corosync 1.x needs the plugin
    (`service { name: pacemaker }`) or CMAN instead.
 """
 

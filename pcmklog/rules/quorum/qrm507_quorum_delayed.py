@@ -8,10 +8,10 @@ No service starts before that. This is normal with `wait_for_all`, which `two_no
 all others once.
 
 ## What to do
-1. If the other nodes were started later on purpose, nothing has to be done.
+1. [reads] If the other nodes were started later on purpose, nothing has to be done.
 2. Otherwise start all nodes together, and enable the cluster at boot:
    @start-all-nodes
-3. To start with one node alone, cancel the waiting:
+3. [loses-data: no-quorum] To start with one node alone, cancel the waiting:
    @cancel-wait-for-all
 """
 

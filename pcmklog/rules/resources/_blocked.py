@@ -52,7 +52,7 @@ order by ts desc, id limit 1
 )
 SHOW_STATUS = "See the state of the cluster:\n   @show-status"
 SEE_REASONS = "See all reasons, and who set them:\n   "
-ENDED = """1. It runs again. To keep this from recurring, see what the reasons were and how they came about:
+ENDED = """1. [reads] It runs again. To keep this from recurring, see what the reasons were and how they came about:
    @explain-past-placement"""
 
 

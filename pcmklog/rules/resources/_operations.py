@@ -66,50 +66,52 @@ OTHER_ROLES = {
     "ok": "it was running unpromoted, but the cluster expected another role",
 }
 """Results of a monitor that are a failure only because another was expected."""
-MISSING = """1. Install on <node> what is missing: the agent, or the program that it calls:
+MISSING = """1. [changes] Install on <node> what is missing: the agent, or the program that it calls:
    @list-agents
-2. If the service is never to run there, add a location constraint with `resource-discovery=never`.
+2. [changes] If the service is never to run there, add a location constraint with `resource-discovery=never`.
 3. Clean up the failure:
    @clean-up"""
-WRONG = """1. Correct the parameters of <resource> that its agent refused. See them, and which agent it has:
+WRONG = """1. [changes] Correct the parameters of <resource> that its agent refused. See them, and which agent it has:
    @show-resource
    The metadata of the agent describe them:
    @show-agent
 2. Clean up the failure:
    @clean-up"""
-PROMOTING = """1. Read the log of the service itself on <node> for that time: its data may not be fit for this role.
-2. Do not change a role by hand: two promoted copies can destroy data. See which node is promoted now:
+PROMOTING = """\
+1. [reads] Read the log of the service itself on <node> for that time: its data may not be fit for this role.
+2. [reads] Do not change a role by hand: two promoted copies can destroy data. See which node is promoted now:
    @show-attributes
 3. Clean up the failure, so that the cluster tries again:
    @clean-up-on-node"""
-MOVING = """1. Read what the agent said, if anything. A virtual machine moves only if <node> can log in to the other:
+MOVING = """\
+1. [reads] Read what the agent said, if anything. A virtual machine moves only if <node> can log in to the other:
    @test-libvirt
-2. Check that both nodes reach the same storage and networks, and that their CPUs are compatible.
+2. [reads] Check that both nodes reach the same storage and networks, and that their CPUs are compatible.
 3. Clean up the failure:
    @clean-up"""
-BUSY = """1. Find out what keeps <resource> busy (`mount` shows the mount points):
+BUSY = """1. [reads] Find out what keeps <resource> busy (`mount` shows the mount points):
    @list-mount-users
 2. End those processes. If it is still not stopped, run the stop by hand and read the agent's output:
    @force-stop
 3. Once it is really stopped, clean up the failure:
    @clean-up-on-node
-4. Make sure that fencing works: only fencing recovers from a failed stop automatically."""
-WAITED = """1. Correct what the agent of <resource> complained about before its time was up, on <node>.
-2. If the service was only slow, raise the timeout of its start.
+4. [reads] Make sure that fencing works: only fencing recovers from a failed stop automatically."""
+WAITED = """1. [changes] Correct what the agent of <resource> complained about before its time was up, on <node>.
+2. [changes] If the service was only slow, raise the timeout of its start.
 3. Clean up the failure:
    @clean-up-on-node"""
 ONLY_COMPLAINT = "These logs have only the agent's message: the result, and what became of the service, are not known."
 ONLY_OUTPUT = "Agents also write to stderr in operations that succeed. The result of this one is not in these logs."
 PROBED = "The cluster does not know whether the resource runs on this node, and by default stops it there to be sure."
-COMPLAINED = """1. See whether an operation of <resource> failed, and which:
+COMPLAINED = """1. [reads] See whether an operation of <resource> failed, and which:
    @show-status
-2. Read what the agent and the service logged at that time:
+2. [reads] Read what the agent and the service logged at that time:
    @read-log"""
 # `crm_resource --force-start` runs no fence agent.
-DEVICE = """1. Look up the parameters of the device, and run its agent by hand with them:
+DEVICE = """1. [reads] Look up the parameters of the device, and run its agent by hand with them:
    @show-fence-devices on=node
    @query-fence-agent
-2. Correct what it complains about: address, user, password or role, plug, firewall, expired certificate.
+2. [changes] Correct what it complains about: address, user, password or role, plug, firewall, expired certificate.
 3. Clean up the failure:
    @clean-up"""
 

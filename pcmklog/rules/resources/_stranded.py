@@ -18,11 +18,13 @@ STEPS = {
     "no corosync": "Start the cluster on <spare>:\n   @start-cluster node=<spare>",
     "no pacemaker": "Start Pacemaker on <spare>:\n   @start-pacemaker node=<spare>",
     "pacemaker stopped": "Start Pacemaker on <spare>:\n   @start-pacemaker node=<spare>",
-    "unknown": "Ask the cluster why <resource> does not run on <spare>:\n   @explain-resource",
+    "unknown": "[reads] Ask the cluster why <resource> does not run on <spare>:\n   @explain-resource",
     "shutdown": "Start the cluster on <node> again:\n   @start-cluster",
     "standby": "Let <node> run resources again:\n   @end-standby",
 }
-ENDED = "1. It runs again. Before the next shutdown of a node, check that another one is online:\n   @show-status"
+ENDED = (
+    "1. [reads] It runs again. Before the next shutdown of a node, check that another one is online:\n   @show-status"
+)
 
 
 def report_stranding(stranding: Stranding) -> Finding:

@@ -9,14 +9,14 @@ After a failed stop it is not known whether the resource is still active, so the
 With fencing the node is fenced; without it the resource stays blocked, and a shutdown of that node hangs.
 
 ## What to do
-1. Read what the agent and the service logged during the stop:
+1. [reads] Read what the agent and the service logged during the stop:
    @read-log
-2. If the service only needs longer, raise the timeout of its stop operation.
+2. [changes] If the service only needs longer, raise the timeout of its stop operation.
 3. If it still runs there, run the stop by hand and read the agent's output:
    @force-stop
 4. Once it is really stopped, clean up the failure:
    @clean-up-on-node
-5. Make sure that fencing works: only fencing recovers from a failed stop automatically.
+5. [reads] Make sure that fencing works: only fencing recovers from a failed stop automatically.
 """
 
 from __future__ import annotations

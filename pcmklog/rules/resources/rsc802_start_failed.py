@@ -9,12 +9,12 @@ The service is down, or runs on another node. With the default `start-failure-is
 to keep the resource off that node until the failure is cleaned up.
 
 ## What to do
-1. Read what the agent and the service logged during the start:
+1. [reads] Read what the agent and the service logged during the start:
    @read-log
-2. For `not installed` or `not configured`, compare packages, files and parameters with a node where it starts.
+2. [reads] For `not installed` or `not configured`, compare packages, files and parameters with a node where it starts.
 3. When the cause is removed, clean up the failure, so that the node may run it again:
    @clean-up-on-node
-4. If the logs do not show the cause, start it by hand for a test. Disable it first:
+4. [loses-data: failed-start] If the logs do not show the cause, start it by hand for a test. Disable it first:
    @disable-resource
    Then read the agent's output:
    @force-start

@@ -8,9 +8,9 @@ The agent was killed in the middle of its work, and the cluster recovers the res
 been slow. If several resources time out at once, the cause is the machine: load, storage or name resolution.
 
 ## What to do
-1. Check load, storage and name resolution of <node> at that time.
-2. Compare the timeout with the usual run time of the operation (`exec-time` in pacemaker.log).
-3. If the service is only slow, raise the timeout of that operation to several times its usual run time.
+1. [reads] Check load, storage and name resolution of <node> at that time.
+2. [reads] Compare the timeout with the usual run time of the operation (`exec-time` in pacemaker.log).
+3. [changes] If the service is only slow, raise the timeout of that operation to several times its usual run time.
 4. Clean up the failure:
    @clean-up-on-node
 """

@@ -10,10 +10,10 @@ The node is up but must not run these resources until somebody cleans up the fai
 nodes too, the service is down.
 
 ## What to do
-1. Fix the failure itself; see the findings on this resource.
+1. [changes] Fix the failure itself; see the findings on this resource.
 2. Clean up the failures, so that the node may run it again:
    @clean-up-on-node
-3. Set the resource's `failure-timeout` if failures are to expire by themselves.
+3. [changes] Set the resource's `failure-timeout` if failures are to expire by themselves.
 """
 
 from __future__ import annotations

@@ -15,11 +15,12 @@ For a file system or a database this can destroy data; an address answers from t
 copies and starts one (`multiple-active=stop_start`), so the service is interrupted as well.
 
 ## What to do
-1. Check the data first: file system, replication state, duplicate addresses.
-2. See where the resource is active now:
+1. [reads] Check the data first: file system, replication state, duplicate addresses.
+2. [reads] See where the resource is active now:
    @locate-resource
-3. Find out why it was started while the other node still ran it: usually a node that was assumed dead and not fenced.
-4. Configure fencing and test it.
+3. [reads] Find out why it was started while the other node still ran it: usually a node that was assumed dead and not
+   fenced.
+4. [changes] Configure fencing and test it.
 """
 
 from __future__ import annotations

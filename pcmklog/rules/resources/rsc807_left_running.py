@@ -9,10 +9,10 @@ Nothing monitors these resources any more, and another node may start them a sec
 maintenance mode, or with `is-managed=false`, they are left running on purpose; then this is only information.
 
 ## What to do
-1. Check whether the resources were to keep running, in maintenance mode or unmanaged; if so, leave them alone:
+1. [reads] Check whether the resources were to keep running, in maintenance mode or unmanaged; if so, leave them alone:
    @show-status
-2. Otherwise see what is still running on <node>, and stop it by hand before anything else is started.
-3. Find out why the shutdown did not stop them: a failed stop, `shutdown-escalation`, or no DC to run the stops.
+2. [interrupts] Otherwise see what is still running on <node>, and stop it by hand before anything else is started.
+3. [reads] Find out why the shutdown did not stop them: a failed stop, `shutdown-escalation`, or no DC to run the stops.
 """
 
 from __future__ import annotations

@@ -21,10 +21,10 @@ A resource that has just lost its last node by a failed operation is RSC801 to R
 The service is down, and the cluster does not start it by itself.
 
 ## What to do
-1. Ask the cluster why the resource is not running:
+1. [reads] Ask the cluster why the resource is not running:
    @explain-resource
-2. Usual reasons are lost quorum, no usable fencing device, a constraint that allows no node, or a fail count that
-   reached migration-threshold. Look for them:
+2. [reads] Usual reasons are lost quorum, no usable fencing device, a constraint that allows no node, or a fail count
+   that reached migration-threshold. Look for them:
    @show-status
 3. Once the cause of failures is removed, clean them up:
    @clean-up

@@ -9,10 +9,10 @@ Services that depend on the ticket are stopped, demoted or fenced (`loss-policy`
 until a site has the ticket again.
 
 ## What to do
-1. Check which site has the ticket now:
+1. [reads] Check which site has the ticket now:
    @show-tickets
-2. Check the connection from this site to the other sites and the arbitrator (UDP port 9929).
-3. When the sites are connected again, grant the ticket if no site got it automatically:
+2. [reads] Check the connection from this site to the other sites and the arbitrator (UDP port 9929).
+3. [loses-data: lost-ticket] When the sites are connected again, grant the ticket if no site got it automatically:
    @grant-ticket
 """
 

@@ -12,17 +12,17 @@ Without quorum the resource cannot be written on that node: writes wait or fail 
 become read-only, and services on it hang or stop. Without its local disk a node depends on the copy of another node.
 
 ## What to do
-1. See which connections and disks are missing:
+1. [reads] See which connections and disks are missing:
    @show-drbd
 2. After lost quorum, restore the replication network or start the missing nodes. DRBD connects again by itself,
    unless it is `StandAlone`: look for a split brain in the kernel log (RSC809); if there is none, connect it:
    @connect-drbd
-3. After an I/O error, look for errors of the disk:
+3. [reads] After an I/O error, look for errors of the disk:
    @search-kernel-log pattern='i/o error|ata|nvme|scsi'
 4. When the disk works again, attach it:
    @attach-drbd
-5. A new, empty disk needs its metadata first. If that is external, DRBD does not notice the swap; after attaching the
-   disk, have it filled from the peer:
+5. [loses-data: drbd-disk] A new, empty disk needs its metadata first. If that is external, DRBD does not notice the
+   swap; after attaching the disk, have it filled from the peer:
    @invalidate-drbd
 """
 

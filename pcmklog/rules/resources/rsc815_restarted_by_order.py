@@ -10,9 +10,9 @@ It is an error if no instance of the clone was left running.
 Work on one node, such as a reboot, interrupts a service on another node.
 
 ## What to do
-1. If the resource is a clone whose instances need only the other clone's instance on their own node, set the meta
-   attribute `interleave=true` on the clone. Otherwise give the order the kind Optional, if the resource can do without
-   the other one for a while.
+1. [changes] If the resource is a clone whose instances need only the other clone's instance on their own node, set the
+   meta attribute `interleave=true` on the clone. Otherwise give the order the kind Optional, if the resource can do
+   without the other one for a while.
 """
 
 from __future__ import annotations
@@ -32,7 +32,7 @@ EVENTS = {
     "other-instance": "an instance of {first} started on another node",
     "moved": "{first} was moved",
 }
-INTERLEAVE = "1. Set interleave=true, so that each instance depends only on the instance on its own node:"
+INTERLEAVE = "1. [changes] Set interleave=true, so that each instance depends only on the instance on its own node:"
 
 
 @rule("RSC815", "restarted-by-order", "warning")

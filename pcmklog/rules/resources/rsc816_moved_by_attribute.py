@@ -11,8 +11,8 @@ The service was interrupted, although no operation failed. While the attribute k
 to take the service back.
 
 ## What to do
-1. Mend on that node what the attribute measures: the path to the ping targets, the link, or the disk, memory or load.
-   Do not set the attribute by hand. See the state of the cluster:
+1. [changes] Mend on that node what the attribute measures: the path to the ping targets, the link, or the disk, memory
+   or load. Do not set the attribute by hand. See the state of the cluster:
    @show-status
 """
 

@@ -18,7 +18,7 @@ output shows it at the end.
 If the primary fails, the database is down until it can be started again on the same site.
 
 ## What to do
-1. See the state of the replication on the primary, and what the cluster knows of it:
+1. [reads] See the state of the replication on the primary, and what the cluster knows of it:
    @show-hana-replication
    @show-hana-attributes
 """

@@ -11,10 +11,10 @@ apart, are one finding too.
 If a cluster daemon crashes, services or the whole node go down, and the same bug can cause it again.
 
 ## What to do
-1. On <node>, get a backtrace of the core file (install the debug symbols first):
+1. [reads] On <node>, get a backtrace of the core file (install the debug symbols first):
    @show-core-dump
-2. Compare the release with the change log of newer ones, update, and report the bug if it is still there.
-3. If programs crash at random, test the memory of the machine.
+2. [changes] Compare the release with the change log of newer ones, update, and report the bug if it is still there.
+3. [interrupts] If programs crash at random, test the memory of the machine.
 """
 
 from __future__ import annotations

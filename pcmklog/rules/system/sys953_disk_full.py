@@ -10,10 +10,10 @@ Pacemaker cannot save its configuration, resource agents fail, and logs have gap
 daemons cannot communicate with each other.
 
 ## What to do
-1. Free space on <node>; see which file system is full, and whether space or inodes are used up:
+1. [changes] Free space on <node>; see which file system is full, and whether space or inodes are used up:
    @show-free-space
-2. Find the largest files. Typical are core files, debug logs, pe-input files without limit, and old `qb-*` in /dev/shm
-   (delete those only while the cluster is stopped on <node>):
+2. [changes] Find the largest files. Typical are core files, debug logs, pe-input files without limit, and old `qb-*` in
+   /dev/shm (delete those only while the cluster is stopped on <node>):
    @list-large-folders
 3. If Pacemaker had stopped writing the CIB (SYS957), restart it:
    @restart-pacemaker

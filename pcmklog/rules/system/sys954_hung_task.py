@@ -9,11 +9,11 @@ Services on the node may time out and the node may be fenced: storage that does 
 the CIB and sbd, and a stuck CPU pauses Corosync.
 
 ## What to do
-1. Check the storage of <node>: paths, errors of the device, NFS servers:
+1. [reads] Check the storage of <node>: paths, errors of the device, NFS servers:
    @show-paths
    @search-kernel-log pattern='i/o error|timeout|blocked'
-2. On a virtual machine, check its host: overcommitment, snapshots, live migration. If many CPUs were stuck at the same
-   time, the whole machine was paused.
+2. [reads] On a virtual machine, check its host: overcommitment, snapshots, live migration. If many CPUs were stuck at
+   the same time, the whole machine was paused.
 """
 
 from __future__ import annotations
@@ -29,11 +29,12 @@ from pcmklog.store import Store
 from pcmklog.words import clock, listing, times
 
 STUCK = "While a CPU is stuck, Corosync may miss its token, and the node may be fenced."
-STUCK_ADVICE = """1. On a virtual machine, check its host: overcommitment, snapshots, live migration. If many CPUs
+STUCK_ADVICE = """\
+1. [reads] On a virtual machine, check its host: overcommitment, snapshots, live migration. If many CPUs
    were stuck at the same time, the whole machine was paused.
-2. Read the call trace on <node>: it names the function in which the CPU was stuck, and its module:
+2. [reads] Read the call trace on <node>: it names the function in which the CPU was stuck, and its module:
    @read-call-trace
-3. On real hardware, look for hardware errors and a newer kernel or firmware."""
+3. [reads] On real hardware, look for hardware errors and a newer kernel or firmware."""
 EPISODE = 600.0  # seconds; the kernel looks every 120 s
 
 

@@ -13,12 +13,13 @@
 The machine is reset without stopping its resources as soon as the watchdog timeout expires.
 
 ## What to do
-1. Find out which program used the watchdog of <node>; only one of sbd, Corosync and systemd (`RuntimeWatchdogSec`) may:
+1. [reads] Find out which program used the watchdog of <node>; only one of sbd, Corosync and systemd
+   (`RuntimeWatchdogSec`) may:
    @search-log pattern=watchdog
    @list-watchdogs
-2. Find out why it no longer did: killed, hung, no CPU time (SYS954, MEM405), or storage not available (latency
+2. [reads] Find out why it no longer did: killed, hung, no CPU time (SYS954, MEM405), or storage not available (latency
    warnings of sbd).
-3. Make the timeout longer than the longest pause of the machine, backups and live migration included.
+3. [changes] Make the timeout longer than the longest pause of the machine, backups and live migration included.
    With sbd, first raise what must stay longer: the timeout of fencing, and msgwait or `stonith-watchdog-timeout`.
 """
 

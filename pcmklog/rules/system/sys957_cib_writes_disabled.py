@@ -9,13 +9,13 @@ If this node starts first after a power failure, the cluster gets an old configu
 lasts until Pacemaker is restarted on the node.
 
 ## What to do
-1. Remove the cause: the process limit (FRK201), or a full disk (SYS953). Check the free space:
+1. [changes] Remove the cause: the process limit (FRK201), or a full disk (SYS953). Check the free space:
    @show-free-space-of files=/var/lib
 2. Move the services to another node:
    @start-standby
 3. Restart Pacemaker:
    @restart-pacemaker
-4. Check that the file is written again:
+4. [reads] Check that the file is written again:
    @list-cib-files
 5. End standby:
    @end-standby

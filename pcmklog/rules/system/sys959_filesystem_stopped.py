@@ -12,10 +12,11 @@ Services that write to it fail. A cluster resource on it often cannot be stopped
 file system that was withdrawn cannot be used on that node until the node restarts.
 
 ## What to do
-1. On <node>, look for errors of the disk, the path or the SAN in the minute before:
+1. [reads] On <node>, look for errors of the disk, the path or the SAN in the minute before:
    @search-kernel-log pattern='error|offline|reset'
-2. Move the services away from <node>, and plan its reboot.
-3. Check the file system before it is mounted again; after a withdraw of GFS2 the other nodes still have it mounted:
+2. [interrupts] Move the services away from <node>, and plan its reboot.
+3. [loses-data: file-system] Check the file system before it is mounted again; after a withdraw of GFS2 the other nodes
+   still have it mounted:
    @check-file-system
 """
 

@@ -14,11 +14,11 @@ After a panic the node is gone for the cluster: the others wait for the token an
 process are never released, so that file systems, DRBD or DLM may hang until the node restarts.
 
 ## What to do
-1. Read the call trace on <node>: it names the module that failed. After a panic it is only on the console, in the
-   management board's log, or in a dump of kdump:
+1. [reads] Read the call trace on <node>: it names the module that failed. After a panic it is only on the console, in
+   the management board's log, or in a dump of kdump:
    @list-kernel-dumps
-2. Look for a newer kernel or driver that corrects it.
-3. Restart the node at the next opportunity, if the kernel went on.
+2. [reads] Look for a newer kernel or driver that corrects it.
+3. [interrupts] Restart the node at the next opportunity, if the kernel went on.
 """
 
 from __future__ import annotations

@@ -14,13 +14,13 @@ Processes that use the storage wait or fail: monitors time out, file systems and
 the node is then fenced.
 
 ## What to do
-1. Check the paths and the disks of <node>:
+1. [reads] Check the paths and the disks of <node>:
    @show-paths
    @list-disks
    @show-iscsi-sessions
-2. Find the first error, and ask whoever runs the SAN, the switches or the file server what happened then:
+2. [reads] Find the first error, and ask whoever runs the SAN, the switches or the file server what happened then:
    @search-kernel-log pattern='i/o error|offline|path|conn error|not responding'
-3. If only one disk has errors, replace it.
+3. [changes] If only one disk has errors, replace it.
 """
 
 from __future__ import annotations
@@ -49,8 +49,8 @@ TOLD_BY = ("kernel.read_only", "kernel.filesystem_withdrawn", "kernel.filesystem
 HARMLESS = re.compile(
     r"\b(?:dev|device) (?:sr|fd|loop|zram|ram|nbd|drbd)\d|Synchronize Cache|DISCARD|WRITE_(?:ZEROES|SAME)"
 )
-OF_SERVER = """1. Check the file server, and the network between it and <node>.
-2. See which file systems depend on it, and their timeouts:
+OF_SERVER = """1. [reads] Check the file server, and the network between it and <node>.
+2. [reads] See which file systems depend on it, and their timeouts:
    @show-nfs-mounts"""
 SBD = "select distinct fields->>'device' as disk from event where kind like 'sbd.%' and fields->>'device' is not null"
 

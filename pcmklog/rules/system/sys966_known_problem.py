@@ -8,7 +8,8 @@ Beside another fault, the problem is named in the diagnosis of that one.
 The line is known to come with a bug or a wrong setup. One line seldom proves which: the report says how to confirm it.
 
 ## What to do
-1. Run the check that the report names for each known problem. `pcmklog explain` with its name shows its sources.
+1. [reads] Run the check that the report names for each known problem. `pcmklog explain` with its name shows its
+   sources.
 """
 
 from __future__ import annotations

@@ -9,14 +9,14 @@ Pacemaker's daemons may hang or crash without a message, because they are forked
 process. If a fork fails, Corosync aborts, and nothing prevents Corosync from being stopped before Pacemaker.
 
 ## What to do
-1. Plan a maintenance window, and set `ver: 1` in the `service { name: pacemaker }` block on all nodes (Pacemaker
-   1.1.3 or later).
+1. [interrupts] Plan a maintenance window, and set `ver: 1` in the `service { name: pacemaker }` block on all nodes
+   (Pacemaker 1.1.3 or later).
 2. Restart Corosync, then start and enable Pacemaker:
    @restart-plugin-v1 on=each
    @enable-service unit=pacemaker on=each
-3. On RHEL 6 and its derivatives use CMAN with pacemakerd instead. Better is a current Corosync with Pacemaker 2 or
-   later, which have no plugin.
-4. Do not run `ver: 0` and `ver: 1` together for longer than the change takes.
+3. [interrupts] On RHEL 6 and its derivatives use CMAN with pacemakerd instead. Better is a current Corosync with
+   Pacemaker 2 or later, which have no plugin.
+4. [reads] Do not run `ver: 0` and `ver: 1` together for longer than the change takes.
 """
 
 from __future__ import annotations

@@ -10,13 +10,13 @@ Both sides may start the same resources: each elects its own DC and tries to fen
 cannot exchange messages with Pacemaker on another stack.
 
 ## What to do
-1. Run one stack, with one key, on all nodes. Stop the smaller group of nodes, which stops their resources, change them
-   to the stack of the others, and start them again.
-2. Check which stack each node runs then:
+1. [interrupts] Run one stack, with one key, on all nodes. Stop the smaller group of nodes, which stops their resources,
+   change them to the stack of the others, and start them again.
+2. [reads] Check which stack each node runs then:
    @show-corosync-release
    @show-stack
-3. If they are to be two clusters during a migration, give the new one its own multicast address, port and cluster
-   name.
+3. [changes] If they are to be two clusters during a migration, give the new one its own multicast address, port and
+   cluster name.
 4. With CMAN remove any `service { name: pacemaker }` block, and disable Corosync's own init script:
    @disable-corosync-for-cman
 """

@@ -13,11 +13,11 @@ Different releases are supported only for the hours of a rolling upgrade. A node
 rejoin once the last old node has left (VER306).
 
 ## What to do
-1. Compare the installed releases:
+1. [reads] Compare the installed releases:
    @list-packages on=each
 2. Complete the upgrade one node at a time: standby, stop, upgrade, start, end of standby. Begin with standby:
    @start-standby
-3. Keep one node of the old release running until all others are upgraded, and upgrade remote nodes last.
+3. [reads] Keep one node of the old release running until all others are upgraded, and upgrade remote nodes last.
 """
 
 from __future__ import annotations

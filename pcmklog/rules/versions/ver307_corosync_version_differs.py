@@ -12,12 +12,12 @@ Nodes whose releases [cannot run together](stacks.md#releases-that-run-together)
 other. Other releases work together during an upgrade.
 
 ## What to do
-1. Compare the releases; between major ones there is no rolling upgrade:
+1. [reads] Compare the releases; between major ones there is no rolling upgrade:
    @show-corosync-release
 2. Upgrade all nodes to one release. If they cannot run together, stop the whole cluster first:
    @stop-all-nodes
-3. If both releases must share a network meanwhile, give them different multicast addresses and ports.
-4. With knet, upgrade libknet on all nodes too.
+3. [changes] If both releases must share a network meanwhile, give them different multicast addresses and ports.
+4. [interrupts] With knet, upgrade libknet on all nodes too.
 """
 
 from __future__ import annotations

@@ -10,13 +10,13 @@ The node is a member with a vote, but it runs no resources. A pacemakerd that is
 its daemons fail.
 
 ## What to do
-1. Check `ver:` in the service block of corosync.conf on <node>: only 0 and 1 exist, 1 since Pacemaker 1.1.3.
-2. Check that the plugin is installed, for the same architecture as Corosync:
+1. [reads] Check `ver:` in the service block of corosync.conf on <node>: only 0 and 1 exist, 1 since Pacemaker 1.1.3.
+2. [reads] Check that the plugin is installed, for the same architecture as Corosync:
    @list-files files='/usr/libexec/lcrso/pacemaker.lcrso /usr/lib*/lcrso/pacemaker.lcrso'
    @list-packages
 3. Restart Corosync, then start Pacemaker:
    @restart-plugin-v1
-4. RHEL 6 supports CMAN only. Pacemaker 2 and later have no plugin: use Corosync 2 or later.
+4. [changes] RHEL 6 supports CMAN only. Pacemaker 2 and later have no plugin: use Corosync 2 or later.
 """
 
 from __future__ import annotations

@@ -9,7 +9,7 @@ Corosync 2 and later ignore the block without a message: they do not start or st
 plugin counts quorum separately, and the two may differ.
 
 ## What to do
-1. Remove the `service { name: pacemaker }` block on all nodes; nothing depends on it.
+1. [changes] Remove the `service { name: pacemaker }` block on all nodes; nothing depends on it.
 2. Start Pacemaker as a service of its own:
    @enable-service unit=pacemaker
    @start-pacemaker

@@ -10,9 +10,9 @@ With an invalid CIB no resource is started, stopped or recovered until it is cor
 schema of the cluster cannot join.
 
 ## What to do
-1. Find the error in the configuration, and correct it:
+1. [changes] Find the error in the configuration, and correct it:
    @verify-cib
-2. If a node does not know the schema, its Pacemaker is older: upgrade it (VER305):
+2. [interrupts] If a node does not know the schema, its Pacemaker is older: upgrade it (VER305):
    @show-pacemaker-release
 3. At the end of an upgrade, convert the CIB to the new schema:
    @upgrade-schema

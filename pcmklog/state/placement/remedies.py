@@ -15,7 +15,7 @@ from pcmklog.state.placement.reasons import Reason
 SAFE_NAME = re.compile(r"#?\w[\w.:-]*", re.ASCII)
 MAX_PEERS = 2
 AGENT_ATTRIBUTE = (
-    "Do not change the rule or its attribute, which seems to be an agent's. Read in the agent's log why it has "
+    "[reads] Do not change the rule or its attribute, which seems to be an agent's. Read in the agent's log why it has "
     "this value"
 )
 OUTDATED = "DRBD set this constraint when a copy was outdated; removing it after the resync takes an unfence handler."
@@ -32,14 +32,14 @@ STEPS = {
     "hard-error": ("Repair what the agent reports, then let the cluster try again", "@clean-up-on-node resource node"),
     "fatal-error": ("Correct the parameters of the resource, then let the cluster try again", "@clean-up resource"),
     "on-fail": ("Check the service and remove the cause, then let the cluster probe it again", "@clean-up resource"),
-    "unclean": ("See whether the node has been fenced", "@show-fencing-history"),
-    "quorum": ("Bring back enough nodes or votes; see which are missing", "@show-quorum"),
+    "unclean": ("[reads] See whether the node has been fenced", "@show-fencing-history"),
+    "quorum": ("[changes] Bring back enough nodes or votes; see which are missing", "@show-quorum"),
     "ticket": (
-        "See where the ticket is. If no other site has it, grant it here, with the command that `pcmklog why` shows",
+        "[reads] See where the ticket is. If no other site has it, `pcmklog why` shows the command that grants it here",
         "@show-tickets",
     ),
     "no-promotion-score": (
-        "Only the agent sets the score: read in its log why it trusts no copy, and compare its node attributes",
+        "[reads] Only the agent sets the score: read in its log why it trusts no copy, and compare its node attributes",
         "@show-attributes",
     ),
 }
@@ -66,13 +66,20 @@ def lift_step(reason: Reason, cib: Cib, former_value: str = "") -> str | None:
 def write_last_resort(reason: Reason, cib: Cib) -> str | None:
     """Return a step that lifts a root reason at the cost of data, for the case that `lift_step` cannot be followed."""
     if reason.kind == "ticket" and not _is_granted(reason.subject, cib):
-        return _write_step("If no other site has the ticket, grant it here", "@grant-ticket", ticket=reason.subject)
+        return _write_step(
+            "[loses-data: lost-ticket] If no other site has the ticket, grant it here",
+            "@grant-ticket",
+            ticket=reason.subject,
+        )
     if (fence := _find_drbd_fence(reason, cib)) is None:
         return None
     if not _find_absent_current(fence, cib):
-        sentence = "Remove the constraint, and configure crm-unfence-peer in DRBD, which does that after each resync"
+        sentence = (
+            "[loses-data: drbd-fence] Remove the constraint, and configure crm-unfence-peer in DRBD, "
+            "which does that after each resync"
+        )
         return _write_step(sentence, "@remove-stale-drbd-fence", constraint=reason.subject)
-    sentence = "If the current copy cannot be brought back, go on with the outdated one"
+    sentence = "[loses-data: drbd-fence] If the current copy cannot be brought back, go on with the outdated one"
     return _write_step(sentence, "@remove-drbd-fence", constraint=reason.subject)
 
 
@@ -89,7 +96,7 @@ def _lift_setting(reason: Reason, cib: Cib) -> str:
     value = str(len(cib.nodes)) if name == "clone-max" else value
     sentence = (_warn_of_fencing(reason, cib) if reason.kind == "unmanaged" else "") + sentence
     if not name:
-        return _write_step("Raise the number of replicas of the bundle", "")
+        return _write_step("[changes] Raise the number of replicas of the bundle", "")
     if reason.subject == "crm_config":
         return _write_step(sentence, "@set-property", property=name, value=value)
     if reason.subject == "rsc_defaults":
@@ -119,7 +126,7 @@ def _lift_location(reason: Reason, cib: Cib) -> str:
         return _restore_current_copy(fence, node, cib)
     tested = [name for name in reason.attributes if not name.startswith("#")]
     if any(is_measured(cib, name) for name in tested):
-        sentence = "Find out what should set the attribute, such as a ping resource, and why"
+        sentence = "[reads] Find out what should set the attribute, such as a ping resource, and why"
         return _write_step(sentence, "@show-attributes")
     if any(is_agent_attribute(cib, name) for name in reason.attributes):
         return _write_step(AGENT_ATTRIBUTE, "@show-attributes")
@@ -136,7 +143,7 @@ def _give_attribute(reason: Reason, cib: Cib, tested: list[str], former_value: s
     own = cib.nodes[node].attributes if node in cib.nodes else Values()
     name = next((one for one in tested if one not in own), tested[0])
     if name in own and own[name].owner == "status":  # it overrides a permanent one
-        return _write_step("Find out who gave the transient attribute this value, and why", "@show-attributes")
+        return _write_step("[reads] Find out who gave the transient attribute this value, and why", "@show-attributes")
     is_plain = len(tested) == 1 or name not in own
     value = _find_required_value(reason.subject, name, cib) or former_value
     value = (value or _find_allowed_value(reason.subject, name, cib)) * is_plain
@@ -180,7 +187,7 @@ def _restore_current_copy(fence: Location, outdated: str, cib: Cib) -> str:
     if current := _find_absent_current(fence, cib):
         return _write_step(f"{OUTDATED} Bring back the node with the current data", "@start-cluster", node=current)
     sentence = (
-        f"{OUTDATED} Remove it by hand only if both copies are connected and UpToDate (`pcmklog why` has the "
+        f"[reads] {OUTDATED} Remove it by hand only if both copies are connected and UpToDate (`pcmklog why` has the "
         "command). Check that"
     )
     return _write_step(sentence, "@show-drbd", node=outdated)
@@ -198,11 +205,13 @@ def _lift_node_state(reason: Reason, cib: Cib) -> str | None:
             else None
         )
     if reason.kind == "standby" and is_agent_standby(node):
-        sentence = "Wait: an agent set the standby for an event of the platform, and ends it afterwards. See its state"
+        sentence = (
+            "[reads] Wait: an agent set the standby for an event of the platform, and ends it afterwards. See its state"
+        )
         return _write_step(sentence, "@show-attributes")
     sentence = "If the work on the node is finished, let it run resources again"
     if not node.attributes.flag(reason.kind):  # a remote node whose connection is unmanaged
-        return _write_step("Manage the connection to the node again", "")
+        return _write_step("[changes] Manage the connection to the node again", "")
     if node.attributes[reason.kind].owner == "status":
         return _write_step(sentence, "@delete-transient-attribute", node=node.name, name=reason.kind)
     command = "@end-standby note=no" if reason.kind == "standby" else "@end-node-maintenance"  # the lifetime is known
@@ -211,7 +220,11 @@ def _lift_node_state(reason: Reason, cib: Cib) -> str | None:
 
 def _lift_fencing(reason: Reason, _cib: Cib) -> str:
     if reason.subject:
-        return _write_step("Repair fencing, or power the node off and say so", "@confirm-fencing", node=reason.subject)
+        return _write_step(
+            "[loses-data: unfenced-node] Repair fencing, or power the node off and say so",
+            "@confirm-fencing",
+            node=reason.subject,
+        )
     return _write_step("Configure a fence device", "@create-fence-device")
 
 
@@ -263,7 +276,7 @@ def _lift_health(reason: Reason, cib: Cib) -> str:
     attribute = next(one for one in node.attributes.values() if one.id in reason.ids)
     if any(one.meta.flag("allow-unhealthy-nodes") for one in cib.resources.values()):  # as a health agent should be
         return _write_step(
-            "Remove what the health agent complains about; it then resets the attribute", "@show-attributes"
+            "[changes] Remove what the health agent complains about; it then resets the attribute", "@show-attributes"
         )
     sentence = (
         "Repair what the health attribute reports, then delete it; a health agent cannot reset it while it is barred "

@@ -7,6 +7,7 @@ import pytest
 
 from pcmklog.model import Line
 from pcmklog.report.privacy.masking import extract_secrets
+from pcmklog.rules.advice.guard import strip_marks
 from pcmklog.rules.known.matching import NoSetup, Record, ReleaseCheck, match_problems
 from pcmklog.rules.known.table import list_problems
 from pcmklog.rules.known.wording import search_wording
@@ -66,7 +67,7 @@ def test_a_bug_is_fixed_after_it_came():
 
 @pytest.mark.parametrize(("key", "most"), LONGEST.items())
 def test_the_texts_have_room_on_the_first_screen(key, most):
-    assert [one.id for one in PROBLEMS if len(getattr(one, key)) > most] == []
+    assert [one.id for one in PROBLEMS if len(strip_marks(getattr(one, key))) > most] == []
 
 
 def test_the_commands_only_read():

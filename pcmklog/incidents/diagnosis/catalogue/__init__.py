@@ -45,6 +45,7 @@ class Remedy:
     is_specific: bool = True  # else the advice of the failure's rule may say more
     is_addition: bool = False  # it does not take the place of the advice of the rule
     follows: str = ""  # what another remedy is about that has to be done first
+    signs: tuple[str, ...] = ()  # of the damage, beside those of the failure; see rules/advice/damages.toml
 
 
 def make_remedy(entry: str, about: str | Finding, values: Mapping[str, str] | None = None) -> Remedy:

@@ -13,10 +13,13 @@ from pcmklog.incidents.diagnosis.questions import Case, Link, WhyNoTakeover
 from pcmklog.incidents.diagnosis.stated import list_stated
 from pcmklog.incidents.lessons import find_lesson
 from pcmklog.model import Finding
+from pcmklog.rules.advice.arguments import Arguments, EvidenceEvents
+from pcmklog.rules.advice.signs import list_signs
 from pcmklog.rules.engine.tables import find_table
 from pcmklog.state.hana.attributes import is_database
 from pcmklog.state.hana.takeover import SAME_FAILURE_S, list_failures
 from pcmklog.state.resources.blocked import find_blockage
+from pcmklog.store import Store
 
 VARIANTS = "hana-"  # how those of the findings on a secondary begin
 NOT_SOK = ("hana-not-in-sync", "hana-stale-hook")
@@ -31,7 +34,7 @@ def find_unready_secondary(case: Case, _question: WhyNoTakeover) -> Link | None:
         if ties := max(filter(any, _list_ties(case, lapse)), key=sum, default=None):
             claims = [replace(claim, role=None) for claim in list_stated(case.store, lapse, "cause")]
             if claims and lapse.id != case.incident.root:
-                fix = _make_remedy(lapse)
+                fix = _make_remedy(case.store, lapse)
                 return judge_suspect(Suspect(ties, claims, fix=[fix], test=[replace(fix, is_proven=False)]))
     return None
 
@@ -84,7 +87,7 @@ def _covers(lapse: Finding, at: float | None, slack_s: float = 0.0) -> bool:
     return at is not None and lapse.at is not None and lapse.at - slack_s <= at <= (lapse.until or inf)
 
 
-def _make_remedy(lapse: Finding) -> Remedy:
+def _make_remedy(store: Store, lapse: Finding) -> Remedy:
     """Return the first step of the rule's advice."""
     step = STEP_NUMBER.split(find_table(lapse.code).variants[lapse.variant]["advice"])[1].strip()
     values = {name: text.replace("`", "'") for name, text in lapse.extra.items()}
@@ -94,4 +97,5 @@ def _make_remedy(lapse: Finding) -> Remedy:
         values,
         find_lesson(lapse, "prevent"),
         restores=lapse.until is None and lapse.severity != "warning",
+        signs=tuple(list_signs(Arguments(EvidenceEvents(store, [lapse]), lapse))),
     )

@@ -29,6 +29,7 @@ from pcmklog.incidents.diagnosis.undo.effects import Damage, advise_undo
 from pcmklog.incidents.failures import footprints
 from pcmklog.incidents.failures.footprints import Mount, Need
 from pcmklog.incidents.failures.subjects import AFTER_S
+from pcmklog.rules.advice.guard import PATH_MISSED
 from pcmklog.state.host.activities import read_effects, read_undated_effects
 from pcmklog.state.host.changes.change import LOGS_REQUESTS
 from pcmklog.state.host.commands.access import denies_access
@@ -89,7 +90,9 @@ def list_standing_effects(failure: Failure) -> Iterator[Suspect]:
         elif hits[0].strength > Strength.TOUCHES and _stands(store, effect, effects, failure.node, inf):
             fix = _advise_undo(failure, hits, has_reason=has_reason)
             test = [make_remedy("check-effect", failure.finding, {"target": effect.target, "user": failure.name})]
-        yield Suspect(ties, [claim], commands=[effect.activity], fix=[*fix], test=[*test])
+        signs = (PATH_MISSED,) if hits[0].strength is Strength.FITS else ()
+        fix = [replace(remedy, signs=signs) for remedy in fix]
+        yield Suspect(ties, [claim], commands=[effect.activity], fix=fix, test=[*test])
 
 
 def _date_history(failure: Failure) -> Iterator[Effect]:

@@ -1,0 +1,96 @@
+"""Read the effect that a step declares, and guard the steps that can lose data.
+
+A mark stands before the sentences that it is about, and is not shown:
+
+    [changes] Raise the timeout.
+    [interrupts] Reboot the node. [loses-data: file-system] Repair the file system.
+
+What can lose data names its damage, an entry of damages.toml.  It is advised only if the bundle has a sign of that
+damage, and then behind the check that confirms it.  Without a sign, the step ends with the check.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from fnmatch import fnmatchcase
+from functools import cache
+from typing import Any, NamedTuple
+
+from pcmklog import packaged
+from pcmklog.model import PcmklogError
+from pcmklog.rules.advice.table import EFFECTS
+
+Signs = Callable[[], Iterable[str]]
+"""Gives what the logs and listings show, in the terms of damages.toml; asked only for a step that can lose data."""
+
+LOSES_DATA = EFFECTS[-1]
+MARK = re.compile(rf"`[^`\n]*`|(?<!\S)\[({'|'.join(EFFECTS)})(?:: ([\w-]+))?\]\s+")  # code has no marks
+ANY_DAMAGE = "any"
+WITHHELD = "A step that can lose data is left out, because these logs do not show that it is needed."
+PATH_MISSED, PROBLEM_CONFIRMED, IN_CIB = "path missed", "problem confirmed", "listed:cib"
+
+
+class Mark(NamedTuple):
+    """A declared effect, with its place in the text of a step."""
+
+    effect: str
+    damage: str
+    start: int
+
+
+def list_marks(text: str) -> Iterator[Mark]:
+    """Yield the marks of a step; raise PcmklogError for a damage that the table does not have."""
+    for found in MARK.finditer(text) if "[" in text else ():
+        if found[2] and found[2] not in load_damages():
+            raise PcmklogError(f"The advice names the damage {found[2]}, which is none of {', '.join(load_damages())}.")
+        if found[1]:
+            yield Mark(found[1], found[2] or ANY_DAMAGE, found.start())
+
+
+def strip_marks(text: str) -> str:
+    """Return a step without its marks."""
+    return MARK.sub(lambda found: "" if found[1] else found[0], text) if "[" in text else text
+
+
+def continue_sentence(opening: str, step: str) -> str:
+    """Return a step behind the first words of a sentence.
+
+    >>> continue_sentence("Before the next move,", "[changes] Raise the timeout.")
+    '[changes] Before the next move, raise the timeout.'
+    """
+    mark = found[0] if (found := MARK.match(step)) and found[1] else ""
+    text = step.removeprefix(mark)
+    return f"{mark}{opening} {text[:1].lower()}{text[1:]}"
+
+
+def choose_gravest(effects: Iterable[str]) -> str:
+    """Return the gravest of some effects; empty if there is none."""
+    return max(effects, key=EFFECTS.index, default="")
+
+
+def guard_step(text: str, signs: Signs | None) -> str:
+    """Return a step with a check before what can lose data, or in its place.
+
+    `signs` is None for a manual page, which is about no cluster and withholds nothing.
+    """
+    for mark in reversed([mark for mark in list_marks(text) if mark.effect == LOSES_DATA]):
+        damage, before = load_damages()[mark.damage], text[: mark.start]
+        if signs is None or any(fnmatchcase(sign, wanted) for sign in signs() for wanted in damage["signs"]):
+            text = before + _write_check("First make sure that", damage) + text[mark.start :]
+        else:
+            text = before + _write_check("See whether", damage) + damage.get("otherwise", WITHHELD)
+    return text
+
+
+def _write_check(opening: str, damage: Mapping[str, Any]) -> str:
+    if "state" not in damage:
+        return ""
+    commands = "".join(f"\n   `{command}`" for command in damage.get("check", ()))
+    return f"[reads] {opening} {damage['state']}" + (f":{commands}\n   " if commands else ". ")
+
+
+@cache
+def load_damages() -> Mapping[str, Any]:
+    """Return the kinds of damage by name."""
+    return packaged.table("pcmklog.rules.advice", "damages.toml")
