@@ -4,6 +4,8 @@ import pytest
 
 from pcmklog.analyze import analyze
 from pcmklog.state.replication.config import Resource, parse_resources
+from pcmklog.state.replication.divergences import list_divergences
+from tests.support.logs import loaded
 
 LOSS = "drbd r0: peer( {} -> Unknown ) conn( Connected -> NetworkFailure ) pdsk( UpToDate -> DUnknown )"
 UUIDS = "1B06197FC0E640E7:2E5D80BDCD357D19:C6A8B0220B707A24:C6A7B0220B707A24"
@@ -37,12 +39,16 @@ MOVED = [
 CONNECTED = "30:00 b drbd r0 a.example.org: conn( Connecting -> Connected ) peer( Unknown -> Secondary )"
 
 
-def make_report(folder, lines):
+def write_logs(folder, lines):
     for time, node, text in sorted(line.split(" ", 2) for line in lines):
         (folder / node).mkdir(exist_ok=True)
         with (folder / node / "messages").open("a") as log:
             log.write(f"2026-11-22T10:{time}+00:00 {node} {'' if text.startswith(CONTROLLER) else 'kernel: '}{text}\n")
-    return analyze([folder])
+    return folder
+
+
+def make_report(folder, lines):
+    return analyze([write_logs(folder, lines)])
 
 
 def select_stale(report):
@@ -141,4 +147,43 @@ def test_a_bare_split_brain_starts_and_discards_nothing(tmp_path):
 )
 def test_fencing_is_missing_only_where_the_files_show_it(common, own, lacks):
     text = f'{common}\nresource "r0" {{ {own} on a {{ device /dev/drbd1; }} on b {{ device minor 2; }} }}'
-    assert parse_resources(text) == {"r0": Resource(("drbd1", "drbd2"), ("a", "b"), lacks)}
+    assert parse_resources(text) == {"r0": Resource(("drbd1", "drbd2"), ("a", "b"), lacks, "majority" in own)}
+
+
+DISK = "{} drbd r0/0 drbd0: disk( {} -> {} )"
+RESYNC = [DISK.format("20:01 b", "UpToDate", "Inconsistent"), DISK.format("20:03 b", "Inconsistent", "UpToDate")]
+SPLIT_NINE = "30:01 b drbd r0/0 drbd0 a.example.org: Split-Brain detected but unresolved, dropping connection!"
+ONLY_B = [NINE[1], NINE[3], *PROMOTED[2:]]
+ONLY_A = [NINE[0], "20:00 a drbd r0: role( Primary -> Secondary )", *MOVED[4:]]
+NO_QUORUM = "10:00 a drbd r0/0 drbd0: quorum( yes -> no )"
+THIRD, DISKLESS, QUORUM = "on c { }", "on c { volume 0 { disk none; } }", "options { quorum majority; }"
+COPIES = {
+    "third host": (NINE, THIRD, 0),
+    "third host has no disk": (NINE, DISKLESS, 1),
+    "third host, split brain": ([*NINE, SPLIT_NINE], THIRD, 1),
+    "third host, writer catches up": ([*NINE, DISK.format("21:00 a", "UpToDate", "Inconsistent"), CONNECTED], THIRD, 0),
+    "third host in the writer's log": ([*NINE, "01:00 a drbd r0 c: conn( Connecting -> Connected )"], "", 0),
+    "resync": ([*NINE, *RESYNC], "", 0),
+    "resync, link is back": ([*NINE, *RESYNC, CONNECTED], "", 0),
+    "forced promotion": ([*NINE, DISK.format("20:06 b", "Inconsistent", "UpToDate")], "", 1),
+    "one log": (ONLY_B, DISKLESS, 1),
+    "quorum is set": (ONLY_B, DISKLESS + QUORUM, 0),
+    "quorum, split brain": ([*ONLY_B, SPLIT_NINE], DISKLESS + QUORUM, 1),
+    "tiebreaker": ([*ONLY_B, "10:00 b drbd r0/0 drbd0: Would lose quorum, but using tiebreaker logic to keep"], "", 0),
+    "writer's log": (ONLY_A, "", 1),
+    "writer's log, quorum lost": ([*ONLY_A, NO_QUORUM], "", 0),
+    "both logs, quorum lost": ([*NINE, NO_QUORUM], "", 0),
+}
+
+
+@pytest.mark.parametrize("name", COPIES)
+def test_with_a_third_copy_or_quorum_only_a_split_brain_shows_a_stale_copy(tmp_path, name):
+    lines, more, count = COPIES[name]
+    files = {f"{lines[0].split()[1]}/etc/drbd.d/r0.res": f"resource r0 {{ on a {{ }} on b {{ }} {more} }}\n"}
+    assert len(list_divergences(loaded(write_logs(tmp_path, lines), files if more else {}))) == count
+
+
+@pytest.mark.parametrize(("own", "has_quorum"), [("", True), ("quorum off;", False), ("quorum 1;", False)])
+def test_a_resource_overrides_the_common_quorum(own, has_quorum):
+    text = f"common {{ {QUORUM} }} resource r0 {{ options {{ {own} }} }}"
+    assert parse_resources(text)["r0"].has_quorum == has_quorum

@@ -6,30 +6,36 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import NamedTuple
 
-from pcmklog.state.host.node_files import map_node_files
+from pcmklog.state.host.outputs import CommandOutput, read_outputs
 from pcmklog.store import Store, once
 
-FILES = re.compile(r"/etc/drbd\.conf|/etc/drbd\.d/[^/]+\.(?:res|conf)")
+FILES = CommandOutput(re.compile(r"(?:^|[/!])etc/drbd\.(?:conf|d/[^/]+\.(?:res|conf))$"))
 TOKEN = re.compile(r'"[^"\n]*"|#.*|[{};]|[^\s{};"#]+')
 MINOR = re.compile(r"\bdevice (?:/dev/drbd|(?:\S+ )?minor )(\d+) ")
+DISK = re.compile(r"(?<![\w-])disk (\S+) ;")
 HOST = re.compile(r"\bon (\S+) \{")
+QUORUM = re.compile(r"(?<![\w-])quorum (\S+) ;")
 GUARD = re.compile(r"(?<![\w-])(?:fencing (?!dont-care)|quorum (?!off)|include |template-file )")
 """What keeps a disconnected copy from being promoted, or may hide such a setting."""
 
 
 class Resource(NamedTuple):
-    """A resource of DRBD; it `lacks_fencing` if neither it nor the common part has a fencing policy or quorum."""
+    """A resource of DRBD; it `lacks_fencing` if neither it nor the common part has a fencing policy or quorum.
+
+    It `has_quorum` if a node cannot write alone.  The `diskless` hosts have no copy.
+    """
 
     devices: tuple[str, ...] = ()
     hosts: tuple[str, ...] = ()
     lacks_fencing: bool = False
+    has_quorum: bool = False
+    diskless: tuple[str, ...] = ()
 
 
 @once
 def read_resources(store: Store) -> Mapping[str, Resource]:
-    """Return the resources by name, from the files of all nodes."""
-    rows = (row for path, copies in map_node_files(store).items() if FILES.fullmatch(path) for row in copies.values())
-    return parse_resources("\n".join(line for row in rows for line in store.raw_lines(row.id, 1, row.lines or 0)))
+    """Return the resources by name, from all such files, also those of no known node."""
+    return parse_resources("\n".join(line for _, lines in read_outputs(store, FILES) for line in lines))
 
 
 def parse_resources(text: str) -> dict[str, Resource]:
@@ -38,15 +44,24 @@ def parse_resources(text: str) -> dict[str, Resource]:
     for head, body in _split_sections(text):
         bodies[head] = f"{bodies.get(head, '')} {body}"
     is_unguarded = bool(bodies.keys() & {"global", "common"}) and not GUARD.search(bodies.get("common", ""))
+    common_quorum = QUORUM.findall(bodies.get("common", ""))
     return {
         head.removeprefix("resource "): Resource(
             tuple(dict.fromkeys(f"drbd{minor}" for minor in MINOR.findall(body))),
             tuple(dict.fromkeys(HOST.findall(body))),
             is_unguarded and not GUARD.search(body),
+            not {*(QUORUM.findall(body) or common_quorum)} <= {"off", "1"},
+            tuple(dict.fromkeys(_list_diskless(body))),
         )
         for head, body in bodies.items()
         if head.startswith("resource ")
     }
+
+
+def _list_diskless(body: str) -> Iterator[str]:
+    for head, own in _split_sections(body):
+        if head.startswith("on ") and {*DISK.findall(own)} == {"none"}:
+            yield head.removeprefix("on ")
 
 
 def _split_sections(text: str) -> Iterator[tuple[str, str]]:

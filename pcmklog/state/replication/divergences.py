@@ -1,18 +1,23 @@
 """The promotions of a stale copy: one that was cut off while its peer was primary.
 
 A promotion without the peer is normal after that has died or was demoted.  So it counts only if the peer is known to
-have gone on: by its own log, by a split brain, or because it stayed in the cluster.
+have gone on: by its own log, by a split brain, or because it stayed in the cluster.  With DRBD 9 a node may
+have caught up from a third copy, and quorum may have stopped the peer; then only a split brain counts.
+
+Source: drbd 9.2.19 drbd/drbd_receiver.c (drbd_resync), drbd/drbd_state.c (calc_quorum).
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from itertools import takewhile
 from math import inf
 from typing import NamedTuple
 
 from pcmklog.state.nodes.absences import read_absences
+from pcmklog.state.replication.config import read_resources
 from pcmklog.state.replication.gaps import RESOLVED, SAME_CHANGE_S, SPLIT, Gap, list_gaps, list_members
-from pcmklog.state.replication.lines import DrbdLine
+from pcmklog.state.replication.lines import DrbdLine, read_lines
 from pcmklog.state.resources.failures import find_failures
 from pcmklog.state.resources.tables import NO_SERVICES, Outage, list_outages, list_runs
 from pcmklog.store import Row, Store, once
@@ -21,6 +26,8 @@ PROMOTIONS = """
 select event, ts, resource from resource_operation where task = 'promote' and node = ? and ts >= ? order by ts, event
 """
 AGENT_S = 10.0  # between an operation of the agent and the kernel's line
+QUORUM_LOST, QUORUM_KEPT = "drbd.quorum_lost", "drbd.quorum_kept"
+CAUGHT_UP = (("Inconsistent", "UpToDate"), ("Outdated", "UpToDate"))
 
 
 class Divergence(NamedTuple):
@@ -82,11 +89,10 @@ def list_divergences(store: Store) -> list[Divergence]:
         copies.setdefault((gap.node, gap.first.resource), []).append(gap)
     candidates: list[Divergence] = []
     for (node, resource), gaps in copies.items():
-        has_third_copy = len({gap.peer for gap in gaps}) > 1  # from which it may have caught up
         for gap in (gap for gap in gaps if gap.primary_since is not None):
             others = [one for one in copies.get((gap.peer, resource), ()) if one.peer == node and _overlap(gap, one)]
             suspected = _compare_logs(gap, others) if others else _read_one_log(store, gap)
-            candidates += (one for one in suspected if _is_upheld(one, has_third_copy=has_third_copy))
+            candidates += (one for one in suspected if _is_upheld(store, one))
     found: list[Divergence] = []
     taken: set[Gap] = set()
     for one in sorted(candidates, key=lambda one: one.promoted or inf):
@@ -157,9 +163,46 @@ def _find_move_to_peer(store: Store, gap: Gap) -> Row | None:
     return next((row for row in rows if row.resource in names and gap.covers(row.ts)), None)
 
 
-def _is_upheld(found: Divergence, *, has_third_copy: bool) -> bool:
-    """Return whether nothing refutes it: that no block was changed, or that DRBD connected without a complaint."""
+def _is_upheld(store: Store, found: Divergence) -> bool:
+    """Return whether nothing refutes it: no changed block, a third copy, quorum, or a connection without complaint."""
     if found.missing_kib == 0:
         return False
-    is_confirmed = bool(found.find_line(*SPLIT, RESOLVED) or found.find_discarded())
-    return is_confirmed or (found.ended is None and not has_third_copy)
+    if found.find_line(*SPLIT, RESOLVED):
+        return True
+    if _may_have_caught_up(store, found) or _may_have_lacked_quorum(store, found):
+        return False
+    return found.ended is None or bool(found.find_discarded())
+
+
+def _may_have_caught_up(store: Store, found: Divergence) -> bool:
+    """Return whether there is a third copy: one that is named, or from which a resync ended before the promotion."""
+    first = found.gaps[0].first
+    if not first.peer:  # DRBD 8 has one peer, and does not name it
+        return False
+    before = takewhile(lambda line: line.event.id != found.proof, found.behind.lines if found.behind else ())
+    has_resynced = any(line.changes.get("disk") in CAUGHT_UP for line in before)
+    return has_resynced or first.resource in _collect_with_third_copy(store)
+
+
+def _may_have_lacked_quorum(store: Store, found: Divergence) -> bool:
+    """Return whether the first primary lost DRBD's quorum; with only one log, whether the resource uses quorum."""
+    if found.ahead and found.behind:
+        return found.ahead.find_line(QUORUM_LOST) is not None
+    return found.gaps[0].first.resource in _collect_with_quorum(store)
+
+
+@once
+def _collect_with_third_copy(store: Store) -> set[str]:
+    """Return the resources that are configured with more than two disks, or of which a node logs two peers."""
+    peers: dict[tuple[str, str], set[str]] = {}
+    for line in (line for line in read_lines(store) if line.peer):
+        peers.setdefault((line.node, line.resource), set()).add(line.peer)
+    configured = {name for name, one in read_resources(store).items() if len({*one.hosts} - {*one.diskless}) > 2}
+    return configured | {resource for (_, resource), names in peers.items() if len(names) > 1}
+
+
+@once
+def _collect_with_quorum(store: Store) -> set[str]:
+    """Return the resources that use quorum.  Gaining it shows nothing: with quorum off, a node always has it."""
+    logged = {line.resource for line in read_lines(store) if line.event.kind in (QUORUM_LOST, QUORUM_KEPT)}
+    return logged | {name for name, one in read_resources(store).items() if one.has_quorum}

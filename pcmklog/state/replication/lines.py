@@ -17,7 +17,7 @@ from pcmklog.store import Store, once
 KINDS = (
     "drbd.connection", "drbd.connection_failed", "drbd.role", "drbd.disk", "drbd.generation_started",
     "drbd.changes_counted", "drbd.copies_compared", "drbd.split_brain", "drbd.split_brain_handled",
-    "drbd.split_brain_resolved",
+    "drbd.split_brain_resolved", "drbd.quorum_lost", "drbd.quorum_kept",
 )  # fmt: skip
 PREFIX = re.compile(
     r"\b(?:(?:drbd|d-con) (?P<resource>[^\s:/]+)(?:/\d+ (?P<volume>drbd\d+))?(?: (?P<peer>[^\s:]+))?"
