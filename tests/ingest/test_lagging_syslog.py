@@ -37,3 +37,13 @@ def test_a_late_line_has_the_earlier_time(tmp_path, journal, end, syslog, expect
 def test_syslog_lags_behind_the_file_of_a_daemon_only_if_it_had_begun(tmp_path, begin, expected):
     own = f"Nov 02 10:00:10 [40] n1 corosync notice  {STARTED}\n"
     assert list_starts(tmp_path, {"n1/corosync.log": own, "n1/syslog": write_log([30], [begin])}) == expected
+
+
+@pytest.mark.parametrize("written", [10, 11, 12, 14])
+def test_a_late_line_does_not_overtake_one_that_lagged_less(tmp_path, written):
+    transport = "[TOTEM ] Initializing transport (Kronosnet)."
+    own = "".join(f"Nov 02 10:00:10 [40] n1 corosync notice  {text}\n" for text in (STARTED, transport))
+    syslog = write_log([written], [0]) + write_log([16], []).replace(STARTED, transport)
+    store = loaded(tmp_path, {"n1/corosync.log": own, "n1/syslog": syslog})
+    rows = store.rows("select kind from event where daemon = 'corosync' order by ts, id")
+    assert [row.kind == "corosync.started" for row in rows] == [True, False]

@@ -6,7 +6,7 @@ that writes its two files one after the other) the nearest within two seconds ar
 
 A syslog daemon stamps a line when it gets to it, which at boot or under load is much later.  Such a line is joined with
 an earlier one that its file lacks, if one of the two files was being written at both times: it would have a true repeat
-twice.  The event has the earlier time.
+twice.  The event has the earlier time, and so have the lines before it that it would otherwise overtake.
 """
 
 from __future__ import annotations
@@ -60,12 +60,15 @@ def _match_facts(store: Store) -> None:
     """Fill `same_fact` with the facts that several sources have."""
     store.script("slot")
     store.execute("create temp table joined (leader bigint, into_leader bigint, is_late boolean)")
-    store.insert("joined", _merge_clusters(store))
+    joined = _merge_clusters(store)
+    store.insert("joined", joined)
     store.execute(
         "insert into same_fact "
         "select s.id, coalesce(j.into_leader, s.leader), j.is_late "
         "from slot s left join joined j on j.leader = s.leader"
     )
+    if any(joined["is_late"]):
+        store.script("overtaken")
     store.execute("drop table slot; drop table joined")
 
 
