@@ -20,7 +20,7 @@ MARKS = (
     b'apparmor="DENIED"',
     b"guest-",
     b"hv_utils: ",
-    b"[powerops] ",
+    b"powerops] ",
     b"remote event",
 )
 # The kind, the line, and what is said of it; the first group is the subject.
@@ -33,7 +33,7 @@ SENTENCES = (
     ("cloud", compile_lazily(r"hv_utils: (Shutdown) request received"), "the hypervisor asked for a shutdown"),
     (
         "cloud",
-        compile_lazily(r"\[powerops\] Executing script: '\S*/(\w+)-vm-default"),
+        compile_lazily(r"[\[:]powerops\] (?:\[\d+\] )?Executing script: '\S*/(\w+)-vm-default"),
         "VMware Tools ran its {0} script",
     ),
     (

@@ -240,3 +240,32 @@ def test_wordings_of_different_programs_may_be_the_same(own):
 
 def test_an_entry_of_the_user_may_replace_one_of_ours(own):
     check_user_templates(own(entry("Forked child <pid:int> for process <child:word>")))
+
+
+@pytest.mark.parametrize(
+    ("line", "kind"),
+    [
+        ("kernel block nvme1n2: no usable path - requeuing I/O", "storage.lost"),
+        ("kernel block nvme1n2: no available path - failing I/O", "storage.lost"),
+        ("kernel nvme nvme1: I/O 7 (I/O Cmd) QID 3 timeout, aborting", "storage.path_failed"),
+        ("kernel nvme nvme1: I/O tag 7 (1007) type 4 opcode 0x2 (Read) QID 3 timeout", "storage.path_failed"),
+        ("kernel nvme nvme1: I/O tag 7 (1007) opcode 0x2 (Read) QID 3 timeout", "storage.path_failed"),
+        ("kernel sd 3:0:0:1: [sdc] tag#4 timing out command, waited 360s", "storage.path_failed"),
+        ("kernel sd 3:0:0:1: timing out command, waited 360s", "storage.path_failed"),
+        ("kernel XFS (dm-1): Metadata CRC error detected at f+0x5/0xf, xfs_agi block 0x2", "kernel.filesystem_failed"),
+        ("multipathd lun: map flushed after removing all paths", "block.map_removed"),
+        ("multipathd multipathd: shut down", "multipath.stopped"),
+        ("iscsid connection2:0 cannot make a connection to 192.0.2.7:3260 (-1,101)", "storage.path_failed"),
+        (
+            (
+                "kernel drbd r0/0 drbd0 b: Split-Brain detected during attach, 0 primary(ies), automatically resolved. "
+                "Sync from peer node"
+            ),
+            "drbd.split_brain_resolved",
+        ),
+    ],
+)
+def test_the_wordings_of_current_storage_software_are_known(line, kind):
+    program, _, message = line.partition(" ")
+    template, _ = CATALOG.find(message, program) or pytest.fail("not found")
+    assert template.kind == kind

@@ -121,3 +121,10 @@ def test_a_log_of_yum_is_none_of_the_cluster_whatever_its_length(tmp_path, count
     log = "".join(f"Dec 25 13:00:{n:02} Updated: corosync-2.4.5-{n}.el7_9.2.x86_64\n" for n in range(count))
     store = loaded(tmp_path, NODES | {"n1/var/log/yum.log": log})
     assert [one.subject for one in read_activities(store, NOON, NOON + 60)] == ["corosync"] * count
+
+
+@pytest.mark.parametrize("head", ["[powerops]", "[powerops] [812]", "[vmsvc:powerops] [812]"])
+def test_a_script_of_vmware_tools_is_read_with_or_without_a_thread(tmp_path, head):
+    line = f"[2026-12-25T12:00:30.100Z] [ message] {head} Executing script: '/etc/vmware-tools/resume-vm-default'\n"
+    own = loaded(tmp_path, NODES | {"n1/var/log/vmware-vmsvc-root.log": line})
+    assert [one.subject for one in read_activities(own, -inf, inf) if one.kind == "cloud"] == ["resume"]
