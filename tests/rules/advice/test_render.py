@@ -4,6 +4,7 @@ import re
 
 import pytest
 
+from pcmklog.incidents.diagnosis.catalogue import get_entry
 from pcmklog.rules.advice.environment import Environment, stack_environment
 from pcmklog.rules.advice.next_step import find_first_safe_step
 from pcmklog.rules.advice.render import render_advice, render_steps
@@ -151,3 +152,8 @@ def test_of_unnumbered_advice_the_next_step_is_as_many_sentences_as_say_enough()
 def test_a_step_that_begins_with_its_node_does_not_repeat_it_after_a_caution():
     advice = on("corosync", "1. On <node>, restart the cluster:\n   @restart-cluster")
     assert (advice.count("node1"), "Caution:" in advice) == (1, True)
+
+
+def test_a_blacklisted_module_is_also_sought_in_the_files_of_packages():
+    step = get_entry("watchdog-module-blocked")["step"].replace("\n", "\n   ")
+    assert "/etc/modprobe.d /lib/modprobe.d" in render_advice(f"1. {step}", Environment())
