@@ -280,6 +280,7 @@ class Finding:
     names_end: bool = False  # the time in the title is `until`
     steps: tuple[AdviceStep, ...] = ()
     omits_node: bool = False  # the title names none of its nodes; set by the engine
+    spared: tuple[str, ...] = ()  # resources that it is known not to have reached; it causes no failure of theirs
 
     @property
     def is_only_quoted(self) -> bool:

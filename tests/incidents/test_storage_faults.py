@@ -7,11 +7,12 @@ from pcmklog.incidents.diagnosis.judge import Ties, judge_ties
 from pcmklog.incidents.failures.obstacles import has_own_log, list_obstacles
 from pcmklog.incidents.failures.subjects import describe_subject
 from pcmklog.model import Finding
+from pcmklog.pipeline import examine
 from pcmklog.rules.checks.run import run_checks
 from pcmklog.rules.checks.setup import Setup
 from pcmklog.rules.ordering.ord115_unmount_held import unmount_held
 from pcmklog.state.resources.failures import find_failures
-from tests.support.logs import loaded, text
+from tests.support.logs import bundle, loaded, text
 
 pytestmark = pytest.mark.slow
 
@@ -45,6 +46,12 @@ def log_in(at, name="data"):
     ]
 
 
+def request_login(at):
+    """The unit runs `iscsiadm -W`, which ends at once and reports no login."""
+    session = f"iscsid[7]: Connection1:0 to [{TARGET} through [iface: default] is operational now"
+    return [log_in(at)[0], (6, log_in(at)[2][1]), (at, session), log_in(at)[3]]
+
+
 def fail_unmount(force="true"):
     return [
         *operate("stop", 200, 230, "error (Couldn't unmount /srv, giving up!)"),
@@ -71,6 +78,7 @@ KILL = f"{AGENT} INFO: sending signal KILL to: root 3035 1 0 10:01 ? D 0:02 /usr
 CASES = {
     "late": ([*MISSED, *log_in(70)], "cause storage-late-by-unit"),
     "another map is late": ([*MISSED, *log_in(70, "backup")], "candidate storage-late-by-unit"),
+    "login is not awaited": ([*MISSED, *request_login(70)], "cause storage-late-after-unit"),
     "in time": ([*MISSED, *log_in(10)], ""),
     "fails with it too": ([*MISSED, *log_in(70), *operate("start", 200, 201, "error")], ""),
     "early": ([*HUNG, *LOGOUT, (195, "kernel: I/O error, dev dm-0, sector 8")], "cause storage-early-by-unit"),
@@ -91,9 +99,13 @@ CASES = {
 }
 
 
-def load_node(folder, lines, files=()):
+def make_files(lines, files=()):
     messages = text([(at, f"node1 {line}") for at, line in (*BOOT, *lines)])
-    return loaded(folder, {"node1/var/log/messages": messages, "node1/cib.xml": CIB, **dict(files)})
+    return {"node1/var/log/messages": messages, "node1/cib.xml": CIB, **dict(files)}
+
+
+def load_node(folder, lines, files=()):
+    return loaded(folder, make_files(lines, files))
 
 
 def judge(store):
@@ -181,3 +193,99 @@ def test_a_unit_held_a_mount_if_the_unmount_followed_its_end(tmp_path, ended, en
     store = load_node(tmp_path, lines)
     (finding,) = unmount_held(store)
     assert [found.entry for found in list_obstacles(store, None, describe_subject(store, finding), [])] == entries
+
+
+@pytest.mark.parametrize(
+    ("line", "until", "count"),
+    [
+        ("No processes on /srv were signalled. force_unmount is set to 'false'", 250, 1),
+        ("sending signal TERM to: root 3035 1 0 10:01 ? S 0:02 tar", 250, 1),
+        ("sending signal TERM to: root 3035 1 0 10:01 ? S 0:02 tar", 203, 0),
+    ],
+    ids=["no process", "signals", "one slow attempt"],
+)
+def test_an_unmount_was_held_if_the_agent_kept_trying_without_a_complaint(tmp_path, line, until, count):
+    lines = [
+        (201, f"{AGENT} INFO: Trying to unmount /srv"),
+        *((at, f"{AGENT} INFO: {line}") for at in range(202, until, 2)),
+        (226, "Filesystem(other)[71]: INFO: sending signal TERM to 77"),
+        (250, f"{AGENT} INFO: unmounted /srv successfully"),
+    ]
+    found = unmount_held(load_node(tmp_path, [*MOUNTED, *operate("stop", 200, 251), *lines]))
+    assert ["fs on node1 waited 49 s" in finding.title for finding in found] == [True] * count
+
+
+def list_remarks(store, check):
+    (result,) = run_checks(Setup(store, []), only=(check,))
+    return result.remarks
+
+
+@pytest.mark.parametrize(
+    ("at", "after", "disks"),
+    [
+        (6, "", ["/dev/mapper/data"]),
+        (50, "", ["/dev/mapper/data"]),
+        (50, "wait-for-fs.service", []),
+        (50, "dev-mapper-data.device", []),
+        (50, "chrony-wait.service", ["/dev/mapper/data"]),
+    ],
+)
+def test_an_order_after_a_unit_that_only_requests_the_login_is_not_enough(tmp_path, at, after, disks):
+    files = {
+        "node1/etc/systemd/system/resource-agents-deps.target.d/a.conf": f"[Unit]\nAfter=iscsi.service {after}\n",
+        "node1/etc/systemd/system/wait-for-fs.service": "[Unit]\nAfter=iscsi.service\n",
+    }
+    remarks = list_remarks(load_node(tmp_path, request_login(at), files), "storage-order")
+    assert [trap.values["shared disk"] for trap in remarks] == disks
+
+
+def write_section(command, output):
+    return f"#==[ Command ]======================================#\n# {command}\n{output}\n"
+
+
+@pytest.mark.parametrize(
+    ("first", "verdict"), [("manual", "cause iscsi-login-manual"), ("automatic", "candidate storage-absent")]
+)
+def test_the_records_that_iscsiadm_printed_count_one_by_one(tmp_path, first, verdict):
+    records = "".join(f"# BEGIN RECORD 2.1.9\n{NODE_RECORD.format(one)}# END RECORD\n" for one in (first, "manual"))
+    files = {"node1/fs-iscsi.txt": write_section("/sbin/iscsiadm -m node -T iqn.2003-01.org.example:disk1", records)}
+    second_boot = [(at + 1000, line) for at, line in (*BOOT, log_in(10)[0], *MISSED)]
+    assert judge(load_node(tmp_path, [*MOUNTED, *second_boot], files)) == verdict
+
+
+@pytest.mark.parametrize(("array", "count"), [("NETAPP,LUN C-Mode", 1), ("IET,VIRTUAL-DISK", 0)])
+@pytest.mark.parametrize("output", ["multipathd_show_config", "multipath_-t"])
+def test_check_reads_the_queueing_that_is_built_in_for_an_array(tmp_path, output, array, count):
+    own = "defaults {\n no_path_retry 6\n}\n"
+    built_in = 'devices {\n device {\n vendor "NETAPP"\n product "LUN"\n no_path_retry "queue"\n }\n}\n'
+    files = {
+        "node1/etc/multipath.conf": own,
+        f"node1/sos_commands/multipath/{output}": own + built_in,
+        "node1/multipath_-ll": f"data (36a) dm-0 {array}\nsize=1G features='1 queue_if_no_path'\n",
+    }
+    remarks = list_remarks(load_node(tmp_path, MOUNTED, files), "storage-release")
+    assert [trap.values["name"] for trap in remarks] == ["data"] * count
+
+
+LSBLK = """\
+NAME        KNAME MAJ:MIN FSTYPE       LABEL RO RM MODEL SIZE OWNER GROUP
+sdb         sdb     8:16  {}        0  0 LUN     1G root  disk
+`-data      dm-0  254:0   LVM2_member         0  0         1G root  disk
+  `-vg-srv  dm-2  254:2   xfs                 0  0         1G root  disk
+"""
+
+
+@pytest.mark.parametrize(
+    ("lost", "member", "is_blamed"),
+    [(["data"], "mpath_member", True), (["tape"], "LVM2_member ", False), (["tape", "data"], "LVM2_member ", True)],
+)
+def test_a_volume_suffers_only_from_the_map_below_it(tmp_path, lost, member, is_blamed):
+    files = {
+        "node1/cib.xml": CIB.replace("/dev/mapper/data", "/dev/vg/srv"),
+        "node1/fs-diskio.txt": write_section("/bin/lsblk -i -o 'NAME,KNAME,MAJ:MIN,FSTYPE'", LSBLK.format(member)),
+    }
+    losses = [(180, f"multipathd[8]: {name}: remaining active paths: 0") for name in lost]
+    done = examine([bundle(tmp_path, make_files([*HUNG, *losses], files))])
+    (storage,) = (finding for finding in done.findings if finding.code == "SYS961")
+    assert any(storage.id in finding.caused_by for finding in done.findings) == is_blamed
+    assert judge(done.store) == ("cause paths-lost-queued" if is_blamed else "")

@@ -15,7 +15,7 @@ from pcmklog.state.host.boots.shutdowns import find_host_shutdown
 from pcmklog.state.host.boots.unit_order import PACEMAKER, find_opposite_order
 from pcmklog.state.resources.failures import find_failures
 from pcmklog.state.resources.tables import list_runs
-from pcmklog.state.storage import gaps, holders
+from pcmklog.state.storage import gaps, holders, logins
 from pcmklog.state.storage.changes import find_uptime, list_storage_changes, map_present
 from pcmklog.state.storage.space import list_failed_writes
 from pcmklog.state.storage.stacks import Stack, list_stacks
@@ -125,10 +125,14 @@ class StorageFailure:
         return self._describe_gap("storage-early" if is_shutdown else "storage-logged-out", stack, gap, ties)
 
     def _describe_gap(self, entry: str, stack: Stack, gap: gaps.Gap, ties: dict[str, bool], **more: str) -> Obstacle:
-        """Return a gap with the drop-in for its unit, unless that would close a cycle."""
+        """Return a gap with the drop-in for its unit, or the wait for its disk, unless that would close a cycle."""
         unit = gap.provider.step.unit if gap.provider else ""
         values = {"resource": stack.resource, "storage": stack.title, "thing": gap.change.title, "unit": unit, **more}
         fix = f"{entry}-by-unit" if unit else ""
+        is_login = gap.change.has_come and (gap.change.layer == "session" or gap.provider)
+        if is_login and (unwaiting := logins.find_unwaiting_unit(self.store, self.node, gap.change.ts)):
+            unit, fix = unwaiting, "storage-late-after-unit"
+            values |= {"unit": unit, "shared disk": logins.find_shared_disk(self.store, self.cib, stack.resource)}
         if unit and (opposite := find_opposite_order(self.store, self.node, unit, PACEMAKER)):
             fix, values = "opposite-order", values | {"chain": opposite.values["chain"]}
         return Obstacle(entry, values | {"layer": gap.change.layer}, ties, gap.change.event, gap.change.ts, fix)

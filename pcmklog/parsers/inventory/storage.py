@@ -12,15 +12,18 @@ less    3035 root  cwd    DIR  253:0       30  128 /srv/log
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
+from itertools import takewhile
 from typing import NamedTuple
 
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Line
 from pcmklog.parsers.inventory.network import Lines
 
-TREE_ROW = compile_lazily(r"(\W*)(\w\S*)(?: \(dm-\d+\))? +\d+:\d+ +[01] +\S+ +[01] (\w+)")
-MAP = compile_lazily(r"(\S+)(?: \((\S+)\))? (dm-\d+) ")
+TREE_ROW = compile_lazily(r"(\W*)(\w\S*)(?: \(dm-\d+\))? (.*)")
+DEFAULT_COLUMNS = ("MAJ:MIN", "RM", "SIZE", "RO", "TYPE")
+NEVER_EMPTY = frozenset({*DEFAULT_COLUMNS, "KNAME", "PATH"})
+MAP = compile_lazily(r"(\S+)(?: \((\S+)\))? (dm-\d+) (?:([^,#]*),(.*))?")  # without a path, the array is `##,##`
 FEATURES = compile_lazily(r"size=\S+ features='([^']*)'")
 USES = {
     "loop": compile_lazily(r"/dev/(?P<name>loop\d+): \[\w*\]:\d* \((?P<path>/.*?)(?: \(deleted\))?\)(?:,|$)"),
@@ -46,6 +49,8 @@ class MultipathMap(NamedTuple):
     kernel_name: str
     queues: bool
     proof: Line
+    vendor: str = ""
+    product: str = ""
 
 
 class PathUse(NamedTuple):
@@ -56,14 +61,26 @@ class PathUse(NamedTuple):
     proof: Line
 
 
-def parse_block_devices(lines: Lines) -> Iterator[BlockDevice]:
-    """Yield the rows of `lsblk` with its default columns; a device comes once for each of its paths."""
+def parse_block_devices(lines: Lines, maps: Collection[str] = ()) -> Iterator[BlockDevice]:
+    """Yield the rows of `lsblk` that have a device number; a device comes once for each of its paths.
+
+    Without the column TYPE, only disks and maps get a type: the known `maps`, and what udev shows to stand on a path.
+    """
     above: dict[int, tuple[str, str]] = {}
-    for _, text in lines:
-        if row := TREE_ROW.match(text):
-            above = {depth: device for depth, device in above.items() if depth < len(row[1])}
-            yield BlockDevice(row[2], row[3], tuple(above.values()))
-            above[len(row[1])] = row[2], row[3]
+    columns: tuple[str, ...] = DEFAULT_COLUMNS
+    is_path = False
+    for row in filter(None, (TREE_ROW.match(text) for _, text in lines)):
+        indent, name, words = len(row[1]), row[2], row[3].split()
+        cells = dict(zip(columns, words, strict=False))
+        if name == "NAME":  # after a cell that may be empty, the words cannot be counted
+            columns = tuple(takewhile(NEVER_EMPTY.__contains__, words))
+        elif ":" in cells.get("MAJ:MIN", ""):
+            above = {depth: device for depth, device in above.items() if depth < indent}
+            is_path = is_path if above else "mpath_member" in words
+            is_map = name in maps or (is_path and len(above) == 1 and cells.get("KNAME", "").startswith("dm-"))
+            kind = cells.get("TYPE") or ("mpath" if is_map else "" if above else "disk")
+            yield BlockDevice(name, kind, tuple(above.values()))
+            above[indent] = name, kind
 
 
 def parse_multipath_maps(lines: Lines) -> Iterator[MultipathMap]:
@@ -71,7 +88,8 @@ def parse_multipath_maps(lines: Lines) -> Iterator[MultipathMap]:
     head = None
     for proof, text in lines:
         if head and (features := FEATURES.match(text)):
-            yield MultipathMap(head[1], head[2] or head[1], head[3], "queue_if_no_path" in features[1], proof)
+            name, wwid, device, vendor, product = map(str.strip, head.groups(""))
+            yield MultipathMap(name, wwid or name, device, "queue_if_no_path" in features[1], proof, vendor, product)
         head = MAP.match(text)
 
 

@@ -5,25 +5,24 @@ These are remarks: a drop-in may exist without being in the bundle, and a holder
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator
 from math import inf
 
+from pcmklog.parsers.inventory.multipath import find_path_retry
 from pcmklog.rules.checks.drop_ins import avoid_cycle, is_ordered
 from pcmklog.rules.checks.setup import Setup, Trap, Traps, UndecidedError
 from pcmklog.state.host.boots.unit_jobs import Phase, read_unit_jobs
-from pcmklog.state.host.outputs import CommandOutput, find_outputs, read_node_outputs
+from pcmklog.state.host.outputs import find_outputs
 from pcmklog.state.storage import listings
 from pcmklog.state.storage.absences import has_iscsi_resource, list_carriers, map_manual_targets
 from pcmklog.state.storage.changes import list_storage_changes
 from pcmklog.state.storage.gaps import FROM_HOST, LATE_S, SAME_LOGIN_S
 from pcmklog.state.storage.holders import list_standing_holders
+from pcmklog.state.storage.logins import find_shared_disk, find_unwaiting_unit, is_disk_awaited
 from pcmklog.state.storage.providers import SETTLE_S, select_provider
-from pcmklog.state.storage.stacks import Stack, list_stacks
+from pcmklog.state.storage.stacks import Stack, collect_map_names, list_stacks
 
 HOLDERS = {"loop": "loop device", "swap": "swap area", "export": "NFS export", "mount": "mount"}
-MULTIPATH_CONF = CommandOutput.copied("/etc/multipath.conf")
-ENDLESS_QUEUE = re.compile(r'\s*no_path_retry\s+"?queue\b')
 
 
 def check_storage_order(setup: Setup) -> Traps:
@@ -31,7 +30,8 @@ def check_storage_order(setup: Setup) -> Traps:
     traps: dict[str, Trap] = {}
     for node in setup.node_names:
         for trap in _list_unordered_logins(setup, node):
-            traps.setdefault(trap.values["unit"], trap)
+            if traps.setdefault(trap.values["unit"], trap).cause == "" and trap.cause:  # its advice goes further
+                traps[trap.values["unit"]] = trap
         for stack in list_stacks(setup.store, setup.cib, node):
             for trap in _list_manual_logins(setup, node, stack):
                 traps.setdefault(f"{trap.values['node']} {trap.values['name']}", trap)
@@ -84,7 +84,16 @@ def _list_unordered_logins(setup: Setup, node: str) -> Iterator[Trap]:
         stack = next(
             (stack for stack in list_stacks(store, setup.cib, node, login.ts + LATE_S) if stack.parts & near), None
         )
-        if job and stack and not is_ordered(store, node, unit := job.step.unit):
+        if stack and (unit := find_unwaiting_unit(store, node, login.ts)) and not is_disk_awaited(store, node, unit):
+            text = (
+                f"{stack.resource} stands on iSCSI, and {unit} may end on {node} before the login is complete; "
+                "the bundle shows no unit that lets Pacemaker wait for the disk."
+            )
+            disk = find_shared_disk(store, setup.cib, stack.resource)
+            values = {"unit": unit, "resource": stack.resource, "shared disk": disk}
+            trap = Trap(text, (login.event,), (stack.resource,), values, cause="unawaited", is_remark=True)
+            yield avoid_cycle(store, trap, node, unit)
+        elif job and stack and not is_ordered(store, node, unit := job.step.unit):
             text = (
                 f"{stack.resource} stands on iSCSI, to which {unit} logs in on {node}; "
                 "the bundle shows no drop-in that orders Pacemaker after that."
@@ -105,13 +114,16 @@ def _list_manual_logins(setup: Setup, node: str, stack: Stack) -> Iterator[Trap]
 
 
 def _list_endless_queues(setup: Setup, node: str, stacks: list[Stack]) -> Iterator[Trap]:
-    maps = {listed.name for listed in listings.list_multipath_maps(setup.store, node) if listed.queues}
-    maps |= {change.name for change in list_storage_changes(setup.store, node) if change.layer == "map"}
-    stack = next((stack for stack in stacks if maps & stack.list_names("map")), None)
-    for lines in read_node_outputs(setup.store, node, MULTIPATH_CONF):
-        if stack and (proofs := tuple(proof for proof, text in lines if ENDLESS_QUEUE.match(text))):
-            text = (
-                f"multipath.conf of {node} has no_path_retry queue. If that holds for {stack.title} and all paths "
-                f"fail, the stop of {stack.resource} hangs, and the node is fenced."
-            )
-            yield Trap(text, proofs, (stack.resource,), {"resource": stack.resource}, cause="queue", is_remark=True)
+    maps = collect_map_names(setup.store, node)
+    listed = {one.name: one for one in listings.list_multipath_maps(setup.store, node)}
+    sections = listings.list_multipath_sections(setup.store, node) if maps and stacks else []
+    for stack in stacks:
+        for name in sorted(maps & stack.list_names("map")):
+            retry = find_path_retry(sections, name, listed.get(name))
+            if retry and retry.value == "queue" and (name not in listed or listed[name].queues):
+                text = (
+                    f"multipath on {node} has no_path_retry queue. If that holds for {name} ({stack.title}) and all "
+                    f"paths fail, the stop of {stack.resource} hangs, and the node is fenced."
+                )
+                values = {"resource": stack.resource, "name": name}
+                yield Trap(text, (retry.proof,), (stack.resource,), values, cause="queue", is_remark=True)

@@ -18,6 +18,7 @@ from typing import NamedTuple
 
 from pcmklog import packaged
 from pcmklog.model import GRAVE, SEVERITIES, Finding, Link
+from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.engine.identities import BASES, BY_TIME, find_shared_kinds, list_identities
 from pcmklog.rules.engine.patterns import EventPattern
 from pcmklog.rules.engine.periods import Periods
@@ -333,7 +334,9 @@ class _Cause(NamedTuple):
 
 
 def _is_in_reach(edge: Edge, cause: Finding, effect: Finding) -> bool:
-    """Return whether two findings are on nodes that an edge can join."""
+    """Return whether two findings are on nodes that an edge can join, and the cause did not spare the effect."""
+    if cause.spared and effect.resources and {*map(strip_instance, effect.resources)} <= {*cause.spared}:
+        return False
     if edge.same_node and cause.node and effect.node and cause.node != effect.node:
         return False
     return edge.anywhere or _same_place(cause, effect)

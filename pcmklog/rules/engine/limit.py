@@ -84,6 +84,7 @@ def _summarize(findings: Sequence[Finding]) -> Finding:
         omits_node=False,
         pid=None,
         other_pids=(),
+        spared=(),
         variant=ONLY_QUOTED if all(one.is_only_quoted for one in findings) else SUMMARY,
     )
 

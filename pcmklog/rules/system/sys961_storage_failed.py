@@ -27,6 +27,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
+from dataclasses import replace
 
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
@@ -67,7 +68,18 @@ def storage_failed(store: Store) -> Iterator[Finding]:
     for node, group in group_episodes(told, EPISODE):
         lost = [event for event in group if event.kind in LOST and event.fields.get("device") not in sbd]
         if lost and not (any(event.kind in TOLD_BY for event in group) and all(event.kind == IO for event in lost)):
-            yield _finding(node, lost, group, measure_extent(store, node, (event.ts for event in lost)))
+            found = _finding(node, lost, group, measure_extent(store, node, (event.ts for event in lost)))
+            yield replace(found, spared=_list_spared(store, found, lost))
+
+
+def _list_spared(store: Store, found: Finding, lost: list[Event]) -> tuple[str, ...]:
+    """Return the resources on other maps, if multipathd has named those that failed."""
+    is_named = any(event.daemon == "multipathd" and "map" in event.fields for event in lost)
+    if not (found.node and found.at and is_named):
+        return ()
+    from pcmklog.state.storage.spared import list_spared_resources  # noqa: PLC0415 - only with multipath
+
+    return tuple(list_spared_resources(store, found.node, found.at, lost))
 
 
 def _counts(event: Event) -> bool:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
+from itertools import groupby
 from math import inf
 from typing import TYPE_CHECKING, NamedTuple
 
@@ -22,6 +23,7 @@ if TYPE_CHECKING:
     from pcmklog.parsers.cib.model import Cib
 
 NODE_RECORDS = CommandOutput(compile_lazily(r"(?:^|[/!])(?:etc|var/lib)/iscsi/nodes/"))
+PRINTED_RECORDS = CommandOutput.named("iscsiadm m node")  # one for each portal and interface
 STARTUP_KEYS = ("node.startup", "node.conn[0].startup")  # open-iscsi logs in at boot if either says so
 NAMED_ALIKE = ("session", "map")  # on all nodes and in all boots, and always logged when they come
 
@@ -60,9 +62,7 @@ def map_manual_targets(store: Store, node: str) -> dict[str, Line]:
     """Return the iSCSI targets that no record of a node lets it log in to at boot, each with a line that says so."""
     manual: dict[str, Line] = {}
     automatic: set[str] = set()
-    for lines in read_node_outputs(store, node, NODE_RECORDS):
-        pairs = ((proof, *text.partition("=")) for proof, text in lines)
-        record = {key.strip(): (value.strip(), proof) for proof, key, _, value in pairs}
+    for record in _read_records(store, node):
         startups = [record[key] for key in STARTUP_KEYS if key in record]
         if "node.name" in record and startups:
             manual.setdefault(record["node.name"][0], startups[0][1])
@@ -92,3 +92,11 @@ def list_differing_settings(store: Store, node: str, peer: str, stack: Stack) ->
             lines = (*file.only_here, *file.only_on_peers) if re.match(layer["files"], file.path) else ()
             keys = ((re.match(layer["settings"], line.text), line) for line in lines)
             yield from [Setting(name, key[0], file.path, line.proof) for key, line in keys if key][:1]
+
+
+def _read_records(store: Store, node: str) -> Iterator[dict[str, tuple[str, Line]]]:
+    """Yield the records of a node's iSCSI targets: the value and the line of each key."""
+    for lines in (*read_node_outputs(store, node, NODE_RECORDS), *read_node_outputs(store, node, PRINTED_RECORDS)):
+        for _, record in groupby(lines, lambda line: line[1].startswith("# END RECORD")):
+            pairs = ((proof, *text.partition("=")) for proof, text in record)
+            yield {key.strip(): (value.strip(), proof) for proof, key, _, value in pairs}

@@ -5,11 +5,12 @@ Source: the plugins block, multipath, memory, nfs, filesys and process of sos.
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from itertools import chain
 
+from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Line
-from pcmklog.parsers.inventory import storage
+from pcmklog.parsers.inventory import multipath, storage
 from pcmklog.parsers.inventory.storage import BlockDevice, MultipathMap, PathUse
 from pcmklog.parsers.inventory.system import Mount, parse_mounts
 from pcmklog.state.host.boots.unit_order import FSTAB
@@ -20,6 +21,12 @@ from pcmklog.store import Store, once
 
 BLOCK_DEVICES = CommandOutput.named("lsblk")
 MAPS = CommandOutput.named(r"multipath(?: v\d)? ll?")
+MULTIPATH_SETTINGS = (
+    (CommandOutput.named("multipathd (?:k )?show config$"),),
+    (CommandOutput.named("multipath t"),),
+    (CommandOutput.copied("/etc/multipath.conf"), CommandOutput(compile_lazily(r"etc/multipath/conf\.d/[^/]+\.conf$"))),
+)
+"""The best source first: only the commands show what is built in for an array."""
 USES = {
     "loop": CommandOutput.named("losetup"),
     "swap": CommandOutput.named("swaps", "swapon"),
@@ -28,14 +35,20 @@ USES = {
 }
 
 
-def list_block_devices(store: Store, node: str) -> list[BlockDevice]:
-    """Return the block devices, each with those below it."""
-    return [*storage.parse_block_devices(_read_lines(store, node, BLOCK_DEVICES))]
+def list_block_devices(store: Store, node: str, maps: Collection[str] = ()) -> list[BlockDevice]:
+    """Return the block devices, each with those below it; `maps` are known to be multipath maps."""
+    return [*storage.parse_block_devices(_read_lines(store, node, BLOCK_DEVICES), maps)]
 
 
 def list_multipath_maps(store: Store, node: str) -> list[MultipathMap]:
     """Return the multipath maps."""
     return [*storage.parse_multipath_maps(_read_lines(store, node, MAPS))]
+
+
+def list_multipath_sections(store: Store, node: str) -> list[multipath.Section]:
+    """Return the sections of multipath's configuration."""
+    texts = (chain.from_iterable(_read_lines(store, node, one) for one in source) for source in MULTIPATH_SETTINGS)
+    return next(filter(None, ([*multipath.parse_sections([*lines])] for lines in texts)), [])
 
 
 def list_mounts(store: Store, node: str) -> list[Mount]:

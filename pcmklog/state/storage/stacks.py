@@ -96,6 +96,12 @@ def list_stacks(store: Store, cib: Cib | None, node: str, at: float = inf, below
     return [_add_lower_parts(stack, links) for stack in sorted(stacks, key=lambda stack: stack.resource != below)]
 
 
+def collect_map_names(store: Store, node: str) -> set[str]:
+    """Return the multipath maps that a node has logged or listed."""
+    logged = {change.name for change in list_storage_changes(store, node) if change.layer == "map"}
+    return logged | {listed.name for listed in list_multipath_maps(store, node)}
+
+
 def _describe_mount(resource: str, device: str, folder: str) -> Stack:
     folder = folder.rstrip("/")
     return Stack(resource, device, folder, frozenset({("mount", folder), *split_device(device)}))
@@ -133,7 +139,7 @@ def _list_links(store: Store, node: str, at: float) -> Iterator[tuple[Part, Part
         yield ("map", listed.wwid), ("map", listed.name)
         if next_boot == inf:
             yield ("filesystem", listed.kernel_name), ("map", listed.name)
-    for row in list_block_devices(store, node):
+    for row in list_block_devices(store, node, collect_map_names(store, node)):
         below = [(LISTED_LAYERS[kind], name) for name, kind in row.below if kind in LISTED_LAYERS]
         for upper in split_device(f"/dev/{row.name}") or split_device(f"/dev/mapper/{row.name}"):
             yield from ((upper, part) for part in below if part[0] == "map" or next_boot == inf)

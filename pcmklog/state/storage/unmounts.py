@@ -1,4 +1,8 @@
-"""The unmounts that succeeded only after many attempts."""
+"""The unmounts that succeeded only after many attempts.
+
+Up to resource-agents 4.12 the agent complains of each attempt.  Since 4.13 only its search for processes shows one
+(heartbeat/Filesystem, fs_stop_loop).  A single slow attempt, as when the cache is written out, is no busy file system.
+"""
 
 from __future__ import annotations
 
@@ -12,12 +16,15 @@ from pcmklog.state.resources.failures import find_failures
 from pcmklog.store import Store
 
 UNMOUNT = re.compile(r"Couldn't unmount (/[^\s;,]*)")
+REQUESTED, UNMOUNTED = "block.unmount_requested", "agent.unmounted"
+SEARCHES = ("block.no_process_signalled", "agent.signalled")
 HELD_S = 20.0
+FIRST_SEARCH_S = 10.0  # a later search follows an attempt that failed
 NEXT_ATTEMPT_S = 30.0  # at most, within one run of the agent
 
 
 class HeldUnmount(NamedTuple):
-    """The time from the first attempt to the success, with the lines of both."""
+    """The time from the first attempt to the success, with the lines of a failed attempt and of the success."""
 
     resource: str
     node: str
@@ -27,22 +34,37 @@ class HeldUnmount(NamedTuple):
     events: tuple[int, int]
 
 
+class _Attempts(NamedTuple):
+    """The attempts of one run of the agent on one folder, so far."""
+
+    folder: str
+    began: float
+    last: float
+    busy: Event | None = None  # the first line that shows a failed one
+
+
 def list_held_unmounts(store: Store) -> Iterator[HeldUnmount]:
     """Yield those that took long, in a stop that did not fail."""
-    attempts: dict[tuple[str, str], tuple[Event, float]] = {}
-    for event in store.events("agent.complained", "agent.unmounted"):
+    running: dict[tuple[str, str], _Attempts] = {}
+    for event in store.events(REQUESTED, UNMOUNTED, *SEARCHES, "agent.complained"):
         refused = UNMOUNT.search(event.text)
-        if not (event.node and event.ts and (folder := refused[1] if refused else event.fields.get("dir"))):
+        if not (event.node and event.ts) or (event.kind == "agent.complained" and not refused):
             continue
-        first, last = attempts.pop((event.node, folder), (event, event.ts))
-        first = first if event.ts - last <= NEXT_ATTEMPT_S else event
-        began, resource = first.ts or 0.0, strip_instance(first.fields.get("rsc", ""))
-        if refused:
-            attempts[event.node, folder] = first, event.ts
-        elif resource and event.ts - began >= HELD_S:
-            held = HeldUnmount(resource, event.node, folder, began, event.ts, (first.id, event.id))
+        resource, folder = _name_resource(event), refused[1] if refused else event.fields.get("dir", "")
+        own = running.pop((event.node, resource), None)
+        if not own or event.kind == REQUESTED or folder not in ("", own.folder) or event.ts - own.last > NEXT_ATTEMPT_S:
+            own = _Attempts(folder, event.ts, event.ts)
+        if event.kind != UNMOUNTED:
+            busy = own.busy or (event if refused or event.ts - own.began >= FIRST_SEARCH_S else None)
+            running[event.node, resource] = own._replace(last=event.ts, busy=busy)
+        elif resource and own.busy and event.ts - own.began >= HELD_S:
+            held = HeldUnmount(resource, event.node, folder, own.began, event.ts, (own.busy.id, event.id))
             if not _has_failed(store, held):
                 yield held
+
+
+def _name_resource(event: Event) -> str:
+    return strip_instance(event.fields.get("rsc") or event.daemon.partition("(")[2].removesuffix(")"))
 
 
 def _has_failed(store: Store, held: HeldUnmount) -> bool:

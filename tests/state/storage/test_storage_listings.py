@@ -4,6 +4,7 @@ import pytest
 
 from pcmklog.incidents.failures.reasons import classify_reason
 from pcmklog.model import Line
+from pcmklog.parsers.inventory.multipath import find_path_retry, parse_sections
 from pcmklog.parsers.inventory.storage import parse_block_devices, parse_multipath_maps, parse_path_uses
 from pcmklog.state.host.boots.units import UnitChange
 from pcmklog.state.host.boots.waiting_units import list_awaited_units
@@ -24,6 +25,39 @@ def test_a_volume_stands_on_the_rows_above_it_in_the_tree():
         "  └─vg-data 253:1    0  500M  0 lvm   /srv",
     )
     assert [*parse_block_devices(lines)][-1] == ("vg-data", "lvm", (("sdb", "disk"), ("mpatha", "mpath")))
+
+
+def test_the_header_of_each_listing_gives_its_columns():
+    lines = number(
+        "NAME ALIGNMENT MIN-IO",
+        "sda          0    512",
+        "NAME      KNAME MAJ:MIN FSTYPE       GROUP",
+        "sdb       sdb     8:16  mpath_member disk",
+        "|-sdb1    sdb1    8:17               disk",
+        "`-lun     dm-0  254:0                disk",
+        "  `-vg-db dm-1  254:1   xfs          disk",
+    )
+    found = [(row.name, row.type) for row in parse_block_devices(lines)]
+    assert found == [("sdb", "disk"), ("sdb1", ""), ("lun", "mpath"), ("vg-db", "")]
+
+
+@pytest.mark.parametrize(
+    ("more", "value"),
+    [
+        ("defaults {;no_path_retry 6;}", "queue"),
+        ('devices {;device {;vendor "^ACME";product "Box 2";no_path_retry 5 # ours;};}', "5"),
+        ("devices {;device {;vendor ACME;product Tape;no_path_retry 5;};}", "queue"),
+        ('devices {;device {;vendor "(";product Box;no_path_retry 5;};}', None),
+        ("overrides {;no_path_retry fail;}", "fail"),
+        ("multipaths {;multipath {;wwid 36a;no_path_retry 4;};};overrides {;no_path_retry fail;}", "4"),
+        ("multipaths {;multipath {;wwid 36b;no_path_retry 4;};}", "queue"),
+    ],
+)
+def test_the_most_specific_section_decides_on_queueing(more, value):
+    text = f'devices {{;device {{;vendor "ACME";product "Box";no_path_retry "queue";}};}};{more}'
+    (listed,) = parse_multipath_maps(number("lun (36a) dm-0 ACME    ,Box 2   ", "size=1G features='0'"))
+    found = find_path_retry([*parse_sections(number(*text.split(";")))], "lun", listed)
+    assert (found and found.value) == value
 
 
 def test_a_map_queues_only_with_that_feature():

@@ -75,6 +75,10 @@ class UnitOrder:
         units = self._described.get(description, ())
         return next(iter(units)) if len(units) == 1 else ""
 
+    def get_earlier(self, unit: str) -> Collection[str]:
+        """Return the units after which a unit is ordered directly."""
+        return self._earlier.get(unit, ())
+
     def find_chain(self, later: str, goals: Collection[str], *, only_started: bool = False) -> tuple[str, ...]:
         """Return the shortest chain of units from one to a goal in which each starts after the next; empty if none."""
         parents, waiting = {later: ""}, deque([later])
