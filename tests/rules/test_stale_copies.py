@@ -187,3 +187,9 @@ def test_with_a_third_copy_or_quorum_only_a_split_brain_shows_a_stale_copy(tmp_p
 def test_a_resource_overrides_the_common_quorum(own, has_quorum):
     text = f"common {{ {QUORUM} }} resource r0 {{ options {{ {own} }} }}"
     assert parse_resources(text)["r0"].has_quorum == has_quorum
+
+
+def test_writes_are_not_called_missing_where_a_third_copy_passes_them_on(tmp_path):
+    told = str(make_report(tmp_path, [*NINE, *RESYNC])["postmortem"])
+    assert "has been off since 10:10:00" in told
+    assert "did not reach" not in told

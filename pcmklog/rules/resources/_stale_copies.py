@@ -8,7 +8,7 @@ from math import ceil
 from pcmklog.model import Finding
 from pcmklog.rules.engine.tables import find_table
 from pcmklog.state.replication.config import Resource, read_resources
-from pcmklog.state.replication.divergences import Divergence, list_divergences, list_moved
+from pcmklog.state.replication.divergences import Divergence, has_third_copy, list_divergences, list_moved
 from pcmklog.state.replication.gaps import RESOLVED, SPLIT, list_gaps
 from pcmklog.store import Store
 from pcmklog.words import clock, told_on
@@ -40,7 +40,7 @@ def describe_gap(store: Store, events: Collection[int], at: float | None) -> dic
         return {}
     with told_on(at):
         values = _describe_span(gap.began, gap.ended) | {"peer": gap.peer or PEER}
-    if is_primary:
+    if is_primary and not has_third_copy(store, gap):
         values["writer"] = gap.node
     return values | ({"last primary": values["peer"]} if gap.was_peer_primary else {})
 

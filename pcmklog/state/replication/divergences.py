@@ -109,6 +109,11 @@ def list_moved(store: Store, divergence: Divergence) -> list[Outage]:
     return [row for row in moved if at and row.form not in NO_SERVICES and row.began <= at <= (row.ended or 0) + 1]
 
 
+def has_third_copy(store: Store, gap: Gap) -> bool:
+    """Return whether writes may have passed a gap through another node.  DRBD 8 has one peer, and does not name it."""
+    return bool(gap.first.peer) and gap.first.resource in _collect_with_third_copy(store)
+
+
 def _overlap(one: Gap, other: Gap) -> bool:
     """Return whether two nodes logged the same gap; a log that stops early leaves its last gap open."""
     connected = max(one.connected, other.connected) - SAME_CHANGE_S
@@ -169,19 +174,9 @@ def _is_upheld(store: Store, found: Divergence) -> bool:
         return False
     if found.find_line(*SPLIT, RESOLVED):
         return True
-    if _may_have_caught_up(store, found) or _may_have_lacked_quorum(store, found):
+    if has_third_copy(store, found.gaps[0]) or _may_have_lacked_quorum(store, found):
         return False
     return found.ended is None or bool(found.find_discarded())
-
-
-def _may_have_caught_up(store: Store, found: Divergence) -> bool:
-    """Return whether there is a third copy: one that is named, or from which a resync ended before the promotion."""
-    first = found.gaps[0].first
-    if not first.peer:  # DRBD 8 has one peer, and does not name it
-        return False
-    before = takewhile(lambda line: line.event.id != found.proof, found.behind.lines if found.behind else ())
-    has_resynced = any(line.changes.get("disk") in CAUGHT_UP for line in before)
-    return has_resynced or first.resource in _collect_with_third_copy(store)
 
 
 def _may_have_lacked_quorum(store: Store, found: Divergence) -> bool:
@@ -193,12 +188,19 @@ def _may_have_lacked_quorum(store: Store, found: Divergence) -> bool:
 
 @once
 def _collect_with_third_copy(store: Store) -> set[str]:
-    """Return the resources that are configured with more than two disks, or of which a node logs two peers."""
+    """Return the resources that have three configured disks, two peers in a log, or a resync without the peer."""
     peers: dict[tuple[str, str], set[str]] = {}
     for line in (line for line in read_lines(store) if line.peer):
         peers.setdefault((line.node, line.resource), set()).add(line.peer)
     configured = {name for name, one in read_resources(store).items() if len({*one.hosts} - {*one.diskless}) > 2}
-    return configured | {resource for (_, resource), names in peers.items() if len(names) > 1}
+    resynced = {gap.first.resource for gap in list_gaps(store) if _has_resynced(gap)}
+    return configured | resynced | {resource for (_, resource), names in peers.items() if len(names) > 1}
+
+
+def _has_resynced(gap: Gap) -> bool:
+    """Return whether a disk became current after its primary was cut off, and not by a forced promotion."""
+    before = takewhile(lambda line: line.get_new("role") != "Primary", gap.lines)
+    return gap.was_peer_primary and any(line.changes.get("disk") in CAUGHT_UP for line in before)
 
 
 @once
