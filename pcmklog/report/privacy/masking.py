@@ -18,7 +18,7 @@ import re
 from bisect import bisect_right
 from collections.abc import Iterable, Iterator, Sequence
 from functools import cache, lru_cache, reduce
-from itertools import accumulate
+from itertools import accumulate, groupby
 from typing import TYPE_CHECKING
 
 import ahocorasick_rs
@@ -39,6 +39,8 @@ MAX_LAYERS = 6  # of encodings within each other
 BATCH = 2000  # texts, which together fit into the processor's cache
 COVERED = "*" * len(HIDDEN)
 SETTING_HINT = re.compile("|".join(sorted({*patterns.IN_NAMES, "community", "psk"})))
+CONTINUED = re.compile(r"(?s) ?\\\n(?!```)[ \t]*|(.)")  # a character of a command whose lines are joined
+FENCE = re.compile(r"(?m)\n?^`{3,}$\n?")
 SETTING_PARTS = re.compile(r"[.\[\]]")
 
 
@@ -76,8 +78,9 @@ class Masker:
         low = fold_case(text)
         if not (_finder()[2].find_matches_as_indexes(low) or any(sign.search(low) for sign in unnamed.SIGNS)):
             return hide_spans(text, self._known.find(low)) if self._known else text
+        find = _find_spans_in_code if "```\n" in text else _find_spans
         return encodings.rewrite_audit_fields(
-            text, lambda plain: hide_spans(plain, _find_spans(plain, self._known, self._store))
+            text, lambda plain: hide_spans(plain, find(plain, self._known, self._store))
         )
 
 
@@ -144,6 +147,17 @@ def _find_spans(text: str, known: ValueMatcher | None, store: Store | None) -> I
         by_default = unnamed.find_unnamed_values(plain, text, store, _is_secret_parameter)
         for span in (*by_place, *by_default, *(known.find(fold_case(plain)) if known else ())):
             yield reduce(lambda inner, layer: layer.locate(*inner), layers, span)
+
+
+def _find_spans_in_code(text: str, known: ValueMatcher | None, store: Store | None) -> Iterator[tuple[int, int]]:
+    """The same for a text with fenced code: a backslash continues a command, and a fence is never hidden."""
+    places = [part.start() for part in CONTINUED.finditer(text)] + [len(text)]
+    fences = {place for fence in FENCE.finditer(text) for place in range(*fence.span())}
+    for begin, end in _find_spans(CONTINUED.sub(lambda part: part[1] or " ", text), known, store):
+        for is_fence, group in groupby(range(places[begin], places[end]), fences.__contains__):
+            if not is_fence:
+                hidden = [*group]
+                yield hidden[0], hidden[-1] + 1
 
 
 def hide_spans(text: str, spans: Iterable[tuple[int, int]]) -> str:

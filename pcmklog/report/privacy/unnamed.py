@@ -23,8 +23,8 @@ if TYPE_CHECKING:
 MARKS = (*written_texts.MARKS, *stack_traces.MARKS, "/etc/")
 SIGNS = (stack_traces.CALL, logons.SIGN)
 """A text in lower case with such a place has one of the marks or signs, or `value=`."""
-ADVISED = compile_lazily(r"(?m)(?:^ *|(?<=[:.`] ))`[^`]+`(?!\S)")
-"""A command of our advice, which has to stay as it is."""
+ADVISED = compile_lazily(r"(?ms)^(`{3,})\n.*?\n\1$|(?:^ *|(?<=[:.`] ))`[^`]+`(?!\S)")
+"""A command of our advice, or code of an author's, which has to stay as it is."""
 CHANGED_PAIR = compile_lazily(
     r"/instance_attributes\[@id='(?P<set>[^']{1,300})'\]/nvpair\[@id='(?P<id>[^']{1,300})'\]: +"
     r"(?:@(?!value|name)\w+=\S*, ){0,3}@value=(?P<value>.+?)(?=, @\w+=|$)"
