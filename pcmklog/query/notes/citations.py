@@ -3,9 +3,14 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Sequence
+from bisect import bisect_right
+from collections import defaultdict
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
+from itertools import accumulate
 from math import inf
+
+from ahocorasick_rs import AhoCorasick
 
 from pcmklog.ingest.time.node_clock import get_clock
 from pcmklog.model import PcmklogError
@@ -14,12 +19,13 @@ from pcmklog.query.show.files import StoredFile
 from pcmklog.query.show.reader import FileReader, is_log
 from pcmklog.report.postmortem.types import CheckedCitation
 from pcmklog.report.privacy.masking import HIDDEN
-from pcmklog.report.wording import flatten_text
+from pcmklog.report.wording import flatten_text, flatten_texts
 from pcmklog.words import format_iso
 
 QUOTES = "\"'`\u201c\u201d\u201e\u2018\u2019«»"
 PLACE = re.compile(r"""[`*(\[]{0,3}(?P<place>[^"]{1,600}?:\d{1,12}(?:-\d{1,12})?)[`*)\]]{0,3}[:,.]?(?:\s|$|(?=["“]))""")
 QUOTED = re.compile(rf"[-\u2013\u2014>: ]{{0,4}}(?:[\"“„«](.*)[\"”“»]|[{QUOTES}](.*)[{QUOTES}])(?P<remark>.*)")
+MARK_FAMILIES = ('"“”„«»', "'\u2018\u2019", "`")
 GAP = re.compile(rf"\[(?:\.\.\.|…)\]|\.\.\.|…|{re.escape(HIDDEN)}")
 PROGRAM = re.compile(r"^([\w.()@/-]+): ")  # our lists leave out the pid and the level behind it
 SAME_SIGNS = str.maketrans(QUOTES + "\u2010\u2011", '"' * len(QUOTES) + "--")
@@ -33,6 +39,12 @@ class Quotation:
         readings = {PROGRAM.sub(r"\1…", reading) for reading in (text, MARKDOWN_ESCAPE.sub("", text))}
         self._readings = [[*filter(None, map(_normalize, GAP.split(reading)))] for reading in sorted(readings)]
         self.word: str = max(re.findall(r"[^\W_]+", " ".join(self._readings[0])), key=len, default="")
+        self.parts = {part for parts in self._readings for part in parts}
+
+    def list_candidates(self, places: Mapping[str, set[int]]) -> set[int]:
+        """Return the lines that have all parts, given the lines that have each."""
+        readings = ([places.get(part, set()) for part in parts] for parts in self._readings if parts)
+        return set[int]().union(*(set.intersection(*lines) for lines in readings))
 
     def is_in(self, line: str) -> bool:
         """Return whether a line has the parts between the ellipses, in their order."""
@@ -48,6 +60,41 @@ class _Search:
     source: int | None = None
     number: int = 0
     found: tuple[StoredFile, int] | None = None
+    rank: tuple[float, float] = (inf, inf)  # of what was found
+
+    def rank_line(self, order: int, file: StoredFile, number: int) -> tuple[float, float]:
+        """Return a key that puts the cited file first, then the others in their order, and in each the nearest line."""
+        return -1 if file.source.id == self.source else order, abs(number - self.number)
+
+    def choose_line(
+        self, order: int, file: StoredFile, first: int, lines: Sequence[str], places: Mapping[str, set[int]]
+    ) -> None:
+        """Take the best of some lines that has the quotation, if it is better than what was found."""
+        if self.rank_line(order, file, max(first, self.number)) >= self.rank:
+            return
+        for number in sorted(self.quotation.list_candidates(places), key=lambda own: (abs(own - self.number), own)):
+            if (rank := self.rank_line(order, file, number)) >= self.rank:
+                break
+            if self.quotation.is_in(lines[number - first]):
+                self.found, self.rank = (file, number), rank
+
+
+class _PartIndex:
+    """Finds the parts of many quotations in one pass over a text."""
+
+    def __init__(self, quotations: Sequence[Quotation]) -> None:
+        self._parts = sorted({part for quotation in quotations for part in quotation.parts})
+        self._by_part, self._by_word = AhoCorasick(self._parts), AhoCorasick([own.word for own in quotations])
+
+    def locate_parts(self, first: int, lines: Sequence[str]) -> dict[str, set[int]]:
+        """Return the numbers of the lines that have each part."""
+        places: dict[str, set[int]] = defaultdict(set)
+        if self._by_word.find_matches_as_indexes("\n".join(lines).lower()):
+            whole = "\n".join(flatten_texts(lines)).translate(SAME_SIGNS).lower()
+            ends = [*accumulate(len(line) + 1 for line in whole.split("\n"))]
+            for part, start, _ in self._by_part.find_matches_as_indexes(whole, overlapping=True):
+                places[self._parts[part]].add(first + bisect_right(ends, start))
+        return places
 
 
 class CitationChecker:
@@ -61,29 +108,25 @@ class CitationChecker:
         """Return the verdict on `FILE:LINE "quotation" remark`; None if the text is not of that form."""
         if not (place := PLACE.match(text)):
             return None
-        rest = text[place.end() :].strip().replace("\n", " ")
-        quoted = QUOTED.fullmatch(rest)
-        quote, remark = (quoted[1] or quoted[2] or "", quoted["remark"]) if quoted else (rest, "")
-        citation: CheckedCitation = {
-            "source": place["place"], "quote": quote, "remark": remark.strip(" -\u2013\u2014:,."), "verified": False,
-            "problem": "", "line": None, "at": None,
-        }  # fmt: skip
-        search = _Search(citation, Quotation(quote))
-        try:
-            self._read_cited(search)
-        except PcmklogError as error:
-            citation["problem"] = str(error)
-            self._searches += [search] if search.quotation.word else []
+        for quote, remark in _split_quotation(text[place.end() :].strip().replace("\n", " ")):
+            citation: CheckedCitation = {
+                "source": place["place"], "quote": quote, "remark": remark.strip(" -\u2013\u2014:,."),
+                "verified": False, "problem": "", "line": None, "at": None,
+            }  # fmt: skip
+            search = _Search(citation, Quotation(quote))
+            try:
+                self._read_cited(search)
+            except PcmklogError as error:
+                citation["problem"] = str(error)
+            if citation["verified"] or citation["quote"] == HIDDEN:
+                break
+        self._searches += [search] if search.quotation.word and not citation["verified"] else []
         return citation
 
     def locate_quotations(self) -> None:
         """Add to each citation that failed where its quotation stands: in the cited file, or else in any other."""
-        files = [file for file in self._files if not file.shown.link_to] if self._searches else []
-        for is_cited in (True, False):
-            for file in files:
-                own = [s for s in self._searches if not s.found and (s.source == file.source.id) == is_cited]
-                if own and not self._reader.explain_refusal(file):
-                    self._search_file(file, own)
+        if self._searches:
+            self._search_bundle()
         for search in self._searches:
             if search.found and self._read_if_quoted(search, *search.found) is not None:
                 file, number = search.found
@@ -93,7 +136,13 @@ class CitationChecker:
 
     def _read_cited(self, search: _Search) -> None:
         """Fill in the line of a citation; raise PcmklogError with the reason if it does not have the quotation."""
-        cited, matches = resolve_citation(self._files, search.citation["source"])
+        place = search.citation["source"]
+        try:
+            cited, matches = resolve_citation(self._files, place)
+        except PcmklogError:
+            if "\\" not in place:
+                raise
+            cited, matches = resolve_citation(self._files, re.sub(r"\\(?!_)", "/", place))  # a path of Windows
         file = choose_file(self._files, cited.name, matches)
         if refusal := self._reader.explain_refusal(file):
             search.citation["quote"] = HIDDEN
@@ -122,16 +171,18 @@ class CitationChecker:
         search.citation["quote"] = shown
         return shown
 
-    def _search_file(self, file: StoredFile, searches: Sequence[_Search]) -> None:
-        for first, lines in self._read_batches(file):
-            whole = "\n".join(lines).lower()
-            for search in (search for search in searches if search.quotation.word in whole):
-                for number, line in enumerate(lines, first):
-                    best = abs(search.found[1] - search.number) if search.found else inf
-                    if abs(number - search.number) >= best:
-                        break
-                    if search.quotation.word in line.lower() and search.quotation.is_in(line):
-                        search.found = file, number
+    def _search_bundle(self) -> None:
+        """Read each file at most once, the cited ones first, and look for all quotations at the same time."""
+        index = _PartIndex([search.quotation for search in self._searches])
+        cited = {search.source for search in self._searches}
+        for order, file in sorted(enumerate(self._files), key=lambda pair: pair[1].source.id not in cited):
+            searches = [own for own in self._searches if own.rank_line(order, file, own.number) < own.rank]
+            if not searches or file.shown.link_to or self._reader.explain_refusal(file):
+                continue
+            for first, lines in self._read_batches(file):
+                places = index.locate_parts(first, lines)
+                for search in searches:
+                    search.choose_line(order, file, first, lines, places)
 
     def _read_batches(self, file: StoredFile) -> Iterator[tuple[int, list[str]]]:
         for first in range(1, file.shown.lines + 1, BATCH_LINES):
@@ -142,6 +193,23 @@ class CitationChecker:
         is_binary = self._store.is_binary_journal(file.source.id)
         text = text.partition(" ")[2] if is_binary else text  # behind the priority
         return get_clock(self._store, file.node).read_time(text) if is_log(file) else None
+
+
+def _split_quotation(text: str) -> Iterator[tuple[str, str]]:
+    """Yield quotation and remark: parted at the last quotation mark, and then at the one that closes the first."""
+    if not (quoted := QUOTED.fullmatch(text)):
+        yield text, ""
+        return
+    start, end = quoted.span(2 if quoted[1] is None else 1)
+    yield text[start:end], quoted["remark"]
+    marks, depth = next(family for family in MARK_FAMILIES if text[start - 1] in family), 1
+    for place in (place for place in range(start, end) if text[place] in marks):
+        before, after = text[place - 1], text[place + 1]
+        if place == start or (before in " =([" and after != " "):
+            depth += 1
+        elif not after.isalnum() and not (depth := depth - 1):
+            yield text[start:place], text[place + 1 :]
+            return
 
 
 def _normalize(text: str) -> str:
