@@ -30,7 +30,7 @@ SAVED = {
     "coloured": PLAIN.replace("Fix:", "\x1b[1mFix:\x1b[0m").encode(),
     "wrapped": PLAIN.replace("port was", "port\nwas").encode(),
     "fenced": f"```markdown\n{PLAIN}```".encode(),
-    "fence in a fence": ("```\n" + re.sub("`(.*) up`", r"```sh\n\1 \\\n up\n```", PLAIN) + "```").encode(),
+    "fence in a fence": ("```\n" + re.sub("`(.*)`", r"```sh\n\1\n```", PLAIN) + "```").encode(),
 }
 HIDDEN_VALUE = "Winter25xyzzy"
 CONTROLLER = "alpha1 pacemaker-controld[65]: notice:"

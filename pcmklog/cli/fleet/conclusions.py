@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from textwrap import wrap
 
+from pcmklog.report.code_blocks import join_texts, split_code
 from pcmklog.report.postmortem.types import CaseNotes, CheckedCitation, Conclusion
 from pcmklog.report.wording import escape_controls, flatten_text
 
@@ -17,8 +18,8 @@ def format_conclusions(notes: CaseNotes, incident: str, width: int) -> Iterator[
         about = "" if conclusion["incident"] else f", on {flatten_text(conclusion['heading']) or 'the whole case'}"
         heading = f"From {source}{about} (reasoning and commands not checked):"
         yield from wrap(heading, width, initial_indent="   ", subsequent_indent="     ")
-        for line in _list_lines(conclusion):
-            if "`" in line:  # a command stays whole, so that it can be copied
+        for line, is_code in _list_lines(conclusion):
+            if is_code or "`" in line:  # a command stays whole, so that it can be copied
                 yield f"   | {escape_controls(line)}"
             else:
                 yield from wrap(
@@ -29,7 +30,7 @@ def format_conclusions(notes: CaseNotes, incident: str, width: int) -> Iterator[
         yield "   Its notes are about other incidents."
 
 
-def _list_lines(conclusion: Conclusion) -> Iterator[str]:
+def _list_lines(conclusion: Conclusion) -> Iterator[tuple[str, bool]]:
     fields = {
         "Summary": [conclusion["summary"]],
         "Cause": [conclusion["cause"]],
@@ -44,7 +45,8 @@ def _list_lines(conclusion: Conclusion) -> Iterator[str]:
     }
     for label, texts in fields.items():
         for text in filter(None, texts):
-            yield from f"{label}: {text}".splitlines()
+            for piece, is_code in split_code(join_texts(f"{label}:", text)):
+                yield from ((line, is_code) for line in piece.split("\n"))
 
 
 def _format_citation(citation: CheckedCitation) -> str:

@@ -9,21 +9,17 @@ from pcmklog.model import PcmklogError
 from pcmklog.query.examined import Examined
 from pcmklog.query.notes.citations import CitationChecker
 from pcmklog.query.notes.parse import UNKNOWN, Field, Section
+from pcmklog.query.notes.phrases import is_agreement, is_denial, is_open
+from pcmklog.query.notes.times import read_event
 from pcmklog.query.show.files import list_files
 from pcmklog.query.show.reader import FileReader
-from pcmklog.query.timeline.time_parser import DAY, TimeContext, parse_time
+from pcmklog.report.code_blocks import join_texts
 from pcmklog.report.facts import Report
-from pcmklog.report.postmortem.anchors import is_reference, resolve_heading
+from pcmklog.report.postmortem.anchors import has_title, is_reference, resolve_heading
 from pcmklog.report.postmortem.types import CaseNotes, CheckedCitation, Conclusion, NotedEvent, NoteWarning
 from pcmklog.report.privacy.redactor import Redactor
 from pcmklog.report.wording import parse_epoch_ms
-from pcmklog.words import format_iso
 
-TIMED = re.compile(
-    r"(?is)[*`]{0,2}(?P<time>(?:\d{4}-\d\d-\d\d[T ])?\d\d?:\d\d(?::\d\d(?:\.\d+)?)?(?: ?[ap]m\b)?"
-    r"(?:Z| ?UTC| \+\d\d:?\d\d|\+\d\d:?\d\d| -\d\d:?\d\d)?)[*`]{0,2}[:,]?\s+(?:[-\u2013\u2014] )?(?P<text>.+)"
-)
-OPEN = re.compile(r"(?i)[*_]*(?:not established\b|(?:unknown|none)[*_]*(?:[.;:]|$))")
 NO = re.compile(r"(?i)(?:no|none|nothing|n/a|-)\.?")
 
 
@@ -42,6 +38,8 @@ def conclude_notes(
     for number, citation in writer.citations:
         if not citation["verified"]:
             writer.warn(number, f"{citation['source']} is not verified. {citation['problem']}")
+    for warning in (warning for section in sections for warning in section.warnings):
+        writer.warn(*warning)
     if not conclusions:
         writer.warn(1, "Nothing is filled in, so the report has no conclusion of yours.")
     authors = dict.fromkeys(field.text for section in sections for field in section.select("author"))
@@ -70,8 +68,13 @@ class _Writer:
             name = next(iter(self._incidents)) if is_lone else resolve_heading(self._report, section.heading)
             if fields and name is None and is_reference(section.heading):
                 self.warn(section.line, "This report has no such incident or finding; the section is shown apart.")
+            key = name, "" if name else section.heading
+            is_kept = fields and groups.get(key, section).heading == section.heading
+            if not is_kept and has_title(section.heading):
+                self.warn(
+                    section.line, f'The heading "{section.heading}" has no section in the report, and is left out.'
+                )
             if fields:
-                key = name, "" if name else section.heading
                 groups.setdefault(key, Section(section.heading, section.line)).fields += fields
         return [(name, section) for (name, _), section in groups.items()]
 
@@ -86,14 +89,15 @@ class _Writer:
             self.warn(field.line, "This has no known label, such as Cause: or Fix:; it is kept as a remark.")
         evidence = [*self._check_evidence(section.select("evidence"), unread)]
         timeline = [*self._date_events(name, section.select("timeline"), unread)]
-        cause, rejected = " ".join(list_texts("cause")), " ".join(list_texts("rejected"))
+        cause = join_texts(*list_texts("cause"))
+        rejected = join_texts(*self._select_rejections(section.select("rejected"), unread))
         return {
             "heading": section.heading,
             "incident": name if name in self._incidents else None,
-            "summary": " ".join(list_texts("summary")),
+            "summary": join_texts(*list_texts("summary")),
             "cause": cause,
-            "is_established": bool(cause) and not OPEN.match(cause),
-            "rejected": "" if NO.fullmatch(rejected) else rejected,
+            "is_established": bool(cause) and not is_open(cause),
+            "rejected": rejected,
             "evidence": evidence,
             "timeline": timeline,
             "now": list_texts("now"),
@@ -102,6 +106,15 @@ class _Writer:
             "actions": list_texts("actions"),
             "remarks": [*list_texts("remarks"), *(field.text for field in unread)],
         }
+
+    def _select_rejections(self, fields: Sequence[Field], unread: list[Field]) -> Iterator[str]:
+        for field in fields:
+            if not is_denial(field.text):
+                yield field.text
+            elif not NO.fullmatch(field.text):
+                unread.append(Field(field.label, field.line, f"Objections to pcmklog's cause: {field.text}"))
+                if not is_agreement(field.text):
+                    self.warn(field.line, "This begins with a no, so nothing is rejected; it is kept as a remark.")
 
     def _check_evidence(self, fields: Sequence[Field], unread: list[Field]) -> Iterator[CheckedCitation]:
         for field in fields:
@@ -116,16 +129,9 @@ class _Writer:
         """Yield the entries for the timeline; a time without a date is the one nearest to the incident."""
         near = parse_epoch_ms(self._report["bundle"]["span"][1])
         near = parse_epoch_ms(self._incidents[name]["began"]) or near if name in self._incidents else near
-        middle = (near or 0) / 1000
-        known = TimeContext(middle - DAY / 2, middle + DAY / 2, {}, self._zone)
         for field in fields:
-            timed = TIMED.fullmatch(field.text)
             try:
-                at = parse_time(timed["time"], known) if timed and near else None
-            except PcmklogError:
-                at = None
-            if timed and at is not None:
-                yield {"at": format_iso(at), "text": timed["text"]}
-            else:
-                self.warn(field.line, "This has no time such as 14:20 to place it by; it is kept as a remark.")
+                yield read_event(field.text, near and near / 1000, self._zone)
+            except PcmklogError as error:
+                self.warn(field.line, f"{error}; it is kept as a remark.")
                 unread.append(field)

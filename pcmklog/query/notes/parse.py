@@ -4,35 +4,32 @@ from __future__ import annotations
 
 import re
 import sys
-from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
+from itertools import groupby
 from pathlib import Path
+from typing import TYPE_CHECKING
 
 from pcmklog.bundle.encodings import MARKS
 from pcmklog.model import PcmklogError
 from pcmklog.parsers.cleanup.terminal import strip_terminal_codes
-from pcmklog.words import WESTERN
+from pcmklog.query.notes.labels import BULLET, ONE_LINE
+from pcmklog.report.code_blocks import fence_code
+from pcmklog.report.postmortem.anchors import is_reference
+from pcmklog.words import COMMAND, WESTERN
+
+if TYPE_CHECKING:
+    from pcmklog.query.notes.blocks import Block
 
 MAX_BYTES, MAX_FIELDS = 200_000, 500
 UNKNOWN = "unknown"
-LABELS = {
-    "author": "author", "summary": "summary", "cause": "cause", "root cause": "cause", "evidence": "evidence",
-    "now": "now", "fix": "fix", "action": "actions", "actions": "actions", "prevent": "prevention",
-    "prevention": "prevention", "timeline": "timeline", "reject": "rejected", "rejected": "rejected",
-    "remark": "remarks", "remarks": "remarks", "note": "remarks",
-}  # fmt: skip
-ONE_LINE = ("author", "evidence", "timeline")
-BULLET = re.compile(r"(?:[-*+•]|\d{1,3}[.)])\s+")
-LABEL = re.compile(r"(?P<bold>[*_]{0,3})(?P<name>[A-Za-z]{2,20}(?: [A-Za-z]{2,20})?)(?P<closed>[*_]{0,3}) ?:(?!//)")
-HEADING = re.compile(r"(#{1,6})(?:\s+|(?=[fi]\d))(.*)")
-FENCE = re.compile(r"(?:`{3,}|~{3,}) ?([\w-]*)")
-RULER = re.compile(r"[-*_=]{3,}")
+ENTRY = re.compile(r"(?:\d{4}-\S+ )?\S*:\d")  # how a citation or a time begins
+SHORT_COMMAND = re.compile(r"(?=.{1,60}\Z)[^\s`#]+(?: [^\s`#]+)*")  # a line that the views need not wrap
 INVISIBLE = dict.fromkeys(map(ord, "\ufeff\u200b\x1a"))
 
 
 @dataclass
 class Field:
-    """A value with its label and its first line; a command in it stands in backticks, on a line of its own."""
+    """A value with its label and its first line; code in it is fenced, or in backticks on a line of its own."""
 
     label: str
     line: int
@@ -46,6 +43,7 @@ class Section:
     heading: str = ""
     line: int = 1
     fields: list[Field] = field(default_factory=list)
+    warnings: list[tuple[int, str]] = field(default_factory=list)  # the first section has all, with their lines
 
     def select(self, label: str) -> list[Field]:
         """Return the fields with a label that are filled in."""
@@ -72,94 +70,91 @@ def read_notes(path: Path) -> str:
 
 def parse_notes(text: str) -> list[Section]:
     """Return the sections; the first is about the whole case.  Raise PcmklogError past the limits."""
+    from pcmklog.query.notes.blocks import split_blocks  # noqa: PLC0415 - the Markdown parser, only with notes
+
     if len(text) > MAX_BYTES:
         raise PcmklogError(f"The notes are longer than {MAX_BYTES:,} characters.")
     parser = _Parser()
     lines = (line.encode(errors="replace") for line in re.split(r"\r*\n|\r", text.translate(INVISIBLE)))
-    for number, line, is_code in _mark_code([strip_terminal_codes(line).decode(errors="replace") for line in lines]):
-        (parser.add_code if is_code else parser.add_line)(number, line)
+    blocks = split_blocks("\n".join(strip_terminal_codes(line).decode(errors="replace") for line in lines))
+    for kind, group in groupby(blocks, lambda block: block.kind):
+        alike = [*group]
+        if kind == "command":
+            alike = [alike[0]._replace(kind="code", text="\n".join(block.text for block in alike))]
+        for block in alike:
+            parser.add_block(block)
     if sum(len(section.fields) + 1 for section in parser.sections) > MAX_FIELDS:
         raise PcmklogError(f"The notes have more than {MAX_FIELDS} headings and entries.")
     return parser.sections
 
 
-def _mark_code(lines: Sequence[str]) -> Iterator[tuple[int, str, bool]]:
-    """Yield number, text and whether it is code, for each line but fences and comments; the notes may be fenced."""
-    fences = [place for place, line in enumerate(lines) if FENCE.fullmatch(line.strip())]
-    is_code = is_wrapped = has_label = False
-    for place, line in enumerate(lines):
-        bare = line.strip()
-        if not FENCE.fullmatch(bare):
-            has_label = has_label or _split_label(bare)[0] in LABELS
-            if is_code or not (bare.startswith("<!--") and bare.find("-->") == len(bare) - len("-->")):
-                yield place + 1, line, is_code
-        elif not has_label:
-            is_wrapped = not is_wrapped
-        elif is_code or not (is_wrapped and place == fences[-1]):
-            is_code = not is_code and place != fences[-1]  # one that is never closed must not swallow the rest
-        else:
-            yield place + 1, "", False
-
-
-def _split_label(line: str) -> tuple[str, str]:
-    """Return the word before a colon in lower case, and the rest without the end of its emphasis."""
-    line = line[bullet.end() :] if (bullet := BULLET.match(line)) else line
-    if not (found := LABEL.match(line)):
-        return "", line
-    rest, open_mark = line[found.end() :], "" if found["closed"] else found["bold"]
-    rest = rest.removeprefix(open_mark) if rest.startswith(open_mark) else rest.removesuffix(open_mark)
-    return found["name"].lower(), rest.strip()
-
-
 class _Parser:
-    """Adds lines to the last field, until a label, a heading or a new paragraph ends that."""
+    """Adds blocks to the last field, until a label, a heading or a new paragraph ends that."""
 
     def __init__(self) -> None:
         self.sections = [Section()]
-        self._after_blank = False
+        self._level = 0
+        self._label: Block | None = None
+        self._last: Field | None = None
+        self._is_below_title = False
 
-    def add_line(self, number: int, line: str) -> None:
-        bare = line.strip()
-        after_blank, self._after_blank = self._after_blank, not bare or bool(RULER.fullmatch(bare))
-        if self._after_blank:
-            return
-        heading = HEADING.fullmatch(bare)
-        label, rest = _split_label(f"{heading[2]}{':' * (':' not in bare)}" if heading else bare)
-        if label in LABELS:
-            self._open(LABELS[label], number, rest)
-        elif heading:
-            self.sections.append(Section(heading[2].strip("#*_` "), number))
+    def add_block(self, block: Block) -> None:
+        match block.kind:
+            case "warning":
+                self.sections[0].warnings.append((block.line, block.text))
+            case "heading":
+                self._add_heading(block)
+            case "label":
+                self._label = block
+                self._open(block.label, block.line, block.text)
+            case "code":
+                self._add_code(block.line, block.text)
+            case _:
+                self._add_text(block.line, block.text, is_item=block.kind == "item", is_apart=block.is_apart)
+        self._is_below_title = block.kind == "heading"
+
+    def _add_heading(self, block: Block) -> None:
+        """Begin a section; a deeper heading in an incident begins a remark, or a part of the label above it."""
+        if block.level <= self._level or is_reference(block.text) or not is_reference(self.sections[-1].heading):
+            self.sections.append(Section(block.text, block.line))
+            self._level, self._label, self._last = block.level, None, None
+        elif self._label and 0 < self._label.level < block.level and self._label.label not in ONE_LINE:
+            self._open(self._label.label, block.line, block.text)
         else:
-            is_apart = not line[0].isspace() and (after_blank or (bool(label) and bare.lstrip("*_")[0].isupper()))
-            self._continue(number, bare, is_apart=is_apart)
+            self._label = None
+            self._open("remarks", block.line, block.text)
 
-    def add_code(self, number: int, line: str) -> None:
-        last, bare = self._get_last(number), line.strip()
-        self._after_blank = False
-        if last.label in ONE_LINE and bare:
-            self._continue(number, bare, is_apart=False)
-        elif last.text.endswith("\\`") and "`" not in bare:
-            last.text = f"{last.text[:-2].rstrip()} {bare}`"
-        elif bare:
-            last.text = f"{last.text}\n{bare if '`' in bare else f'`{bare}`'}".lstrip()
+    def _add_code(self, number: int, code: str) -> None:
+        """Add code to a value.  Below a label for single lines it is a list of them, a quotation, or a remark."""
+        last = self._last or self._open(UNKNOWN, number, "")
+        written = f"`{code}`" if SHORT_COMMAND.fullmatch(code) else fence_code(code)
+        is_quotation = last.label == "evidence" and ENTRY.match(last.text) and " " not in last.text
+        if last.label not in ONE_LINE:
+            last.text = f"{last.text}\n{written}".lstrip()
+        elif is_quotation or ENTRY.match(code.lstrip("-*• ")):
+            for place, line in enumerate(map(str.strip, code.split("\n")), number):
+                if bullet := BULLET.match(line):
+                    self._add_text(place, line[bullet.end() :], is_item=True)
+                elif line.strip("`"):
+                    self._add_text(place, line)
+        else:
+            self.sections[-1].fields.append(Field("remarks", number, written))
 
-    def _continue(self, number: int, text: str, *, is_apart: bool) -> None:
-        last, bullet = self._get_last(number), BULLET.match(text)
-        text = text[bullet.end() :] if bullet else text
-        is_command = text[0] == text[-1] == "`" and text.count("`") == 2
+    def _add_text(self, number: int, text: str, *, is_item: bool = False, is_apart: bool = False) -> None:
+        last = self._last or self._open(UNKNOWN, number, "")
+        is_beside_code = bool(COMMAND.fullmatch(text)) or last.text.endswith("`")
         if not last.text:
             last.line, last.text = number, text
-        elif last.label == "author" or (is_apart and not (bullet or is_command or last.text.endswith("`"))):
+        elif self._is_below_title and not (is_item or is_beside_code):
+            last.text = f"{last.text.removesuffix(':')}: {text}"
+        elif last.label == "author" or (is_apart and not is_beside_code):
             self._open(UNKNOWN, number, text)
-        elif bullet or (last.label in ONE_LINE and re.match(r"(?:\d{4}-\S+ )?\S*:\d", text)):
+        elif is_item or (last.label in ONE_LINE and ENTRY.match(text)):
             self._open(last.label, number, text)
         else:
-            last.text += ("\n" if is_command or last.text.endswith("`") else " ") + text
+            last.text += ("\n" if is_beside_code else " ") + text
 
-    def _get_last(self, number: int) -> Field:
-        if not self.sections[-1].fields:
-            self._open(UNKNOWN, number, "")
-        return self.sections[-1].fields[-1]
-
-    def _open(self, label: str, number: int, text: str) -> None:
-        self.sections[-1].fields.append(Field(label, number, text))
+    def _open(self, label: str, number: int, text: str) -> Field:
+        self._last = Field(label, number, text)
+        self.sections[-1].fields.append(self._last)
+        return self._last

@@ -9,6 +9,7 @@ from functools import lru_cache
 from markupsafe import Markup, escape
 
 from pcmklog.report import wording
+from pcmklog.report.code_blocks import split_code
 
 BREAK = Markup("/<wbr>")
 PLAIN = re.compile(r"[\w :./+-]*", re.ASCII)
@@ -19,7 +20,12 @@ COMMAND = re.compile(r"\s*`([^`\n]+)`\s*")
 
 def format_prose(text: object) -> Markup:
     """Convert plain text to HTML paragraphs and lists; a command alone on its line gets a copy button."""
-    blocks = re.split(r"\n\s*\n", wording.escape_controls(str(text or "")))
+    pieces = split_code(wording.escape_controls(str(text or "")))
+    return Markup("").join(format_command(own) if is_code else _format_paragraphs(own) for own, is_code in pieces)
+
+
+def _format_paragraphs(text: str) -> Markup:
+    blocks = re.split(r"\n\s*\n", text)
     return Markup("").join(_block(block) for block in blocks if block.strip())
 
 

@@ -7,6 +7,7 @@ from collections.abc import Iterable
 from textwrap import indent
 
 from pcmklog.report import wording
+from pcmklog.report.code_blocks import split_code
 
 SPECIAL = re.compile(r"([\\`*\[\]<>|#~&]|(?<![^\W_])_|_(?![^\W_])|^[-+=](?=\s|$|[-=]))")
 """What Markdown may read as markup; an underscore within a word is none."""
@@ -52,8 +53,14 @@ def format_prose(text: object) -> str:
 
     The rest is escaped, for log text may stand in it.
     """
+    pieces = split_code(wording.escape_controls(str(text or "")))
+    blocks = (format_code_block(own.split("\n"), "sh") if is_code else _format_lines(own) for own, is_code in pieces)
+    return "\n\n".join(filter(None, blocks))
+
+
+def _format_lines(text: str) -> str:
     shown, inside = [], ""
-    for line in wording.escape_controls(str(text or "")).strip().split("\n"):
+    for line in text.strip().split("\n"):
         inside = "   " if STEP.match(line) else inside if line.startswith(" ") else ""
         alone = COMMAND.fullmatch(line)
         shown.append(indent(f"\n{format_code_block([alone[1]], 'sh')}\n", inside) if alone else f"{_prose_line(line)}")

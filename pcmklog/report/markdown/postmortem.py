@@ -25,6 +25,7 @@ from pcmklog.report.postmortem.types import (
     KnownProblemRow,
     Note,
     Postmortem,
+    has_code,
     name_basis,
     select_entries,
 )
@@ -114,7 +115,9 @@ def _write_incident(incident: Incident) -> Iterator[str]:
     for part, label in LABELS.items():
         if (entries := select_entries(incident, part)) and not (part == "related" and incident["timeline"]):
             yield f"### {label}{f' ({basis})' if (basis := name_basis(incident, part)) else ''}"
-            is_list = len(entries) > 1 and not any(entry["lines"] or entry.get("test") for entry in entries)
+            is_list = len(entries) > 1 and not any(
+                entry["lines"] or entry.get("test") or has_code(entry) for entry in entries
+            )
             yield from [_write_list(entry["text"] for entry in entries)] if is_list else _write_entries(entries)
     yield from _write_steps("### What to do now", incident["now"])
     yield from _write_steps("### How to fix the cause", incident["fix"])
@@ -182,7 +185,9 @@ def _write_steps(heading: str, steps: Sequence[str]) -> Iterator[str]:
     if len(steps) == 1:
         yield format_prose(steps[0])
     else:
-        yield from (f"{at}. {indent(format_prose(step), '   ').lstrip()}" for at, step in enumerate(steps, 1))
+        for at, step in enumerate(steps, 1):
+            margin = " " * len(f"{at}. ")
+            yield f"{at}. " + indent(format_prose(step), margin, lambda line: line != "\n").lstrip()
 
 
 def _write_list(texts: Iterable[str]) -> str:

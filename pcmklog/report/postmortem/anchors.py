@@ -24,6 +24,21 @@ def is_reference(heading: str) -> bool:
     return bool(ANCHOR.search(heading) or NUMBER.match(heading))
 
 
+def is_anchor(line: str) -> bool:
+    """Return whether a line is only the name of an incident, or begins with a draft's whole heading."""
+    line = line.replace("\\", "")
+    number = NUMBER.match(line)
+    rest = line[number.end() :].lstrip() if number else line
+    if anchor := ANCHOR.match(rest):
+        return bool(number or anchor["at"]) if anchor[0] == rest else bool(number and anchor["at"])
+    return bool(number) and not rest
+
+
+def has_title(heading: str) -> bool:
+    """Return whether a heading has words beside the name of an incident."""
+    return bool(re.search(r"\w", NUMBER.sub("", ANCHOR.sub("", heading.replace("\\", "")))))
+
+
 def resolve_heading(report: Report, heading: str) -> str | None:
     """Return the id of the incident that a heading means, or of a finding that is in none."""
     if anchor := ANCHOR.search(heading.replace("\\", "")):

@@ -7,6 +7,7 @@ from copy import deepcopy
 from typing import Literal
 
 from pcmklog.report import facts, wording
+from pcmklog.report.code_blocks import join_texts, omit_code
 from pcmklog.report.facts import Report
 from pcmklog.report.postmortem.scope import describe_open_errors
 from pcmklog.report.postmortem.timeline import list_marked
@@ -66,7 +67,8 @@ def _recount_open_errors(report: Report, notes: CaseNotes) -> None:
 def _conclude(incident: Incident, conclusion: Conclusion, source: str, event: str) -> None:
     incident["automatic"] = deepcopy({key: value for key, value in incident.items() if key in REPLACED})
     is_overruled = bool(conclusion["rejected"] or conclusion["cause"])
-    title = conclusion["summary"] or conclusion["cause"] * conclusion["is_established"]
+    summary = omit_code(conclusion["summary"])
+    title = summary or omit_code(conclusion["cause"]) * conclusion["is_established"]
     if title and all(entry["finding"] != incident["title"]["finding"] for entry in incident["failure"]):
         incident["failure"].insert(0, incident["title"] | {"text": event})
     if title or is_overruled:
@@ -83,10 +85,11 @@ def _conclude(incident: Incident, conclusion: Conclusion, source: str, event: st
         incident[key] = conclusion[key] or ([] if conclusion["rejected"] else incident[key])
     incident["actions"] = [*incident["now"], *incident["fix"]]
     incident["done"] = [make_entry(text, basis=NOTES) for text in conclusion["actions"]]
-    incident["remarks"] = [make_entry(text, basis=NOTES) for text in conclusion["remarks"]]
+    remarks = [conclusion["summary"]] * (summary != conclusion["summary"]) + conclusion["remarks"]  # with its code
+    incident["remarks"] = [make_entry(text, basis=NOTES) for text in remarks]
     parts: dict[str, object] = {"headline": title, "cause": is_overruled, "cited lines": cited and not is_overruled}
     parts |= {noun: conclusion[key] for key, noun in STEPS.items()}
-    parts |= {"actions": conclusion["actions"], "remarks": conclusion["remarks"], "noted times": conclusion["timeline"]}
+    parts |= {"actions": conclusion["actions"], "remarks": remarks, "noted times": conclusion["timeline"]}
     named = list_first([noun for noun, value in parts.items() if value], len(parts))
     incident["attribution"] = f"From {source}: {named}. {_describe_check(conclusion['evidence'])}"
     _merge_timeline(incident, conclusion)
@@ -98,7 +101,7 @@ def _replace_cause(incident: Incident, conclusion: Conclusion, cited: Sequence[E
         ours = [f"{own['text']} {own['quote']}".strip() for own in incident["cause"] if own.get("grade") == "cause"]
         proposed = f'The automatic analysis had named as the cause: "{ours[0]}" ' if ours else ""
         incident["ruled_out"].append(
-            make_entry(f"{proposed}Rejected in the notes: {conclusion['rejected']}", basis=NOTES)
+            make_entry(join_texts(f"{proposed}Rejected in the notes:", conclusion["rejected"]), basis=NOTES)
         )
         incident["waterfall"] = incident["steps_of"] = None
     if conclusion["is_established"] and incident["grade"] != "cause":  # ours was about the symptom
@@ -162,7 +165,7 @@ def _list_rows(conclusion: Conclusion) -> Iterator[TimelineEntry]:
 
 
 def _write_statement(conclusion: Conclusion, source: str, event: str) -> Statement:
-    texts = (conclusion["summary"], conclusion["cause"] and f"Cause: {conclusion['cause']}")
+    texts = (conclusion["summary"], conclusion["cause"] and join_texts("Cause:", conclusion["cause"]))
     events = [f"{wording.format_timestamp(row['at']).split('.')[0]} {row['text']}" for row in conclusion["timeline"]]
     labelled = {
         "Rejected": [conclusion["rejected"]], "Timeline": events, "Now": conclusion["now"], "Fix": conclusion["fix"],
@@ -176,7 +179,7 @@ def _write_statement(conclusion: Conclusion, source: str, event: str) -> Stateme
             *(make_entry(text, basis=NOTES) for text in texts if text),
             *map(_write_citation, conclusion["evidence"]),
         ],
-        "steps": [f"{label}: {text}" for label, own in labelled.items() for text in own if text],
+        "steps": [join_texts(f"{label}:", text) for label, own in labelled.items() for text in own if text],
     }
 
 
@@ -184,5 +187,5 @@ def _correct_overview(postmortem: Postmortem, conclusion: Conclusion, source: st
     for row in postmortem["overview"] if conclusion["cause"] or conclusion["rejected"] else ():
         if (name := conclusion["incident"] or "") in row["ids"]:
             about = f", on incident {row['numbers'][row['ids'].index(name)]}" * (len(row["ids"]) > 1)
-            brief = conclusion["summary"] or conclusion["cause"]
+            brief = omit_code(conclusion["summary"]) or omit_code(conclusion["cause"])
             row["cause"] = f"From {source}{about}: {brief if conclusion['is_established'] else 'not established'}"

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable, Mapping
 from typing import Any, Literal, NotRequired, TypedDict
 
@@ -337,6 +338,11 @@ def select_entries(incident: Incident, part: Part) -> list[Entry]:
 def is_concluded(incident: Incident) -> bool:
     """Return whether the cause of an incident is that of an author."""
     return any(entry.get("basis") == NOTES for entry in incident["cause"])
+
+
+def has_code(entry: Entry) -> bool:
+    """Return whether a statement is an author's, with code on lines of its own."""
+    return entry.get("basis") == NOTES and bool(re.search(r"(?m)^(?:`{3,}|`[^`\n]+`)$", entry["text"]))
 
 
 def name_basis(incident: Incident, part: Part) -> str:

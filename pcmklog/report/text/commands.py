@@ -15,6 +15,8 @@ def wrap_shell_command(command: str, width: int, indent: str = "    ") -> list[s
     words = UNBROKEN.findall(command)
     if " ".join(words) != command:  # more than plain words with single blanks between them
         return [indent + command]
+    if re.search(r"(?:^| )#(?: |$)", command):  # a backslash does not continue a comment
+        return [indent + command]
     room = width - len(indent) - 4  # beside the further indent and the backslash
     for word in (part for unit in words for part in (re.findall(WORD, unit) if len(unit) > room else [unit])):
         if lines and len(indent) + len(lines[-1]) + len(word) + 3 <= width:

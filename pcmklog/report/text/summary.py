@@ -12,6 +12,7 @@ from typing import NamedTuple
 
 from pcmklog.database.rows import group_rows
 from pcmklog.report import facts, wording
+from pcmklog.report.code_blocks import split_code
 from pcmklog.report.facts import Report, Row
 from pcmklog.report.postmortem.scope import list_log_limits, list_usual_limits
 from pcmklog.report.postmortem.types import (
@@ -21,6 +22,7 @@ from pcmklog.report.postmortem.types import (
     Note,
     Part,
     Postmortem,
+    has_code,
     is_concluded,
     name_basis,
     select_entries,
@@ -62,6 +64,7 @@ REQUEST_LEFT_OUT = f"{LEFT_OUT} It has the command that collects what is still n
 ALL_WELL = f"If a service failed all the same, see `pcmklog evidence`. {LEFT_OUT}"
 BLANK = re.compile(r" (?![A-Z]+\d+\]|s\b)")  # where a line may break: not within [f1 ORD101] or 14 s
 PRODUCTS, APART = ("corosync", "cman", "pacemaker"), 0.05
+CODE = "code"  # the style that keeps tabs
 STYLES = {
     "critical": "1;31", "error": "31", "warning": "33", "info": "36",
     "faulty": "1;31", "warned": "1;33", "healthy": "1;32", "head": "1", "quiet": "2",
@@ -216,6 +219,8 @@ class _Screen:
             paragraphs = [
                 self._write_log_line(entry["lines"][0], INDENT)
                 if entry["lines"]
+                else self._write_step(StyledText(INDENT), entry["text"], INDENT)
+                if has_code(entry)
                 else self.wrap(entry["text"], StyledText(INDENT))
                 for entry in statement["entries"]
             ]
@@ -299,7 +304,7 @@ class _Screen:
             if self.is_first_urgent and not is_alone:
                 rank = max(rank, THIRD) if not is_first else FIRST if part == "state" else rank
             entries, before = select_entries(incident, part), title
-            if part in ("state", "ruled_out") and entries:  # short sentences, as one paragraph
+            if part in ("state", "ruled_out") and entries and not any(map(has_code, entries)):  # one paragraph
                 entries = [{**entries[0], "text": " ".join(entry["text"] for entry in entries)}]
             if part == "failure":  # the title has the reference to its own finding
                 entries = [
@@ -355,13 +360,17 @@ class _Screen:
                 yield (before := LineBlock(rank, lines, before, leader, is_step=True))
                 leader = None
         for text in incident["prevention"][:1]:
-            lines = self.wrap(text, self._label("Prevent"), indent=self.below_label)
+            start, indent = self._label("Prevent"), self.below_label
+            is_ours = text in incident.get("automatic", incident)["prevention"]
+            lines = self.wrap(text, start, indent=indent) if is_ours else self._write_step(start, text, indent)
             yield LineBlock(THIRD if is_first else LAST, lines, title)
 
     def _label(self, label: str) -> StyledText:
         return StyledText(f"{INDENT}{label} ".ljust(len(self.below_label)), "head")
 
     def _write_entry(self, label: str, entry: Entry, remark: str, *, has_place: bool) -> list[Line]:
+        if has_code(entry) and not entry["lines"]:
+            return self._write_step(self._label(label), entry["text"], self.below_label)
         if not entry["text"] and not entry["quote"]:  # the evidence of the title
             line, indent = entry["lines"][0], self.below_label
             place = self.wrap(facts.format_location(line), self._label(label), indent=indent, style="quiet")
@@ -426,10 +435,20 @@ class _Screen:
                 yield (before := LineBlock(SECOND, lines, before, is_step=True))
 
     def _write_step(self, label: StyledText, step: str, indent: str) -> list[Line]:
-        """Return a step; a command stands on a line of its own."""
-        text, *rest = wording.escape_controls(step).split("\n")
-        lines = self.wrap(text, label, indent=indent)
-        for line in rest:
+        """Return a step.  Code of several lines is not indented, because that would change a here-document."""
+        (first, _), *pieces = split_code(wording.escape_controls(step))
+        text, *rest = first.split("\n")
+        lines = [*self.wrap(text, label, indent=indent), *self._write_prose(rest, indent)]
+        for piece, is_code in pieces:
+            own = piece.split("\n")
+            margin = f"{indent}    " * (len(own) == 1)
+            lines += [(StyledText(margin + line, CODE),) for line in own] if is_code else self._write_prose(own, indent)
+        return lines
+
+    def _write_prose(self, texts: Iterable[str], indent: str) -> list[Line]:
+        """Return lines of a step; a command stands on a line of its own."""
+        lines: list[Line] = []
+        for line in texts:
             if COMMAND.fullmatch(line.strip()):
                 lines += self._write_command(line.strip().strip("`"), indent)
             else:
@@ -527,7 +546,9 @@ def _remark_on(report: Report, node: Row) -> str:
 
 
 def _paint(line: Line, *, colour: bool) -> str:
-    texts = (re.sub(r"[\n\t]", " ", wording.escape_controls(piece.text)) for piece in line)
+    texts = (
+        re.sub(r"\n" if piece.style == CODE else r"[\n\t]", " ", wording.escape_controls(piece.text)) for piece in line
+    )
     return "".join(
         f"\x1b[{STYLES[piece.style]}m{text}\x1b[0m" if colour and text and piece.style in STYLES else text
         for piece, text in zip(line, texts, strict=True)

@@ -12,7 +12,8 @@ for (const part of [".quoted", ".course", ".leads", "#log-rows"]) document.query
 get("cause").value = "<i>disk</i>\n\n## gone\nFix: none";
 get("timeline").value = "14:20 the customer called";
 get("fix").value = "Look:\n`lsblk`";
-for (const name of ["cause", "timeline", "fix"]) get(name).dispatchEvent(new Event("input"));
+get("now").value = "Run:\n```\ncat <<EOF\n  a: `id`\n\nFix: b\nEOF\n```";
+for (const name of ["cause", "now", "timeline", "fix"]) get(name).dispatchEvent(new Event("input"));
 """
 
 
@@ -35,6 +36,7 @@ def test_saved_notes_are_verified_and_stay_text(browser, tmp_path):
     assert "<h2>&lt;i&gt;disk&lt;/i&gt; ## gone Fix: none" in page
     assert "<i>disk" not in page
     assert "Fix: Look:\n  `lsblk`" in again
+    assert "Now: Run:\n```\ncat <<EOF\n  a: `id`\n\nFix: b\nEOF\n```" in again
     assert "14:20:00.000Z the customer called" in again
     assert again.count("Evidence:") == saved.count("Evidence:") >= 3
 

@@ -12,15 +12,22 @@
   const getSection = () => sections[get("about").selectedIndex];
   const showSection = () => Object.keys(LABELS).forEach((key) => { get(key).value = getSection()[key]; });
 
+  /* The lines that are not empty; a fenced block counts as one. */
+  const splitLines = (text) => text.match(/^ *(`{3,}|~{3,})[\w-]*\n[^]*?\n *\1 *$|^.*\S.*/gmu) ?? [];
+  const isBlock = (line) => line.includes("\n");
+
   function formatValue(one) {
-    if (typeof one === "string") return one.replaceAll("\n", "\n  ");
+    if (typeof one === "string") return splitLines(one).map((line, at) => (at && !isBlock(line) ? `  ${line}` : line)).join("\n");
     return (one.source ? `${one.source} "${one.quote}" ${one.remark}` : `${one.at} ${one.text}`).trim();
   }
 
   /* Each line gets the label, so that none passes for a heading or another field; commands and indented prose continue. */
   function writeField(label, text) {
     const continues = (line) => !["Evidence", "Timeline"].includes(label) && /^\s*`[^`]+`\s*$|^ +(?!\w+(?: \w+)?[*_]* ?:)\p{L}/u.test(line);
-    return text.split("\n").filter((line) => line.trim()).map((line, at) => `${at && continues(line) ? " " : `${label}:`} ${line.trim()}`);
+    return splitLines(text).map((line, at) => {
+      if (isBlock(line)) return at ? line : `${label}:\n${line}`;
+      return `${at && continues(line) ? " " : `${label}:`} ${line.trim()}`;
+    });
   }
 
   const writeNotes = () => [`Author: ${get("author").value}`, ...sections.flatMap((section, at) => {

@@ -1,0 +1,49 @@
+"""Recognise the lines that give notes their structure: labels and headings."""
+
+from __future__ import annotations
+
+import re
+
+from pcmklog.report.postmortem.anchors import is_anchor, is_reference
+
+LABELS = {
+    "author": "author", "summary": "summary", "cause": "cause", "root cause": "cause", "evidence": "evidence",
+    "now": "now", "fix": "fix", "action": "actions", "actions": "actions", "prevent": "prevention",
+    "prevention": "prevention", "timeline": "timeline", "reject": "rejected", "rejected": "rejected",
+    "remark": "remarks", "remarks": "remarks", "note": "remarks",
+}  # fmt: skip
+ONE_LINE, STEPS = ("author", "evidence", "timeline"), ("now", "fix", "prevention", "actions")
+BULLET = re.compile(r"(?:[-*+•·◦▪\uf0b7\uf0a7]|\d{1,3}[.)]|[o§](?=\t))\s+")
+LABEL = re.compile(
+    r"(?P<bold>[*_]{0,3})(?P<name>[A-Za-z]{2,20}(?: [A-Za-z]{2,20})?)(?P<closed>[*_]{0,3}) ?[:\uff1a](?!//)"
+)
+HEADING = re.compile(r"(?:(?P<marks>#{1,6})(?:\s+|(?=[fi]\d))|h(?P<level>[1-6])\.\s+)(?P<title>.*)")
+INCIDENT_LEVEL = 2
+
+
+def split_label(line: str) -> tuple[str, str]:
+    """Return the word before a colon in lower case, and the rest without the end of its emphasis."""
+    if heading := HEADING.fullmatch(line):
+        line = heading["title"] + ":" * (not re.search("[:\uff1a]", line))
+    line = line[bullet.end() :] if (bullet := BULLET.match(line)) else line
+    if not (found := LABEL.match(line)):
+        return "", line
+    rest, open_mark = line[found.end() :], "" if found["closed"] else found["bold"]
+    rest = rest.removeprefix(open_mark) if rest.startswith(open_mark) else rest.removesuffix(open_mark)
+    return found["name"].lower(), rest.strip()
+
+
+def split_heading(line: str) -> tuple[int, str]:
+    """Return the level and title of a heading of Markdown or Jira, or of a bare anchor; level 0 for another line."""
+    if heading := HEADING.fullmatch(line):
+        return int(heading["level"] or len(heading["marks"])), heading["title"].strip("#*_` ")
+    title = line.strip("*_: ")
+    return INCIDENT_LEVEL * is_anchor(title), title
+
+
+def is_boundary(line: str) -> bool:
+    """Return whether a line ends even code: an incident's heading, or a label that is no lower-case key."""
+    level, title = split_heading(line)
+    name = split_label(line)[0]
+    is_label = name in LABELS and name not in line.partition(":")[0] and not line.startswith("# ")
+    return is_label or bool(level and is_reference(title))

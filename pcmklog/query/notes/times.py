@@ -1,0 +1,51 @@
+"""Read the time, with its zone, that an entry for the timeline begins with."""
+
+from __future__ import annotations
+
+import re
+from contextlib import suppress
+from datetime import timedelta, timezone, tzinfo
+
+from pcmklog.ingest.time.zones import parse_zone
+from pcmklog.model import PcmklogError
+from pcmklog.parsers.config.clock_files import OFFSETS
+from pcmklog.parsers.timestamps.zone_names import list_utc_offsets
+from pcmklog.query.timeline.time_parser import DAY, TimeContext, parse_time
+from pcmklog.report.postmortem.types import NotedEvent
+from pcmklog.words import Zone, format_iso
+
+TIME = re.compile(r"(?i)[*`]{0,2}((?:\d{4}-\d\d-\d\d[T ])?\d\d?:\d\d(?::\d\d(?:\.\d+)?)?(?: ?[ap]m\b)?)[*`]{0,2}")
+ZONE = re.compile(
+    r" ?[(\[]?(?:(?P<offset>(?i:UTC|GMT) ?[+\u2212-]\d\d?(?::?\d\d)?|[+-]\d\d:?\d\d|(?<! )\+\d\d)"
+    r"|(?P<place>(?:Africa|America|Asia|Atlantic|Australia|Europe|Indian|Pacific|Etc|US)/[\w/+-]+)"
+    r"|(?P<vague>[ECMPL]T|(?:local|our|their|my|[A-Z][A-Za-z]+(?<![A-Z]{3})) time(?! out)|local(?=\))"
+    r"|Eastern|Pacific|[A-Z]{2,3}T[+-]\d[\d:.]*|UTC[+-]\S+)"
+    r"|(?P<name>[A-Z]{3,5}|(?i:z|utc|gmt|ces?t)))[)\]]?(?=[*`]{0,2}[:,]?\s)"
+)
+TEXT = re.compile(r"(?s)[*`]{0,2}[:,]?\s+(?:[-\u2013\u2014] )?(.+)")
+
+
+def read_event(text: str, near: float | None, zone: Zone) -> NotedEvent:
+    """Return an entry, on the day that is nearest to `near`; raise PcmklogError with a clause on what it lacks."""
+    if near and (time := TIME.match(text)):
+        rest = text[time.end() :]
+        is_range = rest.startswith("-") and "T" not in time[1] and time[1].count(":") == 1  # 10:40-11:00
+        if not is_range and (written := ZONE.match(rest)) and (rules := _resolve_zone(written)):
+            zone, rest = Zone(name=written[0], rules=rules), rest[written.end() :]
+        if words := TEXT.fullmatch(rest):
+            with suppress(PcmklogError):
+                at = parse_time(time[1], TimeContext(near - DAY / 2, near + DAY / 2, {}, zone))
+                return {"at": format_iso(at), "text": words[1]}
+    raise PcmklogError("This has no time such as 14:20 to place it by")
+
+
+def _resolve_zone(written: re.Match[str]) -> tzinfo | None:
+    """Return None for a word that is no zone; raise PcmklogError for one that may mean several."""
+    if name := (written["name"] or "").upper():
+        offsets = {*list_utc_offsets(name)} or ({OFFSETS[name]} if name in OFFSETS else set())
+        if len(offsets) <= 1:
+            return timezone(timedelta(seconds=offsets.pop())) if offsets else None
+    elif not written["vague"]:
+        with suppress(PcmklogError):
+            return parse_zone(written["place"] or written["offset"].upper().lstrip("UTCGM ").replace("\u2212", "-"))
+    raise PcmklogError(f"The time zone {written[0].strip(' ()[]')} is not clear (write an offset such as UTC+1)")
