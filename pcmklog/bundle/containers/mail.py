@@ -7,9 +7,8 @@ from __future__ import annotations
 
 import io
 import re
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from contextlib import suppress
-from email import message_from_bytes
 from importlib import import_module
 from typing import TYPE_CHECKING
 
@@ -35,6 +34,7 @@ PAGE = compile_lazily(rb"(?mi)^content-type:[ \t]*text/html\b")
 PRINTABLE = compile_lazily(rb"(?mi)^content-transfer-encoding:[ \t]*quoted-printable\b")
 ENCODED = ("base64", "x-uuencode", "uuencode", "x-uue")
 ENDINGS = {"text/html": ".html", "text/plain": ".txt"}
+Span = tuple[int, int]
 
 
 def is_mail(head: bytes) -> bool:
@@ -51,28 +51,26 @@ def is_mail(head: bytes) -> bool:
 
 def drop_html_alternative(mail: bytes) -> bytes:
     """Blank out the HTML part of an email that also has the text as plain text, keeping the line numbers."""
-    for found in ALTERNATIVE.finditer(mail):
-        mark = b"--" + found[1]
-        parts = mail.split(b"\n" + mark)
-        kinds = [kind[1].lower() if (kind := TYPE.search(part[:2000])) else b"" for part in parts]
-        if b"plain" in kinds[1:]:
-            parts[1:] = [
-                b"\n" * part.count(b"\n") if kind == b"html" else part
-                for part, kind in zip(parts[1:], kinds[1:], strict=True)
-            ]
-            mail = (b"\n" + mark).join(parts)
-    return mail
+    spans: list[Span] = []
+    for mark in {found[1] for found in ALTERNATIVE.finditer(mail)}:
+        _, *parts = _split_at(re.finditer(re.escape(b"\n--" + mark), mail), len(mail))
+        heads = (mail[begin : min(end, begin + 2000)] for begin, end in parts)
+        kinds = [kind[1].lower() if kind else b"" for kind in map(TYPE.search, heads)]
+        if b"plain" in kinds:
+            spans += (part for part, kind in zip(parts, kinds, strict=True) if kind == b"html")
+    return _blank_spans(mail, spans)
 
 
 def drop_encoded_html(mail: bytes) -> bytes:
     """Blank out the quoted-printable HTML of an email, which is read as a file, keeping the line numbers."""
     marks = [re.escape(found[1]) for found in BOUNDARY.finditer(mail)]
-    pieces = re.split(rb"(\n--(?:" + rb"|".join(marks) + rb"))", mail) if marks else [mail]
-    for number, piece in enumerate(pieces):
-        header = HEADER.match(piece)
+    gaps = re.finditer(rb"\n--(?:" + rb"|".join(marks) + rb")", mail) if marks else ()
+    spans = []
+    for begin, end in _split_at(gaps, len(mail)):
+        header = HEADER.match(mail, begin, end)
         if header and PAGE.search(header[0]) and PRINTABLE.search(header[0]):
-            pieces[number] = header[0] + b"\n" * piece.count(b"\n", header.end())
-    return b"".join(pieces)
+            spans.append((header.end(), end))
+    return _blank_spans(mail, spans)
 
 
 def parse_sent_time(mail: bytes) -> float | None:
@@ -81,27 +79,54 @@ def parse_sent_time(mail: bytes) -> float | None:
     >>> parse_sent_time(b"From: a@example.com\nDate: Fri, 20 Aug 2010 12:50:31 +0200\n\nDate: today")
     1282301431.0
     """
-    found = []
-    for each in NEXT.split(mail):
-        header = HEADER.match(each)
-        with suppress(ValueError, OverflowError):
-            date = DATE.search(header[0]) if header else None
-            parsed = import_module("email.utils").parsedate_to_datetime
-            found += [parsed(date[1].decode("ascii", "replace")).timestamp()] if date else []
-    return max(found, default=None)
+    return max((when for when in map(_parse_date, _split_mailbox(mail)) if when is not None), default=None)
 
 
 def extract_attachments(mail: bytes) -> Iterator[Entry]:
     """Yield the attachments and the encoded bodies of an email as files."""
-    parts = [(part, parse_sent_time(each)) for each in NEXT.split(mail) for part in message_from_bytes(each).walk()]
-    for number, (part, when) in enumerate(parts):
+    from pcmklog.bundle.containers.mail_parts import decode_body, walk_parts  # noqa: PLC0415 - few bundles are mails
+
+    mails = ((each, _parse_date(each)) for each in _split_mailbox(mail))
+    parts = ((part, body, when) for each, when in mails for part, body in walk_parts(each))
+    for number, (part, body, when) in enumerate(parts):
         encoding = str(part.get("content-transfer-encoding", "")).strip().lower()
         page = part.get_content_type() == "text/html" and encoding == "quoted-printable"
-        if part.is_multipart() or (encoding not in ENCODED and not page):
+        if encoding not in ENCODED and not page:
             continue
-        content = part.get_payload(decode=True)
-        if isinstance(content, bytes) and content.strip():
+        content = decode_body(body, encoding)
+        if content and not content.isspace():
             yield Entry(_name(part, number), "file", _opener(content), len(content), when)
+
+
+def _split_at(gaps: Iterable[re.Match[bytes]], size: int) -> Iterator[Span]:
+    """Yield the spans around the gaps in a text; a mail is too large to copy its pieces."""
+    begin = 0
+    for gap in gaps:
+        yield begin, gap.start()
+        begin = gap.end()
+    yield begin, size
+
+
+def _blank_spans(mail: bytes, spans: list[Span]) -> bytes:
+    """Return a mail with only the line breaks of these spans."""
+    pieces: list[bytes | memoryview] = []
+    done = 0
+    for begin, end in sorted(spans):
+        pieces += (memoryview(mail)[done:begin], b"\n" * mail.count(b"\n", max(begin, done), end))
+        done = max(done, end)
+    return b"".join([*pieces, memoryview(mail)[done:]]) if spans else mail
+
+
+def _split_mailbox(mail: bytes) -> Iterator[memoryview]:
+    return (memoryview(mail)[begin:end] for begin, end in _split_at(NEXT.finditer(mail), len(mail)))
+
+
+def _parse_date(mail: memoryview) -> float | None:
+    if (header := HEADER.match(mail)) and (date := DATE.search(header[0])):
+        with suppress(ValueError, OverflowError):
+            parse = import_module("email.utils").parsedate_to_datetime
+            return float(parse(date[1].decode("ascii", "replace")).timestamp())
+    return None
 
 
 def _opener(content: bytes) -> Callable[[], Stream]:
