@@ -65,6 +65,7 @@ UNEXPLAINED = "log.unexplained"
 # Agents name their functions after operations: `ERROR: pgsql_promote: ...`
 TASK = re.compile(rb"\w_(start|stop|promote|demote|monitor|migrate_to|migrate_from):[ \t]*\Z")
 MAX_FUNCTION_BYTES = 60
+LONG_LINE_BYTES, MAX_LONG_LINE_HITS = 1 << 16, 32
 MAX_CACHED_TEXTS = 10_000  # texts whose templates are remembered: most messages of a large log were there before
 RowValues = tuple[Head, int | None, str, int, str, str, str] | None  # a row behind its place, if a template gives one
 
@@ -275,6 +276,14 @@ class _BlockReader:
         if self._has_usual_headers():
             keep = self._may_begin_message(begins) | ~self.reader.only_leading[literals]
             literals, begins = literals[keep], begins[keep]
+        return self._limit_long_lines(literals, begins)
+
+    def _limit_long_lines(self, literals: np.ndarray, begins: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
+        """Return only the first hits of a very long line, since the rest of the line is copied for each."""
+        for line in np.flatnonzero(self.ends - self.starts > LONG_LINE_BYTES):
+            inside = np.flatnonzero((begins >= self.starts[line]) & (begins < self.ends[line]))
+            late = inside[np.argsort(begins[inside], kind="stable")[MAX_LONG_LINE_HITS:]]
+            literals, begins = np.delete(literals, late), np.delete(begins, late)
         return literals, begins
 
     def _match_beside_routine(

@@ -3,15 +3,17 @@
 from __future__ import annotations
 
 import json
+import re
 from collections.abc import Iterator, Sequence
 from typing import Any
 
 from pcmklog.parsers.exports.columns import Row, detect_columns, select_cluster_rows
 from pcmklog.parsers.exports.json_arrays import PIECE_BYTES, split_array
-from pcmklog.parsers.exports.json_records import SAMPLED_RECORDS, walk_rows
-from pcmklog.parsers.sampling import HINT, RECORD
+from pcmklog.parsers.exports.json_records import SAMPLED_RECORDS, parse_fields, walk_rows
+from pcmklog.parsers.sampling import HEAD, HINT, RECORD, find_cluster_record
 
 ENCODER = json.JSONEncoder(ensure_ascii=False)
+FIRST_IN_LIST = re.compile(rb'\[ *(\{ *"[^"\n]*")')
 
 
 def convert_document(document: Any, most: int | None = None) -> bytes | None:
@@ -38,6 +40,20 @@ def convert_long_array(text: bytes) -> list[bytes] | None:
             return [text]
         lines.append(_format_records(records))
     return lines if has_columns else None
+
+
+def divide_damaged_json(text: bytes) -> bytes | None:
+    """Give a line to each record of JSON that is cut off or damaged; None if they have one, or it is no export.
+
+    A record is an object that begins as the first one in a list does.  No text is dropped.
+    """
+    first = FIRST_IN_LIST.search(text, 0, HEAD)
+    if first is None or text.count(first[1]) <= 2 * text.count(b"\n"):
+        return None
+    divided = text.replace(first[1], b"\n" + first[1])
+    begin = divided.rfind(b"\n", 0, find_cluster_record(divided) or 0) + 1
+    lines = divided[begin : begin + PIECE_BYTES].split(b"\n")[:SAMPLED_RECORDS]
+    return divided if _has_columns([*filter(None, map(parse_fields, lines))]) else None
 
 
 def _are_logs(strings: Sequence[str]) -> bool:

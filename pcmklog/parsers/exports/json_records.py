@@ -261,7 +261,7 @@ def _parse_pieces(blocks: Iterator[bytes], context: Context) -> Iterator[tuple[b
 
 def _place_records(text: bytes, records: Sequence[Row], found: columns.Columns, finder: Finder) -> bytes:
     """Return the log lines of a text, each record on the line of its message; the text itself if it has none."""
-    if not records:
+    if not records or b"\n" not in text:  # a sample may end within its first line
         return text
     lines = [b""] * text.count(b"\n")
     at = number = 0

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from pcmklog.parsers import status
 from pcmklog.parsers.documents.html_text import BLOCK_END, break_paragraphs
-from pcmklog.parsers.exports.embedded import convert_document, convert_long_array
+from pcmklog.parsers.exports.embedded import convert_document, convert_long_array, divide_damaged_json
 from pcmklog.parsers.exports.json_records import START
 from pcmklog.parsers.exports.objects import parse_json
 from pcmklog.parsers.sampling import HEAD, HINT, PAGE, RECORD, find_cluster_record, has_cluster_hint
@@ -37,10 +37,15 @@ def apply(blocks: Iterator[bytes], _context: Context) -> Iterator[bytes]:
         yield _divide_page(data)
     elif wanted and (pieces := convert_long_array(data)):
         yield from pieces
-    elif wanted and (text := convert_document(parse_json(data), data.count(b"\n"))):
+    elif wanted and (text := _convert_json(data)):
         yield text
     else:
         yield RECORD.sub(b"\n", data) if _is_crowded(_select_long_lines(head)) else data
+
+
+def _convert_json(data: bytes) -> bytes | None:
+    document = parse_json(data)
+    return divide_damaged_json(data) if document is None else convert_document(document, data.count(b"\n"))
 
 
 def _select_long_lines(text: bytes) -> list[bytes]:
