@@ -24,7 +24,7 @@ from pcmklog.rules.advice.guard import guard_step, strip_marks
 from pcmklog.rules.engine.patterns import UNRECOGNISED
 from pcmklog.rules.engine.suppress import Excuse, list_excuses
 from pcmklog.rules.known.matching import Match, NoSetup, Record, is_harmless, match_problems
-from pcmklog.rules.known.table import Problem
+from pcmklog.rules.known.table import Problem, list_problems
 from pcmklog.rules.known.words import describe_match, describe_releases, write_check, write_remedy
 from pcmklog.store import Row, Store
 from pcmklog.words import COMMAND, full_stop
@@ -100,6 +100,14 @@ def _find_excuse(template: Template | None, message: str, row: Row | None) -> Ex
     daemon, level = (row.daemon, row.level) if row else ("", "")
     event = Event(0, None, None, None, daemon, "", None, kind, level, message, {}, 0, 0)
     return next((one for one in list_excuses(kind) if one.fits(event)), None)
+
+
+def describe_name(text: str, rules: Sequence[Rule]) -> str:
+    """Return the page of the known problem or the rule that a text names; nothing for any other text."""
+    name = text.strip()
+    if problem := next((one for one in list_problems() if one.id == name.strip("[]")), None):
+        return format_problem(problem)
+    return describe_rule(name, rules) if RULE_CODE.fullmatch(name) else ""
 
 
 def describe_rule(code: str, rules: Sequence[Rule]) -> str:

@@ -8,8 +8,10 @@ import sys
 import pytest
 from mcp import Client, StdioServerParameters
 
+from pcmklog import __version__
 from pcmklog.cli.serve.tools import NAMES
 from pcmklog.cli.serve.worker import PAGE
+from pcmklog.report.privacy.standins import lock_map
 from tests.support.diagnosis import CIB
 from tests.support.logs import bundle, text
 from tests.support.paths import ROOT
@@ -32,6 +34,7 @@ CALLS = {name: (name, {}) for name in NAMES} | {
     "outside": ("show", {"place": "/etc/passwd"}),
     "right guess": ("evidence", {"name": HIDDEN_VALUE}),
     "wrong guess": ("evidence", {"name": "Wrong"}),
+    "unknown argument": ("lines", {"pattern": "released"}),
     "no node": ("lines", {"node": "beta"}),
 }
 
@@ -86,7 +89,8 @@ def test_what_is_not_in_the_bundle_gets_a_sentence(answers):
 
 def test_pages_are_bounded_and_lose_nothing(answers):
     first = answers["lines"].removesuffix("\n[Continued on page 2.]")
-    assert len(first) == PAGE
+    assert PAGE - 200 < len(first) <= PAGE
+    assert first.endswith("is paid\n")
     assert len((first + answers["second page"]).splitlines()) == len(LOG)
 
 
@@ -98,6 +102,45 @@ def test_the_handshake_does_not_wait_for_the_analysis(tmp_path):
     os.mkfifo(tmp_path / "never written")
     listed = talk(lambda client: client.list_tools(), tmp_path / "never written")
     assert [tool.name for tool in listed.tools] == [*NAMES]
+
+
+def test_an_unknown_argument_is_refused_by_its_name(answers):
+    assert re.match(r"error: .*`pattern`.* contains, node, since, until and page", answers["unknown argument"])
+
+
+def test_the_server_states_its_version_and_that_its_tools_only_read(tmp_path):
+    async def ask(client):
+        return client.server_info.version, (await client.list_tools()).tools
+
+    version, tools = talk(ask, tmp_path)
+    assert version == __version__
+    assert {(tool.annotations.read_only_hint, tool.annotations.open_world_hint) for tool in tools} == {(True, False)}
+    assert {tool.input_schema["additionalProperties"] for tool in tools} == {False}
+
+
+@pytest.mark.parametrize(("flags", "words"), [([], "acme.log is empty"), (["--redact"], "may have true names")])
+def test_each_call_is_told_why_the_bundle_cannot_be_read(tmp_path, flags, words):
+    async def ask(client):
+        return [await client.call_tool("summary") for _ in range(2)]
+
+    for result in talk(ask, bundle(tmp_path, {"acme.log": ""}) / "acme.log", *flags):
+        assert result.is_error
+        assert words in result.content[0].text
+        assert not flags or "acme" not in result.content[0].text
+
+
+def test_a_cancelled_call_ends_and_the_next_gets_its_own_answer(tmp_path):
+    async def ask(client):
+        await client.call_tool("show")
+        with lock_map(tmp_path / "map"):  # holds the call back
+            with pytest.raises(TimeoutError):
+                await asyncio.wait_for(client.call_tool("lines", {"contains": "sent to"}), 0.3)
+            await client.call_tool("lines", {"page": 0})  # the server has read the cancellation when it refuses this
+        return (await client.call_tool("explain", {"text": "ORD101"})).content[0].text
+
+    logs = bundle(tmp_path / "logs", {"alpha1/messages": text([*LOG, (900, "alpha1 shop[9]: sent to 10.9.8.7")])})
+    assert talk(ask, logs, "--redact", "--map", tmp_path / "map").startswith("ORD101")
+    assert "10.9.8.7" not in (tmp_path / "map").read_text()
 
 
 @pytest.mark.parametrize("arguments", [["-"], ["missing.tar"], [".", "--show-secrets"]])

@@ -34,19 +34,16 @@ def explain(
     """
     with report_errors(debug=debug):
         from pcmklog.analyze import load_messages, load_rules
-        from pcmklog.query.explain import RULE_CODE, describe_rule, format_explanation, format_problem
+        from pcmklog.query.explain import describe_name, format_explanation
         from pcmklog.query.explain import explain_lines as explained
-        from pcmklog.rules.known.table import list_problems
 
         if not words and sys.stdin.isatty():
             raise PcmklogError("Name a log line in quotes, or pipe lines into it.")
         text = " ".join(words) or sys.stdin.read()
         if not text.strip():
             raise PcmklogError("There is no line to explain: name one in quotes, or pipe lines into it.")
-        checks, name = load_rules(rules), text.strip()
-        problem = next((one for one in list_problems() if one.id == name.strip("[]")), None)
-        if problem or RULE_CODE.fullmatch(name):
-            page = format_problem(problem) if problem else describe_rule(name, checks)
+        checks = load_rules(rules)
+        if page := describe_name(text, checks):
             with use_pager():
                 write_stdout(page)
             return FINE

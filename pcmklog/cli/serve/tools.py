@@ -4,14 +4,16 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from functools import cached_property
 from typing import TYPE_CHECKING
 
 from pcmklog import analyze
+from pcmklog.model import PcmklogError
 
 if TYPE_CHECKING:
     from pcmklog.query.examined import Examined
+    from pcmklog.query.search.hits import BundleSearch
 
 NAMES = ("summary", "evidence", "lines", "show", "sequences", "why", "check", "explain", "draft_notes", "check_notes")
 WIDTH = 120
@@ -20,7 +22,8 @@ WIDTH = 120
 class Tools:
     """The methods in `NAMES` are the tools, and their docstrings are what the model reads."""
 
-    def __init__(self, done: Examined, options: analyze.Options) -> None:
+    def __init__(self, done: Examined, options: analyze.Options, checkpoint: Callable[[], None] = lambda: None) -> None:
+        self._checkpoint = checkpoint  # raises if the call was cancelled
         self._done, self._options, self._names = done, options, options.get("redact")
         clean = analyze.make_redactor(done, secrets=False, redact=self._names)
         assert clean
@@ -48,25 +51,31 @@ class Tools:
         yield render_evidence(analyze.collect_evidence(self._done, self._options, name or None, wanted, summary=False))
 
     def lines(self, contains: str = "", node: str = "", since: str = "", until: str = "") -> Iterable[str]:
-        """Search all logs for plain text, in any case.  Times are like 10:56, f3 or "10 min before f3"."""
-        from pcmklog.model import PcmklogError
-        from pcmklog.query.timeline import Wanted, rawlines
-        from pcmklog.report.wording import format_log_line
+        """Search all files for plain text, in any case; with a time (10:56, f3, "10 min before f3") only the logs."""
+        from pcmklog.query.search.hits import format_hit
+        from pcmklog.query.timeline import Wanted
+        from pcmklog.query.timeline.rawlines import resolve_line_times
 
-        if node not in ("", *(nodes := [row["name"] for row in self._report["nodes"]])):
-            raise PcmklogError(self._restore(f"There is no such node; the nodes are: {', '.join(nodes)}."))
-        found = rawlines.select_lines(self._done.store, self._done.findings, Wanted(since or None, until or None))
-        for line in rawlines.redact_lines(found, self._clean.texts):
-            if node in ("", line.node) and contains.lower() in line.text.lower():
-                yield f"{line.file}:{line.line}  {format_log_line(line.text)}\n"
+        nodes = [self._find_true_node(node)] if node else []
+        wanted = Wanted(since or None, until or None)
+        times = resolve_line_times(self._done.store, self._done.findings, wanted) if since or until else None
+        return (format_hit(hit, contains) for hit in self._search.find(contains, nodes, times))
 
     def show(self, place: str = "", context: int = 5, *, diff: bool = False) -> Iterable[str]:
-        """Show FILE[:LINE] of the bundle, or how the file differs between nodes; without a place, list the files."""
-        from pcmklog.query.show import answer, output, reader
+        """Show FILE[:LINE], or how the file differs between nodes; list the files of a FOLDER/, or else all."""
+        from pcmklog.query.show import answer, folders, output, reader
 
         answer.check_request(place or None, context, diff=diff)
         files = reader.FileReader(self._done.store, self._clean, replaces_names=bool(self._names))
-        return output.render_text(answer.show_place(files, self._done.bundle.links, place or None, context, diff=diff))
+        links = self._done.bundle.links
+        if place.endswith("/") and not diff and (folder := folders.list_folder(files, links, place)):
+            return output.render_text(folder)
+        try:
+            return output.render_text(answer.show_place(files, links, place or None, context, diff=diff))
+        except PcmklogError:
+            if diff or not (folder := folders.list_folder(files, links, place)):
+                raise
+            return output.render_text(folder)
 
     def sequences(self, node: str = "") -> Iterable[str]:
         """List the startups and shutdowns with their steps, each as a line of JSON."""
@@ -87,12 +96,12 @@ class Tools:
         yield checks.render_text(self._clean(checks.check_clusters(self._done)), WIDTH)
 
     def explain(self, text: str) -> Iterable[str]:
-        """Explain a log line or the code of a rule."""
+        """Explain a log line, the code of a rule or the name of a known problem."""
         from pcmklog.query import explain
         from pcmklog.query.options import list_message_folders
 
-        if explain.RULE_CODE.fullmatch(text):
-            return [explain.describe_rule(text, self._done.checks)]
+        if page := explain.describe_name(text, self._done.checks):
+            return [page]
         catalog = analyze.load_messages(list_message_folders(self._options))
         return map(explain.format_explanation, explain.explain_lines(text, catalog, self._done.checks))
 
@@ -121,6 +130,23 @@ class Tools:
     def _report(self) -> analyze.Report:
         report: analyze.Report = self._clean(self._true_report)
         return report
+
+    @cached_property
+    def _search(self) -> BundleSearch:
+        from pcmklog.query.search.hits import BundleSearch
+
+        return BundleSearch(self._done.store, self._clean, self._names, self._checkpoint)
+
+    def _find_true_node(self, shown: str) -> str:
+        """Return the node that is shown under a name.  The report takes long, and adds only nodes without files."""
+        nodes = {
+            self._clean.text(name): name for name in {row.node for row in self._done.store.table("source")} if name
+        }
+        if shown not in nodes:
+            nodes = {self._clean.text(row["name"]): row["name"] for row in self._true_report["nodes"]}
+        if shown not in nodes:
+            raise PcmklogError(f"There is no such node; the nodes are: {', '.join(nodes.values())}.")
+        return str(nodes[shown])
 
     def _restore(self, text: str) -> str:
         from pcmklog.report.privacy.restore import restore_names

@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Iterable, Mapping
+import re
+from collections.abc import Iterable, Iterator, Mapping
 from contextlib import suppress
 from multiprocessing.connection import Connection
 from pathlib import Path
+from typing import Literal, NamedTuple
 
 from pcmklog.cli.app import FAILED, print_error
 from pcmklog.cli.serve.tools import Tools
@@ -14,33 +16,55 @@ from pcmklog.model import PcmklogError, interrupted
 from pcmklog.query.options import Options
 
 PAGE = 20_000  # characters
+LINE = re.compile(rf"[^\n]{{0,{PAGE - 1}}}.", re.DOTALL)  # with its line break, or as much as a page holds
+CANCEL = None  # sent in place of a call
+WITHHELD = "The analysis failed. The reason may have true names, so only the server's standard error has it."
+
+
+class Answer(NamedTuple):
+    """What the worker sends after the analysis and after each call; after a `fatal` one it ends."""
+
+    outcome: Literal["done", "error", "fatal"]
+    text: str = ""
+
+
+class _CancelledError(Exception):
+    """The client no longer waits for the answer."""
 
 
 def answer_calls(pipe: Connection, other: Connection, paths: list[Path], options: Options, names: Path | None) -> None:
-    """Analyse; then send for each call whether it succeeded, and its text.  `other` is the server's end of the pipe."""
+    """Analyse, and then answer each call.  `other` is the server's end of the pipe."""
     other.close()
     os.dup2(2, 1)  # standard output is the protocol's
     try:
         with suppress(EOFError, ConnectionError, KeyboardInterrupt):
-            session = _Session(paths, options, names)
+            session = _Session(pipe, paths, options, names)
+            pipe.send(Answer("done"))
             while True:
-                pipe.send(session.answer(*pipe.recv()))
+                if (call := pipe.recv()) is not CANCEL:
+                    pipe.send(session.answer(*call))
     except Exception as error:  # noqa: BLE001 - it becomes a sentence
         if not interrupted(error):
-            print_error(str(error) if isinstance(error, PcmklogError) else _describe_bug(error))
+            from pcmklog.report.privacy.masking import masked
+            from pcmklog.report.wording import flatten_text
+
+            print_error(sentence := str(error) if isinstance(error, PcmklogError) else _describe_bug(error))
+            with suppress(OSError):
+                pipe.send(Answer("fatal", WITHHELD if options.get("redact") else flatten_text(masked(sentence))[:PAGE]))
             raise SystemExit(FAILED) from None
 
 
 class _Session:
     """One analysis.  The map `names` is locked only during a call, since `analyze --notes` needs it meanwhile."""
 
-    def __init__(self, paths: list[Path], options: Options, names: Path | None) -> None:
+    def __init__(self, pipe: Connection, paths: list[Path], options: Options, names: Path | None) -> None:
         from pcmklog import pipeline
 
         self._done, self._options, self._names = pipeline.explain(pipeline.examine(paths, **options)), options, names
+        self._pipe = pipe
         self._tools: Tools | None = None
 
-    def answer(self, name: str, page: int, arguments: Mapping[str, object]) -> tuple[bool, str]:
+    def answer(self, name: str, page: int, arguments: Mapping[str, object]) -> Answer:
         from pcmklog.report.privacy import standins
         from pcmklog.words import shown_in
 
@@ -49,31 +73,45 @@ class _Session:
             if self._names and ours and (saved := standins.load(self._names)).known != ours.known:
                 self._options["redact"] = ours = saved
                 self._tools = None
-            self._tools = self._tools or Tools(self._done, self._options)
+            self._tools = self._tools or Tools(self._done, self._options, self._check_cancelled)
             try:
-                return True, cut_page(getattr(self._tools, name)(**arguments), page)
+                return Answer("done", cut_page(self._run_tool(name, arguments), page))
+            except _CancelledError:
+                return Answer("error")
             except PcmklogError as error:
                 is_masked = name == "show"  # it knows the files by the names that it shows
-                return False, (str(error) if is_masked else self._tools.mask_error(str(error), arguments.values()))[
-                    :PAGE
-                ]
+                sentence = str(error) if is_masked else self._tools.mask_error(str(error), arguments.values())
+                return Answer("error", sentence[:PAGE])
             except Exception as error:
                 if interrupted(error):
                     raise
-                return False, _describe_bug(error)
+                return Answer("error", _describe_bug(error))
             finally:
                 if self._names and ours:
                     ours.save(self._names)
 
+    def _run_tool(self, name: str, arguments: Mapping[str, object]) -> Iterator[str]:
+        self._check_cancelled()
+        for part in getattr(self._tools, name)(**arguments):
+            yield part
+            self._check_cancelled()
+
+    def _check_cancelled(self) -> None:
+        """End the call if the server has sent CANCEL or is gone; nothing else arrives during a call."""
+        if self._pipe.poll():
+            raise _CancelledError
+
 
 def cut_page(parts: Iterable[str], page: int) -> str:
-    """Return one page, reading no further than needed."""
-    skip, text = (page - 1) * PAGE, ""
-    for part in parts:
-        text, skip = text + part[skip:], max(0, skip - len(part))
-        if len(text) > PAGE:
-            return f"{text[:PAGE]}\n[Continued on page {page + 1}.]"
-    return text or ("Nothing found." if page == 1 else "There is no such page.")
+    """Return one page of whole lines, reading no further than needed.  No part may end within a line."""
+    number, text = 1, ""
+    for line in (found[0] for part in parts for found in LINE.finditer(part)):
+        if len(text) + len(line) > PAGE:
+            if number == page:
+                return f"{text}\n[Continued on page {page + 1}.]"
+            number, text = number + 1, ""
+        text += line
+    return (text or "Nothing found.") if number == page else "There is no such page."
 
 
 def _describe_bug(error: Exception) -> str:

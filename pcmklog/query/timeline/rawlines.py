@@ -32,9 +32,7 @@ union select node from source where role = 'log' and node is not null
 def select_lines(store: Store, findings: Sequence[Finding], wanted: Wanted) -> Iterator[RawLine]:
     """Return the log lines that match the user's time range, nodes and filters."""
     nodes = resolve_nodes(store.connection.sql(NODES), wanted.nodes) if wanted.nodes else ()
-    since, until = resolve_time_range(store, findings, wanted)
-    if not wanted.around:  # lines may stand before the first event and behind the last
-        since, until = since if wanted.since else -inf, until if wanted.until else inf
+    since, until = resolve_line_times(store, findings, wanted)
     batches = read_all_lines(store, since, until, nodes)
     found: Iterator[RawLine] = (line for some in batches for line in iterate_rows(some, store.zone))
     if wanted.about:
@@ -42,6 +40,12 @@ def select_lines(store: Store, findings: Sequence[Finding], wanted: Wanted) -> I
     if (asked := build_line_filter(wanted)) is not None:
         found = filter_lines(store, found, asked)
     return add_origins(store, Catalog.load(), found) if wanted.origins else found
+
+
+def resolve_line_times(store: Store, findings: Sequence[Finding], wanted: Wanted) -> tuple[float, float]:
+    """Return the user's time range with its open ends: lines may stand before the first event and behind the last."""
+    since, until = resolve_time_range(store, findings, wanted)
+    return since if wanted.since or wanted.around else -inf, until if wanted.until or wanted.around else inf
 
 
 def _about(lines: Iterable[RawLine], names: Sequence[str]) -> Iterator[RawLine]:

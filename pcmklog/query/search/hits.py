@@ -1,0 +1,108 @@
+"""Search the lines of a bundle as `show` prints them, so that a hit says nothing about what is hidden."""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from itertools import chain, islice
+from math import inf
+from typing import NamedTuple
+
+from pcmklog.query.search.candidates import Candidate, CandidateFinder
+from pcmklog.query.search.sieve import Sieve, fold_text
+from pcmklog.query.show.files import list_files
+from pcmklog.query.show.reader import FileReader
+from pcmklog.report.privacy.known_values import fold_case
+from pcmklog.report.privacy.redactor import Redactor
+from pcmklog.report.privacy.standins import StandIns
+from pcmklog.report.wording import LOG_LINE, flatten_text, shorten
+from pcmklog.store import Store
+
+BATCH_LINES = 250  # about a page
+MAX_GAP = 8  # lines between two candidates that are masked with them, since each reading looks at the lines above
+MARGIN = 100  # characters that a long line keeps of its beginning, and on each side of the match
+TIME_AND_HOST = re.compile(r"(?:[A-Z][a-z]{2} +\d+ |[\d-]{10}T)[\d:.+Z-]+ \S+ (?=\S+: )")
+"""What syslog and the journal write differently before the same message."""
+
+
+class Hit(NamedTuple):
+    """A line as it is cited and shown, and where it was found."""
+
+    file: str
+    line: int
+    text: str
+    origin: Candidate
+
+
+class BundleSearch:
+    """Searches one bundle; `clean` is the filter of all output.  `checkpoint` is called often, and may raise."""
+
+    def __init__(self, store: Store, clean: Redactor, names: StandIns | None, checkpoint: Callable[[], None]) -> None:
+        self._store, self._clean, self._names, self._checkpoint = store, clean, names, checkpoint
+        self._reader = FileReader(store, Redactor(store) if names else clean)
+        self._files = {file.source.id: file for file in list_files(store, {}, list)}
+
+    def find(self, wanted: str, nodes: Sequence[str], times: tuple[float, float] | None) -> Iterator[Hit]:
+        """Yield the log lines that have a text; without `times`, then also the lines of the other files."""
+        sieve = Sieve(wanted, self._names)
+        finder = CandidateFinder(self._store, sieve, nodes, self._checkpoint)
+        candidates = finder.find_timed(*times or (-inf, inf))
+        if wanted and not times:
+            candidates = chain(candidates, finder.find_untimed())
+        return _drop_copies(self._confirm(candidates, sieve, fold_text(wanted)))
+
+    def _confirm(self, candidates: Iterator[Candidate], sieve: Sieve, wanted: str) -> Iterator[Hit]:
+        while batch := [*islice(candidates, BATCH_LINES)]:
+            texts = dict(self._read_masked(batch))
+            for one in batch:
+                text = texts.get((one.source, one.number))
+                # Sifted again without its secrets: else a right guess would use up stand-ins, which can be seen.
+                if text is None or not sieve.admit(text):
+                    continue
+                text = self._clean.text(text) if self._names else text
+                if wanted in fold_text(text):
+                    file = self._files[one.source]
+                    yield Hit(self._clean.text(file.path), one.number + file.shown.first_line - 1, text, one)
+
+    def _read_masked(self, batch: Iterable[Candidate]) -> Iterator[tuple[tuple[int, int], str]]:
+        """Yield source and number of the lines that may be shown, with their text without secrets."""
+        spans: list[list[int]] = []
+        for source, number in sorted((one.source, one.number) for one in batch):
+            if spans and spans[-1][0] == source and number - spans[-1][2] <= MAX_GAP:
+                spans[-1][2] = number
+            else:
+                spans.append([source, number, number])
+        for source, first, last in spans:
+            self._checkpoint()
+            if not self._reader.explain_refusal(file := self._files[source]):
+                for number, text in enumerate(self._reader.read_lines(file, first, last), first):
+                    yield (source, number), text
+
+
+def format_hit(hit: Hit, wanted: str) -> str:
+    """Return a hit on one line; a long text keeps its beginning and the match."""
+    text, wanted = flatten_text(hit.text), fold_case(flatten_text(wanted))
+    at = fold_case(text).find(wanted)
+    if len(text) > LOG_LINE and at + len(wanted) + MARGIN > LOG_LINE and at > 2 * MARGIN:
+        text = f"{text[:MARGIN]}…{text[at - MARGIN :]}"
+    return f"{flatten_text(hit.file)}:{hit.line}  {shorten(text, max(LOG_LINE, len(wanted) + 3 * MARGIN))}\n"
+
+
+def _drop_copies(hits: Iterable[Hit]) -> Iterator[Hit]:
+    """Yield a node's message of one second as often as one log has it, and not again from a collector's extract."""
+    counts: dict[tuple[str | None, int, str], Counter[int]] = {}
+    logged = set()
+    for hit in hits:
+        source, _, node, ts = hit.origin
+        header = TIME_AND_HOST.match(hit.text)
+        if ts is None:
+            if hit.text not in logged:
+                yield hit
+            continue
+        if header:
+            logged.add(hit.text)
+        seen = counts.setdefault((node, int(ts), hit.text[header.end() if header else 0 :]), Counter())
+        if seen[source] == max(seen.values(), default=0):
+            yield hit
+        seen[source] += 1
