@@ -13,14 +13,14 @@ from contextlib import suppress
 from email.message import Message
 from email.parser import BytesHeaderParser
 
-HEADER = re.compile(rb"(?:(?:From |[!-9;-~]*+:|[ \t])[^\n]*+\n?)*+(?:\r?\n)?")
+HEADER_END = re.compile(rb"(?m)^(?!From |[!-9;-~]*:|[ \t])(?:\r?\n)?")  # the first line that is no part of a field
 NOT_BASE64 = bytes(range(256)).translate(None, f"{string.ascii_letters}{string.digits}+/".encode())
 MAX_DEPTH = 100  # of parts in parts, each level of which is searched again
 
 
 def walk_parts(text: memoryview, default: str = "text/plain", depth: int = 0) -> Iterator[tuple[Message, memoryview]]:
     """Yield header and body of a mail and then of its parts; the body is empty where it consists of parts."""
-    end = found.end() if (found := HEADER.match(text)) else 0
+    end = found.end() if (found := HEADER_END.search(text)) else len(text)
     header, body = BytesHeaderParser().parsebytes(bytes(text[:end])), text[end:]
     header.set_default_type(default)
     parts = [*_split_body(header, body)] if depth < MAX_DEPTH else []
