@@ -208,6 +208,11 @@ KEY = (
 )
 """The end of a name for any kind of key, but for the kinds that identify something."""
 PARTICIPLE = r"(?-i:[a-z]+(?:ed|ing|ly|en)) [a-z]"
+TIMEOUT = (
+    r"token[=:](?: |#040)*(?:\d{1,6}|(?:\.|\[0-9\])\\?[*+])\$?"
+    r"""(?:[/|]\S{0,12}token\b|(?:[/|]g?)?[\\"'`)\]}.,;:]*(?!\S))"""
+)
+"""Corosync's token timeout, also at the end of a quotation and on either side of a substitution."""
 WAYS = (
     # The quote of an assignment stands before its name: Environment="A=x y".  Not so that of a shell's command.
     make_secret_pattern(
@@ -243,7 +248,9 @@ WAYS = (
         "_key", rf"(?=(?-i:[A-Z0-9]+_KEY)){KEY}{CLOSED}[=:]{UNLESS_EMPTY}(?!{SENTENCE})", exempt=_is_no_key
     ),
     make_secret_pattern("key", rf"{KEY}{CLOSED}(?:=>?|:){UNLESS_EMPTY}", exempt=_is_not_random),
-    make_secret_pattern("<word>", rf"{WORDS}{CLOSED}[=:]{UNLESS_EMPTY}(?!\S+{GOES_ON}|{SENTENCE})", exempt=_word),
+    make_secret_pattern(
+        "<word>", rf"(?!{TIMEOUT}){WORDS}{CLOSED}[=:]{UNLESS_EMPTY}(?!\S+{GOES_ON}|{SENTENCE})", exempt=_word
+    ),
     make_secret_pattern(
         "auth", r"""(?:auth(?:entication)?["']?\s*=\s*|--auth\s+)["']?[\w.@-]+:""", exempt=is_harmless_value
     ),

@@ -14,6 +14,7 @@ from typing import Literal
 from pcmklog import packaged
 from pcmklog.bundle.files import SECRET_PATH
 from pcmklog.lazy_regex import compile_lazily
+from pcmklog.state.host.known_formats import blank_known_parts
 
 Span = tuple[int, int]
 IsPublic = Callable[[str], bool]
@@ -27,7 +28,7 @@ OPEN_FILE = compile_lazily(
 """Files that have no secret, or only behind a name that says so."""
 SECRET_FILE = compile_lazily(r"(?i)passw|secret|credential|(?:pass|pwd?|key|token|psk|creds?|\bpin)(?![a-z])")
 SECRET_NAME = compile_lazily(
-    r"(?i)(?:pass(?:w(?:or)?d|phrase|code)?|pwd?|secret|key|community|credentials?|psk|auth|login|.token"
+    r"(?i)(?:pass(?:w(?:or)?d|phrase|code)?|pwd?|secret|key|community|credentials?|psk|auth|login|(?<!totem).token"
     r"|(?<![a-z])pin)$"
 )
 WORD = compile_lazily(
@@ -52,6 +53,11 @@ PLACE = compile_lazily(rf"(?:unix:|-)?{PATH}|(?:{HOST}|[a-z]+://[a-z\d._-]+)(?:[
 NUMBER = compile_lazily(
     r"(?i:[:+-]?(?:\d{1,7}|\d{1,4}0{4,12})(?:[.:/-]\d{1,5}){0,3}(?:[kmgt]i?b?|[mu]?s|sec|min|[hdb%])?)"
 )
+INTERFACE = compile_lazily(
+    r"(?:(?:eth|em|bond|team|br|virbr|vmbr|vlan|ib)\d{1,4}|(?:en|ib)(?:P\d{1,5})?[ops]\d{1,8}(?:(?:np|[sfduv])\d{1,3}){0,4})"
+    r"(?:[.:]\d{1,4})?"
+)
+BONDING_MODE = compile_lazily(r"(?:mode=)?(?:active-backup|balance-(?:rr|xor|tlb|alb)|broadcast|802\.3ad)")
 SYNTAX = compile_lazily(r"\W{0,3}|\*+|%[sd]|\*/\d+|-[A-Za-z]|--[a-z-]+|\[[A-Za-z][a-z_-]*\]")
 WITH_PORT = compile_lazily(r"([\w.-]+):\d{1,5}")
 GENERATED = compile_lazily(r"(?<![A-Za-z\d])(?=[A-Za-z\d]{10})\d*[A-Za-z]+\d+[A-Za-z]+\d")
@@ -67,15 +73,18 @@ def classify_files(paths: Iterable[str]) -> Secrecy:
     return "secret" if any(SECRET_PATH.search(path) or SECRET_FILE.search(path) for path in paths) else "unknown"
 
 
-def list_hidden_spans(line: str, secrecy: Secrecy, is_public: IsPublic, counterpart: str = "") -> list[Span]:
+def list_hidden_spans(
+    line: str, secrecy: Secrecy, is_public: IsPublic, counterpart: str = "", paths: Iterable[str] = ()
+) -> list[Span]:
     """Return where a line has values that are not shown; neighbours are joined.
 
     `counterpart` is the same setting before an edit, or on a peer.  If an error names a keyword of that, the setting
-    takes keywords, and the one in its place is shown too.
+    takes keywords, and the one in its place is shown too.  More is shown if the files at `paths` have a known format.
     """
-    others = [counterpart[slice(*span)] for span, _ in _split_values(counterpart)]
+    rest = line if secrecy == "secret" else blank_known_parts(line, paths)
+    others = [counterpart[slice(*span)] for span, _ in _split_values(counterpart)] if rest == line else []
     spans: list[Span] = []
-    for place, ((begin, end), is_behind_secret) in enumerate(_split_values(line)):
+    for place, ((begin, end), is_behind_secret) in enumerate(_split_values(rest, is_first=rest == line)):
         value, other = line[begin:end], others[place] if place < len(others) else ""
         if is_behind_secret or secrecy == "secret":
             is_shown = _is_never_secret(value)
@@ -101,6 +110,8 @@ def is_plain_value(value: str, is_public: IsPublic = lambda _: False) -> bool:
 def _is_plain_part(part: str, is_public: IsPublic) -> bool:
     if _is_never_secret(part) or NUMBER.fullmatch(part) or (part.isdecimal() and int(part) % 1024 == 0):
         return True
+    if INTERFACE.fullmatch(part) or BONDING_MODE.fullmatch(part):
+        return True
     if {*re.split("[-_]", part.lower().strip("_:"))} <= _load_words("words") | _load_words("switches"):
         return True
     endpoint = WITH_PORT.fullmatch(part)
@@ -115,10 +126,13 @@ def _is_never_secret(value: str) -> bool:
     return bool(is_place or SYNTAX.fullmatch(value)) or value.lower() in _load_words("switches")
 
 
-def _split_values(line: str) -> Iterator[tuple[Span, bool]]:
-    """Yield the values without names and quotes, each with whether the name of a secret stands before it."""
+def _split_values(line: str, *, is_first: bool = True) -> Iterator[tuple[Span, bool]]:
+    """Yield the values without names and quotes, each with whether the name of a secret stands before it.
+
+    If the text `is_first` in its line, it may begin with the name of a setting.
+    """
     words = [found for found in WORD.finditer(line) if found["word"]]
-    is_behind_secret, is_first = False, True
+    is_behind_secret = False
     for found in words:
         word = found[0].lstrip(OPENING)
         begin, word = found.end() - len(word), word.rstrip(CLOSING)

@@ -36,7 +36,8 @@ def find_hidden_in_line(store: Store, path: str, line: str) -> list[Span]:
     if text.startswith(COMMENTS) and secrecy != "open":
         return [(len(line) - len(rest), len(line))] if (rest := line.lstrip("#; \t")) else []
     others = [other for other in _make_reader(store)(path).get(DIRECTIVE.findall(text)[0], ()) if other != text]
-    return list_hidden_spans(line, secrecy, partial(is_public_value, store), others[0] if len(others) == 1 else "")
+    counterpart = others[0] if len(others) == 1 else ""
+    return list_hidden_spans(line, secrecy, partial(is_public_value, store), counterpart, [path])
 
 
 def find_hidden_in_quotes(store: Store, text: str) -> Iterator[Span]:

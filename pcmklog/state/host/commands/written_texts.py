@@ -111,10 +111,11 @@ def find_hidden_values(text: str, is_public: IsPublic) -> Iterator[Span]:
             edit = _parse_here_text(rest)
         else:
             edit = FileEdit([WrittenText((0, _skip(SETTING, rest, 0)))], [program["file"] or ""])
-        secrecy = classify_files(path.strip(".,'\"") for path in edit.files)
+        paths = [name for path in edit.files if (name := path.strip(".,'\""))]
+        secrecy = classify_files(paths)
         for written in edit.texts:
             for line in (found for found in LINE.finditer(rest, *written.span) if found["line"]):
-                spans = list_hidden_spans(line[0], secrecy, is_public, written.counterpart)
+                spans = list_hidden_spans(line[0], secrecy, is_public, written.counterpart, paths)
                 yield from ((done + line.start() + begin, done + line.start() + end) for begin, end in spans)
         done += max((written.span[1] for written in edit.texts), default=0)
 
