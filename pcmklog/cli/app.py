@@ -97,6 +97,7 @@ def prepare_analysis(reading: ReadOptions, unsaved: Sequence[Path] = ()) -> Iter
 
         # Lines and answers get their stand-ins while they are printed, after the analysis.
         known = _until_command_ends.enter_context(open_map(reading.names, say))
+        known.on_kept_cluster = warn_of_kept_cluster
     with show_progress(quiet=reading.quiet) as bars:
         progress, steps = bars or (None, None)
         yield {
@@ -118,6 +119,14 @@ def prepare_analysis(reading: ReadOptions, unsaved: Sequence[Path] = ()) -> Iter
 
         if not is_saved_database(unsaved[0]):
             _until_command_ends.callback(say, DATABASE_HINT)
+
+
+def warn_of_kept_cluster(name: str) -> None:
+    """Say, even with --quiet, that redacted output has the name of a cluster."""
+    from pcmklog.report.wording import flatten_text
+
+    reason = "because it is also an ordinary word or number in logs"
+    print(f'pcmklog: warning: The cluster\'s name "{flatten_text(name)}" was not replaced, {reason}.', file=sys.stderr)
 
 
 def _given(reading: ReadOptions) -> Given:

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from pcmklog.cli.app import FINE, app, prepare_analysis, report_errors
+from pcmklog.cli.app import FINE, app, prepare_analysis, report_errors, warn_of_kept_cluster
 from pcmklog.cli.options import BundleArgument, ReadOptions, expand_option_groups
 from pcmklog.cli.outputs import list_input_paths, protect_inputs
 from pcmklog.cli.terminal import CLOSED, write_stdout
@@ -60,6 +60,7 @@ def redact(
         _check_paths(bundles, output, reading)
         with standins.lock_map(reading.names, None if reading.quiet else _notify):
             known = standins.load(reading.names)
+            known.on_kept_cluster = warn_of_kept_cluster
             with prepare_analysis(replace(reading, redact=False, names=None)) as options:
                 store = Store()
                 arguments = options["progress"], options["messages"], options["given"], options["jobs"]

@@ -86,6 +86,18 @@ USERS = tuple(
         (rb"for user [\"']", rb"[\"']"),
     )
 )
+LOGGED_CLUSTERS = tuple(
+    re.compile(before + rb"([\w.-]+)")
+    for before in (
+        rb'name="cluster-name" value="',
+        rb"-cluster-name'\]: +@value=",
+        rb"Cluster [Nn]ame: ",
+        rb"\(cluster name +",
+        rb"remote cluster name='",
+        rb"remote cluster name='[^'\n]*', local='",
+        rb"pcs cluster setup (?:--name[ =])?(?!-)",
+    )
+)
 IDENTIFIERS = tuple(
     re.compile(pattern)
     for pattern in (
@@ -131,6 +143,7 @@ class IdentifyingNames(NamedTuple):
     by_kind: dict[str, list[str]]
     kept: list[str]
     node_ids: list[int]
+    kept_clusters: list[str]
 
 
 def collect_names(store: Store) -> IdentifyingNames:
@@ -161,7 +174,8 @@ def collect_names(store: Store) -> IdentifyingNames:
         kept |= ordinary
         by_kind[kind] = sorted(name for name in names if name.lower() not in taken)
         taken |= {name.lower() for name in names}
-    return IdentifyingNames(by_kind, sorted(name for name in kept if name.lower() not in taken), sorted(node_ids))
+    kept = {name for name in kept if name.lower() not in taken}
+    return IdentifyingNames(by_kind, sorted(kept), sorted(node_ids), sorted(kept & found["cluster"]))
 
 
 def find_bundle_labels(store: Store, bundle: str) -> list[str]:
@@ -188,7 +202,7 @@ def _find_names(text: bytes, *, is_log: bool) -> Iterator[tuple[str, str]]:
         for groups in {match.groups(b"") for match in pattern.finditer(text)}:
             for name in b" ".join(groups).decode("utf-8", "replace").split():
                 yield kind, INSTANCE.sub("", name).rstrip(".")
-    for kind, patterns in (("user", USERS), ("id", IDENTIFIERS)):
+    for kind, patterns in (("user", USERS), ("cluster", LOGGED_CLUSTERS), ("id", IDENTIFIERS)):
         yield from ((kind, name.decode().rstrip(".")) for pattern in patterns for name in set(pattern.findall(text)))
 
 
@@ -229,6 +243,9 @@ def _filter_names(kind: str, candidates: set[str]) -> tuple[set[str], set[str]]:
     """Return the candidates to replace, and those that stay although the user should know of them."""
     if kind == "id":
         return candidates, set()
+    if kind == "cluster":
+        names = {name for name in candidates if any(map(str.isalpha, name)) and not is_ordinary_word(name)}
+        return names, candidates - names - {""}
     names = {name for name in candidates if PLAUSIBLE.fullmatch(name) and not ADDRESS.fullmatch(name)}
     if kind == "user":
         return {name for name in names if not is_system_user(name)}, set()

@@ -66,6 +66,7 @@ class Redaction:
                 if kind in CLUSTER_KINDS or name.lower() not in mapped:
                     standins.name(kind, name)
         known = {old: new for kind in PRECEDENCE for old, new in standins.known[kind].items()}
+        standins.note_kept_clusters(name for name in names.kept_clusters if name.lower() not in mapped)
         self._lower = {
             kind: {old.lower() for old in standins.known[kind]} for kind in ("node", "resource", "cluster", "user")
         }

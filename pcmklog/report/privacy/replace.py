@@ -18,7 +18,7 @@ class WordReplacer:
     """
 
     def __init__(self, known: Mapping[str, str], spelled: Spelled | None = None) -> None:
-        by_text = {text.lower().encode("utf-8", "surrogateescape"): new for text, new in known.items() if text}
+        by_text = {text.encode("utf-8", "surrogateescape").lower(): new for text, new in known.items() if text}
         self._texts = [*by_text]
         self._new = [new.encode("utf-8", "surrogateescape") for new in by_text.values()]
         self._spelled = spelled or (lambda _found, new: new)

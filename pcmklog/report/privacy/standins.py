@@ -11,7 +11,7 @@ import json
 import os
 import re
 from collections import Counter
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from contextlib import ExitStack, contextmanager, suppress
 from pathlib import Path
 
@@ -45,6 +45,15 @@ class StandIns:
         self.known: dict[str, dict[str, str]] = {kind: {} for kind in (*NAMED, *ADDRESSES)} | (known or {})
         self._taken = {kind: {*names.values()} for kind, names in self.known.items()}
         self._hosts = Counter(old.rpartition(".")[0] for old in self.known["address"])
+        self.kept_clusters: set[str] = set()
+        self.on_kept_cluster: Callable[[str], object] | None = None
+
+    def note_kept_clusters(self, names: Iterable[str]) -> None:
+        """Record the names of clusters that get no stand-in, and report each once; they are not saved."""
+        for name in sorted({*names} - self.kept_clusters):
+            self.kept_clusters.add(name)
+            if self.on_kept_cluster:
+                self.on_kept_cluster(name)
 
     def name(self, kind: str, original: str) -> str:
         """Return the stand-in of a name, assigning one if it has none."""
