@@ -132,6 +132,7 @@ class FrameSecrets(NamedTuple):
     has_words: bool  # that stand beside secrets
     head: bytes
     tail: bytes
+    guesses: frozenset[str] = frozenset()  # arguments of commands that look like passwords
 
 
 @dataclass

@@ -81,8 +81,10 @@ ABOVE_SECRETS = (
 """Where a secret stands below its name: on the lower of the two lines, or at the end of the upper one."""
 HARMLESS = (b"s authenticated (", b'd  " op-secure-', b'd " op-secure-', b"d  \n")
 """Behind "credential" whenever libqb connects, and behind "passw" in each operation that the CIB has or gets."""
-CAPITALS = (b"_KEY=",)
-"""Beside secrets only in this spelling: in lower case it is in each operation that the CIB gets."""
+BEFORE_COMMANDS = (b"; COMMAND=", b") CMD (", b": HISTORY: ")
+"""In the lines of sudo, cron and bash; any argument may be a password."""
+CAPITALS = (*BEFORE_COMMANDS, b"_KEY=")
+"""Beside secrets only in this spelling: in lower case the last is in each operation that the CIB gets."""
 EXACT = (
     dict.fromkeys((*NEW_EDITS, OLD_EDIT), Marker.EDIT)
     | dict.fromkeys(COMMANDS, Marker.COMMAND)

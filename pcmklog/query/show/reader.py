@@ -1,6 +1,6 @@
 """Read the lines of a file without its secrets, or say why it is not shown.
 
-Logs, the cluster's own files and the output of commands are masked as everywhere.  Any other text may configure a
+Logs, the cluster's own files and the output of collectors are masked as everywhere.  Any other text may configure a
 program whose secrets no list knows, so it keeps only the names of its settings and plainly harmless values.
 """
 
@@ -14,6 +14,8 @@ from pcmklog.bundle.files import SCHEDULER_INPUT, SHELL_HISTORY
 from pcmklog.ingest.files.classify import LOG_NAME
 from pcmklog.query.show.continued import find_values_below, hide_values_in_line, mark_secret_blocks, measure_indent
 from pcmklog.query.show.files import SECRET_KIND, Clean, StoredFile, split_path
+from pcmklog.query.show.outputs import LISTED_FILE, LISTING, PROCESSES, UNIT_VARIABLES, is_plain_output
+from pcmklog.report.privacy.arguments import drop_names, guess_in_process
 from pcmklog.report.privacy.masking import COVERED, HIDDEN, hide_spans
 from pcmklog.report.privacy.multiline import KEY_BLOCK
 from pcmklog.report.privacy.redactor import Redactor
@@ -25,11 +27,6 @@ from pcmklog.state.host.plain_values import Span, classify_files, list_hidden_sp
 from pcmklog.state.host.quoted_lines import LOG, find_hidden_in_line, name_foreign_file
 from pcmklog.store import Store
 
-OUTPUT = re.compile(
-    r"(?:^|[/!])(?:sos_(?:commands|logs|reports|strings)|proc|sys|var/log)/(?!.*\benviron$)"
-    r"|(?<!\.conf)(?<!\.cfg|\.cnf|\.ini|\.env)\.(?:txt|out|dot|summary|quorum)$|\.txt![^/]+$|_history$"
-)
-"""What commands, collectors and the kernel wrote."""
 BATCH_LINES = 2000
 MAX_COMPARED_LINES = 2000  # of a file in which each line is compared with its like on the peers
 MAX_VALUE_LINES = 200  # how far above a line the name of its secret is sought
@@ -89,6 +86,8 @@ class FileReader:
             shown = [*map(hide_values_in_line, self._masker.texts(lines), values)]
             if SHELL_HISTORY.search(file.source.path):
                 shown = [HIDDEN if may_be_password(line) else text for line, text in zip(lines, shown, strict=True)]
+            if PROCESSES.search(file.source.path):
+                shown = [self._hide_arguments(file, line) for line in shown]
             if hides_values:
                 marks = [*mark_secret_blocks([*above, *lines])][len(above) :]
                 shown = [self._hide_values(file, line, is_secret=mark) for line, mark in zip(shown, marks, strict=True)]
@@ -103,9 +102,14 @@ class FileReader:
             return False
         if name_foreign_file(self.store, file.path):
             return True
-        return _is_unknown_text(file) and bool(
-            differs or UNDER_ETC.search(file.path) or not OUTPUT.search(file.source.path)
-        )
+        is_readable = is_plain_output(file.source.path) or SHELL_HISTORY.search(file.source.path)
+        return _is_unknown_text(file) and bool(differs or UNDER_ETC.search(file.path) or not is_readable)
+
+    def _hide_arguments(self, file: StoredFile, line: str) -> str:
+        """Hide what may be a password in a line of a list of processes or units."""
+        if UNIT_VARIABLES.match(line):
+            return self._hide_values(file, line, is_secret=False)
+        return hide_values_in_line(line, drop_names(self.store, guess_in_process(line)))
 
     def _hide_values(self, file: StoredFile, line: str, *, is_secret: bool) -> str:
         """Hide the values in a line whose named secrets are hidden already."""
@@ -118,9 +122,11 @@ class FileReader:
     def _find_values(self, file: StoredFile, line: str) -> list[Span]:
         if file.shown.lines <= MAX_COMPARED_LINES and (path := name_foreign_file(self.store, file.path)):
             return find_hidden_in_line(self.store, path, line)
+        if LISTED_FILE.fullmatch(line) and LISTING.search(file.source.path):
+            return []
         if line.lstrip().startswith(COMMENTS):
             return [(len(line) - len(rest), len(line))] if (rest := line.lstrip("#; \t")) else []
-        return list_hidden_spans(line, "unknown", partial(is_public_value, self.store))
+        return list_hidden_spans(line, "unknown", partial(is_public_value, self.store), paths=[file.source.path])
 
 
 def is_log(file: StoredFile) -> bool:

@@ -15,6 +15,7 @@ from pcmklog.bundle.files import SECRET_PATH
 from pcmklog.database.rawtext import decompress_frame
 from pcmklog.database.wrapped_lines import MAX_PASTE_LINES
 from pcmklog.ingest.files.markers import Marker
+from pcmklog.report.privacy.arguments import drop_names, guess_in_histories
 from pcmklog.report.privacy.known_values import STRONG
 from pcmklog.report.privacy.masking import is_secret
 from pcmklog.report.privacy.multiline import find_wrapped_secrets
@@ -78,7 +79,7 @@ def _known(store: Store) -> tuple[frozenset[str], frozenset[tuple[int, int]]]:
     search = get_secret_search(store)
     if not search.has_begun:
         search = _search_flagged_chunks(store)
-    found |= search.values
+    found |= search.values | drop_names(store, (search.guesses | guess_in_histories(store)) - search.values)
     chunks = {*search.chunks}
     for row in store.rows(SHORT_TEXTS, int(Marker.SECRET), MAX_PASTE_LINES):
         if wrapped := {*find_wrapped_secrets(store, row.source)}:

@@ -31,6 +31,9 @@ OPEN_END = compile_lazily(
     rf"""(?i)(?:{NAMES}[\w.-]{{0,60}}["'>]?(?: for \S+)?[ \t]*(?:[:=]|=>)?|identified (?:with \S+ )?(?:by|as))$"""
 )
 ANNOUNCEMENT = compile_lazily(r"(?i)\bpassword(?: [^\s:]+){1,8}:$")
+LIST_HEADINGS = (" passwords", " passwords:")
+ACCOUNT = compile_lazily(r"[A-Za-z_][\w.-]*:(\S+)")
+"""As chpasswd reads it, and as cloud-init 22.4 lists the passwords that it generated (cc_set_passwords.py)."""
 OPEN_QUOTE = compile_lazily(rf"""(?i){NAMES}[\w.-]{{0,60}}(?: +| ?[:=] ?)(["'])[^\s"'][^"']*$""")
 OPEN_END_WORDS = (*sorted(IN_NAMES), "identified")
 IN_OPEN_ENDS = compile_lazily(
@@ -66,8 +69,14 @@ def find_continued_secrets(line: str, below: str) -> set[str]:
     """Return the secrets of the first line in `below` that has text, if it continues `line`.
 
     It does if `line` ends in a backslash, in the name of a secret or within its quotes, or announces a password.
+    Below the heading of a list of passwords, all of them are returned.
     """
     line = line.rstrip()
+    listed = {*_read_accounts(line, below)} if line.endswith(LIST_HEADINGS) else set()
+    return listed or _read_next_line(line, below)
+
+
+def _read_next_line(line: str, below: str) -> set[str]:
     is_continued, end = line.endswith("\\"), line[-OPEN_END_REACH:]
     has_name = not end.isascii() or IN_OPEN_ENDS.search(end.lower())
     is_announced = has_name and line.endswith(":") and ANNOUNCEMENT.search(end)
@@ -110,6 +119,13 @@ def _list_parts(secret: str, lines: Sequence[str]) -> Iterator[str]:
             before, after = secret[:cut][-len(upper) :], secret[cut:][: len(lower)]
             if upper.endswith(before) and lower.startswith(after):
                 yield from (before, after)
+
+
+def _read_accounts(heading: str, below: str) -> Iterator[str]:
+    for text in filter(None, (each[_measure_header(heading, each) :].strip() for each in below.split("\n"))):
+        if not (account := ACCOUNT.fullmatch(text)):
+            return
+        yield account[1]
 
 
 def _read_key(lines: list[str]) -> Iterator[str]:

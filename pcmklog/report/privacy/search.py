@@ -8,11 +8,20 @@ from functools import cached_property
 import numpy as np
 
 from pcmklog.database.rawtext import decompress_frame
-from pcmklog.ingest.files.markers import ABOVE_SECRETS, CAPITALS, CASELESS, HARMLESS, SECRET_WORDS, SeenLines
+from pcmklog.ingest.files.markers import (
+    ABOVE_SECRETS,
+    BEFORE_COMMANDS,
+    CAPITALS,
+    CASELESS,
+    HARMLESS,
+    SECRET_WORDS,
+    SeenLines,
+)
 from pcmklog.ingest.scanner.matcher import Hits, Matcher, build_matcher
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import FrameSecrets
 from pcmklog.report.privacy import multiline
+from pcmklog.report.privacy.arguments import MAX_COMMAND_CHARS, guess_passwords
 from pcmklog.report.privacy.line_sieve import may_show_secret, sieve_places
 from pcmklog.report.privacy.masking import extract_secrets
 from pcmklog.report.privacy.patterns import IN_NAMES, is_random
@@ -27,6 +36,7 @@ IN_QUERY = compile_lazily(
     rb"(?i)[?&](?:(\w{0,20}(?:token|password|secret)|sig)|%s)=([\w-]{8,})(?=[&\s\"])" % PARAMETER.encode()
 )
 """An access log may have another token in each line; taken out of the whole block at once, they cost little."""
+COMMAND = compile_lazily(rb"(?:PID=\d+ UID=\d+ |\[\d+\] )?([^\n]{0,%d})" % MAX_COMMAND_CHARS)
 MANY_HITS = 200  # in a block, from which on that pays, and to sieve all lines together
 AROUND = 1000  # bytes before and behind a name in which its value is sought
 LONGEST_LINE = 1 << 16
@@ -42,10 +52,12 @@ class SecretSearch:
     """Searches the frames of a bundle: `find` in any process, then `add` in one, in the order of the text.
 
     `values` are the secrets, and `chunks` the frames, by source and first line, that it takes to find them all again.
+    `guesses` only look like passwords, and may be names.
     """
 
     def __init__(self) -> None:
         self.values: set[str] = set()
+        self.guesses: set[str] = set()
         self.chunks: set[tuple[int, int]] = set()
         self._seen = SeenLines()
         self._before: tuple[tuple[int, int], FrameSecrets] | None = None
@@ -58,17 +70,20 @@ class SecretSearch:
 
     def find(self, text: bytes, hits: Hits | None = None) -> FrameSecrets:
         """Search the text of a frame; `hits` are those of SECRET_WORDS in it, if they are known."""
-        numbers, ends = hits = hits or self._find_words(text)
+        numbers, ends = hits or self._find_words(text)
+        is_command = numbers < len(BEFORE_COMMANDS)
+        guesses = _guess_in_commands(text, ends[is_command].tolist())
+        numbers, ends = hits = numbers[~is_command], ends[~is_command]
         head, tail = text[: text.find(b"\n", AROUND) + 1 or AROUND], text[-AROUND:]
         if all(text.startswith(HARMLESS, end) for end in ends.tolist()):
-            return FrameSecrets(set(), has_words=False, head=head, tail=tail)
+            return FrameSecrets(set(), has_words=False, head=head, tail=tail, guesses=guesses)
         found = self._find_in_lines(text, hits)
         if not IN_BLOCK_MARKS.isdisjoint(numbers.tolist()) and any(mark in text for mark in BLOCK_MARKS):
             decoded = _decode(text)
             found.update(multiline.find_key_material(decoded))
             if (begin := multiline.find_unterminated_key(decoded)) is not None:
                 tail = decoded[min(begin, max(len(decoded) - AROUND, 0)) :].encode()
-        return FrameSecrets(found, has_words=True, head=head, tail=tail)
+        return FrameSecrets(found, has_words=True, head=head, tail=tail, guesses=guesses)
 
     def add(self, chunk: tuple[int, int], secrets: FrameSecrets, frame: bytes, *, follows: bool = True) -> None:
         """Take over the secrets of a frame and, if it `follows` the last one, those that begin there."""
@@ -77,6 +92,9 @@ class SecretSearch:
             if last.has_words or secrets.has_words:
                 self._keep(_find_across(last.tail, secrets.head, frame), last_chunk, chunk)
         self._keep(secrets.values, chunk)
+        if not secrets.guesses <= self.guesses:
+            self.guesses |= secrets.guesses
+            self.chunks.add(chunk)
         self._before = chunk, secrets
 
     def _keep(self, values: set[str], *chunks: tuple[int, int]) -> None:
@@ -123,6 +141,12 @@ class SecretSearch:
             if is_continuation:
                 found |= multiline.find_continued_secrets(_read_command(text, begin), line)
         return found
+
+
+def _guess_in_commands(text: bytes, begins: list[int]) -> frozenset[str]:
+    """Return what looks like passwords in the commands that begin at these offsets; in JSON, other fields follow."""
+    commands = {found[1].partition(b'",')[0] for begin in begins if (found := COMMAND.match(text, begin))}
+    return frozenset(word for command in commands for word in guess_passwords(_decode(command).rstrip('"} \r')))
 
 
 def _find_across(tail: bytes, head: bytes, frame: bytes) -> set[str]:

@@ -1,0 +1,38 @@
+"""Tell by its path whether a collector wrote a text, and whether that lists processes or a program's configuration.
+
+Source: report.collector and report.common of Pacemaker 2.1.5; crmsh/report of crmsh 4.4.1; the plugins of sos 4.0; the
+reports in sample_logs/lab.
+"""
+
+from __future__ import annotations
+
+import re
+
+COLLECTED = re.compile(
+    r"(?:^|[/!])(?:(?:sos_(?:commands|logs|reports|strings)|proc|sys|var/log)/"
+    r"|(?:analysis|backtraces|cib|configure_show|corosync-blackbox(?:-live)?|crm_mon|crm_verify|description|dlm_dump"
+    r"|drbd_info|events|fdata|gfs2|hb_uuid|members|ocfs2|permissions|quorum_qdevice_qnetd|sbd|sysinfo|sysstats|time"
+    r"|version|cluster-log|[^/!]+\.extract|(?:scc|nts)_[^/!]*/[^/!]+)\.txt$"
+    r"|(?:report\.(?:out|summary)|corosync\.quorum|pe-\w+-\d+\.dot)$)|\.txt![^/]+$"
+)
+"""What collectors, their commands and the kernel wrote."""
+LISTING = re.compile(
+    r"(?:^|[/!])(?:(?:systemctl_(?:cat|show-environment)|cat(?!_\.?(?:proc|sys))|(?:\w+_)?crontab|nginx_-T|postconf"
+    r"|testparm|apt-config_dump|npm_config|engine-config|ceph_config-key|(?:docker|podman|crictl)_(?:\w+_)?inspect\w?"
+    r"|drbdadm_dump|drbdsetup_show)(?:[_.][^/!]*)?|env|printenv|environ)$"
+)
+"""Outputs that repeat the configuration or the environment of another program."""
+LISTED_FILE = re.compile(r"# (?:configuration file )?/(?:etc|run|usr|lib)/[\w./@-]+:?")
+"""The heading of a file in such a listing."""
+PROCESSES = re.compile(
+    r"(?:^|[/!])(?:ps|pstree|top|sysstats|systemctl_(?:status|show)|systemd-(?:cgls|analyze_dump)|cmdline)"
+    r"(?:[_.-][^/!]*)?$"
+)
+"""Outputs with command lines."""
+UNIT_VARIABLES = re.compile(r"\s*(?:(?:Default)?Environment|SetCredential\w*|StandardInputData)[=:]")
+"""A property of a unit that is hidden in the unit's file."""
+
+
+def is_plain_output(path: str) -> bool:
+    """Return whether a collector wrote a text, and not as a listing of configuration."""
+    return bool(COLLECTED.search(path)) and not LISTING.search(path)
