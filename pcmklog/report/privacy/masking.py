@@ -202,8 +202,9 @@ ORDINARY = (
     b"connected ", b"connected=", b"connected'", b'connected"', b"connected:", b"connection ", b"connect to ",
     b"connect)", b"connect_", b"' signal", b"_signal", b"_signon)", b"kronosnet", b"totemknet ", b"reaping ", b"_reap_",
     b"clean-up ", b"no-quorum-policy ", b"stonith-ng", b"stonith-enabled", b"_authentic_process",
+    b":session): session ", b"sshd-session[", b"_connect: ", b".xml.sig)",
 )  # fmt: skip
-"""Names in most lines of a detailed Pacemaker log that end, or go on, like those beside secrets, and are none."""
+"""Names in many lines of Pacemaker and of logins that end, or go on, like those beside secrets, and are none."""
 FEATURE = " cibsecrets "  # of Pacemaker's build, which each start names
 PLACES = (*PROGRAMS, *TOOL_LINES, *((None, way) for way in (COOKIES, *WAYS, *WEB)))
 
