@@ -191,7 +191,8 @@ def test_a_block_says_what_later_stages_have_to_look_for(engine):
         b"-----BEGIN PRIVATE KEY-----\nxyz\n": Marker.SECRET,
         b"Nov  2 10:15:12 node1 cib[3]: info: +  /cib/configuration/nodes/node[@id='1']:  @uname=b\n": Marker.EDIT,
         b"Nov  2 10:15:12 node1 cib[3]: trace: query: /cib/configuration/nodes/node[@id='1']\n": 0,
-        b"Nov  2 10:15:13 node1 sudo: anna : TTY=pts/0 ; COMMAND=/usr/sbin/pcs resource disable web\n": Marker.COMMAND,
+        b"Nov  2 10:15:13 node1 sudo: anna : TTY=pts/0 ; COMMAND=/usr/sbin/pcs resource disable web\n": Marker.COMMAND
+        | Marker.SECRET,
     }
     hits = {line: reader.select_marker_hits(line, reader.matcher.find_hits(line)) for line in lines}
     assert {line: reader.find_markers(line, hits[line]).get(0, 0) for line in lines} == lines
