@@ -23,8 +23,10 @@ if TYPE_CHECKING:
 MARKS = (*written_texts.MARKS, *stack_traces.MARKS, "/etc/")
 SIGNS = (stack_traces.CALL, logons.SIGN)
 """A text in lower case with such a place has one of the marks or signs, or `value=`."""
-ADVISED = compile_lazily(r"(?ms)^(`{3,})\n.*?\n\1$|(?:^ *|(?<=[:.`] ))`[^`]+`(?!\S)")
-"""A command of our advice, or code of an author's, which has to stay as it is."""
+ADVISED = compile_lazily(r"(?m)(?:^ *|(?<=[:.`] ))`[^`]+`(?!\S)")
+"""A command of our advice, which has to stay as it is."""
+AUTHORED = compile_lazily(rf"(?ms)^(`{{3,}})\n.*?\n\1$|{ADVISED.pattern.removeprefix('(?m)')}")
+"""That, or code in notes; a log line has no such block, even if it decodes to one."""
 CHANGED_PAIR = compile_lazily(
     r"/instance_attributes\[@id='(?P<set>[^']{1,300})'\]/nvpair\[@id='(?P<id>[^']{1,300})'\]: +"
     r"(?:@(?!value|name)\w+=\S*, ){0,3}@value=(?P<value>.+?)(?=, @\w+=|$)"
@@ -42,7 +44,8 @@ def find_unnamed_values(
 
     `text` is the `original`, perhaps decoded.  `is_secret` judges the name of a parameter.
     """
-    logged = ADVISED.sub(lambda command: "`" * len(command[0]), text) if "`" in text else text
+    kept = AUTHORED if "```\n" in original else ADVISED
+    logged = kept.sub(lambda command: "`" * len(command[0]), text) if "`" in text else text
     low = fold_case(logged)
     has_lost_escapes = "s/" in original and "\\/" in original and "\\/" not in text  # which a script of sed needs
     if _build_finder(written_texts.MARKS).find_matches_as_indexes(low) and not has_lost_escapes:

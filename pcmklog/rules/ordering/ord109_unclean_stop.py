@@ -19,7 +19,7 @@ only after fencing.
    @show-fencing-history
 2. [reads] Read the end of the previous boot on <node>, if its journal is persistent:
    @read-log
-3. [changes] Look for the reason outside the system: in the event log of the BMC of <node> or, for a virtual machine, in
+3. [reads] Look for the reason outside the system: in the event log of the BMC of <node> or, for a virtual machine, in
    the hypervisor's log for that time. A power loss, reset or hardware fault is recorded only there:
    @show-bmc-events
    If that has nothing before a fencing, the node or its Corosync hung: look in your monitoring for load, swapping or

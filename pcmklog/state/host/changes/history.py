@@ -80,7 +80,7 @@ def _read_file(store: Store, source: Row) -> Iterator[HostChange]:
         folder = _follow_folder(folder, command)
 
 
-def _list_latest_times(epochs: Sequence[float | None], modified: float | None) -> list[float | None]:
+def _list_latest_times(epochs: Sequence[float | None], modified: float | None) -> Sequence[float | None]:
     """Return the latest possible time of each entry: its own, that of the next one with a time, or that of the file.
 
     >>> _list_latest_times([None, 5, None], 9)
