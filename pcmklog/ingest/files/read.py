@@ -126,6 +126,7 @@ class _Reader:
         self.rows: dict[str, list[object]] = defaultdict(list)
         self.shapes = ShapeWriter(store)
         self.config_texts: dict[str, bytes] = {}  # to which a link may lead, by path
+        self.verdicts: dict[tuple[object, ...], bool] = {}  # see `Source`
         self.digests: dict[str, int] = {}
         self.short_files: list[tuple[Member, bytes]] = []  # of a collector, which wait for their batch
         self.count = 0  # also the id of the source that is being read
@@ -161,7 +162,7 @@ class _Reader:
             self._read_journal(member, head)
         else:
             stream, note = self._extract(member, head)
-            self._read_source(Source(member, stream, self.scanner, by_hand, alone), note)
+            self._read_source(Source(member, stream, self.scanner, by_hand, alone, self.verdicts), note)
 
     def read_linked_configs(self, links: Mapping[str, str]) -> None:
         """Read corosync.conf and cluster.conf again for each link to them: collectors link the files that are equal."""

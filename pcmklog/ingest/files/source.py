@@ -4,9 +4,10 @@ from __future__ import annotations
 
 import io
 import re
-from collections.abc import Iterable, Iterator
-from dataclasses import dataclass
-from functools import cached_property
+from collections.abc import Callable, Iterable, Iterator
+from dataclasses import dataclass, field
+from functools import cached_property, wraps
+from hashlib import sha256
 from typing import TYPE_CHECKING, NamedTuple
 
 from pcmklog.bundle.files import SCHEDULER_INPUT, describe_file_type, is_archived_cib
@@ -31,6 +32,7 @@ if TYPE_CHECKING:
 HEAD_BYTES = 1 << 16
 MAX_CONFIG_BYTES = 32 << 20
 MAX_TEXT_BYTES = 8 << 20
+MAX_COPY_BYTES, MAX_VERDICTS = 1 << 18, 50_000
 PASTE_BYTES = 1 << 20  # of a longer text only the part that looks like configuration is parsed
 # Where collectors keep what `crm configure show` and `pcs config` print.
 LISTING_NAME = re.compile(r"cib\.txt$|pcs[_-]config|crm[_-]configure|(?:^|[/!])ha\.txt")
@@ -69,12 +71,29 @@ class PeekableStream(io.RawIOBase):
         return b"".join((taken, self._rest.read(size - len(taken)))) if len(taken) < size else bytes(taken)
 
 
+def _share_between_copies(test: Callable[[Source], bool]) -> Callable[[Source], bool]:
+    """Make a test of the content only once for equal files."""
+
+    @wraps(test)
+    def shared(source: Source) -> bool:
+        if source.content_key is None:
+            return test(source)
+        if (key := (test, *source.content_key)) not in source.verdicts:
+            if len(source.verdicts) >= MAX_VERDICTS:
+                return test(source)
+            source.verdicts[key] = test(source)
+        return source.verdicts[key]
+
+    return shared
+
+
 @dataclass
 class Source:
     """A file and the facts that classify it; each is computed when it is first needed.
 
     `by_hand` means that no collector made the bundle, so any text may hold pasted lines. `alone` means that the file
-    is the whole bundle, so a message quoted in a sentence counts too.
+    is the whole bundle, so a message quoted in a sentence counts too.  `verdicts` are shared between the files
+    of a bundle, whose nodes have much the same in /etc.
     """
 
     member: Member
@@ -82,11 +101,20 @@ class Source:
     scanner: Scanner
     by_hand: bool = False
     alone: bool = False
+    verdicts: dict[tuple[object, ...], bool] = field(default_factory=dict)
 
     def __post_init__(self) -> None:
         self.path = self.member.path
         self.head = self.stream.peek(HEAD_BYTES)
         self.is_archived_cib = is_archived_cib(self.path, self.head)
+
+    @cached_property
+    def content_key(self) -> tuple[object, ...] | None:
+        """All on which the tests of its content depend; None for a long file, or one with a CIB."""
+        content = self.stream.peek(MAX_COPY_BYTES)
+        if len(content) == MAX_COPY_BYTES or self.cib is not None or self._is_known_by_head:
+            return None
+        return sha256(content).digest(), (self.member.mtime or 0) // 86400, self.by_hand
 
     @cached_property
     def is_text(self) -> bool:
@@ -103,11 +131,13 @@ class Source:
         return read_layout(self._peek_blocks(), strip_terminal_codes, self.member.mtime)[0]
 
     @cached_property
+    @_share_between_copies
     def begins_as_log(self) -> bool:
         head = self._peek_beside_cib(HEAD_BYTES)
         return may_have_records(head) and self.scanner.looks_like_a_log(b"".join(self._unwrap([head])))
 
     @cached_property
+    @_share_between_copies
     def has_cluster_line(self) -> bool:
         return self.is_text and any(
             has_cluster_line(self.scanner.reader, text) for text in self._unwrap(self._peek_blocks())
@@ -120,6 +150,7 @@ class Source:
         return status.is_status(strip_terminal_codes(self._peek_beside_cib(HEAD_BYTES)), by_hand=self.by_hand)
 
     @cached_property
+    @_share_between_copies
     def has_status(self) -> bool:
         """Whether it has the output of a status command; only in a text sent by hand that may come far down."""
         from pcmklog.parsers import status  # noqa: PLC0415 - an ordinary log does not need it

@@ -27,6 +27,7 @@ from pcmklog.state.host.logs.sieve import Sieve
 from pcmklog.store import Row, Store, once
 
 PAGE_LINES = 128
+CACHED_PAGES = 128  # incidents that follow each other read the same ones
 FIRST_PAGES = 3  # of `find_pages`, which may have lines from before the time range
 SAMPLED_PAGES = 8  # whose dates and zones decide how all are read
 HEAD_LINES = 40  # that decide whether a file is a log
@@ -117,6 +118,13 @@ class ServiceLog:
 
     def read_page(self, store: Store, page: int) -> list[LogLine]:
         """Return the lines of a page, without empty ones and those above the first record."""
+        pages, key = _get_split_pages(store), (self, page)
+        pages[key] = pages.pop(key) if key in pages else self._split_page(store, page)
+        if len(pages) > CACHED_PAGES:
+            del pages[next(iter(pages))]
+        return [*pages[key]]
+
+    def _split_page(self, store: Store, page: int) -> list[LogLine]:
         source, lines = self.source, []
         last: tuple[float, Record] | None = None
         texts = enumerate(self.read_text(store, page))
@@ -149,6 +157,12 @@ class ServiceLog:
         if first < len(self.pages) and self._read_first_time(store, first) <= until:
             return True
         return first > 0 and bool(self._read_range(store, first - 1, since, until))
+
+
+@once
+def _get_split_pages(_store: Store) -> dict[tuple[ServiceLog, int], list[LogLine]]:
+    """Return the lines of pages, the one that was used last at the end."""
+    return {}
 
 
 @once
