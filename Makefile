@@ -15,6 +15,8 @@ OUT ?= reports/out
 export PCMKLOG_CORPUS
 # Tests start hundreds of processes, and each would compile the package anew where the shell forbids to keep bytecode.
 export PYTHONDONTWRITEBYTECODE :=
+# Nothing that a target analyses is worth keeping.
+export PCMKLOG_NO_CACHE := 1
 
 BIN := .venv/bin
 PIP := $(BIN)/python -m pip --disable-pip-version-check --quiet install --retries 5

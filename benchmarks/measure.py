@@ -16,6 +16,7 @@ from typing import NamedTuple
 ROUNDS = 3
 POLL_S = 0.05
 PYTHON = sys.executable
+os.environ["PCMKLOG_NO_CACHE"] = "1"  # else each round but the first would only measure the cache
 
 
 class Usage(NamedTuple):

@@ -35,10 +35,11 @@ def checked_out(commit: str, folder: Path) -> Path:
     return folder
 
 
-def write_command(tree: Path, bundle: Path, options: list[str]) -> str:
-    """The line for the shell with which the package in a folder analyses a bundle."""
+def write_command(tree: Path, bundle: Path, options: list[str], cache: str = "") -> str:
+    """The line for the shell with which the package in a folder analyses a bundle, with an empty `cache`."""
     analyse = [PYTHON, "-m", "pcmklog", "analyze", str(bundle.absolute()), "--format", "json", *options]
-    return f"cd {quote(str(tree))} && exec {join(analyse)}"
+    setup = f"unset PCMKLOG_NO_CACHE; export XDG_CACHE_HOME=$(mktemp -d {quote(cache)}/XXXXXX); " if cache else ""
+    return f"{setup}cd {quote(str(tree))} && exec {join(analyse)}"
 
 
 def describe_ratios(ratios: list[float]) -> str:
@@ -52,6 +53,7 @@ def main() -> None:
     arguments.add_argument("--bundle", type=Path)
     arguments.add_argument("--beside", type=Path)
     arguments.add_argument("--one-core", action="store_true")
+    arguments.add_argument("--cache", action="store_true", help="write the cache, beginning with an empty one")
     arguments.add_argument("--page", action="store_true")
     arguments.add_argument("--jobs", default="1")
     arguments.add_argument("--rounds", type=int, default=9)
@@ -63,7 +65,7 @@ def main() -> None:
         runs = {name: (tree, wanted.bundle or SAMPLE) for name, tree in trees.items()}
         runs |= {wanted.beside.name: (ROOT, wanted.beside)} if wanted.beside else {}
         commands = {
-            name: write_command(*run_, [*options, "--output", f"{folder}/out{number}"])
+            name: write_command(*run_, [*options, "--output", f"{folder}/out{number}"], folder if wanted.cache else "")
             for number, (name, run_) in enumerate(runs.items())
         }
         if wanted.bundle:

@@ -331,10 +331,11 @@ def _run_pipeline(paths: Sequence[Path], **options: Unpack[Options]) -> Examined
 def _open_or_examine(
     paths: Sequence[Path], options: Options, *, shows_findings: bool = True
 ) -> Examined | SavedAnalysis:
-    """Open a current database as it is; analyse anything else."""
-    from pcmklog.query.quick_open import open_if_current
+    """Open a current database or a cached bundle as it is; analyse anything else."""
+    from pcmklog.query.quick_open import open_if_cached, open_if_current
 
-    return open_if_current(paths, options, shows_findings=shows_findings) or _run_pipeline(paths, **options)
+    opened = open_if_current(paths, options, shows_findings=shows_findings) or open_if_cached(paths, options)
+    return opened or _run_pipeline(paths, **options)
 
 
 @contextmanager
@@ -343,7 +344,7 @@ def _open_for_question(
 ) -> Iterator[Examined | SavedAnalysis]:
     """Close the database after the answer, so that its file is free without waiting for the garbage collector."""
     done = _open_or_examine(paths, options, shows_findings=shows_findings)
-    with closing(done.store.connection):
+    with closing(done.store):
         yield done
 
 

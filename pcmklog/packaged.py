@@ -1,7 +1,7 @@
 """Load the TOML tables of the package through a cache on disk.
 
 Parsing them takes a fifth of a small analysis.  The parsed values are cached until the file changes: beside the
-bytecode, or in the user's cache folder where none is written.  Nothing of a bundle is cached.
+bytecode, or in the user's cache folder where none is written.
 
 A cache file is `marshal` of `(key, values)`, followed by the CRC-32 of that.  A damaged one is made anew.
 """
@@ -143,11 +143,17 @@ def _replace_file(path: Path, content: bytes) -> None:
 
 
 def _user_cache_path(cache: Path) -> Path | None:
-    """Return the same file in the user's cache folder; None if that is somebody else's, as it may be under `sudo`."""
+    """Return the same file in the user's cache folder."""
+    folder = locate_user_cache()
+    return folder and folder / f"{crc32(bytes(cache.parent)):08x}-{cache.name}"
+
+
+def locate_user_cache() -> Path | None:
+    """Return the user's cache folder, which need not exist; None if it is somebody else's, as under `sudo`."""
     from platformdirs.unix import Unix  # noqa: PLC0415 - not needed while the file beside the bytecode is valid
 
     with suppress(OSError, RuntimeError):  # no home
         folder = Unix("pcmklog").user_cache_path  # ~/.cache on macOS too
         if next(one for one in (folder, *folder.parents) if one.exists()).stat().st_uid == os.geteuid():
-            return folder / f"{crc32(bytes(cache.parent)):08x}-{cache.name}"
+            return folder
     return None

@@ -19,7 +19,7 @@ from pcmklog.incidents.explain import MAX_DIAGNOSED, explain_incidents
 from pcmklog.incidents.failures.reasons import list_reason_names
 from pcmklog.incidents.findings import baseline
 from pcmklog.incidents.findings.clusters import Cluster, collect_incidents, link_cluster_findings, list_all_findings
-from pcmklog.incidents.findings.saved import load_saved_findings
+from pcmklog.incidents.findings.saved import FINDINGS, INCIDENTS, load_saved_findings
 from pcmklog.incidents.grouping import find_incidents, renumber_findings
 from pcmklog.ingest.catalog import Catalog
 from pcmklog.ingest.catalog.proofread import check_user_templates
@@ -29,6 +29,7 @@ from pcmklog.ingest.time import alignment, dates, display
 from pcmklog.model import Bundle, Finding, Given, PcmklogError
 from pcmklog.query.examined import Examined
 from pcmklog.query.options import Options, list_message_folders, warn_of_unknown_options
+from pcmklog.query.page_data import PageData
 from pcmklog.report.data import assemble
 from pcmklog.report.data.lines.applications import mask_application_lines
 from pcmklog.report.data.types import Report
@@ -37,6 +38,8 @@ from pcmklog.report.privacy.redactor import Redactor
 from pcmklog.rule import Rule, chosen, rules
 from pcmklog.rules.engine import causes
 from pcmklog.rules.engine.detect import RULE, detect_findings
+from pcmklog.rules.engine.dropped import TABLE as DROPPED
+from pcmklog.rules.engine.dropped import save_dropped
 from pcmklog.rules.engine.user_causes import USER_CAUSES, check_cause_names
 from pcmklog.rules.known.lines import is_worth_answering
 from pcmklog.state import derive as state
@@ -76,12 +79,9 @@ def examine(paths: Sequence[Path], *, with_tables: bool = False, **options: Unpa
         saved.check_target(Path(target), paths)
     notes = _load_notes(Path(file), options) if (file := options.get("notes")) else []
 
-    # 2. Read the files and derive the tables, except those that a saved database already has.
-    store, step = Store(), _count_steps(options.get("steps"), DERIVE_STEPS + len(checks))
-    database = reopen(paths, store, options["messages"], options.get("given", NO_OVERRIDES))
-    if database and database.is_outdated and not target and (say := options.get("say")):
-        say(_upgrade_hint(paths[0], database))
-    bundle = _fill_store(paths, store, database, options, step)
+    # 2. Read the files and derive the tables, except those that the cache or a saved database already has.
+    step = _count_steps(options.get("steps"), DERIVE_STEPS + len(checks))
+    store, bundle, database = _open_store(paths, options, step)
 
     store.zone = display.choose_display_zone(store, options.get("display_tz"))
     with shown_in(store.zone):
@@ -100,6 +100,24 @@ def examine(paths: Sequence[Path], *, with_tables: bool = False, **options: Unpa
 
 
 # ---------------------------------------------------------------------- files -> tables
+
+
+def _open_store(
+    paths: Sequence[Path], options: Options, step: Step
+) -> tuple[Store, Bundle, saved.SavedDatabase | None]:
+    """Return the store with all tables that rules read, its bundle, and the database if `paths` name one."""
+    cache, target = options.get("cache"), options.get("database")
+    cached = cache.locate(paths, options) if cache and not target else None
+    if cached and (found := cached.open()):
+        return *found, None
+    store = Store()
+    database = reopen(paths, store, options["messages"], options.get("given", NO_OVERRIDES))
+    if database and database.is_outdated and not target and (say := options.get("say")):
+        say(_upgrade_hint(paths[0], database))
+    bundle = _fill_store(paths, store, database, options, step)
+    if cached:
+        cached.keep(store, bundle)
+    return store, bundle, database
 
 
 def reopen(
@@ -207,6 +225,9 @@ def load_rules(folders: Sequence[Path] = ()) -> list[Rule]:
 
 def _find_incidents(done: Examined, saved_findings: list[Finding] | None, options: Options, step: Step) -> Examined:
     store, findings = done.store, saved_findings
+    if FINDINGS in store.results:
+        save_dropped(store, store.results[DROPPED])
+        return done._replace(findings=store.results[FINDINGS], incidents=store.results[INCIDENTS])
     if findings is None:  # the rules run again, so saved notes about their failures are void
         store.execute(Query("delete from note where starts_with(path, ?)", requires="note"), RULE)
     if several := examine_clusters(store, done.checks, options["messages"], options.get("given", NO_OVERRIDES)):
@@ -215,7 +236,14 @@ def _find_incidents(done: Examined, saved_findings: list[Finding] | None, option
     if findings is None:
         findings = causes.link_findings(causes.number_findings(find(store, done.checks, step)), find_disruptions(store))
     findings, incidents = renumber_findings(findings, find_incidents(store, findings))
+    if options.get("cache") and saved_findings is None and not _has_failed_rule(store):
+        store.results[FINDINGS], store.results[INCIDENTS] = findings, incidents
+        store.results[DROPPED] = store.table(DROPPED)
     return done._replace(findings=findings, incidents=incidents)
+
+
+def _has_failed_rule(store: Store) -> bool:
+    return any(note.path.startswith(RULE) for note in store.table("note"))
 
 
 def find(store: Store, checks: Sequence[Rule], step: Step = no_progress) -> list[Finding]:
@@ -271,11 +299,21 @@ def assemble_report(
 
 
 def assemble_in_steps(
-    done: Examined, clean: Redactor | None, *, application_lines: bool = True, stories: bool = True
+    done: Examined,
+    clean: Redactor | None,
+    *,
+    application_lines: bool = True,
+    stories: bool = True,
+    with_helpers: bool = False,
 ) -> tuple[Report, Callable[[], Report]]:
-    """Return the report without what only the page needs, and a function that returns it with that."""
-    reports = explain(done).reports or ()
-    with shown_in(done.store.zone):
+    """Return the report without what only the page needs, and a function that returns it with that.
+
+    `with_helpers` lets other processes begin on the page meanwhile.
+    """
+    page = PageData(done, clean, application_lines=application_lines, with_helpers=with_helpers)
+    with shown_in(done.store.zone), page.prepare_events():
+        reports = explain(done).reports or ()
+    with shown_in(done.store.zone), page.prepare_lines(reports):
         result = assemble.build_report_data(
             done.store, done.bundle, done.checks, done.findings, done.parts, reports,
             window=done.window, accepted=[finding for finding, _ in done.accepted],
@@ -291,15 +329,7 @@ def assemble_in_steps(
     if not application_lines:
         result["context"] = mask_application_lines(done.store, result)
     report = clean.report(result) if clean else result
-
-    def add_page_data() -> Report:
-        with shown_in(done.store.zone):
-            data = assemble.collect_page_data(
-                done.store, result, done.findings, done.parts, done.incidents, application_lines=application_lines
-            )
-        return cast("Report", report | (clean(data) if clean else data))
-
-    return cast("Report", report), add_page_data
+    return cast("Report", report), lambda: cast("Report", report | page.collect(result))
 
 
 def _add_notes(done: Examined, report: dict[str, Any], *, secrets: bool) -> dict[str, Any]:

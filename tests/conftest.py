@@ -39,6 +39,7 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 
 def pytest_configure(config: pytest.Config) -> None:
     gc.set_threshold(GC_THRESHOLD)  # nearly all that collection makes stays to the end
+    os.environ["PCMKLOG_NO_CACHE"] = "1"  # the tests of the cache turn it on, in a home of their own
     for marker in MARKERS:
         config.addinivalue_line("markers", marker)
     if (folder := corpus_folder()) and not any(folder.glob("*/*/expect.json")):

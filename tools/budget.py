@@ -1,6 +1,7 @@
 """python -m tools.budget: write anew the counts that an analysis may exceed by less than a tenth.
 
-They are those of `pcmklog analyze` with page and JSON, for a sample and for the same with 30 days of routine.
+They are those of `pcmklog analyze` with page and JSON, for a sample, for the same with 30 days of routine, and for a
+bundle with 17 incidents.
 """
 
 from __future__ import annotations
@@ -17,16 +18,17 @@ from benchmarks.make_host_bundle import SAMPLE, make_bundle
 
 ROOT = Path(__file__).parents[1]
 BUDGET = ROOT / "tests/e2e/budget.json"
-CASES = ("sample", "large")
+BUNDLES = {"sample": SAMPLE, "incidents": ROOT / "sample_logs/trials/trio/trio-logs.tar.xz"}
+CASES = (*BUNDLES, "large")
 LARGE_BYTES = 30_000_000  # more than is kept unpacked for quoting, so that another pass over the logs shows
 
 
 def count_case(case: str, folder: Path) -> dict[str, int]:
     """Return the counts of a case, from a new process that sees none of the user's settings."""
-    bundle = SAMPLE if case == "sample" else make_bundle(folder / "large.tar.gz", LARGE_BYTES)
+    bundle = BUNDLES.get(case) or make_bundle(folder / "large.tar.gz", LARGE_BYTES)
     environment = {name: value for name, value in os.environ.items() if not name.startswith("PCMKLOG_")}
     environment["XDG_CONFIG_HOME"] = str(folder)
-    arguments = ["analyze", str(bundle), "--jobs", "1", "--quiet", "--output", str(folder / case)]
+    arguments = ["analyze", str(bundle), "--jobs", "1", "--no-cache", "--quiet", "--output", str(folder / case)]
     output = subprocess.check_output([sys.executable, "-m", "tools.count_work", *arguments], cwd=ROOT, env=environment)  # noqa: S603 - our own
     counts: dict[str, int] = json.loads(output.splitlines()[-1])
     return counts

@@ -73,6 +73,14 @@ def load_commands(names: Iterable[str]) -> None:
         importlib.import_module(f"{commands.__name__}.{name}")
 
 
+def _prune_cache() -> None:
+    """Delete the cached logs that have expired, whatever the command is."""
+    from pcmklog.query.cache.folder import open_folder, prune_entries
+
+    if folder := open_folder():
+        prune_entries(folder)
+
+
 def main() -> None:
     """Run the command that the arguments name; the exit status is 0, 1 (faults were found) or 2 (not done)."""
     reopen_closed_streams()
@@ -85,6 +93,8 @@ def main() -> None:
         prepare_completion(names)
     try:
         said = "" if not words or OWN & {*words} else settings.read_config_file()
+        if words and not OWN & {*words}:
+            _prune_cache()
         load_commands(arguments[:1] if arguments[0] in names and not said else names)
         known = typer.main.get_command(app)
         settings.bind_environment_variables(known)

@@ -79,7 +79,7 @@ def pcmklog(
 def prepare_analysis(reading: ReadOptions, unsaved: Sequence[Path] = ()) -> Iterator[Options]:
     """Provide the analysis options for the command line's, and show a progress bar while the block runs.
 
-    If the block takes long for the `unsaved` inputs, the command ends with a hint at `--database`.
+    If the block takes long for the `unsaved` inputs and they are not cached, it ends with a hint at `--database`.
     """
     from pcmklog.packaged import filled_caches
 
@@ -90,7 +90,7 @@ def prepare_analysis(reading: ReadOptions, unsaved: Sequence[Path] = ()) -> Iter
     said = _given(reading)
     if reading.names and not reading.redact:
         raise PcmklogError("--map needs --redact.")
-    say = None if reading.quiet else lambda sentence: print(f"pcmklog: {sentence}", file=sys.stderr)
+    say = None if reading.quiet else print_remark
     known = None
     if reading.redact:
         from pcmklog.report.privacy.standins import open_map
@@ -98,6 +98,11 @@ def prepare_analysis(reading: ReadOptions, unsaved: Sequence[Path] = ()) -> Iter
         # Lines and answers get their stand-ins while they are printed, after the analysis.
         known = _until_command_ends.enter_context(open_map(reading.names, say))
         known.on_kept_cluster = warn_of_kept_cluster
+    cache, hints = None, _until_command_ends.enter_context(ExitStack())  # they come after the cache is closed
+    if not reading.no_cache:
+        from pcmklog.query.cache.session import CacheSession
+
+        cache = _until_command_ends.enter_context(CacheSession(say))
     with show_progress(quiet=reading.quiet) as bars:
         progress, steps = bars or (None, None)
         yield {
@@ -111,6 +116,7 @@ def prepare_analysis(reading: ReadOptions, unsaved: Sequence[Path] = ()) -> Iter
             "steps": steps,
             "say": say,
             "redact": known,
+            "cache": cache,
         }
     save_name_map(reading, known)
     allowance = FIRST_RUN_CPU_S if len(filled_caches) > filled else 0.0
@@ -118,7 +124,7 @@ def prepare_analysis(reading: ReadOptions, unsaved: Sequence[Path] = ()) -> Iter
         from pcmklog.database.saved import is_saved_database
 
         if not is_saved_database(unsaved[0]):
-            _until_command_ends.callback(say, DATABASE_HINT)
+            hints.callback(lambda: None if cache and cache.has_kept else say(DATABASE_HINT))
 
 
 def warn_of_kept_cluster(name: str) -> None:
@@ -126,7 +132,7 @@ def warn_of_kept_cluster(name: str) -> None:
     from pcmklog.report.wording import flatten_text
 
     reason = "because it is also an ordinary word or number in logs"
-    print(f'pcmklog: warning: The cluster\'s name "{flatten_text(name)}" was not replaced, {reason}.', file=sys.stderr)
+    print_remark(f'warning: The cluster\'s name "{flatten_text(name)}" was not replaced, {reason}.')
 
 
 def _given(reading: ReadOptions) -> Given:
@@ -164,6 +170,11 @@ def build_time_selection(window: TimeRangeOptions) -> Wanted | None:
         message = "--within needs --around with a time or a finding."
         raise PcmklogError(message)
     return Wanted(window.since, window.until, window.around, window.within)
+
+
+def print_remark(sentence: str) -> None:
+    """Print a sentence that is no part of the answer."""
+    print(f"pcmklog: {sentence}", file=sys.stderr)
 
 
 def print_error(sentence: str) -> int:

@@ -22,3 +22,19 @@ def once(ask: Callable[[Store], Answer]) -> Callable[[Store], Answer]:
         return result
 
     return answer
+
+
+def once_per_bundle(ask: Callable[[Store], Answer]) -> Callable[[Store], Answer]:
+    """Like `once`, and the cache of analyses keeps the result for later commands.
+
+    It must be a plain value that can be pickled and is never changed, and the function must not change the store.
+    """
+    name = f"{ask.__module__}.{ask.__qualname__}"
+
+    @once
+    @wraps(ask)
+    def answer(store: Store) -> Answer:
+        result: Answer = store.results.get(name, lambda: ask(store))
+        return result
+
+    return answer

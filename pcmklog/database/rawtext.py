@@ -6,9 +6,12 @@ checkpoint (a GB of frames took 26 CPU-seconds and 2.8 GB of memory, as pages at
 
 from __future__ import annotations
 
+import os
 import tempfile
 import weakref
 from collections.abc import Iterator, Sequence
+from pathlib import Path
+from threading import Lock
 from typing import Any, Protocol
 
 import duckdb
@@ -42,6 +45,7 @@ class FrameSpool:
         self._file = tempfile.SpooledTemporaryFile(IN_MEMORY, prefix="pcmklog-")  # noqa: SIM115 - it lives as long as the store
         weakref.finalize(self, self._file.close)
         self.size = 0
+        self._reading = Lock()  # the cache is written in a thread
 
     def append(self, frame: bytes) -> int:
         """Adds a frame; gives its place."""
@@ -49,6 +53,7 @@ class FrameSpool:
         try:
             self._file.seek(place)
             self._file.write(frame)
+            self._file.flush()
         except OSError as error:
             raise PcmklogError(
                 f"The text of the bundle cannot be stored: {atomic_write.describe_temporary_error(error)}."
@@ -56,8 +61,25 @@ class FrameSpool:
         return place
 
     def read(self, place: int, size: int) -> bytes:
-        self._file.seek(place)
-        return self._file.read(size)
+        with self._reading:
+            if self.size > IN_MEMORY:  # a forked helper shares the position in the file
+                return os.pread(self._file.fileno(), size, place)
+            self._file.seek(place)
+            return self._file.read(size)
+
+    def expect(self, wanted: Sequence[tuple[int, int]]) -> None:
+        """Nothing has to be done for it."""
+
+
+class FrameFile:
+    """Reads zstd frames from a file, which may be deleted meanwhile."""
+
+    def __init__(self, path: Path) -> None:
+        self._descriptor = os.open(path, os.O_RDONLY)
+        weakref.finalize(self, os.close, self._descriptor)
+
+    def read(self, place: int, size: int) -> bytes:
+        return os.pread(self._descriptor, size, place)
 
     def expect(self, wanted: Sequence[tuple[int, int]]) -> None:
         """Nothing has to be done for it."""

@@ -165,6 +165,22 @@ def _write_new(store: Store, part: Path, meta: Mapping[str, str]) -> list[str]:
     return []
 
 
+def copy_tables(cursor: duckdb.DuckDBPyConnection, path: Path, names: Sequence[str], events: int) -> None:
+    """Write these tables alone into a new private file, and end the cursor's transaction.
+
+    It is one call, so that a thread can make it without waiting for the interpreter after each table.
+    """
+    attach = f"attach {quote_path(path)} as {PART} (block_size {LARGE_BLOCK if events > MANY_EVENTS else SMALL_BLOCK})"
+    copies = (f"create table {PART}.{name} as from {name}" for name in map(quote_name, names))
+    try:
+        cursor.execute("; ".join((attach, *copies, "commit", f"checkpoint {PART}")))
+    finally:
+        with suppress(duckdb.TransactionException):
+            cursor.rollback()
+        cursor.execute(f"detach database if exists {PART}")
+    path.chmod(atomic_write.PRIVATE)
+
+
 def _write_upgraded(store: Store, part: Path, meta: Mapping[str, str], source: Path) -> list[str]:
     """Copy the source database and replace our tables in the copy."""
     shutil.copyfile(source, part)
@@ -326,6 +342,13 @@ def attach_database(
     return found
 
 
+def attach_tables(store: Store, path: Path, names: Sequence[str]) -> None:
+    """Give a bare store the tables that this very code has written with `copy_tables`."""
+    store.execute(f"attach {quote_path(path)} as {KEPT} (read_only)")
+    store.execute("; ".join(_write_alias(name, f"from {KEPT}.{quote_name(name)}") for name in names))
+    store.tune_for_queries()
+
+
 def expose_user_tables(store: Store, database: SavedDatabase) -> None:
     """Make the tables that the user added visible, for scripts and the user's rules; ours keep their names."""
     ours = {table.name for table in layout.list_relations(store, "memory").values()}
@@ -342,7 +365,12 @@ def _expose(store: Store, tables: Sequence[Relation]) -> None:
         name = quote_name(table.name)
         if empty := existing.get(f"{MAIN}.{table.name}"):
             store.execute(f"drop {'view' if empty.is_view else 'table'} {name}")
-        store.execute(f"create {'table' if table.name == 'note' else 'view'} {name} as {table.select}")
+        store.execute(_write_alias(table.name, table.select))
+
+
+def _write_alias(name: str, query: str) -> str:
+    """Return the statement that shows a saved table under its name; the notes are copied, for rules add to them."""
+    return f"create {'table' if name == 'note' else 'view'} {quote_name(name)} as {query}"
 
 
 def record_clock_options(store: Store, given: Given) -> None:

@@ -9,10 +9,12 @@ from __future__ import annotations
 import shutil
 import weakref
 from bisect import bisect_left
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
+from contextlib import suppress
 from functools import cached_property, partial
 from importlib.resources import files
 from operator import attrgetter, itemgetter
+from threading import Thread
 from typing import TYPE_CHECKING, Any
 
 import duckdb
@@ -21,6 +23,7 @@ from pcmklog.database import atomic_write, tuning
 from pcmklog.database.events import EVENT_TABLES, Place, SqlEventReader, match_kinds, open_events, select_events
 from pcmklog.database.rawtext import FrameSource, FrameSpool
 from pcmklog.database.requirements import ROW_TAGS, Query, parse_needs_comments
+from pcmklog.database.results import Results
 from pcmklog.database.rows import flatten_if_few, group_rows, make_row_type, to_array
 from pcmklog.database.statements import DEFINITION, find_changed_table, parse_if_single, parse_statements
 from pcmklog.database.table_cache import TableCache
@@ -64,6 +67,8 @@ class Store:
         self.frames: FrameSource = self._spool
         self.zone = IN_UTC
         self.cached_results: dict[object, Any] = {}  # by function; see `once`
+        self.results = Results()  # see `once_per_bundle`; they outlast `close`
+        self._background: tuple[Thread, duckdb.DuckDBPyConnection] | None = None
         self.relations: dict[str, str] = {}
         """What `execute` has created, by name: `table` or `view`.  To ask DuckDB's catalogue takes 2 ms."""
 
@@ -85,10 +90,30 @@ class Store:
 
     def close(self) -> None:
         """Free the tables and what was read from them now, whoever still refers to the store."""
+        self.join_background()
         self._invalidate("")
         self.cached_results.clear()
         vars(self).pop("_texts", None)
         self.connection.close()
+
+    def read_in_background(self, read: Callable[[duckdb.DuckDBPyConnection], None]) -> None:
+        """Call a function in a thread, with a cursor whose transaction sees the tables as they are now."""
+        cursor = self.connection.cursor()
+        cursor.execute("begin; select count(*) from source").fetchall()  # the first read fixes what it sees
+        thread = Thread(target=read, args=(cursor,))
+        with suppress(RuntimeError):  # the limit on threads is reached
+            thread.start()
+            self._background = thread, cursor
+
+    def join_background(self, *, interrupt: bool = False) -> None:
+        """Wait for the end of `read_in_background`."""
+        if self._background:
+            thread, cursor = self._background
+            if interrupt:
+                cursor.interrupt()
+            thread.join()
+            cursor.close()
+            self._background = None
 
     def _create_tables(self) -> None:
         self.script("schema")

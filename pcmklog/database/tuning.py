@@ -8,6 +8,7 @@ from __future__ import annotations
 import resource
 import sys
 from collections.abc import Sequence
+from contextlib import suppress
 
 import duckdb
 
@@ -85,6 +86,18 @@ def tune_for_queries(connection: duckdb.DuckDBPyConnection, memory: MemoryLimit,
         connection.execute(f"set disabled_optimizers = '{optimizers}'")
     elif events <= ROW_GROUP:  # within one row group these two cost more than they save
         connection.execute("set disabled_optimizers = 'compressed_materialization,statistics_propagation'")
+
+
+def is_single_threaded(connection: duckdb.DuckDBPyConnection) -> bool:
+    """Return whether queries run in the calling thread alone, as those of a small bundle do."""
+    return connection.execute("select current_setting('threads')").fetchall() == [(1,)]
+
+
+def prepare_fork(connection: duckdb.DuckDBPyConnection) -> bool:
+    """End DuckDB's idle threads; return False if tables lie in temporary files, which a fork would share."""
+    with suppress(duckdb.CatalogException):  # DuckDB 1 has none
+        connection.execute("set async_threads = 0")
+    return not connection.execute("from duckdb_temporary_files()").fetchall()
 
 
 def _available_memory() -> int:

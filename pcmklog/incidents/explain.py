@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
-from functools import partial
 
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.observed import EndState, NoOutage
+from pcmklog.incidents.diagnosis.kept import Diagnoses
 from pcmklog.incidents.downtime import list_down_meanwhile
 from pcmklog.incidents.end_states import find_end_states
 from pcmklog.incidents.findings.clusters import Cluster
@@ -65,9 +65,7 @@ def _explain_cluster(
     by_id = {finding.id: finding for finding in findings if not finding.is_only_quoted}
     if not (own := [incident for incident in incidents if incident.root in by_id]):
         return
-    from pcmklog.incidents.diagnosis.diagnose import diagnose_incident  # noqa: PLC0415 - it loads all moves
-    from pcmklog.incidents.leads.collect import find_leads  # noqa: PLC0415
-
+    diagnoses = Diagnoses(store, own, findings)
     read_line = _make_line_reader(store, by_id.values() if len(by_id) > FEW_FINDINGS and not only else ())
     states: dict[str, list[EndState]] = {incident.id: [] for incident in own}
     for state in find_end_states(store, own, by_id):
@@ -80,8 +78,7 @@ def _explain_cluster(
     unlogged &= {node for row in services for node in row.nodes or ()}
     for incident in [only] if only else own:
         has_leads = (only or incident in own[:MIN_DIAGNOSED]) and not is_excerpt(store)
-        leads = partial(find_leads, store, incident, findings, own) if has_leads else None
-        diagnosis = diagnose_incident(store, incident, by_id, leads) if incident.id in diagnosed else None
+        diagnosis = diagnoses.find(incident, by_id, has_leads=bool(has_leads)) if incident.id in diagnosed else None
         down = () if incident.outages else list_down_meanwhile(list_outages(store), incident.began, incident.ended)
         is_known = are_services_logged and unlogged.isdisjoint(incident.nodes) and not (unlogged and incident.is_open)
         report = arrange_claims(

@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, TypedDict
 if TYPE_CHECKING:
     from pcmklog.bundle import Limits
     from pcmklog.model import Given
+    from pcmklog.query.cache.session import CacheSession
     from pcmklog.query.timeline import Wanted
     from pcmklog.report.privacy.standins import StandIns
 
@@ -39,6 +40,7 @@ class Options(TypedDict, total=False):
     stories: bool  # False leaves out the timelines of the post-mortem
     application_lines: bool  # False leaves the lines of applications out of a report, but for the evidence
     database: Path | None  # save the analysis in this file
+    cache: CacheSession | None  # only the command line gives one
     # Callbacks
     progress: Callable[[int, int], None] | None  # bytes read, bytes in all
     steps: Callable[[int, int], None] | None  # steps done after reading, steps in all

@@ -1,4 +1,4 @@
-"""Open a current database for questions, without importing the readers and the rules."""
+"""Open a current database or a cached bundle for questions, without importing the readers and the rules."""
 
 from __future__ import annotations
 
@@ -7,13 +7,13 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from pcmklog.database import saved
-from pcmklog.incidents.findings.saved import load_saved_findings
+from pcmklog.incidents.findings.saved import FINDINGS, load_saved_findings
 from pcmklog.ingest.time import display
 from pcmklog.model import Bundle, Finding
-from pcmklog.query.options import find_unknown_options
+from pcmklog.query.options import Options, find_unknown_options
 from pcmklog.store import Store
 
-SAME_FINDINGS = frozenset(("given", "jobs", "limits", "progress", "redact", "say", "secrets", "steps"))
+SAME_FINDINGS = frozenset(("cache", "given", "jobs", "limits", "progress", "redact", "say", "secrets", "steps"))
 """Options that do not affect findings; `given` is compared with the saved clock options."""
 
 
@@ -23,6 +23,16 @@ class SavedAnalysis(NamedTuple):
     store: Store
     bundle: Bundle
     findings: list[Finding]
+
+
+def open_if_cached(paths: Sequence[Path], options: Options) -> SavedAnalysis | None:
+    """Open a bundle from the cache, if that has its findings for these options."""
+    cached = cache.locate(paths, options) if (cache := options.get("cache")) else None
+    if not (cached and FINDINGS in cached.results and (found := cached.open())):
+        return None
+    store, bundle = found
+    store.zone = display.choose_display_zone(store, options.get("display_tz"))
+    return SavedAnalysis(store, bundle, store.results[FINDINGS])
 
 
 def open_if_current(

@@ -8,7 +8,7 @@ import pytest
 from typer.main import get_command
 
 from pcmklog import cli
-from pcmklog.report.data import assemble
+from pcmklog.query.page_data import PageData
 from tests.support.paths import ROOT
 
 STOPPED, REFUSED = (ROOT / f"sample_logs/rules/{code}/bad" for code in ("ORD101", "ORD102"))
@@ -57,13 +57,13 @@ def test_the_report_of_another_bundle_with_the_same_name_is_kept(here, tmp_path,
 
 @pytest.mark.slow
 def test_the_summary_is_printed_before_the_data_of_the_page_are_collected(tmp_path, monkeypatch, capsys):
-    collect, printed = assemble.collect_page_data, []
+    collect, printed = PageData.collect, []
 
     def spy(*arguments, **options):
         printed.append(capsys.readouterr().out)
         return collect(*arguments, **options)
 
-    monkeypatch.setattr(assemble, "collect_page_data", spy)
+    monkeypatch.setattr(PageData, "collect", spy)
     cli.load_commands(["analyze"])
     get_command(cli.app).main(["analyze", str(STOPPED), "--output", str(tmp_path)], standalone_mode=False)
     assert "Corosync on node2 was stopped at 06:55:26" in printed[0]

@@ -20,6 +20,7 @@ def configured(run, tmp_path):
         (folder / "pcmklog").mkdir(parents=True, exist_ok=True)
         (folder / "pcmklog/config.toml").write_text(text)
         own = {name: value for name, value in os.environ.items() if not name.startswith("PCMKLOG_")}
+        own["PCMKLOG_NO_CACHE"] = "1"
         return run(*words, env=own | {"XDG_CONFIG_HOME": str(folder), "HOME": str(tmp_path)} | variables)
 
     return configured

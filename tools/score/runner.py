@@ -60,7 +60,7 @@ def _run_command(bundles: Sequence[Path], *options: str) -> subprocess.Completed
     program = shlex.split(os.environ.get("PCMKLOG", "")) or [sys.executable, "-m", "pcmklog"]
     return subprocess.run(
         [*program, "analyze", *bundles, *options],
-        env={**os.environ, "COLUMNS": str(SCREEN_COLUMNS)},
+        env={**os.environ, "COLUMNS": str(SCREEN_COLUMNS), "PCMKLOG_NO_CACHE": "1"},
         capture_output=True,
         encoding="utf-8",
         errors="replace",

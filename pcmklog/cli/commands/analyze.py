@@ -140,7 +140,11 @@ def analyze(  # noqa: PLR0913 - one parameter an option
             done = examine(bundles, **options)
             clean = make_redactor(done, secrets=options["secrets"], redact=options["redact"])
             report, add_page_data = assemble_in_steps(
-                done, clean, application_lines=not no_application_lines, stories=not WITH_TIMELINE.isdisjoint(chosen)
+                done,
+                clean,
+                application_lines=not no_application_lines,
+                stories=not WITH_TIMELINE.isdisjoint(chosen),
+                with_helpers=ReportFormat.HTML in chosen and reading.jobs != 1 and not reading.redact,
             )
         _print_warnings(report, local=local)
         if not (to_stdout or reading.quiet or CLOSED):  # first, so that it is there whatever becomes of the reports

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 from pathlib import Path
 
-from pcmklog.cli.app import FAILED, FINE, app, prepare_analysis, report_errors
+from pcmklog.cli.app import FAILED, FINE, app, prepare_analysis, print_remark, report_errors
 from pcmklog.cli.options import BundleArgument, ReadOptions, expand_option_groups
 from pcmklog.model import PcmklogError
 
@@ -30,6 +30,8 @@ def serve(bundles: BundleArgument, *, reading: ReadOptions) -> int:
         context = get_context("fork")
         ours, theirs = context.Pipe()
         with prepare_analysis(replace(reading, quiet=True), bundles) as options:
+            if cache := options.get("cache"):
+                cache.say = None if reading.quiet else print_remark
             worker = context.Process(target=answer_calls, args=(theirs, ours, bundles, options, reading.names))
     with report_errors(debug=reading.debug):
         worker.start()

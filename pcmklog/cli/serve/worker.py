@@ -5,7 +5,7 @@ from __future__ import annotations
 import os
 import re
 from collections.abc import Iterable, Iterator, Mapping
-from contextlib import suppress
+from contextlib import nullcontext, suppress
 from multiprocessing.connection import Connection
 from pathlib import Path
 from typing import Literal, NamedTuple
@@ -60,8 +60,9 @@ class _Session:
     def __init__(self, pipe: Connection, paths: list[Path], options: Options, names: Path | None) -> None:
         from pcmklog import pipeline
 
-        self._done, self._options, self._names = pipeline.explain(pipeline.examine(paths, **options)), options, names
-        self._pipe = pipe
+        with options.get("cache") or nullcontext():
+            self._done = pipeline.explain(pipeline.examine(paths, **options))
+        self._pipe, self._options, self._names = pipe, options, names
         self._tools: Tools | None = None
 
     def answer(self, name: str, page: int, arguments: Mapping[str, object]) -> Answer:

@@ -8,6 +8,9 @@ from typing import Any
 from pcmklog.model import AdviceStep, Finding, Line, Link
 from pcmklog.store import Row, Store
 
+FINDINGS, INCIDENTS = "findings", "incidents"
+"""Their names in `Store.results`, where the cache keeps them."""
+
 
 def load_saved_findings(store: Store) -> list[Finding] | None:
     """Return the findings of a saved database in the order of the report; None if the rules must run."""

@@ -10,6 +10,7 @@ from bisect import bisect_left, bisect_right
 from collections.abc import Collection, Iterator
 from typing import NamedTuple
 
+from pcmklog.database.once import once_per_bundle
 from pcmklog.incidents.failures.line_ties import unwrap
 from pcmklog.incidents.failures.ranking import reports_trouble
 from pcmklog.incidents.leads.busy_times import find_occasion
@@ -21,7 +22,7 @@ from pcmklog.model import Line
 from pcmklog.parsers.timestamps.finder import DAY_S
 from pcmklog.state.host.logs.records import LogLine
 from pcmklog.state.host.logs.shapes import ShapeHistory
-from pcmklog.store import Query, Store, once
+from pcmklog.store import Query, Store
 
 MAX_REPEATS = 20  # lines of a shape around the moments of harm
 SHAPES = Query(
@@ -89,7 +90,7 @@ def _make_history(shape: DaemonShape, focus: Focus, troubled_days: Collection[in
     return ShapeHistory(first.node, first.program, shape.key, first.level, *counts, times[0], last, *places)
 
 
-@once
+@once_per_bundle
 def _index_shapes(store: Store) -> list[DaemonShape]:
     shapes = []
     for row in store.rows(SHAPES):

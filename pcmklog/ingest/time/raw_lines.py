@@ -13,6 +13,7 @@ from typing import NamedTuple
 
 import numpy as np
 
+from pcmklog.database.once import once_per_bundle
 from pcmklog.database.rawtext import decompress_frame, read_texts
 from pcmklog.database.rows import sort_rows
 from pcmklog.ingest.files.blocks import find_line_bounds
@@ -322,7 +323,7 @@ def _get_block_start(chunk: Row) -> BlockStart:
     return BlockStart(chunk.first_local_time, chunk.first_zone, year, month)
 
 
-@once
+@once_per_bundle
 def _get_spans(store: Store) -> list[Row]:
     return sort_rows(
         list_chunk_spans(store, MAX_DISORDER_S + measure_clock_spread(store)), "since", "source", "first_line"

@@ -13,7 +13,6 @@ from pcmklog.database.stamps import load_event_times
 from pcmklog.incidents.findings import evidence
 from pcmklog.incidents.findings.clusters import Cluster
 from pcmklog.incidents.findings.evidence import build_evidence_row
-from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.line_answers import answer_lines
 from pcmklog.incidents.open_lines import MAX_LISTED_TEXTS, OpenLine, find_open_lines
@@ -34,9 +33,6 @@ from pcmklog.report.data.coverage import build_coverage_keys, describe_releases
 from pcmklog.report.data.file_list import list_sources
 from pcmklog.report.data.impact import describe_impact
 from pcmklog.report.data.incidents import build_incident_row
-from pcmklog.report.data.lines.applications import list_application_logs, list_evidence
-from pcmklog.report.data.lines.event_log import build_event_log
-from pcmklog.report.data.lines.selection import collect_raw_lines
 from pcmklog.report.data.missing_files import list_missing_inputs
 from pcmklog.report.data.missing_host_data import list_missing_host_data
 from pcmklog.report.data.planned import list_other_stops, list_planned
@@ -46,7 +42,6 @@ from pcmklog.report.data.sequences import build_sequence_rows
 from pcmklog.report.data.services import list_services
 from pcmklog.report.data.settings_matrix import list_settings
 from pcmklog.report.data.snapshots import list_hana_secondaries, list_snapshots
-from pcmklog.report.data.transitions import collect_transitions
 from pcmklog.report.data.types import Report
 from pcmklog.report.postmortem.build import BuildStory, build_postmortem
 from pcmklog.report.postmortem.lines import list_known_problems, write_line_entries
@@ -168,29 +163,7 @@ def _build_waterfall(
     return build_waterfall(store, report, incident, peers)
 
 
-def collect_page_data(
-    store: Store,
-    result: Section,
-    findings: Sequence[Finding],
-    parts: Sequence[Cluster],
-    incidents: Sequence[Incident],
-    *,
-    application_lines: bool = True,
-) -> Section:
-    """Return the keys that only the HTML page uses, for a report whose texts are not yet redacted."""
-    told = result["findings"]
-    cited = [(line["file"], line["line"]) for line in list_evidence(result)]
-    raw = collect_raw_lines(store, incidents, findings, cited, application_lines=application_lines)
-    return {
-        "applications": {"only_evidence": not application_lines, "logs": list_application_logs(store, result, raw)},
-        "events": build_event_log(store, findings, application_lines=application_lines),
-        "origins": _origins(store, told),
-        "raw_lines": raw,
-        "transitions": collect_transitions(store, incidents, findings, parts),
-    }
-
-
-def _origins(store: Store, findings: Sequence[Section]) -> dict[str, list[str]]:
+def map_origins(store: Store, findings: Sequence[Section]) -> dict[str, list[str]]:
     """By the id of a finding where the message of each of its proofs comes from, for the page."""
     lines = {(line["file"], line["line"]): line["text"] for finding in findings for line in finding["evidence"]}
     known = find_origins(store, Catalog.load(), lines)

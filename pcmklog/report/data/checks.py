@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
+from copy import deepcopy
 
+from pcmklog.database.once import once_per_bundle
 from pcmklog.model import Section
 from pcmklog.store import Store
 from pcmklog.words import listing
@@ -13,21 +15,25 @@ MAX_TRAPS = 20  # of one check
 
 def summarize_checks(stores: Iterable[Store]) -> Section:
     """Return the failed checks of all clusters; what is a finding already is left out."""
-    failed: list[Section] = []
-    labels = []
-    for store in stores:
-        if store.has("setting:cib.xml", "setting:scheduler input", "setting:corosync.conf"):
-            from pcmklog.rules.checks.run import run_checks  # noqa: PLC0415 - logs alone do not need them
-            from pcmklog.rules.checks.setup import Setup  # noqa: PLC0415
-            from pcmklog.state.placement.reasons import drop_made_up  # noqa: PLC0415
-
-            for result in (result for result in run_checks(Setup(store)) if result.traps):
-                failed += (
-                    {"name": result.name, "text": trap.text, "ids": drop_made_up(trap.ids)}
-                    for trap in result.traps[:MAX_TRAPS]
-                )
-                labels.append(result.entry["label"])
+    checks = [check for store in stores for check in _list_failed_checks(store)]
     return {
-        "summary": listing(labels),
-        "failed": failed,
+        "summary": listing(label for label, _ in checks),
+        "failed": [deepcopy(trap) for _, traps in checks for trap in traps],
     }
+
+
+@once_per_bundle
+def _list_failed_checks(store: Store) -> list[tuple[str, list[Section]]]:
+    """Return the label and the traps of each check that fails."""
+    if not store.has("setting:cib.xml", "setting:scheduler input", "setting:corosync.conf"):
+        return []
+    from pcmklog.rules.checks.run import run_checks  # noqa: PLC0415 - logs alone do not need them
+    from pcmklog.rules.checks.setup import Setup  # noqa: PLC0415
+    from pcmklog.state.placement.reasons import drop_made_up  # noqa: PLC0415
+
+    failed: list[tuple[str, list[Section]]] = []
+    for result in (result for result in run_checks(Setup(store)) if result.traps):
+        traps = result.traps[:MAX_TRAPS]
+        rows = [{"name": result.name, "text": trap.text, "ids": drop_made_up(trap.ids)} for trap in traps]
+        failed.append((result.entry["label"], rows))
+    return failed

@@ -12,6 +12,7 @@ from urllib.parse import quote
 
 from pcmklog import packaged
 from pcmklog.bundle.files import SECRET_PATH
+from pcmklog.database.once import once_per_bundle
 from pcmklog.database.rawtext import decompress_frame
 from pcmklog.database.wrapped_lines import MAX_PASTE_LINES
 from pcmklog.ingest.files.markers import Marker
@@ -67,7 +68,7 @@ def get_secret_search(_store: Store) -> SecretSearch:
     return SecretSearch()
 
 
-@once
+@once_per_bundle
 def _known(store: Store) -> tuple[frozenset[str], frozenset[tuple[int, int]]]:
     """The secrets, and source and first line of the chunks in which each was found first."""
     settings = store.rows("select distinct path, value from setting where value is not null")

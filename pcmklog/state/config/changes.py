@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import NamedTuple
 
+from pcmklog.database.once import once_per_bundle
 from pcmklog.model import Line
 from pcmklog.state.config.commands import SLACK_S, Command, find_changing_command
 from pcmklog.state.config.edit_wording import Difference, describe_edit
@@ -13,7 +14,7 @@ from pcmklog.state.config.updates.edit import Edit, list_ids
 from pcmklog.state.config.updates.history import ElementHistory
 from pcmklog.state.config.updates.logged import CibUpdate
 from pcmklog.state.config.values import ValueChange, list_owners, list_value_changes
-from pcmklog.store import Query, Row, Store, once
+from pcmklog.store import Query, Row, Store
 
 __all__ = ["SLACK_S", "Change", "Difference", "ValueChange", "read_changes"]
 
@@ -83,7 +84,7 @@ class Change(NamedTuple):
         return [term for terms in distinct[:limit] for term in terms if term]
 
 
-@once
+@once_per_bundle
 def read_changes(store: Store) -> tuple[Change, ...]:
     """Return all changes in order of time, as far as the logs and the inputs of the scheduler show them."""
     users = {f"{row.admin}.{row.epoch}": row for row in store.rows(USERS)}

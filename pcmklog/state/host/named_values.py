@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from functools import partial
 
+from pcmklog.database.once import once_per_bundle
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.state.host.commands.written_texts import PROGRAM, find_hidden_values
 from pcmklog.state.host.logs.lines import LogLine, read_lines
@@ -40,13 +41,14 @@ def _list_hosts(store: Store) -> frozenset[str]:
     return frozenset([*(row.name for row in store.table("node")), *(row.path for row in store.settings("hosts"))])
 
 
-@once
+@once_per_bundle
 def _list_error_words(store: Store) -> frozenset[str]:
     lines: list[LogLine] = []
     for row in store.rows(FAILURES, MAX_FAILURES):
         since = row.since - (BEFORE_TIMEOUT_S if row.timed_out else BEFORE_S)
         lines += read_lines(store, row.node, since, row.until + AFTER_S)
-    return frozenset(word.rstrip(".") for line in filter(_is_error, lines) for word in WORD.findall(line.message))
+    distinct = {(line.level, line.message): line for line in lines}.values()
+    return frozenset(word.rstrip(".") for line in filter(_is_error, distinct) for word in WORD.findall(line.message))
 
 
 def _is_error(line: LogLine) -> bool:

@@ -8,6 +8,7 @@ from collections.abc import Collection, Iterator, Sequence
 from typing import NamedTuple
 
 from pcmklog.database.near import TimeIndex, has_time_between
+from pcmklog.database.once import once_per_bundle
 from pcmklog.database.rows import make_row
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Event
@@ -67,7 +68,7 @@ def list_unexpected_losses(store: Store) -> list[MemberLoss]:
     ]
 
 
-@once
+@once_per_bundle
 def list_member_losses(store: Store) -> list[MemberLoss]:
     """Return every member that left without a stop, as each survivor saw it."""
     known = map_member_names(store)

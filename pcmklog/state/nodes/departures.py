@@ -12,12 +12,13 @@ from math import inf
 from typing import Any, NamedTuple
 
 from pcmklog.database.near import TimeIndex, has_time_between
+from pcmklog.database.once import once_per_bundle
 from pcmklog.database.rows import coalesce, get_first_field, make_row
 from pcmklog.state.fencing.requests import read_fencings
 from pcmklog.state.membership.member_losses import list_unexpected_losses
 from pcmklog.state.membership.members import map_node_ids
 from pcmklog.state.nodes.intervals import NO_VALUE, get_value_at, group_intervals
-from pcmklog.store import Row, Store, once
+from pcmklog.store import Row, Store
 
 QUORUM_DELAY_S = 2.0  # after a loss, by which the observer knows whether it has quorum
 SAME_LOSS_S = 10.0  # in which the members see one loss
@@ -78,7 +79,7 @@ def judge_losses(store: Store, losses: Sequence[tuple[str, float]]) -> list[bool
     ]
 
 
-@once
+@once_per_bundle
 def list_departures(store: Store) -> list[Departure]:
     """Return the departures that show that a node left, and not that its observer was cut off; in order of time."""
     listed = [Departure(*row[:5]) for row in store.table("departure") if row.heeded]

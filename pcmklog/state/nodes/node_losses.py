@@ -13,6 +13,7 @@ from math import inf
 from typing import NamedTuple
 
 from pcmklog.database.near import TimeIndex
+from pcmklog.database.once import once_per_bundle
 from pcmklog.database.rows import add_columns, coalesce, get_first_field, group_rows, make_row
 from pcmklog.database.stamps import load_event_times
 from pcmklog.state.config.token_timeout import find_token_ms
@@ -97,7 +98,7 @@ class _Silence(NamedTuple):
         return self.expired if self.began is None else self.began + TOKEN_HOLD_SHARE * (self.expired - self.began)
 
 
-@once
+@once_per_bundle
 def find_node_losses(store: Store) -> list[NodeLoss]:
     """Return the losses in order of time."""
     every = sorted(_collect_signs(store), key=lambda signs: -coalesce(signs.departed, signs.off))

@@ -5,6 +5,7 @@ from __future__ import annotations
 from functools import lru_cache, partial
 from typing import TYPE_CHECKING, NamedTuple
 
+from pcmklog.database.once import once_per_bundle
 from pcmklog.ingest.files.cib_text import read_cib_text, take_tree
 from pcmklog.model import INCOMPLETE_CIB, UNREAD_CIB, PcmklogError
 from pcmklog.store import Query, Row, Store, once
@@ -53,7 +54,7 @@ class Input(NamedTuple):
     is_exact: bool
 
 
-@once
+@once_per_bundle
 def list_inputs(store: Store) -> tuple[Input, ...]:
     """Return the CIBs of a bundle, oldest first: scheduler inputs by time, then the copies of cib.xml by version."""
     found = []

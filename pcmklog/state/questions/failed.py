@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import re
 
+from pcmklog.database.once import once_per_bundle
 from pcmklog.ingest.files.excerpts import MAX_EXCERPT_LINES
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.parsers.result_codes import find_code
@@ -65,6 +66,7 @@ class _Facts:
         self.covered = find_coverage(store)
 
 
+@once_per_bundle
 def explain_failed_operations(store: Store) -> tuple[list[Case], int]:
     """Return the answers for each series of failures in order of time, and how many series were left out."""
     groups: dict[tuple[str, str, str], list[list[Failure]]] = {}

@@ -10,6 +10,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 from math import inf
 
+from pcmklog.database.once import once_per_bundle
 from pcmklog.model import Line
 from pcmklog.state.config.properties import prove_fencing_disabled
 from pcmklog.state.fencing.requests import FencingRow, read_fencings
@@ -87,6 +88,7 @@ class _Loss:
         return first - FENCING_S <= self.ts <= last + FENCING_S or (ended is not None and first - ended <= FENCING_S)
 
 
+@once_per_bundle
 def list_node_cases(store: Store) -> tuple[list[Case], int]:
     """Return the cases of lost or fenced nodes in order of time, and how many more there were."""
     found = _collect_losses(store)

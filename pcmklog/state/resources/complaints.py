@@ -9,6 +9,7 @@ from __future__ import annotations
 import re
 
 from pcmklog.database.near import TimeIndex
+from pcmklog.database.once import once_per_bundle
 from pcmklog.database.rows import get_first_field, make_row
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.lazy_regex import compile_lazily
@@ -119,7 +120,7 @@ RESULTS = "stage = 'result' and kind <> 'resource.cancelled' or stage = 'exit' a
 TASK_PATTERNS = {task: compile_lazily(words, re.IGNORECASE | re.VERBOSE) for task, words in TASK_WORDS.items()}
 
 
-@once
+@once_per_bundle
 def list_complaints(store: Store) -> list[Row]:
     """Return the errors of agents that no result accounts for; those without a task or a resource come last.
 

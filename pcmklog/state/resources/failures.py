@@ -9,6 +9,7 @@ from datetime import datetime
 from typing import NamedTuple
 
 from pcmklog.database.near import TimeIndex
+from pcmklog.database.once import once_per_bundle
 from pcmklog.database.rows import get_first_field, group_rows
 from pcmklog.database.stamps import load_event_times
 from pcmklog.parsers.resource_names import strip_instance
@@ -132,7 +133,7 @@ class _Groups:
         return [*self.undated, *self.dated]
 
 
-@once
+@once_per_bundle
 def find_failures(store: Store) -> list[Failure]:
     """Return the failed operations in order of time."""
     remotes: dict[str, list[float]] = {node.name: [] for node in store.table("node") if node.stack == "remote"}

@@ -9,6 +9,7 @@ from collections.abc import Iterable, Sequence
 from math import inf
 from typing import Literal, NamedTuple
 
+from pcmklog.database.once import once_per_bundle
 from pcmklog.database.rows import coalesce, group_rows
 from pcmklog.database.stamps import load_event_times
 from pcmklog.state.nodes.presence import find_node_states
@@ -44,7 +45,7 @@ class Place(NamedTuple):
         return bool(self.nodes) or self.state == "unknown"
 
 
-@once
+@once_per_bundle
 def find_places(store: Store) -> dict[str, Place]:
     """Return where the resources run at the end of the bundle."""
     return find_places_at(store, inf, list_observations(store))

@@ -4,14 +4,15 @@ from __future__ import annotations
 
 from bisect import bisect_left
 
+from pcmklog.database.once import once_per_bundle
 from pcmklog.state.config.updates.inputs import compare_inputs
 from pcmklog.state.config.updates.logged import CibUpdate, read_logged_updates
-from pcmklog.store import Store, once
+from pcmklog.store import Store
 
 SLACK_S = 2.0  # timestamps of whole seconds
 
 
-@once
+@once_per_bundle
 def list_updates(store: Store) -> list[CibUpdate]:
     """Return those of the logs, and between two inputs of the scheduler those that no log has, in order of time."""
     known = [*read_logged_updates(store)]

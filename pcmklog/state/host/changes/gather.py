@@ -5,13 +5,14 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from math import inf
 
+from pcmklog.database.once import once_per_bundle
 from pcmklog.ingest.files.markers import Marker
 from pcmklog.state.host.changes import ansible, chef, cloud_init, history, puppet, salt
 from pcmklog.state.host.changes.audit import read_audit
 from pcmklog.state.host.changes.change import HostChange
 from pcmklog.state.host.changes.logins import read_logins
 from pcmklog.state.host.changes.records import find_records
-from pcmklog.store import Store, once
+from pcmklog.store import Store
 
 SAME_CHANGE_S = 2.0  # within which another file tells of the same one
 READERS = (
@@ -25,7 +26,7 @@ READERS = (
 """The words of the records that each needs, of the chunks with `Marker.CHANGE`."""
 
 
-@once
+@once_per_bundle
 def read_host_changes(store: Store) -> list[HostChange]:
     """Return the changes of all nodes in order of time; first those without a time, in the order of their files."""
     hits = [*find_records(store, Marker.CHANGE, [word for words, _ in READERS for word in words])]

@@ -16,12 +16,13 @@ from collections.abc import Iterable, Iterator, Sequence
 from math import inf
 from typing import NamedTuple
 
+from pcmklog.database.once import once_per_bundle
 from pcmklog.ingest.files.markers import COMMANDS, Marker
 from pcmklog.ingest.time.raw_lines import find_chunks
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Line
 from pcmklog.state.host.logs.search import Hit, get_chunks, search_system_logs, search_text
-from pcmklog.store import Row, Store, once
+from pcmklog.store import Row, Store
 
 # If sudo refuses a command, the reason stands in front of the first field.
 SUDO = compile_lazily(r"sudo(?:\[\d+\])?:\s+(\S+) : (?:[A-Z]+=.*?)?COMMAND=(.+)")
@@ -65,7 +66,7 @@ class Command(NamedTuple):
     folder: str = ""  # in which it was run
 
 
-@once
+@once_per_bundle
 def read_commands(store: Store) -> list[Command]:
     """Return the commands of all nodes in order of time; one that several files have comes once for each."""
     return parse_commands(_search(store))

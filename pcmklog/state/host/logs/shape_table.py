@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from math import isnan
 
 import numpy as np
@@ -15,6 +15,7 @@ from pcmklog.ingest.shapes.headers import YEAR_2000
 from pcmklog.ingest.shapes.rows import DAEMON_FORMATS, ShapeWriter
 from pcmklog.ingest.time.node_clock import Timestamps, get_own_clock
 from pcmklog.ingest.time.raw_lines import find_chunks, unpack_chunk
+from pcmklog.model import ShapeRow
 from pcmklog.parsers import clean_block
 from pcmklog.parsers.timestamps.finder import DAY_S, Timestamp
 from pcmklog.state.host.logs.search import get_chunks
@@ -86,18 +87,26 @@ def _gather_rows(store: Store, systems: Mapping[int, Sequence[Row]], services: M
     """Fill `written_shape` from `raw_shape`; count what that lacks, and logs whose dates can be read in two ways."""
     valid = [*systems, *(source for source, log in services.items() if not log.clock.order)]
     store.execute("create temp table written_shape as from raw_shape where source in (from unnest(?::int[]))", valid)
-    counted = {row.place for row in store.rows(COUNTED)}
-    writer, counter = ShapeWriter(store, "written_shape"), make_counter(is_system_log=True)
+    writer = ShapeWriter(store, "written_shape")
+    for block in store.results.get(__name__, lambda: [*_count_missing(store, systems, services)]):
+        writer.add(*block)
+    writer.flush()
+
+
+def _count_missing(
+    store: Store, systems: Mapping[int, Sequence[Row]], services: Mapping[int, ServiceLog]
+) -> Iterator[tuple[int, int, Sequence[ShapeRow]]]:
+    """Yield the source, the first line and the rows of each chunk that `written_shape` lacks."""
+    counted, counter = {row.place for row in store.rows(COUNTED)}, make_counter(is_system_log=True)
     for source, chunks in systems.items():
         for chunk in chunks:
             if chunk.place not in counted and not (chunk.format or "").startswith(DAEMON_FORMATS):
-                writer.add(source, chunk.first_line, counter.count(clean_block(unpack_chunk(store, chunk).readable)))
+                yield source, chunk.first_line, counter.count(clean_block(unpack_chunk(store, chunk).readable))
     for source, log in services.items():
         counter = make_counter(is_system_log=False, order=log.clock.order)
         missing = [chunk for chunk in get_chunks(store, source) if chunk.place not in counted]
         for chunk, text in read_texts(store.frames, missing):
-            writer.add(source, chunk.first_line, counter.count(text))
-    writer.flush()
+            yield source, chunk.first_line, counter.count(text)
 
 
 def _name_node(writer: Row, owner: str | None) -> str | None:

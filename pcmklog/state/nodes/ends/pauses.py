@@ -10,12 +10,13 @@ from collections.abc import Sequence
 from itertools import pairwise
 from typing import TYPE_CHECKING, Literal, NamedTuple
 
+from pcmklog.database.once import once_per_bundle
 from pcmklog.model import Event
 from pcmklog.parsers import daemons
 from pcmklog.state.config.token_timeout import find_token_ms
 from pcmklog.state.episodes import group_episodes
 from pcmklog.state.virtual_time import fill_in_times, get_real_time
-from pcmklog.store import Store, once
+from pcmklog.store import Store
 
 if TYPE_CHECKING:
     from pcmklog.state.host.logs.records import LogLine
@@ -58,7 +59,7 @@ class Pause(NamedTuple):
         return timed_out - SLACK_S <= lost <= reformed + SLACK_S and back <= reformed + RELINK_S
 
 
-@once
+@once_per_bundle
 def find_pauses(store: Store) -> list[Pause]:
     """Return the pauses in order of time."""
     # From 2.3 on `Process pause detected` stands beside `not scheduled`, which says the same better.

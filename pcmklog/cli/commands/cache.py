@@ -1,0 +1,60 @@
+"""`pcmklog cache`: the analyses that are kept for further commands."""
+
+from __future__ import annotations
+
+import time
+from enum import StrEnum
+from typing import Annotated
+
+import typer
+
+from pcmklog.cli.app import FINE, app, report_errors
+from pcmklog.cli.options import DebugOption
+from pcmklog.cli.terminal import write_stdout
+from pcmklog.model import PcmklogError
+
+
+class Action(StrEnum):
+    """What `pcmklog cache` does."""
+
+    LIST = "list"
+    CLEAR = "clear"
+
+
+@app.command()
+def cache(
+    action: Annotated[Action, typer.Argument(metavar="[list|clear]", hidden=True)] = Action.LIST,
+    *,
+    debug: DebugOption = False,
+) -> int:
+    """List or clear the cached bundles.
+
+    A bundle is read once, and its logs are kept unmasked in a folder that only you can read: up to 2 GiB, and until
+    the first run after two days without use.  pcmklog cache clear deletes them now.  --no-cache, PCMKLOG_NO_CACHE=1 or
+    the setting no-cache = true turns the cache off.
+
+    Exit status: 0 done, 2 something cannot be deleted.
+    """
+    with report_errors(debug=debug):
+        from pcmklog.query.cache.folder import list_entries, open_folder, remove_entry
+        from pcmklog.report.wording import flatten_text
+
+        folder = open_folder()
+        if not (folder and (entries := list_entries(folder))):
+            write_stdout("No bundle is cached.\n")
+            return FINE
+        megabytes = sum(entry.size for entry in entries) / 1e6
+        total = f"{len(entries)} bundle{'s' * (len(entries) > 1)}, {megabytes:.1f} MB, in {folder}"
+        if action is Action.CLEAR:
+            for entry in entries:
+                remove_entry(entry.path)
+            if left := next((entry.path for entry in entries if entry.path.exists()), None):
+                raise PcmklogError(f"{left} cannot be deleted.")
+            write_stdout(f"Deleted {total}\n")
+            return FINE
+        write_stdout(f"{'last used':16}  {'MB':>7}  bundle\n")
+        for entry in entries:
+            used, inputs = time.strftime("%Y-%m-%d %H:%M", time.localtime(entry.used)), ", ".join(entry.read_inputs())
+            write_stdout(f"{used}  {entry.size / 1e6:7.1f}  {flatten_text(inputs) or '(damaged)'}\n")
+        write_stdout(f"{total}\n")
+        return FINE

@@ -1,0 +1,42 @@
+"""Diagnose an incident of a cached bundle only once for the same findings and incidents beside it."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from functools import partial
+from hashlib import sha256
+
+from pcmklog.database.results import pickle_value, unpickle_value
+from pcmklog.incidents.diagnosis.result import Diagnosis
+from pcmklog.incidents.findings.saved import FINDINGS
+from pcmklog.incidents.grouping import Incident
+from pcmklog.model import Finding
+from pcmklog.store import Store
+
+
+class Diagnoses:
+    """The diagnoses of the incidents of one cluster, which may have been narrowed to a time range."""
+
+    def __init__(self, store: Store, incidents: Sequence[Incident], findings: Sequence[Finding]) -> None:
+        self._store, self._incidents, self._findings = store, incidents, findings
+        context = [finding.id for finding in findings], [(one.id, one.root, one.findings) for one in incidents]
+        self._context = sha256(repr(context).encode()).hexdigest()
+        self._ids = {id(finding): finding.id for finding in findings}
+        self._shared = {finding.id: finding for finding in findings}  # the steps compare findings by identity
+
+    def find(self, incident: Incident, by_id: Mapping[str, Finding], *, has_leads: bool) -> Diagnosis:
+        """Return the diagnosis that the store has kept, or else make it."""
+        results, name = self._store.results, f"diagnosis {incident.id} {has_leads} {self._context}"
+        if name in results:
+            kept: Diagnosis = unpickle_value(results[name], self._shared)
+            return kept
+        from pcmklog.incidents.diagnosis.diagnose import diagnose_incident  # noqa: PLC0415 - it loads all moves
+        from pcmklog.incidents.leads.collect import find_leads  # noqa: PLC0415
+
+        leads = partial(find_leads, self._store, incident, self._findings, self._incidents) if has_leads else None
+        notes = len(self._store.table("note"))
+        diagnosis = diagnose_incident(self._store, incident, by_id, leads)
+        has_failed = len(self._store.table("note")) > notes
+        if FINDINGS in results and not has_failed and (pickled := pickle_value(diagnosis, self._ids)):
+            results[name] = pickled
+        return diagnosis

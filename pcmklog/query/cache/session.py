@@ -1,0 +1,107 @@
+"""Find and keep the analyses of one command."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from contextlib import suppress
+from functools import cached_property
+from pathlib import Path
+from typing import Self
+
+from pcmklog.database import atomic_write
+from pcmklog.database.wrapped_lines import MAX_PASTE_LINES
+from pcmklog.model import Bundle
+from pcmklog.query.cache import entry, keys
+from pcmklog.query.cache.folder import open_folder, prune_entries
+from pcmklog.query.options import Options
+from pcmklog.store import Store
+
+NOTICE = "The logs are cached in {} until unused for two days; see `pcmklog cache --help`."
+NOTICE_GIVEN = "notice-given"
+
+
+class CachedBundle:
+    """The place of a bundle in the cache, whether it is there yet or not."""
+
+    def __init__(self, path: Path, inputs: Sequence[Path], options: Options) -> None:
+        self.path, self._inputs, self._options = path, inputs, options
+        key = keys.compute_results_key(options)
+        self._results_file = path / f"results-{key}" if key else None
+        self._store: Store | None = None
+
+    @cached_property
+    def results(self) -> dict[str, bytes]:
+        """What earlier runs with the same options have computed."""
+        return entry.read_results(self._results_file) if self._results_file else {}
+
+    def open(self) -> tuple[Store, Bundle] | None:
+        """Return the store with all derived tables, and the bundle; None if the bundle has to be read."""
+        if found := entry.open_entry(self.path):
+            self._store = found[0]
+            self._store.results.add_pickled(self.results)
+        return found
+
+    def keep(self, store: Store, bundle: Bundle) -> None:
+        """Begin to write a store whose tables were just derived, unless it is only a paste."""
+        if sum(row.lines or 0 for row in store.table("source")) > MAX_PASTE_LINES:
+            self._store = store
+            with suppress(OSError):
+                entry.start_writing(self.path, store, bundle, self._inputs, self._is_current)
+
+    def finish(self) -> bool:
+        """Wait for the writing, and add the new results; return whether the bundle is in the cache."""
+        if self._store is None:
+            return False
+        self._store.join_background()
+        if not self.path.is_dir():
+            return False
+        if self._results_file and (new := self._store.results.pickle_new(self.results)) and self._is_current():
+            entry.write_results(self._results_file, self.results | new)
+        return True
+
+    def abandon(self) -> None:
+        """Stop the writing."""
+        if self._store:
+            self._store.join_background(interrupt=True)
+
+    def _is_current(self) -> bool:
+        return keys.compute_bundle_key(self._inputs, self._options) == self.path.name
+
+
+class CacheSession:
+    """The bundles of one command.  `say` tells the user, once, that there is a cache."""
+
+    def __init__(self, say: Callable[[str], None] | None = None) -> None:
+        self.say = say
+        self._bundles: list[CachedBundle] = []
+        self.has_kept = False
+
+    def __enter__(self) -> Self:
+        return self
+
+    def __exit__(self, kind: type[BaseException] | None, *_details: object) -> None:
+        """Complete the entries, also after a mistyped name or time; but not after a signal."""
+        bundles, self._bundles = self._bundles, []
+        for bundle in bundles:
+            if kind is KeyboardInterrupt:
+                bundle.abandon()
+            elif bundle.finish():
+                self.has_kept = True
+                prune_entries(bundle.path.parent)
+                if kind is None:  # an error stays one sentence
+                    self._give_notice(bundle.path.parent)
+
+    def locate(self, paths: Sequence[Path], options: Options) -> CachedBundle | None:
+        """Return the place of a bundle; None if it is not to be cached, or there is no folder."""
+        if not (key := keys.compute_bundle_key(paths, options)) or not (folder := open_folder(create=True)):
+            return None
+        if any(folder.resolve().is_relative_to(path.resolve()) for path in paths):  # it would become a part of it
+            return None
+        self._bundles.append(CachedBundle(folder / key, paths, options))
+        return self._bundles[-1]
+
+    def _give_notice(self, folder: Path) -> None:
+        with suppress(OSError):
+            if self.say:
+                (folder / NOTICE_GIVEN).touch(atomic_write.PRIVATE, exist_ok=False)
+                self.say(NOTICE.format(folder))

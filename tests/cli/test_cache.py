@@ -1,0 +1,247 @@
+"""A bundle is read once; the answers are the same, never stale, and trouble with the cache costs only time."""
+
+import os
+import resource
+import shlex
+import shutil
+import signal
+import subprocess
+import sys
+import time
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+import pytest
+
+from pcmklog import analyze, pipeline
+from pcmklog.model import Given
+from pcmklog.query.cache import keys
+from pcmklog.query.cache.folder import MAX_UNUSED_S, list_entries, prune_entries
+from pcmklog.query.cache.session import CacheSession
+from tests.cli.test_serve import talk
+from tests.support.paths import ROOT, SAMPLES, unpack_sample
+
+BUNDLE = SAMPLES / "lab/r3_09_unit_left_masked/webproxy-report.tar.gz"
+REPORT = ("analyze", BUNDLE, "--format", "json", "--output", "-")
+
+
+@pytest.fixture
+def folder(tmp_path, monkeypatch):
+    """The folder of the entries, in a new home whose cache is on."""
+    monkeypatch.delenv("PCMKLOG_NO_CACHE")
+    monkeypatch.delenv("XDG_CACHE_HOME", raising=False)
+    monkeypatch.setenv("HOME", str(tmp_path))
+    return tmp_path / ".cache/pcmklog/analyses"
+
+
+@pytest.fixture(scope="module")
+def first_run(run, tmp_path_factory):
+    """The first analysis in a new home, and the cache that it left."""
+    home = tmp_path_factory.mktemp("home")
+    own = {name: value for name, value in os.environ.items() if name not in ("PCMKLOG_NO_CACHE", "XDG_CACHE_HOME")}
+    return run(*REPORT, env=own | {"HOME": str(home)}), home / ".cache"
+
+
+@pytest.fixture
+def entry(first_run, folder):
+    shutil.copytree(first_run[1], folder.parents[1])
+    (found,) = list_entries(folder)
+    return found.path
+
+
+def answer(done):
+    assert done.returncode < 2, done.stderr
+    return done.returncode, done.stdout
+
+
+def count_entries(folder):
+    return len(list_entries(folder)) if folder.exists() else 0
+
+
+def examine(paths, **options):
+    """Return the analysis, and whether the bundle was read for it."""
+    read = []
+    with CacheSession() as cache:
+        done = pipeline.explain(pipeline.examine(paths, cache=cache, progress=lambda *_: read.append(1), **options))
+    return done, bool(read)
+
+
+@pytest.mark.parametrize(
+    "words",
+    [
+        "analyze --format html --output -",
+        "analyze --format json --output - --around f1 --display-tz +08:00",
+        "analyze --format json --output - --ignore RSC8 --redact",
+        "evidence",
+        "timeline --around f1",
+        "lines --around f1",
+        "why proxy",
+        "whois px-south",
+        "show px-south/journal.log:161",
+        "check",
+        "sql 'from causes'",
+    ],
+)
+def test_the_answer_is_the_same_with_and_without_it(run, entry, words):
+    command, *rest = shlex.split(words)
+    os.utime(entry, (before := time.time() - 100, before))
+    expected = answer(run(command, BUNDLE, *rest, "--no-cache"))
+    assert entry.stat().st_mtime == pytest.approx(before, abs=1)
+    assert answer(run(command, BUNDLE, *rest)) == expected
+    assert entry.stat().st_mtime > before + 1
+    assert count_entries(entry.parent) == 1
+
+
+def test_the_first_use_says_so_in_one_line_and_only_the_user_can_read_it(run, first_run, entry):
+    done, cache = first_run
+    assert done.stderr.count("\n") == 1
+    assert str(cache) in done.stderr
+    assert run("show", BUNDLE).stderr == ""
+    own = cache / "pcmklog/analyses"
+    assert [path for path in (own, *own.rglob("*")) if path.stat().st_mode & 0o077] == []
+    assert entry.exists()
+
+
+def test_nothing_is_read_or_diagnosed_a_second_time(folder):
+    (first, was_read), (second, was_read_again) = examine([BUNDLE]), examine([BUNDLE])
+    assert (was_read, was_read_again, count_entries(folder)) == (True, False, 1)
+    results = first.store.results
+    assert results.pickle_new(()).keys() == results.list_names()  # each can be kept
+    assert any(name.startswith("diagnosis") for name in results.list_names())
+    assert second.store.results.list_names() == results.list_names()
+    assert second.reports[0].diagnosis == first.reports[0].diagnosis
+    assert any(second.reports[0].diagnosis.root is finding for finding in second.findings)
+
+
+def test_other_content_of_the_same_size_and_date_is_read_anew(folder, tmp_path):
+    unpack_sample(BUNDLE, case := tmp_path / "case")
+    examine([case])
+    log = next(case.rglob("px-south/journal.log"))
+    state = log.stat()
+    log.write_bytes(log.read_bytes().replace(b"mask squid", b"mask squad"))
+    os.utime(log, ns=(state.st_atime_ns, state.st_mtime_ns))
+    assert examine([case])[1]
+    assert count_entries(folder) == 2
+
+
+def test_files_clocks_and_messages_are_part_of_the_key(tmp_path):
+    (case := tmp_path / "case").mkdir()
+    (own := tmp_path / "messages").mkdir()
+    seen = [keys.compute_bundle_key([case], options) for options in ({}, {"given": Given(year=2020)})]
+    for file, text in ((case / "a", "x"), (case / "b", "x"), (own / "a.toml", "#"), (own / "a.toml", "##")):
+        file.write_text(text)
+        seen.append(keys.compute_bundle_key([case], {"messages": [own]}))
+    for part in ("case.tar.001", "case.tar.002"):
+        (tmp_path / part).write_text("x")
+        seen.append(keys.compute_bundle_key([tmp_path / "case.tar.001"], {}))
+    assert len({*seen} - {None}) == len(seen)
+
+
+def test_changed_code_has_another_key(tmp_path):
+    shutil.copytree(ROOT / "pcmklog", tmp_path / "pcmklog")
+    script = "from pcmklog.query.cache import keys; print(keys.compute_bundle_key([], {}))"
+
+    def compute_key():
+        return subprocess.check_output([sys.executable, "-c", script], cwd=tmp_path)
+
+    before = compute_key()
+    assert compute_key() == before
+    (tmp_path / "pcmklog/rules/engine/causes.toml").write_text("")
+    assert compute_key() != before
+
+
+def test_the_rules_of_a_user_run_each_time(run, entry, tmp_path):
+    (rules := tmp_path / "rules").mkdir()
+    (rules / "own.py").write_text(
+        "import os\nfrom pcmklog.model import Finding\nfrom pcmklog.rule import rule\n"
+        "@rule('OWN001', 'own', 'info')\ndef own(store):\n    yield Finding(None, os.environ['TITLE'], evidence=(1,))\n"
+    )
+    for title in ("First title.", "Second title."):
+        assert title in run(*REPORT, "--rules", rules, env=os.environ | {"TITLE": title}).stdout
+    assert count_entries(entry.parent) == 1
+
+
+def test_pipes_pastes_machines_and_python_keep_nothing(run, folder):
+    with BUNDLE.open("rb") as stream:
+        answer(run("show", "-", stdin=stream))
+    answer(run("show", SAMPLES / "excerpts/address-after-update.log"))
+    analyze.show([BUNDLE])
+    assert keys.compute_bundle_key([Path("/")], {}) is None
+    assert count_entries(folder) == 0
+
+
+@pytest.mark.parametrize("variable", ["PCMKLOG_NO_CACHE", "PCMKLOG_CONFIG"])
+def test_a_variable_or_a_setting_turns_it_off(run, folder, tmp_path, variable):
+    (settings := tmp_path / "config.toml").write_text("no-cache = true")
+    answer(run("show", BUNDLE, env=os.environ | {variable: str(settings) if "CONFIG" in variable else "1"}))
+    assert not folder.exists()
+
+
+def test_the_server_keeps_its_analysis(folder):
+    assert not talk(lambda client: client.call_tool("show", {}), BUNDLE).is_error
+    assert count_entries(folder) == 1
+
+
+def test_it_is_listed_and_cleared(run, entry):
+    assert str(BUNDLE) in run("cache").stdout
+    assert run("cache", "clear").stdout.startswith("Deleted 1 bundle")
+    assert not entry.exists()
+    assert run("cache").stdout == "No bundle is cached.\n"
+
+
+@pytest.mark.parametrize(("unused", "stays"), [(MAX_UNUSED_S - 600, True), (MAX_UNUSED_S + 600, False)])
+def test_any_command_deletes_what_was_unused_for_two_days(run, entry, unused, stays):
+    os.utime(entry, (time.time() - unused,) * 2)
+    run("rules", "list", env=os.environ | {"PCMKLOG_NO_CACHE": "1"})
+    assert entry.exists() is stays
+
+
+def test_beyond_the_limit_the_least_recently_used_go(tmp_path):
+    for age, letter in enumerate("abc"):
+        (path := tmp_path / (letter * 32)).mkdir()
+        (path / "text").write_bytes(b"x" * 100)
+        os.utime(path, (time.time() - 60 * age,) * 2)
+    prune_entries(tmp_path, max_bytes=250)
+    assert [one.path.name[0] for one in list_entries(tmp_path)] == ["a", "b"]
+
+
+@pytest.mark.parametrize("name", ["tables.duckdb", "text.zst", "entry.json", "results-*"])
+def test_a_damaged_entry_is_replaced(run, first_run, entry, name):
+    file = next(entry.glob(name))
+    damaged = bytearray(file.read_bytes())
+    damaged[len(damaged) // 2] ^= 1
+    file.write_bytes(damaged)
+    done = run(*REPORT)
+    assert (answer(done), done.stderr) == (answer(first_run[0]), "")
+    assert file.read_bytes() != damaged
+
+
+@pytest.mark.parametrize("room", [5_000, 100_000, 900_000])
+def test_a_full_disk_costs_only_time(run, first_run, folder, room):
+    done = run(*REPORT, preexec_fn=lambda: resource.setrlimit(resource.RLIMIT_FSIZE, (room, room)))
+    assert (answer(done), done.stderr) == (answer(first_run[0]), "")
+    assert [*folder.iterdir()] == []
+
+
+def test_a_home_without_write_access_costs_only_time(run, first_run, folder):
+    folder.parents[1].write_text("not even root can make a folder here")
+    done = run(*REPORT)
+    assert (answer(done), done.stderr) == (answer(first_run[0]), "")
+
+
+@pytest.mark.parametrize("number", [signal.SIGKILL, signal.SIGTERM])
+def test_a_killed_run_costs_only_time(run, first_run, folder, number):
+    with subprocess.Popen([sys.executable, "-m", "pcmklog", *map(str, REPORT)], stdout=subprocess.DEVNULL) as process:
+        while process.poll() is None and not (folder.exists() and any(folder.iterdir())):
+            time.sleep(0.005)
+        process.send_signal(number)
+    assert process.returncode in (-number, 128 + number)
+    assert answer(run(*REPORT)) == answer(first_run[0])
+    assert (count_entries(folder), [*folder.glob(".*")]) == (1, [])
+
+
+def test_two_runs_at_once_cost_only_time(run, first_run, folder):
+    with ThreadPoolExecutor(2) as pool:
+        answers = [*pool.map(lambda _: answer(run(*REPORT, fresh=True)), range(2))]
+    assert answers == [answer(first_run[0])] * 2
+    assert (count_entries(folder), [*folder.glob(".*")]) == (1, [])
