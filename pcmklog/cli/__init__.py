@@ -93,7 +93,7 @@ def main() -> None:
         prepare_completion(names)
     try:
         said = "" if not words or OWN & {*words} else settings.read_config_file()
-        if words and not OWN & {*words}:
+        if words and not OWN & {*words} and arguments[0] != "man":  # the build runs `man`, with only typer installed
             _prune_cache()
         load_commands(arguments[:1] if arguments[0] in names and not said else names)
         known = typer.main.get_command(app)
