@@ -32,7 +32,7 @@ OLD_CPU := echo "OPENBLAS_CORETYPE is set: only DuckDB is tried on an old proces
 endif
 OFFLINE_TOOLS := 'conda-pack>=0.9' 'pyelftools>=0.31'
 
-.PHONY: demo test test-all lowest lint lint-code lint-types lint-rest format score lab golden gallery docs offline clean
+.PHONY: demo test test-all lowest lint lint-code lint-types lint-rest format score lab trial golden gallery docs offline clean
 
 demo: .venv/.installed  ## analyse a sample bundle and say where the report is
 	@test -n "$(BUNDLE)" || { echo "There is no bundle in sample_logs/bundles." >&2; exit 2; }
@@ -83,6 +83,10 @@ score: .venv/.dev  ## the answers on the lab's cases, the blind rounds, and the 
 lab: .venv/.installed  ## play a scenario on a real cluster and analyse its bundle: make lab SCENARIO=NAME; needs root
 	@test -n "$(SCENARIO)" || { echo "Name a scenario of tools/lab/scenarios: make lab SCENARIO=example_forgotten_ban" >&2; exit 2; }
 	$(BIN)/python -m tools.lab run $(SCENARIO) --analyze
+
+trial: .venv/.installed  ## random faults against a recorded truth: make trial SEED=7 MINUTES=30 [GUESTS=1] [ADVICE=1]; needs root
+	@test -n "$(SEED)" || { echo "Name a seed: make trial SEED=7 MINUTES=30" >&2; exit 2; }
+	$(BIN)/python -m tools.lab trial $(SEED) --check $(if $(MINUTES),--minutes $(MINUTES)) $(if $(GUESTS),--guests) $(if $(ADVICE),--advice) $(if $(FAULTS),--faults $(FAULTS))
 
 golden: .venv/.installed  ## write tests/golden/ and the examples in reports/ anew; the diff is what gets reviewed
 	@for bundle in $(SAMPLES); do \

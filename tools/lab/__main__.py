@@ -2,6 +2,7 @@
 
 import argparse
 import re
+import subprocess
 import sys
 from pathlib import Path
 
@@ -9,6 +10,10 @@ from tools.lab import runs
 from tools.lab.campaign.driver import Campaign, play_campaign
 from tools.lab.machine import HOME, LabError, check_machine
 from tools.lab.scenario import analyze_case, load_scenario, play_scenario
+from tools.lab.trees import build_tree
+from tools.lab.trial.driver import Trial, play_trial
+from tools.lab.trial.faults import list_kinds
+from tools.lab.trial.plan import OLDER_SUITES, choose_plan
 
 
 def build_parser() -> argparse.ArgumentParser:
@@ -33,6 +38,17 @@ def build_parser() -> argparse.ArgumentParser:
     campaign.add_argument("--out", type=Path, default=HOME / "cases", help="the folder of cases (%(default)s)")
     campaign.add_argument("--inside", action="store_true", help=argparse.SUPPRESS)
     campaign.set_defaults(handle=run_campaign)
+
+    trial = commands.add_parser("trial", help="play random faults, and write the bundle and what really happened")
+    trial.add_argument("seed", type=int, help="chooses the cluster and the faults")
+    trial.add_argument("--minutes", type=float, default=30, help="begin no episode after this time (%(default)s)")
+    trial.add_argument("--guests", action="store_true", help="nodes with kernels and storage")
+    trial.add_argument("--faults", nargs="+", default=(), metavar="KIND", help="play these kinds, once each")
+    trial.add_argument("--advice", action="store_true", help="run pcmklog's advice before each repair")
+    trial.add_argument("--check", action="store_true", help="then compare pcmklog's report with the record")
+    trial.add_argument("--out", type=Path, default=HOME / "cases", help="the folder of cases (%(default)s)")
+    trial.add_argument("--inside", action="store_true", help=argparse.SUPPRESS)
+    trial.set_defaults(handle=run_trial)
 
     on = commands.add_parser("on", help="run a shell command on a node")
     for name in ("run", "node", "command"):
@@ -78,6 +94,29 @@ def run_campaign(options: argparse.Namespace) -> int:
     out = options.out.resolve() / options.name
     play_campaign(campaign, runs.create_cluster(options.name, campaign.build_setup(), out), out)
     return 0
+
+
+def run_trial(options: argparse.Namespace) -> int:
+    """Launch a run; inside it, play the trial."""
+    plan = choose_plan(options.seed, on_guests=options.guests)
+    out = options.out.resolve() / plan.name
+    if options.inside:
+        trial = Trial(plan, options.minutes, options.faults, options.advice)
+        play_trial(trial, runs.create_cluster(plan.name, plan.build_setup(), out), out)
+        return 0
+    list_kinds(plan, options.faults)  # refuses an unknown one
+    if not options.minutes > 0:
+        raise LabError("--minutes must be more than 0.")
+    if (out / "truth.json").exists():
+        raise LabError(f"{out} has a recorded trial; move it away, or take another seed.")
+    if plan.kind == "container" and plan.suite in OLDER_SUITES:
+        build_tree(OLDER_SUITES[plan.suite])
+    print(f"{plan.name}: {', '.join(plan.services)} on {len(plan.nodes)} nodes of {plan.suite}, into {out}", flush=True)
+    print("After Ctrl-C the episodes so far are saved; a second one ends the run at once.", flush=True)
+    status = runs.launch(plan.name, plan.build_setup(), [*sys.argv[1:], "--inside"], grace_s=300)
+    if status or not options.check:
+        return status
+    return subprocess.run([sys.executable, "-m", "tools.score", "trial", out], check=False).returncode
 
 
 def main() -> int:

@@ -119,7 +119,7 @@ class Cluster:
         self.outages = [outage for client in self.clients.values() for outage in client.outages]
         self.journal.add(node.name, f"the bundle is collected with {tool}")
         if tool == "tar":
-            self.bundles = self._pack_logs(f"{name}-logs", also)
+            self.bundles = self.pack_logs(f"{name}-logs", also)
         elif tool == "sos":
             self.bundles = collectors.run_sos(self.nodes, self._out)
         else:
@@ -129,7 +129,8 @@ class Cluster:
     def collect_before(self) -> None:
         """Keep the logs so far as NAME-before.tar.xz, to see what `pcmklog check` foresees."""
         self.journal.add(None, "a bundle is collected before the fault")
-        self._pack_logs(f"{self.setup.name}-before", ())
+        self.pack_logs(f"{self.setup.name}-before", ())
 
-    def _pack_logs(self, name: str, also: Sequence[str]) -> list[Path]:
+    def pack_logs(self, name: str, also: Sequence[str]) -> list[Path]:
+        """Pack the logs so far as NAME.tar.xz, while everything goes on."""
         return collectors.pack_folders(self.nodes, name, also, self._work, self._out)

@@ -41,6 +41,7 @@ class Node(ABC):
         self.address = network.get_address(number)
         self.boot_s: float | None = 20  # from a reset to the next boot; None: it stays off
         self.boots = 0
+        self.ends: list[tuple[float, str]] = []  # when and why each boot ended
         self.pid: int | None = None  # of its systemd, or of its kernel
         self.folder = work / "nodes" / name
         self.upper = self.folder / "upper"  # the files that lie over the tree
@@ -95,6 +96,17 @@ class Node(ABC):
         target.write_text(source.read_text() + text)
         os.chown(target, source.stat().st_uid, source.stat().st_gid)
         target.chmod(stat.S_IMODE(source.stat().st_mode))
+
+    def install_link(self, path: str, target: str) -> None:
+        """Put a symbolic link on the disk before the first boot."""
+        link = self._make_parents(path)
+        link.unlink(missing_ok=True)
+        link.symlink_to(target)
+
+    def enable(self, unit: str, by: str = "multi-user.target.wants") -> None:
+        """Enable a unit, named with its suffix, before the first boot."""
+        folder = "etc" if (self.upper / "etc/systemd/system" / unit).exists() else "lib"
+        self.install_link(f"/etc/systemd/system/{by}/{unit}", f"/{folder}/systemd/system/{unit}")
 
     def uninstall(self, path: str) -> None:
         """Hide a file of the tree before the first boot."""
@@ -158,6 +170,7 @@ class Node(ABC):
                 return
             pid, self.pid = self.pid, None
             self._journal.add(self.name, why)
+            self.ends.append((time.time(), why))
             self._kill(self._process, pid)
             (self.folder / "pid").unlink()
 
@@ -170,13 +183,23 @@ class Node(ABC):
                 self._next_boot.daemon = True
                 self._next_boot.start()
 
+    def change_suite(self, suite: str) -> None:
+        """Switch a container off, and put the programs of another suite under its own files."""
+        self.cut_power()
+        self.suite = suite
+        (self.folder / "base").unlink()
+        (self.folder / "base").symlink_to(self.tree)
+        self._journal.add(self.name, f"has the programs of {suite}")
+
     def pause(self, seconds: float) -> None:
         """Stop the whole machine for a time, as a hypervisor does. Its clock goes on."""
         freezer = self.cgroup / "cgroup.freeze"
         self._journal.add(self.name, "is paused")
         freezer.write_text("1")
-        wait_until(lambda: self.pid is None, seconds)
-        freezer.write_text("0")
+        try:
+            wait_until(lambda: self.pid is None, seconds)
+        finally:
+            freezer.write_text("0")
         self._journal.add(self.name, "is no longer paused")
 
     def _cancel_boot(self) -> None:

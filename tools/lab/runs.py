@@ -8,6 +8,7 @@ import subprocess
 import sys
 import time
 from collections.abc import Sequence
+from contextlib import suppress
 from pathlib import Path
 
 from tools.lab.cluster import Cluster
@@ -31,6 +32,7 @@ from tools.lab.trees import build_tree
 
 # The run is the first process of its pid namespace: when it ends, the kernel ends the nodes and frees the rest.
 ISOLATE = ("unshare", "--net", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc")
+END_WITH_PARENT = ("setpriv", "--pdeathsig", "KILL")
 REQUESTS = ("status", "power-on", "reset", "plug", "restore-gateway", "restore-switch", "release")
 
 
@@ -39,8 +41,11 @@ def get_folder(name: str) -> Path:
     return HOME / "runs" / name
 
 
-def launch(name: str, setup: Setup, arguments: Sequence[str]) -> int:
-    """Build the missing trees, run `python -m tools.lab ARGUMENTS` in new namespaces, and return its exit status."""
+def launch(name: str, setup: Setup, arguments: Sequence[str], grace_s: float = 0) -> int:
+    """Build the missing trees, run `python -m tools.lab ARGUMENTS` in new namespaces, and return its exit status.
+
+    At an interrupt, the run gets SIGTERM and `grace_s` to save its work. A second interrupt ends it at once.
+    """
     if setup.kind == "guest":
         check_setup(setup)
         build_image()
@@ -54,11 +59,20 @@ def launch(name: str, setup: Setup, arguments: Sequence[str]) -> int:
             fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
         except BlockingIOError:
             raise LabError(f"{name} is running already.") from None
-        signal.signal(signal.SIGTERM, signal.default_int_handler)
-        process = subprocess.Popen([*ISOLATE, sys.executable, "-m", "tools.lab", *arguments])
+        for number in (signal.SIGTERM, signal.SIGHUP):
+            if signal.getsignal(number) != signal.SIG_IGN:
+                signal.signal(number, signal.default_int_handler)
+        command = [*END_WITH_PARENT, *ISOLATE, sys.executable, "-m", "tools.lab", *arguments]
+        process = subprocess.Popen(command, start_new_session=True)  # Ctrl-C must not reach the nodes
         try:
             (folder / "pid").write_text(str(process.pid))
             return process.wait()
+        except KeyboardInterrupt:
+            with suppress(ProcessLookupError, subprocess.TimeoutExpired):
+                for pid in list_children(process.pid):
+                    os.kill(pid, signal.SIGTERM)
+                process.wait(grace_s)
+            raise
         finally:
             process.kill()
             process.wait()

@@ -92,5 +92,5 @@ class GuestCluster(Cluster):
         for guest in self.guests:
             guest.run(bundle.CONTENT["clear"])
 
-    def _pack_logs(self, name: str, also: Sequence[str]) -> list[Path]:
+    def pack_logs(self, name: str, also: Sequence[str]) -> list[Path]:
         return [bundle.pack_guests(self.guests, also, self._work / name, self._out)]

@@ -50,17 +50,6 @@ class Guest(Node):
         """Let the next boot find the attached disks in the opposite order, and so under other names."""
         self._disks.reverse()
 
-    def install_link(self, path: str, target: str) -> None:
-        """Put a symbolic link on the disk before the first boot."""
-        link = self._make_parents(path)
-        link.unlink(missing_ok=True)
-        link.symlink_to(target)
-
-    def enable(self, unit: str, by: str = "multi-user.target.wants") -> None:
-        """Enable a unit, named with its suffix, before the first boot."""
-        folder = "etc" if (self.upper / "etc/systemd/system" / unit).exists() else "lib"
-        self.install_link(f"/etc/systemd/system/{by}/{unit}", f"/{folder}/systemd/system/{unit}")
-
     def panic(self) -> None:
         """Crash the kernel. The node boots after `boot_s`."""
         self._journal.add(self.name, "its kernel is crashed")
