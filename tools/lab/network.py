@@ -39,6 +39,8 @@ def set_gateway(*, answers: bool) -> None:
 def connect_node(namespace: str, number: int, unplugged: set[int]) -> None:
     """Make the network namespace of one boot, so that no address or firewall rule outlives it."""
     run_ip(f"netns add {namespace}")
+    # As systemd sets it on a machine; or else deleting an interface's first address deletes its others too.
+    call("ip", "netns", "exec", namespace, "tee", "/proc/sys/net/ipv4/conf/all/promote_secondaries", stdin="1\n")
     for link in LINKS:
         peer = f"eth{link} address 02:00:00:00:0{link}:{number:02x} netns {namespace}"
         run_ip(f"link add p{number}-{link} master br{link} type veth peer name {peer}")
