@@ -81,7 +81,7 @@ class ReadOptions:
     jobs: Annotated[
         int, typer.Option("--jobs", "-j", min=0, metavar="N", help="Number of worker processes.", show_default=False)
     ] = 0
-    no_cache: Annotated[bool, typer.Option("--no-cache", help="Read the bundle anew, and keep nothing.")] = False
+    no_cache: Annotated[bool, typer.Option("--no-cache", help="Read the bundle again, and keep nothing.")] = False
     show_secrets: Annotated[bool, typer.Option("--show-secrets", help="Show passwords instead of hiding them.")] = False
     redact: Annotated[bool, typer.Option("--redact", help="Replace names and addresses: node1, 192.0.2.1.")] = False
     names: Annotated[

@@ -18,8 +18,8 @@ from pcmklog.model import Given
 from pcmklog.query.cache import keys
 from pcmklog.query.cache.folder import MAX_UNUSED_S, list_entries, prune_entries
 from pcmklog.query.cache.session import CacheSession
-from tests.cli.test_serve import talk
 from tests.support.paths import ROOT, SAMPLES, unpack_sample
+from tests.support.server import talk
 
 BUNDLE = SAMPLES / "lab/r3_09_unit_left_masked/webproxy-report.tar.gz"
 REPORT = ("analyze", BUNDLE, "--format", "json", "--output", "-")

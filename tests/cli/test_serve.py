@@ -3,10 +3,8 @@
 import asyncio
 import os
 import re
-import sys
 
 import pytest
-from mcp import Client, StdioServerParameters
 
 from pcmklog import __version__
 from pcmklog.cli.serve.tools import NAMES
@@ -14,7 +12,7 @@ from pcmklog.cli.serve.worker import PAGE
 from pcmklog.report.privacy.standins import lock_map
 from tests.support.diagnosis import CIB
 from tests.support.logs import bundle, text
-from tests.support.paths import ROOT
+from tests.support.server import talk
 
 pytestmark = pytest.mark.slow
 HIDDEN_VALUE = "Winter25xyzzy"
@@ -37,16 +35,6 @@ CALLS = {name: (name, {}) for name in NAMES} | {
     "unknown argument": ("lines", {"pattern": "released"}),
     "no node": ("lines", {"node": "beta"}),
 }
-
-
-def talk(conversation, *arguments):
-    async def connect():
-        words = ["-m", "pcmklog", "serve", *map(str, arguments)]
-        server = StdioServerParameters(command=sys.executable, args=words, cwd=ROOT, env={**os.environ})
-        async with asyncio.timeout(120), Client(server) as client:
-            return await conversation(client)
-
-    return asyncio.run(connect())
 
 
 @pytest.fixture(scope="module")
