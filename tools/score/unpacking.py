@@ -27,6 +27,11 @@ def unpack_once(archives: Iterable[Path], target: Path) -> Path:
     return unfinished.rename(target)
 
 
+def list_files(root: Path) -> list[str]:
+    """Return the paths of the files and links below a folder."""
+    return sorted(str(path.relative_to(root)) for path in root.rglob("*") if path.is_symlink() or path.is_file())
+
+
 def _write_member(packed: tarfile.TarFile, member: tarfile.TarInfo, folder: Path) -> None:
     """Write a file or link with its time.  Before 3.11.4, Python's own extraction may write outside of the folder."""
     if not (member.isfile() or member.islnk() or member.issym()):
