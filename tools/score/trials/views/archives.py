@@ -3,7 +3,7 @@
 from pathlib import Path
 
 from tools.score.cases import ScoreError
-from tools.score.unpacking import unpack_once
+from tools.score.unpacking import list_files, unpack_once
 
 
 def find_logs(folder: Path) -> Path:
@@ -33,5 +33,4 @@ def unpack_moment(folder: Path, work: Path, number: int) -> Path:
 
 def list_plain_files(root: Path) -> list[str]:
     """Return the files and links of the nodes, without binary journals and the output of commands."""
-    paths = (path.relative_to(root) for path in root.rglob("*") if path.is_symlink() or path.is_file())
-    return sorted(str(one) for one in paths if "sos_commands" not in one.parts and not one.match("*.journal*"))
+    return [name for name in list_files(root) if "/sos_commands/" not in name and not Path(name).match("*.journal*")]

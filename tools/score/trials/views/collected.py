@@ -6,9 +6,7 @@ from pathlib import Path
 
 from tools.score.cases import list_bundles
 from tools.score.trials.views.archives import find_logs
-from tools.score.trials.views.view import Truth, View, select_episodes, view_all_episodes
-
-WINDOW_LEAD_S = 12  # the incident of a lost node begins at its last line, in the quiet before the episode
+from tools.score.trials.views.view import LEAD_S, Truth, View, select_episodes, view_all_episodes
 
 
 def list_whole(folder: Path, truth: Truth, _work: Path, _episodes: Collection[int]) -> Iterator[View]:
@@ -20,8 +18,8 @@ def list_windows(folder: Path, truth: Truth, _work: Path, episodes: Collection[i
     """Yield the logs of the end with the time range of each episode."""
     for episode in select_episodes(truth, episodes):
         since, until = episode["began"]["at"], episode["ended"]
-        last = until if episode is truth["episodes"][-1] else until - WINDOW_LEAD_S
-        arguments = ["--since", _format_time(since - WINDOW_LEAD_S), "--until", _format_time(last)]
+        last = until if episode is truth["episodes"][-1] else until - LEAD_S
+        arguments = ["--since", _format_time(since - LEAD_S), "--until", _format_time(last)]
         yield View(f"window-{episode['number']}", [find_logs(folder)], arguments, truth, since, until, truth["until"])
 
 

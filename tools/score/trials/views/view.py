@@ -8,6 +8,8 @@ from tools.score.cases import Json
 
 Truth = dict[str, Any]
 
+LEAD_S = 12  # the incident of a lost node begins at its last line, in the quiet before the episode
+
 
 class View(NamedTuple):
     """What to analyse, and what to compare the report with."""
