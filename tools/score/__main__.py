@@ -13,6 +13,7 @@ from pathlib import Path
 from tools.score import answers, campaigns, codes, evidence, misses, rounds
 from tools.score.cases import ScoreError, find_cases, format_totals, list_bundles, load_truth
 from tools.score.runner import run_for_output, run_for_report
+from tools.score.trials import command as trial
 
 
 def score_answers(options: argparse.Namespace) -> int:
@@ -108,11 +109,16 @@ def build_parser() -> argparse.ArgumentParser:
     )
     commands = parser.add_subparsers(required=True)
 
-    def add_command(name: str, run: Callable[[argparse.Namespace], int], text: str | None) -> argparse.ArgumentParser:
+    def add_command(
+        name: str,
+        run: Callable[[argparse.Namespace], int],
+        text: str | None,
+        folder: str = "a case, or a folder of cases",
+    ) -> argparse.ArgumentParser:
         command = commands.add_parser(
             name, help=(text or "").partition("\n")[0], description=text, formatter_class=argparse.RawTextHelpFormatter
         )
-        command.add_argument("folders", nargs="+", type=Path, metavar="DIR", help="a case, or a folder of cases")
+        command.add_argument("folders", nargs="+", type=Path, metavar="DIR", help=folder)
         command.set_defaults(run=run)
         return command
 
@@ -120,6 +126,7 @@ def build_parser() -> argparse.ArgumentParser:
     of_codes = add_command("codes", score_codes, codes.__doc__)
     of_campaigns = add_command("campaigns", score_campaigns, campaigns.__doc__)
     add_command("rounds", print_rounds, rounds.__doc__)
+    trial.add_arguments(add_command("trial", trial.run, trial.__doc__, "the folder of a trial"))
     of_evidence = add_command("evidence", score_evidence, evidence.__doc__)
     of_evidence.add_argument("--only", default="", metavar="TEXT", help="only the cases whose path has this text")
     of_evidence.add_argument("--old", type=int, metavar="SEED", help="make each case three weeks old first")

@@ -27,6 +27,7 @@ class Output:
     screen: str
     postmortem: str
     is_refused: bool = False
+    page: str = ""
 
 
 def run_for_report(bundles: Sequence[Path]) -> Json:
@@ -49,6 +50,24 @@ def run_for_output(bundles: Sequence[Path]) -> Output:
         postmortem = "".join(path.read_text("utf-8") for path in Path(folder).glob("*.md"))
     screen = "\n".join(line for line in done.stdout.splitlines() if not line.startswith("Report:"))
     return Output(report, screen, postmortem, is_refused=done.returncode not in ANALYSED)
+
+
+def run_for_all_formats(bundles: Sequence[Path], options: Sequence[str], folder: Path) -> Output:
+    """Return the report, screen, post-mortem and page of one run, which is made unless the folder has it."""
+    screen = folder / "screen.txt"
+    if not screen.exists():
+        formats = ("--format", "json", "--format", "postmortem", "--format", "html")
+        try:
+            done = _run_command(bundles, *options, *formats, "--output", str(folder))
+        except (OSError, subprocess.TimeoutExpired) as error:
+            raise ScoreError(f"no report for {folder.name}: {error}") from error
+        if done.returncode not in ANALYSED or not any(folder.glob("*.json")):
+            raise ScoreError(f"no report for {folder.name}: exit {done.returncode}: {done.stderr.strip()[-200:]}")
+        screen.write_text(done.stdout, "utf-8")
+    report, postmortem, page = (
+        "".join(path.read_text("utf-8") for path in folder.glob(pattern)) for pattern in ("*.json", "*.md", "*.html")
+    )
+    return Output(json.loads(report), screen.read_text("utf-8"), postmortem, page=page)
 
 
 def render_output(report: Report) -> Output:

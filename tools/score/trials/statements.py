@@ -1,0 +1,45 @@
+"""What a report shows its reader as the cause, trigger, failure and suspects of an incident."""
+
+from collections.abc import Iterator
+from typing import NamedTuple
+
+from tools.score.cases import Json, parse_time
+
+NO_CAUSE = ("not examined", "not in the logs", "not determined")  # in the overview
+
+
+class Statement(NamedTuple):
+    """A text under its label: `cause`, `trigger`, `failure`, `suspect` or `worse`."""
+
+    label: str
+    text: str
+    at: float | None
+
+
+def list_statements(report: Json, incident: Json) -> list[Statement]:
+    """Return the statements on an incident, without their lines of evidence."""
+    rows = (incident.get("diagnosis") or {}).get("statements", ())
+    said = [_make(row["grade"] or row["role"], row["text"], row) for row in rows]
+    postmortem = report.get("postmortem", {})
+    for section in postmortem.get("incidents", ()):
+        if section["id"] == incident["id"]:
+            said += _read_section(section)
+    findings = [one for one in report["findings"] if one["id"] in incident["findings"]]
+    chain = "".join(one for one in incident.get("sentences", ()) if one.startswith("Cause:"))
+    said += [_make("cause" if one["title"].rstrip(".") in chain else "failure", one["title"], one) for one in findings]
+    if not any(one.label == "cause" for one in said):  # then the overview may have the root finding as the cause
+        root: Json = next((one for one in findings if one["id"] == incident["root"]), {})
+        rows = [row for row in postmortem.get("overview", ()) if incident["id"] in row["ids"]]
+        said += [_make("cause", row["cause"], root) for row in rows if row["cause"] not in NO_CAUSE]
+    return said
+
+
+def _read_section(section: Json) -> Iterator[Statement]:
+    causes = [one for one in section["cause"] if one["grade"] == "cause" and not section["not_established"]]
+    yield from (_make("cause", f"{one['text']} {one['quote']}".strip(), one) for one in causes)
+    if causes and (reason := section["title"]["text"].partition(" because ")[2]):
+        yield _make("cause", reason, causes[0])
+
+
+def _make(label: str, text: str, row: Json) -> Statement:
+    return Statement(label, text, parse_time(row["at"]) if row.get("at") else None)

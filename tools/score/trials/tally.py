@@ -1,0 +1,69 @@
+"""Counts the results of trials."""
+
+from collections import Counter
+from collections.abc import Iterable
+from dataclasses import dataclass
+from typing import NamedTuple
+
+from tools.score.cases import Json
+from tools.score.trials.episodes import Episode
+from tools.score.trials.verdicts import Result, Topic, Verdict
+
+
+class Judgement(NamedTuple):
+    """The results of one episode in one view."""
+
+    view: str
+    episode: Episode
+    results: list[Result]
+
+
+@dataclass(frozen=True)
+class Counts:
+    """How often each topic got each verdict.  An episode counts once for each report on it."""
+
+    verdicts: Counter[tuple[Topic, Verdict]]
+    episodes: int
+    false_episodes: int
+
+    def count(self, verdict: Verdict) -> int:
+        return sum(self.verdicts[topic, verdict] for topic in Topic)
+
+    @property
+    def false(self) -> int:
+        return self.count(Verdict.FALSE)
+
+    @property
+    def missing(self) -> int:
+        return self.count(Verdict.MISSING)
+
+    @property
+    def right_causes(self) -> int:
+        return self.verdicts[Topic.CAUSE, Verdict.RIGHT]
+
+    @property
+    def traced_causes(self) -> int:
+        """How many harmful faults left a trace."""
+        return sum(self.verdicts[Topic.CAUSE, one] for one in (Verdict.RIGHT, Verdict.SUSPECTED, Verdict.MISSING))
+
+
+def count_results(judgements: list[Judgement]) -> Counts:
+    """Return the counts of judged episodes."""
+    return Counts(
+        Counter((result.topic, result.verdict) for one in judgements for result in one.results),
+        episodes=len(judgements),
+        false_episodes=sum(any(result.verdict is Verdict.FALSE for result in one.results) for one in judgements),
+    )
+
+
+def count_advice(episodes: Iterable[Json]) -> dict[str, list[bool]]:
+    """Return what came of the advice that was tried, without the cases that the trial could not check."""
+    tried = [one["advice"] for one in episodes if one.get("advice")]
+    outcomes = {
+        "had a command": [bool(one["commands"]) for one in tried],
+        "commands succeeded": [command["status"] == 0 for one in tried for command in one["commands"]],
+        "service came back": [one["came_back"] for one in tried if one["came_back"] is not None],
+        "cause gone": [one["cause_gone"] for one in tried if one["cause_gone"] is not None],
+        "did harm": [bool(one["harmed"]) for one in tried],
+    }
+    return outcomes if tried else {}
