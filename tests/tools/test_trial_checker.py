@@ -252,6 +252,17 @@ def test_a_shutdown_that_was_asked_for_can_be_cut_short(trial):
     assert not trial.find(Verdict.FALSE)
 
 
+def test_a_lost_node_may_have_its_last_line_in_the_episode_before(trial):
+    trial.reset["began"] = iso(200)
+    trial.end.update(at=iso(200), until=iso(360), evidence=[{"node": "ash", "text": f"{iso(360)} ash booted"}])
+    assert trial.find(Verdict.FALSE) == trial.find(Verdict.MISSING) == set()
+
+
+def test_the_latest_end_of_an_outage_is_only_a_limit(trial):
+    trial.outage.update(up=iso(160), text="shop was unavailable until 08:02:40 at the latest; recovered on ash.")
+    assert trial.find(Verdict.UNDECIDED) == {(1, Topic.OUTAGE)}
+
+
 def test_an_outage_that_only_the_table_of_services_has_is_missing(trial):
     trial.report["services"][0]["outages"].append(trial.report["impact"].pop(0))
     assert trial.find(Verdict.MISSING) == {(1, Topic.OUTAGE)}
@@ -284,6 +295,14 @@ def test_a_root_finding_is_a_cause_only_where_it_is_shown_as_one(trial):
     assert (1, Topic.CAUSE) in trial.find(Verdict.MISSING)
     trial.row["cause"] = "nginx -s quit stopped shop-web"
     assert (1, Topic.CAUSE) in trial.find(Verdict.RIGHT)
+
+
+@pytest.mark.parametrize(("code", "verdict"), [("MEM414", Verdict.RIGHT), ("RSC803", Verdict.MISSING)])
+def test_without_an_overview_a_root_finding_is_the_cause_unless_it_is_a_symptom(trial, code, verdict):
+    trial.said.clear()
+    trial.postmortem["overview"] = []
+    trial.report["findings"][0].update(code=code, title=CAUSE)
+    assert (1, Topic.CAUSE) in trial.find(verdict)
 
 
 @pytest.mark.parametrize("seconds", [[], [400], [10, 110]], ids=["no line", "in another episode", "a usual line"])

@@ -12,6 +12,8 @@ from tools.score.trials.times import Span, read_time
 from tools.score.trials.traces import File, find_traces
 from tools.score.trials.views import View
 
+UNCLEAN = "ORD109"
+
 
 class Comparison:
     """What each check is given."""
@@ -65,15 +67,24 @@ class Comparison:
             return harm <= self.view.end
         return harm + self.record.blind_s <= self.view.end and not is_smooth_restart(self.record, episode)
 
+    def date_finding(self, finding: Json) -> float:
+        """Return the time of a finding.  An unclean end may have that of a last line, long before the real end."""
+        at = read_time(finding["at"])
+        if finding["code"] != UNCLEAN:
+            return at
+        silence = Span(at - self.record.slack_s, read_time(finding["until"], at + 2 * self.record.blind_s))
+        return min(
+            (one.at for one in self.record.ends if one.node == finding["node"] and silence.has(one.at)), default=at
+        )
+
     def _list_times(self, incident: Json) -> list[float]:
-        times = [one["at"] for one in self.list_findings(incident)]
-        times += [row["down_latest"] or row["down"] for row in self.list_impact(incident)]
-        return sorted(map(read_time, filter(None, times)))
+        starts = (read_time(row["down_latest"] or row["down"]) for row in self.list_impact(incident))
+        return sorted([*map(self.date_finding, self.list_findings(incident)), *starts])
 
     def _find_owner(self, incident: Json) -> Episode | None:
         """Return the first episode that it touches before the quiet, in which a lost node may have its last line."""
-        times = [read_time(incident["began"]), *self._list_times(incident)]
-        owners = [(at, one) for at in times if at < inf and (one := self.record.find_episode(at))]
+        times = [at for at in self._list_times(incident) if at < inf] or [read_time(incident["began"])]
+        owners = [(at, one) for at in times if (one := self.record.find_episode(at))]
         return next((one for at, one in owners if at < one.whole), owners[0][1] if owners else None)
 
 

@@ -3,6 +3,7 @@
 from collections.abc import Iterator
 from typing import NamedTuple
 
+from pcmklog.rules.engine.causes import load_graph
 from tools.score.cases import Json, parse_time
 
 NO_CAUSE = ("not examined", "not in the logs", "not determined")  # in the overview
@@ -27,11 +28,21 @@ def list_statements(report: Json, incident: Json) -> list[Statement]:
     findings = [one for one in report["findings"] if one["id"] in incident["findings"]]
     chain = "".join(one for one in incident.get("sentences", ()) if one.startswith("Cause:"))
     said += [_make("cause" if one["title"].rstrip(".") in chain else "failure", one["title"], one) for one in findings]
-    if not any(one.label == "cause" for one in said):  # then the overview may have the root finding as the cause
-        root: Json = next((one for one in findings if one["id"] == incident["root"]), {})
-        rows = [row for row in postmortem.get("overview", ()) if incident["id"] in row["ids"]]
-        said += [_make("cause", row["cause"], root) for row in rows if row["cause"] not in NO_CAUSE]
+    root = next((one for one in findings if one["id"] == incident["root"]), None)
+    if root and not any(one.label == "cause" for one in said):
+        said += [_make("cause", text, root) for text in _read_root(postmortem, incident, root)]
     return said
+
+
+def _read_root(postmortem: Json, incident: Json, root: Json) -> list[str]:
+    """Return the texts of a root finding that stands as the cause: in the overview or, without one, by itself."""
+    for row in postmortem.get("overview", ()):
+        if incident["id"] in row["ids"]:
+            return [] if row["cause"] in NO_CAUSE else [row["cause"], root["title"]]
+    graph = load_graph()
+    is_symptom = root["code"] in graph.symptoms and root["variant"] not in (*graph.deliberate, *graph.self_explaining)
+    is_denied = any(one["id"] == incident["id"] and one["not_established"] for one in postmortem.get("incidents", ()))
+    return [] if is_symptom or is_denied or root["code"] in graph.seldom else [root["title"]]
 
 
 def _read_section(section: Json) -> Iterator[Statement]:

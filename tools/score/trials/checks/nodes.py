@@ -4,14 +4,14 @@ import re
 from collections.abc import Iterator
 
 from tools.score.cases import Json
-from tools.score.trials.comparison import Comparison
+from tools.score.trials.comparison import UNCLEAN, Comparison
 from tools.score.trials.episodes import Episode
 from tools.score.trials.line_times import read_line_time
 from tools.score.trials.record import Record
 from tools.score.trials.times import Span, format_clock, read_time
 from tools.score.trials.verdicts import Result, Topic, Verdict, judge_claim
 
-UNCLEAN, SHUT_DOWN = "ORD109", "SYS964"
+SHUT_DOWN = "SYS964"
 OF_ONE_STOP = ("ORD101", "ORD108", UNCLEAN, "ORD111")  # the lines of other boots prove nothing about these
 MAY_STOP_CLUSTER = re.compile(r"corosync|pacemaker|cluster stop|reboot|poweroff|shutdown|halt|kill")
 
@@ -34,12 +34,12 @@ def check_ends(case: Comparison) -> Iterator[Result]:
     """Yield a result for each claim on how a node ended, and each sudden end of which nothing is said."""
     record = case.record
     for episode in case.episodes:
-        findings = [one for one in case.list_rows("findings") if episode.span.has(read_time(one["at"]))]
+        findings = [one for one in case.list_rows("findings") if episode.span.has(case.date_finding(one))]
         for finding in (one for one in findings if one["node"] in record.nodes):
             objections = [*_refute_end(record, episode, finding), *_refute_evidence(record, episode, finding)]
             if objections or _claims_end(finding):
                 claim = f"{finding['id']} {finding['title']}"
-                yield judge_claim(Topic.NODE_END, read_time(finding["at"]), claim, "; ".join(objections))
+                yield judge_claim(Topic.NODE_END, case.date_finding(finding), claim, "; ".join(objections))
         findings += [one for incident in case.list_incidents(episode) for one in case.list_findings(incident)]
         for at, node, how in record.ends:
             is_due = (
@@ -77,8 +77,6 @@ def _refute_end(record: Record, episode: Episode, finding: Json) -> Iterator[str
     if not _claims_end(finding):
         return
     node, at = finding["node"], read_time(finding["at"])
-    if at > episode.whole:  # the time of its last line
-        episode = record.find_episode(episode.span.until) or episode
     span = Span(at - 2 * record.blind_s, max(episode.span.until, read_time(finding["until"], at)))
     ends = [one for one in record.ends if one.node == node and span.has(one.at)]
     ways = {one.how for one in ends}
@@ -112,11 +110,10 @@ def _may_have_begun_shutdown(record: Record, episode: Episode, node: str, end: f
 def _refute_evidence(record: Record, episode: Episode, finding: Json) -> Iterator[str]:
     """Yield the first line of evidence that is from a boot which the episode did not see."""
     ends = [one.at for one in record.ends if one.node == finding["node"]]
-    is_in_quiet = read_time(finding["at"]) > episode.whole  # then it is about the next episode
     for line in finding["evidence"] if finding["code"] in OF_ONE_STOP else ():
         at = read_line_time(line["text"], record.zone, episode.began)
         if at is None or line["node"] != finding["node"]:
             continue
-        if any(at <= end < episode.span.since or (episode.span.until < end < at and not is_in_quiet) for end in ends):
+        if any(at <= end < episode.span.since or episode.span.until < end < at for end in ends):
             yield f"its evidence of {format_clock(at)} is from another episode and boot"
             return

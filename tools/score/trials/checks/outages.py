@@ -23,7 +23,11 @@ def check_stated_outages(case: Comparison) -> Iterator[Result]:
             measures = record.list_gaps(record.groups[group]), record.list_felt(group), record.list_gaps(watched)
             widest = read_widest_span(row).clip(Span(-inf, case.view.end))
             real = [own for spans in measures if (own := [*filter(widest.overlaps, spans)])]
-            verdict, remark = _judge_start(case, group, row, real) or _judge_rest(case, row, watched, real)
+            verdict, remark = (
+                _judge_start(case, group, row, real)
+                or _judge_end(case, row, real)
+                or _judge_nodes(record, row, watched, real)
+            )
             claim = f"{row['incident']} has {row['service']} down {span}, from {row['from']} to {row['to']}"
             truth = ", ".join(map(str, real[0])) if real else "no outage"
             yield Result(Topic.OUTAGE, verdict, span.clip(case.span).since, f"{remark}: {claim}; recorded: {truth}")
@@ -86,20 +90,26 @@ def _judge_start(case: Comparison, group: str, row: Json, real: list[list[Span]]
     return Verdict.FALSE, "wrong start" if real else "invented"
 
 
-def _judge_rest(case: Comparison, row: Json, watched: set[str], real: list[list[Span]]) -> tuple[Verdict, str]:
-    """Return the verdict on the end and the nodes of an outage."""
+def _judge_end(case: Comparison, row: Json, real: list[list[Span]]) -> tuple[Verdict, str] | None:
+    """Return the verdict on an outage, unless it lasted until its stated end."""
     record, span = case.record, read_widest_span(row)
     if span.until == inf:  # this only says that the logs have no start; the state at the end is judged by itself
         if all(spans[0].until < case.view.end - record.blind_s and spans[-1].until < case.view.end for spans in real):
             return Verdict.MISSING, "no end"
+    elif "at the latest;" in row["text"] and any(spans[0].until <= span.until for spans in real):
+        return Verdict.UNDECIDED, "its end is only a limit"
     elif not any(abs(one.until - span.until) <= record.slack_s for spans in real for one in spans[-2:]):
         return Verdict.FALSE, "wrong end"
     elif all(any(b.since - a.until > record.blind_s for a, b in pairwise(spans)) for spans in real):
         return Verdict.FALSE, "it was up in between"
-    elif row["to"] and not record.held_near(lambda nodes: row["to"] in find_hosts(nodes, watched), span.until):
+    return None
+
+
+def _judge_nodes(record: Record, row: Json, watched: set[str], real: list[list[Span]]) -> tuple[Verdict, str]:
+    span, target = read_widest_span(row), row["up"] and row["to"]
+    if target and not record.held_near(lambda nodes: target in find_hosts(nodes, watched), span.until):
         return Verdict.FALSE, "wrong node after it"
-    before = Span(min(spans[0].since for spans in real), read_span(row).since).widen(record.blind_s)
-    before = Span(min(before.since, span.since), before.until)
+    before = Span(min(span.since, *(spans[0].since for spans in real)), read_span(row).since).widen(record.blind_s)
     if row["from"] and not record.held_in(lambda nodes: row["from"] in find_hosts(nodes, watched), before):
         return Verdict.FALSE, "wrong node before it"
     return Verdict.RIGHT, "as recorded"
