@@ -205,6 +205,7 @@ def test_an_empty_report_is_missing_everywhere_and_never_right(trial):
         ("outage", {"to": "elm"}, 1, Topic.OUTAGE),
         ("outage", {"from": "elm"}, 1, Topic.OUTAGE),
         ("failover", {"incident": "i1"}, 2, Topic.INCIDENT),
+        ("stop", {"services": [{"resource": "shop", "down": iso(300)}]}, 2, Topic.INCIDENT),
         ("run", {"node": "ash"}, 2, Topic.PLACE),
         ("row", {"downtime_s": 8, "is_estimate": True}, 1, Topic.DOWNTIME),
         ("row", {"downtime_s": 108}, 1, Topic.DOWNTIME),

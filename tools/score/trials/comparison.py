@@ -46,7 +46,10 @@ class Comparison:
         return [self._findings[key] for key in incident["findings"] if key in self._findings]
 
     def list_impact(self, incident: Json) -> list[Json]:
-        return [row for row in self.list_rows("impact") if row["incident"] == incident["id"]]
+        """Return the outages of an incident.  The impact lists one that several have only under the gravest."""
+        own = {(row["resource"], row["down"]) for row in incident.get("services", ())}
+        rows = self.list_rows("impact")
+        return [row for row in rows if row["incident"] == incident["id"] or (row["service"], row["down"]) in own]
 
     def list_stated_outages(self, group: str) -> list[Span]:
         """Return all outages of a group's resources, also those that belong to no incident."""
