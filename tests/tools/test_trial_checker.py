@@ -210,7 +210,7 @@ def test_an_empty_report_is_missing_everywhere_and_never_right(trial):
         ("row", {"downtime_s": 8, "is_estimate": True}, 1, Topic.DOWNTIME),
         ("row", {"downtime_s": 108}, 1, Topic.DOWNTIME),
         ("row", {"downtime_s": 45}, 1, Topic.FORMATS),
-        ("section", {"grade": "cause"}, 2, Topic.FORMATS),
+        ("section", {"cause": [{"grade": "cause", "text": "ash was reset."}]}, 2, Topic.FORMATS),
         ("fencing", {"executor": "ash"}, 2, Topic.FENCING),
         ("fencing", {"target": "elm"}, 2, Topic.FENCING),
         ("end", {"title": "Node ash went down uncleanly: it was fenced during its shutdown."}, 2, Topic.NODE_END),

@@ -28,9 +28,11 @@ def list_statements(report: Json, incident: Json) -> list[Statement]:
     findings = [one for one in report["findings"] if one["id"] in incident["findings"]]
     chain = "".join(one for one in incident.get("sentences", ()) if one.startswith("Cause:"))
     said += [_make("cause" if one["title"].rstrip(".") in chain else "failure", one["title"], one) for one in findings]
-    root = next((one for one in findings if one["id"] == incident["root"]), None)
-    if root and not any(one.label == "cause" for one in said):
-        said += [_make("cause", text, root) for text in _read_root(postmortem, incident, root)]
+    if not any(one.label == "cause" for one in said):
+        # Where no overview names the cause, the headline may be one too.
+        keys = {incident["root"], None if postmortem.get("overview") else incident.get("headline")}
+        roots = (one for one in findings if one["id"] in keys)
+        said += [_make("cause", text, one) for one in roots for text in _read_root(postmortem, incident, one)]
     return said
 
 

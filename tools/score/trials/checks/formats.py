@@ -88,7 +88,7 @@ def _compare_row(case: Comparison, row: Json, section: Json | None) -> Iterator[
         yield "the overview has a recovered incident as open"
     if section and section["not_established"] and row["cause"] not in NO_CAUSE:
         yield f'the cause is not established, but the overview has "{row["cause"]}"'
-    if section and section["grade"] == "cause" and row["cause"] in NO_CAUSE:
+    if section and any(one["grade"] == "cause" for one in section["cause"]) and row["cause"] in NO_CAUSE:
         yield f'a cause is stated, but the overview has "{row["cause"]}"'
 
 
