@@ -36,7 +36,9 @@ def unorder_shutdown(play: Play) -> None:
 @fault("core", 35, decoy=PACEMAKER_COMMENT)
 def start_pacemaker_alone(play: Play) -> None:
     play.name(
-        "disable corosync", "corosync.*(disabled|not enabled|enabled=False)", "Pacemaker.*(before|without) Corosync"
+        "disable corosync",
+        "corosync.*(disabled|not enabled|enabled=False)",
+        "Pacemaker.*(before|without|no running) Corosync",
     )
     detach_pacemaker(play, play.spare)
     play.shut_down(play.spare, "systemctl stop pacemaker")
@@ -89,7 +91,9 @@ def stop_network_first(play: Play) -> None:
 
 @fault("core", 15, fits=is_unit, decoy=PACEMAKER_COMMENT)
 def hurry_pacemaker_stop(play: Play) -> None:
-    play.name("TimeoutStopSec", "fast-reboot.conf", r"(systemd|pacemaker\.service).*(timed out|timeout)")
+    play.name(
+        "TimeoutStopSec", "fast-reboot.conf", "systemd waits", r"(systemd|pacemaker\.service).*(timed out|timeout)"
+    )
     text = f"[Service]\nTimeoutStopSec={play.pick([1, 2])}\n"
     play.inject_unit(play.active, "pacemaker.service.d/fast-reboot.conf", text)
     play.reboot(play.active)

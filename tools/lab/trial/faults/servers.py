@@ -28,7 +28,7 @@ def remove_address(play: Play) -> None:
 
 @fault("service", 18, fits=lambda plan, _: plan.has_rhel_network, decoy="nmcli connection up eth1")
 def reactivate_connection(play: Play) -> None:
-    play.name("nmcli connection up eth0", "NetworkManager.*eth0")
+    play.name("nmcli connection up eth0", "eth0.*(re-?activat|activated|connection-activate)")
     play.entry["family"] = "network"  # every address of the node goes
     play.inject([play.active], "nmcli connection up eth0")
 
