@@ -34,6 +34,7 @@ EXPECTED = {
     "fleet": (0, r"\b1 bundles? added"),
     "explain": (0, r"reports +child\.forked"),
     "rules": (0, r"ORD101 messaging-stopped-under-pacemaker"),
+    "cache": (0, r"No bundle is cached|\d bundles?, [\d.]+ MB"),
     "man": (0, r"\.TH PCMKLOG 1"),
 }
 EXAMPLES = [shlex.split(example) for example in re.findall(r"^\| `pcmklog (.+?)` \|", TABLE, re.MULTILINE)]

@@ -13,6 +13,7 @@ from typing import NamedTuple
 from unittest.mock import patch
 
 from pcmklog.analyze import load
+from pcmklog.database.results import Results
 from pcmklog.model import PcmklogError
 from pcmklog.state import derive
 from pcmklog.state.cluster_state import find_state
@@ -66,6 +67,7 @@ def load_logs_alone(bundle, *, with_snapshots=True):
             withheld.extend(one for one in (*cibs, *read_status_output(store)) if one and one.taken is not None)
         store.execute(WITHHOLD)
         store.cached_results.clear()
+        store.results = Results()
         derive_state(store)
 
     with patch.object(derive, "derive", derive_from_logs):

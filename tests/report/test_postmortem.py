@@ -59,7 +59,8 @@ def test_the_demo_has_impact_trigger_cause_fix_and_prevention():
     assert cause["text"] == "A file or directory was missing. nginx on web2 logged at 19:23:02:"
     assert "shop-2027.pem" in cause["quote"]
     assert incident["actions"][0].startswith("The quickest way back is web1")
-    assert incident["actions"][1].startswith("Restore /etc/ssl/shop/shop-2027.pem on web2")
+    assert incident["actions"][1].startswith("First make sure that /etc/ssl/shop/shop-2027.pem is gone on web2")
+    assert "Restore" in incident["actions"][1]
     assert incident["prevention"][0].startswith("Deploy the service's files to all nodes")
     assert "Not known" not in str(postmortem)
 

@@ -117,8 +117,14 @@ def test_pacemaker_stands_in_for_the_log_of_the_peer(lines, count, tmp_path):
     assert len(select_stale(make_report(tmp_path, lines))) == count
 
 
-def test_each_way_out_names_its_node_and_its_loss(tmp_path):
+def test_no_copy_is_discarded_before_drbd_reports_a_split_brain(tmp_path):
     (finding,) = select_stale(make_report(tmp_path, [*WRITER, *STALE]))
+    assert "--discard-my-data" not in finding["advice"]
+    assert "discard no copy" in finding["advice"]
+
+
+def test_each_way_out_names_its_node_and_its_loss(tmp_path):
+    (finding,) = select_stale(make_report(tmp_path, [*WRITER, *STALE, SPLIT.format("a")]))
     first, second, _ = finding["advice"].split("--discard-my-data r0")
     assert all(text in first for text in ("Back up both copies", "You lose what a wrote", "On a:"))
     assert all(text in second for text in ("You lose all that b has written", "On b:"))

@@ -3,7 +3,8 @@
 import pytest
 
 from pcmklog.rules.advice.environment import stack_environment
-from pcmklog.rules.advice.render import render_advice
+from pcmklog.rules.advice.guard import IN_CIB
+from pcmklog.rules.advice.render import print_steps, render_advice, render_steps
 from pcmklog.state.placement.remedies import lift_step
 from tests.state.placement.cibs import DOWN, LOST, ban, history, kinds, node, pairs, place, primitive, wrap
 
@@ -108,7 +109,8 @@ ROOTS = {
 def test_root_reasons_and_what_lifts_them(placement, expected, lift):
     assert kinds(placement, "db") == expected
     steps = (lift_step(reason, placement.cib) for reason in placement.chain("db"))
-    assert lift in "".join(render_advice(f"1. {step}", stack_environment("corosync"), {}.get) for step in steps)
+    advice = (render_steps(f"1. {step}", stack_environment("corosync"), {}.get, lambda: [IN_CIB]) for step in steps)
+    assert lift in "".join(map(print_steps, advice))
 
 
 @pytest.mark.parametrize(
