@@ -290,6 +290,15 @@ def test_a_cause_needs_its_grade_and_the_name_but_is_not_false_without(trial, ch
     assert not trial.find(Verdict.FALSE)
 
 
+@pytest.mark.parametrize(
+    ("text", "verdict"), [("the change of the network did it", Verdict.RIGHT), ("it ended", Verdict.MISSING)]
+)
+def test_a_trigger_counts_only_if_the_cause_points_at_it(trial, text, verdict):
+    trial.said.append(make_statement(CAUSE, 110, grade=None, role="trigger"))
+    trial.cause["text"] = text
+    assert (1, Topic.CAUSE) in trial.find(verdict)
+
+
 def test_a_root_finding_is_a_cause_only_where_it_is_shown_as_one(trial):
     trial.said.clear()
     trial.report["findings"][0]["title"] = "nginx -s quit stopped shop-web."
@@ -306,7 +315,9 @@ def test_without_an_overview_a_root_finding_is_the_cause_unless_it_is_a_symptom(
     assert (1, Topic.CAUSE) in trial.find(verdict)
 
 
-@pytest.mark.parametrize("seconds", [[], [400], [10, 110]], ids=["no line", "in another episode", "a usual line"])
+@pytest.mark.parametrize(
+    "seconds", [[], [400], [10, 110], [185]], ids=["no line", "in another episode", "a usual line", "of the repair"]
+)
 def test_a_fault_without_a_trace_is_counted_apart(trial, seconds):
     trial.said.clear()
     trial.files = {"ash/var/log/syslog": "\n".join(f"{iso(one)} nginx -s quit" for one in seconds)}

@@ -187,6 +187,8 @@ class Node(ABC):
         """Switch a container off, and put the programs of another suite under its own files."""
         self.cut_power()
         self.suite = suite
+        for program in self.upper.glob("usr/lib*/pacemaker/pacemaker-*"):  # a chmod has copied it up from the tree
+            program.unlink()
         (self.folder / "base").unlink()
         (self.folder / "base").symlink_to(self.tree)
         self._journal.add(self.name, f"has the programs of {suite}")

@@ -69,8 +69,9 @@ class Episode:
         (other,) = (service for service in self.plan.list_services() if service != first.service)
         kind = self.dice.choice([KINDS[name] for name in SECOND_FAULTS if KINDS[name].list_services(self.plan)])
         host = self.recorder.find_host(other)
-        is_doomed = host and first.entry["family"] != "service" and host.name in first.entry["nodes"]
-        if host and not is_doomed and self.cluster.clients[other.resource].is_up:
+        leaving = [node for _, node in first.entry["shutdowns"]]  # there, the first fault would hide the second
+        leaving += first.entry["nodes"] if first.entry["family"] not in {"service", "storage"} else []
+        if host and host.name not in leaving and self.cluster.clients[other.resource].is_up:
             self._inject(kind, other, has_decoy=False)
 
     def _inject(self, kind: Kind, service: Service, *, has_decoy: bool) -> Play:

@@ -100,13 +100,13 @@ class Play:
 
         self.repairs.append(repair)
 
-    def send_signal(self, node: Node, process: str, signal: str) -> str:
-        """Signal a process, half of the time without a trace of the sender. Return the pattern of the command."""
+    def send_signal(self, node: Node, process: str, signal: str) -> None:
+        """Signal a process, half of the time unseen. Without the command, "the cause is not in the logs" is true."""
         pid = node.run(f"pgrep -o -x {process[:COMM_LENGTH]}").strip()
         if self.pick([True, False]):
             self.way = "unseen"
+        self.name(command := rf"kill -{signal} {pid}\b", traces=[command])
         self.inject([node], f"kill -{signal} {pid}")
-        return rf"kill -{signal} {pid}\b"
 
     def move_service(self) -> None:
         """Have the service leave its node in an orderly way, which brings a waiting fault to light."""

@@ -7,6 +7,7 @@ from pcmklog.rules.engine.causes import load_graph
 from tools.score.cases import Json, parse_time
 
 NO_CAUSE = ("not examined", "not in the logs", "not determined")  # in the overview
+REFERS_TO_TRIGGER = "the change of the "  # such a cause names the command by pointing at it
 
 
 class Statement(NamedTuple):
@@ -21,6 +22,8 @@ def list_statements(report: Json, incident: Json) -> list[Statement]:
     """Return the statements on an incident, without their lines of evidence."""
     rows = (incident.get("diagnosis") or {}).get("statements", ())
     said = [_make(row["grade"] or row["role"], row["text"], row) for row in rows]
+    if any(one.label == "cause" and one.text.startswith(REFERS_TO_TRIGGER) for one in said):
+        said += [one._replace(label="cause") for one in said if one.label == "trigger"]
     postmortem = report.get("postmortem", {})
     for section in postmortem.get("incidents", ()):
         if section["id"] == incident["id"]:

@@ -34,7 +34,7 @@ def read_files(paths: Iterable[Path]) -> Iterator[File]:
 
 
 def find_traces(record: Record, episodes: Sequence[Episode], files: Iterable[File]) -> dict[Fault, str]:
-    """Return a line, with its place, for each fault that left one."""
+    """Return a line, with its place, for each fault that left one before its repair."""
     found: dict[Fault, str] = {}
     for name, text in files if episodes else ():
         for number, line, faults in _list_lines(record, episodes, name, text):
@@ -70,7 +70,7 @@ def _list_lines(
     usual = set()  # what a healthy startup logs is no trace, whatever it matches
     for number, line in lines:
         if at := read_line_time(line, record.zone, episodes[0].began):  # else it continues the line before
-            faults = next((one.faults for one in episodes if one.began - 1 <= at < one.span.until), [])
+            faults = next((one.faults for one in episodes if one.began - 1 <= at < one.asked), [])
         if at and at < record.episodes[0].span.since:
             usual.add(NUMBER.sub("", line))
         elif faults and NUMBER.sub("", line) not in usual:

@@ -11,12 +11,13 @@ from tools.lab.trial.recorder import CHILDREN, COMM_LENGTH
 
 def kill_daemon(play: Play, daemon: str) -> None:
     """End a daemon with SIGKILL."""
-    play.name(play.send_signal(play.victim, daemon, "9"), rf"{daemon}.*(\bkill|SIGKILL|signal 9)")
+    play.send_signal(play.victim, daemon, "9")
+    play.name(rf"{daemon}.*(\bkill|SIGKILL|signal 9)")
 
 
 def freeze_daemon(play: Play, daemon: str) -> None:
     """Stop a daemon with SIGSTOP until the repair."""
-    play.name(play.send_signal(play.victim, daemon, "STOP"))
+    play.send_signal(play.victim, daemon, "STOP")
     play.name(rf"{daemon}.*(unresponsive|not respond|not answer|not scheduled|\bhung|\bhang|froze|stall|pause)")
     play.repairs.append(lambda: play.run("heal", [play.victim], f"pkill -CONT {daemon[:COMM_LENGTH]}", way="unseen"))
 

@@ -43,7 +43,7 @@ def take_link_down(play: Play) -> None:
 @fault("network", 25, decoy=COROSYNC_COMMENT)
 def replace_authkey(play: Play) -> None:
     key, copy = "/etc/corosync/authkey", "/var/backups/cluster-secret"
-    play.name("corosync-keygen", "authkey", "(different|another) keys?")
+    play.name("corosync-keygen", "authkey", "(different|another) keys?", traces=["corosync-keygen"])
     play.victim.run(f"cp -p {key} {copy}")
     play.inject([play.victim], "corosync-keygen", f"cp -p {copy} {key}", f"! cmp {copy} {key}")
     play.restart_cluster(play.victim)

@@ -21,7 +21,7 @@ def detach_pacemaker(play: Play, node: Node) -> None:
 @fault("core", 30, decoy="corosync-cfgtool -R")
 def stop_corosync_first(play: Play) -> None:
     command = play.pick(["corosync-cfgtool -H --force", "systemctl kill -s TERM corosync"])
-    play.name(command, "cfg request", "Corosync was (stopped|shut down).*(while|under|before) Pacemaker")
+    play.name(command, "cfg request", "Corosync.* was (stopped|shut down).*(while|under|before) Pacemaker")
     play.entry["shutdowns"].append([play.entry["at"], play.victim.name])
     play.inject([play.victim], command)
 

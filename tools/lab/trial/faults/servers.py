@@ -9,8 +9,8 @@ from tools.lab.trial.play import Play
 
 @fault("service", 18, on="both", decoy=OTHER_PROCESS)
 def kill_server(play: Play) -> None:
-    command = play.send_signal(play.active, play.service.process, "9")
-    play.name(command, "killed", "signal 9", "SIGKILL", "result 'signal'", traces=[command, "status=9/KILL"])
+    play.send_signal(play.active, play.service.process, "9")
+    play.name("killed", "signal 9", "SIGKILL", "result 'signal'")
 
 
 @fault("service", 18, on="both", decoy="systemctl stop cron")
