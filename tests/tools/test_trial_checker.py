@@ -269,6 +269,27 @@ def test_an_outage_that_only_the_table_of_services_has_is_missing(trial):
     assert trial.find(Verdict.MISSING) == {(1, Topic.OUTAGE)}
 
 
+@pytest.mark.parametrize("up", [128, 150])
+@pytest.mark.parametrize(
+    ("change", "is_false"),
+    [
+        ({}, False),
+        ({"resources": SHOP}, True),
+        ({"from": "elm", "to": "ash"}, True),
+        ({"up": iso(127)}, True),
+        (make_outage("i1", 126, 127, "elm") | {"resources": ["shop-ip"]}, True),
+    ],
+    ids=["as it was", "of the group", "backwards", "too long", "at another time"],
+)
+def test_a_move_between_two_samples_is_not_false_but_the_outage_around_it_is_missing(trial, up, change, is_false):
+    states = (110, ["shop-ip"], CACHE), (119, [], ["shop-ip", *CACHE]), (up, [], SHOP + CACHE), (160, SHOP, CACHE)
+    trial.truth["states"][1:3] = [make_state(*one) for one in states]
+    trial.truth["clients"][0][2] = T0 + up
+    trial.outage.update(make_outage("i1", 118, 119, "elm") | {"resources": ["shop-ip"]} | change)
+    assert ((1, Topic.OUTAGE) in trial.find(Verdict.FALSE)) is is_false
+    assert is_false or (1, Topic.OUTAGE) in trial.find(Verdict.MISSING)
+
+
 def test_a_service_without_its_disk_may_be_down_before_its_port_closes(trial):
     trial.faults[0]["family"] = "storage"
     trial.outage.update(make_outage("i1", 100, 150))

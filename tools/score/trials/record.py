@@ -84,6 +84,14 @@ class Record:
         """Return when a group was down by either measure; the ranges may overlap."""
         return sorted(self.list_gaps(self.groups[group]) + self.list_felt(group))
 
+    def has_move(self, resources: Collection[str], source: str, target: str, span: Span) -> bool:
+        """Return whether the resources changed their node between two samples, which leaves no gap."""
+        return any(
+            [find_hosts(state["nodes"], resources) for state in pair] == [{source}, {target}]
+            for pair in pairwise(self.states)
+            if span.has(pair[1]["at"])
+        )
+
     def has_lost_node(self, span: Span) -> bool:
         """Return whether a node was fenced or ended suddenly."""
         times = [one.at for one in self.fencings] + [one.at for one in self.ends if one.how in ("fenced", "sudden")]

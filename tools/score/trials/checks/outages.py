@@ -55,7 +55,7 @@ def check_real_outages(case: Comparison) -> Iterator[Result]:
                 and any(one.group == group or not one.is_of_one_group for one in episode.faults)
                 and not any(map(span.overlaps, unbounded))
                 and not any(group in text for text in case.list_stops(episode))
-                and (lost_s := measure_uncovered(span, impact)) > record.blind_s
+                and (lost_s := measure_uncovered(span, impact)) > _choose_tolerance(case, group, span)
             ):
                 yield Result(Topic.OUTAGE, Verdict.MISSING, real.since, f"{detail}; {lost_s:.0f} s are in no impact")
 
@@ -76,13 +76,26 @@ def _list_rows(case: Comparison, group: str) -> list[Json]:
     return [row for row in case.list_rows("impact") if {*row["resources"]} & {*case.record.groups[group]}]
 
 
+def _is_quick_move(record: Record, group: str, row: Json) -> bool:
+    """Return whether an outage is a move of which the record has both nodes, but no sample in between."""
+    span, watched = read_widest_span(row), {*row["resources"]} & {*record.groups[group]}
+    is_short = span.seconds <= record.slack_s
+    return is_short and record.has_move(watched, row["from"], row["to"], span.widen(record.slack_s))
+
+
+def _choose_tolerance(case: Comparison, group: str, real: Span) -> float:
+    """Return the seconds of an outage that the impact may lack: fewer if it has only quick moves in its place."""
+    record, rows = case.record, [row for row in _list_rows(case, group) if read_widest_span(row).overlaps(real)]
+    return record.slack_s if rows and all(_is_quick_move(record, group, row) for row in rows) else record.blind_s
+
+
 def _judge_start(case: Comparison, group: str, row: Json, real: list[list[Span]]) -> tuple[Verdict, str] | None:
     """Return the verdict on an outage, unless it happened and its start is right."""
     record, span = case.record, read_span(row).clip(Span(-inf, case.view.end))
     start = Span(read_time(row["down_earliest"], -inf), read_time(row["down_latest"], span.since)).widen(record.slack_s)
     if any(start.has(one.since) for spans in real for one in spans):
         return None
-    if not real and span.until <= start.until:
+    if (not real and span.until <= start.until) or _is_quick_move(record, group, row):
         return Verdict.UNDECIDED, "too short for the record"
     is_early = all(spans[0].since > start.since for spans in real)
     if is_early and may_fail_unseen(record, group, span.since, has_failed=row["cause"] == "failed"):
