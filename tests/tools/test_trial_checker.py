@@ -12,6 +12,7 @@ from tools.score.__main__ import main
 from tools.score.runner import Output
 from tools.score.trials.line_times import read_line_time
 from tools.score.trials.scoring import count_trial, judge_view
+from tools.score.trials.tally import count_results
 from tools.score.trials.verdicts import Topic, Verdict
 from tools.score.trials.views import View
 
@@ -161,10 +162,12 @@ class Trial:
             "page": f"<table>{cells}</table>",
         }
 
-    def judge(self, output=None, *, end=700, is_partial=False):
+    def judge_episodes(self, output=None, *, end=700, is_partial=False):
         view = View("whole", [], [], self.truth, T0 + 100, T0 + end, T0 + end, is_partial)
-        judgements = judge_view(view, output or Output(self.report, **self.write_formats()), self.files.items())
-        return [(one.episode.number, result) for one in judgements for result in one.results]
+        return judge_view(view, output or Output(self.report, **self.write_formats()), self.files.items())
+
+    def judge(self, output=None, **view):
+        return [(one.episode.number, result) for one in self.judge_episodes(output, **view) for result in one.results]
 
     def find(self, verdict, output=None, **view):
         return {(number, one.topic) for number, one in self.judge(output, **view) if one.verdict is verdict}
@@ -288,6 +291,18 @@ def test_a_move_between_two_samples_is_not_false_but_the_outage_around_it_is_mis
     trial.outage.update(make_outage("i1", 118, 119, "elm") | {"resources": ["shop-ip"]} | change)
     assert ((1, Topic.OUTAGE) in trial.find(Verdict.FALSE)) is is_false
     assert is_false or (1, Topic.OUTAGE) in trial.find(Verdict.MISSING)
+
+
+def test_an_episode_that_lacks_outages_counts_once(trial):
+    trial.truth["states"][1] = make_state(110, [], [])
+    del trial.report["impact"][0]
+    counts = count_results(trial.judge_episodes())
+    assert (counts.missing, counts.episodes_lacking_outage) == (2, 1)
+
+
+def test_an_outage_without_its_end_lacks_only_the_recovery(trial):
+    trial.failover["up"] = None
+    assert trial.find(Verdict.MISSING) == {(2, Topic.RECOVERY)}
 
 
 def test_a_service_without_its_disk_may_be_down_before_its_port_closes(trial):
@@ -458,7 +473,8 @@ def test_the_command_prints_disagreements_and_then_counts(trial, tmp_path, capsy
     printed = capsys.readouterr().out
     assert "episode 2 (reset) at 08:05:00 UTC\n  false   [fencing] elm did it: ash was fenced by ash\n" in printed
     assert "service came back 0/1" in printed
-    assert printed.endswith("duo, whole: 1 false in 1 of 3 episodes, 1 missing, 0 of 1 causes right\n\n")
+    totals = "1 false in 1 of 3 episodes, 1 missing, 0 of 1 causes right, 0 of 3 episodes lack an outage"
+    assert printed.endswith(f"duo, whole: {totals}\n\n")
     counts = count_trial(folder, episodes=[2], keep=kept)
     assert (counts.false, counts.missing, counts.episodes) == (1, 0, 1)
 

@@ -30,5 +30,6 @@ def format_counts(name: str, counts: Counts) -> Iterator[str]:
     causes = f", {counts.right_causes} of {counts.traced_causes} causes right" if counts.traced_causes else ""
     yield (
         f"{name}: {counts.false} false in {counts.false_episodes} of {counts.episodes} episodes, "
-        f"{counts.missing} missing{causes}"
+        f"{counts.missing} missing{causes}, "
+        f"{counts.episodes_lacking_outage} of {counts.episodes} episodes lack an outage"
     )

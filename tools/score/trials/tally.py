@@ -25,6 +25,7 @@ class Counts:
     verdicts: Counter[tuple[Topic, Verdict]]
     episodes: int
     false_episodes: int
+    episodes_lacking_outage: int  # one that the logs show
 
     def count(self, verdict: Verdict) -> int:
         return sum(self.verdicts[topic, verdict] for topic in Topic)
@@ -53,6 +54,10 @@ def count_results(judgements: list[Judgement]) -> Counts:
         Counter((result.topic, result.verdict) for one in judgements for result in one.results),
         episodes=len(judgements),
         false_episodes=sum(any(result.verdict is Verdict.FALSE for result in one.results) for one in judgements),
+        episodes_lacking_outage=sum(
+            any(result.topic is Topic.OUTAGE and result.verdict is Verdict.MISSING for result in one.results)
+            for one in judgements
+        ),
     )
 
 

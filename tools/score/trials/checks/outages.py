@@ -30,7 +30,8 @@ def check_stated_outages(case: Comparison) -> Iterator[Result]:
             )
             claim = f"{row['incident']} has {row['service']} down {span}, from {row['from']} to {row['to']}"
             truth = ", ".join(map(str, real[0])) if real else "no outage"
-            yield Result(Topic.OUTAGE, verdict, span.clip(case.span).since, f"{remark}: {claim}; recorded: {truth}")
+            topic = Topic.RECOVERY if verdict is Verdict.MISSING else Topic.OUTAGE  # only its end is missing
+            yield Result(topic, verdict, span.clip(case.span).since, f"{remark}: {claim}; recorded: {truth}")
 
 
 def check_real_outages(case: Comparison) -> Iterator[Result]:
