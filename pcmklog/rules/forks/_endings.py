@@ -59,8 +59,7 @@ class _Node:
             if self.stop is None and not by_itself and (event.daemon == "pacemakerd" or kind != "pacemakerd.stopping"):
                 self.stop = ts
         elif kind in STARTS:
-            self.close(ts)
-            self.lost = None if kind != "child.forked" else self.lost
+            self.start(kind, ts)
         elif kind == "pacemakerd.lost_messaging":
             self.lost = ts
         elif kind == "child.stopping":
@@ -85,6 +84,14 @@ class _Node:
                 end.why = event.fields.get("condition", "")
                 return
         self.asserted[role] = event
+
+    def start(self, kind: str, ts: float) -> None:
+        """Forget what a start makes obsolete."""
+        self.close(ts)
+        if kind != "child.forked":
+            self.lost = None
+        if kind == "corosync.started":  # after a boot, other processes have these pids
+            self.sent, self.hung = {}, set()
 
     def close(self, ts: float) -> None:
         """A new start ends what is left of the stop before it."""

@@ -38,6 +38,7 @@ from pcmklog.rules.forks._ending import Endings
 from pcmklog.rules.forks._endings import list_endings
 from pcmklog.rules.forks._failed_units import detect_failed_units
 from pcmklog.rules.forks._loops import find_loops, list_loop_endings
+from pcmklog.state.nodes.run_index import find_pid_reuse
 from pcmklog.state.nodes.units import find_unit_failures
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, listing
@@ -163,10 +164,12 @@ def child_exited(store: Store) -> Iterator[Finding]:
 def _reported(store: Store, known: Endings) -> dict[str, list[ExitGroup]]:
     """Groups of what the parents report."""
     told = list_loop_endings(find_loops(store))
-    asked = {(row.node, row.pid): row for row in store.rows(ASKED, list(daemons.PACEMAKER_CHILDREN))}
+    signals = store.rows(ASKED, list(daemons.PACEMAKER_CHILDREN))
+    asked = {(row.node, row.pid, find_pid_reuse(store, row.node, row.pid, row.ts)): row for row in signals}
     groups: dict[str, list[ExitGroup]] = defaultdict(list)
     for end in known.ends:
-        sign = asked.get((end.node, end.pid)) if end.status == 0 and not end.ordered else None
+        process = end.node, end.pid, find_pid_reuse(store, end.node, end.pid, end.ts)
+        sign = asked.get(process) if end.status == 0 and not end.ordered else None
         if sign is None and (end.ordered or end.status in (None, 0, 100) or id(end) in told):
             continue
         found = groups[end.node]

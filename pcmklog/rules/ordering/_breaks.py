@@ -16,7 +16,7 @@ from pcmklog.state.fencing.requests import read_fencings
 from pcmklog.state.host.logs.reset_marks import find_reset_mark
 from pcmklog.state.nodes.absences import find_absence
 from pcmklog.state.nodes.node_losses import find_node_losses
-from pcmklog.state.nodes.run_index import index_starts
+from pcmklog.state.nodes.run_index import index_starts, list_started_runs
 from pcmklog.state.onset import Onset
 from pcmklog.state.sequences.daemon_run import read_runs
 from pcmklog.store import Row, Store, once
@@ -59,8 +59,10 @@ def find_node_breaks(store: Store) -> list[UncleanStop]:
     found = []
     lost = (run for run in read_runs(store) if run.role in ("mcp", "messaging") and run.how == "lost")
     stops = TimeIndex(add_columns(run, ts=run.stopping) for run in lost if run.stopping_event is not None)
+    starts = index_starts(list_started_runs(store, "mcp", "messaging"))
     for (last, node), rows in sorted(group_rows(_broken(store), "last", "node").items()):
-        stop, back = stops.first(node, last - LONGEST_STOP, last), rows[0].ts  # one that was under way
+        start = starts.last(node, last - NEAR)  # a stop from before it was not under way any more
+        stop, back = stops.first(node, max(last - LONGEST_STOP, start.ts if start else -inf), last), rows[0].ts
         proofs = (*(row.id for row in rows), *([stop.stopping_event] if stop else []))
         one = UncleanStop(node, f"Node {node}", last, back, "", proofs)
         found.append(_date_break(store, _mark_shutdown(store, one) if stop else one))

@@ -26,6 +26,7 @@ from typing import NamedTuple
 from pcmklog.database.near import TimeIndex
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
+from pcmklog.state.nodes.run_index import find_pid_reuse
 from pcmklog.store import Store, once
 from pcmklog.words import clock
 
@@ -73,7 +74,7 @@ def restart_overlap(store: Store) -> Iterator[Finding]:
     yield from _told(store)
     found = list(_overlaps(store))
     wanted = [
-        (start.id, stop.node, stop.daemon, stop.pid, start.ts, (stop.ts or 0.0) + PATIENCE) for stop, start in found
+        (start.id, stop.node, stop.daemon, stop.pid, start.ts, _find_latest_end(store, stop)) for stop, start in found
     ]
     last = {row.start: row for row in store.rows(LATER, *map(list, zip(*wanted, strict=True)))} if wanted else {}
     for stop, start in found:
@@ -89,6 +90,11 @@ def restart_overlap(store: Store) -> Iterator[Finding]:
             until=later.ts,
             evidence=(start.id, stop.id, later.id),
         )
+
+
+def _find_latest_end(store: Store, stop: Event) -> float:
+    """Return until when a line with the pid of a stopping process can be its own."""
+    return min((stop.ts or 0.0) + PATIENCE, find_pid_reuse(store, stop.node, stop.pid, stop.ts))
 
 
 def _told(store: Store) -> Iterator[Finding]:
@@ -152,7 +158,7 @@ def _overlaps(store: Store) -> Iterator[Overlap]:
         stop = stopping.get(key)
         if event.kind in STOPS:
             stopping.setdefault(key, event)
-        elif stop is None or event.ts - (stop.ts or 0.0) > PATIENCE:
+        elif stop is None or event.ts > _find_latest_end(store, stop):
             stopping.pop(key, None)
         elif event.pid == stop.pid:
             if event.kind in ENDS:

@@ -28,6 +28,7 @@ from collections.abc import Iterator
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_REPEATS
+from pcmklog.state.nodes.run_index import find_pid_reuse
 from pcmklog.store import Store
 from pcmklog.words import clock
 
@@ -43,11 +44,12 @@ BEFORE = 10.0
 def cib_writes_disabled(store: Store) -> Iterator[Finding]:
     """Report that the CIB was no longer written to disk, once for each node and run of the CIB manager."""
     failed = [event for event in store.events("cib.write_failed") if event.ts is not None]
-    told: dict[tuple[str, int | None], list[Event]] = {}
+    told: dict[tuple[str, int | None, float], list[Event]] = {}
     for event in store.events("cib.writes_disabled"):
         if event.node is not None:
-            told.setdefault((event.node, event.pid), []).append(event)
-    for (node, _), group in told.items():
+            reused = find_pid_reuse(store, event.node, event.pid, event.ts)
+            told.setdefault((event.node, event.pid, reused), []).append(event)
+    for (node, *_), group in told.items():
         first = group[0]
         before = [e.id for e in failed if e.node == node and -BEFORE <= (e.ts or 0.0) - (first.ts or 0.0) <= 1.0]
         reason = f": {first.fields['reason']}" if first.fields.get("reason") else ""

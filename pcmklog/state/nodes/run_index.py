@@ -13,8 +13,9 @@ from itertools import accumulate
 from math import inf
 
 from pcmklog.database.near import TimeIndex
-from pcmklog.database.rows import add_columns, sort_rows
+from pcmklog.database.rows import add_columns, make_row, sort_rows
 from pcmklog.state.sequences.daemon_run import DaemonRunRow, read_runs
+from pcmklog.state.sequences.run_tracker import TRAILING_LINES_S
 from pcmklog.store import Row, Store, once
 
 
@@ -74,6 +75,19 @@ def _get_start(row: Row) -> float:
 
 def _get_end(row: Row) -> float:
     return row.ended if row.ended is not None else inf
+
+
+def find_pid_reuse(store: Store, node: str | None, pid: int | None, at: float | None) -> float:
+    """Return from when a pid means another process than at this time: the next boot, or a new run with that pid."""
+    starts, since = _index_pid_starts(store), (at or 0.0) + TRAILING_LINES_S
+    later = filter(None, (starts.after(key, since) for key in (f"{node}", f"{node} {pid}")))
+    return min((row.ts for row in later), default=inf) - TRAILING_LINES_S  # a daemon logs before its banner
+
+
+@once
+def _index_pid_starts(store: Store) -> TimeIndex:
+    runs = (make_row(id=run.id, node=f"{run.node} {run.pid}", ts=run.began) for run in read_runs(store) if run.pid)
+    return TimeIndex([*runs, *store.events("kernel.booted", "syslog.started")])
 
 
 def has_pacemaker_started(store: Store, node: str | None, after: float | None) -> bool:

@@ -3,7 +3,8 @@
 A syslog daemon logs its start and its end at a boot and a shutdown, but also when it is restarted, and older ones at
 each log rotation.  The systemd instance of a user logs `Startup finished` and `Reached target Shutdown` at each login
 and logout.  The subsystem SYNC of openais and Corosync 1.x logs `within the primary component` for every membership,
-with quorum or without (exec/sync.c).
+with quorum or without (exec/sync.c).  A journal marks its own first record of each boot, which in that of a user or
+a unit can come days after the boot.
 """
 
 from __future__ import annotations
@@ -41,6 +42,17 @@ following as (
 select f.id, f.ts, f.pid from following f
 asof join logged s on s.node = f.node and s.daemon = f.daemon and s.pid = f.pid and s.ts <= f.asked
 """
+# When the journals that have a boot marker last logged before it.
+BEFORE_MARKERS = """
+with marker as (select event, source, line from witness where event in (select unnest($1::bigint[]))),
+logged as (
+  select w.source, w.line, e.ts from witness w join event e on e.id = w.event
+  where w.source in (select source from marker) and e.ts is not null
+)
+select m.event as id, max(coalesce(l.ts, s.first_ts)) as ts
+from marker m join source s on s.id = m.source asof left join logged l on l.source = m.source and l.line < m.line
+group by m.event
+"""
 
 
 def mark_lookalikes(store: Store) -> None:
@@ -53,6 +65,7 @@ def mark_lookalikes(store: Store) -> None:
     kinds = {
         "systemd.target_reached": sessions,
         "syslog.reopened": [*_find_syslog_restarts(store)],
+        "journal.resumed": [*_find_late_markers(store, {*sessions})],
         "corosync.sync_begun": [event.id for event in store.events("quorum.gained") if event.subsystem == "SYNC"],
     }
     for kind, ids in kinds.items():
@@ -77,6 +90,21 @@ def _find_syslog_restarts(store: Store) -> Iterator[int]:
             yield from (event.id for event in (stop, start) if event is not None)
 
 
+def _find_late_markers(store: Store, sessions: set[int]) -> Iterator[int]:
+    """Yield the boot markers of journals that were quiet during the boot: another log has it, or a daemon ran on."""
+    events = store.events("system.booted", "kernel.booted")
+    boots = [event for event in events if event.node and event.ts is not None and event.id not in sessions]
+    markers = {event.id: event for event in boots if event.daemon == "systemd-journald"}
+    if not markers:
+        return
+    logged, signs = TimeIndex(boots), _BootDetector(store, _list_cluster_roles(), [*markers])
+    for before in store.rows(BEFORE_MARKERS, [*markers]):
+        marker = markers[before.id]
+        other = None if before.ts is None else logged.after(marker.node or "", before.ts)
+        if (other and other.ts < _time(marker) - SAME_START_S) or signs.has_survivor(marker):
+            yield marker.id
+
+
 def _pair_with_stops(events: Sequence[Event]) -> Iterator[tuple[Event | None, Event]]:
     """Yield each start with the stop directly before it, if there is one."""
     stop, last_start = None, None
@@ -91,7 +119,7 @@ def _pair_with_stops(events: Sequence[Event]) -> Iterator[tuple[Event | None, Ev
 
 
 class _BootDetector:
-    """What the other lines of the bundle say about the starts of syslog daemons."""
+    """What the other lines of the bundle say about the starts of syslog daemons, and about boot markers."""
 
     def __init__(self, store: Store, roles: Sequence[str], starts: Sequence[int]) -> None:
         self._daemon_starts = TimeIndex(store.events(*START_KINDS))
@@ -105,14 +133,14 @@ class _BootDetector:
         node, at = start.node or "", _time(start)
         if self._kernel_boots.has(node, max(at - BOOT_S, _time(stop) if stop else 0.0), at + SAME_START_S):
             return True
-        if (stop is not None and at - _time(stop) <= MIN_REBOOT_S) or self._has_survivor(start):
+        if (stop is not None and at - _time(stop) <= MIN_REBOOT_S) or self.has_survivor(start):
             return False
         if stop is not None or not any(word in start.text for word in ROTATION_WORDS):
             return True
         lost = self._losses.between(self._nodes - {node}, at - MAX_DOWN_S, at)
         return bool(lost) or self._daemon_starts.has(node, at - TIMESTAMP_S, at + SERVICES_S)
 
-    def _has_survivor(self, start: Event) -> bool:
+    def has_survivor(self, start: Event) -> bool:
         """Return whether a cluster daemon went on logging; after a boot a new one may get the same pid."""
         survivor = self._survivors.get(start.id)
         if survivor is None:

@@ -83,6 +83,7 @@ class RunTracker:
         self.boots: list[tuple[Event, float | None, int | None]] = []
         self.last_logged: dict[int | None, float] = {}  # by the pid of a Corosync
         self.before_pause: dict[int, tuple[float, int | None]] = {}  # by run: its last line before it was quiet
+        self.first_of_boot = 0  # the place in `runs` before which a pid means another process
         self.syslog_stopped: float | None = None
         self.children = UnloggedChildren()
 
@@ -164,6 +165,7 @@ class RunTracker:
         began = (event.ts or 0.0) - parse_boot_duration(event.fields.get("duration", ""))
         running = [run for run in self.current.values() if run.is_open and run.last is not None and run.last <= began]
         running = [run for run in running if run.began is None or run.began < began - SAME_BOOT_S]
+        self._forget_pids(began - SAME_BOOT_S)
         if not running:
             return
         last = max(running, key=lambda run: run.last or 0.0)
@@ -171,6 +173,20 @@ class RunTracker:
         for run in running:
             run.end(None, "lost", last.last)
             run.events["ended"] = event.id
+
+    def _forget_pids(self, booted: float) -> None:
+        """Let no later line be about a run that logged last before a boot."""
+        while self.first_of_boot < len(self.runs) and (self.runs[self.first_of_boot].last or 0.0) < booted:
+            self.first_of_boot += 1
+
+    def _end_earlier_boot(self, banner: Event) -> None:
+        """End the children of a pacemakerd whose pid a new one has: the machine booted, although no line says so."""
+        old, booted = self._get_open(MCP), (banner.ts or 0.0) - TRAILING_LINES_S
+        if old is not None and old.pid == banner.pid is not None and (old.last or 0.0) < booted:
+            self._forget_pids(booted)
+            for role in daemons.PACEMAKER_CHILDREN:
+                if (child := self._get_open(role)) and (child.last or 0.0) < booted:
+                    child.end(None, "lost")
 
     def _syslog_stopped(self, event: Event) -> None:
         self.syslog_stopped = event.ts
@@ -310,6 +326,7 @@ class RunTracker:
         if event.daemon != "pacemakerd":
             return
         self._disown_preamble(MCP, event)
+        self._end_earlier_boot(event)
         self._end_silently(MCP)
         attempt, self.attempt = self.attempt, None
         run = self._begin_run(event, event.daemon, MCP, event.pid)
@@ -367,8 +384,10 @@ class RunTracker:
 
     def _was_only_attempt(self, pid: int | None) -> bool:
         """Return whether this process never became the pacemakerd of the node."""
+        if (running := self._get_open(MCP)) and running.pid == pid and running.ready is not None:
+            return False
         tried = [self.attempt] if self.attempt is not None else []
-        tried += [run for run in self.runs if run.role == MCP and run.how == "refused"]
+        tried += [run for run in self.runs[self.first_of_boot :] if run.role == MCP and run.how == "refused"]
         return pid is not None and any(run.pid == pid for run in tried)
 
     def _mcp_refused(self, event: Event) -> None:
@@ -437,7 +456,7 @@ class RunTracker:
         run = self.current.get(role)
         if run is not None and (pid is None or run.pid is None or run.pid == pid):
             return run if run.is_open else None
-        for old in reversed(self.runs):
+        for old in reversed(self.runs[self.first_of_boot :]):
             if old.role == role and old.pid == pid:
                 return old if old.how in ("running", "lost") else None
         return self._begin_unforked(event, child, role, pid)
