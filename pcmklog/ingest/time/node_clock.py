@@ -156,6 +156,7 @@ def _read_clocks(store: Store) -> dict[str | None, NodeClock]:
     zones = {row.node: (row.zone, row.utc_offset or 0.0) for row in store.table("node_zone")}
     errors = {row.node: (row.zone_s or 0.0, row.offset_s or 0.0, bool(row.given)) for row in store.table("clock")}
     without_zone = {row.node for row in logs if row.first_zone is None}
+    named = {row.node for row in (*store.table("node_alias"), *store.table("source"))} - {None}
     clocks: dict[str | None, NodeClock] = {
         node: NodeClock(
             make_zone(*zones[node]) if node in zones else None if node in without_zone else UTC,
@@ -164,7 +165,7 @@ def _read_clocks(store: Store) -> dict[str | None, NodeClock]:
             load_unsteady_clocks(store).get(node),
             span,
         )
-        for node in (*(row.name for row in store.table("node")), *zones, *errors)
+        for node in (*sorted(errors), *sorted(named), *zones)
     }
     reference = next((row.reference for row in store.table("clock")), None) or next(iter(clocks), None)
     return clocks | {None: clocks.get(reference) or NodeClock(None, span=span)}

@@ -8,21 +8,44 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
+from math import inf
 
 from pcmklog.database.stamps import load_event_times
-from pcmklog.store import Query, Store, once
+from pcmklog.state.fact import UNKNOWN, Fact
+from pcmklog.state.sequences.gaps import Gap, read_gaps
+from pcmklog.store import Store, once
 
 SLACK_S = 1.0  # seconds: timestamps of whole seconds
-LOG_GAPS = Query("select node, began, until from log_hole where began < until order by began", requires="rotation")
 
 Span = tuple[float, float]
 
 
 @dataclass(frozen=True)
 class Coverage:
-    """The time ranges that each node's log covers without a gap."""
+    """The time ranges that each node's logs cover, and the gaps in which lines are known to be missing."""
 
     spans: Mapping[str, tuple[Span, ...]] = field(default_factory=dict)
+    gaps: Mapping[str, tuple[Gap, ...]] = field(default_factory=dict)
+
+    def is_logged(self, node: str, since: float, until: float) -> Fact:
+        """Return whether the bundle has all that a node logged in a time range, so that its silence proves something.
+
+        No in a gap, and for a node without logs.  Unknown before its first line and after its last one, unless a peer
+        shows a gap there: it may have been quiet or off.
+        """
+        if any(begin - SLACK_S <= since and until <= end + SLACK_S for begin, end in self.spans.get(node, ())):
+            return Fact.yes()
+        if gaps := self.list_gaps(node, since, until):
+            return Fact.no(*gaps[0].evidence)
+        return UNKNOWN if node in self.spans else Fact.no()
+
+    def list_gaps(self, node: str, since: float = -inf, until: float = inf) -> list[Gap]:
+        """Return the gaps of a node that reach into a time range."""
+        return [gap for gap in self.gaps.get(node, ()) if gap.began < until and gap.until > since]
+
+    def find_end(self, node: str = "", *, but: str = "") -> float | None:
+        """Return when the logs of a node end, or those of all nodes `but` one; None without logs."""
+        return max((end for _, end in self._spans(node, but)), default=None)
 
     def measure_after(self, ts: float, node: str = "", *, but: str = "") -> float | None:
         """Return for how many seconds after a time the log of a node goes on, or that of any node `but` one.
@@ -46,20 +69,22 @@ class Coverage:
 @once
 def find_coverage(store: Store) -> Coverage:
     """Return the time ranges that the logs of each node cover."""
-    gaps: dict[str, list[Span]] = {}
-    for row in store.rows(LOG_GAPS):
-        gaps.setdefault(row.node, []).append((row.began, row.until))
+    gaps = read_gaps(store)
     ends = {node: [own.first(), own.last()] for node, own in load_event_times(store).items()}
     # A log that goes on with the lines of other programs would show those of the cluster too.
     for row in store.table("source"):
         if row.role == "log" and row.classified and row.node is not None:
             ends.setdefault(row.node, []).extend((row.first_ts, row.last_ts))
     known = {node: [end for end in ends[node] if end is not None] for node in sorted(ends)}
-    return Coverage({node: _cut_gaps(min(own), max(own), gaps.get(node, [])) for node, own in known.items() if own})
+    spans = {node: tuple(_cut_gaps(min(own), max(own), gaps.get(node, ()))) for node, own in known.items() if own}
+    return Coverage(spans, gaps)
 
 
-def _cut_gaps(first: float, last: float, gaps: Sequence[Span]) -> tuple[Span, ...]:
-    """Return the time from the first line to the last without the gaps, which are in order of time."""
-    begins = [first, *(until for _, until in gaps)]
-    ends = [*(began for began, _ in gaps), last]
-    return tuple((begin, end) for begin, end in zip(begins, ends, strict=True) if begin <= end)
+def _cut_gaps(first: float, last: float, gaps: Sequence[Gap]) -> Iterator[Span]:
+    """Yield the time from the first line to the last without the gaps, which are in order of time."""
+    for gap in gaps:
+        if first <= gap.began:
+            yield first, gap.began
+        first = max(first, gap.until)
+    if first <= last:
+        yield first, last
