@@ -1,33 +1,40 @@
 """Incidents: findings that belong together in time and cause, with what was down, for how long, and how it ended.
 
-An incident ends when the cluster has recovered; until then all that happens is part of it.  Where the logs show neither
-harm nor recovery, a finding and its cause are one incident unless much time lies between them, and so is what befell
-the same nodes at the same time.  Remarks about configuration, versions and logs that led to nothing belong to none,
-nor do lines that are only quoted.
+An incident ends when the cluster has recovered, and takes nothing from after that.  Until then all that happens is part
+of it, except the failure of a service that it cannot have reached.
+
+Where the logs show neither harm nor recovery, a finding and its cause are one incident unless much time lies between
+them, and so is what befell the same nodes at the same time.  Remarks about configuration, versions and logs that led to
+nothing belong to none, nor do lines that are only quoted.
 """
 
 from __future__ import annotations
 
+from bisect import bisect_left, bisect_right
 from collections import defaultdict
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from functools import cache, partial
 from math import inf
+from operator import attrgetter
 from typing import NamedTuple
 
-from pcmklog.incidents.downtime import OUTAGES, Span, assign_outages, is_lasting, select_shut_down
+from pcmklog.incidents.downtime import is_lasting
 from pcmklog.incidents.impact import get_impact
-from pcmklog.model import GRAVE, SEVERITIES, Finding, Line
+from pcmklog.incidents.outage_owners import Owner, assign_outages, list_halts, select_shut_down
+from pcmklog.incidents.unrelated import Ties, split_unrelated
+from pcmklog.model import SEVERITIES, Finding, Line
 from pcmklog.rules.engine import causes
 from pcmklog.rules.engine.periods import Periods
-from pcmklog.state.disruptions import Disruptions, find_disruptions
+from pcmklog.state.disruptions import Disruptions, Harm, Recovery, find_disruptions
 from pcmklog.state.nodes.absences import Absence, list_absences
-from pcmklog.store import Query, Row, Store
+from pcmklog.state.placement.history import find_input, load_cib
+from pcmklog.state.resources.tables import NO_SERVICES, Outage, list_outages
+from pcmklog.store import Row, Store
 
 FAR = 600.0  # seconds between a cause and its effect from which on they are two incidents
 NEAR = 30.0  # ... between two faults of the same nodes below which they are one
 BEFORE = 10.0  # seconds within which the same fault on several nodes is one
-# Without a further finding, a harm that lasts is the normal state of the cluster after so long.
-STANDING_OUTAGE_S, STANDING_ABSENCE_S = 86400.0, 1800.0
 
 
 @dataclass(frozen=True)
@@ -35,8 +42,7 @@ class Incident:
     """What happened in one time range: `headline` is the finding that matters most, `root` the one it goes back to.
 
     `findings` are in the order of telling: each cause before what followed from it.  `ended` is the last of its
-    findings and outages, and `recovered` when the cluster was whole again, if the logs show it.  It `is_open` if a
-    service or node that it hit is still down when the logs end.
+    findings and outages.  It `follows` the roots of the earlier incidents that left one of its causes behind.
     """
 
     id: str
@@ -48,10 +54,25 @@ class Incident:
     root: str
     nodes: tuple[str, ...]
     outages: tuple[Row, ...] = ()
-    returned: Mapping[str, float] = field(default_factory=dict)  # when fenced nodes were seen again
     absences: tuple[Absence, ...] = ()
-    recovered: float | None = None
-    is_open: bool = False
+    recovery: Recovery = field(default_factory=Recovery)
+    follows: tuple[str, ...] = ()
+
+    @property
+    def recovered(self) -> float | None:
+        """When the cluster was whole again, if the logs show it."""
+        return self.recovery.at
+
+    @property
+    def is_open(self) -> bool:
+        """Whether a service or node that it hit is still down when the logs end."""
+        return self.recovery.fact.is_no
+
+    @property
+    def returned(self) -> dict[str, float]:
+        """When its fenced nodes were seen again."""
+        signs = ((one.node, [*filter(None, (one.booted, one.rejoined))]) for one in self.absences if one.fenced)
+        return {node: min(times) for node, times in signs if times}
 
     def covers(self, at: float | None) -> bool:
         """Return whether a time lies in the incident, or within seconds of it."""
@@ -62,68 +83,117 @@ class Incident:
     def renamed(self, names: Mapping[str, str]) -> Incident:
         """The incident with other ids of its findings."""
         told = tuple(names[name] for name in self.findings)
-        return replace(self, headline=names[self.headline], root=names[self.root], findings=told)
+        follows = tuple(names[name] for name in self.follows)
+        return replace(self, headline=names[self.headline], root=names[self.root], findings=told, follows=follows)
+
+
+class History(NamedTuple):
+    """What grouping asks of the history of a cluster; the outages are in order of time."""
+
+    disruptions: Disruptions = Disruptions()
+    outages: Sequence[Outage] = ()
+    shut_down: Sequence[Outage] = ()
+    list_absences: Callable[[Iterable[str], float, float], list[Absence]] = lambda *_: []
+    load_ties: Callable[[], Ties] = dict
 
 
 def find_incidents(store: Store, findings: Sequence[Finding]) -> list[Incident]:
     """Group findings into incidents, with the outages and the absent nodes that the store knows."""
-    disruptions = find_disruptions(store)
-    periods = causes.find_periods(findings, disruptions)
-    outages = store.rows(Query(OUTAGES, requires="outage"))
-    found = group_findings(findings, outages, disruptions, select_shut_down(store, outages))
-    return order_incidents([_add_absences(store, incident, periods) for incident in found], findings)
+    outages = [row for row in list_outages(store) if row.form not in NO_SERVICES]
+    absences, ties = partial(list_absences, store), cache(partial(_load_ties, store))
+    history = History(find_disruptions(store), outages, select_shut_down(store, outages), absences, ties)
+    return group_findings(findings, history)
 
 
-def _add_absences(store: Store, incident: Incident, periods: Periods) -> Incident:
-    if incident.began is None or incident.ended is None:
-        return incident
-    until = min(incident.ended + NEAR, periods.find_end(incident.ended))
-    near = list_absences(store, incident.nodes, incident.began - BEFORE, until)
-    own = tuple(one for one in near if not one.is_planned or one.left <= incident.ended + 1)
-    signs = ((one.node, min(filter(None, (one.booted, one.rejoined)), default=None)) for one in own if one.fenced)
-    is_open = incident.is_open or any(not one.is_planned and one.rejoined is None for one in own)
-    return replace(
-        incident,
-        absences=own,
-        returned={node: at for node, at in signs if at is not None},
-        recovered=None if is_open else incident.recovered,
-        is_open=is_open,
-    )
+def _load_ties(store: Store) -> Ties:
+    from pcmklog.state.placement.needs import map_tied  # noqa: PLC0415 - only for two faults at one time
+
+    cib = load_cib(store, newest.source) if (newest := find_input(store)) else None
+    return map_tied(cib) if cib else {}
 
 
-def group_findings(
-    findings: Sequence[Finding],
-    outages: Sequence[Row] = (),
-    disruptions: Disruptions | None = None,
-    shut_down: Sequence[Row] = (),
-) -> list[Incident]:
-    """Group linked findings into incidents, in the order of `order_incidents`; see `select_shut_down`."""
-    disruptions = disruptions or Disruptions()
-    periods = causes.find_periods(findings, disruptions)
-    merged = _merged(_trees(findings, periods), periods, disruptions)
+def group_findings(findings: Sequence[Finding], history: History | None = None) -> list[Incident]:
+    """Group linked findings into incidents, in the order of `order_incidents`."""
+    history = history or History()
+    periods = causes.find_periods(findings, history.disruptions)
+    confined = [causes.confine_to_period(one, periods, history.disruptions) for one in findings]
+    merged = _merged(_trees(confined, periods), periods, history.disruptions)
     groups = [group for group in _with_undated_states(merged) if not _is_remark(group)]
-    groups.sort(key=lambda group: causes.make_sort_key(group[0]))
-    down = assign_outages(outages, groups, [*map(_find_harmful_span, groups)])
-    if joined := _join_halted(groups, down):
-        groups, down = joined, assign_outages(outages, joined, [*map(_find_harmful_span, joined)])
-    down = [*_add_halted(groups, down, shut_down)]
-    incidents = (_incident(*each, periods, disruptions) for each in zip(groups, down, strict=True))
-    return order_incidents(incidents, findings)
+    undated = [_build_incident(group) for group in groups if _begin(group) is None]
+    groups = sorted((group for group in groups if _begin(group) is not None), key=lambda group: _begin(group) or 0.0)
+    down = assign_outages(history.outages, [_Draft(group, periods, history).owner for group in groups])
+    drafts = [draft for group in _join_halted(groups, down) for draft in _list_drafts(group, periods, history)]
+    drafts.sort(key=lambda draft: draft.owner.began)
+    down = assign_outages(history.outages, [draft.owner for draft in drafts], history.shut_down)
+    return order_incidents([*_point_back([*map(_Draft.finish, drafts, down)], findings), *undated], findings)
 
 
-def _find_harmful_span(group: Sequence[Finding]) -> Span:
-    return (None, None) if _is_aside(group) else (_begin(group), _end(group))
+def _point_back(incidents: Sequence[Incident], findings: Sequence[Finding]) -> Iterator[Incident]:
+    """Yield incidents that are in order of time, each with the earlier ones that it follows."""
+    by_id = {one.id: one for one in findings}
+    roots: dict[str, str] = {}
+    for incident in incidents:
+        earlier = (roots[cause] for name in incident.findings for cause in by_id[name].caused_by if cause in roots)
+        yield replace(incident, follows=tuple(dict.fromkeys(earlier)))
+        roots |= {name: incident.root for name in incident.findings if not causes.is_setting(by_id[name])}
+
+
+def _list_drafts(group: list[Finding], periods: Periods, history: History) -> Iterator[_Draft]:
+    first = bisect_left(history.outages, (_begin(group) or 0.0) - NEAR, key=attrgetter("began"))
+    last = bisect_right(history.outages, (_end(group) or 0.0) + BEFORE, key=attrgetter("began"))
+    parts = [*split_unrelated(group, history.outages[first:last], history.load_ties)]
+    beside = frozenset(name for _, confined in parts for name in confined)
+    return (_Draft(findings, periods, history, confined, beside) for findings, confined in parts)
+
+
+class _Draft:
+    """Dated findings that make an incident: `confined` to some resources, or else about all but those `beside` it."""
+
+    def __init__(
+        self,
+        findings: list[Finding],
+        periods: Periods,
+        history: History,
+        confined: frozenset[str] = frozenset(),
+        beside: frozenset[str] = frozenset(),
+    ) -> None:
+        self._findings, self._history, self._confined, self._beside = findings, history, confined, beside
+        faults = [one for one in findings if one.at is not None and one.severity != "info"]
+        began, ended, self._last = _begin(faults) or 0.0, _end(faults) or 0.0, max(map(_date_last_harm, faults))
+        recovered = history.disruptions.find_recovery(self._last, self._is_own).at
+        over = min(periods.find_end(ended), inf if recovered is None else max(recovered, ended))
+        self.owner = Owner(faults, began, ended, over, confined)
+
+    def _is_own(self, harm: Harm) -> bool:
+        return harm.resource in self._confined if self._confined else harm.resource not in self._beside
+
+    def finish(self, outages: tuple[Outage, ...]) -> Incident:
+        """Return the incident with these outages, its absent nodes and its recovery."""
+        owner, nodes = self.owner, () if self._confined else sorted(_nodes(self._findings))
+        began = min([owner.began, *(row.latest for row in outages)])
+        ended = max([owner.ended, *(row.ended for row in outages if row.ended is not None)])
+        near = self._history.list_absences(nodes, began - BEFORE, min(ended + NEAR, max(owner.over, ended)))
+        absences = tuple(one for one in near if not one.is_planned or one.left <= ended + 1)
+        ends = [row.ended or inf for row in outages if row.ended or is_lasting(row)]
+        ends += (one.rejoined or inf for one in absences if one.rejoined or not one.is_planned)
+        until = -inf if _is_aside(self._findings) else min(owner.over, owner.ended + NEAR)
+        recovery = self._history.disruptions.judge_recovery(owner.began, self._last, until, ends, self._is_own)
+        incident = _build_incident(self._findings, outages)
+        return replace(incident, began=began, ended=ended, absences=absences, recovery=recovery)
+
+
+def _date_last_harm(fault: Finding) -> float:
+    """Return when a fault last did harm: the end of a state, or of a warning that is repeated, does none."""
+    is_state = fault.code in causes.load_graph().unbroken or fault.severity == "warning"
+    return (None if is_state else fault.until) or fault.at or 0.0
 
 
 def _is_aside(group: Iterable[Finding]) -> bool:
     return all(causes.is_aside(finding) for finding in group if finding.severity != "info")
 
 
-def _join_halted(groups: Sequence[list[Finding]], down: Sequence[Sequence[Row]]) -> list[list[Finding]] | None:
-    """Put a lack of quorum or of a node into a neighbour whose outage it prolongs, or that has the same lack.
-
-    Returns None if there is none.
-    """
+def _join_halted(groups: Sequence[list[Finding]], down: Sequence[Sequence[Row]]) -> list[list[Finding]]:
+    """Put a lack of quorum or of a node into a neighbour whose outage it prolongs, or that has the same lack."""
     joined = [[*group] for group in groups]
     for place, group in enumerate(groups):
         began, ended = _begin(group), _end(group)
@@ -134,7 +204,7 @@ def _join_halted(groups: Sequence[list[Finding]], down: Sequence[Sequence[Row]])
             is_prolonged = any(row.began <= began and (row.ended or inf) >= ended for row in down[other])
             if is_near and joined[other] and (is_prolonged or _only_shows_halt(group, groups[other])):
                 joined[place], joined[other] = [], sorted((*joined[place], *joined[other]), key=causes.make_sort_key)
-    return [*filter(None, joined)] if [] in joined else None
+    return [*filter(None, joined)]
 
 
 def _only_halts(finding: Finding) -> bool:
@@ -149,26 +219,8 @@ def _is_shown_absence(finding: Finding) -> bool:
 def _only_shows_halt(group: Sequence[Finding], other: Sequence[Finding]) -> bool:
     """Return whether findings only say that status output lacked a node, while the `other` had no quorum."""
     at = _begin(group) or 0.0
-    is_halted = any(since <= at <= until + NEAR for since, until in _list_halts(other))
+    is_halted = any(since <= at <= until + NEAR for since, until in list_halts(other))
     return is_halted and all(map(_is_shown_absence, group))
-
-
-def _list_halts(group: Iterable[Finding]) -> list[tuple[float, float]]:
-    halts = (finding for finding in group if finding.code in causes.load_graph().halting and finding.severity in GRAVE)
-    return [(halt.at, halt.until) for halt in halts if halt.at is not None and halt.until is not None]
-
-
-def _add_halted(
-    groups: Sequence[Sequence[Finding]], down: Sequence[tuple[Row, ...]], shut_down: Sequence[Row]
-) -> Iterator[tuple[Row, ...]]:
-    """Yield the outages of each group, with those of an earlier shutdown that its lack of quorum kept from ending."""
-    taken = {row for rows in down for row in rows}
-    for group, own in zip(groups, down, strict=True):
-        halts = [] if own else _list_halts(group)[:1]
-        kept = (row for since, until in halts for row in shut_down if row.began <= since <= until <= (row.ended or inf))
-        halted = tuple(row for row in kept if row not in taken)
-        taken.update(halted)
-        yield own or halted
 
 
 def order_incidents(incidents: Iterable[Incident], findings: Iterable[Finding]) -> list[Incident]:
@@ -241,7 +293,7 @@ def _trees(findings: Sequence[Finding], periods: Periods) -> list[list[Finding]]
 def _choose_parents(by_id: Mapping[str, Finding], periods: Periods) -> dict[str, str]:
     """Return the cause of each finding that is of one incident with it.
 
-    A fault that outlasts recoveries, such as a wrong setting, goes with what it caused first.
+    A fault that outlasts recoveries, such as a wrong setting, goes with the first harm that it did.
     """
     parents: dict[str, str] = {}
     first_effects: dict[str, float | None] = {}
@@ -252,7 +304,8 @@ def _choose_parents(by_id: Mapping[str, Finding], periods: Periods) -> dict[str,
         first = first_effects.get(cause.id)
         if first is None and finding.severity != "info":
             first_effects[cause.id] = finding.at
-        if not (causes.outlasts_recovery(cause) and periods.are_apart(first, finding.at)):
+        is_over = not causes.is_remark(cause) and periods.was_mended(cause.at, finding.at)
+        if not (causes.outlasts_recovery(cause) and (is_over or periods.are_apart(first, finding.at))):
             parents[finding.id] = cause.id
     return parents
 
@@ -293,7 +346,7 @@ def _merged(trees: list[list[Finding]], periods: Periods, disruptions: Disruptio
         is_deliberate = any(f.variant in causes.load_graph().deliberate and not f.caused_by for f in tree)
         still = []
         for group in current:
-            is_held = _is_still_harmed(group.end, begin, disruptions)
+            is_held = disruptions.is_still_harmed(group.end, begin)
             if period > max(group.periods) or not (is_held or begin <= group.end + (0 if is_deliberate else NEAR)):
                 done.append(group)
             elif period in group.periods and (
@@ -304,15 +357,6 @@ def _merged(trees: list[list[Finding]], periods: Periods, disruptions: Disruptio
                 still.append(group)
         current = [*still, whole]
     return [*(group.findings for group in (*done, *current)), *apart]
-
-
-def _is_still_harmed(end: float, at: float, disruptions: Disruptions) -> bool:
-    """Return whether the harm that findings up to `end` belong to has not ended at a later time."""
-    disruption = disruptions.find(at, at)
-    is_acute = disruptions.is_acute(end + causes.STAMP_SLACK, at)
-    if disruption is None or at - end > (STANDING_OUTAGE_S if is_acute else STANDING_ABSENCE_S):
-        return False
-    return disruption.began <= end + causes.STAMP_SLACK and at <= disruption.ended
 
 
 def _share_nodes(one: _Group, other: _Group) -> bool:
@@ -372,18 +416,9 @@ def _is_remark(group: Sequence[Finding]) -> bool:
     return all(map(causes.is_remark, group))
 
 
-def _incident(group: Sequence[Finding], near: Sequence[Row], periods: Periods, disruptions: Disruptions) -> Incident:
-    """Build an incident; of the outages `near` it, those that began when it was over are not its own."""
-    by_id, began, ended = {f.id: f for f in group}, _begin(group), _end(group)
-    recovered, is_open, outages = None, False, tuple(near)
-    if began is not None and ended is not None:
-        recovered = _find_recovery(group, disruptions)
-        over = min(periods.find_end(ended), inf if recovered is None else max(recovered, ended))
-        outages = tuple(row for row in near if row.latest <= over)
-        is_harmed = disruptions.has_lasting_harm(began - causes.STAMP_SLACK, min(over, ended + NEAR))
-        is_open = any(map(is_lasting, outages)) or (is_harmed and not _is_aside(group))
-        began = min([began, *(row.latest for row in outages)])
-        ended = max([ended, *(row.ended for row in outages if row.ended is not None)])
+def _build_incident(group: Sequence[Finding], outages: tuple[Outage, ...] = ()) -> Incident:
+    """Return an incident with its headline and root, and as yet without times."""
+    by_id = {f.id: f for f in group}
     headline = min(
         sorted(group if outages else _without_last_word(group), key=causes.make_sort_key),
         key=lambda f: (-SEVERITIES.index(f.severity or "info"), get_impact(f.code).rank, f.at or 0.0),
@@ -394,15 +429,13 @@ def _incident(group: Sequence[Finding], near: Sequence[Row], periods: Periods, d
     return Incident(
         id="",
         severity=SEVERITIES[_grave(group)],
-        began=began,
-        ended=ended,
+        began=None,
+        ended=None,
         findings=tuple(_told(root, by_id)),
         headline=headline.id,
         root=root.id,
         nodes=tuple(sorted(_nodes(group))),
         outages=outages,
-        recovered=None if is_open else recovered,
-        is_open=is_open,
     )
 
 
@@ -413,18 +446,6 @@ def _find_fault_of_survivor(fencing: Finding, group: Sequence[Finding]) -> Findi
     faults = (f for f in group if f.code in causes.load_graph().of_machine and f.severity in ("error", "critical"))
     later = (f for f in faults if not f.caused_by and f.node not in (None, fencing.node) and (f.at or 0) > fencing.at)
     return min(later, key=causes.make_sort_key, default=None)
-
-
-def _find_recovery(group: Sequence[Finding], disruptions: Disruptions) -> float | None:
-    """Return when the cluster had recovered from the last of some dated findings, if the logs show it."""
-    # The end of a state or of a warning that is logged again and again is no new harm.
-    last = max(
-        f.at if f.code in causes.load_graph().unbroken or f.severity == "warning" else f.until or f.at
-        for f in group
-        if f.at is not None and f.severity != "info"
-    )
-    disruption = disruptions.find(last - causes.STAMP_SLACK, last + causes.STAMP_SLACK)
-    return max(last, disruption.recovered) if disruption and disruption.recovered < inf else None
 
 
 def _without_last_word(group: Sequence[Finding]) -> Sequence[Finding]:

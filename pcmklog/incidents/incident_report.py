@@ -164,6 +164,7 @@ class _Parts:
         self.incident, self.diagnosis, self.read_line = incident, diagnosis, read_line
         self.findings = tuple(by_id[name] for name in incident.findings)
         self.headline, self.root = by_id[incident.headline], by_id[incident.root]
+        self.earlier = [by_id[name] for name in incident.follows if name in by_id]
         self.ancestors = [*causes.list_ancestors(self.headline, by_id)]
         self.causes = diagnosis.select("cause")
         away = [claim.away for claim in self.causes if isinstance(claim, NodeUnavailable)]
@@ -305,13 +306,13 @@ class _Parts:
         return line is not None and any(one and (one.file, one.line) == (line.file, line.line) for one in own)
 
     def list_related(self, worse: Sequence[AnyClaim]) -> Iterator[Found]:
-        """Yield the findings that no other part has."""
+        """Yield the findings that no other part has, after the roots of the incidents that it follows."""
         is_left = self.is_coincidence and self.diagnosis.select("cause", "candidate")
         root = None if self.is_root_restated or is_left else self.root
         placed = {one.id for one in (root, self.headline, self.prolonging, *(c.finding for c in worse)) if one}
         placed |= {claim.finding.id for claim in self.causes if claim.finding}
         rest = (one for one in self.findings if one.id not in placed and one.severity != "info")
-        return map(self.cite_finding, rest)
+        return map(self.cite_finding, (*self.earlier, *rest))
 
     def list_prevention(self, worse: Sequence[AnyClaim]) -> tuple[str, ...]:
         """Return how to prevent it; where the cause is known, what a rule says of its symptom is beside the point."""

@@ -23,12 +23,10 @@ from pcmklog.state.planned import (
     MAX_EXAMINED,
     SLACK_S,
     WORD,
-    Interruption,
     Order,
     find_order_of_stop,
     find_shutdown_command,
     list_fault_times,
-    list_interrupted,
 )
 from pcmklog.state.resources.removals import find_removal
 from pcmklog.state.resources.tables import NO_SERVICES, Outage, group_by_service, list_outages
@@ -76,12 +74,9 @@ class Deletion(NamedTuple):
     outages: tuple[Outage, ...]
 
 
-def find_other_stops(store: Store, planned: Iterable[Interruption]) -> list[Stop]:
-    """Return the latest outages and absences that are in none of these interruptions, in order of time."""
-    told = {part for one in planned for part in (*one.outages, *one.absences)}
-    rows = (row for row in list_interrupted(store) if row not in told)
-    found = [Stop(own[0].began, _find_order(store, own), tuple(own)) for own in group_by_service(rows)[-MAX_EXAMINED:]]
-    absences = [one for one in read_absences(store) if one.is_planned and one not in told][-MAX_EXAMINED:]
+def find_other_stops(store: Store, services: Iterable[list[Outage]], absences: Iterable[Absence]) -> list[Stop]:
+    """Return the outages of some services and some absences, joined by their order, in order of time."""
+    found = [Stop(rows[0].began, _find_order(store, rows), tuple(rows)) for rows in services]
     found += (Stop(one.left, find_shutdown_command(store, one.node, one.left), absences=(one,)) for one in absences)
     merged: dict[Order | Stop, Stop] = {}
     for one in sorted(found, key=lambda one: one.ts):

@@ -4,12 +4,13 @@ from math import inf
 
 import pytest
 
-from pcmklog.incidents.grouping import group_findings, list_root_causes
+from pcmklog.incidents.grouping import History, group_findings, list_root_causes
 from pcmklog.incidents.window import narrow_to_window
 from pcmklog.pipeline import examine
 from pcmklog.report.facts import count_by_severity
 from pcmklog.rules.engine import causes
-from pcmklog.state.disruptions import DcActivity, Disruptions, Harm, find_disruptions
+from pcmklog.state.dc_activity import DcActivity
+from pcmklog.state.disruptions import Disruptions, Harm, find_disruptions
 from tests.support.cluster_logs import daemon, files, healthy, ring, started
 from tests.support.findings import NOON, finding
 from tests.support.logs import bundle, corosync, pacemaker_stop
@@ -24,7 +25,7 @@ def harmed(*spans, handled_s=None):
 
 def analyse(disruptions, *findings):
     linked = causes.link_findings(causes.number_findings(findings), disruptions)
-    return linked, group_findings(linked, (), disruptions)
+    return linked, group_findings(linked, History(disruptions))
 
 
 def tell(disruptions, *findings):
@@ -103,6 +104,24 @@ def test_a_wrong_setting_is_the_cause_of_several_incidents_and_part_of_the_first
     assert [one.code for one in list_root_causes(*analyse(harmed((0, 20), (200, 220)), *found))] == ["VER304"]
 
 
+def test_a_setting_that_kept_a_node_out_causes_nothing_after_the_recovery():
+    linked, incidents = analyse(harmed((0, 20), (200, 220)), finding("CFG701"), finding("MEM401", 200.0))
+    assert (linked[-1].caused_by, len(incidents)) == ((), 2)
+
+
+def test_a_fail_count_that_does_harm_later_is_a_new_incident_which_points_back():
+    db = {"resources": ("db",)}
+    found = finding("RSC802", **db), finding("RSC805", 1.0, until=NOON + 400, **db), finding("RSC810", 300.0, **db)
+    _, (later, earlier) = analyse(harmed((0, 20), (300, 400)), *found)
+    assert (later.follows, earlier.follows, earlier.recovered) == ((earlier.root,), (), NOON + 20)
+
+
+def test_a_lost_node_whose_last_line_is_old_does_not_join_the_incident_of_that_line():
+    harms = [Harm(NOON, NOON, NOON + 20, NOON + 20), Harm(*[NOON + 90] * 3, NOON + 130, node="node1")]
+    disruptions = Disruptions(harms, DcActivity([NOON + 20, NOON + 130], [NOON, NOON + 90]))
+    assert tell(disruptions, finding("RSC802"), finding("ORD109", 19.0, until=NOON + 120)) == [["RSC802"], ["ORD109"]]
+
+
 def test_the_root_is_where_the_links_from_the_headline_end_and_not_the_earliest_finding():
     assert tell(Disruptions(), finding("MEM404"), finding("RSC801", 9.0), finding("FEN601", 10.0))[0][0] == "RSC801"
 
@@ -162,6 +181,12 @@ def examine_logs(folder, *logs):
 def test_a_failure_after_a_recovery_is_another_incident_with_its_own_outage(tmp_path, task, pause, count):
     incidents = examine_logs(tmp_path, failure(100, task), failure(100 + pause, task)).incidents
     assert [len(one.outages) for one in incidents] == [2 // count] * count
+
+
+def test_a_threshold_that_is_reached_again_after_a_recovery_is_another_finding(tmp_path):
+    text = "Forcing vip away from node1 after 1 failures (max=1)"
+    done = examine_logs(tmp_path, *([*failure(at), daemon(at + 0.2, "schedulerd", text)] for at in (100, 900)))
+    assert [len(one.findings) for one in done.incidents] == [2, 2]
 
 
 @pytest.mark.slow

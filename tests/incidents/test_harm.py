@@ -114,6 +114,17 @@ def test_a_move_is_not_planned_if_an_incident_begins_with_it(analyze):
     assert list_planned(analyze(MOVED, *MOVE, result(110, "n2", "monitor", "db", 7))) == []
 
 
+def test_a_move_beside_an_incident_is_told_all_the_same(analyze):
+    report = analyze(*MOVE, result(900, "n2", "monitor", "db", 7))
+    assert [entry["text"][:4] for entry in report["postmortem"]["other_stops"]] == ["shop"]
+
+
+@pytest.mark.parametrize(("state", "count"), [("S_IDLE", 1), ("S_POLICY_ENGINE", 0)])
+def test_a_late_takeover_after_a_shutdown_is_an_outage_if_the_cluster_sat_idle(analyze, state, count):
+    resting = controller(306, "n2", f"State transition S_TRANSITION_ENGINE -> {state}")
+    assert len(select(analyze(*LAST_STOP, resting, *start_shop(350, "n2")), "RSC810")) == count
+
+
 def test_the_stop_of_a_node_that_costs_the_others_their_quorum_is_an_outage(analyze):
     said = "[QUORUM] This node is within the {}primary component and will {}provide {}."
     quorum = [

@@ -2,7 +2,9 @@
 
 from math import inf
 
-from pcmklog.state.disruptions import MAX_REPEATS, DcActivity, Disruptions, Harm
+from pcmklog.state.dc_activity import DcActivity
+from pcmklog.state.disruptions import MAX_REPEATS, Disruptions, Harm
+from pcmklog.state.fact import Fact
 
 
 def lasting(began, ended, **more):
@@ -26,7 +28,7 @@ def test_a_harm_that_asks_nothing_of_the_dc_is_over_at_once():
 def test_a_harm_that_never_ends_leaves_no_recovery():
     found = Disruptions([lasting(100, inf), lasting(300, 310)], working((100, 110), (300, 311)))
     assert found.recoveries == []
-    assert (found.has_lasting_harm(90, 110), found.has_lasting_harm(290, 320)) == (True, False)
+    assert [found.judge_recovery(at, at, at + 20, (), None).fact.answer for at in (100, 300)] == ["no", "unknown"]
 
 
 def test_a_recovery_counts_only_if_it_lasts():
@@ -66,3 +68,19 @@ def test_repeats_are_split_where_the_cluster_had_recovered_for_a_while():
 def test_a_fault_that_never_stays_away_is_one_series():
     assert len(split([*range(100, 100 + 60 * MAX_REPEATS, 60)])) == MAX_REPEATS
     assert len(split([*range(100, 100 + 60 * 5000, 60)])) == 1
+
+
+def test_beside_a_node_that_stays_away_later_harms_come_and_go():
+    found = Disruptions([Harm(100, 100, 130, inf), lasting(9000, 9010)], working((100, 140), (9000, 9011)))
+    assert found.recoveries == [9011]
+    assert [found.judge_recovery(at, at, at + 20, (), None).fact.answer for at in (100, 9000)] == ["no", "yes"]
+
+
+def test_a_service_has_recovered_while_another_is_still_down():
+    harms = [lasting(100, inf, resource="db"), lasting(105, 110, resource="web", end_event=7)]
+    found = Disruptions(harms, working((100, 111)))
+    assert found.judge_recovery(105, 105, 140, (), lambda harm: harm.resource == "web") == (Fact.yes(7), 111)
+
+
+def test_where_no_harm_is_logged_the_recovery_is_unknown():
+    assert Disruptions().judge_recovery(100, 100, 130, (), None).fact.is_unknown

@@ -35,7 +35,7 @@ from pcmklog.report.data.impact import describe_impact
 from pcmklog.report.data.incidents import build_incident_row
 from pcmklog.report.data.missing_files import list_missing_inputs
 from pcmklog.report.data.missing_host_data import list_missing_host_data
-from pcmklog.report.data.planned import list_other_stops, list_planned
+from pcmklog.report.data.planned import list_stops
 from pcmklog.report.data.processes import list_processes
 from pcmklog.report.data.sections import build_activity_keys
 from pcmklog.report.data.sequences import build_sequence_rows
@@ -132,7 +132,8 @@ def build_report_data(  # noqa: PLR0913 - all that was found
     readable = cast("Report", result)
     with use_report_zone(readable):
         stores = [part.store for part in parts] or [store]
-        planned = [entry for own in stores for entry in list_planned(own, incidents, window)]
+        stops = [list_stops(own, incidents, window) for own in stores]
+        planned = [entry for entries, _ in stops for entry in entries]
         build_waterfall = partial(_build_waterfall, store, readable, parts)
         meanings = [] if parts or window else answer_lines(store, findings, incidents, unexplained[:MAX_LISTED_TEXTS])
         lines = [*write_line_entries(store, meanings, incidents)]
@@ -142,8 +143,7 @@ def build_report_data(  # noqa: PLR0913 - all that was found
         postmortem["known_problems"] = list_known_problems(meanings, incidents)
         _add_omissions(store, readable, postmortem["not_covered"])
         postmortem["incomplete"] = summarize_omissions(store)
-        if not incidents:  # an all-clear leaves no stop untold
-            postmortem["other_stops"] = [entry for own in stores for entry in list_other_stops(own, window)]
+        postmortem["other_stops"] = [entry for _, entries in stops for entry in entries]
         return result | {"postmortem": postmortem}
 
 

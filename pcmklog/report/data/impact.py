@@ -32,16 +32,16 @@ def describe_impact(store: Store, reports: Sequence[IncidentReport]) -> Section:
 
 
 def _list_impact(reports: Sequence[IncidentReport]) -> list[Section]:
-    """Return the outages of all incidents; one that several of them have is listed with the gravest."""
-    rows: dict[tuple[str, float], Section] = {}
+    """Return the outages of all incidents, the open and the longest first."""
+    rows: list[Section] = []
     for report in reports:
         for claim in report.outages:
             row = claim.outage
             names = {"incident": report.incident.id, "service": row.resource, "resources": [*row.resources]}
             with report.bind_day():
                 words = {"text": describe_claim(claim), "parts_text": describe_parts(row)}
-            rows.setdefault((row.resource, row.began), names | serialize_outage(row) | words)
-    return sorted(rows.values(), key=lambda row: (row["up"] is not None, -(row["seconds"] or 0.0)))[:MAX_ROWS]
+            rows.append(names | serialize_outage(row) | words)
+    return sorted(rows, key=lambda row: (row["up"] is not None, -(row["seconds"] or 0.0)))[:MAX_ROWS]
 
 
 def _describe_service(claim: ServiceEndState) -> Section:

@@ -36,6 +36,7 @@ def build_incident_row(report: IncidentReport) -> IncidentRow:
         "headline": incident.headline,
         "root": incident.root,
         "findings": list(incident.findings),
+        "follows": list(incident.follows),
         "services": cast("list[OutageRow]", list_outages(incident.outages)),
         "returned": [{"node": name, "at": format_iso(at)} for name, at in sorted(incident.returned.items())],
         "diagnosis": diagnosis,

@@ -13,33 +13,49 @@ from pcmklog.incidents.sentences import describe_outage
 from pcmklog.incidents.window import Window
 from pcmklog.report.postmortem.types import Entry, make_entry
 from pcmklog.state.config.changes import Change
+from pcmklog.state.nodes.absences import read_absences
 from pcmklog.state.nodes.restarts import Restart
-from pcmklog.state.planned import Interruption, Order, find_planned
+from pcmklog.state.planned import MAX_EXAMINED, Interruption, Order, find_planned, list_interrupted
 from pcmklog.state.resources.blocked import list_holds
+from pcmklog.state.resources.tables import Outage, group_by_service
 from pcmklog.state.unexplained import Stop, find_other_stops
 from pcmklog.store import Row, Store
-from pcmklog.words import clock, duration, format_iso, join_first
+from pcmklog.words import clock, duration, format_iso, join_first, times
 
 MAX_SERVICES = 3  # that have a sentence of their own in an entry
 MAX_EDITS = 2
 SETTLING_S = 10.0  # after a node has rejoined, in which the cluster probes it
 
 
-def list_planned(store: Store, incidents: Sequence[IncidentReport] = (), window: Window | None = None) -> list[Entry]:
-    """Return an entry for each planned interruption that is no part of an incident, and began none."""
-    told = {(row.resource, row.began) for report in incidents for row in report.incident.outages}
-    found = find_planned(store, *((window.since, window.until) if window else (-inf, inf)))
-    found = [one for one in found if told.isdisjoint((row.resource, row.began) for row in one.outages)]
-    begins = sorted(report.incident.began for report in incidents if report.incident.began is not None)
-    found = [*filter(None, (_select_untouched(one, begins) for one in found))]
-    return _write_entries(store, [Stop(one.order.ts, *one) for one in found])
+def list_stops(
+    store: Store, incidents: Sequence[IncidentReport] = (), window: Window | None = None
+) -> tuple[list[Entry], list[Entry]]:
+    """Return the planned interruptions and the other stops: together they have each outage that no incident has.
 
-
-def list_other_stops(store: Store, window: Window | None = None) -> list[Entry]:
-    """Return an entry for each outage and absence that `list_planned` leaves out where there is no incident."""
+    Work that began an incident is not planned.  Beside incidents, a node that only left is not told.
+    """
     since, until = (window.since, window.until) if window else (-inf, inf)
-    stops = find_other_stops(store, find_planned(store, since, until))
-    return _write_entries(store, [one for one in stops if since <= one.ts <= until])
+    told = {row for report in incidents for row in report.incident.outages}
+    found = [one for one in find_planned(store, since, until) if told.isdisjoint(one.outages)]
+    begins = sorted(report.incident.began for report in incidents if report.incident.began is not None)
+    planned = [*filter(None, (_select_untouched(one, begins) for one in found))]
+    told.update(row for one in planned for row in one.outages)
+    left = group_by_service(row for row in list_interrupted(store) if row not in told and since <= row.began <= until)
+    away = {absence for one in planned for absence in one.absences}
+    absences = [
+        one for one in read_absences(store) if one.is_planned and one not in away and since <= one.left <= until
+    ]
+    others = find_other_stops(store, left[-MAX_EXAMINED:], [] if incidents else absences[-MAX_EXAMINED:])
+    return (
+        _write_entries(store, [Stop(one.order.ts, *one) for one in planned]),
+        [*_count_older(left[:-MAX_EXAMINED]), *_write_entries(store, others)],
+    )
+
+
+def _count_older(stops: Sequence[Sequence[Outage]]) -> Iterator[Entry]:
+    if stops:
+        text = f"Earlier, a service was stopped {times(len(stops))}; the SQL view `outages` has each stop."
+        yield make_entry(text, (), at=format_iso(stops[0][0].began), basis="logged")
 
 
 def _write_entries(store: Store, stops: Sequence[Stop]) -> list[Entry]:

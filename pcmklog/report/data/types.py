@@ -203,6 +203,7 @@ class IncidentRow(TypedDict):
     headline: str
     root: str
     findings: list[str]
+    follows: list[str]  # the roots of the earlier incidents that left one of its causes behind
     services: list[OutageRow]
     returned: list[ReturnRow]
     diagnosis: DiagnosisRow | None

@@ -311,7 +311,7 @@ class Postmortem(TypedDict):
     incidents: list[Incident]
     further_incidents: list[Note]
     planned: list[Entry]  # interruptions that somebody asked for, and that are over
-    other_stops: list[Entry]  # without incidents: what is not back, or lacks a logged request
+    other_stops: list[Entry]  # in no incident, and not planned: not back, without a request, or followed by a fault
     lines: list[LineEntry]
     known_problems: list[KnownProblemRow]
     notes: list[Note]

@@ -28,23 +28,31 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterator
+from itertools import pairwise
+from math import inf
 
 from pcmklog.database.rows import sort_rows
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
 from pcmklog.state.config import config_files
+from pcmklog.state.disruptions import HEALTHY_S, find_disruptions
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, listing, times
 
-UNREAD = Query(
-    requires="knet.decrypt_failed | knet.digest_invalid | totem.digest_invalid",
-    sql="""
-select node, count(*) as n, min(ts) as began, max(ts) as until, list(id order by ts, id) as ids,
-  bool_or(kind = 'totem.digest_invalid') as old,
-  list(distinct regexp_replace(fields->>'address', ':\\d+$', '')) filter (fields->>'address' is not null) as senders
+KINDS = "knet.decrypt_failed | knet.digest_invalid | totem.digest_invalid"
+DISCARDS = """
 from event
 where kind in ('knet.decrypt_failed', 'knet.digest_invalid', 'totem.digest_invalid')
   and coalesce(try_cast(fields->>'size' as integer), 99) > 40   -- without salt and hash a packet of knet has 26
+"""
+SECONDS = Query(f"select distinct floor(ts) as ts {DISCARDS} and ts is not null order by 1", requires=KINDS)
+UNREAD = Query(
+    requires=KINDS,
+    sql=f"""
+select node, count(*) as n, min(ts) as began, max(ts) as until, list(id order by ts, id) as ids,
+  bool_or(kind = 'totem.digest_invalid') as old,
+  list(distinct regexp_replace(fields->>'address', ':\\d+$', '')) filter (fields->>'address' is not null) as senders
+{DISCARDS} and coalesce(ts, 0) >= ? and coalesce(ts, 0) < ?
 group by node
 order by began nulls first, node
 """,
@@ -65,13 +73,19 @@ CRYPTO = ("totem.crypto_cipher", "totem.crypto_hash", "totem.crypto_model")
     "CFG705", "authkey-mismatch", "critical", reads=("corosync.started", "knet.decrypt_failed", "totem.digest_invalid")
 )
 def authkey_mismatch(store: Store) -> Iterator[Finding]:
-    """Report that the nodes' keys or `secauth` settings differ, in one finding for the cluster."""
+    """Report that the nodes' keys or `secauth` settings differ, in one finding for each time that they did."""
     keys: dict[str, Row] = {}
     files = (row for row in store.table("source") if f"/{row.path}".endswith("/authkey"))
     for row in sort_rows((row for row in files if row.node is not None and row.digest), "node", "id"):
         keys.setdefault(row.node, row)
+    series = find_disruptions(store).split_repeats([row.ts for row in store.rows(SECONDS)], float, HEALTHY_S)
+    for since, until in pairwise((-inf, *(seconds[0] for seconds in series[1:]), inf)):
+        # The files are those of the end, and say nothing about a mismatch that was mended before.
+        yield from _report(store, store.rows(UNREAD, since, until), keys if until == inf else {})
+
+
+def _report(store: Store, unread: list[Row], keys: dict[str, Row]) -> Iterator[Finding]:
     unequal = len({row.digest for row in keys.values()}) > 1
-    unread = store.rows(UNREAD)
     secauth = _secauth(store) if unread else {}
     if not unequal and not _mutual(store, unread, secauth):
         return

@@ -103,6 +103,7 @@ class Graph(NamedTuple):
     self_explaining: tuple[str, ...]
     halting: tuple[str, ...]
     refused_starts: tuple[str, ...]
+    service_ends: tuple[str, ...]
 
 
 @cache
@@ -216,6 +217,21 @@ def find_periods(findings: Iterable[Finding], disruptions: Disruptions) -> Perio
     return Periods(disruptions, acts)
 
 
+def confine_to_period(finding: Finding, periods: Periods, disruptions: Disruptions) -> Finding:
+    """Return a finding with only that part of its time range which counts for its incident.
+
+    A state that a fault leaves behind does not prolong the incident.  The last line of a lost node may be older than
+    the previous recovery.
+    """
+    if finding.at is None or finding.until is None or not periods.are_apart(finding.at, finding.until):
+        return finding
+    if finding.code in load_graph().absences:
+        lost = disruptions.find_loss(finding.node or "", finding.at, finding.until)
+        return replace(finding, at=lost) if periods.are_apart(finding.at, lost) else finding
+    is_state = finding.severity == "warning" or outlasts_recovery(finding)
+    return replace(finding, until=None) if is_state else finding
+
+
 def find_roots(findings: Sequence[Finding]) -> list[Finding]:
     """Return the findings that nothing caused, the weightiest first; those of severity info are left out."""
     weight = _followers(findings)
@@ -320,13 +336,15 @@ class _Linker:
                 link = Link(BASES[shared[0]], shared[0]) if shared else BY_TIME
                 is_tied = link.basis == "logged" or edge.one_fault
                 if is_tied or not _was_over(other, finding, periods, is_alike=bool(shared)):
-                    yield _Cause(not shared, edge.rank, abs(gap), other.id, link)
+                    is_old = periods.was_mended(other.at, finding.at)
+                    yield _Cause(not shared, is_old, edge.rank, abs(gap), other.id, link)
 
 
 class _Cause(NamedTuple):
     """A possible cause of a finding; the best one sorts first."""
 
     is_by_time_only: bool
+    is_of_earlier_incident: bool
     rank: int
     gap: float
     id: str
@@ -347,9 +365,11 @@ def _was_over(cause: Finding, effect: Finding, periods: Periods, *, is_alike: bo
 
     The span of most findings is a series of repeats, and only its first moment is known.  The later ones count for an
     effect that is about the same thing.  A node that the cluster has recovered without is no cause on other nodes.
+    A setting that did harm, and was not complained of since the recovery, has been corrected.
     """
     if outlasts_recovery(cause):
-        return False
+        is_fatal = is_setting(cause) and cause.severity in GRAVE
+        return is_fatal and periods.was_mended(cause.until or cause.at, effect.at)
     is_left_out = cause.code in load_graph().absences and effect.node != cause.node
     is_whole_span = is_alike or (cause.code in load_graph().unbroken and not is_left_out)
     return periods.are_apart(cause.until or cause.at if is_whole_span else cause.at, effect.at)

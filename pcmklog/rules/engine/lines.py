@@ -12,6 +12,7 @@ from bisect import bisect_right
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from enum import Enum, auto
+from itertools import chain
 from typing import NamedTuple
 
 from pcmklog.ingest.files.excerpts import is_excerpt
@@ -22,6 +23,7 @@ from pcmklog.rules.engine.limit import MAX_REPEATS
 from pcmklog.rules.engine.patterns import CONTEXT_WINDOW_S, ERROR_LEVELS, UNRECOGNISED, compile_regex
 from pcmklog.rules.engine.suppress import find_excuse, list_usual_errors
 from pcmklog.rules.engine.tables import LineEntry
+from pcmklog.state.disruptions import HEALTHY_S, find_disruptions
 from pcmklog.state.episodes import REPEAT_COUNT, count_repeats
 from pcmklog.state.recoveries import add_recovery
 from pcmklog.store import Store
@@ -85,7 +87,9 @@ def detect_lines(store: Store, entry: LineEntry, events: Sequence[Event], size: 
         excuse = find_excuse(store, entry, event, node, in_paste=in_paste)
         by_excuse.setdefault(excuse, []).append(_Line(event, fields, node))
     for excuse, lines in by_excuse.items():
-        for episode in _group_episodes(lines):
+        split = find_disruptions(store).split_repeats
+        parts = (split(series, lambda line: line.event.ts, HEALTHY_S) for series in _group_episodes(lines))
+        for episode in chain.from_iterable(parts):
             is_sporadic = _largest_burst(episode) < entry.min_burst
             severity = "info" if is_sporadic or _is_routine(store, entry, episode) else _severity(entry, episode)
             merge = MergeRule(

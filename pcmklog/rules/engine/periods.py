@@ -15,6 +15,7 @@ class Periods:
     """A period ends when a recovery has lasted, or when something is done to a calm cluster from outside (`acts`)."""
 
     def __init__(self, disruptions: Disruptions, acts: Iterable[float] = ()) -> None:
+        self._disruptions = disruptions
         # The next harm comes `RELAPSE_S` after a recovery at the earliest, and its first signs a little before it.
         recoveries = (at + RELAPSE_S - LEAD_S for at in disruptions.recoveries)
         self._ends = sorted((*recoveries, *(at - LEAD_S for at in acts if disruptions.is_calm(at - LEAD_S))))
@@ -31,3 +32,9 @@ class Periods:
     def are_apart(self, earlier: float | None, later: float | None) -> bool:
         """Return whether a period ended between two times."""
         return earlier is not None and later is not None and self.find_end(earlier) < later
+
+    def was_mended(self, fault: float | None, later: float | None) -> bool:
+        """Return whether a fault came with a harm, from which the cluster had recovered by a later time."""
+        if fault is None or later is None or not self.are_apart(fault, later):
+            return False
+        return self._disruptions.was_mended(fault - LEAD_S, fault + LEAD_S, by=later)

@@ -23,7 +23,7 @@ from collections.abc import Iterator
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_REPEATS
-from pcmklog.state.episodes import group_episodes
+from pcmklog.state.disruptions import split_episodes
 from pcmklog.store import Store
 from pcmklog.words import clock
 
@@ -39,8 +39,8 @@ MILD = "Shutting down instead"
 )
 def self_reboot(store: Store) -> Iterator[Finding]:
     """Report each reboot of a node by its own Pacemaker or Heartbeat."""
-    for node, group in group_episodes(
-        store.events("pacemakerd.panicked", "pacemakerd.panic_failed", "heartbeat.rebooting"), EPISODE
+    for node, group in split_episodes(
+        store, store.events("pacemakerd.panicked", "pacemakerd.panic_failed", "heartbeat.rebooting"), EPISODE
     ):
         if all(event.kind == "pacemakerd.panic_failed" or event.text.startswith(MILD) for event in group):
             continue

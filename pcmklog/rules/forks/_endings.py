@@ -9,7 +9,8 @@ from __future__ import annotations
 
 from bisect import bisect_left, bisect_right, insort
 from collections import defaultdict
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
+from operator import itemgetter
 from typing import TypeVar
 
 from pcmklog.database.rows import group_rows, sort_rows
@@ -22,6 +23,7 @@ from pcmklog.rules.forks._ending import (
     find_daemon_by_unit,
     parse_leading_number,
 )
+from pcmklog.state.disruptions import HEALTHY_S, find_disruptions
 from pcmklog.state.nodes.run_index import index_starts
 from pcmklog.state.sequences.daemon_run import read_runs
 from pcmklog.store import Store, once
@@ -202,6 +204,13 @@ def _add_silent(store: Store, found: Endings) -> None:
         end = Ending(run.node, run.daemon, run.role, run.pid, run.ended, run.signal, teller="life")
         end.events = [event for event in (run.ended_event, heir and heir.began_event) if event is not None]
         found.ends.append(end)
+
+
+def split_series(store: Store, items: Iterable[tuple[float, Item]], gap: float) -> Iterator[list[Item]]:
+    """Yield what `group_episodes` does, with a new group wherever the cluster had recovered."""
+    for series in group_episodes(((pair[0], pair) for pair in items), gap):
+        for part in find_disruptions(store).split_repeats(series, itemgetter(0), HEALTHY_S):
+            yield [item for _, item in part]
 
 
 def group_episodes(items: Iterable[tuple[float, Item]], gap: float) -> list[list[Item]]:

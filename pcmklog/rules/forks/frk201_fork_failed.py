@@ -35,7 +35,7 @@ from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_COURSE_LINES
-from pcmklog.rules.forks._endings import group_episodes
+from pcmklog.rules.forks._endings import split_series
 from pcmklog.store import Store
 from pcmklog.words import clock, listing, times
 
@@ -75,7 +75,7 @@ def fork_failed(store: Store) -> Iterator[Finding]:
         if face and event.node is not None and event.ts is not None:
             kept[event.node, face].append((event.ts, event))
     for (node, face), events in kept.items():
-        for group in group_episodes(events, EPISODE):
+        for group in split_series(store, events, EPISODE):
             if face != "kernel" or not _explains(kept, node, group):
                 yield _finding(node, face, group, _kernel(kept, node, group) if face != "kernel" else [])
 

@@ -31,7 +31,7 @@ from pcmklog.parsers import daemons
 from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_REPEATS
 from pcmklog.rules.forks._ending import Ending, find_daemon_by_unit
-from pcmklog.rules.forks._endings import group_episodes, list_endings
+from pcmklog.rules.forks._endings import list_endings, split_series
 from pcmklog.store import Store
 from pcmklog.words import clock, times
 
@@ -76,7 +76,7 @@ def exec_failed(store: Store) -> Iterator[Finding]:
         kept[node, failure.what].append((failure.ts, failure))
     for (node, what), failures in kept.items():
         failures.sort(key=lambda pair: pair[0])
-        for group in group_episodes(failures, EPISODE):
+        for group in split_series(store, failures, EPISODE):
             first, last = group[0], group[-1]
             often = f" ({times(len(group))} until {clock(last.ts)})" if len(group) > 1 else ""
             yield Finding(

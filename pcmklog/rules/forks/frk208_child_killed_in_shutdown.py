@@ -30,7 +30,7 @@ from pcmklog.parsers import daemons
 from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_REPEATS
 from pcmklog.rules.forks._ending import Ending, find_daemon_by_process
-from pcmklog.rules.forks._endings import group_episodes, list_endings
+from pcmklog.rules.forks._endings import list_endings, split_series
 from pcmklog.store import Store
 from pcmklog.words import clock, listing
 
@@ -52,7 +52,7 @@ def child_killed_in_shutdown(store: Store) -> Iterator[Finding]:
         if event.node is not None and event.ts is not None and _name(event):
             kept[event.node].append((event.ts, event))
     for node, events in kept.items():
-        for group in group_episodes(events, EPISODE):
+        for group in split_series(store, events, EPISODE):
             forced = [event for event in group if event.kind != "child.stopping"]
             if not forced:
                 continue
@@ -88,7 +88,7 @@ def _by_others(store: Store) -> Iterator[Finding]:
         if killed and end.role in daemons.PACEMAKER_CHILDREN and (end.node, end.daemon) not in forced:
             groups[end.node].append(end)
     for node, ends in groups.items():
-        for group in group_episodes(((end.ts, end) for end in ends), EPISODE):
+        for group in split_series(store, ((end.ts, end) for end in ends), EPISODE):
             yield Finding(
                 node,
                 f"{listing(end.name for end in group)} on {node} was killed (SIGKILL) during a shutdown "

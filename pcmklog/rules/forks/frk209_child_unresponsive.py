@@ -33,7 +33,7 @@ from pcmklog.parsers import daemons
 from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_COURSE_LINES
 from pcmklog.rules.forks._ending import Ending, parse_leading_number
-from pcmklog.rules.forks._endings import group_episodes, list_endings
+from pcmklog.rules.forks._endings import list_endings, split_series
 from pcmklog.rules.forks._loops import find_loops
 from pcmklog.store import Store, once
 from pcmklog.words import clock, times
@@ -51,7 +51,7 @@ def child_unresponsive(store: Store) -> Iterator[Finding]:
         if event.node is not None and event.ts is not None:
             kept[event.node, daemons.get_role(event.fields.get("child", ""))].append((event.ts, event))
     for (node, role), events in kept.items():
-        for group in map(_drop_other_processes, group_episodes(events, EPISODE)):
+        for group in map(_drop_other_processes, split_series(store, events, EPISODE)):
             kills = [event for event in group if event.kind == KILLED]
             tries = max((parse_leading_number(event.fields.get("tries")) or 1) for event in group)
             if (not kills and tries < 2) or _in_a_loop(store, node, role, group):

@@ -30,7 +30,7 @@ from collections.abc import Iterator
 
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
-from pcmklog.rules.forks._endings import group_episodes
+from pcmklog.rules.forks._endings import split_series
 from pcmklog.store import Store
 from pcmklog.words import clock, listing
 
@@ -53,7 +53,7 @@ def child_disabled(store: Store) -> Iterator[Finding]:
         if fatal and event.node is not None and event.ts is not None:
             kept[event.node].append((event.ts, event))
     for node, events in kept.items():
-        for group in group_episodes(events, EPISODE):
+        for group in split_series(store, events, EPISODE):
             yield from _finding(node, group)
 
 

@@ -34,7 +34,7 @@ from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import make_row
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
-from pcmklog.state.episodes import group_episodes
+from pcmklog.state.disruptions import split_episodes
 from pcmklog.state.membership.member_losses import MemberLoss, find_partitions, list_unexpected_losses
 from pcmklog.state.nodes.ends.pauses import find_pauses
 from pcmklog.state.status.status_facts import Stated, are_simultaneous, list_status_facts
@@ -91,7 +91,7 @@ def _unnoticed(store: Store) -> Iterator[Finding]:
         for event in store.events("membership.dirty_rejoin", "node.undead", "heartbeat.returned", "dc.another")
         if event.kind != "dc.another" or _just_back(returns, event)
     )
-    for node, group in group_episodes(said, EPISODE):
+    for node, group in split_episodes(store, said, EPISODE):
         told = [event for event in group if event.kind != "node.undead" or "appears to be online" in event.text]
         if not told:
             continue

@@ -29,7 +29,7 @@ from collections.abc import Iterator
 from pcmklog.database.near import has_time_between
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
-from pcmklog.state.episodes import group_episodes
+from pcmklog.state.disruptions import split_episodes
 from pcmklog.state.membership.member_losses import PlannedStops
 from pcmklog.state.membership.members import map_node_ids
 from pcmklog.state.nodes.run_index import index_messaging_runs
@@ -63,7 +63,7 @@ def ipc_failure(store: Store) -> Iterator[Finding]:
     said = [event for event in told if event.level not in ("debug", "trace", "info") and event.ts is not None]
     ends = {row.node: row for row in store.rows(ENDS)} if said else {}
     kept = (event for event in said if not _ending(stops, ends.get(event.node), event))
-    for node, group in group_episodes(kept, EPISODE):
+    for node, group in split_episodes(store, kept, EPISODE):
         if len(group) < MANY and all(event.kind == "cpg.overloaded" for event in group):
             continue
         again = f" ({times(len(group))})" if len(group) > 1 else ""

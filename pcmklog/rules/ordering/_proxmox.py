@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from pcmklog.model import Finding
-from pcmklog.state.episodes import group_episodes
+from pcmklog.state.disruptions import split_episodes
 from pcmklog.store import Store
 from pcmklog.words import clock, duration
 
@@ -15,7 +15,7 @@ PATIENCE = 20.0  # seconds: pmxcfs starts before Corosync, ends after it, and tr
 
 def find_waits_for_corosync(store: Store) -> Iterator[Finding]:
     """Return the times in which pmxcfs could not connect to Corosync."""
-    for node, tries in group_episodes(store.events("pmxcfs.no_messaging"), GAP):
+    for node, tries in split_episodes(store, store.events("pmxcfs.no_messaging"), GAP):
         first, last = tries[0].ts or 0.0, tries[-1].ts or 0.0
         if last - first >= PATIENCE:
             yield Finding(

@@ -27,7 +27,7 @@ from itertools import pairwise
 from pcmklog.database.near import index_by_time
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
-from pcmklog.state.episodes import group_episodes
+from pcmklog.state.disruptions import split_episodes
 from pcmklog.store import Query, Store
 from pcmklog.words import clock, times
 
@@ -51,7 +51,7 @@ MOMENT = 2.0  # seconds in which all daemons of Pacemaker tell of one and the sa
 def messaging_shutdown_refused(store: Store) -> Iterator[Finding]:
     """Report that Corosync or CMAN refused to stop; a node's refusals in close succession are one finding."""
     asked = store.events("plugin.refused", "pacemaker.shutdown_asked", "cman.shutdown_asked")
-    for node, group in group_episodes(filter(_held_back, asked), EPISODE):
+    for node, group in split_episodes(store, filter(_held_back, asked), EPISODE):
         yield _finding(store, node, group)
 
 

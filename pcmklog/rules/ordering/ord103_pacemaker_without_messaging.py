@@ -29,7 +29,7 @@ from pcmklog.database.near import index_by_time
 from pcmklog.model import Event, Finding, Line
 from pcmklog.rule import rule
 from pcmklog.rules.ordering._proxmox import find_waits_for_corosync
-from pcmklog.state.episodes import group_episodes
+from pcmklog.state.disruptions import split_episodes
 from pcmklog.state.nodes.run_index import index_messaging_runs
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.state.sequences.daemon_run import read_runs
@@ -157,7 +157,7 @@ def _episodes(store: Store) -> list[list[Event]]:
         for event in store.events("pacemakerd.no_messaging", "pacemakerd.gave_up")
         if not _had_been_running(store, event)
     )
-    return [group for _, group in group_episodes(vain, EPISODE)]
+    return [group for _, group in split_episodes(store, vain, EPISODE)]
 
 
 def _had_been_running(store: Store, event: Event) -> bool:

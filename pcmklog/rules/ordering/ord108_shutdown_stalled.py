@@ -41,7 +41,7 @@ from pcmklog.parsers import daemons
 from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate
 from pcmklog.rules.engine.status import FIRST, facts_about, status_candidate, status_finding
-from pcmklog.rules.forks._endings import group_episodes
+from pcmklog.rules.forks._endings import split_series
 from pcmklog.rules.forks._failed_units import detect_failed_units
 from pcmklog.rules.ordering._held_stops import (
     HeldStop,
@@ -142,7 +142,7 @@ def shutdown_stalled(store: Store) -> Iterator[Finding]:
             yield _slow(store, stop)
     for node, mine in told.items():  # where only the DC's log is there
         blocked = [sign for sign in mine if sign.kind == "node.shutdown_blocked" and sign.id not in reported]
-        for group in group_episodes(((sign.ts, sign) for sign in blocked), EPISODE_S):
+        for group in split_series(store, ((sign.ts, sign) for sign in blocked), EPISODE_S):
             first, last = group[0], group[-1]
             if not is_fenced(store, node, first.ts, last.ts + UNFINISHED):
                 found = Finding(node, "", at=first.ts, evidence=tuple(sign.id for sign in group[:MOST_STEPS]))

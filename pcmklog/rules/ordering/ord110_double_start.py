@@ -25,7 +25,7 @@ from collections.abc import Iterator
 from pcmklog.model import Event, Finding, Line
 from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_REPEATS
-from pcmklog.state.episodes import group_episodes
+from pcmklog.state.disruptions import split_episodes
 from pcmklog.state.nodes.run_index import make_run_lookup
 from pcmklog.store import Store
 from pcmklog.words import clock, times
@@ -89,7 +89,7 @@ def double_start(store: Store) -> Iterator[Finding]:
             same.append(event)
     said = _attempts(store, [event for group in groups for event in group])
     yield from (_finding(store, group, said) for group in groups)
-    for node, both in group_episodes(store.events("remote.both_enabled"), EPISODE):
+    for node, both in split_episodes(store, store.events("remote.both_enabled"), EPISODE):
         yield Finding(
             node,
             f"pacemaker and pacemaker_remote were both started on {node} at {clock(both[0].ts)}.",

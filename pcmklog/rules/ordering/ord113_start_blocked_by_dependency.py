@@ -30,7 +30,7 @@ from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate
 from pcmklog.rules.forks._failed_units import detect_failed_units
-from pcmklog.state.episodes import group_episodes
+from pcmklog.state.disruptions import split_episodes
 from pcmklog.state.nodes.units import identify_unit
 from pcmklog.store import Store
 from pcmklog.words import clock, listing, times
@@ -70,7 +70,7 @@ def start_blocked_by_dependency(store: Store) -> Iterator[Finding]:
     for (node, name), known in groups.items():
         yield from (_finding(store, node, name, group) for group in known)
     told = {node for node, _ in groups}
-    for node, group in group_episodes(store.events(*REFUSED), EPISODE):
+    for node, group in split_episodes(store, store.events(*REFUSED), EPISODE):
         if node not in told:
             yield _refused(node, group)
 

@@ -24,6 +24,7 @@ The services stay down: Pacemaker runs, but without quorum it starts no resource
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterator
 
 from pcmklog.database.near import TimeIndex, index_by_time
@@ -115,16 +116,16 @@ _words = index_by_time(WORDS)
 )
 def quorum_never_attained(store: Store) -> Iterator[Finding]:
     """Report startups that never reached quorum; consecutive ones of a node are one finding."""
-    waiting: dict[str, list[tuple[Row, list[Row]]]] = {}
+    waiting: dict[tuple[str, int], list[tuple[Row, list[Row]]]] = {}
     for run in sort_rows(_inquorate(store), "node", "began"):
         words = _words(store).between([run.node], run.began - 0.5, run.ended + 0.5)
         if words and (run.seen or words[0].kind not in ANY_TIME):
-            waiting.setdefault(run.node, []).append((run, words))
+            waiting.setdefault((run.node, run.series), []).append((run, words))
     yield from _excerpt(store)
     yield from _unheard(store)
     yield from _console(store)
     yield from _given(store)
-    for node, runs in waiting.items():
+    for (node, _), runs in waiting.items():
         longest = max(run.ended - run.began for run, _ in runs)
         if longest >= LEAST:
             yield _finding(node, runs, longest)
@@ -216,15 +217,21 @@ def _finding(node: str, runs: list[tuple[Row, list[Row]]], longest: float) -> Fi
 
 
 def _inquorate(store: Store) -> Iterator[Row]:
-    """The lives of Corosync that never had quorum, as far as the log goes; `seen`: their start is in it."""
+    """The lives of Corosync that never had quorum, as far as the log goes; `seen`: their start is in it.
+
+    Those without a quorate one between them have the same `series`.
+    """
     nodes = {node.name: node for node in store.table("node") if node.last_ts is not None}
     gains = TimeIndex(store.events("quorum.gained", "quorum.retained"))
     ends: dict[str, float] = {}  # of the previous run on each node
+    quorate: Counter[str] = Counter()
     for run in sort_rows(list_started_runs(store, "messaging"), "id"):
         if node := nodes.get(run.node):
             heard = load_event_times(store)[run.node].first(["messaging"], ends[run.node]) if run.node in ends else None
             began, ended = coalesce(run.began, heard, node.first_ts), coalesce(run.ended, node.last_ts)
             ends[run.node] = ended
-            if not gains.has(run.node, began - 0.5, ended + 0.5):
+            if gains.has(run.node, began - 0.5, ended + 0.5):
+                quorate[run.node] += 1
+            else:
                 logged = run._replace(began=began, ended=min(coalesce(run.stopping, ended), node.last_ts))
-                yield add_columns(logged, seen=run.began is not None)
+                yield add_columns(logged, seen=run.began is not None, series=quorate[run.node])

@@ -22,35 +22,27 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from math import inf
 
-from pcmklog.database.rows import coalesce
-from pcmklog.model import Finding
+from pcmklog.database.near import TimeIndex
+from pcmklog.database.rows import coalesce, make_row
+from pcmklog.model import Event, Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_REPEATS
+from pcmklog.rules.engine.periods import Periods
+from pcmklog.state.disruptions import find_disruptions
 from pcmklog.state.fencing.requests import FencingRow, read_fencings
 from pcmklog.state.resources.failures import Failure, find_failures
-from pcmklog.store import Query, Row, Store
+from pcmklog.store import Row, Store
 from pcmklog.words import clock, listing
 
 REACTION_S = 120.0  # from a failure to the calculation that it causes
 SLACK_S = 2.0
-QUERY = Query(
-    requires="resource.banned",
-    sql="""
-select fields->>'node' as node, min(ts) as first, max(ts) as last,
-  list(distinct fields->>'rsc' order by fields->>'rsc') as resources, list(id order by ts, id) as events
-from event
-where kind = 'resource.banned' and fields->>'node' is not null
-group by 1
-order by 2, 1
-""",
-)
 
 
 @rule("RSC805", "migration-threshold", "warning", reads=("resource.banned", "transition.calculated"))
 def migration_threshold(store: Store) -> Iterator[Finding]:
     """Report, for each node, the resources that their fail count bans from it."""
-    for row in store.rows(QUERY):
+    for row in _list_bans(store):
         names = listing(row.resources)
         own = [one for one in find_failures(store) if one.node == row.node and one.is_time_read and one.ts is not None]
         finding = Finding(
@@ -71,6 +63,28 @@ def migration_threshold(store: Store) -> Iterator[Finding]:
             yield replace(finding, title=title, at=None, until=None, variant="standing")
         else:
             yield finding
+
+
+def _list_bans(store: Store) -> Iterator[Row]:
+    """Yield the lines about each node, apart for each disruption in which one of its resources failed."""
+    failed = (one for one in find_failures(store) if one.is_time_read and not one.is_before_logs)
+    failures = TimeIndex(make_row(id=0, node=f"{one.node} {strip_instance(one.rsc)}", ts=one.ts) for one in failed)
+    periods = Periods(find_disruptions(store))
+    groups: dict[tuple[str, int | None], list[Event]] = {}
+    for event in store.events("resource.banned"):
+        if node := event.fields.get("node"):
+            place = f"{node} {strip_instance(event.fields.get('rsc', ''))}"
+            failure = failures.last(place, coalesce(event.ts, inf) + SLACK_S)
+            groups.setdefault((node, periods.locate(failure.ts) if failure else None), []).append(event)
+    for (node, _), events in groups.items():
+        times = [event.ts for event in events if event.ts is not None]
+        yield make_row(
+            node=node,
+            first=min(times, default=None),
+            last=max(times, default=None),
+            resources=sorted({event.fields["rsc"] for event in events if "rsc" in event.fields}),
+            events=[event.id for event in events],
+        )
 
 
 def _describe_time(row: Row, failures: Sequence[Failure]) -> str:

@@ -8,7 +8,8 @@
 - Services that are not disabled, do not run in the newest CIB, and that the last transition did not start, even if no
   reason is found.
 - Services that were stopped because their node was shut down or put in standby, while another node was up and did not
-  take over. Once that is over, it counts if only Corosync, or nothing after a boot, was started there. The shutdown of
+  take over. Once that is over, it counts if only Corosync, or nothing after a boot, was started there, or if the
+  cluster sat idle for 15 seconds after a shutdown although that node was in standby or took over later. The shutdown of
   a whole cluster is not reported.
 - Services whose systemd unit failed while they were unmanaged or in maintenance.
 - Managed services whose systemd unit failed or was stopped outside the cluster, and that no monitor found in time.

@@ -23,7 +23,7 @@ from collections.abc import Iterator
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_REPEATS
-from pcmklog.state.episodes import group_episodes
+from pcmklog.state.disruptions import split_episodes
 from pcmklog.store import Store
 from pcmklog.words import clock, listing
 
@@ -35,7 +35,7 @@ BEFORE = 120.0  # seconds in which the requests went unanswered
 def ticket_lost(store: Store) -> Iterator[Finding]:
     """Report lost tickets; what one node logs within a minute is one finding."""
     alone = list(store.events("ticket.not_answered"))
-    for node, lost in group_episodes(store.events("ticket.lost"), EPISODE):
+    for node, lost in split_episodes(store, store.events("ticket.lost"), EPISODE):
         at = lost[0].ts
         before = [e.id for e in alone if e.node == node and e.ts and at and at - BEFORE <= e.ts <= at]
         taken = any("live at" in event.text or "granted to" in event.text for event in lost)

@@ -32,7 +32,8 @@ from pcmklog.model import Event, Finding
 from pcmklog.parsers import daemons
 from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_COURSE_LINES
-from pcmklog.state.episodes import fill_in_node, group_episodes
+from pcmklog.state.disruptions import split_episodes
+from pcmklog.state.episodes import fill_in_node
 from pcmklog.state.virtual_time import fill_in_times, get_real_time
 from pcmklog.store import Store
 from pcmklog.words import clock, duration, listing, times
@@ -55,7 +56,7 @@ KINDS = ("kernel.oom_killed", "kernel.oom_invoked", "unit.oom_killed")
 @rule("SYS951", "oom-kill", "critical", reads=(*KINDS, "kernel.booted", "unit.started"))
 def oom_kill(store: Store) -> Iterator[Finding]:
     """Report processes killed for lack of memory; a node's kills in close succession are one finding."""
-    episodes = group_episodes(fill_in_node(fill_in_times(store.events(*KINDS)), UNNAMED), EPISODE)
+    episodes = split_episodes(store, fill_in_node(fill_in_times(store.events(*KINDS)), UNNAMED), EPISODE)
     found = [_finding(node, [e for e in group if e.kind != "kernel.oom_invoked"], group) for node, group in episodes]
     found.sort(key=lambda one: (not one.variant, one.at or 0.0))
     yield from found[:-MAX_SEARCHED]

@@ -23,7 +23,7 @@ from collections.abc import Iterator
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_COURSE_LINES
-from pcmklog.state.episodes import group_episodes
+from pcmklog.state.disruptions import split_episodes
 from pcmklog.state.virtual_time import fill_in_times, get_real_time
 from pcmklog.store import Store
 from pcmklog.words import clock, listing, times
@@ -41,7 +41,7 @@ EPISODE = 600.0  # seconds; the kernel looks every 120 s
 @rule("SYS954", "hung-task", "warning", reads=("kernel.hung_task", "kernel.booted"))
 def hung_task(store: Store) -> Iterator[Finding]:
     """Report blocked processes and stuck CPUs; a node's kernel messages within minutes are one finding."""
-    for node, group in group_episodes(fill_in_times(store.events("kernel.hung_task")), EPISODE):
+    for node, group in split_episodes(store, fill_in_times(store.events("kernel.hung_task")), EPISODE):
         names = listing(event.fields["program"] for event in group if event.fields.get("program"))
         first, last = get_real_time(group[0].ts), get_real_time(group[-1].ts)
         again = f" ({times(len(group))})" if len(group) > 1 else ""

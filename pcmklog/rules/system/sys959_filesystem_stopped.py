@@ -28,7 +28,8 @@ from collections.abc import Iterator
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_REPEATS
-from pcmklog.state.episodes import fill_in_node, group_episodes
+from pcmklog.state.disruptions import split_episodes
+from pcmklog.state.episodes import fill_in_node
 from pcmklog.state.virtual_time import fill_in_times, get_real_time
 from pcmklog.store import Store
 from pcmklog.words import clock, listing
@@ -45,7 +46,7 @@ JOURNAL_INODE = re.compile(r"(?<!^dm)-8$")  # ext4's journal on sda is called sd
 def filesystem_stopped(store: Store) -> Iterator[Finding]:
     """Report file systems that the kernel stopped or found damaged; a node's lines within minutes are one finding."""
     told = list(fill_in_node(fill_in_times(store.events(*KINDS, "kernel.io_error")), UNNAMED))
-    for node, group in group_episodes((event for event in told if event.kind in KINDS), EPISODE):
+    for node, group in split_episodes(store, (event for event in told if event.kind in KINDS), EPISODE):
         stopped = [event for event in group if event.kind != ERROR]
         first, last = group[0].ts or 0.0, group[-1].ts or 0.0
         others = (event for event in told if event.kind in (ERROR, "kernel.io_error") and event.node == node)

@@ -30,7 +30,8 @@ from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_REPEATS
 from pcmklog.rules.system._oops import OopsPlace, list_oops_proofs, read_oops_place
-from pcmklog.state.episodes import fill_in_node, group_episodes
+from pcmklog.state.disruptions import split_episodes
+from pcmklog.state.episodes import fill_in_node
 from pcmklog.state.nodes.crash_dumps import find_crash_dumps
 from pcmklog.state.nodes.ends.consoles import Placement, place_last_words
 from pcmklog.state.nodes.node_losses import find_node_losses
@@ -113,7 +114,7 @@ def _crashes(store: Store, events: Iterable[Event]) -> Iterator[tuple[str, list[
     for event in events:
         by_dump.setdefault(event.source if event.source in dumps else None, []).append(event)
     for own in by_dump.values():
-        yield from group_episodes(fill_in_node(fill_in_times(own), UNNAMED), EPISODE)
+        yield from split_episodes(store, fill_in_node(fill_in_times(own), UNNAMED), EPISODE)
 
 
 def _place_panic(store: Store, panic: Event) -> Placement:

@@ -32,7 +32,8 @@ from dataclasses import replace
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_COURSE_LINES
-from pcmklog.state.episodes import fill_in_node, group_episodes
+from pcmklog.state.disruptions import split_episodes
+from pcmklog.state.episodes import fill_in_node
 from pcmklog.state.standing import Extent, measure_extent
 from pcmklog.state.virtual_time import fill_in_times, get_real_time
 from pcmklog.store import Store
@@ -65,7 +66,7 @@ def storage_failed(store: Store) -> Iterator[Finding]:
         if _counts(event)
     ]
     sbd = {row.disk.removeprefix("/dev/") for row in store.rows(SBD)} if told else set()
-    for node, group in group_episodes(told, EPISODE):
+    for node, group in split_episodes(store, told, EPISODE):
         lost = [event for event in group if event.kind in LOST and event.fields.get("device") not in sbd]
         if lost and not (any(event.kind in TOLD_BY for event in group) and all(event.kind == IO for event in lost)):
             found = _finding(node, lost, group, measure_extent(store, node, (event.ts for event in lost)))

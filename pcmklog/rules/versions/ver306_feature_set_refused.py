@@ -29,7 +29,7 @@ from collections.abc import Iterator
 from pcmklog.database.near import index_by_time
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
-from pcmklog.state.episodes import group_episodes
+from pcmklog.state.disruptions import split_episodes
 from pcmklog.store import Store
 from pcmklog.words import clock, times
 
@@ -62,7 +62,7 @@ def feature_set_refused(store: Store) -> Iterator[Finding]:
         group.append(event)
     for subject, group in groups:
         yield _finding(store, subject, group)
-    for node, refused in group_episodes(store.events("executor.version_refused"), EPISODE):
+    for node, refused in split_episodes(store, store.events("executor.version_refused"), EPISODE):
         yield _executor(node, refused)
 
 

@@ -63,6 +63,23 @@ def map_primaries(cib: Cib) -> Graph:
     return primaries
 
 
+def map_tied(cib: Cib) -> dict[str, frozenset[str]]:
+    """Return for each primitive itself and all that groups, orders and colocations connect it with."""
+    sets = [{*cib.units(name)} for name in cib.resources]
+    sets += ({name, *earlier} for name, earlier in map_predecessors(cib).items())
+    sets += ({*cib.units(one.resource), *cib.units(one.primary)} for one in cib.colocations)
+    graph: dict[str, set[str]] = {}
+    for names in filter(None, sets):
+        graph.setdefault(first := min(names), set()).update(names)
+        for name in names:
+            graph.setdefault(name, set()).add(first)
+    tied: dict[str, frozenset[str]] = {}
+    for name in (name for name in graph if name not in tied):
+        together = frozenset(collect_reachable(graph, name))
+        tied |= dict.fromkeys(together, together)
+    return tied
+
+
 def _map_group_members(cib: Cib, unless_false: str) -> dict[str, set[str]]:
     groups = (
         one for one in cib.resources.values() if one.kind == "group" and one.meta.flag(unless_false, default=True)

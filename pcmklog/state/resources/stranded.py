@@ -11,6 +11,7 @@ from math import inf
 from typing import Literal, NamedTuple
 
 from pcmklog.database.rows import coalesce
+from pcmklog.state.dc_activity import read_dc_activity
 from pcmklog.state.nodes.absences import find_absence
 from pcmklog.state.nodes.away import find_last_run
 from pcmklog.state.nodes.intervals import get_value_at, group_intervals, select_intervals
@@ -21,6 +22,7 @@ from pcmklog.state.sequences.daemon_run import MCP, MESSAGING, DaemonRunRow
 from pcmklog.store import Store, once
 
 MIN_OUTAGE_S = 30.0  # of one that ended; a shorter one is a move
+MIN_IDLE_S = 15.0  # ... unless the DC had nothing to do for so long
 SAME_SHUTDOWN_S = 60.0  # by which the Pacemaker of another node may have stopped earlier, in the shutdown of a cluster
 SLACK_S = 1.0
 MAX_EXAMINED = 100  # outages, the latest
@@ -61,12 +63,12 @@ class Stranding(NamedTuple):
 
 @once
 def find_stranded(store: Store) -> list[Stranding]:
-    """Return the strandings in order of time: all that last, and past ones in which a node was half started."""
+    """Return the strandings in order of time: all that last, and past ones that nobody can have wanted."""
     own = (row for row in list_outages(store) if row.form not in NO_SERVICES and row.role == "started")
     waits = [rows for rows in group_by_service(own) if _is_clean_wait(store, rows)]
     found: dict[tuple[str, int | None], Stranding] = {}
     for one in filter(None, (_examine(store, rows) for rows in waits[-MAX_EXAMINED:])):
-        if one.spares and (one.until is None or one.is_forgotten):
+        if one.spares and (one.until is None or one.is_forgotten or _was_left_waiting(store, one)):
             known = found.get(key := (one.outages[0].source, one.event))
             found[key] = known._replace(outages=(*known.outages, *one.outages)) if known else one
     return [*found.values()]
@@ -78,8 +80,34 @@ def _is_clean_wait(store: Store, rows: Sequence[Outage]) -> bool:
         return False
     if still_down := [row for row in rows if row.ended is None]:
         return all(find_places(store)[row.resource].state == "down" for row in still_down)
-    stopped = max(coalesce(row.stopped, row.began) for row in rows)
-    return bool(min(coalesce(row.requested, row.ended) for row in rows) - stopped >= MIN_OUTAGE_S)
+    stopped, requested = _find_wait(rows)
+    return requested - stopped >= MIN_OUTAGE_S or _was_dc_idle(store, rows)
+
+
+def _find_wait(rows: Sequence[Outage]) -> tuple[float, float]:
+    return max(row.stopped or row.began for row in rows), min(row.requested or row.ended or inf for row in rows)
+
+
+def _was_dc_idle(store: Store, rows: Sequence[Outage]) -> bool:
+    stopped, requested = _find_wait(rows)
+    return (
+        requested - stopped >= MIN_IDLE_S and read_dc_activity(store).measure_idleness(stopped, requested) >= MIN_IDLE_S
+    )
+
+
+def _was_left_waiting(store: Store, stranding: Stranding) -> bool:
+    """Return whether, after a shutdown, the cluster sat idle beside a member that was meant to run the service.
+
+    It was if it ran the service in the end, or was in standby.  To wait for a promotion is part of a move.
+    """
+    first, stopped = stranding.outages[0], _find_wait(stranding.outages)[0]
+    members = [spare.node for spare in stranding.spares if spare.obstacle == "unknown"]
+    if stranding.trigger != "shutdown" or not members or not _was_dc_idle(store, stranding.outages):
+        return False
+    if all(get_value_at(group_intervals(store, "standby")[node], first.began) == "yes" for node in members):
+        return True
+    promotions = (row for row in list_outages(store) if row.role == "promoted")
+    return first.target in members and not any(row.covers(stopped + MIN_IDLE_S) for row in promotions)
 
 
 def _examine(store: Store, rows: Sequence[Outage]) -> Stranding | None:

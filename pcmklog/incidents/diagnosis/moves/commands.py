@@ -27,6 +27,7 @@ from pcmklog.incidents.failures.subjects import Subject, describe_subject, find_
 from pcmklog.model import Finding, Line
 from pcmklog.rules.engine import causes
 from pcmklog.state.config.origins import find_origin, narrow_change
+from pcmklog.state.disruptions import RELAPSE_S, find_disruptions
 from pcmklog.state.host.activities import Activity, read_activities, read_effects
 from pcmklog.state.host.commands.kinds import is_command_of_kind, list_paths
 
@@ -162,13 +163,21 @@ def find_earlier_commands(case: Case, question: WhyFailed) -> Link | None:
     paths = {found for one in lines if (found := extract_arguments(one.line.message).get("path"))}
     paths |= {name for name in subject.names if name.startswith("/")}
     quoted = {name.lower() for one in lines if one.is_cause for name in QUOTED_NAME.findall(one.line.message)}
-    related = [one for one in earlier if _touches(one, subject, paths, quoted)]
+    related = [one for one in earlier if _touches(one, subject, paths, quoted) and not _is_spent(case, one)]
     if on_path := [one for one in related if _names_path(one, paths)]:  # a reload before that has no part in it
         related = [one for one in related if one.ts >= on_path[0].ts or not _only_reloads(one)]
     reason = classify_reason(lines[0].line.message) if question.has_cause else None
     if not related and reason and reason.brought_about_by:
         related = [one for one in earlier if one.node == node and reason.brought_about_by.search(one.subject)]
     return Link(tuple(cite_activity(one, "before", "inferred") for one in related[-MAX_ACTIVITIES:]))
+
+
+def _is_spent(case: Case, activity: Activity) -> bool:
+    """Return whether a command began or mended an earlier harm, from which the cluster had recovered."""
+    if activity.kind != "command" or case.incident.began is None:
+        return False
+    since, until = activity.ts - RELAPSE_S, activity.ts + REACTION_S
+    return find_disruptions(case.store).was_mended(since, until, by=case.incident.began)
 
 
 def _touches(activity: Activity, subject: Subject, paths: set[str], quoted: set[str]) -> bool:

@@ -16,13 +16,21 @@ NOTICE_S = 2  # so long after a node's last line may the record show that it is 
 def list_asked(folder: Path, truth: Truth, work: Path, episodes: Collection[int]) -> Iterator[View]:
     """Yield the bundle as it was before each repair."""
     for episode in _select_asked(truth, episodes):
-        yield _view_episode(_rebuild(folder, work, "asked", episode, FIRST_BOOT), truth, episode)
+        yield _view_episode(_rebuild(folder, work, "asked", episode, FIRST_BOOT, episode["asked"]), truth, episode)
 
 
 def list_alone(folder: Path, truth: Truth, work: Path, episodes: Collection[int]) -> Iterator[View]:
     """Yield the bundle as it was before each repair, with logs that begin with the episode."""
     for episode in _select_asked(truth, episodes):
-        yield _view_episode(_rebuild(folder, work, "alone", episode, episode["began"]), truth, episode)
+        yield _view_episode(
+            _rebuild(folder, work, "alone", episode, episode["began"], episode["asked"]), truth, episode
+        )
+
+
+def cut_out_episode(folder: Path, truth: Truth, work: Path, number: int) -> Path:
+    """Write the bundle of one episode with its repair, up to the next episode, and return its folder."""
+    episode, following = select_episodes(truth, (number, number + 1))
+    return _rebuild(folder, work, "cut", episode, episode["began"], following["began"])
 
 
 def _select_asked(truth: Truth, episodes: Collection[int]) -> list[Json]:
@@ -30,9 +38,9 @@ def _select_asked(truth: Truth, episodes: Collection[int]) -> list[Json]:
     return [episode for episode in select_episodes(truth, episodes) if episode.get("asked")]
 
 
-def _rebuild(folder: Path, work: Path, kind: str, episode: Json, first: Json) -> Path:
-    """Write what the nodes wrote from the moment `first` to the repair, and return its folder."""
-    source, target, last = unpack_logs(folder, work), work / f"{kind}-{episode['number']}", episode["asked"]
+def _rebuild(folder: Path, work: Path, kind: str, episode: Json, first: Json, last: Json) -> Path:
+    """Write what the nodes wrote from the moment `first` to the `last`, and return its folder."""
+    source, target = unpack_logs(folder, work), work / f"{kind}-{episode['number']}"
     shutil.rmtree(target, ignore_errors=True)
     shutil.copytree(unpack_moment(folder, work, episode["number"]), target, symlinks=True)
     for name in list_plain_files(source):

@@ -1,0 +1,193 @@
+"""Decide which incident each outage belongs to: at most one, and none that was over when the outage began."""
+
+from __future__ import annotations
+
+from bisect import bisect_left, bisect_right
+from collections.abc import Iterable, Iterator, Sequence
+from math import inf
+from operator import attrgetter
+from typing import NamedTuple
+
+from pcmklog.database.near import TimeIndex
+from pcmklog.database.rows import coalesce, group_rows, make_row
+from pcmklog.incidents.downtime import MOMENT_S, REACTION_S, WAITING_S
+from pcmklog.model import GRAVE, Finding
+from pcmklog.parsers.resource_names import strip_instance
+from pcmklog.rules.engine.causes import is_aside, load_graph
+from pcmklog.state.resources.places import find_places
+from pcmklog.state.resources.tables import Outage
+from pcmklog.store import Store
+
+BEFORE_S, AFTER_S = 10.0, 120.0  # before and after an incident, in which a service that goes down belongs to it
+ROLES = 2  # started and promoted: so many outages of a resource can be under way at once
+CLEAN = ("stopped", "removed")
+
+
+class Owner(NamedTuple):
+    """The dated faults of an incident, their time range, and when it was `over`.
+
+    One that is `confined` to some resources takes the outages of no others.
+    """
+
+    faults: Sequence[Finding]
+    began: float
+    ended: float
+    over: float
+    confined: frozenset[str] = frozenset()
+
+    def may_own(self, outage: Outage) -> bool:
+        return outage.latest <= self.over and (not self.confined or outage.resource in self.confined)
+
+
+Claims = Iterator[tuple[Outage, int]]
+"""Outages, each with the place of an owner."""
+
+
+def assign_outages(
+    outages: Sequence[Outage], owners: Sequence[Owner], shut_down: Sequence[Outage] = ()
+) -> list[tuple[Outage, ...]]:
+    """Return the outages of each owner.  All three are in order of time; see `select_shut_down` for the last.
+
+    The strongest claim wins, and the rest of a group goes with the member that was claimed.
+    """
+    faults = (one for owner in owners for one in owner.faults)
+    deleted = {name for one in faults if one.variant.startswith("deleted") for name in one.resources}
+    book = _Assignment([row for row in outages if row.cause != "removed" or row.resource in deleted], owners)
+    book.grant(book.claim_by_time("node lost", "no quorum"))
+    book.grant(book.claim_failed())
+    book.grant(book.claim_named())
+    book.grant(book.claim_groups())
+    book.grant(book.claim_by_time("failed", "recovery"))
+    book.grant(book.claim_disturbed())
+    book.grant(book.claim_halted(shut_down))
+    book.grant(book.claim_groups())
+    found: list[list[Outage]] = [[] for _ in owners]
+    for row, place in sorted(book.granted.items(), key=lambda one: (one[0].began, one[0].resource, one[0].role)):
+        found[place].append(row)
+    return [*map(tuple, found)]
+
+
+class _Assignment:
+    def __init__(self, outages: Sequence[Outage], owners: Sequence[Owner]) -> None:
+        self.granted: dict[Outage, int] = {}
+        self._outages, self._owners = outages, owners
+        self._by_resource, self._by_group = group_rows(outages, "resource"), group_rows(outages, "parent")
+        self._faults = [(fault, place) for place, owner in enumerate(owners) for fault in owner.faults]
+        self._harmful = [place for place, owner in enumerate(owners) if not all(map(is_aside, owner.faults))]
+        self._hits = TimeIndex(
+            make_row(id=place, node=name, ts=fault.at)
+            for place in self._harmful
+            for fault in owners[place].faults
+            for name in filter(None, (fault.node, *map(strip_instance, fault.resources)))
+        )
+
+    def grant(self, claims: Claims) -> None:
+        for row, place in claims:
+            if self._owners[place].may_own(row):
+                self.granted.setdefault(row, place)
+
+    def claim_failed(self) -> Claims:
+        """Claim an outage for the fault of its resource with which the cluster noticed it."""
+        for row in (row for row in self._outages if row.cause not in CLEAN):
+            yield from ((row, place) for place in self._list_hits(row, row.resource))
+
+    def claim_by_time(self, *causes: str) -> Claims:
+        """Claim an outage for what hit its node then, else for the latest incident, else for the first during it."""
+        general = [place for place in self._harmful if not self._owners[place].confined]
+        for row in (row for row in self._outages if row.cause in causes):
+            noticed = coalesce(row.noticed, row.latest)
+            cut = bisect_right(general, noticed + BEFORE_S, key=lambda place: self._owners[place].began)
+            until = min(coalesce(row.ended, inf), noticed + AFTER_S) + BEFORE_S
+            for place in (*self._list_hits(row, row.source), *general[max(0, cut - 1) : cut + 1]):
+                if self._owners[place].began <= until and row.began <= self._owners[place].ended + AFTER_S:
+                    yield row, place
+
+    def claim_named(self) -> Claims:
+        """Claim the outages of the resources that a fault names, also those that began with a clean stop."""
+        members = {group: {row.resource for row in rows} for group, rows in self._by_group.items()}
+        for fault, place in self._faults:
+            since, until = fault.at or 0.0, (fault.until or fault.at or 0.0) + REACTION_S
+            names = {member for name in fault.resources for member in members.get(name, [strip_instance(name)])}
+            for name in sorted(names):
+                under_way = _select(self._by_resource[name], since, until, earlier=ROLES)
+                yield from ((row, place) for row in under_way if _is_about(fault, row))
+                # A group is stopped from its last member, so the turn of the named one may come later.
+                for row in _select(self._by_resource[name], until, until + AFTER_S)[:1]:
+                    sooner = _select(self._by_group[row.parent], since, until) if row.parent else ()
+                    if any(other.cause in CLEAN and _overlap(row, other) for other in sooner):
+                        yield row, place
+
+    def claim_groups(self) -> Claims:
+        """Claim the outages that the other members of a group had together with one that is granted."""
+        for row, place in [one for one in self.granted.items() if one[0].parent]:
+            until = min(coalesce(row.ended, coalesce(row.stopped, row.latest) + AFTER_S), self._owners[place].over)
+            near = _select(self._by_group[row.parent], row.began - AFTER_S, until)
+            yield from ((other, place) for other in near if _overlap(row, other))
+
+    def claim_disturbed(self) -> Claims:
+        """Claim the moves that a fault of their node interrupted, or kept waiting."""
+        for fault, place in self._faults:
+            if fault.at is None or fault.severity not in GRAVE:
+                continue
+            for row in _select(self._outages, fault.at - AFTER_S, fault.at):
+                ended = coalesce(row.ended, inf)
+                is_move = row.cause == "stopped" and row.source == fault.node and ended <= fault.at + AFTER_S
+                is_in_stop = fault.code in load_graph().of_machine and fault.at <= coalesce(row.stopped, -inf)
+                has_waited = fault.code in load_graph().with_fencing and fault.at <= ended and _has_waited(row)
+                if is_move and (is_in_stop or has_waited):
+                    yield row, place
+
+    def claim_halted(self, shut_down: Sequence[Outage]) -> Claims:
+        """Claim the outages of an earlier shutdown that a lack of quorum kept from ending."""
+        served = {*self.granted.values()}
+        for place, owner in enumerate(self._owners):
+            for since, until in () if place in served else list_halts(owner.faults)[:1]:
+                yield from ((row, place) for row in shut_down if row.began <= since <= until <= (row.ended or inf))
+
+    def _list_hits(self, outage: Outage, name: str) -> list[int]:
+        """Return the owners with a fault of a node or resource when an outage was noticed, the latest first."""
+        noticed = coalesce(outage.noticed, outage.latest)
+        return sorted({hit.id for hit in self._hits.between([name], noticed - REACTION_S, noticed + MOMENT_S)})[::-1]
+
+
+def list_halts(findings: Iterable[Finding]) -> list[tuple[float, float]]:
+    """Return the time ranges in which a lack of quorum kept every service down."""
+    halts = (one for one in findings if one.code in load_graph().halting and one.severity in GRAVE)
+    return [(halt.at, halt.until) for halt in halts if halt.at is not None and halt.until is not None]
+
+
+def select_shut_down(store: Store, outages: Sequence[Outage]) -> list[Outage]:
+    """Return the outages that began with the shutdown of a node, unless a node without logs may have ended them."""
+    if not (stopped := [row for row in outages if row.cause == "stopped" and not (row.is_partial or row.is_removed)]):
+        return []
+    lacks_logs = not all(node.has_logs for node in store.table("node"))
+    unknown = {name for name, place in find_places(store).items() if place.may_run} if lacks_logs else ()
+    sequences = (row for row in store.table("sequence") if row.kind == "shutdown" and row.began and row.ended)
+    shutdowns = group_rows(sequences, "node")
+    return [
+        row
+        for row in stopped
+        if row.resource not in unknown and any(down.began <= row.began <= down.ended for down in shutdowns[row.source])
+    ]
+
+
+def _select(outages: Sequence[Outage], since: float, until: float, earlier: int = 0) -> Sequence[Outage]:
+    """Return the outages that began in a time range, and so many `earlier` ones; all are in order of time."""
+    first = bisect_left(outages, since, key=attrgetter("began"))
+    return outages[max(0, first - earlier) : bisect_right(outages, until, key=attrgetter("began"))]
+
+
+def _is_about(finding: Finding, outage: Outage) -> bool:
+    """Return whether a finding that names a resource is about this outage, which had begun by then."""
+    at = finding.at or 0.0
+    # A probe may fail for a resource that was stopped on purpose long ago; a start may take long to fail.
+    is_recent = outage.began >= at - AFTER_S or (outage.requested or inf) - outage.began <= AFTER_S
+    return bool(at - MOMENT_S <= coalesce(outage.ended, inf) and (not finding.operation or is_recent))
+
+
+def _has_waited(outage: Outage) -> bool:
+    return outage.requested is not None and outage.requested - (outage.stopped or outage.began) >= WAITING_S
+
+
+def _overlap(one: Outage, other: Outage) -> bool:
+    return bool(other.began <= coalesce(one.ended, inf) and one.began <= coalesce(other.ended, inf))
