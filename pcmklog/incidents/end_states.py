@@ -16,6 +16,7 @@ from pcmklog.state.nodes.away import list_quorum_losses
 from pcmklog.state.nodes.presence import NodeState, find_node_states
 from pcmklog.state.resources.places import Place, find_places, find_requested_stops
 from pcmklog.state.resources.tables import NO_SERVICES
+from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Store
 from pcmklog.words import natural
 
@@ -98,8 +99,9 @@ def find_fenced_off(store: Store) -> dict[str, str]:
     for node, state in find_node_states(store).items():
         if state.state == "down" and state.absence and state.absence.fenced is not None:
             action = next((row.action for row in store.table("fencing") if row.id == state.absence.fencing), None)
-            end = max(row.last_ts or 0.0 for row in store.table("node"))
-            if action in ("off", "poweroff") or (action and end - state.absence.fenced >= RETURN_S):
+            if action in ("off", "poweroff") or (
+                action and find_coverage(store).covers(state.absence.fenced, RETURN_S)
+            ):
                 found[node] = action
     return found
 
@@ -108,7 +110,7 @@ def _ends_too_soon(store: Store, state: NodeState) -> bool:
     """Return whether an excerpt ends before a node that went down could have rejoined."""
     if state.state not in ("down", "booted") or state.absence is None or not is_excerpt(store):
         return False
-    end = max((row.last_ts for row in store.table("source") if row.last_ts is not None), default=None)
+    end = find_coverage(store).find_end()
     return end is not None and end - max(state.absence.left, state.absence.fenced or 0.0) < RETURN_S
 
 

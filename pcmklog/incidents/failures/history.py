@@ -21,7 +21,8 @@ from pcmklog.state.host.boots.units import read_unit_changes
 from pcmklog.state.nodes.units import identify_unit
 from pcmklog.state.resources.failures import find_failures
 from pcmklog.state.resources.tables import list_runs
-from pcmklog.store import Row, Store, once
+from pcmklog.state.sequences.coverage import find_coverage
+from pcmklog.store import Row, Store
 
 MIN_VALUE_CHARS = 3  # a shorter value may stand in an error by chance
 COMMON_VALUES = frozenset({"true", "false", "yes", "off", "none", "auto", "default", "start", "stop", "error", HIDDEN})
@@ -29,7 +30,6 @@ SETTLED_S = 30.0  # from a start to the monitor that shows that it was not good
 MIN_FLAPS = 2
 SAME_ATTEMPT_S = 10.0  # from a start that is reported as good to the exit that still belongs to it
 FAILED_STARTS = ("unit.start_failed", "unit.dependency_failed", "corosync.config_error", "corosync.start_failed")
-END = "select max(ts) as ts from event"
 OF_ANY_CHANGE = (
     None, "syntax", "login refused", "timeout", "missing module", "key mismatch", "certificate dates", "unusable key",
     "certificate not trusted", "unknown account", "bad program", "file system type",
@@ -121,17 +121,12 @@ def _drop_flapping(store: Store, name: str, starts: Sequence[Row]) -> Sequence[R
         place = bisect_left(failures, row.ts)
         return place < len(failures) and failures[place] - row.ts <= SETTLED_S
 
-    if held and not has_failed(ordered[-1]) and ordered[-1].ts + SETTLED_S > _find_end(store):
+    if held and not has_failed(ordered[-1]) and not find_coverage(store).covers(ordered[-1].ts, SETTLED_S):
         held -= 1  # the logs end too soon to tell
     judged = held
     while held > 1 and has_failed(ordered[held - 1]):
         held -= 1
     return ordered[:held] if judged - held >= MIN_FLAPS else ordered
-
-
-@once
-def _find_end(store: Store) -> float:
-    return float(store.rows(END)[0].ts)
 
 
 def trace_daemon(store: Store, finding: Finding, unit: str, errors: Sequence[str]) -> Breakdown | None:

@@ -17,6 +17,7 @@ from pcmklog.query.timeline import Wanted, resolve_time_range
 from pcmklog.report.leads import write_lead_rows
 from pcmklog.report.postmortem.anchors import write_heading
 from pcmklog.report.postmortem.types import LeadRow
+from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.words import format_iso, listing, natural, told_on
 
 if TYPE_CHECKING:
@@ -124,9 +125,9 @@ def _make_focus(
         return focus_on_span(*choice.span, incidents)
     if choice.incident and (focus := focus_on_incident(store, choice.incident, findings, incidents)):
         return focus
-    ends = [row.last_ts for row in store.table("source") if row.role == "log" and row.last_ts is not None]
+    end = find_coverage(store).find_end()
     own = [finding for finding in findings if choice.incident and finding.id in choice.incident.findings]
-    return focus_on_span(max(ends) - END_S, max(ends), incidents, own) if ends else None
+    return None if end is None else focus_on_span(end - END_S, end, incidents, own)
 
 
 def _make_incident(finding: Finding) -> Incident:

@@ -12,8 +12,9 @@ from pcmklog.state.cluster_state import ClusterState
 from pcmklog.state.online import NodeStatus
 from pcmklog.state.placement.explain import NodeState, Placement, ResourceState
 from pcmklog.state.placement.history import Input
-from pcmklog.state.resources.places import Place, find_end_of_logs, find_requested_stops
+from pcmklog.state.resources.places import Place, find_requested_stops
 from pcmklog.state.resources.tables import index_services
+from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.state.status.observations import SLACK_S, read_cib_status
 from pcmklog.store import Store
 from pcmklog.words import listing
@@ -90,7 +91,7 @@ def describe_places(store: Store, places: Mapping[str, Place], ts: float | None)
     """Return an explanation without a chain for each place; `ts` is its time, None the end of the bundle."""
     if not places:
         return []
-    at = ts if ts is not None and ts <= (find_end_of_logs(store) or inf) else None
+    at = ts if ts is not None and ts <= (find_coverage(store).find_end() or inf) else None
     return [{"name": name, **_describe_place(store, name, place, at), "chain": []} for name, place in places.items()]
 
 

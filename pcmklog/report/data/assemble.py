@@ -50,11 +50,11 @@ from pcmklog.report.postmortem.types import Entry, Waterfall, make_entry
 from pcmklog.rule import Rule
 from pcmklog.rules.engine.dropped import report_dropped
 from pcmklog.state.host.collection import describe_omissions, map_omissions, summarize_omissions
+from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import IN_UTC, display_zone, format_iso, in_utc, listing, natural
 
 OPTION = {"plugin-v0": 1, "plugin-v1": 2, "cman": 3, "corosync": 4}
-SPANS = "select node, min(first_ts) as first, max(last_ts) as last from source where role = 'log' group by node"
 SPEAKERS = {"messaging": "Corosync or CMAN", "mcp": "pacemakerd", "": "the system"}
 
 
@@ -246,11 +246,9 @@ def _cluster(store: Store, nodes: list[Section]) -> Section:
 def _nodes(store: Store) -> list[Section]:
     found = []
     files = group_rows((row for row in store.table("source") if row.role in ("log", "config")), "node")
-    clocks, zones, spans = (
-        {row.node: row for row in rows} for rows in (store.table("clock"), store.table("node_zone"), store.rows(SPANS))
-    )
+    clocks, zones = ({row.node: row for row in store.table(name)} for name in ("clock", "node_zone"))
     for node in sorted(store.table("node"), key=lambda row: natural(row.name)):
-        clock, zone, span = (rows.get(node.name) for rows in (clocks, zones, spans))
+        clock, zone, span = clocks.get(node.name), zones.get(node.name), find_coverage(store).find_extent(node.name)
         found.append(
             {
                 "name": node.name,
@@ -279,7 +277,7 @@ def _nodes(store: Store) -> list[Section]:
                     "year_proof": dates.describe_year_proof(store, node.name),
                     "year_assumed": is_year_of_node_assumed(store, node.name),
                 },
-                "span": [format_iso(span.first), format_iso(span.last)] if span else [None, None],
+                "span": [*map(format_iso, span)] if span else [None, None],
                 "files": sorted(row.path for row in files[node.name]),
             }
         )

@@ -10,7 +10,7 @@ from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.sentences import describe_claim, describe_end_states, describe_parts
 from pcmklog.model import Section
 from pcmklog.report.data.services import serialize_outage
-from pcmklog.state.resources.places import find_end_of_logs
+from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Store
 from pcmklog.words import format_iso
 
@@ -23,7 +23,7 @@ def describe_impact(store: Store, reports: Sequence[IncidentReport]) -> Section:
     return {
         "impact": _list_impact(reports),
         "present": {
-            "at": format_iso(find_end_of_logs(store)),
+            "at": format_iso(find_coverage(store).find_end()),
             "services": [_describe_service(one) for one in states if isinstance(one, ServiceEndState)][:MAX_ROWS],
             "nodes": [_describe_node(one) for one in states if isinstance(one, NodeEndState)],
             "sentences": [*describe_end_states(states)],

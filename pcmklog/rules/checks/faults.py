@@ -8,7 +8,6 @@ from math import inf
 from typing import TYPE_CHECKING, Literal, NamedTuple
 
 from pcmklog.database.near import TimeIndex
-from pcmklog.ingest.time.chunk_spans import list_chunk_spans
 from pcmklog.model import Event, Finding, Line
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.checks.fence_devices import name_agent
@@ -18,8 +17,9 @@ from pcmklog.state.fencing.sbd_disks import list_sbd_disks
 from pcmklog.state.placement.history import Input
 from pcmklog.state.resources.failures import find_failures
 from pcmklog.state.resources.operations import Results
+from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.state.status.status_facts import Stated, group_by_snapshot
-from pcmklog.store import Store, once
+from pcmklog.store import Store
 from pcmklog.words import clock, listing
 
 if TYPE_CHECKING:
@@ -75,19 +75,11 @@ def _to_time(ts: float | None) -> float:
 
 def _is_repeated_to_end(store: Store, node: str | None, ts: float | None) -> bool:
     """Return whether a complaint is among the last lines of a node, or of its last run of Corosync."""
-    ends = [end] if (end := _find_log_ends(store).get(node)) else []
+    ends = [end] if node and (end := find_coverage(store).find_end(node)) else []
     runs = [row for row in store.table("life") if row.node == node and row.role == "messaging"]
     if runs and (ended := max(runs, key=lambda row: row.began or -inf).ended) is not None:
         ends.append(ended)
     return min(ends, default=-inf) - _to_time(ts) <= REPEATED_WITHIN_S
-
-
-@once
-def _find_log_ends(store: Store) -> dict[str | None, float]:
-    """Return the time of the last line of each node, recognised or not."""
-    ends = [(row.last_ts, row.name) for row in store.table("node")]
-    ends += ((chunk.last_ts, chunk.node) for chunk in list_chunk_spans(store, 0) if chunk.node)
-    return {node: ts for ts, node in sorted(pair for pair in ends if pair[0] is not None)}
 
 
 def _is_followed(store: Store, node: str | None, ts: float | None, kinds: Sequence[str]) -> bool:

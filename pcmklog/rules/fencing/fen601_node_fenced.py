@@ -39,6 +39,7 @@ from pcmklog.state.fencing.requests import ATTEMPT_KINDS, FENCING_KINDS, PLAN_KI
 from pcmklog.state.fencing.startup import is_startup_fencing
 from pcmklog.state.nodes.intervals import get_value_at, group_intervals
 from pcmklog.state.nodes.run_index import index_messaging_runs
+from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Store, once
 from pcmklog.words import clock, duration, listing
 
@@ -198,8 +199,11 @@ def _dumps(store: Store) -> TimeIndex:
 def _under_way(store: Store, episode: FencingEpisode) -> Iterator[Finding]:
     """A node whose fencing had begun when the log ends: an excerpt may lack the result."""
     begun, last = episode.select_lines(ATTEMPT_KINDS), episode.rows[-1].ts
-    ended = store.one("select max(ts) as ts from event")
-    if episode.failures or not begun or (last is not None and ended is not None and ended.ts - last > RESULT):
+    if (
+        episode.failures
+        or not begun
+        or (last is not None and find_coverage(store).covers(last, RESULT, but=episode.target))
+    ):
         return
     when = "" if begun[0].ts is None else f" at {clock(begun[0].ts)}"
     note = _explain_startup(store, episode)

@@ -8,6 +8,7 @@ from pcmklog.database.near import TimeIndex
 from pcmklog.model import Event, Finding
 from pcmklog.state.episodes import group_episodes
 from pcmklog.state.membership.heartbeat import TAKEOVER_S, find_ping_nodes, was_declared_dead
+from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Store
 from pcmklog.words import clock, listing
 
@@ -40,7 +41,8 @@ def find_dead_links(store: Store) -> Iterator[Finding]:
             name = links[0].fields.get("interface")
             card = [e for e in cards.between([node], at - TAKEOVER_S, at) if e.fields.get("interface") == name][-1:]
             peer = links[0].fields.get("node", "")
-            dead = peer not in logged | find_ping_nodes(store) and was_declared_dead(store, peer, at)
+            is_unlogged = find_coverage(store).is_logged(peer, at, at).is_no if at else peer not in logged
+            dead = is_unlogged and peer not in find_ping_nodes(store) and was_declared_dead(store, peer, at)
             why = f", unless {peer} itself was down (no logs of it)" if dead else ""
             why = f": the interface was down since {clock(card[0].ts)}" if card else why
             yield Finding(

@@ -48,6 +48,7 @@ from pcmklog.state.membership.links import list_dead_links, list_links_left_down
 from pcmklog.state.membership.member_losses import PlannedStops
 from pcmklog.state.membership.members import map_member_names
 from pcmklog.state.recoveries import add_recovery, find_recovery
+from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.state.virtual_time import fill_in_times, get_real_time
 from pcmklog.store import Query, Row, Store, once
 from pcmklog.words import clock, duration, listing, times
@@ -326,7 +327,7 @@ def _failed(store: Store, story: _Story, event: Event, peer: str, stops: Planned
     node, ts, host = event.node or "", event.ts or 0.0, event.fields.get("host")
     if story.never_up(event) or stops.was_stopping(peer, ts) or story.paused((node, peer), ts):
         return False
-    if peer not in logged:
+    if peer not in logged or find_coverage(store).list_gaps(peer, ts, ts):
         return not any(
             host in row.hosts and (row.told or not _lost(store).between([node], row.ts - 10, row.ts + 1))
             for row in _left(store).between([node], ts - FALLS, ts + LEAVES)
@@ -357,6 +358,7 @@ def _finding(store: Store, moments: list[list[Event]], known: dict[str, str], lo
         what = f"Ring {listing(links)} was marked FAULTY on {listing(observers)}"
     again = f", {times(len(moments))} until {clock(get_real_time(last))}" if len(moments) > 1 else ""
     back = find_recovery(store, group)
+    logged = {node for node in logged if not find_coverage(store).list_gaps(node, first, first)}
     silent = len(peers) == 1 and not peers.keys() & logged and not (back and back.seconds <= JOINS)
     or_peer = f", unless {next(iter(peers))} itself was down (no logs of it)" if silent else ""
     fallen = _cards(store).between(observers, first - 10, first + 5)

@@ -154,7 +154,7 @@ def _may_be_disabled(store: Store, run: Row) -> bool:
 
 def _waiting(store: Store) -> Iterator[Row]:
     """The lives of a Corosync that does not start Pacemaker itself, with when `pacemaker` first ran beside each."""
-    last = max((node.last_ts for node in store.table("node") if node.last_ts is not None), default=None)
+    last = find_coverage(store).find_end()
     daemons = RunIndex(
         make_row(id=run.id, node=run.node, began=run.began, ended=ended, first=coalesce(run.began, run.last, 0.0))
         for run in read_runs(store)

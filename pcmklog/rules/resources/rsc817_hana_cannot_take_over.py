@@ -35,6 +35,7 @@ from pcmklog.state.hana.barriers import Barrier, find_contradiction, judge_secon
 from pcmklog.state.hana.own_view import OwnView, list_own_views
 from pcmklog.state.hana.sites import Obstacle
 from pcmklog.state.hana.takeover import Failure, Lapse, Secondary, find_restart_preference, list_failures, list_lapses
+from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Store
 from pcmklog.words import clock, duration
 
@@ -58,7 +59,7 @@ def hana_cannot_take_over(store: Store) -> Iterator[Finding]:
     """Report each time without a secondary, and each failure of the primary that the agent chose not to take over."""
     failures = [one for one in list_failures(store) if not one.is_taken_over]
     explained: set[Failure] = set()
-    end = max((row.last_ts for row in store.table("node") if row.last_ts is not None), default=None)
+    end = find_coverage(store).find_end()
     broken = {view.sid: view for view in list_own_views(store) if view.fault == "not-in-sync"}
     for lapse in list_lapses(store):
         hits = [(one, obstacle) for one in failures if (obstacle := _find_barrier(lapse, one))]

@@ -10,6 +10,7 @@ from pcmklog.state.host import machine_history
 from pcmklog.state.host.logs.service_logs import find_service_logs
 from pcmklog.state.host.measurements import chrony, counters, sar
 from pcmklog.state.host.outputs import find_outputs
+from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Store
 
 OUTPUTS = (
@@ -32,7 +33,6 @@ def find_named_outputs(store: Store) -> set[int]:
 
 def find_current_logs(store: Store) -> set[int]:
     """Return the ids of the services' logs that have lines of the time of the cluster's logs, give or take a day."""
-    logs = [row for row in store.table("source") if row.role == "log" and None not in (row.first_ts, row.last_ts)]
-    since = min((row.first_ts for row in logs), default=inf) - DAY_S
-    until = max((row.last_ts for row in logs), default=-inf) + DAY_S
+    first, last = find_coverage(store).find_extent() or (inf, -inf)
+    since, until = first - DAY_S, last + DAY_S
     return {log.source.id for log in find_service_logs(store) if any(log.read(store, since, until))}

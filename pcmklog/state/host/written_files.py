@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections import Counter
-from math import inf
 from typing import NamedTuple
 
 from pcmklog.model import Line
@@ -11,6 +10,7 @@ from pcmklog.state.host.collection import is_section
 from pcmklog.state.host.file_times import read_file_times
 from pcmklog.state.host.node_files import NO_SETTING, map_node_files
 from pcmklog.state.host.peer_files import OWN_FILE
+from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Store, once
 
 MANY = 12  # files of a node in one minute, from which on an installer or a copy wrote them
@@ -30,11 +30,8 @@ class WrittenFile(NamedTuple):
 def list_written_files(store: Store) -> list[WrittenFile]:
     """Return the files in order of time; those of an installer or of the collector are left out."""
     offsets = {row.node: row.offset_s or 0.0 for row in store.table("clock")}
-    spans: dict[str, tuple[float, float]] = {}
-    for row in store.table("source"):
-        if row.node and row.role == "log" and None not in (row.first_ts, row.last_ts):
-            began, ended = spans.get(row.node, (inf, -inf))
-            spans[row.node] = min(began, row.first_ts), max(ended, row.last_ts)
+    coverage = find_coverage(store)
+    spans = {row.name: extent for row in store.table("node") if (extent := coverage.find_extent(row.name))}
     files = {
         (file.path, node): WrittenFile(file.path, node, file.ts, file.proof)
         for node in spans

@@ -163,11 +163,8 @@ def _answer_missing_output(facts: _Facts, failure: Failure, question: Question, 
 
 def _has_detail_log(store: Store, failure: Failure) -> bool:
     """Return whether the bundle has the whole log in which the output would be, for that time."""
-    logs = (row for row in store.table("source") if row.node == failure.node and row.format in DETAIL_LOGS)
-    spans = (
-        (row.first_ts, row.last_ts) for row in logs if row.first_ts and row.last_ts and row.lines > MAX_EXCERPT_LINES
-    )
-    return failure.ts is not None and any(first <= failure.ts <= last for first, last in spans)
+    logs = () if failure.ts is None else find_coverage(store).list_files(failure.node, failure.ts)
+    return any(log.format in DETAIL_LOGS and log.lines > MAX_EXCERPT_LINES for log in logs)
 
 
 def _answer_recovery(facts: _Facts, failure: Failure) -> Answer:

@@ -11,7 +11,6 @@ from typing import Literal, NamedTuple
 
 from pcmklog.database.once import once_per_bundle
 from pcmklog.database.rows import coalesce, group_rows
-from pcmklog.database.stamps import load_event_times
 from pcmklog.state.nodes.presence import find_node_states
 from pcmklog.state.online import find_node_statuses
 from pcmklog.state.resources.operations import CHANGING_TASKS, select_operations
@@ -82,15 +81,6 @@ def find_requested_stops(store: Store) -> dict[str, Outage]:
     """Return the open outage of each resource that was stopped cleanly and is not seen running since."""
     stops = (one for one in list_outages(store) if (one.role, one.cause, one.ended) == ("started", "stopped", None))
     return {one.resource: one for one in stops if not one.is_removed and not find_places(store)[one.resource].nodes}
-
-
-def find_end_of_logs(store: Store) -> float | None:
-    """Return when the logs end."""
-    ends = [
-        *(own.last() for own in load_event_times(store).values()),
-        *(row.last_ts for row in store.table("source") if row.role == "log"),
-    ]
-    return max(filter(None, ends), default=None)
 
 
 class _History:
@@ -230,7 +220,7 @@ def _has_no_pacemaker(store: Store) -> bool:
 def _find_settled(store: Store) -> float:
     """Return the time up to which the logs show all reactions of the cluster: they go on, or it became idle."""
     idle = (event.ts for event in store.events("controller.state") if "-> S_IDLE" in event.text)
-    return max(filter(None, (*idle, coalesce(find_end_of_logs(store), -inf) - REACTION_S)), default=-inf)
+    return max(filter(None, (*idle, coalesce(find_coverage(store).find_end(), -inf) - REACTION_S)), default=-inf)
 
 
 def _is_settled(outage: Outage, settled: float) -> bool:

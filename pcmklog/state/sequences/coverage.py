@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from math import inf
+from typing import NamedTuple
 
 from pcmklog.database.stamps import load_event_times
 from pcmklog.state.fact import UNKNOWN, Fact
@@ -20,12 +21,24 @@ SLACK_S = 1.0  # seconds: timestamps of whole seconds
 Span = tuple[float, float]
 
 
+class LogFile(NamedTuple):
+    """A log of the bundle, with the times of its first and its last line."""
+
+    source: int
+    node: str | None
+    format: str
+    lines: int
+    first: float
+    last: float
+
+
 @dataclass(frozen=True)
 class Coverage:
     """The time ranges that each node's logs cover, and the gaps in which lines are known to be missing."""
 
     spans: Mapping[str, tuple[Span, ...]] = field(default_factory=dict)
     gaps: Mapping[str, tuple[Gap, ...]] = field(default_factory=dict)
+    files: tuple[LogFile, ...] = ()  # also those without a known message, and those of no node
 
     def is_logged(self, node: str, since: float, until: float) -> Fact:
         """Return whether the bundle has all that a node logged in a time range, so that its silence proves something.
@@ -43,9 +56,20 @@ class Coverage:
         """Return the gaps of a node that reach into a time range."""
         return [gap for gap in self.gaps.get(node, ()) if gap.began < until and gap.until > since]
 
+    def list_files(self, node: str | None, ts: float, quiet_s: float = 0.0) -> list[LogFile]:
+        """Return the logs of a node that cover a time; one may have had nothing to write for `quiet_s`."""
+        own = () if self.list_gaps(node or "", ts, ts) else (file for file in self.files if file.node == node)
+        return [file for file in own if file.first <= ts <= file.last + quiet_s]
+
+    def find_extent(self, node: str = "") -> Span | None:
+        """Return the times of the first and the last line in any log file of a node, or of the bundle."""
+        own = [file for file in self.files if node in ("", file.node)]
+        return (min(file.first for file in own), max(file.last for file in own)) if own else None
+
     def find_end(self, node: str = "", *, but: str = "") -> float | None:
-        """Return when the logs of a node end, or those of all nodes `but` one; None without logs."""
-        return max((end for _, end in self._spans(node, but)), default=None)
+        """Return when the logs of a node end, those of all nodes `but` one, or all; None without logs."""
+        others = () if node or but else (file.last for file in self.files)
+        return max((*(end for _, end in self._spans(node, but)), *others), default=None)
 
     def measure_after(self, ts: float, node: str = "", *, but: str = "") -> float | None:
         """Return for how many seconds after a time the log of a node goes on, or that of any node `but` one.
@@ -77,7 +101,9 @@ def find_coverage(store: Store) -> Coverage:
             ends.setdefault(row.node, []).extend((row.first_ts, row.last_ts))
     known = {node: [end for end in ends[node] if end is not None] for node in sorted(ends)}
     spans = {node: tuple(_cut_gaps(min(own), max(own), gaps.get(node, ()))) for node, own in known.items() if own}
-    return Coverage(spans, gaps)
+    dated = (row for row in store.table("source") if row.role == "log" and None not in (row.first_ts, row.last_ts))
+    files = (LogFile(row.id, row.node, row.format or "", row.lines, row.first_ts, row.last_ts) for row in dated)
+    return Coverage(spans, gaps, tuple(files))
 
 
 def _cut_gaps(first: float, last: float, gaps: Sequence[Gap]) -> Iterator[Span]:

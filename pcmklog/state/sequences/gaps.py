@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 from math import inf
+from operator import itemgetter
 from typing import Literal, NamedTuple
 
 import numpy as np
@@ -18,6 +19,7 @@ from pcmklog.ingest.time.node_clock import get_own_clock
 from pcmklog.ingest.time.raw_lines import find_chunks, unpack_chunk
 from pcmklog.model import Line
 from pcmklog.store import Query, Row, Store
+from pcmklog.words import clock
 
 DELAY_S = 5.0  # between a node's own line about its work and that of a peer
 UNSYNCED_S = 60.0  # from a line that a reset took out of the page cache until the peers have lost the node
@@ -29,7 +31,7 @@ ROTATED = Query(
 # What shows that a log has the everyday lines of a daemon, and not only its errors.
 EVERYDAY = "role in ('messaging', 'cib', 'fencer', 'attrd', 'controller') and level in ('', 'info', 'notice')"
 # Work of which the daemon `role` of the node logs a notice itself, without an event of the node at that time.
-# The DC makes up failed results for a node that does not answer, so only successes count.
+# A failed operation is none: the node may not have answered.
 UNLOGGED_WORK = f"""
 with told as (
   select id, ts, node as peer, pid, role, kind, level, fields, fields->>'node' as node from event
@@ -37,8 +39,9 @@ with told as (
     'controller.peer_stop_requested', 'dc.set', 'dc.unset', 'dc.left', 'resource.execution_requested')
 ), work as (
   select id, ts, peer, node, role, 'operation' as kind from told
-  where kind = 'transition.action_confirmed' and regexp_matches(fields->>'result', '^(ok|OK)')
-    and regexp_matches(fields->>'op_key', '_(start|stop|promote|demote)_0$')
+  where kind = 'transition.action_confirmed' and regexp_matches(lower(fields->>'result'), '^(ok|not running)')
+    and regexp_matches(fields->>'op_key', '_(start|stop|promote|demote|monitor)_0$')
+    and not contains(fields->>'op_key', '_notify_')
   union all
   select id, ts, peer, fields->>'device', 'fencer', 'fencing' from told
   where kind = 'fencing.succeeded' and (fields->>'device') <> (fields->>'target') and peer <> (fields->>'target')
@@ -91,6 +94,13 @@ class Gap(NamedTuple):
     @property
     def evidence(self) -> tuple[int | Line, ...]:
         return (*self.edges, *(work.event for work in self.witnesses))
+
+
+def describe_gap(began: float, until: float) -> str:
+    """Return a gap in words that follow "the logs of a node"."""
+    if until == inf:
+        return f"end at {clock(began)}"
+    return f"begin at {clock(until)}" if began == -inf else f"have no line from {clock(began)} to {clock(until)}"
 
 
 def find_silences(
@@ -171,15 +181,13 @@ def _find_edges(gap: Gap, lines: np.ndarray) -> tuple[Line, ...]:
 
 def _list_crashes(store: Store, node: str) -> list[float]:
     """Return when peers lost or fenced a node, other than at the end of its shutdown."""
-    losses, stops, fencings = list[float](), list[float](), list[float]()
-    for event in store.events("node.state", "controller.peer_stopped", "fencing.succeeded"):
-        if event.ts is None or node not in (event.fields.get("node"), event.fields.get("target")):
-            continue
-        if event.kind == "fencing.succeeded":
-            fencings.append(event.ts)
-        elif event.fields.get("state") == "lost":
-            losses.append(event.ts)
-        elif event.text.startswith("do_shutdown"):
-            stops.append(event.ts)
-    stops.sort()
-    return sorted(fencings + [ts for ts in losses if not has_time_between(stops, ts - UNSYNCED_S, ts + DELAY_S)])
+    events = store.events("node.state", "node.expected", "controller.peer_stopped", "fencing.succeeded")
+    about = [(one.ts, one) for one in events if one.ts and node in (one.fields.get("node"), one.fields.get("target"))]
+    found, is_stopping = [], False
+    for ts, event in sorted(about, key=itemgetter(0)):
+        state = event.fields.get("state")
+        if event.kind == "fencing.succeeded" or (state == "lost" and not is_stopping):
+            found.append(ts)
+        elif state != "lost":
+            is_stopping = state == "down" or event.text.startswith("do_shutdown")
+    return found

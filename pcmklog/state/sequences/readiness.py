@@ -95,7 +95,7 @@ def _has_run_between(run: DaemonRunRow, since: float, until: float) -> bool:
 
 
 def _has_gap(store: Store, startup: Row, until: float) -> bool:
-    return any(end < until and end >= startup.began for _, end in find_coverage(store).spans.get(startup.node, ())[:-1])
+    return bool(find_coverage(store).list_gaps(startup.node, startup.began, until))
 
 
 @once

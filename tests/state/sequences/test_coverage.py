@@ -91,3 +91,13 @@ def test_a_request_shows_a_gap_of_the_dc(tmp_path):
 def test_the_log_of_corosync_is_not_expected_to_have_an_operation(tmp_path):
     later = corosync(600, [(0, "[KNET  ] pmtud: Global data MTU changed to: 1397")], "node2")
     assert list_gaps(tmp_path, make_logs(daemon(300, "controld", CONFIRMED), *later, resumes=False)) == []
+
+
+@pytest.mark.parametrize(("expected", "gaps"), [("member", []), ("down", [(500, "operation")])])
+def test_only_a_reset_loses_the_last_lines(tmp_path, expected, gaps):
+    said = {
+        110: f"Node node2[2] - expected state is now {expected}",
+        120: CONFIRMED,
+        130: "Node node2 state is now lost",
+    }
+    assert list_gaps(tmp_path, make_logs(*(daemon(at, "controld", text) for at, text in said.items()))) == gaps

@@ -17,6 +17,7 @@ from pcmklog.state.config.token_timeout import find_token_ms
 from pcmklog.state.host.machine_history import read_journal_boots, read_machine_history
 from pcmklog.state.host.measurements.measurement import Measurement
 from pcmklog.state.host.outputs import SYSSTATS, CommandOutput, read_node_outputs, read_outputs
+from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Row, Store
 
 STATISTICS = CommandOutput(compile_lazily(r"cmapctl.*stats"), b"stats.srp.")
@@ -39,7 +40,12 @@ def measure_corosync(store: Store, node: str, since: float, until: float) -> Ite
     """Yield the pauses of Corosync and the failures of its links."""
     lives = [life for life in store.table("life") if life.node == node and life.role == "messaging"]
     life = max(lives, key=lambda one: one.last or 0.0, default=None)
-    ran = life is not None and life.ended is None and (life.began or since) <= since and _logs_reach(store, node, until)
+    ran = (
+        life is not None
+        and life.ended is None
+        and (life.began or since) <= since
+        and find_coverage(store).covers(until, 0.0, node)
+    )
     for source, lines in read_outputs(store, STATISTICS):
         if source.node == node:
             entries = ((STATISTIC.match(line), Line(source.id, number)) for number, line in enumerate(lines, 1))
@@ -100,7 +106,7 @@ def measure_bonds(store: Store, node: str, since: float, until: float) -> Iterat
                     all_up = all_up and value == "up"
                 case _, value if value.isdecimal():
                     members.append((int(value), name, Line(source.id, number)))
-    if not members or not _was_up_since(store, node, since) or not _logs_reach(store, node, until):
+    if not members or not _was_up_since(store, node, since) or not find_coverage(store).covers(until, 0.0, node):
         return
     count, name, proof = max(members)
     if count >= FLAPPING:
@@ -114,15 +120,11 @@ def measure_interfaces(store: Store, node: str, since: float, until: float) -> I
     """Yield the interface with the most errors, if they are many.  Without errors a network may still have failed."""
     counters = (row for lines in read_node_outputs(store, node, INTERFACES) for row in parse_interface_errors(lines))
     faulty = [row for row in counters if row.errors >= max(MIN_ERRORS, row.packets * MIN_ERROR_RATE)]
-    if faulty and _logs_reach(store, node, until):
+    if faulty and find_coverage(store).covers(until, 0.0, node):
         name, direction, packets, errors, proof = max(faulty, key=lambda row: row.errors)
         when = "at unknown times" if _was_up_since(store, node, since) else "which may be later than the fault"
         text = f"{name} counted {errors:,} {direction} errors and {packets:,} packets since the last boot, {when}"
         yield Measurement.abnormal("interface", text, None, proof)
-
-
-def _logs_reach(store: Store, node: str, moment: float) -> bool:
-    return any(row.node == node and (row.last_ts or 0.0) >= moment for row in store.table("source"))
 
 
 def _was_up_since(store: Store, node: str, since: float) -> bool:

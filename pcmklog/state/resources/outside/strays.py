@@ -10,8 +10,9 @@ from pcmklog.state.host.commands.kinds import is_command_of_kind
 from pcmklog.state.host.commands.logged import FOLDER, read_commands
 from pcmklog.state.resources.outside.actions import find_outside_start
 from pcmklog.state.resources.outside.units import map_units
-from pcmklog.state.resources.places import find_end_of_logs, find_places
+from pcmklog.state.resources.places import find_places
 from pcmklog.state.resources.tables import index_services
+from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Store
 
 LATER_OPERATION = """
@@ -39,7 +40,7 @@ def list_strays(store: Store, resources: Iterable[str]) -> Iterator[Stray]:
         if not (units and place and place.nodes and service) or service.form in ("clone", "promotable"):
             continue
         for node in (row.name for row in store.table("node") if row.has_logs and row.name not in place.nodes):
-            logged = find_outside_start(store, [name], [node], find_end_of_logs(store) or 0.0)
+            logged = find_outside_start(store, [name], [node], find_coverage(store).find_end() or 0.0)
             unit, ts = (logged.unit, logged.ts) if logged else _find_typed_start(store, units, node)
             if unit and store.one(LATER_OPERATION, name, node, ts) is None:
                 yield Stray(name, unit.removesuffix(".service"), node)
