@@ -12,6 +12,7 @@ from typing import Any, NamedTuple
 from pcmklog.model import Finding, Section
 from pcmklog.rules.engine.causes import is_about_bundle
 from pcmklog.state.sequences.coverage import find_coverage
+from pcmklog.state.sequences.gaps import describe_gap
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, duration, listing
 
@@ -51,9 +52,6 @@ class Caveats:
         self.nodes = {row.name: row for row in store.table("node")}
         self.proved_clocks = {row.node for row in store.table("clock") if row.anchors or row.given}
         self.covered = find_coverage(store)
-        self.holes: dict[str, list[Row]] = {}
-        for hole in store.rows(Query("select * from log_hole order by began", requires="rotation")):
-            self.holes.setdefault(hole.node, []).append(hole)
         self.lost: dict[str, list[Row]] = {}
         for row in store.rows(LOST):
             self.lost.setdefault(row.node, []).append(row)
@@ -90,10 +88,9 @@ class Caveats:
             return
         first, last = finding.at - NEAR, (finding.until or finding.at) + NEAR
         for node in nodes:
-            hole = next((hole for hole in self.holes.get(node, ()) if hole.began <= last and hole.until >= first), None)
-            if hole is not None:
-                gap = f"{clock(hole.began)} to {clock(hole.until)}"
-                yield Caveat(f"The logs of {node} have a gap from {gap}: a line that says otherwise may be lost.", 0.1)
+            for gap in self.covered.list_gaps(node, first, last)[:1]:
+                lack = describe_gap(gap.began, gap.until)
+                yield Caveat(f"The logs of {node} {lack}: a line that says otherwise may be lost.", 0.1)
         for node in nodes:
             lost = self.lost.get(node, [])
             place = bisect_left(lost, first, key=lambda row: row.ts)

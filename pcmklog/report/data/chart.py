@@ -3,11 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from math import isfinite
 
 from pcmklog.database.rows import sort_rows
 from pcmklog.incidents.findings.evidence import build_evidence_row
 from pcmklog.model import GRAVE, Finding, Section
 from pcmklog.report.data.sections import MARKED_KINDS
+from pcmklog.state.sequences.coverage import find_coverage
+from pcmklog.state.sequences.gaps import Gap
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import format_iso, natural
 
@@ -169,9 +172,18 @@ def _logs(store: Store) -> list[Section]:
             "began": format_iso(row.first),
             "ended": format_iso(row.last),
             "holes": holes.get(row.node, []),
+            "gaps": [_build_gap_row(gap) for gap in find_coverage(store).list_gaps(row.node) if gap.witnesses],
         }
         for row in store.rows(LOGS)
     ]
+
+
+def _build_gap_row(gap: Gap) -> Section:
+    return {
+        "began": format_iso(gap.began) if isfinite(gap.began) else None,
+        "until": format_iso(gap.until) if isfinite(gap.until) else None,
+        "witnesses": [{"at": format_iso(one.ts), "node": one.peer, "kind": one.kind} for one in gap.witnesses],
+    }
 
 
 def _densities(store: Store, findings: Sequence[Finding]) -> list[Section]:

@@ -15,6 +15,7 @@ from pcmklog.state.host.bound_addresses import list_own_names
 from pcmklog.state.host.collection import map_collectors
 from pcmklog.state.nodes.remote_hosts import map_remote_hosts
 from pcmklog.state.questions.answers import LEAD_S, TRAIL_S, CommandRequest, LogRequest, Request
+from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Query, Store, once
 from pcmklog.words import clock, day, listing, local, natural
 
@@ -57,8 +58,9 @@ def list_missing_inputs(
     wider += [(_get_scope(one.collect)[0], None) for one in whole if one.kind == "logs"]
     needed = (one for one in answers if one.kind != "logs" or not _is_included(_get_scope(one.collect), wider))
     whole = [_use_same_collector(store, lack) for lack in whole]
+    gaps = (*_holes(store), *_list_silences(store, findings), *_spans(findings))
     found: dict[str, MissingInput] = {}
-    for lack in (*whole, *_holes(store), *_spans(findings), *_clocks(store, findings), *needed, *of_hosts):
+    for lack in (*whole, *gaps, *_clocks(store, findings), *needed, *of_hosts):
         found.setdefault(lack.what, lack)
     return [lack._asdict() for lack in found.values()][:MOST]
 
@@ -101,10 +103,8 @@ def _nodes(store: Store, findings: Sequence[Finding]) -> Iterator[MissingInput]:
     logs = [row for row in store.table("source") if row.role == "log"]
     quiet = [name for name in mute if any(row.node == name for row in logs)]
     times = [finding.at for finding in told if finding.at is not None]
-    dated = [row for row in logs if row.first_ts is not None and row.last_ts is not None]
-    if not times and dated:
-        end = max(row.last_ts for row in dated)
-        times = [max(min(row.first_ts for row in dated), end - WEEK), end]
+    if not times and (extent := find_coverage(store).find_extent()):
+        times = [max(extent[0], extent[1] - WEEK), extent[1]]
     span = (min(times) - LEAD_S, max(times) + TRAIL_S) if times else ()
     if missing := [name for name in mute if name not in quiet and name not in find_node_aliases(store)]:
         names = listing(f"node {name}" if name.isdigit() else name for name in missing)
@@ -149,6 +149,24 @@ def _holes(store: Store) -> Iterator[MissingInput]:
             f"nothing shows what happened on {row.node} from {since} to {clock(row.until)}",
             LogRequest((row.node,), row.began, row.until),
         )
+
+
+def _list_silences(store: Store, findings: Sequence[Finding]) -> Iterator[MissingInput]:
+    for one in findings:
+        if (
+            (one.code, one.variant, one.severity) == ("LOG002", "silent", "warning")
+            and one.node
+            and one.at
+            and one.until
+        ):
+            first, last = _format_day(store, one.at), _format_day(store, one.until)
+            until = clock(one.until) if first == last else f"{last} {clock(one.until)}"
+            yield MissingInput(
+                "cluster logs",
+                f"the logs of {one.node} from {first} {clock(one.at)} to {until}",
+                "what happened on it in that time is known only from the logs of others",
+                LogRequest((one.node,), one.at, one.until),
+            )
 
 
 def _spans(findings: Sequence[Finding]) -> Iterator[MissingInput]:

@@ -159,7 +159,7 @@ def _holes(log: Row) -> list[Hole]:
     """When a node has no log: before its first line, after its last, and where a part is missing."""
     found = [
         (wording.parse_epoch_ms(row.get("began")), wording.parse_epoch_ms(row.get("until")))
-        for row in log.get("holes") or ()
+        for row in (*(log.get("holes") or ()), *(log.get("gaps") or ()))
     ]
     ends = [(-math.inf, wording.parse_epoch_ms(log.get("began"))), (wording.parse_epoch_ms(log.get("ended")), math.inf)]
     return [(since, until) for since, until in (*ends, *found) if since is not None and until is not None]

@@ -253,7 +253,7 @@ def _findings(report: Report, names: list[str], spot: dict[tuple[int, str, str],
 
 
 def _holes(report: Report, names: list[str], reach: tuple[int, int]) -> list[list[Any]]:
-    """Give where nodes have no log: before the first line, after the last, where a rotated file lacks, or at all."""
+    """Give where nodes have no log: before the first line, after the last, where a part is missing, or at all."""
     least = max((reach[1] - reach[0]) // 400, 1000)
     rows = facts.get_rows(report, "logs") or [
         {"node": row.get("name"), "began": ends[0], "ended": ends[-1], "holes": []}
@@ -270,10 +270,10 @@ def _holes(report: Report, names: list[str], reach: tuple[int, int]) -> list[lis
             continue
         found += [[place, reach[0], began, "no log before this"]] if began - reach[0] > least else []
         found += [[place, ended, reach[1], "no log after this"]] if reach[1] - ended > least else []
-        for hole in row.get("holes") or ():
-            files = wording.format_count(hole.get("files") or 1, "rotated file")
+        for hole in (*(row.get("holes") or ()), *(row.get("gaps") or ())):
+            what = "lines" if "witnesses" in hole else wording.format_count(hole.get("files") or 1, "rotated file")
             since, until = wording.parse_epoch_ms(hole.get("began")), wording.parse_epoch_ms(hole.get("until"))
-            found += [[place, since, until, f"{files} missing"]] if since is not None and until is not None else []
+            found += [[place, since, until, f"{what} missing"]] if since is not None and until is not None else []
     return found
 
 

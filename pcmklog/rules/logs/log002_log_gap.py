@@ -5,8 +5,10 @@
 - A log service that was not running while the cluster ran.
 - A log without the lines that another log of the same node has for that time, for example because of a full disk.
 - A rotated file that is not in the bundle.
+- A time in which a node logged nothing while its peers logged its work: its logs end early, begin late or have a hole.
 
-What a log lacks between a shutdown of the host and its next boot is only a note.
+What a log lacks between a shutdown of the host and its next boot is only a note. So are logs that end early or begin
+late, if no operation failed and no node or service went down in the missing time.
 
 ## Why it matters
 Events of that time may be missing in the log, so the absence of a line proves nothing.
@@ -26,12 +28,18 @@ Events of that time may be missing in the log, so the absence of a line proves n
 from __future__ import annotations
 
 from collections.abc import Iterator
+from math import inf
 
 from pcmklog.database.rows import group_rows
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
 from pcmklog.state.episodes import group_episodes
 from pcmklog.state.host.boots.shutdowns import find_host_shutdown
+from pcmklog.state.nodes.absences import read_absences
+from pcmklog.state.planned import list_fault_times
+from pcmklog.state.resources.tables import list_outages
+from pcmklog.state.sequences.coverage import find_coverage
+from pcmklog.state.sequences.gaps import Gap, describe_gap
 from pcmklog.store import Query, Store
 from pcmklog.words import clock, times
 
@@ -95,11 +103,19 @@ order by m.began, m.source
 FEW, KNOWN, SHORT = 4, 10, 5.0  # events that a log must lack, that it must have, and seconds between its lines
 BOOT_S = 10.0  # from the first sign of a boot to the first line that the syslog daemon writes
 LOST = ("syslog.rate_limited", "journal.suppressed", "log.dropped", "corosync.log_lost")
+WORKS = {
+    "operation": "an operation on it",
+    "fencing": "a fencing that it executed",
+    "join": "that it joined",
+    "shutdown": "its request to shut down",
+    "attribute": "an attribute that it set",
+    "request": "an operation that it requested as DC",
+}
 
 
 @rule("LOG002", "log-gap", "warning")
 def log_gap(store: Store) -> Iterator[Finding]:
-    """Report lines that loggers dropped, lines that one log has and another lacks, and missing rotated files."""
+    """Report lines that loggers dropped, lines that one log has and another lacks, missing files and silent nodes."""
     dropped: list[tuple[str, float, float]] = []
     for node, group in group_episodes(store.events(*LOST), EPISODE):
         said = (event.fields.get("lost") or event.fields.get("count") or "" for event in group)
@@ -138,6 +154,33 @@ def log_gap(store: Store) -> Iterator[Finding]:
             until=row.until,
             evidence=(Line(row.older, row.lines), Line(row.newer, 1)),
         )
+    for node, gaps in find_coverage(store).gaps.items():
+        yield from (_report_silence(store, node, gap) for gap in gaps if gap.witnesses)
+
+
+def _report_silence(store: Store, node: str, gap: Gap) -> Finding:
+    work, lead = gap.witnesses[0], f"The logs of {node} {describe_gap(gap.began, gap.until)}"
+    if gap.until - gap.began < inf:
+        link, matters = "although", not _is_reboot(store, node, gap.began, gap.until)
+    else:
+        link, matters = "before" if gap.until == inf else "after", _has_trouble(store, gap)
+    first, last = find_coverage(store).find_extent() or (work.ts, work.ts)
+    return Finding(
+        node,
+        f"{lead}, {link} {work.peer} logged {WORKS[work.kind]} at {clock(work.ts)}.",
+        lead=f"{lead}.",
+        severity=None if matters else "info",
+        at=max(gap.began, first),
+        until=min(gap.until, last),
+        evidence=gap.evidence,
+        variant="silent",
+    )
+
+
+def _has_trouble(store: Store, gap: Gap) -> bool:
+    """Return whether an operation failed in a gap, or a node or service went down."""
+    down = (*(one.left for one in read_absences(store)), *(one.began for one in list_outages(store)))
+    return any(gap.began <= ts <= gap.until for ts in (*list_fault_times(store), *down))
 
 
 def _is_reboot(store: Store, node: str, began: float, until: float) -> bool:
