@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator, Sequence
+from math import inf
 from typing import NamedTuple, assert_never
 
 from pcmklog.incidents.claims import AnyClaim, concluded, observed
@@ -20,6 +21,7 @@ from pcmklog.state.nodes.presence import NodeState
 from pcmklog.state.placement.reasons import Reason
 from pcmklog.state.resources.blocked import FAILED
 from pcmklog.state.resources.places import Place
+from pcmklog.state.sequences.gaps import describe_gap
 from pcmklog.store import Row
 from pcmklog.words import (
     MINUTES_FROM_S,
@@ -109,6 +111,10 @@ def describe_claim(claim: AnyClaim) -> str:  # noqa: C901, PLR0911, PLR0912 - on
             return next(describe_returns([claim]))
         case observed.ServiceEndState() | observed.NodeEndState():
             return next(describe_end_states([claim]))
+        case observed.NothingStandsOut(gap=(began, until)):
+            return (
+                f"the logs of {claim.node} {describe_gap(began, until)}{', before the failure' if until == inf else ''}"
+            )
         case observed.NothingStandsOut(has_logs=False):
             return f"the bundle has no logs of {claim.node}"
         case observed.NothingStandsOut():

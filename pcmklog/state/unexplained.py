@@ -30,6 +30,7 @@ from pcmklog.state.planned import (
 )
 from pcmklog.state.resources.removals import find_removal
 from pcmklog.state.resources.tables import NO_SERVICES, Outage, group_by_service, list_outages
+from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.state.sequences.daemon_run import MCP, read_runs
 from pcmklog.store import Store, once
 
@@ -185,11 +186,18 @@ def find_unasked_shutdowns(store: Store) -> Iterator[MachineShutdown]:
         sign = next((one for one in signs if began - COMMAND_S <= one[0] <= absence.left + MACHINE_SHUTDOWN_S), None)
         peers = (one for one in absences if one.node != node and one.left <= absence.left + FOLLOWING_S)
         is_with_others = any(absence.left < (one.rejoined or inf) for one in peers)
-        if sign and absence.observers and not is_with_others and not _is_asked(store, node, began, absence.left):
+        has_peers = bool(absence.observers) or _has_silent_peer(store, absence, began)
+        if sign and has_peers and not is_with_others and not _is_asked(store, node, began, absence.left):
             rows = (row for row in list_outages(store) if row.source == node and row.form not in NO_SERVICES)
             outages = tuple(row for row in rows if began - SLACK_S <= row.began <= absence.left)
             if not any(row in one.outages for one in find_automatic_stops(store) for row in outages):
                 yield MachineShutdown(absence, min(began, sign[0]), sign[1], outages, _is_reboot(store, absence, began))
+
+
+def _has_silent_peer(store: Store, absence: Absence, began: float) -> bool:
+    """Return whether another node was running, but its lines of a shutdown are missing."""
+    coverage = find_coverage(store)
+    return any(coverage.list_gaps(peer, began, absence.left) for peer in coverage.gaps if peer != absence.node)
 
 
 def _is_reboot(store: Store, absence: Absence, began: float) -> bool:

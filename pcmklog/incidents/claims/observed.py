@@ -242,9 +242,10 @@ class NodeEndState(Claim):
 
 
 class NothingStandsOut(Claim):
-    """No line of the claim's node tells why; without `has_logs`, because the bundle has none."""
+    """No line of the claim's node tells why; without `has_logs`, because the bundle has none, or has this `gap`."""
 
     has_logs: bool = True
+    gap: tuple[float, float] | None = None
 
 
 class KernelFaultsAbsent(Claim):

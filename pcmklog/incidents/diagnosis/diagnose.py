@@ -35,7 +35,7 @@ from pcmklog.incidents.diagnosis.questions import (
     WhyRedundancyFailed,
 )
 from pcmklog.incidents.diagnosis.result import Diagnosis
-from pcmklog.incidents.diagnosis.ruled_out import get_log_span, has_system_log, lacks_logs, rule_out
+from pcmklog.incidents.diagnosis.ruled_out import find_missing_time, get_log_span, has_system_log, lacks_logs, rule_out
 from pcmklog.incidents.diagnosis.suspects.leads import OpenCase, has_own_error, list_lead_suspects
 from pcmklog.incidents.downtime import is_lasting
 from pcmklog.incidents.failures.line_ties import LOST_WITHIN_S
@@ -309,9 +309,12 @@ def _list_circumstances(store: Store, subject: Subject) -> Iterator[AnyClaim]:
 
 
 def _record_search(store: Store, subject: Subject) -> NothingStandsOut | None:
-    """Return that no line stands out, if the bundle has the whole log of the node, or none at all."""
+    """Return that no line stands out, if the bundle has the whole log of the node, or none of that time."""
     node = subject.finding.node
-    is_missing = lacks_logs(store, node)
+    gap = find_missing_time(store, subject)
+    is_missing = gap is not None or lacks_logs(store, node)
     if not (is_missing or has_system_log(store, subject)):
         return None
-    return NothingStandsOut(basis="not in the logs", searched=get_log_span(subject), node=node, has_logs=not is_missing)
+    return NothingStandsOut(
+        basis="not in the logs", searched=get_log_span(subject), node=node, has_logs=not is_missing, gap=gap
+    )

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from math import inf
 
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import LogSpan, cite
@@ -11,7 +12,9 @@ from pcmklog.incidents.failures.subjects import Subject
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.state.host.measurements.gather import read_measurements
 from pcmklog.state.nodes.ends.traces import has_left_nothing
-from pcmklog.store import Query, Row, Store, once
+from pcmklog.state.sequences.coverage import LogFile, Span, find_coverage
+from pcmklog.state.sequences.gaps import DELAY_S
+from pcmklog.store import Query, Store, once
 
 KERNEL_TROUBLE = {
     "OOM kill": ("kernel.oom_invoked", "kernel.oom_killed"),
@@ -24,19 +27,25 @@ SYSTEM_LOGS = ("syslog", "journal")  # how the names of their formats begin
 SLACK_S = 120.0  # a quiet log may have no line for so long
 KERNEL_SOURCES = Query(
     requires="kernel.*",
-    sql="""
-select distinct s.node, s.first_ts, s.last_ts from source s join raw_event r on r.source = s.id
-where r.daemon = 'kernel' and s.first_ts is not null
-""",
+    sql="select distinct source from raw_event where daemon = 'kernel'",
 )
 
 
 def has_system_log(store: Store, subject: Subject) -> bool:
     """Return whether the bundle has the whole syslog or journal of the subject's node for its time."""
-    return not is_excerpt(store) and any(
-        row.node == subject.finding.node and (row.format or "").startswith(SYSTEM_LOGS) and _covers(row, subject)
-        for row in store.table("source")
-    )
+    return any(file.format.startswith(SYSTEM_LOGS) for file in _list_searched(store, subject))
+
+
+def find_missing_time(store: Store, subject: Subject) -> Span | None:
+    """Return the time around a failure of which the lines of its node are missing."""
+    coverage, node, at = find_coverage(store), subject.finding.node, subject.finding.at
+    if node is None or at is None or is_excerpt(store):
+        return None
+    for gap in reversed(coverage.list_gaps(node, subject.began, at)):
+        return gap.began, gap.until
+    end = coverage.find_end(node)
+    # A node that went down has nothing more to log, but one on which an operation failed has.
+    return (end, inf) if subject.is_operation and end is not None and end < at - DELAY_S else None
 
 
 def lacks_logs(store: Store, node: str | None) -> bool:
@@ -48,13 +57,12 @@ def lacks_logs(store: Store, node: str | None) -> bool:
 
 def has_kernel_log(store: Store, subject: Subject) -> bool:
     """Return whether a log of that node and time has lines of the kernel; many bundles hold only the cluster's."""
-    sources = () if is_excerpt(store) else _list_kernel_sources(store)
-    return any(row.node == subject.finding.node and _covers(row, subject) for row in sources)
+    return any(file.source in _list_kernel_sources(store) for file in _list_searched(store, subject))
 
 
 @once
-def _list_kernel_sources(store: Store) -> list[Row]:
-    return store.rows(KERNEL_SOURCES)
+def _list_kernel_sources(store: Store) -> set[int]:
+    return {row.source for row in store.rows(KERNEL_SOURCES)}
 
 
 def rule_out(store: Store, subject: Subject) -> Iterator[AnyClaim]:
@@ -85,6 +93,7 @@ def get_log_span(subject: Subject) -> LogSpan:
     return LogSpan((node,) if node else (), subject.since, subject.until)
 
 
-def _covers(source: Row, subject: Subject) -> bool:
-    first, last = source.first_ts, source.last_ts
-    return first is not None and last is not None and bool(first <= subject.began <= last + SLACK_S)
+def _list_searched(store: Store, subject: Subject) -> list[LogFile]:
+    if is_excerpt(store) or find_missing_time(store, subject):
+        return []
+    return find_coverage(store).list_files(subject.finding.node, subject.began, SLACK_S)

@@ -10,6 +10,7 @@ from typing import NamedTuple
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import add_columns, coalesce, get_first_field, group_rows, make_row, sort_rows
 from pcmklog.database.stamps import load_event_times
+from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Line
 from pcmklog.parsers import daemons
 from pcmklog.state.fencing.requests import read_fencings
@@ -18,7 +19,7 @@ from pcmklog.state.nodes.absences import find_absence
 from pcmklog.state.nodes.node_losses import find_node_losses
 from pcmklog.state.nodes.run_index import index_starts, list_started_runs
 from pcmklog.state.onset import Onset
-from pcmklog.state.sequences.daemon_run import read_runs
+from pcmklog.state.sequences.daemon_run import DaemonRunRow, read_runs
 from pcmklog.store import Row, Store, once
 from pcmklog.words import clock
 
@@ -240,7 +241,7 @@ def _restarts(store: Store) -> Iterator[tuple[float, str, int]]:
 
 def _broken(store: Store) -> Iterator[Row]:
     """The restarts before which the cluster ran and nobody shut the node down, each with the `last` line before it."""
-    runs = (run for run in read_runs(store) if run.role in PARENTS and run.how in ("running", "lost"))
+    runs = (run for run in _list_parents(store) if run.how in ("running", "lost"))
     unended, shutdowns = group_rows(runs, "node"), TimeIndex(store.events("system.shutting_down", "syslog.stopped"))
     for ts, node, event in sorted({*_restarts(store)}):
         own = load_event_times(store)[node]
@@ -249,6 +250,20 @@ def _broken(store: Store) -> Iterator[Row]:
             ran = any((run.began or 0) <= last and coalesce(run.last, run.began, inf) <= ts for run in unended[node])
             if ran and not shutdowns.has(node, last - 60, ts):
                 yield make_row(node=node, last=last, ts=ts, id=event)
+
+
+def _list_parents(store: Store) -> Iterator[DaemonRunRow]:
+    """Yield the runs that show that the cluster ran.
+
+    Corosync and pacemakerd can be quiet for months, so in logs that begin later the controller stands for them.
+    """
+    for run in read_runs(store):
+        is_sole = (
+            (run.role, run.how, run.began, run.stopping) == ("controller", "lost", None, None)
+            and load_event_times(store)[run.node].last(PARENTS, coalesce(run.ended, inf) + NEAR) is None
+        )  # fmt: skip
+        if run.role in PARENTS or (is_sole and not is_excerpt(store)):
+            yield run
 
 
 def _means(event: Row, node: Row, tokens: TimeIndex) -> bool:

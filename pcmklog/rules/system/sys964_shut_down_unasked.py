@@ -37,7 +37,8 @@ def shut_down_unasked(store: Store) -> Iterator[Finding]:
         is_off = absence.rejoined is None and absence.booted is None and find_node_states(store)[node].state != "member"
         is_planned = one.is_reboot and absence.rejoined is not None
         if is_off or (one.outages and not is_planned and records_commands(store, node)):
-            outcome = ", and has not come back" if is_off else ""
+            away = "has not come back" if absence.observers else "these logs do not show its return"
+            outcome = f", and {away}" if is_off else ""
             yield Finding(
                 node,
                 f"{node} was shut down in order at {clock(one.ts)}{outcome}; no logged command asked for it.",

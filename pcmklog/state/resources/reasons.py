@@ -55,6 +55,13 @@ with failure as (
   select id, ts, coalesce(fields->>'node', fields->>'target') as node, text from event
   where kind in ('node.shutdown_blocked', 'fencing.scheduled', 'fencing.planned', 'resource.failure_recorded',
     'resource.restart_prevented') and ts is not null
+), outdated as (  -- up to a probe after which the resource started
+  select f.n, max(p.ts) as ts from failure f
+  join resource_operation p on p.node = f.node and p.name = f.rsc and p.task = 'probe' and p.stage = 'result'
+    and p.ts between f.ts - 60 and f.ts
+  join resource_operation s on s.node = f.node and s.name = f.rsc and s.task = 'start' and s.result = 'ok'
+    and s.ts > p.ts and s.ts < f.ts
+  group by f.n
 ), found as (
   select f.n, s.id, s.ts, s.kind, coalesce(s.words, s.text) as words from failure f join said s
     on s.node = f.node and s.ts between f.ts - 60 and f.ts + 3 and (s.rsc = f.rsc or ends_with(s.rsc, '-' || f.rsc)
@@ -62,6 +69,7 @@ with failure as (
   where if(s.kind = 'agent.complained', f.task <> 'monitor' or s.ts < f.ts + 1,  -- later: of the recovery
     s.task is null or s.task = f.task)
     and not (s.of_probe and s.ts < f.ts - 5)  -- before its first start, a resource has nothing of what it needs
+    and not exists (from outdated o where o.n = f.n and s.ts <= o.ts)
   union all
   select f.n, t.id, t.ts, '', '' from failure f join told t
     on t.node = f.node and t.ts between f.ts - 2 and f.ts + 3

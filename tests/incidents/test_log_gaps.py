@@ -1,0 +1,104 @@
+"""The report tells where logs are missing, and concludes nothing from that time."""
+
+import pytest
+
+from pcmklog.analyze import analyze
+from pcmklog.report import render
+from tests.support.logs import bundle
+
+CONTROLLER = "pacemaker-controld[65]: notice:"
+STOPPED = f"{CONTROLLER} Transition 4 action 7 (db_stop_0 on node2) confirmed: ok"
+FAILED = f"{CONTROLLER} Transition 3 action 5 (db_monitor_10000 on node2): expected 'ok' but got 'not running'"
+BEGIN = [
+    (1, "corosync[40]:   [TOTEM ] A new membership (1.9) was formed. Members joined: 1 2"),
+    (1, "corosync[40]:   [QUORUM] Members[2]: 1 2"),
+    (3, "pacemakerd[50]: notice: Quorum acquired"),
+    (5, f"{CONTROLLER} State transition S_PENDING -> S_NOT_DC"),
+    *((at, "app[7]: tick") for at in range(30, 101)),
+]
+LATER = (600, "app[7]: tick")
+
+
+def analyze_logs(folder, **logs):
+    files = {
+        f"{node}/messages": "".join(f"Nov  2 10:{at // 60:02}:{at % 60:02} {node} {text}\n" for at, text in sorted(own))
+        for node, own in logs.items()
+    }
+    return analyze([bundle(folder, files)], jobs=1)
+
+
+def select(report, code):
+    return [(one["severity"], one["title"]) for one in report["findings"] if one["code"] == code]
+
+
+def read(report, view="text"):
+    return " ".join(render(report, view).split())
+
+
+@pytest.fixture(scope="module")
+def early(tmp_path_factory):
+    started = [
+        (80, "mysql(db)[464]: ERROR: Datadir /srv/db doesn't exist"),
+        (80, f"{CONTROLLER} Result of probe operation for db on node2: not running"),
+        (90, f"{CONTROLLER} Result of start operation for db on node2: ok"),
+    ]
+    failed = [(120, FAILED), (121, STOPPED), LATER]
+    return analyze_logs(tmp_path_factory.mktemp("early"), node1=BEGIN + failed, node2=BEGIN + started)
+
+
+@pytest.mark.parametrize("view", ["text", "postmortem", "html", "json"])
+def test_each_view_says_that_logs_end_early(early, view):
+    assert "The logs of node2 end at 10:01:40, before node1 logged an operation on it at 10:02:01." in read(early, view)
+
+
+def test_the_missing_time_is_asked_for(early):
+    assert "the logs of node2 from Nov 2 10:01:40 to 10:10:00" in early["postmortem"]["needed"]
+
+
+def test_logs_that_had_ended_are_not_searched(early):
+    assert "Not established: the logs of node2 end at 10:01:40, before the failure." in read(early)
+    assert early["incidents"][0]["diagnosis"]["searched"] is None
+
+
+def test_a_probe_from_before_the_start_gives_no_reason(early):
+    assert select(early, "RSC803")
+    assert "Datadir" not in str(select(early, "RSC803"))
+
+
+def test_a_hole_is_told_and_drawn(tmp_path):
+    report = analyze_logs(tmp_path, node1=[*BEGIN, (300, STOPPED)], node2=[*BEGIN, LATER])
+    title = "The logs of node2 have no line from 10:01:40 to 10:10:00, although node1 logged an operation on it at"
+    assert select(report, "LOG002") == [("warning", f"{title} 10:05:00.")]
+    assert [[gap["witnesses"][0]["node"] for gap in row["gaps"]] for row in report["logs"]] == [[], ["node1"]]
+    assert "lines missing" in read(report, "html")
+
+
+def test_logs_that_begin_late_are_a_note_if_nothing_failed_before(tmp_path):
+    both = [(at + 200, text) for at, text in BEGIN]
+    report = analyze_logs(tmp_path, node1=[(9, STOPPED.replace("stop", "start")), *both], node2=both)
+    title = "The logs of node2 begin at 10:03:21, after node1 logged an operation on it at 10:00:09."
+    assert select(report, "LOG002") == [("info", title)]
+
+
+def test_a_shutdown_is_found_when_the_logs_of_the_peer_have_ended(tmp_path):
+    shutdown = [
+        (200, "systemd[1]: Stopped target Multi-User System."),
+        (200, "pacemakerd[50]: notice: Shutting down Pacemaker"),
+        (202, STOPPED.replace("stop", "start")),
+        (204, "pacemakerd[50]: notice: Shutdown complete"),
+        (205, "corosync[40]:   [SERV  ] Unloading all Corosync service engines."),
+        (206, "corosync[40]:   [MAIN  ] Corosync Cluster Engine exiting normally"),
+    ]
+    [(_, title)] = select(analyze_logs(tmp_path, node1=BEGIN + shutdown, node2=BEGIN), "SYS964")
+    assert title.startswith("node1 was shut down in order at 10:03:20, and these logs do not show its return")
+
+
+def test_a_reset_is_found_in_logs_that_begin_after_the_startup(tmp_path):
+    lines = [
+        (10, f"{CONTROLLER} State transition S_TRANSITION_ENGINE -> S_IDLE"),
+        *((at, "app[7]: tick") for at in range(30, 101)),
+        (200, "kernel: Linux version 6.1.0-18-amd64 (debian-kernel@lists.debian.org)"),
+        (210, "corosync[41]:   [MAIN  ] Corosync Cluster Engine 3.1.7 starting up"),
+    ]
+    [(_, title)] = select(analyze_logs(tmp_path, node1=lines), "ORD109")
+    assert title.startswith("Node node1 went down uncleanly")
