@@ -6,7 +6,7 @@ from itertools import islice
 import pytest
 
 from tools.lab.machine import LabError
-from tools.lab.trial.advice import parse_step
+from tools.lab.trial.advice import place_commands
 from tools.lab.trial.driver import Trial, deal_kinds
 from tools.lab.trial.faults import KINDS, list_kinds
 from tools.lab.trial.plan import CHOICES, choose_plan
@@ -79,8 +79,9 @@ def test_the_recorder_takes_no_zombie_fork_or_local_listener_for_the_real_thing(
         ("On each node:\n`a`\nThen look:\n`b`", ["n2 n1 n10", "n2 n1 n10"]),
         ("It failed on n1. On the qnetd server:\n`a`", [""]),
         ("On n1:\n`ethtool <interface>`", [""]),
+        ("On node 2:\n`a`", [""]),
         ("Do not run `a` on n1.", []),
     ],
 )
 def test_an_advised_command_runs_where_its_step_says(step, places):
-    assert [" ".join(one.nodes) for one in parse_step(step, ["n2", "n1", "n10"])] == places
+    assert [" ".join(one.nodes) for one in place_commands(step, ["n2", "n1", "n10"])] == places

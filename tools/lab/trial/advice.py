@@ -9,7 +9,7 @@ import sys
 import time
 from collections.abc import Iterator, Sequence
 from datetime import UTC, datetime
-from typing import Any, NamedTuple
+from typing import Any
 
 from tools.lab.cluster import Cluster
 from tools.lab.machine import LabError
@@ -18,34 +18,16 @@ from tools.lab.trial.moments import list_further_paths
 from tools.lab.trial.play import Play
 from tools.lab.trial.recorder import Recorder
 from tools.lab.trial.repair import settle
+from tools.steps import Advised, parse_step
 
 PLACEHOLDER = re.compile(r"<[\w -]+>")
 COMMAND_S = 60
 
 
-class Advised(NamedTuple):
-    """A command of a step. It has no nodes if the step names another place, or if a value must be filled in."""
-
-    command: str
-    nodes: Sequence[str]
-    has_caution: bool
-
-
-def parse_step(step: str, nodes: Sequence[str]) -> Iterator[Advised]:
-    """Yield the commands of a step, each with the last place that the text before it names. Any node is the first."""
-    name = rf"(?:{'|'.join(map(re.escape, nodes))})(?![\w-])"
-    places = re.compile(
-        rf"\b[Oo]n (?:(any node)|(each node|every node|all nodes)|({name}(?:(?:, | and ){name})*))|\bOn "
-    )
-    place: Sequence[str] = ()
-    has_caution = False
-    for line in step.splitlines():
-        if command := re.fullmatch(r"`([^`]+)`", line):
-            yield Advised(command[1], () if PLACEHOLDER.search(line) else place, has_caution)
-            continue
-        has_caution = "Caution" in line
-        for is_any, is_each, named in places.findall(line):
-            place = nodes[:1] if is_any else nodes if is_each else re.findall(name, named)
+def place_commands(step: str, nodes: Sequence[str]) -> Iterator[Advised]:
+    """Yield the commands of a step. One with a value to fill in, or for a node id, has no nodes."""
+    for one in parse_step(step, nodes):
+        yield one._replace(nodes=[name for name in one.nodes if name in nodes and not PLACEHOLDER.search(one.command)])
 
 
 def ask_for_steps(cluster: Cluster, since: float) -> list[str]:
@@ -91,7 +73,7 @@ def run_steps(play: Play, steps: Sequence[str]) -> dict[str, Any]:
     """Return the commands that were run, and those that could not be."""
     nodes = {node.name: node for node in sorted(play.cluster.nodes, key=lambda node: not node.is_joined())}
     commands, skipped = [], []
-    for advised in (one for step in steps for one in parse_step(step, list(nodes))):
+    for advised in (one for step in steps for one in place_commands(step, list(nodes))):
         running = [nodes[name] for name in advised.nodes if nodes[name].pid]
         skipped += [] if running else [advised.command]
         for node in running:

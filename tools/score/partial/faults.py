@@ -6,6 +6,7 @@ from math import inf
 
 from tools.score.cases import Json
 from tools.score.partial.comparison import GRAVE, SLACK_S, Comparison, Difference, list_errors, read_time
+from tools.steps import parse_step
 
 FACTS = ("ORD109", "RSC806", "FEN601", "FEN602", "QRM501")  # they happened or not: no other code is a form of them
 WORD = re.compile(r"[a-z]{4,}")
@@ -78,9 +79,9 @@ def _list_causes(report: Json) -> list[Json]:
 
 
 def _list_commands(report: Json, nodes: Sequence[Json]) -> Iterator[tuple[str, str]]:
-    """Yield each advised command that changes something, with the node on which to run it, if one is named."""
-    names = "|".join([r"node \d+", *(re.escape(node["name"]) for node in nodes)])
+    """Yield each advised command that changes something, with each node on which to run it, if one is named."""
+    names = [node["name"] for node in nodes]
     for section in (report["postmortem"], *report["postmortem"]["incidents"]):
-        for found in re.finditer(r"(?m)^(.*):\n((?:\s*`.*`$)+)", "\n".join(section["actions"])):
-            places = re.findall(rf"(?i)\bon ({names})\b", found[1].rpartition(". ")[2]) or [""]
-            yield from ((one, places[-1]) for one in re.findall("`(.*)`", found[2]) if CHANGING.search(one))
+        for one in (one for step in section["actions"] for one in parse_step(step, names)):
+            if CHANGING.search(one.command):
+                yield from ((one.command, node) for node in (one.nodes if one.names_nodes else [""]))
