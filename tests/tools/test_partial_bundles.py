@@ -67,8 +67,8 @@ def test_a_cut_leaves_no_copy_of_its_time_range(parts, part, node, lines, lost):
 
 
 def test_a_log_is_cut_in_its_own_zone_across_midnight_with_continued_lines():
-    log, ended = b"23:58:00 a\n23:59:00 b\n  more\n00:01:00 c\n", parse_time("2027-01-12T18:31:00Z")
-    assert drop_lines(log, ended, ended - 120, ended) == b"23:58:00 a\n00:01:00 c\n"
+    first, last, ended = b"Dec 30 23:59:30 a\n", b"Jan  1 00:01:00 c\n", parse_time("2026-12-31T18:31:00Z")
+    assert drop_lines(first + b"Dec 31 23:59:00 b\n  more\n" + last, ended, ended - 120, ended) == first + last
 
 
 def make_report(hour=10):

@@ -4,13 +4,12 @@ import json
 import tarfile
 from datetime import UTC, datetime
 from pathlib import Path
-from zoneinfo import ZoneInfo
 
 import pytest
 
 from tools.score.__main__ import main
 from tools.score.runner import Output
-from tools.score.trials.line_times import read_line_time
+from tools.score.trials.record import make_calendar
 from tools.score.trials.scoring import count_trial, judge_view
 from tools.score.trials.tally import count_results
 from tools.score.trials.verdicts import Topic, Verdict
@@ -436,17 +435,19 @@ def test_an_empty_format_is_missing(trial, name):
 
 
 @pytest.mark.parametrize(
-    "line",
+    ("line", "fraction", "has_zone"),
     [
-        "2027-01-15T03:00:00.000000-05:00 ash sudo:",
-        "2027-01-15 08:00:00.000 UTC [7] LOG:",
-        "2027/01/15 09:00:00 [emerg]",
-        "Jan 15 09:00:00.120 ash pacemakerd",
-        "7:M 15 Jan 2027 09:00:00.120 * Ready",
+        ("2027-01-15T03:00:00.250000-05:00 ash sudo:", 0.25, True),
+        ("2027-01-15 08:00:00.000 UTC [7] LOG:", 0, True),
+        (f"type=USER_CMD msg=audit({T0}.000:7):", 0, True),
+        ("2027/01/15 09:00:00 [emerg]", 0, False),
+        ("Jan 15 09:00:00.125 ash pacemakerd", 0.125, False),
+        ("7:M 15 Jan 2027 09:00:00.125 * Ready", 0.125, False),
     ],
 )
-def test_a_line_is_dated_in_the_zone_of_the_nodes(line):
-    assert read_line_time(line, ZoneInfo("Europe/Berlin"), T0 - 20 * 86400) == T0
+def test_a_line_is_dated_in_its_own_zone_or_in_that_of_the_nodes(line, fraction, has_zone):
+    assert make_calendar(make_truth(), "Europe/Berlin").read_line_time(line) == T0 + fraction
+    assert make_calendar(make_truth()).read_line_time(line) == (T0 + fraction if has_zone else None)
 
 
 def test_the_command_prints_disagreements_and_then_counts(trial, tmp_path, capsys):

@@ -10,11 +10,11 @@ from zoneinfo import ZoneInfo
 import pytest
 
 from tools.score.cases import ScoreError, parse_time
+from tools.score.timestamps import DAY_S, Calendar
 from tools.score.trials.views import VIEWS
 from tools.score.trials.views.node_files import Line
 from tools.score.trials.views.quiet import find_cuts
 from tools.score.trials.views.stretched import draw_stretch
-from tools.score.trials.views.timestamps import DAY_S, Calendar
 from tools.score.unpacking import list_files, unpack_once
 
 BERLIN = ZoneInfo("Europe/Berlin")

@@ -4,15 +4,15 @@ import re
 import shutil
 from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass
+from datetime import UTC
 from math import inf
 from pathlib import Path
+
+from tools.score.timestamps import DAY_S, Calendar
 
 LEAD_S = 10  # a cut is so long before the fault
 HOLE_S = 60
 ZONE_STEP_S = 900
-DAY_S = 86400
-CLOCK = re.compile(rb"(?<!\d)(\d\d):(\d\d):(\d\d)")
-HEADER_BYTES = 60
 SYSTEM_LOGS = ("syslog", "journal.log", "messages")
 DETAIL_LOG = re.compile(r"(pacemaker|corosync)\.log")
 BINARY_LOG = re.compile(r"\.(journal~?|gz|xz|bz2)$|blackbox")
@@ -80,22 +80,19 @@ def write_part(bundle: Bundle, part: Part, folder: Path) -> Path:
 
 
 def drop_lines(log: bytes, ended: float, since: float, until: float) -> bytes:
-    """Return a log without its lines of a time range.  It spans under 12 hours; its known end gives its zone."""
+    """Return a log without its lines of a time range.  Its known end gives its zone."""
     lines = log.splitlines(keepends=True)
-    clocks = [_read_clock(line) for line in lines]
+    calendar = Calendar(UTC, ended, ended + DAY_S)
+    headers = (calendar.read_header(line.decode(errors="replace")) for line in lines)
+    clocks = [shown.replace(tzinfo=UTC).timestamp() if shown else None for shown in headers]
     last = next((clock for clock in reversed(clocks) if clock is not None), 0)
     offset, at, kept = round((last - ended) / ZONE_STEP_S) * ZONE_STEP_S, -inf, []
     for line, clock in zip(lines, clocks, strict=True):
         if clock is not None:
-            at = clock - offset + round((ended - clock + offset) / DAY_S) * DAY_S
+            at = clock - offset
         if not since <= at < until:
             kept.append(line)
     return b"".join(kept)
-
-
-def _read_clock(line: bytes) -> int | None:
-    found = CLOCK.search(line[:HEADER_BYTES])
-    return int(found[1]) * 3600 + int(found[2]) * 60 + int(found[3]) if found else None
 
 
 def _cut_out(bundle: Bundle, name: str, files: frozenset[str], since: float, until: float) -> Part:

@@ -7,11 +7,13 @@ from typing import NamedTuple
 from zoneinfo import ZoneInfo
 
 from tools.score.cases import Json
+from tools.score.timestamps import Calendar
 from tools.score.trials.episodes import Episode, read_episodes
 from tools.score.trials.times import Span
 
 SLACK_S = 6  # between a port that opens or closes and the cluster's line about it
 BLIND_S = 20  # a monitor interval and more: so long the cluster may not know
+SETUP_S = 1800  # the nodes may have booted so long before the record begins
 CHILDREN = 6  # of pacemakerd
 
 Condition = Callable[[Json], object]  # of the states of all nodes, by name
@@ -45,7 +47,7 @@ class Record:
         self.slack_s: float = truth.get("slack_s", SLACK_S)
         self.blind_s: float = truth.get("blind_s", BLIND_S)
         self.old_history: list[str] = truth.get("old_history", [])
-        self.zone = ZoneInfo(name) if (name := truth.get("plan", {}).get("zone")) else None
+        self.calendar = make_calendar(truth)
         self.fencings = [Fencing(*row) for row in truth["fencings"]]
         self.ends = [End(*row) for row in truth["ends"]] if "ends" in truth else [*self._infer_ends()]
         self._clients = [(name, Span(down, up or inf)) for name, down, up in truth["clients"]]
@@ -102,6 +104,13 @@ class Record:
             for node, state in before["nodes"].items():
                 if state and state["boot"] != (after["nodes"][node] or {}).get("boot"):
                     yield End(after["at"], node, "unknown")
+
+
+def make_calendar(truth: Json, default_zone: str | None = None) -> Calendar:
+    """Return the calendar of a trial, with the zone of its plan if it has one."""
+    zone = truth.get("plan", {}).get("zone") or default_zone
+    since = min((one["at"] for one in truth["states"]), default=truth["until"]) - SETUP_S
+    return Calendar(ZoneInfo(zone or "UTC"), since, truth["until"], is_zone_known=bool(zone))
 
 
 def find_hosts(nodes: Json, resources: Collection[str]) -> set[str]:

@@ -11,7 +11,6 @@ from pathlib import Path, PurePath
 
 from tools.score.cases import ScoreError
 from tools.score.trials.episodes import Episode, Fault
-from tools.score.trials.line_times import read_line_time
 from tools.score.trials.record import Record
 
 ARCHIVE = re.compile(r"\.(tar(\.\w+)?|tgz)$")
@@ -69,7 +68,7 @@ def _list_lines(
     faults = [fault for episode in episodes for fault in episode.faults if is_console and _may_write(fault, name)]
     usual = set()  # what a healthy startup logs is no trace, whatever it matches
     for number, line in lines:
-        if at := read_line_time(line, record.zone, episodes[0].began):  # else it continues the line before
+        if at := record.calendar.read_line_time(line):  # else it continues the line before
             faults = next((one.faults for one in episodes if one.began - 1 <= at < one.asked), [])
         if at and at < record.episodes[0].span.since:
             usual.add(NUMBER.sub("", line))

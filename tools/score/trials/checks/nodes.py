@@ -6,7 +6,6 @@ from collections.abc import Iterator
 from tools.score.cases import Json
 from tools.score.trials.comparison import UNCLEAN, Comparison
 from tools.score.trials.episodes import Episode
-from tools.score.trials.line_times import read_line_time
 from tools.score.trials.record import Record
 from tools.score.trials.times import Span, format_clock, read_time
 from tools.score.trials.verdicts import Result, Topic, Verdict, judge_claim
@@ -111,7 +110,7 @@ def _refute_evidence(record: Record, episode: Episode, finding: Json) -> Iterato
     """Yield the first line of evidence that is from a boot which the episode did not see."""
     ends = [one.at for one in record.ends if one.node == finding["node"]]
     for line in finding["evidence"] if finding["code"] in OF_ONE_STOP else ():
-        at = read_line_time(line["text"], record.zone, episode.began)
+        at = record.calendar.read_line_time(line["text"])
         if at is None or line["node"] != finding["node"]:
             continue
         if any(at <= end < episode.span.since or episode.span.until < end < at for end in ends):

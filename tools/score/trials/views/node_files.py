@@ -7,13 +7,12 @@ import zlib
 from collections.abc import Callable
 from pathlib import Path
 from typing import NamedTuple
-from zoneinfo import ZoneInfo
 
+from tools.score.timestamps import Calendar
+from tools.score.trials.record import make_calendar
 from tools.score.trials.views.archives import list_plain_files
-from tools.score.trials.views.timestamps import Calendar
 from tools.score.trials.views.view import Truth
 
-SETUP_S = 1800  # the nodes may have booted so long before the record begins
 Coder = Callable[[bytes], bytes]
 UNPACKERS: dict[str, Coder] = {".bz2": bz2.decompress, ".gz": gzip.decompress, ".xz": lzma.decompress}
 PACKERS: dict[str, Coder] = {".bz2": bz2.compress, ".gz": gzip.compress, ".xz": lzma.compress}
@@ -34,8 +33,7 @@ class Line(NamedTuple):
 def find_calendar(root: Path, truth: Truth) -> Calendar:
     """Return the calendar of a trial, with the zone of its plan, or else that of its nodes."""
     zones = (path.read_text("utf-8").strip() for path in root.glob("*/etc/timezone"))
-    zone = ZoneInfo(truth.get("plan", {}).get("zone") or next(zones, "UTC"))
-    return Calendar(zone, min((one["at"] for one in truth["states"]), default=truth["until"]) - SETUP_S, truth["until"])
+    return make_calendar(truth, next(zones, "UTC"))
 
 
 def read_text(path: Path) -> str | None:
@@ -64,7 +62,7 @@ def is_log(name: str) -> bool:
 def list_lines(root: Path, calendar: Calendar) -> list[Line]:
     """Return the lines of all logs that have a timestamp, each log's in their order."""
     return [
-        Line(at, name, text)
+        Line(int(at), name, text)
         for name in filter(is_log, list_plain_files(root))
         for text in (read_text(root / name) or "").split("\n")
         if (at := calendar.read_line_time(text))

@@ -6,9 +6,9 @@ from pathlib import Path
 from random import Random
 
 from tools.score.partial.cutting import Bundle, Part, cut_at_fault, select_files, write_part
+from tools.score.timestamps import Calendar
 from tools.score.trials.views.archives import list_plain_files, unpack_logs
 from tools.score.trials.views.node_files import find_calendar, list_lines
-from tools.score.trials.views.timestamps import Calendar
 from tools.score.trials.views.view import Truth, View, select_episodes, view_all_episodes
 
 

@@ -16,10 +16,10 @@ from pathlib import Path
 from random import Random
 from typing import Any
 
+from tools.score.timestamps import DAY_S, REACH_S, Calendar
 from tools.score.trials.views.archives import list_plain_files, unpack_logs
 from tools.score.trials.views.node_files import find_calendar, is_log, list_lines, read_text, write_text
 from tools.score.trials.views.quiet import find_cuts
-from tools.score.trials.views.timestamps import DAY_S, REACH_S, Calendar
 from tools.score.trials.views.view import Truth, View, view_all_episodes
 
 MOST_DAYS = 5

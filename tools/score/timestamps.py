@@ -1,4 +1,4 @@
-"""Finds the timestamps in any text of a trial, and writes other times in their form."""
+"""Finds the timestamps in any text of the lab, independently of pcmklog, and writes other times in their form."""
 
 import re
 from collections.abc import Callable, Iterator
@@ -22,6 +22,7 @@ MONTH_FIRST = re.compile(rf"{WEEKDAY}{MONTH} {DAY} {CLOCK}(?:{ZONE} {YEAR}\b(?![
 DAY_FIRST = re.compile(rf"{WEEKDAY}(?P<day>[0-3]\d)[ /-]{MONTH}[ /-]{YEAR}[ :]{CLOCK}{ZONE}")  # Redis, access logs
 TIME_OF_DAY = re.compile(rf" at {CLOCK}")
 EPOCH = re.compile(r"(?<![0-9A-Za-z])(?<!\d\.)(?P<epoch>[12]\d{9})(?:\d{3}){0,3}(?![0-9A-Za-z])")  # s, ms, µs or ns
+AUDIT = re.compile(r"audit\((?P<epoch>\d{10})")
 DATED_FORMS = (YEAR_FIRST, MONTH_FIRST, DAY_FIRST)
 HEADER_CHARACTERS = 80
 
@@ -33,12 +34,22 @@ class Calendar:
     zone: tzinfo
     since: float
     until: float
+    is_zone_known: bool = True
 
     def read_line_time(self, line: str) -> float | None:
-        """Return the second of the first timestamp in the header of a line."""
-        matches = (found for form in DATED_FORMS if (found := form.search(line, 0, HEADER_CHARACTERS)))
-        first = min(matches, key=re.Match.start, default=None)
-        return shown.timestamp() if first and (shown := self._read(first)) else None
+        """Return the time of a line, in seconds since 1970."""
+        return shown.timestamp() if (shown := self.read_header(line)) else None
+
+    def read_header(self, line: str) -> datetime | None:
+        """Return the first timestamp in the header of a line, in its own zone; None if that is not known."""
+        matches = (found for form in (*DATED_FORMS, AUDIT) if (found := form.search(line, 0, HEADER_CHARACTERS)))
+        first = YEAR_FIRST.match(line) or MONTH_FIRST.match(line) or min(matches, key=re.Match.start, default=None)
+        if not first or not (shown := self._read(first)):
+            return None
+        fields = first.groupdict("")
+        if not self.is_zone_known and "zone" in fields and not _read_zone(fields["zone"]):
+            return None
+        return shown.replace(microsecond=int(fields.get("fraction", "")[1:7].ljust(6, "0")))
 
     def move_text(self, text: str, move: Callable[[float], float], *, pads_days: bool = False) -> str:
         """Return a text with each of its times moved by whole minutes.  `pads_days`: its headers have `Dec 05`."""
