@@ -61,6 +61,7 @@ def _merge(rows: Sequence[Row]) -> Row:
         resource=first.parent if len(resources) > 1 else first.resource,
         role="started" if any(row.role == "started" and not row.is_partial for row in rows) else first.role,
         cause=next((row.cause for row in rows if row.cause not in ("stopped", "recovery")), first.cause),
+        earliest=first.earliest and min(coalesce(row.earliest, inf) for row in rows),
         latest=min(row.latest for row in rows),
         ended=last.ended,
         target=last.target,
@@ -73,8 +74,36 @@ def _merge(rows: Sequence[Row]) -> Row:
         is_removed=last.is_removed,
         is_coarse=is_coarse,
         is_end_seen=last.is_end_seen,
+        unseen_on=last.unseen_on,
     )
     return add_columns(whole, resources=resources)
+
+
+class Length(NamedTuple):
+    """For how many seconds any service was down: the estimate and its bounds.  `most` is None without a bound."""
+
+    seconds: float
+    least: float
+    most: float | None
+
+
+def measure_downtime(outages: Iterable[Row]) -> Length | None:
+    """Return the length of the outages that are over, or None if none is; the same time counts once."""
+    if not (rows := [row for row in outages if row.ended is not None]):
+        return None
+    most = _measure_union((coalesce(row.earliest, -inf), row.ended) for row in rows)
+    return Length(
+        _measure_union((row.began, row.ended) for row in rows),
+        _measure_union((row.latest, row.ended) for row in rows if row.is_end_seen),
+        most if most < inf else None,
+    )
+
+
+def _measure_union(spans: Iterable[tuple[float, float]]) -> float:
+    total, counted = 0.0, -inf
+    for began, ended in sorted(spans):
+        total, counted = total + max(0.0, ended - max(began, counted)), max(counted, ended)
+    return round(total, 3)
 
 
 def _is_stop_unfinished(outage: Row) -> bool:
@@ -87,6 +116,8 @@ def split_into_parts(outage: Row) -> list[Part]:
     """Return the consecutive phases of an outage, as far as the logs show them."""
     if _is_stop_unfinished(outage):
         return []  # nothing tells where the stop ended and the fencing began
+    if outage.cause == "paused":
+        return []
     idle_since = max(filter(None, (outage.began, outage.noticed, outage.stopped, outage.fenced)))
     has_waited = outage.requested is not None and outage.requested - idle_since >= WAITING_S
     has_stalled = outage.stalled is not None and outage.resumed - max(outage.stalled, idle_since) >= WAITING_S

@@ -4,7 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
+from math import inf
 
+from pcmklog.database.rows import coalesce
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.observed import EndState, NoOutage
 from pcmklog.incidents.diagnosis.kept import Diagnoses
@@ -19,6 +21,7 @@ from pcmklog.model import Evidence, Finding, Line
 from pcmklog.rules.engine.limit import MAX_EVIDENCE
 from pcmklog.state.nodes.presence import lacks_pacemaker
 from pcmklog.state.resources.tables import NO_SERVICES, list_outages
+from pcmklog.state.resources.witnesses import read_witnesses
 from pcmklog.store import Store
 
 FEW_FINDINGS = 10  # their lines are read one by one, as far as they are needed
@@ -73,20 +76,25 @@ def _explain_cluster(
             states[name].append(state)
     services = [row for row in store.table("service") if row.form not in NO_SERVICES]
     are_services_logged = any(row.nodes is not None for row in services)
-    # What became of a service that was last seen on a node without logs is not known if that node is in trouble.
-    unlogged = {node.name for node in store.table("node") if not node.has_logs}
-    unlogged &= {node for row in services for node in row.nodes or ()}
     for incident in [only] if only else own:
         has_leads = (only or incident in own[:MIN_DIAGNOSED]) and not is_excerpt(store)
         diagnosis = diagnoses.find(incident, by_id, has_leads=bool(has_leads)) if incident.id in diagnosed else None
         down = () if incident.outages else list_down_meanwhile(list_outages(store), incident.began, incident.ended)
-        is_known = are_services_logged and unlogged.isdisjoint(incident.nodes) and not (unlogged and incident.is_open)
+        is_known = are_services_logged and not incident.outages and _would_show_outage(store, incident)
         report = arrange_claims(
             incident, by_id, diagnosis, read_line, are_services_logged=is_known, down_meanwhile=down
         )
         impact = _mark_vacuous(report.impact) if is_excerpt(store) else report.impact
         returns = tuple(replace(one, lacks_pacemaker=lacks_pacemaker(store, one.absence)) for one in report.returns)
         yield add_actions(store, replace(report, impact=impact, returns=returns, state=tuple(states[incident.id])))
+
+
+def _would_show_outage(store: Store, incident: Incident) -> bool:
+    """Return whether the logs cover the nodes of an incident, and what the others ran meanwhile."""
+    sight, since = read_witnesses(store).sight, coalesce(incident.began, -inf)
+    until = inf if incident.is_open else coalesce(incident.ended, inf)
+    nodes = {*incident.nodes, *sight.list_unseen(since, until)}
+    return not any(sight.coverage.is_logged(node, since, until).is_no for node in nodes)
 
 
 def _make_line_reader(store: Store, findings: Iterable[Finding]) -> ReadLine:

@@ -403,6 +403,7 @@ def describe_harm(outages: Iterable[observed.ServiceDown], states: Iterable[EndS
     """Return in a few words which services are still down, or else which were; nothing if the logs do not tell."""
     end = f" because {because}." if because else "."
     rows = [claim.outage for claim in outages if not claim.is_earlier and not claim.outage.is_partial]
+    rows = [row for row in rows if row.sign != "silence"]
     ends = [one for one in states if isinstance(one, observed.ServiceEndState)]
     down = {name for one in ends if one.place.state in ("down", "unpromoted") for name in one.resources}
     still = [row for row in rows if row.ended is None and down.intersection(row.resources)]
@@ -419,7 +420,7 @@ def describe_harm(outages: Iterable[observed.ServiceDown], states: Iterable[EndS
     longest = max(rows, key=lambda row: row.seconds)
     if longest.seconds < MOMENT_S:
         return ""
-    if longest.sign != "no response" and longest.latest - longest.earliest > MOMENT_S:
+    if longest.latest - longest.earliest > MOMENT_S:
         length = _format_bounds(longest)
     else:
         length = _format_length(longest.seconds, is_rough=longest.is_coarse or longest.basis != "seen")
@@ -432,7 +433,7 @@ def describe_outages(outages: Iterable[observed.ServiceDown]) -> Iterator[str]:
     alike: dict[tuple[str, bool], list[Row]] = {}
     for claim in outages:
         row = claim.outage
-        said = f"{row.is_partial} {row.role} {describe_length(row)} {row.target}"
+        said = f"{row.is_partial} {row.role} {describe_length(row)} {row.target} {row.unseen_on}"
         alike.setdefault((said, claim.is_only_started), []).append(row)
     groups = [*alike.values()]
     for (_, is_only_started), rows in [*alike.items()][:MAX_OUTAGE_SENTENCES]:
@@ -445,6 +446,10 @@ def describe_outage(*rows: Row, is_only_started: bool = False) -> str:
     """Return the sentence for a row of `merge_outages`, or for several that differ only in their names."""
     row, is_one = rows[0], len(rows) == 1
     names = listing(map(_name_service, rows))
+    if row.cause == "paused":
+        return f"{names} {_describe_pause(row, is_one=is_one)}."
+    if row.unseen_on and row.ended is None and not (row.is_removed or row.is_partial):
+        return f"{names} {_describe_unseen(row)}."
     verb = (
         ("was" if is_one else "were")
         if row.ended is not None or row.is_removed
@@ -465,10 +470,27 @@ def describe_outage(*rows: Row, is_only_started: bool = False) -> str:
     return f"{names} {verb} {what} {describe_length(row)}; {'; '.join(outcomes)}."
 
 
+def _describe_pause(outage: Row, *, is_one: bool) -> str:
+    length, node = describe_length(outage), outage.source
+    if outage.sign == "silence":
+        return f"may have been unavailable {length}, while Corosync on {node} was paused and no program logged there"
+    return f"{'was' if is_one else 'were'} unavailable {length}, while {node} was paused"
+
+
+def _describe_unseen(outage: Row) -> str:
+    what = "lost the promoted instance" if outage.role == "promoted" else "went down"
+    nodes = outage.unseen_on.split()
+    who = " or ".join(nodes) if len(nodes) <= MAX_NODES else "another node"
+    return f"{what} at {_describe_begin(outage)}; whether {who} took over is not in these logs"
+
+
 def _name_service(outage: Row) -> str:
     """Return the name of a resource, or of a group with the members that were down."""
     if len(outage.resources) == 1:
         return str(outage.resource)
+    if outage.resource in outage.resources:  # the name of the group is unknown
+        others = [one for one in outage.resources if one != outage.resource]
+        return f"{outage.resource} (with {list_first(others, MAX_MEMBERS)})"
     members = (
         ", ".join(outage.resources) if len(outage.resources) <= MAX_MEMBERS else f"{len(outage.resources)} resources"
     )
@@ -478,7 +500,7 @@ def _name_service(outage: Row) -> str:
 def describe_length(outage: Row) -> str:
     """Return for how long and when, no more precisely than it is known: `for 12 s, from 07:00:07 to 07:00:19`."""
     if outage.ended is None:
-        return f"{'from' if outage.is_removed else 'since'} {_describe_begin(outage)}"
+        return f"{'from' if outage.is_removed or outage.unseen_on else 'since'} {_describe_begin(outage)}"
     begin, end = _describe_begin(outage), clock(outage.ended)
     span = f"from {begin}{',' if ', ' in begin else ''} to {end}"
     if not outage.is_end_seen:
@@ -498,6 +520,8 @@ def _describe_range(outage: Row, span: str) -> str:
     if outage.sign == "no response":
         longest = _format_whole(outage.ended - outage.earliest)
         return f"for about {longest}, {span} ({'under 1 s' if is_brief else shortest} if only Corosync hung)"
+    if outage.cause == "paused":
+        return f"for {_format_bounds(outage)}, until {end}"
     begin = f"it went down between {clock(outage.earliest)} and {clock(outage.latest)}"
     if _was_cut_off(outage):
         begin = f"{_name_end(outage)} at {clock(outage.began)}; {_describe_cut(outage)}"
@@ -505,12 +529,25 @@ def _describe_range(outage: Row, span: str) -> str:
 
 
 def _format_bounds(outage: Row) -> str:
-    """Return the shortest and the longest that an outage may have lasted: `8 to 53 s`."""
-    shortest, longest = (_format_whole(outage.ended - begin) for begin in (outage.latest, outage.earliest))
-    if outage.ended - outage.latest < 1:
-        return f"up to {longest}"
-    is_in_seconds = round(outage.ended - outage.earliest) < MINUTES_FROM_S
-    return f"{round(outage.ended - outage.latest) if is_in_seconds else shortest} to {longest}"
+    return format_range(outage.ended - outage.latest, outage.ended - outage.earliest)
+
+
+def format_downtime(seconds: float, least: float, most: float | None) -> str:
+    """Return a length, or its bounds if they are more than a moment apart."""
+    return duration(seconds) if most is not None and most - least <= MOMENT_S else format_range(least, most)
+
+
+def format_range(least: float, most: float | None) -> str:
+    """Return the shortest and the longest that something may have lasted.
+
+    >>> format_range(7.8, 53), format_range(0, 20), format_range(12, None)
+    ('8 to 53 s', 'up to 20 s', 'at least 12 s')
+    """
+    if most is None:
+        return "an unknown time" if least < 1 else f"at least {_format_whole(least)}"
+    if least < 1:
+        return f"up to {_format_whole(most)}"
+    return f"{round(least) if round(most) < MINUTES_FROM_S else _format_whole(least)} to {_format_whole(most)}"
 
 
 def _was_cut_off(outage: Row) -> bool:

@@ -9,11 +9,13 @@ from difflib import get_close_matches
 from itertools import chain
 from typing import Any, NamedTuple
 
-from pcmklog.incidents.sentences import describe_length
+from pcmklog.incidents.downtime import measure_downtime
+from pcmklog.incidents.sentences import describe_length, format_downtime
 from pcmklog.ingest.time.raw_lines import RawLine, find_first_and_last
 from pcmklog.model import Finding, Line, PcmklogError
 from pcmklog.state.fencing.requests import DONE_OUTCOMES
 from pcmklog.state.nodes.absences import describe_return, find_absence
+from pcmklog.state.resources.tables import list_outages
 from pcmklog.store import Row, Store
 from pcmklog.words import IN_UTC, Zone, clock, duration, listing, local, shown_in
 
@@ -187,11 +189,14 @@ def _process(findings: Sequence[Finding], row: Row, store: Store) -> Profile:
 
 def _resource(store: Store, findings: Sequence[Finding], row: Row) -> Profile:
     kind = {"fencing": "a fence device", "connection": "the connection to a Pacemaker Remote node"}
+    length = measure_downtime(
+        one for one in list_outages(store) if (one.resource, one.role) == (row.resource, "started")
+    )
     facts = {
         "Part of": row.parent,
         "Runs in the end": "not in these logs" if row.nodes is None else ", ".join(row.nodes) or "nowhere",
         "Promoted on": ", ".join(row.promoted or ()),
-        "Down in all": duration(row.downtime) if row.downtime else "",
+        "Down in all": format_downtime(*length) if length else "",
     }
     chapters = {
         "Unavailable": [

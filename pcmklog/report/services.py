@@ -10,6 +10,7 @@ CAUSES = {
     "node lost": "its node was lost",
     "stopped": "stopped or moved on request",
     "removed": "removed from the configuration",
+    "paused": "its node was paused",
     "no quorum": "its node had no quorum",
     "recovery": "stopped during a recovery",
 }
@@ -56,6 +57,7 @@ def _nowhere(service: Row) -> str:
 def describe_outage(outage: Row) -> str:
     """Describe an outage: `for 4.3 s, from 07:00:07 to 07:00:11 (its node was lost)`."""
     why = CAUSES.get(str(outage.get("cause")), str(outage.get("cause") or ""))
+    why = "if its whole node was paused" if outage.get("down_sign") == "silence" else why
     because = f" ({why})" if why else ""
     what = "not promoted, " if outage.get("role") == "promoted" else ""
     end = "" if outage["up"] else "; no later start in this log"

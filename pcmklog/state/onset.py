@@ -7,7 +7,18 @@ from typing import Literal, NamedTuple
 
 SPAN = re.compile(r"(\d{1,9}(?:\.\d+)?)(ms|s|m|h)")
 UNITS = {"ms": 0.001, "s": 1.0, "m": 60.0, "h": 3600.0}
-Sign = Literal["operation", "slow stop", "last words", "monitor", "last line", "no response", "fencing", "noticed"]
+Sign = Literal[
+    "operation",
+    "slow stop",
+    "last words",
+    "monitor",
+    "last line",
+    "no response",
+    "fencing",
+    "noticed",
+    "pause",
+    "silence",
+]
 """What dates an onset; the column `outage.sign` in `services.sql` describes each."""
 
 

@@ -11,6 +11,7 @@ from tools.score.__main__ import main
 from tools.score.runner import Output
 from tools.score.trials.record import make_calendar
 from tools.score.trials.scoring import count_trial, judge_view
+from tools.score.trials.shown import shows_range
 from tools.score.trials.tally import count_results
 from tools.score.trials.verdicts import Topic, Verdict
 from tools.score.trials.views import View
@@ -210,6 +211,10 @@ def test_an_empty_report_is_missing_everywhere_and_never_right(trial):
         ("stop", {"services": [{"resource": "shop", "down": iso(300)}]}, 2, Topic.INCIDENT),
         ("run", {"node": "ash"}, 2, Topic.PLACE),
         ("row", {"downtime_s": 8, "is_estimate": True}, 1, Topic.DOWNTIME),
+        ("row", {"downtime_min_s": 8, "downtime_max_s": 20}, 1, Topic.DOWNTIME),
+        ("row", {"downtime_min_s": 70, "downtime_max_s": None}, 1, Topic.DOWNTIME),
+        ("row", {"downtime_min_s": 0, "downtime_max_s": 500}, 1, Topic.FORMATS),
+        ("outage", {"down_earliest": iso(101)}, 1, Topic.FORMATS),
         ("row", {"downtime_s": 108}, 1, Topic.DOWNTIME),
         ("row", {"downtime_s": 45}, 1, Topic.FORMATS),
         ("section", {"cause": [{"grade": "cause", "text": "ash was reset."}]}, 2, Topic.FORMATS),
@@ -237,6 +242,12 @@ def test_an_empty_report_is_missing_everywhere_and_never_right(trial):
 def test_a_falsified_statement_is_false(trial, part, change, episode, topic):
     getattr(trial, part).update(change)
     assert (episode, topic) in trial.find(Verdict.FALSE)
+
+
+@pytest.mark.parametrize("cell", ["about 7.8 s", "32 s", "8 to 20 s", "15 to 32 s", "up to 32 s", "at least 8 s"])
+def test_a_range_has_to_be_shown_with_both_bounds(cell):
+    assert shows_range("8 to 32 s", 7.8, 32.2)
+    assert not shows_range(cell, 7.8, 32.2)
 
 
 def test_orderly_work_is_no_incident(trial):

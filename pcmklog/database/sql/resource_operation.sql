@@ -89,6 +89,8 @@ select id, ts, coalesce(fields->>'node', observer), name[:length(name) - length(
   case
     when stage in ('request', 'output') then null
     when kind = 'resource.cancelled' then 'cancelled'
+    -- in place of a result it says why none was awaited: `arrived late`, `initiated by a different DC`
+    when kind = 'transition.action_confirmed' and not contains(text, ') confirmed: ') then 'pending'
     when kind = 'resource.ok' or word = 'ok' or rc = 0 then 'ok'
     when kind = 'resource.not_running' or word = 'not running' or rc = 7 then 'not running'
     when word in ('promoted', 'master') and not contains(status, ' (failed)') or rc = 8 then 'promoted'

@@ -19,7 +19,8 @@ create table outage (
   form varchar,           -- as in service
   role varchar,           -- started, or promoted where only the promoted copy was missing
   cause varchar,          -- failed (an operation or the service itself), node lost, no quorum, recovery (stopped while
-                          -- the cluster recovered from a failure), stopped (on request, or to be moved), removed
+                          -- the cluster recovered from a failure), stopped (on request, or to be moved), removed,
+                          -- paused (its node stood still)
   began double,           -- the best estimate; see `basis`
   ended double,           -- null: no later start in this log
   seconds double,
@@ -33,17 +34,19 @@ create table outage (
   sign varchar,           -- what dates the begin: operation (the request for its stop, a failed start), slow stop (the
                           -- line with which a stop reached the service, seconds after the request), last words (of
                           -- the service), monitor (it failed within an interval before), last line (of its node), no
-                          -- response (of its node, by the peers' token timer), fencing, noticed (the loss of its node)
+                          -- response (of its node, by the peers' token timer), fencing, noticed (the loss of its node),
+                          -- pause (of its machine), silence (of all programs during a pause of Corosync: it may have run on)
   noticed double,         -- when the cluster found it gone; null where the cluster itself stopped it
   stopped double,         -- when its stop had ended or failed
   requested double,       -- when the cluster first asked to start or promote it again, or for the starts directly before that
   fenced double,          -- when the node where it ran had been fenced
   is_coarse boolean,      -- the timestamps have whole seconds
-  is_end_seen boolean,    -- false: it was found running at `ended`, and its start is not in the logs
+  is_end_seen boolean,    -- false: it was found running at `ended`, and an earlier start may be missing in the logs
   is_removed boolean,     -- the resource was removed from the configuration; `ended` is then if it was created again
   is_partial boolean,     -- other copies may have run on nodes whose logs are missing or begin after their start
   stalled double,         -- when its last start elsewhere failed, if `target` was out of the cluster then
-  resumed double          -- when the cluster first asked for a start on `target` after that
+  resumed double,         -- when the cluster first asked for a start on `target` after that
+  unseen_on varchar       -- the nodes that may have run it meanwhile and whose logs are missing, separated by spaces
 );
 
 -- when a copy of a resource had a role on a node

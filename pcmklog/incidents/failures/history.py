@@ -11,7 +11,7 @@ from pcmklog.incidents.failures.footprints import load_footprints
 from pcmklog.incidents.failures.line_ties import names_any
 from pcmklog.incidents.failures.ranking import ERROR_LEVELS
 from pcmklog.incidents.failures.reasons import classify_reason
-from pcmklog.incidents.failures.subjects import Subject, load_results
+from pcmklog.incidents.failures.subjects import Subject
 from pcmklog.model import Event, Finding
 from pcmklog.parsers import daemons
 from pcmklog.parsers.resource_names import strip_instance
@@ -20,7 +20,7 @@ from pcmklog.state.config.values import HIDDEN
 from pcmklog.state.host.boots.units import read_unit_changes
 from pcmklog.state.nodes.units import identify_unit
 from pcmklog.state.resources.failures import find_failures
-from pcmklog.state.resources.tables import list_runs
+from pcmklog.state.resources.places import read_service_history
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Row, Store
 
@@ -83,14 +83,13 @@ def trace_resource(store: Store, finding: Finding, errors: Sequence[str], *, has
     name, at = strip_instance(finding.resources[0]), finding.at
     if at is None:
         return None
-    results = [row for (own, _), rows in load_results(store).by_place.items() if own == name for row in rows]
-    starts = _drop_flapping(store, name, [row for row in results if row.ok and row.task == "start"])
-    stops = (row.ts - DAY_S for row in results if row.task == "stop" and row.ts < at)  # it ran before the logs begin
-    worked = max((row.ts for row in starts if row.ts < at), default=None) or min(stops, default=None)
+    history = read_service_history(store)
+    starts, stopped = _drop_flapping(store, name, history.list_successes(name, "start")), history.find_first_stop(name)
+    before_logs = stopped - DAY_S if stopped < at else None
+    worked = max((row.ts for row in starts if row.ts < at), default=before_logs)
     if worked is None:
         return None
     failures = [one for one in find_failures(store) if strip_instance(one.rsc) == name and (one.ts or 0.0) > worked]
-    runs = (run for run in list_runs(store) if run.resource == name and (run.since or -inf) < at)
     later = {row.node for row in starts if row.ts >= at}
     return Breakdown(
         finding,
@@ -102,7 +101,7 @@ def trace_resource(store: Store, finding: Finding, errors: Sequence[str], *, has
         is_lasting=finding.node not in later and (bool(later) or finding.operation != "monitor" or len(failures) > 1),
         has_run_since=bool(later),
         attempts=len(failures),
-        good_nodes=frozenset(run.node for run in runs),
+        good_nodes=frozenset(history.list_hosts(name, before=at)),
         is_timeout=any(one.timed_out for one in failures[:1]),
     )
 
@@ -169,6 +168,6 @@ def find_good_peer(store: Store, subject: Subject) -> str | None:
     if not subject.is_operation:
         return None
     resource = strip_instance(subject.finding.resources[0])
-    undated = (run.node for run in list_runs(store) if run.resource == resource and run.since is None)
+    undated = read_service_history(store).list_hosts(resource, before=-inf)
     nodes = (*(run[0] for run in subject.good_runs), *undated)
     return next((node for node in nodes if node != subject.finding.node), None)

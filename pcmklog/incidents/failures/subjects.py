@@ -12,6 +12,7 @@ from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.resources.operations import Results
+from pcmklog.state.resources.places import read_service_history
 from pcmklog.store import Query, Store, once
 
 BLOCKING = ("start", "promote")
@@ -101,8 +102,8 @@ def describe_subject(store: Store, finding: Finding) -> Subject | None:
     began = None if recurring else find_beginning(store, resource, task, finding.node, at)
     since, began = (at - LOOK_BACK_S, at - JUST_BEFORE_S) if began is None else (began - 1, began - 1)
     if recurring:  # what was logged before the last good start is about another process
-        runs = load_results(store).by_place.get((resource, finding.node or ""), ())
-        started = max((row.ts for row in runs if row.ok and row.task == "start" and row.ts < at), default=since)
+        starts = read_service_history(store).list_successes(resource, "start")
+        started = max((row.ts for row in starts if row.node == finding.node and row.ts < at), default=since)
         since, began = max(since, started), max(began, started)
     agent, places, values, binaries = _read_primitives(store).get(resource, Primitive())
     return Subject(
@@ -147,8 +148,7 @@ def _find_failure(store: Store, resource: str, task: str, node: str | None, at: 
 
 def _find_good_runs(store: Store, resource: str, task: str, at: float) -> Iterator[tuple[str, float, float]]:
     """Yield the successful runs that are nearest in time, on any node."""
-    places = (rows for (name, _), rows in load_results(store).by_place.items() if name == resource)
-    good = sorted((row for rows in places for row in rows if row.ok and row.task == task), key=lambda r: abs(r.ts - at))
+    good = sorted(read_service_history(store).list_successes(resource, task), key=lambda row: abs(row.ts - at))
     for row in good[:GOOD_RUNS]:
         began = find_beginning(store, resource, task, row.node, row.ts)
         if began is not None:  # a guessed range could reach into the failure before it

@@ -151,7 +151,7 @@ def _list_outages(outages: Sequence[Row]) -> Iterator[StoryEntry]:
     """Yield the begins and ends; services that went down or came back on a node in the same second share an entry."""
     begins: dict[object, list[Row]] = {}
     ends: dict[object, list[Row]] = {}
-    for row in outages:
+    for row in (one for one in outages if one.sign != "silence"):
         begins.setdefault((int(row.began), row.source, row.role), []).append(row)
         if row.ended is not None and not row.is_removed:
             ends.setdefault((int(row.ended), row.target, row.role, row.is_end_seen), []).append(row)

@@ -96,6 +96,7 @@ def _summarize_outages(outages: Iterable[Row]) -> Iterator[str]:
     services: dict[str, dict[str, None]] = {}
     for row in outages:
         whole = "without a promoted instance" if row.role == "promoted" else "down"
+        whole = f"possibly {whole}" if row.sign == "silence" else whole
         services.setdefault(f"down on {row.source}" if row.is_partial else whole, {})[row.resource] = None
     for state, names in services.items():
         yield f"{list_first([*names], MAX_SERVICES)} {'was' if len(names) == 1 else 'were'} {state}"

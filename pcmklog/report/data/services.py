@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from pcmklog.database.rows import group_rows
-from pcmklog.incidents.downtime import merge_outages, split_into_parts
+from pcmklog.incidents.downtime import measure_downtime, merge_outages, split_into_parts
 from pcmklog.incidents.findings.evidence import build_evidence_row
 from pcmklog.incidents.sentences import describe_length
 from pcmklog.model import Section
@@ -72,6 +72,7 @@ def list_outages(rows: Sequence[Row]) -> list[Section]:
 
 def serialize_outage(row: Row) -> Section:
     """Convert a row of the table `outage` to its dictionary in the report."""
+    length = measure_downtime([row])
     return {
         "resource": row.resource,
         "role": row.role,
@@ -83,6 +84,9 @@ def serialize_outage(row: Row) -> Section:
         "down_sign": row.sign,
         "up": format_iso(row.ended),
         "seconds": None if row.seconds is None else round(row.seconds, 3),
+        "min_s": length and length.least,
+        "max_s": length and length.most,
+        "unseen_on": row.unseen_on.split(),
         "from": row.source,
         "to": row.target,
         "parts": [part._asdict() for part in split_into_parts(row)],

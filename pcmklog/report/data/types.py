@@ -81,6 +81,9 @@ class OutageRow(_Move):
     down_sign: str
     up: str | None
     seconds: float | None
+    min_s: float | None  # the bounds of `seconds`
+    max_s: float | None
+    unseen_on: list[str]  # the nodes that may have run it meanwhile, and whose logs are missing
     parts: list[OutagePart]
     length: str  # in words
     members: NotRequired[list[str]]  # of a group, in an incident

@@ -143,6 +143,9 @@ def _services(report: Report, spot: dict[tuple[int, str, str], int], reach: tupl
             if outage.get("cause") in services.REQUESTED:
                 yield [lane, began, until, "down", "", [f"{name} was stopped", *told[1:]]]
                 continue
+            if outage.get("min_s") == 0 < outage.get("seconds", 0) or outage.get("unseen_on"):
+                yield [lane, began, until, "perhaps", "", [f"{name} may have been unavailable", *told[1:]]]
+                continue
             earliest, latest = (
                 wording.parse_epoch_ms(outage.get(key)) or began for key in ("down_earliest", "down_latest")
             )

@@ -9,7 +9,7 @@ from math import inf
 
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Claim
-from pcmklog.incidents.downtime import MOMENT_S, is_lasting
+from pcmklog.incidents.downtime import MOMENT_S, is_lasting, measure_downtime
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.story.wording import find_main_cause, summarize_cause, summarize_harm
 from pcmklog.model import SEVERITIES, Finding
@@ -38,8 +38,8 @@ def build_overview(reports: Sequence[IncidentReport]) -> list[OverviewRow]:
 
 def _write_row(repeats: Sequence[Numbered]) -> OverviewRow:
     reports = [report for _, report in repeats]
-    lengths = [length for report in reports if (length := _measure_downtime(report)) is not None]
     outages = [claim.outage for report in reports for claim in report.outages]
+    length = measure_downtime(outages)
     return {
         "ids": [report.incident.id for report in reports],
         "numbers": [number for number, _ in repeats],
@@ -48,21 +48,16 @@ def _write_row(repeats: Sequence[Numbered]) -> OverviewRow:
         "at": format_iso(reports[0].incident.began),
         "last_at": format_iso(reports[-1].incident.began),
         "what": summarize_harm(*reports),
-        "downtime_s": round(sum(lengths), 3) if lengths else None,
-        "is_estimate": any(row.earliest is None or row.latest - row.earliest > MOMENT_S for row in outages),
-        "is_down": any(map(is_lasting, outages)),
+        "downtime_s": length.seconds if length else None,
+        "downtime_min_s": length.least if length else None,
+        "downtime_max_s": length.most if length and all(row.ended or row.is_removed for row in outages) else None,
+        "is_estimate": any(
+            row.earliest is None or row.latest - row.earliest > MOMENT_S or not row.is_end_seen for row in outages
+        ),
+        "is_down": any(is_lasting(row) and not row.unseen_on for row in outages),
         "cause": summarize_cause(reports[0]),
         "state": min(map(_find_state, reports), key=STATES.index),
     }
-
-
-def _measure_downtime(report: IncidentReport) -> float | None:
-    """Return the seconds in which any service was down, of the outages that are over."""
-    spans = sorted((one.outage.began, one.outage.ended) for one in report.outages if one.outage.ended is not None)
-    total, counted = 0.0, -inf
-    for began, ended in spans:
-        total, counted = total + max(0.0, ended - max(began, counted)), max(counted, ended)
-    return total if spans else None
 
 
 def _find_state(report: IncidentReport) -> str:

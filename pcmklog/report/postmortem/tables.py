@@ -5,9 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
+from pcmklog.incidents.sentences import format_downtime
 from pcmklog.report import wording
 from pcmklog.report.postmortem.types import OverviewRow, TimelineEntry
-from pcmklog.words import duration, join_first, times
+from pcmklog.words import join_first, times
 
 MAX_TEXT = 300  # characters
 MAX_IDS = 6
@@ -101,7 +102,8 @@ def _format_downtime(row: OverviewRow) -> str:
         return "until the logs end"
     if row["downtime_s"] is None:
         return wording.UNKNOWN
-    return f"{'about ' * row['is_estimate']}{duration(row['downtime_s'])}{' in all' * (len(row['ids']) > 1)}"
+    length = format_downtime(row["downtime_s"], row["downtime_min_s"] or 0.0, row["downtime_max_s"])
+    return f"{length} in all" if len(row["ids"]) > 1 else length
 
 
 def _split_time(iso: str | None) -> tuple[str, str]:

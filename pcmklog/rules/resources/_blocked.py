@@ -165,18 +165,18 @@ def _number(steps: Sequence[str]) -> str:
 def report_unmanaged_deaths(store: Store) -> Iterator[Finding]:
     """Yield the services that died while they were unmanaged, unless a monitor that still ran has noticed it."""
     for death in (one for one in find_unmanaged_deaths(store) if not _was_noticed(store, one)):
-        failed = death.failed
+        failed, verb = death.failed, "was stopped" if death.is_stop else "died"
         yield Finding(
             failed.node,
-            f"{death.resource} died on {failed.node} at {clock(failed.ts)} while it was unmanaged, so the cluster did "
-            "not recover it.",
+            f"{death.resource} {verb} on {failed.node} at {clock(failed.ts)} while it was unmanaged, so the cluster "
+            "did not recover it.",
             at=failed.ts,
             until=death.restart.ts if death.restart else None,
             evidence=(*_list_last_lines(store, failed), *(line for _, line in death.holds)),
             severity="warning" if death.restart else None,
             extra={"resource": death.resource, "unit": failed.unit.removesuffix(".service")},
             resources=(death.resource,),
-            variant="died-unmanaged",
+            variant="stopped-unmanaged" if death.is_stop else "died-unmanaged",
         )
 
 

@@ -19,7 +19,8 @@ from pcmklog.state.nodes.absences import list_loss_times
 from pcmklog.state.placement.history import CIB_FILE, Input, find_input, list_inputs, load_placement
 from pcmklog.state.resources.failures import find_failures
 from pcmklog.state.resources.operations import Results
-from pcmklog.state.resources.tables import NO_SERVICES, Outage, index_services, list_outages
+from pcmklog.state.resources.places import read_service_history
+from pcmklog.state.resources.tables import NO_SERVICES, Outage, list_outages
 from pcmklog.state.resources.transitions import list_transitions
 from pcmklog.state.status.status_facts import group_by_snapshot, has_dated_logs
 from pcmklog.store import Store, once
@@ -151,18 +152,17 @@ class _Finder:
         self.store, self.has_logs = store, has_dated_logs(store)
         self.periods = _list_periods(store)
         self.starts = [period.since for period in self.periods]
-        self.services = index_services(store)
         self.outages = [row for row in list_outages(store) if row.form not in NO_SERVICES]
+        self.still_down = {(row.resource, row.role): row for row in self.outages if row.ended is None}
 
     def find_present(self, newest: Input) -> Iterator[Blockage]:
         """Yield what the newest CIB blocks, unless the logs show that it runs or that the CIB is out of date."""
         if (placement := self._load_current(newest)) is None:
             return
         is_leaving = _is_cluster_stopping(placement)
-        still_down = {(row.resource, row.role): row for row in self.outages if row.ended is None}
         for name, role in list_blocked(placement):
-            if self._is_down(placement, newest, name, role):
-                outage, chain = still_down.get((name, role)), placement.chain(name, role)
+            if self._is_down(placement, name, role):
+                outage, chain = self.still_down.get((name, role)), placement.chain(name, role)
                 at = outage.began if outage else None
                 intent = "planned" if is_leaving else self._judge(placement, name, role, outage, None)
                 yield Blockage((name,), role, intent, chain, newest, at, None, is_present=True)
@@ -188,7 +188,7 @@ class _Finder:
         if is_settled and not plans[-1].fences:
             planned = {strip_instance(move.resource) for move in plans[-1].moves}
             wanted = (name for name in idle if placement.cib.resources[name].kind != "bundle" and name not in planned)
-            yield from (name for name in wanted if self._is_down(placement, newest, name, STARTED))
+            yield from (name for name in wanted if self._is_down(placement, name, STARTED))
 
     def find_shown(self, configuration: Input) -> Iterator[Blockage]:
         """Yield what the last status output shows as down and a CIB without status bars from all nodes left."""
@@ -208,18 +208,13 @@ class _Finder:
                 intent = self._judge(placement, name, role, None, None)
                 yield Blockage((name,), role, intent, chain, configuration, facts[0].taken, None, is_present=True)
 
-    def _is_down(self, placement: Placement, newest: Input, name: str, role: str) -> bool:
-        """Return whether a service lacks a role in the end.  An input is the state before its transition."""
-        state, service = placement.resources[name], self.services.get(name)
-        hosts = state.promoted_on if role == PROMOTED else state.running_on
-        runs = any(placement.status.nodes[node].is_online for node in hosts)
-        logged = None if service is None else service.promoted if role == PROMOTED else service.nodes
-        if service is None or logged is None:
-            return not runs
-        is_log_newer = newest.ts is None or (service.since or 0) >= newest.ts - SLACK_S
-        if is_log_newer or not state.is_managed:  # an unmanaged service outlives the Pacemaker of its node
-            return not logged
-        return not runs
+    def _is_down(self, placement: Placement, name: str, role: str) -> bool:
+        """Return whether a service lacks a role in the end; where that is open, whether it was last seen without."""
+        running = read_service_history(self.store).is_running(name, role=role)
+        if not running.is_unknown:
+            return running.is_no
+        hosts = placement.resources[name].promoted_on if role == PROMOTED else placement.resources[name].running_on
+        return (name, role) in self.still_down or not any(placement.status.nodes[node].is_online for node in hosts)
 
     def find_past(self, known: set[tuple[str, str]]) -> Iterator[Blockage]:
         """Yield the other outages in which the cluster had nothing left to do, because there was no place."""

@@ -1,12 +1,13 @@
-"""Find the line with which a service ended, between its last good monitor and the one that failed."""
+"""Find the line with which a service ended: before the monitor that failed, or while no monitor watched it."""
 
 from __future__ import annotations
 
 import re
-from collections.abc import Collection
+from collections.abc import Collection, Iterable
 
 from pcmklog.parsers import daemons
 from pcmklog.state.host.logs.lines import LogLine, read_lines
+from pcmklog.state.host.logs.programs import is_kind, list_other_names
 from pcmklog.store import Store
 
 ENDING = re.compile(
@@ -16,6 +17,15 @@ ENDING = re.compile(
     re.IGNORECASE,
 )
 """Words with which programs, systemd and the kernel log the end of a process."""
+SHUTDOWN = re.compile(r"\bshutting down\b|\bshutdown complete|\bis shut down\b|\bready to exit\b", re.IGNORECASE)
+"""Words for the end of a whole service, and not of one of its workers."""
+STARTUP = re.compile(
+    r"\b(?:re)?start(?:ing|ed)?\b(?! shutdown)|\bresuming\b|\bready (?:for|to accept)\b", re.IGNORECASE
+)
+COMMAND = re.compile(r"USER=\S+ ; COMMAND=(?:\S*/)?(\S+)(.*)")  # of sudo
+CONTROL_SUFFIX = re.compile(r"-?(?:ctl|admin|cli)$")
+STOP_VERBS = frozenset({"stop", "shutdown", "quit", "graceful-stop"})
+SHUTDOWN_S = 30.0  # for which a service may log on while it ends
 SESSION = re.compile(r"session (opened|closed) for user (\S+)")  # pam_unix; agents start daemons through su or runuser
 SESSION_S = 30.0  # a session that was open for longer is not one of a monitor
 REPORTERS = ("", "systemd", "kernel")
@@ -29,11 +39,14 @@ def find_last_words(store: Store, node: str, names: Collection[str], since: floa
     if not (stems := sorted(words - COMMON_WORDS)):
         return None
     name = re.compile(rf"(?<![a-z])(?:{'|'.join(stems)})", re.IGNORECASE)
+    programs = list_programs(names)
     opened: set[int | None] = set()
     for line in read_lines(store, node, since - SESSION_S, until):
         session = SESSION.search(line.message)
         if session and session[1] == "opened":
             opened.add(line.pid)
+        elif line.ts >= since and line.node == node and _is_stop_command(line, programs):
+            return line
         elif line.ts >= since and line.node == node and _is_service_or_system(line):
             if session:
                 if line.pid not in opened and name.match(session[2]):
@@ -41,6 +54,37 @@ def find_last_words(store: Store, node: str, names: Collection[str], since: floa
             elif ENDING.search(line.message) and name.search(line.message if _reports(line) else line.program):
                 return line
     return None
+
+
+def list_programs(agents: Iterable[str]) -> set[str]:
+    """Return the names of the programs behind agents or units."""
+    names = {one.lower().removesuffix(".service") for one in agents if one and not is_kind(one, "infrastructure")}
+    return names | list_other_names(names)
+
+
+def find_final_stop(lines: Iterable[LogLine], programs: Collection[str], unit: str = "") -> LogLine | None:
+    """Return the line with which a service was stopped, if none of the later ones shows it alive."""
+    end = None
+    for line in lines:
+        text, is_own = line.message, line.program.lower() in programs
+        of_unit = bool(unit) and line.program == "systemd" and unit in re.split(r"[\s:]", text)
+        if _is_stop_command(line, programs) or (is_own and SHUTDOWN.search(text)) or (of_unit and ENDING.search(text)):
+            end = end or line
+        elif end:
+            words = {CONTROL_SUFFIX.sub("", word) for word in re.findall(r"[\w-]+", text.lower())}
+            is_about_it = is_own or of_unit or not words.isdisjoint(programs)
+            if (is_about_it and STARTUP.search(text)) or (is_own and line.ts > end.ts + SHUTDOWN_S):
+                end = None
+    return end
+
+
+def _is_stop_command(line: LogLine, programs: Collection[str]) -> bool:
+    """Return whether sudo ran a service's own tool to stop it; a refused command has the reason before its fields."""
+    command = COMMAND.search(line.message) if line.program == "sudo" else None
+    if not command or "=" not in line.message.partition(" ; ")[0]:
+        return False
+    is_own = command[1] in programs or CONTROL_SUFFIX.sub("", command[1]) in programs
+    return is_own and not STOP_VERBS.isdisjoint(command[2].lower().split())
 
 
 def _is_service_or_system(line: LogLine) -> bool:

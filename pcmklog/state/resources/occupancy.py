@@ -94,6 +94,8 @@ def find_double_starts(store: Store) -> tuple[list[DoubleStart], int]:
 
 def _is_certain(twice: DoubleStart, covered: Coverage) -> bool:
     """Return whether the log goes on so long that a stop would stand in it, or shows one after the start elsewhere."""
+    if covered.list_gaps(twice.node, twice.since, twice.ts):
+        return False
     if twice.until is not None:
         return twice.until > twice.ts
     return twice.left or covered.covers(twice.ts, STOPPING_S, twice.node)

@@ -5,16 +5,19 @@ The newest CIB or status output that lists a resource is carried forward, node b
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass, field, replace
 from math import inf
 from typing import Literal, NamedTuple
 
 from pcmklog.database.once import once_per_bundle
 from pcmklog.database.rows import coalesce, group_rows
+from pcmklog.state.fact import UNKNOWN, Fact
 from pcmklog.state.nodes.presence import find_node_states
 from pcmklog.state.online import find_node_statuses
-from pcmklog.state.resources.operations import CHANGING_TASKS, select_operations
+from pcmklog.state.resources.operations import CHANGING_TASKS, ResourceOperation, select_operations
 from pcmklog.state.resources.tables import Outage, Run, index_services, list_outages, list_runs
+from pcmklog.state.resources.witnesses import read_witnesses
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.state.status.observations import CIB, RUNNING, SLACK_S, Instance, Observation, list_observations
 from pcmklog.store import Store, once
@@ -83,32 +86,80 @@ def find_requested_stops(store: Store) -> dict[str, Outage]:
     return {one.resource: one for one in stops if not one.is_removed and not find_places(store)[one.resource].nodes}
 
 
-class _History:
-    """The runs and outages that the logs show, by resource."""
+@dataclass(frozen=True)
+class ServiceHistory:
+    """Whether and where each resource ran.
 
-    def __init__(self, store: Store) -> None:
-        self.runs: dict[str, list[Run]] = group_rows(list_runs(store), "resource")
-        self._outages: dict[str, list[Outage]] = group_rows(list_outages(store), "resource")
-        self._is_complete, self._settled = _has_logs_of_all_members(store), _find_settled(store)
-        self._is_unmanaged = _has_no_pacemaker(store)
+    The logs show all reactions of the cluster up to `settled`.  They are `of_one_node` if they name no other, and end
+    `without_pacemaker` if no start can follow.  `ends` are the places in the end, by status output and CIBs as well.
+    """
+
+    runs: Mapping[str, Sequence[Run]]
+    outages: Mapping[str, Sequence[Outage]]
+    results: Mapping[str, Sequence[ResourceOperation]] = field(default_factory=dict)
+    settled: float = inf
+    of_one_node: bool = False
+    without_pacemaker: bool = False
+    ends: Mapping[str, Place] = field(default_factory=dict)
+
+    def is_running(self, name: str, at: float = inf, role: str = "started") -> Fact:
+        """Return whether a resource had a role on any node at a time, or at the end of the bundle."""
+        place = self.ends[name] if at == inf and name in self.ends else self.find_place(name, at)
+        outages = [one for one in self.outages.get(name, ()) if one.role in (role, "started")]
+        if any(coalesce(one.earliest, one.began) <= at < one.latest for one in outages):
+            return UNKNOWN
+        if nodes := place.promoted if role == "promoted" else place.nodes:
+            runs = (run for run in self.runs.get(name, ()) if run.role == role and run.node in nodes)
+            return Fact.yes(*(run.since_event for run in runs if run.covers(at)))
+        if place.state in ("unknown", "running"):
+            return UNKNOWN
+        return Fact.no(*(one.began_event for one in outages if one.covers(at)))
+
+    def list_successes(self, name: str, task: str) -> list[ResourceOperation]:
+        """Return the good results of a start, stop, promotion, demotion or migration, in order of time."""
+        return [row for row in self.results.get(name, ()) if row.task == task and row.ok]
+
+    def list_hosts(self, name: str, before: float) -> list[str]:
+        """Return the nodes that ran a resource before a time, or since an unknown one."""
+        return [run.node for run in self.runs.get(name, ()) if run.since is None or run.since < before]
+
+    def find_first_stop(self, name: str) -> float:
+        """Return when the first stop ended, which shows that a resource was active before; inf without one."""
+        return next((row.ts for row in self.results.get(name, ()) if row.task == "stop"), inf)
 
     def find_place(self, name: str, at: float) -> Place:
         """Return where a resource ran at a time by the logs alone."""
-        runs = [run for run in self.runs[name] if run.covers(at)]
-        outages = {one.role: one for one in self._outages[name] if one.covers(at)}
+        runs = [run for run in self.runs.get(name, ()) if run.covers(at)]
+        own = (one for one in self.outages.get(name, ()) if one.covers(at) and one.cause != "paused")
+        outages = {one.role: one for one in own if one.is_removed or not one.unseen_on}
         if nodes := _sort(run.node for run in runs if run.role == "started"):
             promoted = _sort(run.node for run in runs if run.role == "promoted")
             return Place("unpromoted" if "promoted" in outages else "running", nodes, promoted)
         down = outages.get("started")
         if down and down.is_removed:
             return Place("removed")
-        if down is None or not self._is_complete:
+        if down is None or self.of_one_node or (down.is_partial and down.ended is None):
             return Place("unknown")
-        is_final = self._is_unmanaged and down.cause == "stopped" and down.ended is None and down.requested is None
-        return Place("down" if is_final or _is_settled(down, self._settled) else "unknown")
+        is_final = self.without_pacemaker and down.cause == "stopped" and down.ended is None and down.requested is None
+        return Place("down" if is_final or _is_settled(down, self.settled) else "unknown")
 
 
-_load_history = once(_History)
+@once
+def read_service_history(store: Store) -> ServiceHistory:
+    """Return the history by all witnesses."""
+    results = (row for row in read_witnesses(store).operations if row.stage != "request" and row.task in CHANGING_TASKS)
+    return replace(_load_history(store), results=group_rows(results, "resource"), ends=find_places(store))
+
+
+@once
+def _load_history(store: Store) -> ServiceHistory:
+    return ServiceHistory(
+        group_rows(list_runs(store), "resource"),
+        group_rows(list_outages(store), "resource"),
+        settled=_find_settled(store),
+        of_one_node=len(store.table("node")) < 2,
+        without_pacemaker=_has_no_pacemaker(store),
+    )
 
 
 class _Changes:
@@ -127,7 +178,7 @@ class _Changes:
         return self._results.get((name, node), -inf) >= since or any(since <= ts <= self._until for ts in times)
 
     def has_died_unnoticed(self, name: str, node: str) -> bool:
-        """Return whether a resource is down by systemd's lines, while the cluster has it running on a node."""
+        """Return whether a resource is down by the host's lines, while the cluster has it running on a node."""
         own = (one for one in list_outages(self._store) if (one.resource, one.source) == (name, node))
         return any(one.sign == "last words" and one.noticed is None and one.covers(self._until) for one in own)
 
@@ -203,12 +254,6 @@ def _judge_stopped(instances: Sequence[Instance], logged: Place, *, is_open: boo
     if is_open or any(one.is_about_to_start for one in instances):
         return Place("unknown") if logged.nodes else logged
     return Place("stopped" if all(one.state == "disabled" for one in instances) else "down")
-
-
-def _has_logs_of_all_members(store: Store) -> bool:
-    nodes, states = store.table("node"), find_node_states(store)
-    unlogged = (node.name for node in nodes if not node.has_logs)
-    return len(nodes) > 1 and all(name in states and states[name].state != "member" for name in unlogged)
 
 
 def _has_no_pacemaker(store: Store) -> bool:

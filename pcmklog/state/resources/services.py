@@ -1,48 +1,26 @@
-"""Which service was down from when to when, where it ran before and after, and where it runs at the end of the logs.
+"""Fill the tables of services: which was down from when to when, where it ran, and where it runs in the end.
 
-Results of operations say where a copy of a resource runs; the loss of a node ends all copies on it.  A service is down
-while no copy runs anywhere, from the first sign that it was gone rather than from the moment the cluster noticed.
-Before its first result and after the end of the logs nothing is known.
+`tracker.py` finds the outages.  Here they are dated by other lines, and limited to what the logs can show.
 """
 
 from __future__ import annotations
 
 import re
-from bisect import bisect_left
-from collections import defaultdict
-from collections.abc import Iterator
-from dataclasses import dataclass, field
-from heapq import merge
+from collections.abc import Iterator, Mapping, Sequence
 from math import inf
-from operator import attrgetter
-from typing import Any, NamedTuple
+from typing import Any
 
 from pcmklog.database.near import TimeIndex
-from pcmklog.database.rows import add_columns, coalesce, make_row
-from pcmklog.parsers.resource_names import strip_instance
+from pcmklog.database.rows import coalesce, group_rows, make_row
 from pcmklog.state.membership.link_losses import find_cut_off
-from pcmklog.state.nodes.absences import read_absences
-from pcmklog.state.nodes.departures import list_departures
-from pcmklog.state.nodes.intervals import group_intervals, select_intervals
-from pcmklog.state.nodes.node_losses import NodeLoss, find_node_losses
-from pcmklog.state.nodes.shutdowns import FOLLOWING_S, find_shutdown
-from pcmklog.state.onset import Onset
-from pcmklog.state.resources.monitors import Monitors
-from pcmklog.state.resources.operations import ResourceOperation, select_operations
-from pcmklog.state.resources.removals import find_removal
-from pcmklog.state.resources.tables import Outage, Run, Service
-from pcmklog.state.resources.transitions import parse_move
+from pcmklog.state.nodes.ends.pauses import LOOK_SHARE, Pause, find_pauses
+from pcmklog.state.onset import Onset, Sign
+from pcmklog.state.resources.tables import Outage, Service
+from pcmklog.state.resources.tracker import PLANNING_S, REACTION_S, Course, Downtime, Step, Tracker
+from pcmklog.state.resources.witnesses import Sight, read_witnesses
 from pcmklog.state.status.status_facts import list_status_facts
-from pcmklog.store import Query, Row, Store
+from pcmklog.store import Query, Store
 
-# Of a node that logged no results (its logs are not in the bundle) the DC says what it was told.
-OPERATIONS = """
-kind in ('resource.action_sent', 'resource.execution_requested') or stage = 'result'
-or stage = 'confirmation' and node not in (
-  select node from resource_operation
-  where stage = 'result' and kind <> 'resource.cancelled' and ts is not null and node is not null
-)
-"""
 FORMS = """
 select fields->>'device' as name, 'fencing' as form, 1 as rank from event where kind = 'fencing.device_added'
 union select name, 'fencing', 1 from snapshot_fact where subject = 'resource' and starts_with(action, 'stonith:')
@@ -61,397 +39,41 @@ where i.file = 'cib.xml' and regexp_full_match(i.path, 'primitive\\[\\d+\\]\\.id
 order by i.source, w.path
 """,
 )
-PLANS = tuple(f"resource.{action}_planned" for action in ("stop", "move", "recover", "demote"))
-REPLICA = re.compile(r"(?P<bundle>.+)-(?:docker|podman|rkt)-\d+")
 IMPLICIT = re.compile(r"-ip-[\d.a-f:-]+$|bundle")  # the parts of a bundle are no primitives of the CIB
-WAS_PROMOTED = re.compile(r"\s*(?:Promoted|Master)\b")
-INCONCLUSIVE = ("cancelled", "pending", "not installed")
 WRAPPERS = ("master", "clone", "bundle")
-MOVE_S = 120  # a start that follows a stop so soon belongs to the same move or restart
-REACTION_S = 3.0  # from a failure, or the previous stop of its recovery, to the request for the next stop
-HANDOVER_S = 1.0  # from the result of a start to the request for one that is ordered after it
-PLANNING_S = 60.0  # from the loss of a node to the transition that recovers its resources
 MAX_SEARCHED = 20
 """For so many failed monitors, the latest, the last words of the service are sought: each unpacks logs."""
 MAX_SLOW_STOPS = 50  # the same for the effect of slow stops, of which few unpack logs
-MAX_COPIES = 64  # of a clone: two roles on each of 32 nodes
 MAX_SEARCH_S = 600.0
 SLOW_STOP_S = 3.0  # from the request for a stop to its effect; below that, the request dates the outage
-
+TAKEOVER_S = 30.0  # in a shorter wait for its start, a service has hardly run elsewhere and been stopped again
+PAUSE_SIGNS: Mapping[str, Sign] = {"machine": "pause", "all-silent": "silence"}
 
 Config = dict[str, dict[str, str]]
 """Class, type and the wrappers of each primitive in the CIB."""
 
 
-class _Step(NamedTuple):
-    """When something happened, and the event that says so."""
-
-    ts: float
-    event: int | None
-    is_coarse: bool = False
-
-    def to_onset(self) -> Onset:
-        return Onset.seen(self.ts, "operation", self.event, is_coarse=self.is_coarse)
-
-
-@dataclass
-class _Downtime:
-    """A time in which no copy had a role; `stopped` is when the stop of the last copy had ended or failed."""
-
-    role: str
-    onset: Onset
-    source: str
-    cause: str
-    stopped: float | None = None
-    requested: float | None = None  # the first request to start or promote it again, or to start what precedes it
-    ended: _Step | None = None
-    target: str | None = None
-    is_end_seen: bool = True
-    is_removed: bool = False
-    failed_start: float | None = None  # the last one
-    failed_on: str | None = None  # its node, where the scheduler takes the service to be active
-    stalled: float | None = None  # from then until it was `resumed`, it waited for a node to join
-    resumed: float | None = None
-
-    def awaits_stop(self, stop: ResourceOperation) -> bool:
-        """Return whether a stop is that of the copy that went down; one after a further start is of that start."""
-        is_later = self.requested is not None and stop.ts > self.requested + REACTION_S
-        return self.source == stop.node and self.stopped is None and self.cause != "node lost" and not is_later
-
-
-@dataclass
-class _Role:
-    """Where copies of a service have one role, and since when none has."""
-
-    name: str
-    nodes: dict[str, _Step] = field(default_factory=dict)
-    known: bool = False
-    down: _Downtime | None = None
-    changed: _Step | None = None
-    found: set[str] = field(default_factory=set)  # the nodes where it began to have the role at an unknown time
-
-
-@dataclass
-class _History:
-    """One resource, all its copies together."""
-
-    name: str
-    running: _Role = field(default_factory=lambda: _Role("started"))
-    promoted: _Role = field(default_factory=lambda: _Role("promoted"))
-    stopping: dict[str, tuple[_Step, str]] = field(default_factory=dict)  # when its stop on a node began, and why
-    failed: dict[str, Onset] = field(default_factory=dict)  # by the node where a monitor failed
-    monitors: dict[str, Monitors] = field(default_factory=lambda: defaultdict(Monitors))  # by node
-    outages: list[_Downtime] = field(default_factory=list)
-    runs: list[Run] = field(default_factory=list)
-    unconfirmed: dict[str, int] = field(default_factory=dict)  # by node: the run that ended without a stop so far
-    first_result: dict[str, float] = field(default_factory=dict)  # by node: of a start, stop or probe
-    configured: float = -inf  # its last start or probe, which a deleted resource does not get
-
-    def up(self, role: _Role, node: str, at: _Step, *, is_found: bool = False) -> None:
-        """Note that a copy got the role there, or `is_found` to have it since an unknown time."""
-        if down := role.down:
-            down.ended, down.target, down.is_end_seen = at, node, not is_found
-            if is_found and down.cause == "stopped":  # a move to a node whose log is missing
-                self.outages.remove(down)
-            role.down = None
-        if node not in role.nodes:
-            role.nodes[node] = role.changed = at
-            (role.found.add if is_found else role.found.discard)(node)
-        role.known = True
-
-    def off(self, role: _Role, node: str, onset: Onset, cause: str) -> None:
-        """Note that no copy has the role there any more, or that it should and could not get it."""
-        had = role.nodes.get(node)
-        if had is not None or not role.known:
-            at = _Step(max(onset.ts, had.ts if had else -inf), onset.event)
-            recent = (run for run in self.runs[-MAX_COPIES:] if run.role == role.name and run.node != node)
-            others = [run.until for run in recent if run.until is not None]
-            self.end_run(role, node, at, cause)
-            if not role.nodes and role.down is None:
-                onset = onset.no_earlier_than(max(others)) if others and had else onset  # it was the last copy
-                role.down = _Downtime(role.name, onset, node, cause)
-                self.outages.append(role.down)
-        role.known = True
-
-    def end_run(self, role: _Role, node: str, at: _Step | None, ending: str | None) -> None:
-        """Close the run of a copy on a node, if there is one; without `at` it lasts to the end of the logs."""
-        role.changed = at or role.changed
-        if began := role.nodes.pop(node, None):
-            since = None if node in role.found else began.ts
-            if role is self.running:
-                self.unconfirmed[node] = len(self.runs)
-            until, event = (at.ts, at.event) if at else (None, None)
-            self.runs.append(Run(self.name, role.name, node, since, until, ending, began.event, event, began.ts))
-
-    def confirm_stop(self, result: ResourceOperation) -> None:
-        """Note the first result that shows the last run on a node to be over."""
-        if (place := self.unconfirmed.pop(result.node, None)) is not None:
-            self.runs[place] = self.runs[place]._replace(stopped=result.ts, stopped_event=result.event)
-
-
-class _StartSeries:
-    """The starts on one node that directly follow each other, as those of a group or an ordering do."""
-
-    def __init__(self) -> None:
-        self._began: dict[str, float] = {}  # by the resource that is being started
-        self._last_began = self._last_ended = -inf
-        self.requests: list[float] = []
-
-    def add_operation(self, row: ResourceOperation) -> None:
-        """Note the request for a start, or its result."""
-        if row.task != "start":
-            return
-        if row.stage == "request":
-            self.requests.append(row.ts)
-            self._began[row.resource] = self._last_began if row.ts - self._last_ended <= HANDOVER_S else row.ts
-        elif (began := self._began.pop(row.resource, None)) is not None and row.ok:
-            self._last_began, self._last_ended = began, row.ts
-
-    def date_request(self, request: ResourceOperation, since: float) -> float:
-        """Return when the series of a request began, unless that was before `since`."""
-        began = self._began.get(request.resource, request.ts)
-        return began if began >= since else request.ts
-
-
-class _Tracker:
-    """Follows all services through the results of operations and the losses of nodes, in order of time."""
-
-    def __init__(self, store: Store) -> None:
-        self.services: dict[str, _History] = {}
-        self._store = store
-        self._quorum = group_intervals(store, "quorum")
-        self._recovering_until = -inf
-        self._starts: dict[str, _StartSeries] = defaultdict(_StartSeries)
-        self._departures = TimeIndex(
-            make_row(id=row.event, node=row.observer, ts=row.ts, is_planned=row.is_planned)
-            for row in list_departures(store)
-        )
-        plans = (make_row(id=e.id, ts=e.ts, kind=e.kind, resource=e.fields.get("rsc"), place=e.fields.get("where", ""))
-                 for e in (store.events(*PLANS) if find_node_losses(store) else ()))  # fmt: skip
-        self._plans = TimeIndex(add_columns(row, node=parse_move(row).source) for row in plans if row.resource)
-
-    def follow(self) -> None:
-        losses = find_node_losses(self._store)
-        reactions = [row.notified for row in self._store.table("fencing") if row.notified]
-        reactions = sorted([*reactions, *(loss.onset.noticed for loss in losses if loss.onset and loss.onset.noticed)])
-        at = 0
-        rows = merge(select_operations(self._store, OPERATIONS), _list_unit_steps(self._store), key=attrgetter("ts"))
-        for row in rows:
-            while at < len(losses) and _precedes(losses[at], row):
-                self._lose(losses[at])
-                at += 1
-            if place := bisect_left(reactions, row.ts):
-                self._recover_from(reactions[place - 1])
-            apply = self._apply if isinstance(row, ResourceOperation) else self._apply_unit
-            apply(self._get_service(row.resource), row)
-        for loss in losses[at:]:
-            self._lose(loss)
-        for service in self.services.values():
-            self._end_if_removed(service, inf)
-
-    def _end_if_removed(self, service: _History, now: float) -> None:
-        """End the outage of a resource that was deleted and not replaced at once; one that ran until then had none."""
-        for role in (service.promoted, service.running):
-            if (down := role.down) is None or now - down.onset.ts < MOVE_S:
-                continue
-            since = max(down.onset.ts - MOVE_S, service.configured)
-            if removal := find_removal(self._store, service.name, since, now - MOVE_S):
-                grace = {"stopped": MOVE_S, "recovery": REACTION_S}.get(down.cause, -inf)
-                down.is_removed, down.cause = True, "removed" if removal.ts <= down.onset.ts + grace else down.cause
-                if now < inf:
-                    down.ended = _Step(max(removal.ts, down.onset.ts), removal.event)
-                    role.down, role.known = None, False
-
-    def _get_service(self, rsc: str) -> _History:
-        """Return the service of a resource: the copies of a clone are one, and so are the containers of a bundle."""
-        replica = REPLICA.fullmatch(rsc)
-        name = replica["bundle"] if replica else strip_instance(rsc)
-        return self.services.get(name) or self.services.setdefault(name, _History(name))
-
-    def _recover_from(self, ts: float) -> None:
-        self._recovering_until = max(self._recovering_until, ts + REACTION_S)
-
-    def _lose(self, loss: NodeLoss) -> None:
-        if loss.onset:
-            self._place_as_planned(loss, coalesce(loss.onset.noticed, loss.onset.latest))
-        for service in self.services.values():
-            stopping, failed = service.stopping.pop(loss.node, None), service.failed.pop(loss.node, None)
-            for role in (role for role in (service.promoted, service.running) if loss.node in role.nodes):
-                if loss.onset is None:
-                    service.end_run(role, loss.node, _Step(loss.since, loss.event), "unknown")
-                else:  # a stop that never ended, or a monitor that hung, came first
-                    service.off(
-                        role, loss.node, failed or (stopping[0].to_onset() if stopping else loss.onset), "node lost"
-                    )
-
-    def _place_as_planned(self, loss: NodeLoss, noticed: float) -> None:
-        """Learn from the scheduler what ran on a lost node whose log does not show it."""
-        for plan in self._plans.between([loss.node], noticed - REACTION_S, noticed + PLANNING_S):
-            service = self._get_service(plan.resource)
-            is_copy = plan.resource != service.name  # the other copies may be missing in the logs as well
-            roles = [service.promoted] * bool(WAS_PROMOTED.match(plan.place)) + [service.running] * (not is_copy)
-            for role in roles:
-                is_known_down = role.down is not None and loss.node in (role.down.source, role.down.failed_on)
-                if not role.nodes and not is_known_down:
-                    service.up(role, loss.node, _Step(loss.since, plan.id), is_found=True)
-
-    def _apply_unit(self, service: _History, row: Row) -> None:
-        """Apply the death of a unit that no monitor watched, or its next start."""
-        at = _Step(row.ts, row.id, is_coarse=row.ts % 1 == 0)
-        if row.is_end:
-            service.off(service.running, row.node, at.to_onset()._replace(sign="last words"), "failed")
-        elif service.running.down:
-            service.up(service.running, row.node, at)
-
-    def _apply(self, service: _History, row: ResourceOperation) -> None:
-        """Apply one result, or the request for an operation."""
-        at = _Step(row.ts, row.id, row.is_coarse)
-        service.monitors[row.node].see(row)
-        self._starts[row.node].add_operation(row)
-        if row.task in ("start", "migrate_from", "probe"):
-            self._end_if_removed(service, row.ts)
-            service.configured = row.ts
-        if row.stage == "request":
-            run = service.running.nodes.get(row.node)
-            # With whole seconds, the DC's request may be sorted behind the restart that it led to.
-            is_running = run.ts < row.ts or not row.is_coarse if run else not service.running.known
-            if row.task in ("stop", "demote") and is_running and row.node not in service.stopping:
-                service.stopping[row.node] = at, self._explain_stop(row)
-            down = {"start": service.running.down, "promote": service.promoted.down}.get(row.task)
-            if down and down.requested is None:
-                down.requested = self._starts[row.node].date_request(row, coalesce(down.stopped, down.onset.latest))
-            return
-        if row.result not in INCONCLUSIVE:
-            self._apply_result(service, row, at)
-
-    def _apply_result(self, service: _History, row: ResourceOperation, at: _Step) -> None:
-        if row.task in ("start", "stop", "probe"):
-            service.first_result.setdefault(row.node, row.ts)
-        match row.task:
-            case "start" | "migrate_from" | "promote":
-                self._apply_start(service, row, at, ok=row.ok)
-            case "stop" | "demote":
-                self._apply_stop(service, row, at, ok=row.result in ("ok", "not running"))
-            case "monitor" | "probe":
-                self._apply_monitor(service, row, at)
-        if row.task == "stop" or (row.task in ("monitor", "probe") and row.result == "not running"):
-            service.confirm_stop(row)
-        service.monitors[row.node].paused.clear()
-
-    def _explain_stop(self, row: ResourceOperation) -> str:
-        """Return the cause of an outage that begins with a stop."""
-        if find_shutdown(self._store, row.node, row.ts):
-            return "stopped"
-        quorum = select_intervals(self._quorum[row.node], row.ts - 0.001, row.ts + 0.001)[-1:]
-        if quorum and quorum[0].value == "no":
-            departure = self._departures.first(row.node, quorum[0].since - REACTION_S, quorum[0].since + REACTION_S)
-            follows = find_shutdown(self._store, row.node, row.ts + FOLLOWING_S, slack_s=FOLLOWING_S)
-            return "stopped" if departure and departure.is_planned and follows else "no quorum"
-        return "recovery" if row.ts <= self._recovering_until else "stopped"
-
-    def _apply_start(self, service: _History, row: ResourceOperation, at: _Step, *, ok: bool) -> None:
-        role = service.promoted if row.task == "promote" else service.running
-        if ok:
-            service.failed.pop(row.node, None)
-            service.stopping.pop(row.node, None)
-            if role.down:
-                self._note_wait_for_node(role.down, row)
-            service.up(role, row.node, at)
-            return
-        self._recover_from(row.ts)
-        if not role.nodes and not (role is service.promoted and not role.known):
-            service.off(role, row.node, at.to_onset(), "failed")
-            if role.down and role.down.cause == "stopped" and at.ts - role.down.onset.ts <= MOVE_S:
-                role.down.cause = "failed"  # a planned move that became an outage
-            if role.down:
-                role.down.failed_start, role.down.failed_on = row.ts, row.node
-
-    def _note_wait_for_node(self, down: _Downtime, start: ResourceOperation) -> None:
-        """Note the time from a failed start to the first start on a node that had to join the cluster first."""
-        if down.failed_start is None:
-            return
-        joins = (one.rejoined for one in read_absences(self._store) if one.node == start.node and one.rejoined)
-        if joined := max((ts for ts in joins if down.failed_start < ts <= start.ts), default=None):
-            requests = self._starts[start.node].requests
-            place = bisect_left(requests, joined)
-            down.stalled, down.resumed = down.failed_start, requests[place] if place < len(requests) else joined
-
-    def _apply_stop(self, service: _History, row: ResourceOperation, at: _Step, *, ok: bool) -> None:
-        """Apply a stop or demotion: the service is down since that began, or since it failed."""
-        asked, cause = service.stopping.get(row.node) or (at, self._explain_stop(row))
-        failed = service.failed.get(row.node)
-        cause = cause if ok and failed is None else "failed"
-        onset = failed.no_later_than(asked.ts) if failed else asked.to_onset()
-        if cause != "stopped":
-            self._recover_from(row.ts)
-        roles = [service.promoted] * service.promoted.known + [service.running] * (row.task == "stop")
-        for role in roles:
-            service.off(role, row.node, onset, cause)
-            if role.down and role.down.awaits_stop(row):
-                role.down.stopped = row.ts
-        if row.task == "stop":
-            service.failed.pop(row.node, None)
-        if row.task == "stop" or failed is None:  # after a demotion it runs on
-            service.stopping.pop(row.node, None)
-
-    def _apply_monitor(self, service: _History, row: ResourceOperation, at: _Step) -> None:
-        """Apply a monitor; a probe that finds nothing is no failure, and after a timeout the service may still run."""
-        if row.result in ("ok", "promoted"):
-            service.failed.pop(row.node, None)
-            service.stopping.pop(row.node, None)
-            is_found = row.task == "probe" or not service.running.known
-            service.up(service.running, row.node, at, is_found=is_found)
-            if row.result == "promoted":
-                service.up(service.promoted, row.node, at, is_found=is_found or not service.promoted.known)
-        elif row.task == "monitor" or row.node in service.running.nodes:
-            since = service.running.nodes[row.node].ts if row.node in service.running.nodes else -inf
-            onset = service.monitors[row.node].bound_failure(self._store, row, since)
-            onset = service.failed.setdefault(row.node, onset)
-            self._recover_from(row.ts)
-            if row.task == "probe" or not row.timed_out:
-                for role in [service.promoted] * service.promoted.known + [service.running]:
-                    service.off(role, row.node, onset, "failed")
-
-
 def fill_services(store: Store) -> None:
     """Fill the tables `service`, `outage` and `resource_run`."""
-    tracker = _Tracker(store)
-    tracker.follow()
-    if services := [one for one in tracker.services.values() if one.running.known or one.promoted.known]:
-        _write(store, services)
-
-
-def _list_unit_steps(store: Store) -> list[Row]:
-    """Return systemd's lines about the units that died while no monitor watched them, in order of time."""
-    if not store.has("unit.failed", "unit.deactivated", "unit.stopped"):
-        return []
-    from pcmklog.state.resources.outside.units import find_unmanaged_deaths  # noqa: PLC0415 - it reads the CIB's status
-    from pcmklog.state.resources.outside.unnoticed_deaths import find_unnoticed_deaths  # noqa: PLC0415 - the same
-
-    steps = (
-        make_row(id=row.id, ts=row.ts, node=row.node, resource=death.resource, is_end=row is death.failed)
-        for deaths in (find_unmanaged_deaths(store), find_unnoticed_deaths(store))
-        for death in deaths
-        for row in (death.failed, death.restart)
-        if row
-    )
-    return sorted(steps, key=attrgetter("ts"))
-
-
-def _precedes(loss: NodeLoss, result: Row) -> bool:
-    """Return whether a loss came before a result; of one second, the node's own results are first."""
-    return bool(loss.since < result.ts or (loss.since == result.ts and loss.node != result.node))
-
-
-def _write(store: Store, services: list[_History]) -> None:
     config: Config = {}
     for row in store.rows(PRIMITIVES):
         config.setdefault(row.name, {})[row.key] = row.value
     forms = {row.name: row.form for row in store.rows(FORMS)}
     forms |= {name: "fencing" for name, keys in config.items() if keys.get("class") == "stonith"}
-    _date_by_last_words(store, services, config)
-    _date_slow_stops(store, services, config)
-    _bound_by_cut_off(store, services)
+    is_cloned = {name: True for name, form in forms.items() if form == "clone"}
+    tracker = Tracker(store, is_cloned | {name: not keys.keys().isdisjoint(WRAPPERS) for name, keys in config.items()})
+    tracker.follow()
+    if services := [one for one in tracker.services.values() if one.running.known or one.promoted.known]:
+        _date_by_last_words(store, services, config)
+        _date_slow_stops(store, services, config)
+        _bound_by_cut_off(store, services)
+        _bound_unseen_ends(store, services)
+        for pause in find_pauses(store) if store.has("totem.not_scheduled", "totem.paused") else ():
+            _add_pause(services, pause)
+        _write(store, services, config, forms)
+
+
+def _write(store: Store, services: list[Course], config: Config, forms: Mapping[str, str]) -> None:
     done = (row for row in store.table("fencing") if row.outcome in ("succeeded", "confirmed"))
     fencings = TimeIndex(make_row(id=row.id, node=row.target, ts=row.ended) for row in done)
     unlogged = {node.name for node in store.table("node") if not node.has_logs}
@@ -475,18 +97,97 @@ def _write(store: Store, services: list[_History]) -> None:
             for one in _list_outages(service)
         ]  # fmt: skip
         parent = next((keys[key] for key in ("group", *WRAPPERS) if key in keys), None)
-        downtime = sum(one.seconds or 0.0 for one in own if one.role == "started" and one.is_end_seen)
+        certain = (one for one in own if one.role == "started" and one.is_end_seen and one.sign != "silence")
+        downtime = sum(one.seconds or 0.0 for one in certain)
         rows.append(Service(service.name, form, parent, downtime=downtime, **_describe_end(service)))
         outages += own
         for role in (service.running, service.promoted):
             for node in sorted(role.nodes):
                 service.end_run(role, node, None, None)
     store.add("service", rows)
-    store.add("outage", sorted(outages, key=lambda row: (row.began, row.resource)))
+    outages.sort(key=lambda row: (row.began, row.resource))
+    store.add("outage", outages if config else join_dependents(outages))
     store.add("resource_run", [run for service in services for run in service.runs])
 
 
-def _may_run_unseen(store: Store, service: _History, outage: _Downtime) -> bool:
+def join_dependents(outages: Sequence[Outage]) -> list[Outage]:
+    """Return the outages with a failed resource and those that waited for it as one service, named for the outermost.
+
+    Without a CIB only the order shows that: each was stopped directly before the next, and started after it.
+    """
+    chains: list[list[Outage]] = []
+    latest: dict[tuple[str, str | None], list[Outage]] = {}
+    for row in (one for one in outages if one.form == "primitive"):
+        chain = latest.get((row.source, row.target))
+        if not chain or not _waits_for(chain[-1], row):
+            chains.append(chain := [])
+        chain.append(row)
+        latest[row.source, row.target] = chain
+    mixed = (chain for chain in chains if chain[0].cause == "stopped" and any(row.cause == "failed" for row in chain))
+    parents = {row: chain[0].resource for chain in mixed for row in chain}
+    return [row._replace(parent=parents.get(row)) for row in outages]
+
+
+def _waits_for(outer: Outage, inner: Outage) -> bool:
+    if outer.stopped is None or outer.ended is None or inner.ended is None:
+        return False
+    return abs(inner.began - outer.stopped) <= REACTION_S and inner.ended <= outer.ended <= inner.ended + PLANNING_S
+
+
+def _bound_unseen_ends(store: Store, services: list[Course]) -> None:
+    """Note where a service may have run unseen, and end its outage by the first status that shows it running."""
+    sight = read_witnesses(store).sight
+    doubtful = []
+    for service, down in ((own, one) for own in services for one in own.outages if not one.is_removed):
+        down.unseen_on = _list_unseen(sight, down)
+        down.is_end_seen &= not (down.ended and down.unseen_on)
+        if down.unseen_on or not down.ended:
+            doubtful.append((service, down, down.ended.ts if down.ended else inf))
+    if not doubtful:
+        return
+    from pcmklog.state.resources.cib_records import read_statuses  # noqa: PLC0415 - it reads the CIB's status
+
+    statuses, running = read_statuses(store, [(down.idle_since, end) for _, down, end in doubtful if down.unseen_on])
+    unlogged = (one for one in running if not sight.coverage.is_logged(one.node, one.ts, one.ts + REACTION_S).is_yes)
+    sightings = group_rows(unlogged, "resource", "role")
+    for service, down, end in doubtful:
+        later = (one for one in sightings[service.name, down.role] if one.ts < end and down.is_ended_by(one))
+        if seen := next(later, None):
+            service.close(down, seen)
+        elif not down.ended and any(one.ts > down.idle_since and one.shows_down(service.name) for one in statuses):
+            down.unseen_on = ()
+
+
+def _list_unseen(sight: Sight, down: Downtime) -> list[str]:
+    """Return the nodes that may have run a service during its outage."""
+    since = down.idle_since
+    until = down.ended.ts if down.ended else max(since, coalesce(sight.coverage.find_end(), since))
+    if down.ended and not down.asked:
+        until = coalesce(down.requested, until)
+        if until - since < TAKEOVER_S:
+            return []
+    majority = sight.list_unlogged_majority(since) if down.cause == "no quorum" else []
+    return majority or sight.list_unseen(since, until, down.asked)
+
+
+def _add_pause(services: list[Course], pause: Pause) -> None:
+    """Add an outage for what ran only on a node that stood still, and carried on.  Corosync alone stops no service."""
+    if pause.ended is None or pause.token_s is None or pause.extent not in PAUSE_SIGNS:
+        return
+    since, until, event = pause.ended - pause.seconds, pause.ended, pause.events[0].id
+    latest = since + pause.token_s * LOOK_SHARE if pause.extent == "machine" else until
+    for service in services:
+        role = service.promoted if service.promoted.known else service.running
+        runs = (run for run in service.runs if run.role == role.name and run.covers(since) and run.covers(until))
+        hosts = {*(run.node for run in runs), *(node for node, began in role.nodes.items() if began.ts <= since)}
+        others = (one.onset for one in service.outages if not one.ended or one.ended.ts > since)
+        if hosts == {pause.node} and all(coalesce(onset.earliest, onset.ts) > until for onset in others):
+            onset = Onset(since, since, latest, PAUSE_SIGNS[pause.extent], event, noticed=until)
+            down = Downtime(role.name, onset, pause.node, "paused", ended=Step(until, event), target=pause.node)
+            service.outages.append(down)
+
+
+def _may_run_unseen(store: Store, service: Course, outage: Downtime) -> bool:
     """Return whether a clone was started before the logs begin, and some node did nothing to it during a clean stop."""
     if outage.cause != "stopped" or outage.ended is None or service.first_result.get(outage.source) != outage.stopped:
         return False
@@ -506,7 +207,7 @@ def _is_removed(store: Store, name: str, since: float, config: Config) -> bool:
     return bool(later) and not any(other.startswith(name) for other in later)
 
 
-def _date_by_last_words(store: Store, services: list[_History], config: Config) -> None:
+def _date_by_last_words(store: Store, services: list[Course], config: Config) -> None:
     """Move the begin of outages that a monitor found to the line with which the service ended, where there is one."""
     found = [(one, service) for service in services for one in service.outages if one.onset.sign == "monitor"]
     for outage, service in sorted(found, key=lambda pair: -pair[0].onset.ts)[:MAX_SEARCHED]:
@@ -522,9 +223,14 @@ def _date_by_last_words(store: Store, services: list[_History], config: Config) 
         if line := find_last_words(store, outage.source, names, since, noticed - 1):  # not those of the recovery
             seen = Onset.seen(line.ts, "last words", onset.event, is_coarse=onset.is_coarse or line.ts % 1 == 0)
             outage.onset = seen._replace(noticed=noticed)
+            ended = outage.role, outage.source, onset.ts
+            service.runs = [
+                run._replace(until=max(line.ts, run.first_seen)) if (run.role, run.node, run.until) == ended else run
+                for run in service.runs
+            ]
 
 
-def _date_slow_stops(store: Store, services: list[_History], config: Config) -> None:
+def _date_slow_stops(store: Store, services: list[Course], config: Config) -> None:
     """Move the begin of the latest outages by a clean stop to when it reached the service, if that took long."""
     slow = [
         (one, one.stopped, service.name)
@@ -541,7 +247,7 @@ def _date_slow_stops(store: Store, services: list[_History], config: Config) -> 
             outage.onset = outage.onset.no_earlier_than(effect)._replace(sign="slow stop")
 
 
-def _bound_by_cut_off(store: Store, services: list[_History]) -> None:
+def _bound_by_cut_off(store: Store, services: list[Course]) -> None:
     """Widen the outages that began with a stop on a node that was cut off: clients may have lost it with its peers."""
     for outage in (one for service in services for one in service.outages):
         onset = outage.onset
@@ -550,14 +256,14 @@ def _bound_by_cut_off(store: Store, services: list[_History]) -> None:
             outage.onset = onset if cut is None else onset._replace(earliest=cut)
 
 
-def _list_outages(service: _History) -> Iterator[_Downtime]:
+def _list_outages(service: Course) -> Iterator[Downtime]:
     """Yield the outages; that no copy is promoted at the end of the logs counts only where a copy may run."""
     for outage in service.outages:
         if outage.ended or outage.role == "started" or service.running.down is None:
             yield outage
 
 
-def _describe_outage(outage: _Downtime, fencings: TimeIndex) -> dict[str, Any]:
+def _describe_outage(outage: Downtime, fencings: TimeIndex) -> dict[str, Any]:
     ended = outage.ended
     onset = outage.onset.no_later_than(ended.ts) if ended else outage.onset
     is_coarse = onset.is_coarse or bool(ended and ended.is_coarse)
@@ -569,11 +275,11 @@ def _describe_outage(outage: _Downtime, fencings: TimeIndex) -> dict[str, Any]:
         "ended_event": ended and ended.event, "earliest": onset.earliest, "latest": onset.latest, "basis": onset.basis,
         "sign": onset.sign, "noticed": onset.noticed, "stopped": outage.stopped, "requested": outage.requested,
         "fenced": fencing and fencing.ts, "stalled": outage.stalled, "resumed": outage.resumed,
-        "is_coarse": is_coarse, "is_end_seen": outage.is_end_seen,
+        "is_coarse": is_coarse, "is_end_seen": outage.is_end_seen, "unseen_on": " ".join(outage.unseen_on),
     }  # fmt: skip
 
 
-def _describe_end(service: _History) -> dict[str, Any]:
+def _describe_end(service: Course) -> dict[str, Any]:
     """Return where a service runs at the end of the logs, and since when."""
     running, promoted = service.running, service.promoted
     changed = max(filter(None, (running.changed, promoted.changed)), key=lambda moment: moment.ts, default=None)

@@ -59,6 +59,7 @@ class Outage(NamedTuple):
     is_partial: bool
     stalled: float | None = None
     resumed: float | None = None
+    unseen_on: str = ""
 
     def covers(self, ts: float) -> bool:
         """Return whether the resource was down at a time."""

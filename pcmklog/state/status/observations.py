@@ -51,6 +51,12 @@ class Observation(NamedTuple):
     resources: dict[str, list[Instance]]
     probed: dict[str, set[str]] | None = None
 
+    def shows_down(self, resource: str) -> bool:
+        """Return whether a resource runs nowhere, and is not about to."""
+        instances = self.resources.get(resource, ())
+        may_run = any(one.state in RUNNING or one.is_about_to_start for one in instances)
+        return bool(instances) and not may_run and "unclean" not in self.nodes.values()
+
     def is_blind(self, resource: str, node: str) -> bool:
         """Return whether the cluster had not looked for a resource on a node that is online."""
         is_online = self.nodes.get(node) in (*ONLINE, "pending")

@@ -96,6 +96,12 @@ def read_span(outage: Json) -> Span:
     return Span(read_time(outage["down"]), read_time(outage["up"]))
 
 
+def read_downtime_bounds(row: Json) -> tuple[float, float]:
+    """Return the least and the most seconds in a row of the overview; one without bounds states a single length."""
+    low, high = (row.get(key, row["downtime_s"]) for key in ("downtime_min_s", "downtime_max_s"))
+    return low, inf if high is None else high
+
+
 def read_widest_span(outage: Json) -> Span:
     """Return the time range of an outage from its earliest start."""
     return Span(read_time(outage["down_earliest"] or outage["down"]), read_time(outage["up"]))

@@ -2,6 +2,7 @@
 
 import html
 import re
+from math import inf
 
 from markdown_it import MarkdownIt
 
@@ -38,6 +39,15 @@ def shows_duration(cell: str, seconds: float | None) -> bool:
     if seconds is None or not parts:
         return seconds is None and not parts
     return abs(sum(count * unit for count, unit in parts) - seconds) <= parts[-1][1]
+
+
+def shows_range(cell: str, low: float, high: float) -> bool:
+    """Return whether a cell has both bounds: `8 to 32 s`, `up to 32 s` or `at least 8 s`."""
+    if high == inf:
+        return shows_duration(cell, None) if low < 1 else cell.startswith("at least ") and shows_duration(cell, low)
+    first, _, second = cell.partition(" to ")
+    has_low = low < 1 if first == "up" else shows_duration(f"{first} s" if first.isdecimal() else first, low)
+    return has_low and shows_duration(second, high)
 
 
 def shows_text(shown: str, text: str) -> bool:

@@ -302,7 +302,7 @@ def _explain_closed_nodes(case: Case) -> Iterator[Link]:
 def _explain_unmanaged_deaths(case: Case) -> Iterator[Link]:
     """Yield how a unit ended, and the setting that kept the cluster from recovering it."""
     store = case.store
-    for finding in (one for one in case.findings if one.variant == "died-unmanaged"):
+    for finding in (one for one in case.findings if one.variant in ("died-unmanaged", "stopped-unmanaged")):
         for death in (one for one in find_unmanaged_deaths(store) if one.failed.id in finding.evidence):
             for event in store.known({proof for proof in finding.evidence[:1] if isinstance(proof, int)}).values():
                 support = cite("inferred", event.id, event.ts, event.node)

@@ -3,19 +3,25 @@
 from __future__ import annotations
 
 from bisect import bisect_left
+from collections import Counter
 from collections.abc import Iterator, Mapping
 from math import inf
 from typing import TYPE_CHECKING, NamedTuple
 
 from pcmklog.database.near import TimeIndex
+from pcmklog.database.rows import make_row
 from pcmklog.model import Line
+from pcmklog.state.host.boots.shutdowns import find_host_shutdown
 from pcmklog.state.placement.history import find_input, load_placement
+from pcmklog.state.resources.witnesses import read_witnesses
+from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Query, Row, Store, once
 
 if TYPE_CHECKING:
     from pcmklog.state.placement.explain import Reason
 
 MAX_DEATHS = 20  # the latest are looked at; each may need a CIB of its own
+MAX_SEARCH_S = 7 * 86400.0  # before the end of the logs, for the stop of an unmanaged service
 UNIT_CLASSES = ("systemd", "service", "lsb")  # whose agent is the name of a unit
 UNITS_OF_AGENTS = {
     "apache": ("apache2", "httpd"),
@@ -45,16 +51,17 @@ where kind in ('unit.starting', 'unit.started', 'unit.stopping', 'unit.stopped',
 
 
 class UnitDeath(NamedTuple):
-    """The failure of a resource's running unit while the resource was unmanaged.
+    """The end of a running service while its resource was unmanaged; it `is_stop` if no unit failed.
 
-    `failed` is systemd's line and `restart` that of the unit's next start on any node.  `holds` are the settings that
-    made it unmanaged, each with its line in the CIB.
+    `failed` is the line that shows it, and `restart` that of the unit's next start on any node.  `holds` are the
+    settings that made it unmanaged, each with its line in the CIB.
     """
 
     resource: str
     failed: Row
     restart: Row | None
     holds: tuple[tuple[Reason, Line], ...] = ()
+    is_stop: bool = False
 
 
 @once
@@ -79,12 +86,14 @@ def index_unit_steps(store: Store) -> TimeIndex:
 
 @once
 def find_unmanaged_deaths(store: Store) -> list[UnitDeath]:
-    """Return, by time, the deaths of units whose resource was unmanaged in the CIB of that time."""
-    if not store.has("unit.failed") or find_input(store) is None:
+    """Return, by time, the ends of services whose resource was unmanaged in the CIB of that time."""
+    if (newest := find_input(store)) is None:
         return []
-    deaths = []
-    for death in sorted(_list_failures(store), key=lambda one: one.failed.ts)[-MAX_DEATHS:]:
-        used, node = find_input(store, death.failed.ts), death.failed.node
+    deaths, failures = [], [*_list_failures(store)] if store.has("unit.failed") else []
+    dead = {one.resource for one in failures if not one.restart}
+    stops = (one for one in _list_final_stops(store, newest.source) if one.resource not in dead)
+    for death in sorted([*failures, *stops], key=lambda one: one.failed.ts)[-MAX_DEATHS:]:
+        used, node = newest if death.is_stop else find_input(store, death.failed.ts), death.failed.node
         placement = load_placement(store, used.source) if used else None
         state = placement.resources.get(death.resource) if placement else None
         if (
@@ -101,6 +110,37 @@ def find_unmanaged_deaths(store: Store) -> list[UnitDeath]:
             lines = {Line(used.source, placement.cib.line_of(one.ids[0]) or 1): one for one in holds}
             deaths.append(death._replace(holds=tuple((reason, line) for line, reason in lines.items())))
     return deaths
+
+
+def _list_final_stops(store: Store, source: int) -> Iterator[UnitDeath]:
+    """Yield the unmanaged services that a CIB has running, and that were stopped after their last operation."""
+    if (placement := load_placement(store, source)) is None:
+        return
+    copies = [(name, node, state) for name, state in placement.resources.items() for node in state.running_on]
+    if not (held := [(name, node) for name, node, state in copies if not state.is_managed or node in state.held_on]):
+        return
+    from pcmklog.state.host.logs.lines import read_lines  # noqa: PLC0415 - only where a resource is unmanaged
+    from pcmklog.state.resources.last_words import find_final_stop, list_programs  # noqa: PLC0415 - the same
+
+    agents = {row.resource: (row[1], row.agent) for row in store.rows(AGENTS)}
+    sharing = Counter((agents.get(name), node) for name, node, _ in copies)  # their lines cannot be told apart
+    results = {(row.resource, row.node): row for row in read_witnesses(store).operations if row.stage != "request"}
+    for name, node in [one for one in held if one[0] in agents and sharing[agents[one[0]], one[1]] == 1][:MAX_DEATHS]:
+        (kind, agent), last, end = agents[name], results.get((name, node)), find_coverage(store).find_end(node)
+        is_known_down = last and (last.task == "stop" or last.result not in ("ok", "promoted", "cancelled"))
+        if end is None or is_known_down or not (programs := list_programs([agent])):
+            continue
+        unit = list_units_of_agent(kind, agent)[0] if kind in UNIT_CLASSES else ""
+        lines = read_lines(
+            store, node, end - MAX_SEARCH_S, end + MAX_SEARCH_S, skipped_formats=("pacemaker", "corosync")
+        )
+        line = find_final_stop(
+            (one for one in lines if one.node == node and (not last or one.ts > last.ts)), programs, unit
+        )
+        if line and not find_host_shutdown(store, node, line.ts) and not find_coverage(store).list_gaps(node, line.ts):
+            yield UnitDeath(
+                name, make_row(id=line.proof, ts=line.ts, node=node, unit=unit or agent), None, is_stop=True
+            )
 
 
 def _list_failures(store: Store) -> Iterator[UnitDeath]:

@@ -3,13 +3,11 @@
 from collections.abc import Iterator
 
 from tools.score.cases import Json
-from tools.score.trials.comparison import Comparison, read_span, read_widest_span
+from tools.score.trials.comparison import Comparison, read_downtime_bounds, read_span, read_widest_span
 from tools.score.trials.episodes import Episode
 from tools.score.trials.harm import may_fail_unseen
 from tools.score.trials.times import Span, measure_union
 from tools.score.trials.verdicts import Result, Topic, judge_claim
-
-ROUGH = 0.25  # the share by which "about" may be further off
 
 
 def check_downtimes(case: Comparison) -> Iterator[Result]:
@@ -23,13 +21,14 @@ def check_downtimes(case: Comparison) -> Iterator[Result]:
         if row["downtime_s"] is None or row["is_down"] or not (judged and is_known):
             continue
         bounds = [_measure_bounds(case, *one) for one in owned]
-        least, most, stated = sum(one for one, _ in bounds), sum(one for _, one in bounds), row["downtime_s"]
+        least, most = sum(one for one, _ in bounds), sum(one for _, one in bounds)
+        low, high = read_downtime_bounds(row)
         spans = [*map(read_span, outages)]
         separate = sum(not any(other.since < one.since < other.until for other in spans) for one in {*spans})
-        allowed_s = 2 * case.record.slack_s * separate + ROUGH * stated * row["is_estimate"]
-        claim = f"the overview has {'about ' * row['is_estimate']}{stated:.1f} s for {', '.join(row['ids'])}"
+        allowed_s = 2 * case.record.slack_s * separate
+        claim = f"the overview has {low:.1f} to {high:.1f} s for {', '.join(row['ids'])}"
         objection = f"the clients felt {least:.0f} s, and the record allows {most:.0f} s"
-        is_right = least - allowed_s <= stated <= most + allowed_s
+        is_right = least - allowed_s <= high and low <= most + allowed_s
         yield judge_claim(Topic.DOWNTIME, judged[0].began, claim, "" if is_right else objection)
 
 

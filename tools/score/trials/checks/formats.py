@@ -2,20 +2,23 @@
 
 import re
 from collections.abc import Iterator
+from math import inf
 
 from tools.score.cases import Json
-from tools.score.trials.comparison import Comparison, read_span
+from tools.score.trials.comparison import Comparison, read_downtime_bounds, read_span, read_widest_span
 from tools.score.trials.shown import (
     read_markdown_overview,
     read_page_overview,
     read_summary,
     shows_duration,
+    shows_range,
     shows_text,
 )
 from tools.score.trials.statements import NO_CAUSE
-from tools.score.trials.times import measure_union
+from tools.score.trials.times import Span, measure_union, read_time
 from tools.score.trials.verdicts import Result, Topic, Verdict, judge_claim
 
+MOMENT_S = 2.0  # bounds that are closer may be shown as one length
 STATES = {"open": "still open", "recovered": "recovered", "unknown": "not known"}
 
 
@@ -79,7 +82,14 @@ def _compare_summary(case: Comparison, incident: Json, section: Json | None, sho
 def _compare_row(case: Comparison, row: Json, section: Json | None) -> Iterator[str]:
     """Yield where a row of the overview differs from the rest of the JSON."""
     incidents = [one for one in case.list_rows("incidents") if one["id"] in row["ids"]]
-    total = sum(measure_union(read_span(own) for own in case.list_impact(one) if own["up"]) for one in incidents)
+    outages = [own for one in incidents for own in case.list_impact(one)]
+    total = measure_union(read_span(own) for own in outages if own["up"])
+    if row["downtime_s"] is not None and not row["is_down"]:
+        stated, own = read_downtime_bounds(row), _measure_bounds(outages)
+        if any(one != other and abs(one - other) > 1 for one, other in zip(stated, own, strict=True)):
+            yield "the downtime is {:.1f} to {:.1f} s in the overview, and {:.1f} to {:.1f} s in the impact".format(
+                *stated, *own
+            )
     if abs(total - (row["downtime_s"] or 0)) > 1:
         yield f"the downtime is {row['downtime_s']} s in the overview, and {total:.1f} s in the impact"
     if row["state"] != "open" and any(one["open"] for one in incidents):
@@ -92,10 +102,25 @@ def _compare_row(case: Comparison, row: Json, section: Json | None) -> Iterator[
         yield f'a cause is stated, but the overview has "{row["cause"]}"'
 
 
+def _measure_bounds(outages: list[Json]) -> tuple[float, float]:
+    """Return the least and the most seconds that the times of outages allow."""
+    ended = (one for one in outages if one["up"] and "at the latest;" not in one["text"])
+    least = measure_union(Span(read_time(one["down_latest"]), read_time(one["up"])) for one in ended)
+    is_bounded = all(one["up"] and one["down_earliest"] for one in outages)
+    return least, measure_union(map(read_widest_span, outages)) if is_bounded else inf
+
+
+def _shows_downtime(cell: str, row: Json) -> bool:
+    if row["is_down"] or row["downtime_s"] is None:
+        return shows_duration(cell, None)
+    low, high = read_downtime_bounds(row)
+    return shows_duration(cell, row["downtime_s"]) if high - low <= MOMENT_S else shows_range(cell, low, high)
+
+
 def _compare_cells(name: str, cells: dict[str, str], row: Json) -> list[str]:
     agrees = {
         "What": shows_text(cells["What"], row["what"]),
-        "Downtime": shows_duration(cells["Downtime"], None if row["is_down"] else row["downtime_s"]),
+        "Downtime": _shows_downtime(cells["Downtime"], row),
         "Cause": shows_text(cells["Cause"], row["cause"]),
         "State": cells["State"] == STATES[row["state"]],
     }

@@ -1,0 +1,171 @@
+"""Who saw the operations of resources, and where nobody could have.
+
+Each operation counts once, by its best witness: its own node, else the DC, else the logged changes of the CIB.
+"""
+
+from __future__ import annotations
+
+from bisect import bisect_left, bisect_right
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+from math import inf
+from operator import attrgetter, itemgetter
+from typing import NamedTuple
+
+from pcmklog.database.rows import coalesce, group_rows
+from pcmklog.state.nodes.absences import Absence, read_absences
+from pcmklog.state.resources.operations import CHANGING_TASKS, ResourceOperation, select_operations
+from pcmklog.state.sequences.coverage import Coverage, Span, find_coverage
+from pcmklog.store import Store, once
+
+OPERATIONS = "kind in ('resource.action_sent', 'resource.execution_requested') or stage in ('result', 'confirmation')"
+SAME_S = 5.0  # between two reports of one result
+DELAY_S = 60.0  # by which a report of another node may be late, or its clock be wrong
+DC_STATES = ("S_IDLE", "S_POLICY_ENGINE", "S_TRANSITION_ENGINE")
+NO_DC_STATES = ("S_NOT_DC", "S_PENDING", "S_STOPPING", "S_RELEASE_DC", "S_TERMINATE")
+NO_EVENT = -1  # of an operation whose line is no event
+
+
+class Sighting(NamedTuple):
+    """By `ts` a resource had a role on a node, according to the status of the cluster."""
+
+    ts: float
+    node: str
+    resource: str
+    role: str = "started"
+
+
+@dataclass(frozen=True)
+class Sight:
+    """What the logs can show of the nodes' work.  `watches` are the times in which a node logged that of all others."""
+
+    nodes: tuple[str, ...]
+    coverage: Coverage
+    absences: Mapping[str, Sequence[Absence]] = field(default_factory=dict)
+    watches: tuple[tuple[str, float, float], ...] = ()
+
+    def list_unseen(self, since: float, until: float, asked: Collection[str] = ()) -> list[str]:
+        """Return the nodes that may have started a service in a time range without a line in these logs.
+
+        The nodes that were `asked` to start it may have, whoever watched.
+        """
+        nodes = [
+            one for one in self.nodes if self._lacks_log(one, since, until) and not self._is_away(one, since, until)
+        ]
+        return [one for one in nodes if one in asked] if nodes and self._is_watched(since, until) else nodes
+
+    def list_unlogged_majority(self, at: float) -> list[str]:
+        """Return the lost nodes without logs, if they are enough to have carried on by themselves."""
+        unlogged = (one for one in self.nodes if self.coverage.is_logged(one, at, at).is_no)
+        lost = [one for one in unlogged if any(away.kind == "lost" for away in self._list_absences(one, at, at))]
+        return lost if 2 * len(lost) > len(self.nodes) else []
+
+    def _lacks_log(self, node: str, since: float, until: float) -> bool:
+        has_ended = coalesce(self.coverage.find_end(node), -inf) < since - SAME_S
+        return has_ended or self.coverage.is_logged(node, since, until).is_no
+
+    def _is_away(self, node: str, since: float, until: float) -> bool:
+        return bool(self._list_absences(node, since, until))
+
+    def _list_absences(self, node: str, since: float, until: float) -> list[Absence]:
+        own = self.absences.get(node, ())
+        return [one for one in own if one.left <= since + SAME_S and until <= coalesce(one.rejoined, inf)]
+
+    def _is_watched(self, since: float, until: float) -> bool:
+        return any(
+            began <= since + DELAY_S
+            and until <= ended
+            and not self.coverage.list_gaps(node, since, until)
+            and not any(began <= one.left < until for one in self.absences.get(node, ()))
+            for node, began, ended in self.watches
+        )
+
+
+class Witnesses(NamedTuple):
+    """The requests and results of all operations in order of time, and the starts that are only on record."""
+
+    operations: list[ResourceOperation]
+    sightings: list[Sighting]
+    sight: Sight
+
+
+@once
+def read_witnesses(store: Store) -> Witnesses:
+    """Return what all logs together show of the operations."""
+    rows, coverage = select_operations(store, OPERATIONS), find_coverage(store)
+    results = [row for row in rows if row.stage == "result" and row.kind != "resource.cancelled"]
+    reporting, remote = {row.node for row in results}, {row.node for row in results if row.node != row.observer}
+    nodes = tuple(node.name for node in store.table("node") if node.name not in remote)
+
+    def is_unlogged(row: ResourceOperation | Sighting) -> bool:
+        is_covered = row.node in remote or coverage.is_logged(row.node, row.ts, row.ts).is_yes
+        return row.node not in reporting or not is_covered
+
+    # The DC makes up a failure for a node that does not answer, and a syslog may lack good monitors.
+    confirmed = select_unreported(results, [row for row in rows if row.stage == "confirmation"])
+    added = [row for row in confirmed if is_unlogged(row) or (row.ok and row.task in CHANGING_TASKS)]
+    requests = [row for row in rows if row.stage == "request"]
+    watches, sightings = [*_list_dc_terms(store)], list[Sighting]()
+    if rows and (spans := [span for node in nodes for span in _list_blanks(coverage, node, reporting, rows[-1].ts)]):
+        from pcmklog.state.resources.cib_records import read_status_diffs  # noqa: PLC0415 - only where logs are missing
+
+        diffs = read_status_diffs(store, spans)
+        added += filter(is_unlogged, select_unreported([*results, *added], diffs.results))
+        added += filter(is_unlogged, select_unreported(requests, diffs.requests))
+        sightings = sorted(filter(is_unlogged, diffs.sightings))
+        watches += [(node, since, inf) for node, since in diffs.watchers.items()]
+    own = [row for row in rows if row.stage != "confirmation"]
+    operations = sorted([*own, *added], key=attrgetter("ts", "event"))
+    sight = Sight(nodes, coverage, group_rows(read_absences(store), "node"), tuple(watches))
+    return Witnesses(operations, sorted([*sightings, *filter(is_unlogged, _infer_starts(operations))]), sight)
+
+
+def select_unreported(
+    known: Iterable[ResourceOperation], reports: Sequence[ResourceOperation]
+) -> list[ResourceOperation]:
+    """Return the reports, given in order of time, that repeat no known operation; each explains the nearest."""
+    times: dict[tuple[str, str, str], list[tuple[float, int]]] = {}
+    for place, row in enumerate(reports):
+        times.setdefault((row.node, row.resource, row.task), []).append((row.ts, place))
+    repeated: set[int] = set()
+    for row in known:
+        own = times.get((row.node, row.resource, row.task), [])
+        first = bisect_left(own, row.ts - SAME_S, key=itemgetter(0))
+        same = own[first : bisect_right(own, row.ts + SAME_S, key=itemgetter(0))]
+        near = same or sorted(own[max(first - 1, 0) : first + 1], key=lambda one: abs(one[0] - row.ts))[:1]
+        repeated.update(place for ts, place in near if abs(ts - row.ts) <= DELAY_S)
+    return [row for place, row in enumerate(reports) if place not in repeated]
+
+
+def _infer_starts(operations: Iterable[ResourceOperation]) -> Iterator[Sighting]:
+    """Yield the starts without a result after which the DC asked for the recurring monitor."""
+    pending: dict[tuple[str, str], str] = {}
+    for row in operations:
+        task = pending.pop((row.node, row.resource), None)
+        if row.stage == "request":
+            pending[row.node, row.resource] = row.task
+            if (task, row.task) == ("start", "monitor"):
+                yield Sighting(row.ts, row.node, row.resource)
+
+
+def _list_blanks(coverage: Coverage, node: str, reporting: Collection[str], last: float) -> Iterator[Span]:
+    """Yield the times of which the results of a node may be missing; `last` is that of the last operation."""
+    end = coverage.find_end(node)
+    if end is None or node not in reporting:
+        yield -inf, inf
+    elif end < last:
+        yield end, inf
+    yield from ((gap.began, gap.until) for gap in coverage.list_gaps(node))
+
+
+def _list_dc_terms(store: Store) -> Iterator[tuple[str, float, float]]:
+    """Yield the times in which a node's own log shows it as the DC."""
+    since: dict[str, float] = {}
+    for event in store.events("controller.state"):
+        if event.ts is None or event.node is None:
+            continue
+        if event.fields.get("to") in DC_STATES:
+            since.setdefault(event.node, event.ts)
+        elif event.fields.get("to") in NO_DC_STATES and event.node in since:
+            yield event.node, since.pop(event.node), event.ts
+    yield from ((node, began, inf) for node, began in since.items())

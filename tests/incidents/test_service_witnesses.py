@@ -1,0 +1,157 @@
+"""A service's runs and outages take all their witnesses, and what the logs leave open stays open."""
+
+from functools import partial
+
+import pytest
+
+from pcmklog.report import render
+from tests.support.shop import CIB, FAILED, analyze_shop, controller, corosync, result, start_shop, stop
+
+EPOCH = 1793613600  # of the shop's second 0
+KEY = "5:1:0:0e6c7b1a-0000-4000-8000-000000000001"
+LEFT_N1 = FAILED[:5]
+
+
+@pytest.fixture
+def analyze(tmp_path):
+    return partial(analyze_shop, tmp_path)
+
+
+def texts(report):
+    return [row["text"] for row in report["impact"]]
+
+
+def get_service(report, name="db"):
+    return next(row for row in report["services"] if row["resource"] == name)
+
+
+def confirm(at, task, rsc):
+    return controller(at, "n2", f"Transition 4 action 9 ({rsc}_{task}_0 on n1) confirmed: ok | rc=0 call-id=8")
+
+
+def make_cib(node, started, settings=""):
+    """Return the CIB with a status in which the shop runs on a node."""
+    histories = "".join(
+        f'<lrm_resource id="{name}" class="ocf" provider="heartbeat" type="{agent}"><lrm_rsc_op id="{name}_last_0" '
+        f'operation_key="{name}_start_0" operation="start" transition-key="{KEY}" transition-magic="0:0;{KEY}" '
+        f'call-id="9" rc-code="0" op-status="0" interval="0" last-rc-change="{EPOCH + started}" exec-time="2000"/>'
+        "</lrm_resource>"
+        for name, agent in (("db", "mysql"), ("vip", "IPaddr2"))
+    )
+    states = "".join(
+        f'<node_state id="{n}" uname="n{n}" in_ccm="true" crmd="online" join="member" expected="member"><lrm id="{n}">'
+        f"<lrm_resources>{histories if f'n{n}' == node else ''}</lrm_resources></lrm></node_state>"
+        for n in (1, 2)
+    )
+    options = f'<crm_config><cluster_property_set id="o">{settings}</cluster_property_set></crm_config>'
+    cib = CIB.replace("<crm_config/>", options).replace("<cib ", '<cib have-quorum="1" ')
+    return cib.replace("</cib>", f"<status>{states}</status></cib>")
+
+
+def test_the_overview_keeps_the_range_of_an_outage(analyze):
+    again = [result(400, "n1", "monitor", "vip", 7), *stop(401, "n1", "vip"), result(404, "n1", "start", "vip")]
+    report = analyze(*FAILED, *again)
+    row, outage = report["postmortem"]["overview"][0], report["impact"][0]
+    assert (row["downtime_min_s"], row["downtime_max_s"]) == (outage["min_s"], outage["max_s"]) == (10, 30)
+    assert "| 10 to 30 s |" in render(report, "postmortem")
+
+
+def test_the_dc_confirms_an_operation_that_the_log_of_its_node_lacks(analyze):
+    service = get_service(analyze(confirm(10.1, "start", "db"), confirm(100, "stop", "db"), *start_shop(104, "n2")))
+    assert service["nodes"] == ["n2"]
+    assert [row["seconds"] for row in service["outages"]] == [4]
+
+
+def test_a_monitor_that_the_dc_hears_of_again_did_not_fail(analyze):
+    again = "Transition 2 action 7 (db_monitor_20000 on n1): arrived after initial scheduling | rc=0 target-rc=0"
+    assert get_service(analyze(confirm(10, "start", "db"), controller(90, "n2", again), nodes=("n2",)))["outages"] == []
+
+
+def test_a_service_does_not_run_on_where_the_log_has_ended(analyze):
+    assert get_service(analyze(*start_shop(104, "n2")))["nodes"] == ["n2"]
+
+
+def test_a_node_without_logs_may_have_taken_over(analyze):
+    (text,) = texts(analyze(*LEFT_N1, nodes=("n1",)))
+    assert text.startswith("shop (db, vip) went down at some time between 10:01:20 and 10:01:40; whether n2 took over")
+
+
+def test_a_long_wait_beside_a_node_without_logs_is_only_a_limit(analyze):
+    (text,) = texts(analyze(*LEFT_N1, *start_shop(400, "n1"), nodes=("n1",)))
+    assert "to 10:06:42 at the latest" in text
+
+
+def test_the_status_in_the_cib_ends_an_outage(analyze):
+    (text,) = texts(analyze(*LEFT_N1, nodes=("n1",), more={"n2/cib.xml": make_cib("n2", 108)}))
+    assert text.endswith("to 10:01:50 at the latest; recovered on n2.")
+
+
+def test_the_logged_changes_of_the_cib_show_the_start_on_a_peer(analyze):
+    log = "".join(
+        f"Nov 02 10:01:{second}.000 n1 pacemaker-based     [61] (cib_perform_op) \tinfo: {text}\n"
+        for second, name in ((48, "db"), (50, "vip"))
+        for text in (
+            f"Diff: +++ 0.1.{second} (null)",
+            (
+                f"+  /cib/status/node_state[@id='2']/lrm[@id='2']/lrm_resources/lrm_resource[@id='{name}']"
+                f"/lrm_rsc_op[@id='{name}_last_0']:  @operation_key={name}_start_0, @on_node=n2, "
+                f"@transition-magic=0:0;{second}{KEY}, @last-rc-change={EPOCH + 60 + second}"
+            ),
+        )
+    )
+    (text,) = texts(analyze(*LEFT_N1, nodes=("n1",), more={"n1/pacemaker.log": log}))
+    assert "for 10 to 30 s, until 10:01:50" in text
+    assert text.endswith("recovered on n2.")
+
+
+def test_no_downtime_is_not_claimed_for_a_node_without_logs(analyze):
+    failure = "Unexpected result (not running) was recorded for monitor of db on n1 at Nov  2 10:01:40 2026"
+    routine = ((at, "n2", f"shopd[7]: order {at} paid") for at in range(200, 300))
+    report = analyze(
+        *routine, (100, "n2", f"pacemaker-schedulerd[64]:  warning: {failure}"), *start_shop(104, "n2"), nodes=("n2",)
+    )
+    assert "do not show whether a service was down" in str(report["postmortem"])
+
+
+def test_without_a_cib_what_waits_for_a_failed_resource_is_part_of_its_outage(analyze):
+    lines = *stop(60, "n1", "vip", 39), *stop(99.5, "n1", "db"), result(102, "n2", "start", "db", 1)
+    (text,) = texts(analyze(*lines, *start_shop(108, "n1"), more={"n2/cib.xml": ""}))
+    assert text.startswith("vip (with db) was unavailable for 50 s")
+
+
+BY_HAND = "sudo[7]:      ops : PWD=/ ; USER=root ; COMMAND=/usr/bin/mysqladmin shutdown"
+
+
+@pytest.mark.parametrize(
+    ("said", "nodes"),
+    [
+        ([BY_HAND], []),
+        (["mysqld[80]: Shutdown complete"], []),
+        ([BY_HAND, "mysqld[91]: ready for connections."], ["n1"]),
+    ],
+)
+def test_a_service_that_was_stopped_in_maintenance_does_not_run(analyze, said, nodes):
+    cib = make_cib("n1", 10, '<nvpair id="m" name="maintenance-mode" value="true"/>')
+    report = analyze(*((200 + place, "n1", text) for place, text in enumerate(said)), more={"n2/cib.xml": cib})
+    assert get_service(report)["nodes"] == nodes
+    assert any("has been unavailable since 10:03:20" in text for text in texts(report)) == (not nodes)
+
+
+def test_a_run_ends_with_the_command_that_stopped_the_service(analyze):
+    service = get_service(analyze((83, "n1", BY_HAND), *FAILED))
+    assert service["runs"][0]["until"][11:19] == service["outages"][0]["down"][11:19] == "10:01:23"
+
+
+@pytest.mark.parametrize(
+    ("times", "expected"),
+    [
+        (range(15, 280, 3), "was unavailable for 17 to 20 s, until 10:05:00, while n1 was paused."),
+        (range(15, 280, 40), "may have been unavailable for up to 20 s, until 10:05:00, while Corosync on n1 was"),
+        (range(15, 300, 3), None),
+    ],
+)
+def test_a_pause_is_an_outage_as_far_as_the_whole_node_stood_still(analyze, times, expected):
+    paused = "[MAIN  ] Corosync main process was not scheduled for 20000.0000 ms (threshold is 8000.0000 ms)."
+    paused += " Consider token timeout increase."
+    report = analyze(*((at, "n1", f"shopd[7]: order {at} paid") for at in times), corosync(300, "n1", paused))
+    assert [expected in text for text in texts(report)] == ([True] if expected else [])
