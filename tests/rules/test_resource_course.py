@@ -110,7 +110,7 @@ def test_a_resource_that_was_put_into_a_group_was_not_deleted(tmp_path):
 def test_a_resource_that_fails_to_start_when_it_is_created_again_is_down(tmp_path):
     logs = [started(30, "node1"), *DELETIONS["diff"], started(103.1, "node1", "stop")]
     found = report(tmp_path, [*logs, failed(700, task="start", result="error")])
-    assert "vip has been unavailable since 10:11:40" in found["incidents"][0]["sentences"][0]
+    assert "vip went down at 10:11:40" in found["incidents"][0]["sentences"][0]
 
 
 @pytest.mark.slow
