@@ -24,11 +24,13 @@ from pcmklog.incidents.impact import get_impact
 from pcmklog.incidents.outage_owners import Owner, assign_outages, list_halts, select_shut_down
 from pcmklog.incidents.unrelated import Ties, split_unrelated
 from pcmklog.model import SEVERITIES, Finding, Line
+from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.engine import causes
 from pcmklog.rules.engine.periods import Periods
-from pcmklog.state.disruptions import Disruptions, Harm, Recovery, find_disruptions
+from pcmklog.state.disruptions import Disruptions, Harm, Recovery, find_disruptions, judge_restart
 from pcmklog.state.nodes.absences import Absence, list_absences
 from pcmklog.state.placement.history import find_input, load_cib
+from pcmklog.state.resources.places import ServiceHistory, read_service_history
 from pcmklog.state.resources.tables import NO_SERVICES, Outage, list_outages
 from pcmklog.store import Row, Store
 
@@ -95,13 +97,15 @@ class History(NamedTuple):
     shut_down: Sequence[Outage] = ()
     list_absences: Callable[[Iterable[str], float, float], list[Absence]] = lambda *_: []
     load_ties: Callable[[], Ties] = dict
+    load_services: Callable[[], ServiceHistory] = lambda: ServiceHistory({}, {})
 
 
 def find_incidents(store: Store, findings: Sequence[Finding]) -> list[Incident]:
     """Group findings into incidents, with the outages and the absent nodes that the store knows."""
     outages = [row for row in list_outages(store) if row.form not in NO_SERVICES]
     absences, ties = partial(list_absences, store), cache(partial(_load_ties, store))
-    history = History(find_disruptions(store), outages, select_shut_down(store, outages), absences, ties)
+    services = partial(read_service_history, store)
+    history = History(find_disruptions(store), outages, select_shut_down(store, outages), absences, ties, services)
     return group_findings(findings, history)
 
 
@@ -174,12 +178,24 @@ class _Draft:
         ended = max([owner.ended, *(row.ended for row in outages if row.ended is not None)])
         near = self._history.list_absences(nodes, began - BEFORE, min(ended + NEAR, max(owner.over, ended)))
         absences = tuple(one for one in near if not one.is_planned or one.left <= ended + 1)
-        ends = [row.ended or inf for row in outages if row.ended or is_lasting(row)]
-        ends += (one.rejoined or inf for one in absences if one.rejoined or not one.is_planned)
+        incident = replace(_build_incident(self._findings, outages), began=began, ended=ended, absences=absences)
         until = -inf if _is_aside(self._findings) else min(owner.over, owner.ended + NEAR)
-        recovery = self._history.disruptions.judge_recovery(owner.began, self._last, until, ends, self._is_own)
-        incident = _build_incident(self._findings, outages)
-        return replace(incident, began=began, ended=ended, absences=absences, recovery=recovery)
+        judge = self._history.disruptions.judge_recovery
+        return replace(
+            incident, recovery=judge(owner.began, self._last, until, self._list_ends(incident), self._is_own)
+        )
+
+    def _list_ends(self, incident: Incident) -> list[float | None]:
+        """Return when each thing that an incident took away was back, as `judge_recovery` takes it."""
+        ends = [row.ended for row in incident.outages if row.ended is not None]
+        ends += (None if row.unseen_on else inf for row in incident.outages if is_lasting(row))
+        ends += (one.rejoined or inf for one in incident.absences if one.rejoined or not one.is_planned)
+        for fault in () if incident.outages else self.owner.faults:
+            if fault.id == incident.headline and fault.operation == "start":  # a clone may lack that instance
+                span, names = (self._last, self.owner.over), map(strip_instance, fault.resources)
+                ends += (judge_restart(self._history.load_services(), name, span, node=fault.node).at for name in names)
+        mended = [self._history.disruptions.date_mending(fault.evidence) for fault in self.owner.faults]
+        return [*ends, *mended] if all(mended) else ends
 
 
 def _date_last_harm(fault: Finding) -> float:

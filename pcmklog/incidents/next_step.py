@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from itertools import chain, islice
+from math import inf, nextafter
 from typing import TYPE_CHECKING, NamedTuple
 
 from pcmklog.incidents.claims.concluded import NodeUnavailable
@@ -15,7 +16,7 @@ from pcmklog.incidents.diagnosis.ruled_out import has_kernel_log, has_system_log
 from pcmklog.incidents.end_states import find_fenced_off
 from pcmklog.incidents.failures.obstacles import has_own_log
 from pcmklog.incidents.failures.reasons import classify_reason
-from pcmklog.incidents.failures.subjects import BLOCKING, Subject, describe_subject, is_operation, load_results
+from pcmklog.incidents.failures.subjects import BLOCKING, Subject, describe_subject, is_operation
 from pcmklog.incidents.impact import get_impact
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.lasting_harms import Harm, has_replication_gap, list_barriers, list_stray_copies, list_ways_back
@@ -32,9 +33,11 @@ from pcmklog.rules.advice.signs import list_signs
 from pcmklog.rules.advice.table import load_commands
 from pcmklog.rules.engine import causes
 from pcmklog.state.config.origins import find_origin
+from pcmklog.state.disruptions import judge_restart
 from pcmklog.state.host.machine_history import read_machine_history
 from pcmklog.state.nodes.run_index import has_pacemaker_started
 from pcmklog.state.placement.history import find_input, load_cib
+from pcmklog.state.resources.places import read_service_history
 from pcmklog.store import Store
 from pcmklog.words import listing
 
@@ -260,11 +263,10 @@ def _has_booted(store: Store, node: str, since: float) -> bool:
 
 
 def _is_over(store: Store, report: IncidentReport) -> bool:
-    """Return whether the logs show that all that the incident hit is well again."""
-    is_known = bool(report.state) or report.incident.recovered is not None
+    """Return whether nothing is left to restore: the cluster recovered, and in the end lacks no node or copy."""
     is_short = any(isinstance(claim, NodeUnavailable) and claim.away.is_lasting for claim in report.cause)
     is_short = is_short or (report.diagnosis is not None and has_replication_gap(store, report))
-    return is_known and not (is_short or report.incident.is_open) and all(claim.is_well for claim in report.state)
+    return report.incident.recovery.fact.is_yes and not is_short and all(claim.is_well for claim in report.state)
 
 
 def _advise_blocked_start(report: IncidentReport, node: str) -> AdviceStep | None:
@@ -376,18 +378,13 @@ def _advise_recovery(store: Store, blocked: Sequence[Finding]) -> Iterator[str]:
     if not blocked:
         return
     resource = strip_instance(blocked[0].resources[0])
-    runs = [
-        row for (name, _), rows in load_results(store).by_place.items() for row in rows if name == resource and row.ok
-    ]
 
-    def ran_after(failure: Finding) -> set[str]:
-        return {
-            row.node for row in runs if row.task == failure.operation and row.ts > (failure.until or failure.at or 0)
-        }
+    def has_run(failure: Finding, node: str | None) -> bool:
+        span = nextafter(failure.until or failure.at or 0.0, inf), inf
+        return judge_restart(read_service_history(store), resource, span, failure.operation, node).fact.is_yes
 
-    left = [one for one in blocked if one.node not in ran_after(one)]
-    if left:
-        yield ALLOW if len({one.node for one in blocked}) == 1 and ran_after(left[-1]) else CLEAN_UP
+    if left := [one for one in blocked if not has_run(one, one.node)]:
+        yield ALLOW if len({one.node for one in blocked}) == 1 and has_run(left[-1], None) else CLEAN_UP
 
 
 def _list_answered(store: Store, subject: Subject) -> Iterator[str]:

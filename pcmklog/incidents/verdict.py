@@ -16,7 +16,7 @@ from pcmklog.incidents.sentences import describe_claim, describe_outages, descri
 from pcmklog.model import UNREAD_CIB, Finding
 from pcmklog.rules.advice.next_step import find_first_safe_step
 from pcmklog.rules.engine import causes
-from pcmklog.words import clock, day, full_stop, join_first, listing
+from pcmklog.words import clock, day, full_stop, join_first, list_first, listing
 
 Section = Mapping[str, Any]
 MAX_EFFECTS = 4  # consequences that are named; the rest is counted
@@ -46,7 +46,7 @@ def write_verdict(
     has_nodes: bool = True,
     has_logs: bool = True,
 ) -> Verdict:
-    """Return the verdict on a cluster; `sections` are the keys `invariants`, `questions` and `unread` of its report.
+    """Return the verdict on a cluster; `sections` has `invariants`, `questions`, `unread` and `left_down`.
 
     `unexplained` are errors that no finding has: beside them nobody is told that there are no faults.
     `has_logs` is whether there are log lines beside status output and configuration.
@@ -55,6 +55,8 @@ def write_verdict(
     unknown = tuple(_list_unknown(findings, sections))
     if not roots:
         nothing = "No faults found." if has_nodes or not has_logs else "There are no cluster logs in it."
+        if left := sections.get("left_down"):
+            nothing = f"No fault is logged, but {list_first(left, MAX_EFFECTS)} stopped, and no later start is seen."
         remarks = [] if has_logs else [finding.title for finding in findings[:MAX_REMARKS]]  # what a command answered
         words = [*_describe_open_lines(unexplained)] or remarks or [nothing, *_describe_invariants(sections)]
         return Verdict(" ".join([*words, *_describe_unknown(unknown)]), (), "", unknown, tuple(words))

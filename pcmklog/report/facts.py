@@ -107,6 +107,8 @@ def format_headline(report: Report, *, counts_info: bool = True) -> str:
         return f"No result: {'no fault was recognised in these lines' if is_bare_excerpt(report) else NO_NODE}"
     told = {"faulty": "Faults found", "warned": NOT_SERIOUS, "healthy": "No faults found"}[classify_health(report)]
     services = get_rows(get_section(report, "present"), "services")
+    if classify_health(report) != "faulty" and get_section(report, "present").get("left_down"):
+        told = "A service stopped and is not seen running again"
     if classify_health(report) != "faulty" and any(row.get("state") in ("down", "unpromoted") for row in services):
         told = "A service is down"
     found = [format_severity_counts(report)] if number and (counts_info or classify_health(report) != "healthy") else []

@@ -38,9 +38,9 @@ def derive(store: Store) -> None:
         add_state_changes(store, fenced)
         fill_state_intervals(store, fencing=True)
     fill_absences(store)
-    fill_operations(store)
     store.script("services")
     fill_services(store)
+    fill_operations(store)
     mark_unready_startups(store)
     check_invariants(store)
 

@@ -8,7 +8,7 @@ becomes the normal state, beside which later ones come and go.
 from __future__ import annotations
 
 from bisect import bisect_left, bisect_right
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from itertools import pairwise, zip_longest
 from math import inf
 from operator import attrgetter
@@ -16,16 +16,17 @@ from typing import NamedTuple, TypeVar
 
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import coalesce, group_rows, make_row, sort_rows
-from pcmklog.model import Event
+from pcmklog.model import Event, Line
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.dc_activity import REACTION_S, DcActivity, find_last, find_next, read_dc_activity
 from pcmklog.state.episodes import group_episodes
 from pcmklog.state.fact import UNKNOWN, Fact
 from pcmklog.state.nodes.absences import Absence, read_absences
 from pcmklog.state.nodes.failed_starts import find_failed_start
+from pcmklog.state.recoveries import Mending, read_mendings
 from pcmklog.state.resources.blocked import find_blockages
 from pcmklog.state.resources.failures import find_failures
-from pcmklog.state.resources.places import find_places
+from pcmklog.state.resources.places import ServiceHistory, find_places
 from pcmklog.state.resources.stranded import find_stranded
 from pcmklog.state.resources.tables import list_outages
 from pcmklog.state.sequences.daemon_run import read_runs
@@ -69,10 +70,11 @@ class Harm(NamedTuple):
 
 
 class Recovery(NamedTuple):
-    """Whether the cluster recovered from a fault, and when, if the logs show that."""
+    """Whether the cluster recovered from a fault, and when, if the logs show that; a resource did on a `node`."""
 
     fact: Fact = UNKNOWN
     at: float | None = None
+    node: str = ""
 
 
 class Disruption(NamedTuple):
@@ -86,8 +88,11 @@ class Disruption(NamedTuple):
 class Disruptions:
     """The disruptions of one cluster, and the times of the `recoveries` that lasted."""
 
-    def __init__(self, harms: Iterable[Harm] = (), dc: DcActivity | None = None) -> None:
-        self._dc = dc or DcActivity()
+    def __init__(
+        self, harms: Iterable[Harm] = (), dc: DcActivity | None = None, mendings: Mapping[int, Mending] | None = None
+    ) -> None:
+        self._dc, self._mendings = dc or DcActivity(), mendings or {}
+        self._mended: dict[int | Line, float] = {one.event: one.ts for one in self._mendings.values()}
         self._all: list[Disruption] = []
         counted, standing = [], -inf
         for harm in sorted(harms, key=attrgetter("began", "noticed", "ended", "is_aftermath")):
@@ -136,6 +141,17 @@ class Disruptions:
         own = (one for one in self._select(since, until + SLACK_S) if one.node == node and one.ended > one.began)
         return next((one.noticed for one in own), None)
 
+    def find_mending(self, faults: Sequence[Event]) -> tuple[Mending, float] | None:
+        """Return the last end of some logged faults and the seconds of the longest, if each has ended."""
+        ends = [(end, end.ts - (one.ts or 0.0)) for one in faults if (end := self._mendings.get(one.id))]
+        if not ends or len(ends) < len(faults):
+            return None
+        return max(end for end, _ in ends), max(seconds for _, seconds in ends)
+
+    def date_mending(self, evidence: Iterable[int | Line]) -> float | None:
+        """Return when a fault was over, if its evidence has a line that ended it."""
+        return max((self._mended[line] for line in evidence if line in self._mended), default=None)
+
     def find_recovery(self, at: float, is_own: Callable[[Harm], bool] | None = None) -> Recovery:
         """Return the recovery from the harms of a time, or from those of them that a fault has as its own."""
         disruption = self.find(at - SLACK_S, at + SLACK_S)
@@ -146,18 +162,26 @@ class Disruptions:
         return Recovery(Fact.yes(last.end_event), max(at, rest))
 
     def judge_recovery(
-        self, since: float, last: float, until: float, ends: Sequence[float], is_own: Callable[[Harm], bool] | None
+        self,
+        since: float,
+        last: float,
+        until: float,
+        ends: Sequence[float | None],
+        is_own: Callable[[Harm], bool] | None,
     ) -> Recovery:
         """Return whether the cluster recovered from the faults from `since` to `last`, whose harms came by `until`.
 
-        `ends` are when the services and nodes that they took away were back; `inf` if one is not.
+        `ends` are when all that they took away was back: `inf` if it is not, None if that is unknown.
         """
         if inf in ends or any(since - SLACK_S <= harm.noticed <= until for harm in filter(is_own, self._open)):
             return Recovery(Fact.no())
+        if None in ends:
+            return Recovery()
         recovery = self.find_recovery(last, is_own)
         if recovery.at is not None or not ends:
             return recovery
-        return Recovery(Fact.yes(), max(ends) if max(ends) >= last else None)
+        end = max(filter(None, ends))
+        return Recovery(Fact.yes(), end if end >= last else None)
 
     def _select(self, since: float, until: float) -> Sequence[Harm]:
         first = bisect_left(self._harms, since, key=attrgetter("began"))
@@ -178,6 +202,18 @@ class Disruptions:
         return [[*series[start:end]] for start, end in pairwise((0, *starts, len(series)))]
 
 
+def judge_restart(
+    services: ServiceHistory, name: str, span: tuple[float, float], task: str = "start", node: str | None = None
+) -> Recovery:
+    """Return whether a resource was started or promoted again in a time range, on one node or on any."""
+    since, until = span
+    for row in services.list_successes(name, task):
+        if since <= row.ts < until and node in (None, row.node):
+            return Recovery(Fact.yes(row.event), row.ts, row.node)
+    state = services.is_running(name, until, "promoted" if task == "promote" else "started")
+    return Recovery(state if state.is_no else UNKNOWN)
+
+
 @once
 def find_disruptions(store: Store) -> Disruptions:
     """Return the disruptions that the state of a cluster shows."""
@@ -190,7 +226,7 @@ def find_disruptions(store: Store) -> Disruptions:
     harms = [*_list_service_harms(store)]
     for node, harm in (*_list_node_harms(store), *_list_daemon_harms(store), *_list_failed_startups(store)):
         harms.append(_end_if_left_out(harm._replace(node=node), shutdowns, dc))
-    return Disruptions(harms, dc)
+    return Disruptions(harms, dc, read_mendings(store))
 
 
 def split_episodes(store: Store, events: Iterable[Event], gap: float) -> Iterator[tuple[str, list[Event]]]:

@@ -1,54 +1,30 @@
-"""Whether and when a fault was over, by the pairs of messages in `recoveries.toml`."""
+"""The lines that end a fault, by the pairs of messages in `recoveries.toml`: a witness for `disruptions.py`."""
 
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from dataclasses import replace
 from functools import cache
-from math import ceil
 from typing import Any, NamedTuple
 
 from pcmklog import packaged
 from pcmklog.database.near import TimeIndex
-from pcmklog.model import Event, Finding
+from pcmklog.model import Event
 from pcmklog.store import Row, Store, once
-from pcmklog.words import clock, duration
-
-BRIEF_S, LONG_S = 10.0, 3600.0  # of a shorter or longer fault the length is told, not the end
 
 
-class Recovery(NamedTuple):
-    """The end of a fault: the words for a title, the longest time that it lasted, and the line that shows it."""
+class Mending(NamedTuple):
+    """The end of a fault: when it came, the line that shows it, and the words of its entry."""
 
-    text: str
-    seconds: float
+    ts: float
     event: int
+    text: str
 
 
-def add_recovery(store: Store, finding: Finding, faults: Sequence[Event], *, is_repeated: bool = False) -> Finding:
-    """Return the finding with the end of its fault in title and evidence, if the log shows it."""
-    if (recovery := find_recovery(store, faults, is_repeated=is_repeated)) is None:
-        return finding
-    title = f"{finding.title.removesuffix('.')}; {recovery.text}."
-    return replace(finding, title=title, evidence=(*finding.evidence, recovery.event))
-
-
-def find_recovery(store: Store, faults: Sequence[Event], *, is_repeated: bool = False) -> Recovery | None:
-    """Return the recovery from the events of one finding, if the log shows it for each of them."""
-    ends = [_find_end(store, fault) for fault in faults]
-    known = [(fault, end) for fault, end in zip(faults, ends, strict=True) if end is not None]
-    if not known or len(known) < len(faults):
-        return None
-    seconds = max(end.ts - fault.ts for fault, end in known)
-    fault, last = max(known, key=lambda pair: pair[1].ts)
-    when = f"at {clock(last.ts)}"
-    if seconds <= BRIEF_S:
-        when = f"within {max(1, ceil(seconds))} s{' each time' if is_repeated else ''}"
-    elif is_repeated:
-        when = f"each time, last {when}"
-    elif seconds > LONG_S:  # the time of day alone may be of another day
-        when = f"after {duration(seconds)}"
-    return Recovery(f"{_load_entries()[fault.kind]['text']} {when}", seconds, last.id)
+def read_mendings(store: Store) -> dict[int, Mending]:
+    """Return the end of each fault that the log shows to be over, by the id of its event."""
+    entries = _load_entries()
+    ends = ((fault, _find_end(store, fault)) for fault in (store.events(*entries) if store.has(*entries) else ()))
+    return {fault.id: Mending(end.ts, end.id, entries[fault.kind]["text"]) for fault, end in ends if end is not None}
 
 
 def _find_end(store: Store, fault: Event) -> Row | None:

@@ -10,7 +10,7 @@ from math import inf
 from typing import NamedTuple
 
 from pcmklog.database.near import has_time_between
-from pcmklog.database.rows import group_rows
+from pcmklog.database.rows import group_rows, sort_rows
 from pcmklog.state.host.activities import Activity, read_activities
 from pcmklog.state.host.automatisms import Automatism, find_changing_job, find_stack_stopper
 from pcmklog.state.host.commands.kinds import is_command_of_kind
@@ -27,7 +27,9 @@ from pcmklog.state.planned import (
     find_order_of_stop,
     find_shutdown_command,
     list_fault_times,
+    list_interrupted,
 )
+from pcmklog.state.resources.places import read_service_history
 from pcmklog.state.resources.removals import find_removal
 from pcmklog.state.resources.tables import NO_SERVICES, Outage, group_by_service, list_outages
 from pcmklog.state.sequences.coverage import find_coverage
@@ -84,6 +86,19 @@ def find_other_stops(store: Store, services: Iterable[list[Outage]], absences: I
         known = merged.get(key := one.order or one, Stop(one.ts, one.order))
         merged[key] = known._replace(outages=known.outages + one.outages, absences=known.absences + one.absences)
     return [*merged.values()]
+
+
+def list_left_down(store: Store, until: float = inf) -> list[str]:
+    """Return the services that went down by a time, and are not seen running again.
+
+    The orderly shutdown of the whole cluster is no outage.
+    """
+    rows = [row for row in list_interrupted(store) if row.ended is None and not row.is_removed and row.began <= until]
+    last = {row.node: (row.kind, row.outcome) for row in sort_rows(store.table("sequence"), "began", "id")}
+    if not rows or all(last.get(node.name) == ("shutdown", "complete") for node in store.table("node")):
+        return []
+    down = (row for row in rows if not read_service_history(store).is_running(row.resource, role=row.role).is_yes)
+    return [*dict.fromkeys(row.parent or row.resource for row in down)]
 
 
 def _find_order(store: Store, rows: list[Outage]) -> Order | None:

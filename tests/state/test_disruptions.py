@@ -3,8 +3,10 @@
 from math import inf
 
 from pcmklog.state.dc_activity import DcActivity
-from pcmklog.state.disruptions import MAX_REPEATS, Disruptions, Harm
+from pcmklog.state.disruptions import MAX_REPEATS, Disruptions, Harm, Recovery, judge_restart
 from pcmklog.state.fact import Fact
+from pcmklog.state.recoveries import Mending
+from pcmklog.state.resources.places import Place, ServiceHistory
 
 
 def lasting(began, ended, **more):
@@ -79,8 +81,23 @@ def test_beside_a_node_that_stays_away_later_harms_come_and_go():
 def test_a_service_has_recovered_while_another_is_still_down():
     harms = [lasting(100, inf, resource="db"), lasting(105, 110, resource="web", end_event=7)]
     found = Disruptions(harms, working((100, 111)))
-    assert found.judge_recovery(105, 105, 140, (), lambda harm: harm.resource == "web") == (Fact.yes(7), 111)
+    assert found.judge_recovery(105, 105, 140, (), lambda harm: harm.resource == "web") == Recovery(Fact.yes(7), 111)
 
 
 def test_where_no_harm_is_logged_the_recovery_is_unknown():
     assert Disruptions().judge_recovery(100, 100, 130, (), None).fact.is_unknown
+
+
+def test_a_fault_whose_end_a_line_shows_is_recovered_then():
+    found = Disruptions(mendings={3: Mending(104, 9, "it was up again")})
+    assert found.judge_recovery(100, 100, 130, [found.date_mending([3, 9])], None) == Recovery(Fact.yes(), 104)
+
+
+def test_a_service_whose_fate_is_unknown_leaves_the_recovery_unknown():
+    found = Disruptions([lasting(100, 110)], working((100, 111)))
+    assert found.judge_recovery(100, 100, 130, [110, None], None).fact.is_unknown
+
+
+def test_a_resource_without_a_logged_start_has_failed_to_recover_only_if_it_is_known_to_be_down():
+    histories = (ServiceHistory({}, {}, ends={"db": Place(state)}) for state in ("down", "unknown"))
+    assert [judge_restart(one, "db", (100, inf)).fact.answer for one in histories] == ["no", "unknown"]

@@ -91,7 +91,8 @@ create table operation (
   asked_by varchar,       -- who wanted it, in words; null when nothing tells
   began double,
   ended double,           -- the last thing the cluster did about it
-  outcome varchar,        -- of the shutdown as in `sequence`; recovered, partly recovered, not recovered, nothing to do
+  outcome varchar,        -- of the shutdown as in `sequence`; recovered, partly recovered, not recovered, unknown,
+                          -- nothing to do
   transitions varchar[],  -- numbers of the transitions that carried it out
   scheduler varchar,      -- the node that computed them
   fencing integer,        -- the row of `fencing` that it waited for

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from functools import partial
+from math import inf
 from pathlib import PurePosixPath
 from typing import cast
 
@@ -51,6 +52,7 @@ from pcmklog.rule import Rule
 from pcmklog.rules.engine.dropped import report_dropped
 from pcmklog.state.host.collection import describe_omissions, map_omissions, summarize_omissions
 from pcmklog.state.sequences.coverage import find_coverage
+from pcmklog.state.unexplained import list_left_down
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import IN_UTC, display_zone, format_iso, in_utc, listing, natural
 
@@ -79,6 +81,8 @@ def build_report_data(  # noqa: PLR0913 - all that was found
     unexplained = find_open_lines(store, [*findings, *accepted, *(window.outside if window else ())], window)
     told = evidence.build_finding_rows(store, findings, missed)
     covered = build_coverage_keys(store)
+    until = window.until if window else inf
+    left_down = [name for own in [part.store for part in parts] or [store] for name in list_left_down(own, until)]
     if parts:
         doings, several, judged = merge_cluster_sections(parts, incidents)
         nodes = sorted((node for part in parts for node in _nodes(part.store)), key=lambda node: natural(node["name"]))
@@ -88,7 +92,12 @@ def build_report_data(  # noqa: PLR0913 - all that was found
         nodes, several = _nodes(store), []
         doings = build_activity_keys(store, findings)
         judged = write_verdict(
-            findings, incidents, doings | covered, unexplained, has_nodes=bool(nodes), has_logs=_has_logs(store)
+            findings,
+            incidents,
+            doings | covered | {"left_down": left_down},
+            unexplained,
+            has_nodes=bool(nodes),
+            has_logs=_has_logs(store),
         )
         doings["settings"] = list_settings(store)
         doings["services"] = list_services(store)
@@ -108,7 +117,7 @@ def build_report_data(  # noqa: PLR0913 - all that was found
         "nodes": nodes,
         "sequences": build_sequence_rows(store),
         "incidents": [*map(build_incident_row, incidents)],
-        **describe_impact(store, incidents),
+        **describe_impact(store, incidents, left_down),
         "findings": told,
         "open_lines": _open_lines(store, unexplained[:MAX_LISTED_TEXTS]),
         "open_lines_left_out": len(unexplained[MAX_LISTED_TEXTS:]),

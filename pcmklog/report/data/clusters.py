@@ -10,6 +10,7 @@ from pcmklog.incidents.verdict import Verdict, write_verdict
 from pcmklog.model import SEVERITIES, Section
 from pcmklog.report.data.chart import list_memberships
 from pcmklog.report.data.sections import build_activity_keys
+from pcmklog.state.unexplained import list_left_down
 from pcmklog.words import listing
 
 
@@ -34,7 +35,7 @@ def merge_cluster_sections(
         doings = build_activity_keys(cluster.store, cluster.findings)
         ids = {one.id for one in cluster.findings}
         own = [report for report in reports if report.root.id in ids]
-        judged = write_verdict(cluster.findings, own, doings)
+        judged = write_verdict(cluster.findings, own, doings | {"left_down": list_left_down(cluster.store)})
         doings["services"] = [row | {"cluster": cluster.name} for row in doings.get("services", ())]
         _add(whole, _renumbered(doings, whole))
         whole["memberships"] += list_memberships(cluster.store)

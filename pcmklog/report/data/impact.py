@@ -17,7 +17,7 @@ from pcmklog.words import format_iso
 MAX_ROWS = 500
 
 
-def describe_impact(store: Store, reports: Sequence[IncidentReport]) -> Section:
+def describe_impact(store: Store, reports: Sequence[IncidentReport], left_down: Sequence[str]) -> Section:
     """Return the report keys `impact` and `present`: the outages, and the final state of services and nodes."""
     states = sort_end_states(dict.fromkeys(state for report in reports for state in report.state))
     return {
@@ -26,6 +26,7 @@ def describe_impact(store: Store, reports: Sequence[IncidentReport]) -> Section:
             "at": format_iso(find_coverage(store).find_end()),
             "services": [_describe_service(one) for one in states if isinstance(one, ServiceEndState)][:MAX_ROWS],
             "nodes": [_describe_node(one) for one in states if isinstance(one, NodeEndState)],
+            "left_down": [*left_down[:MAX_ROWS]],
             "sentences": [*describe_end_states(states)],
         },
     }

@@ -156,6 +156,7 @@ class PresentState(TypedDict):
     at: str | None
     services: list[ServiceStateRow]
     nodes: list[NodeStateRow]
+    left_down: list[str]  # the services that went down, in an incident or not, and are not seen running again
     sentences: list[str]
 
 

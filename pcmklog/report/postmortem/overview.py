@@ -19,7 +19,7 @@ from pcmklog.words import format_iso
 MAX_ROWS = 30
 NUMBER = re.compile(r"(?<![\w.-])\d+(?![\w-]|\.\d)")  # a time, count or pid; no part of a name or an address
 COMMON_FIELDS = frozenset(Claim.__annotations__)
-STATES = ("open", "unknown", "recovered")
+STATES = {"no": "open", "unknown": "unknown", "yes": "recovered"}  # by the recovery, the worst first
 
 Numbered = tuple[int, IncidentReport]
 
@@ -40,6 +40,7 @@ def _write_row(repeats: Sequence[Numbered]) -> OverviewRow:
     reports = [report for _, report in repeats]
     outages = [claim.outage for report in reports for claim in report.outages]
     length = measure_downtime(outages)
+    answers = {report.incident.recovery.fact.answer for report in reports}
     return {
         "ids": [report.incident.id for report in reports],
         "numbers": [number for number, _ in repeats],
@@ -56,19 +57,8 @@ def _write_row(repeats: Sequence[Numbered]) -> OverviewRow:
         ),
         "is_down": any(is_lasting(row) and not row.unseen_on for row in outages),
         "cause": summarize_cause(reports[0]),
-        "state": min(map(_find_state, reports), key=STATES.index),
+        "state": next(state for answer, state in STATES.items() if answer in answers),
     }
-
-
-def _find_state(report: IncidentReport) -> str:
-    """Return whether its services and nodes are back; where none was away, the logs do not show when it was over."""
-    incident = report.incident
-    if incident.is_open or any(is_lasting(one.outage) for one in report.outages):
-        return "open"
-    if report.headline.finding.operation == "start" and not report.outages:  # a clone may lack that instance
-        return "unknown"
-    is_back = any(one.outage.ended for one in report.outages) or any(one.rejoined for one in incident.absences)
-    return "recovered" if is_back or incident.recovered else "unknown"
 
 
 def _identify(report: IncidentReport) -> object:

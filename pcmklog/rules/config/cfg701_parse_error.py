@@ -28,8 +28,8 @@ from pcmklog.database.near import index_by_time
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Event, Finding, Line
 from pcmklog.rule import rule
+from pcmklog.rules.engine.titles import add_recovery
 from pcmklog.state.nodes.failed_starts import find_failed_start
-from pcmklog.state.recoveries import add_recovery
 from pcmklog.state.sequences.model import version_key
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock

@@ -23,9 +23,9 @@ from pcmklog.rules.engine.limit import MAX_REPEATS
 from pcmklog.rules.engine.patterns import CONTEXT_WINDOW_S, ERROR_LEVELS, UNRECOGNISED, compile_regex
 from pcmklog.rules.engine.suppress import find_excuse, list_usual_errors
 from pcmklog.rules.engine.tables import LineEntry
+from pcmklog.rules.engine.titles import add_recovery
 from pcmklog.state.disruptions import HEALTHY_S, find_disruptions
 from pcmklog.state.episodes import REPEAT_COUNT, count_repeats
-from pcmklog.state.recoveries import add_recovery
 from pcmklog.store import Store
 from pcmklog.words import NOBODY, clock, times
 

@@ -8,11 +8,15 @@ from __future__ import annotations
 import re
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
+from math import ceil
 
-from pcmklog.model import Finding, Line
+from pcmklog.model import Event, Finding, Line
 from pcmklog.rules.advice.arguments import EvidenceEvents
-from pcmklog.words import NOBODY, UNDATED, clock, dated, day, hosted
+from pcmklog.state.disruptions import find_disruptions
+from pcmklog.store import Store
+from pcmklog.words import NOBODY, UNDATED, clock, dated, day, duration, hosted
 
+BRIEF_S, LONG_S = 10.0, 3600.0  # of a shorter or longer fault the length is told, not the end
 SECOND_END = re.compile(r"(?<=[?!…])\.$")  # a quoted line has ended the sentence
 BARE_TIME = re.compile(
     r"\b((?:[Aa]t|about|after|and|before|between|from|line:|[Ss]ince|to|until) )(\d\d:\d\d:\d\d)(?! on \d{4}-)"
@@ -72,3 +76,19 @@ def _read_evidence(finding: Finding, proofs: EvidenceEvents) -> list[str]:
     others = [proof for proof in finding.evidence if isinstance(proof, Line)]
     found = proofs.store.evidences(others, most=1) if others else []
     return [*(event.text for event in proofs.events_of(finding)), *(line.text for lines in found for line in lines)]
+
+
+def add_recovery(store: Store, finding: Finding, faults: Sequence[Event], *, is_repeated: bool = False) -> Finding:
+    """Return the finding with the end of its fault in title and evidence, if the log shows it."""
+    if (found := find_disruptions(store).find_mending(faults)) is None:
+        return finding
+    last, seconds = found
+    when = f"at {clock(last.ts)}"
+    if seconds <= BRIEF_S:
+        when = f"within {max(1, ceil(seconds))} s{' each time' if is_repeated else ''}"
+    elif is_repeated:
+        when = f"each time, last {when}"
+    elif seconds > LONG_S:  # the time of day alone may be of another day
+        when = f"after {duration(seconds)}"
+    title = f"{finding.title.removesuffix('.')}; {last.text} {when}."
+    return replace(finding, title=title, evidence=(*finding.evidence, last.event))

@@ -34,6 +34,7 @@ from collections import defaultdict
 from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import replace
+from math import inf
 
 from pcmklog.database.near import TimeIndex, has_time_between, index_by_time
 from pcmklog.database.rows import make_row
@@ -41,13 +42,13 @@ from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate
 from pcmklog.rules.engine.status import facts_about, status_candidate, status_finding
+from pcmklog.rules.engine.titles import add_recovery
 from pcmklog.rules.membership._heartbeat_links import find_dead_links, find_isolated_nodes
 from pcmklog.state.disruptions import find_disruptions
 from pcmklog.state.fencing.episodes import list_fencing_episodes
 from pcmklog.state.membership.links import list_dead_links, list_links_left_down
 from pcmklog.state.membership.member_losses import PlannedStops
 from pcmklog.state.membership.members import map_member_names
-from pcmklog.state.recoveries import add_recovery, find_recovery
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.state.virtual_time import fill_in_times, get_real_time
 from pcmklog.store import Query, Row, Store, once
@@ -357,9 +358,9 @@ def _finding(store: Store, moments: list[list[Event]], known: dict[str, str], lo
     else:
         what = f"Ring {listing(links)} was marked FAULTY on {listing(observers)}"
     again = f", {times(len(moments))} until {clock(get_real_time(last))}" if len(moments) > 1 else ""
-    back = find_recovery(store, group)
+    _, down_s = find_disruptions(store).find_mending(group) or (None, inf)
     logged = {node for node in logged if not find_coverage(store).list_gaps(node, first, first)}
-    silent = len(peers) == 1 and not peers.keys() & logged and not (back and back.seconds <= JOINS)
+    silent = len(peers) == 1 and not peers.keys() & logged and down_s > JOINS
     or_peer = f", unless {next(iter(peers))} itself was down (no logs of it)" if silent else ""
     fallen = _cards(store).between(observers, first - 10, first + 5)
     cards = [row.id for row in fallen]

@@ -9,11 +9,14 @@ from math import inf
 
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import add_columns, coalesce, sort_rows
+from pcmklog.parsers.resource_names import strip_instance
+from pcmklog.state.disruptions import judge_restart
 from pcmklog.state.fencing.requests import FencingRow, read_fencings
 from pcmklog.state.nodes.absences import read_absences, select_departures
 from pcmklog.state.nodes.departures import Departure
 from pcmklog.state.nodes.shutdown_requests import ShutdownRequests
 from pcmklog.state.resources.operations import Results
+from pcmklog.state.resources.places import read_service_history
 from pcmklog.state.resources.transitions import Move, Transition, list_transitions
 from pcmklog.state.sequences.daemon_run import read_runs
 from pcmklog.store import Store
@@ -59,7 +62,7 @@ def fill_operations(store: Store) -> None:
         made = [_build_move_row(number, n, move, results) for n, move in enumerate(out.moves, 1)]
         for row in made:
             _append(moves, row)
-        _append(operations, _build_row(number, out, made))
+        _append(operations, _build_row(store, number, out, made))
     store.insert("operation", operations)
     store.insert("operation_move", moves)
 
@@ -178,7 +181,7 @@ def _build_move_row(number: int, n: int, move: Move, results: Results) -> dict[s
     }
 
 
-def _build_row(number: int, out: _Operation, made: list[dict[str, object]]) -> dict[str, object]:
+def _build_row(store: Store, number: int, out: _Operation, made: list[dict[str, object]]) -> dict[str, object]:
     done = [row["done"] for row in made if isinstance(row["done"], float)]
     return {
         "id": number,
@@ -187,7 +190,7 @@ def _build_row(number: int, out: _Operation, made: list[dict[str, object]]) -> d
         "asked_by": out.asked_by,
         "began": out.began,
         "ended": max([out.ended, *done]),
-        "outcome": out.outcome if out.kind == "shutdown" else _judge_recovery(made),
+        "outcome": out.outcome if out.kind == "shutdown" else _sum_up_moves(store, out.moves, made),
         "transitions": [plan.number for plan in out.transitions if plan.number],
         "scheduler": out.transitions[0].scheduler if out.transitions else None,
         "fencing": out.fencing,
@@ -195,10 +198,16 @@ def _build_row(number: int, out: _Operation, made: list[dict[str, object]]) -> d
     }
 
 
-def _judge_recovery(made: list[dict[str, object]]) -> str:
-    if not made:
-        return "nothing to do"
-    good = sum(row["outcome"] == "ok" for row in made)
-    if good == len(made):
-        return "recovered"
-    return "partly recovered" if good else "not recovered"
+def _sum_up_moves(store: Store, moves: list[Move], made: list[dict[str, object]]) -> str:
+    """Return the outcome of a fail-over; of a move without a logged result, the history of its resource decides."""
+    answers = set()
+    for move, row in zip(moves, made, strict=True):
+        if row["outcome"] == "no result":
+            name, span = strip_instance(move.resource), (move.ts, move.ts + REACTION_S)
+            task = "promote" if move.action == "promote" else "start"
+            answers.add(judge_restart(read_service_history(store), name, span, task).fact.answer)
+        else:
+            answers.add("yes" if row["outcome"] == "ok" else "no")
+    if "yes" in answers:
+        return "recovered" if len(answers) == 1 else "partly recovered"
+    return "not recovered" if "no" in answers else "unknown" if answers else "nothing to do"

@@ -11,6 +11,7 @@ from pcmklog.database.once import once_per_bundle
 from pcmklog.ingest.files.excerpts import MAX_EXCERPT_LINES
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.parsers.result_codes import find_code
+from pcmklog.state.disruptions import judge_restart
 from pcmklog.state.nodes.stacks import find_stack
 from pcmklog.state.questions.answers import (
     NO,
@@ -25,7 +26,7 @@ from pcmklog.state.questions.answers import (
     request_logs,
 )
 from pcmklog.state.resources.failures import DECLARED, Failure, find_failures
-from pcmklog.state.resources.operations import Results
+from pcmklog.state.resources.places import read_service_history
 from pcmklog.state.resources.transitions import Move, Transition, list_transitions
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Row, Store
@@ -60,7 +61,6 @@ class _Facts:
         self.store = store
         self.said = store.rows(AGENT_OUTPUT)
         self.plans: list[Transition] = list_transitions(store)
-        self.results = Results(store)
         self.fenced = store.rows(FENCED)
         self.banned = store.rows(BANNED)
         self.covered = find_coverage(store)
@@ -186,17 +186,17 @@ def _answer_recovery(facts: _Facts, failure: Failure) -> Answer:
     if fence is not None:
         did.append(f"{failure.node} was to be fenced ({fence.outcome})")
         proofs.extend(fence.events[-1:])
-    again = _find_next_start(facts, failure)
-    if again is not None:
-        did.append(f"it was started on {again.node} at {clock(again.ts)}")
-        proofs.append(again.id)
-    if again is None and not facts.covered.covers(failure.ts, SOON_S):
+    again = judge_restart(read_service_history(facts.store), failure.rsc, (failure.ts, failure.ts + RECOVERY_S))
+    if again.fact.is_yes:
+        did.append(f"it was started on {again.node} at {clock(again.at)}")
+        proofs += (line for line in again.fact.evidence if isinstance(line, int))
+    elif not facts.covered.covers(failure.ts, SOON_S):
         known = f"{listing(did)}; " if did else ""
         return Answer(question, UNKNOWN, f"{known[:1].upper()}{known[1:]}the log ends here.", tuple(proofs))
     if did:
         text = listing(did)
-        end = "" if again is not None else "; no later start in this log"
-        return Answer(question, YES if again is not None else NO, f"{text[0].upper()}{text[1:]}{end}.", tuple(proofs))
+        end = "" if again.fact.is_yes else "; no later start in this log"
+        return Answer(question, again.fact.answer, f"{text[0].upper()}{text[1:]}{end}.", tuple(proofs))
     if not any(plan.ts >= failure.ts - 2 for plan in facts.plans):
         return answer_missing(question, "line of the scheduler after the failure", request_logs(THE_DC, failure.ts))
     return Answer(question, NO, "No recovery was scheduled, and there is no later start in this log.")
@@ -222,13 +222,3 @@ def _describe_move(move: Move) -> str:
     where = move.target or move.source
     to = f" (from {move.source})" if move.source and move.target and move.source != move.target else ""
     return f"{move.action} it on {where}{to}"
-
-
-def _find_next_start(facts: _Facts, failure: Failure) -> Row | None:
-    """Return the first start, anywhere, after the failure."""
-    ts = failure.ts if failure.ts is not None else float("inf")
-    places = (rows for (rsc, _), rows in facts.results.by_place.items() if rsc == failure.rsc)
-    starts = (
-        row for rows in places for row in rows if row.ok and row.task == "start" and ts <= row.ts < ts + RECOVERY_S
-    )
-    return min(starts, key=lambda row: (row.ts, row.id), default=None)

@@ -91,7 +91,8 @@ def _find_wait(rows: Sequence[Outage]) -> tuple[float, float]:
 def _was_dc_idle(store: Store, rows: Sequence[Outage]) -> bool:
     stopped, requested = _find_wait(rows)
     return (
-        requested - stopped >= MIN_IDLE_S and read_dc_activity(store).measure_idleness(stopped, requested) >= MIN_IDLE_S
+        requested - stopped >= MIN_IDLE_S
+        and read_dc_activity(store).measure_idleness(stopped - SLACK_S, requested) >= MIN_IDLE_S
     )
 
 
@@ -131,6 +132,8 @@ def _list_spares(store: Store, source: str, at: float) -> Iterator[Spare]:
     """Yield the other nodes that were up at a time, and were not shut down together with this one."""
     for node in (row.name for row in store.table("node") if row.name != source and row.has_logs):
         corosync, pacemaker = (find_last_run(store, node, role, at) for role in (MESSAGING, MCP))
+        pacemaker = pacemaker or find_last_run(store, node, "controller", at)  # pacemakerd logs little
+        corosync = corosync or pacemaker
         absence = find_absence(store, node, at)
         if absence and at < coalesce(absence.rejoined, inf) and not (corosync and _began_after(corosync, absence.left)):
             if absence.booted is not None and absence.booted <= at - SAME_SHUTDOWN_S:

@@ -8,6 +8,7 @@ from __future__ import annotations
 import re
 from itertools import chain
 
+from pcmklog.database.near import has_time_between
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Role
 from pcmklog.incidents.diagnosis.citations import WORD, cite_activity, cite_change, read_typed_commands
@@ -173,11 +174,14 @@ def find_earlier_commands(case: Case, question: WhyFailed) -> Link | None:
 
 
 def _is_spent(case: Case, activity: Activity) -> bool:
-    """Return whether a command began or mended an earlier harm, from which the cluster had recovered."""
+    """Return whether a command began or mended an earlier harm or only stopped something, before a recovery."""
     if activity.kind != "command" or case.incident.began is None:
         return False
-    since, until = activity.ts - RELAPSE_S, activity.ts + REACTION_S
-    return find_disruptions(case.store).was_mended(since, until, by=case.incident.began)
+    disruptions, began = find_disruptions(case.store), case.incident.began
+    only_stops = is_command_of_kind(activity.subject, "ends_process", "stops_cluster")
+    if only_stops and has_time_between(disruptions.recoveries, activity.ts, began - RELAPSE_S):
+        return True
+    return disruptions.was_mended(activity.ts - RELAPSE_S, activity.ts + REACTION_S, by=began)
 
 
 def _touches(activity: Activity, subject: Subject, paths: set[str], quoted: set[str]) -> bool:
