@@ -84,8 +84,17 @@ class PiecewiseDrift(NamedTuple):
     def compute_offset(self, logged: float) -> float:
         """Return how many seconds the clock was ahead when it showed this time."""
         first, last = self.knots[0][0], self.knots[-1][0]
+        if first <= logged <= last:
+            return self._interpolate(logged)
         length = last - first
         logged = min(max(logged, first - length), last + length)
+        edge = min(max(logged, first), last)
+        known = self._interpolate(edge)
+        # Two close knots give a rate that is mostly jitter: it changes no more than in as long a time before the edge.
+        change, most = self._interpolate(logged) - known, abs(known - self._interpolate(2 * edge - logged))
+        return known + min(max(change, -most), most)
+
+    def _interpolate(self, logged: float) -> float:
         n = min(max(bisect_right(self.knots, (logged,)), 1), len(self.knots) - 1)
         (a, ahead_a), (b, ahead_b) = self.knots[n - 1], self.knots[n]
         return ahead_a + (ahead_b - ahead_a) * (logged - a) / (b - a)
