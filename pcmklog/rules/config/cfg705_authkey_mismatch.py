@@ -49,7 +49,9 @@ SECONDS = Query(f"select distinct floor(ts) as ts {DISCARDS} and ts is not null 
 UNREAD = Query(
     requires=KINDS,
     sql=f"""
-select node, count(*) as n, min(ts) as began, max(ts) as until, list(id order by ts, id) as ids,
+select node, min(ts) as began, max(ts) as until, list(id order by ts, id) as ids,
+  -- knet logs a wrong digest, and then the sender of the same packet
+  greatest(count(*) filter (kind = 'knet.decrypt_failed'), count(*) filter (kind <> 'knet.decrypt_failed')) as n,
   bool_or(kind = 'totem.digest_invalid') as old,
   list(distinct regexp_replace(fields->>'address', ':\\d+$', '')) filter (fields->>'address' is not null) as senders
 {DISCARDS} and coalesce(ts, 0) >= ? and coalesce(ts, 0) < ?
@@ -112,7 +114,7 @@ def _report(store: Store, unread: list[Row], keys: dict[str, Row]) -> Iterator[F
 def _describe_symptom(odd: str | None, unread: list[Row]) -> str:
     receivers = listing(row.node for row in unread if row.node and row.node != odd) or odd or "A node"
     source = f" from {odd}" if odd and receivers != odd else ""
-    count = times(sum(row.n for row in unread))
+    count = times(sum(row.n for row in unread if not source or row.node != odd))
     return (
         f"{receivers} could not authenticate packets{source} and discarded them {count} since {clock(unread[0].began)}."
     )
