@@ -20,6 +20,7 @@ from pcmklog.incidents.story.entry import (
     load_story_table,
 )
 from pcmklog.model import Finding
+from pcmklog.state.nodes.returns import read_returns
 from pcmklog.store import Row, Store
 
 # Weights.
@@ -131,8 +132,8 @@ def group_consequences(findings: Iterable[Finding]) -> list[list[Finding]]:
 def _cite_return(store: Store, claim: NodeReturned) -> StoryEntry:
     """Return the entry of a node's return, with the line of its boot or else of its startup."""
     absence = claim.absence
-    boots = (row for row in store.table("boot") if (row.node, row.ts) == (absence.node, absence.booted))
-    row = next(boots, None) or store.one(FIRST_STEP, absence.node, absence.left, claim.at)
+    boot = absence.booted and read_returns(store)[absence.node].find_first(["boot"], absence.booted)
+    row = boot or store.one(FIRST_STEP, absence.node, absence.left, claim.at)
     entry = _cite(claim, "booted" if absence.rejoined is None or claim.lacks_pacemaker else "up", RETURN)
     return entry._replace(proof=row.event) if row else entry
 

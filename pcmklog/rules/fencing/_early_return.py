@@ -5,13 +5,13 @@ from __future__ import annotations
 from dataclasses import replace
 from math import ceil
 
-from pcmklog.database.near import TimeIndex
 from pcmklog.database.stamps import load_event_times
 from pcmklog.model import Finding
 from pcmklog.state.config.token_timeout import find_token_ms
 from pcmklog.state.fencing.episodes import list_fencing_episodes
+from pcmklog.state.nodes.returns import STARTS, Sign, read_returns
 from pcmklog.state.nodes.stacks import SYSV, find_stack
-from pcmklog.store import Query, Row, Store, once
+from pcmklog.store import Query, Store
 from pcmklog.words import clock, duration
 
 YOUNG_S = 30.0  # from a start to the report, where the request is not in the logs
@@ -19,12 +19,7 @@ BOOT_S = 180.0  # the same from a boot
 LONGEST_FENCING_S = 600.0
 TOKEN_AND_CONSENSUS = 2.2  # tokens that pass until the peers form a membership without the node
 MARGIN_S, MIN_DELAY_S, START_TIMEOUT_S = 10, 30, 90
-STARTED = {
-    "pacemakerd.started": "Pacemaker had started",
-    "corosync.started": "Corosync had started",
-    **dict.fromkeys(("kernel.booted", "system.booted"), "it had booted"),
-}
-_starts = once(lambda store: TimeIndex(store.events(*STARTED)))
+STARTED = {"pacemaker": "Pacemaker had started", "corosync": "Corosync had started", "boot": "it had booted"}
 SBD = Query(
     requires="sbd.* | setting:pacemaker.env | setting:cib.xml | snapshot_fact | fencing.*",
     sql="""
@@ -48,12 +43,14 @@ START = """
    @start-cluster"""
 
 
-def find_return(store: Store, node: str, reported: float) -> Row | None:
+def find_return(store: Store, node: str, reported: float) -> Sign | None:
     """Return the last start on a node that lies between its fencing and the report of it."""
     asked = _find_request(store, node, reported)
-    starts = _starts(store).between([node], reported - BOOT_S if asked is None else asked, reported)
-    is_certain = asked is not None or any(row.kind.endswith(".booted") for row in starts)
-    return starts[-1] if starts and (is_certain or reported - starts[-1].ts <= YOUNG_S) else None
+    returns = read_returns(store)[node]
+    if asked is None:
+        boot = returns.find_first(["boot"], reported - BOOT_S, reported)
+        asked = boot.ts if boot else reported - YOUNG_S
+    return returns.find_last(STARTS, asked, reported)
 
 
 def explain_report(store: Store, finding: Finding) -> Finding:
@@ -72,7 +69,7 @@ def explain_report(store: Store, finding: Finding) -> Finding:
     return replace(
         finding,
         title=f"{node} learnt of its fencing at {clock(at)}, {duration(at - back.ts)} after {STARTED[back.kind]}.",
-        evidence=(*finding.evidence, back.id),
+        evidence=(*finding.evidence, back.event),
         advice=(DELAY_SBD if store.rows(SBD) else DELAY_SYSV if is_sysv else DELAY_COROSYNC) + START,
         extra={"seconds": str(seconds), "timeout": str(seconds + START_TIMEOUT_S)},
         variant="back-too-early",

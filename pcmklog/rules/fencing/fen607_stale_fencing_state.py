@@ -28,6 +28,7 @@ from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_REPEATS
 from pcmklog.state.fencing.episodes import list_fencing_episodes
+from pcmklog.state.nodes.history import read_node_histories
 from pcmklog.store import Query, Store
 from pcmklog.words import clock, duration
 
@@ -42,10 +43,6 @@ group by 1, kind
 order by 2, 1
 """,
 )
-BACK = """
-select min(id) as id from event
-where node = ? and ts > ?::double + 1 and ts < ?::double and role in ('messaging', 'mcp', 'controller')
-"""
 
 
 @rule(
@@ -62,8 +59,7 @@ def stale_fencing_state(store: Store) -> Iterator[Finding]:
     ]
     for row in store.rows(TOLD):
         last = max((ts for target, ts in fenced if target == row.target and ts <= row.first + 2), default=None)
-        back = None if last is None else store.one(BACK, row.target, last, row.first)
-        proof = () if back is None or back.id is None else (back.id,)
+        proof = () if last is None else read_node_histories(store)[row.target].is_back(last + 1, row.first).evidence
         late = row.kind == "fencing.cleaned" and last is not None and row.first - last >= FRESH
         if not proof and not late:
             continue

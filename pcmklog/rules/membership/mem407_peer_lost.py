@@ -224,7 +224,7 @@ def _title(store: Store, group: list[MemberLoss], peers: list[str], witnesses: l
         return f"{peers[0]} left the cluster at {clock(at)}; whether it was shut down is not in this log."
     if at is not None and was_never_seen(store, group[0].observer, peers[0], at):
         return f"{peers[0]} was declared dead at {clock(at)}; this log has no sign of it since Heartbeat started."
-    back = max(loss.rejoined or loss.back for loss in group)
+    back = max(loss.back for loss in group)
     returned = f"; it was back at {clock(get_real_time(back))}" if back < FOREVER and get_real_time(back) else ""
     returned = "; it was back within a second" if returned and back - group[0].ts < 1 else returned
     went_on = "took over its resources" if was_taken_over(store, peers[0], at) else "continued without it"

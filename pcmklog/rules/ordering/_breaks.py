@@ -7,7 +7,7 @@ from math import inf, nextafter
 from pathlib import PurePosixPath
 from typing import NamedTuple
 
-from pcmklog.database.near import TimeIndex
+from pcmklog.database.near import TimeIndex, index_by_time
 from pcmklog.database.rows import add_columns, coalesce, get_first_field, group_rows, make_row, sort_rows
 from pcmklog.database.stamps import load_event_times
 from pcmklog.ingest.files.excerpts import is_excerpt
@@ -17,20 +17,34 @@ from pcmklog.state.fencing.requests import read_fencings
 from pcmklog.state.host.logs.reset_marks import find_reset_mark
 from pcmklog.state.nodes.absences import find_absence
 from pcmklog.state.nodes.node_losses import find_node_losses
+from pcmklog.state.nodes.returns import (
+    EARLY_LINES_S,
+    read_returns,
+)
 from pcmklog.state.nodes.run_index import index_starts, list_started_runs
 from pcmklog.state.onset import Onset
+from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.state.sequences.daemon_run import DaemonRunRow, read_runs
-from pcmklog.store import Row, Store, once
+from pcmklog.state.sequences.endings import is_in_gap
+from pcmklog.store import Query, Row, Store, once
 from pcmklog.words import clock
 
 OUTSIDE = ("systemd", "kernel", "syslog", "journal", "time", "init_script", "", *daemons.BYSTANDERS)
 EARLY = ("kernel", "storage")  # which log in a boot before syslog has started
 PARENTS = ("messaging", "mcp", "remote")
 BOOTING = 120.0  # seconds before a boot in which the kernel may speak of that already
-EARLY_LINES_S = 10.0  # by which syslog may have other lines of a boot before the kernel's first
 LONGEST_STOP = 1800.0  # seconds
 NEAR = 3.0  # seconds within which bounds are one time
 SAME_MOMENT_S = 2.0  # ... of a fencing
+FENCING_S = 60.0  # from a failed stop to the last line of the node that is fenced for it
+FAILED_STOPS = Query(
+    requires="resource.failed | resource.timed_out",
+    sql="""
+select event as id, observer as node, ts from resource_operation
+where stage = 'result' and task = 'stop' and kind in ('resource.failed', 'resource.timed_out')
+""",
+)
+_index_failed_stops = index_by_time(FAILED_STOPS)
 UNASKED, IN_SHUTDOWN = "went down uncleanly", "terminated during its shutdown"
 EITHER = f"either it {UNASKED}, or the node or only its Corosync hung"
 
@@ -104,7 +118,8 @@ def _date_break(store: Store, found: UncleanStop) -> UncleanStop:
         at = max(last, min(onset.ts, back))
         return found._replace(at=at, when=f"at {clock(at)}")
     if onset.sign == "no response":
-        last_line = _read_last_time(store, found.node, earliest, onset.ts)
+        missed = min(onset.latest, back - EARLY_LINES_S, coalesce(loss.silent_by, onset.ts) + NEAR)
+        last_line = _read_last_time(store, found.node, earliest, max(onset.ts, missed))
         return _mark_silence(store, found._replace(at=onset.ts), last_line, onset.latest)
     return _date_within(store, found, onset, earliest)
 
@@ -127,8 +142,10 @@ def _find_last_line(store: Store, stop: UncleanStop, since: float, until: float)
     If the node came back and no log shows when its boot began, lines of other programs may be from after that.
     """
     boot = _index_boots(store).first(stop.node, since, max(until, coalesce(stop.back, until)))
-    last = _read_last_time(store, stop.node, since, min(until, boot.ts - EARLY_LINES_S) if boot else until - NEAR)
     is_back = (_last_word(store, stop.node) or since) > since
+    if boot or is_back:
+        until = min(until, boot.ts - EARLY_LINES_S if boot else coalesce(stop.back, until) - NEAR)
+    last = _read_last_time(store, stop.node, since, until)
     if last > since + NEAR and is_back and not boot:
         return since, "its last recognised log line"
     return last, "its last log line"
@@ -141,17 +158,18 @@ def _index_boots(store: Store) -> TimeIndex:
 
 def _read_last_time(store: Store, node: str, since: float, until: float) -> float:
     """Return the time of the last line of a node in a time range, or else the start of that."""
-    from pcmklog.state.host.logs.system_logs import read_system_logs  # noqa: PLC0415 - only where a node was lost
+    from pcmklog.state.host.logs.lines import read_lines  # noqa: PLC0415 - only where a node was lost
 
-    lines = read_system_logs(store, node, since, until, 1) if since < until else ()
-    return max((line.ts for line in lines), default=since)
+    lines = read_lines(store, node, since, until, limit=1) if since < until else ()
+    return max((line.ts for line in lines if line.node == node), default=since)
 
 
 def _mark_silence(store: Store, found: UncleanStop, last_line: float, missed: float) -> UncleanStop:
     """Return the break of a node that stopped responding; if it was fenced before it booted, it may only have hung."""
     when = f"at about {clock(found.at)} (last log line: {clock(last_line)})"
     absence = find_absence(store, found.node, missed + NEAR)
-    if found.ended == UNASKED and absence and coalesce(absence.fenced, inf) < coalesce(absence.booted, inf):
+    fenced = absence.fenced if absence else None
+    if found.ended == UNASKED and fenced and not read_returns(store)[found.node].find_first(["boot"], found.at, fenced):
         when = f"{when} and was then fenced"
         return found._replace(ended="stopped responding", when=when, how=EITHER, may_have_hung=True)
     return found._replace(when="", how=f"it stopped responding {when}")
@@ -163,6 +181,14 @@ def _mark_shutdown(store: Store, found: UncleanStop) -> UncleanStop:
     if fencing := _index_fencings(store).first(found.node, found.at - NEAR, until):
         how, when = "it was fenced during its shutdown", f"at {clock(fencing.ts)}"
         return found._replace(what=f"Node {found.node}", how=how, when=when)
+    failed = _index_failed_stops(store).first(found.node, found.at - FENCING_S, found.at + NEAR)
+    if (
+        failed
+        and found.what == f"Node {found.node}"
+        and not find_coverage(store).covers(found.at, FENCING_S, but=found.node)
+    ):
+        how = f"a stop had failed at {clock(failed.ts)}, so it was probably fenced"
+        return found._replace(ended="was reset during its shutdown", how=how, proofs=(*found.proofs, failed.id))
     return found._replace(ended=IN_SHUTDOWN)
 
 
@@ -173,13 +199,20 @@ def _index_fencings(store: Store) -> TimeIndex:
 
 
 def find_pacemakerd_breaks(store: Store, gone: list[UncleanStop]) -> Iterator[UncleanStop]:
-    """Find where pacemakerd alone was killed or vanished, while its node ran on."""
+    """Find where pacemakerd alone was killed or vanished, while its node ran on or was being shut down."""
+    closed = TimeIndex(store.events("syslog.stopped"))
     for row in _killed(store):
         covered = any(
             n.node == row.node and n.since - 1 <= (row.back or row.moment) and row.moment <= (n.back or n.at)
             for n in gone
         )
-        if not covered:
+        boot = (
+            read_returns(store)[row.node].find_first(["boot"], row.moment, row.back + NEAR)
+            if row.how == "lost"
+            else None
+        )
+        # What a machine does after it has stopped syslog is in no log.
+        if not covered and not (boot and closed.has(row.node, row.moment - 1, boot.ts)):
             back = (
                 f"it was started again at {clock(row.back)}" if row.back is not None else "no later startup in this log"
             )
@@ -187,8 +220,9 @@ def find_pacemakerd_breaks(store: Store, gone: list[UncleanStop]) -> Iterator[Un
             proofs = tuple(event for event in row.events if event is not None)
             when = f"{'at' if row.how == 'killed' else 'after'} {clock(row.moment)}"
             one = UncleanStop(row.node, f"pacemakerd on {row.node}", row.moment, row.back, how, proofs, when)
-            if _was_reset(store, row):
-                yield _add_reset_mark(store, one._replace(what=f"Node {row.node}", how=""))
+            if boot or _was_reset(store, row):
+                one = one._replace(what=f"Node {row.node}", how="")
+                yield _add_reset_mark(store, one if row.stopping is None else _mark_shutdown(store, one))
             elif coalesce(row.stopping, inf) > row.moment:
                 yield one
             else:  # a logged signal ended it, whatever came afterwards
@@ -248,7 +282,8 @@ def _broken(store: Store) -> Iterator[Row]:
         if (last := own.last(own.roles.keys() - {*OUTSIDE, *EARLY}, ts)) is not None:
             last = max(last, own.last(EARLY, ts - BOOTING) or last)
             ran = any((run.began or 0) <= last and coalesce(run.last, run.began, inf) <= ts for run in unended[node])
-            if ran and not shutdowns.has(node, last - 60, ts):
+            is_logged = not is_in_gap(last, ts, find_coverage(store).list_gaps(node))
+            if ran and is_logged and not shutdowns.has(node, last - 60, ts):
                 yield make_row(node=node, last=last, ts=ts, id=event)
 
 
@@ -289,7 +324,8 @@ def _vanished(store: Store) -> Iterator[Row]:
         for event in told.between(ends.keys() - {name}, last - 3, last + 1200):
             unaware = (name, "messaging") in running and not aware.has(name, event.ts - 5, event.ts + 5)
             goes_on = ends[event.node] > max(last, event.ts) + 5
-            if goes_on and (unaware or event.kind == "fencing.succeeded") and _means(event, node, tokens):
+            is_logged = not find_coverage(store).list_gaps(name, last, event.ts)
+            if goes_on and is_logged and (unaware or event.kind == "fencing.succeeded") and _means(event, node, tokens):
                 yield make_row(node=name, last=last, ts=event.ts, id=event.id)
 
 

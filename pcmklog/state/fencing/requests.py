@@ -10,11 +10,9 @@ from collections.abc import Iterable
 from dataclasses import dataclass, field
 from typing import Literal, NamedTuple
 
-from pcmklog.database.near import TimeIndex
-from pcmklog.database.rows import make_row
 from pcmklog.state.fencing.lines import FencingLine, read_fencing_lines
 from pcmklog.state.fencing.startup import is_startup_fencing
-from pcmklog.state.sequences.daemon_run import read_runs
+from pcmklog.state.nodes.returns import read_returns
 from pcmklog.store import Store, once
 
 REQUEST_KINDS = (
@@ -219,15 +217,12 @@ def _find_request(known: list[Request], row: FencingLine) -> Request | None:
 
 def _date_returns(store: Store, found: list[Request]) -> None:
     """Set when the target of each successful request was seen alive again."""
-    signs = [(row.node, row.back, row.back_event) for row in store.table("departure")]
-    signs += [(boot.node, boot.ts, boot.event) for boot in store.table("boot")]
-    signs += [(one.node, one.began, one.began_event) for one in read_runs(store) if one.role in ("messaging", "mcp")]
-    seen = TimeIndex(make_row(id=place, node=node, ts=ts, event=event) for place, (node, ts, event) in enumerate(signs))
-    for request in found:
-        tried = request.select_lines(ATTEMPT_KINDS)
-        since = (tried[0] if tried else request.rows[0]).ts
-        back = None if since is None else seen.after(request.target, since)
-        if back is not None and request.is_done:
+    for request in (request for request in found if request.is_done):
+        asked = (request.select_lines(ATTEMPT_KINDS) or request.rows)[0].ts
+        fenced = request.result.ts if request.result else None
+        if asked is not None and (
+            back := read_returns(store)[request.target].find_after_fencing(asked, fenced or asked)
+        ):
             request.returned, request.returned_event = back.ts, back.event
 
 

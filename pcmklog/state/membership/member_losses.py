@@ -16,6 +16,7 @@ from pcmklog.state.membership.heartbeat import find_ping_nodes
 from pcmklog.state.membership.members import NAMELESS, map_member_names, resolve_node_ids
 from pcmklog.state.membership.reported_losses import list_reported_losses
 from pcmklog.state.nodes.intervals import group_intervals, select_intervals
+from pcmklog.state.nodes.returns import MEMBERSHIP_KINDS, name_member, read_returns
 from pcmklog.state.nodes.run_index import index_messaging_runs
 from pcmklog.state.sequences.daemon_run import read_runs
 from pcmklog.state.virtual_time import get_real_time, pair_with_times
@@ -27,7 +28,10 @@ LEAVE_S = 5.0  # seconds from the shutdown of a member to the membership without
 PARTITION_SIDES_S = 20.0  # seconds between the two sides of one split
 NEVER, FOREVER = float("-inf"), float("inf")
 TICK_S = 0.001  # seconds from a loss to a return that was logged in the same second
+ONE_MEMBERSHIP_S = 0.5  # reported back so soon, a peer left and joined at once, as after a pause of the observer
 STOP_S = 120.0  # seconds before its leave in which a node's stop may have begun
+ONE_LOST = ("plugin.member_lost", "heartbeat.node_dead", "clm.members_left")  # they have a line for each member
+UNEXPECTED = ("totem.left_without_leave", "heartbeat.node_dead")  # other lines stand after a shutdown too
 STOPS = Query(
     requires="life:stopping | life:stopped",
     sql="""
@@ -53,10 +57,9 @@ class MemberLoss(NamedTuple):
     peer: str
     ts: float
     events: tuple[int, ...]
-    back: float  # when the observer had the peer again, or was itself restarted; infinite if never
+    back: float = FOREVER  # when the observer had the peer again; `ts` if it left and joined in one membership
     unexpected: bool = True  # unknown where only "is now lost" stands in a few lines
     is_reported: bool = False  # no line of Corosync shows it, only one of Pacemaker or Heartbeat
-    rejoined: float | None = None  # if the observer was restarted: when it had the peer again; infinite if never
 
 
 def list_unexpected_losses(store: Store) -> list[MemberLoss]:
@@ -73,10 +76,8 @@ def list_member_losses(store: Store) -> list[MemberLoss]:
     """Return every member that left without a stop, as each survivor saw it."""
     known = map_member_names(store)
     events = store.events(
-        "totem.token_lost", "totem.left_without_leave", "totem.membership_formed", "quorum.members",
-        "corosync.stopped_by_admin",
-        "plugin.member_lost", "plugin.member_new", "corosync.started",
-        "clm.members_left", "clm.members_joined", "clm.member", "heartbeat.node_dead", "heartbeat.node_up",
+        *MEMBERSHIP_KINDS, "totem.token_lost", "totem.left_without_leave", "corosync.stopped_by_admin",
+        "plugin.member_lost", "heartbeat.node_dead",
     )  # fmt: skip
     per_node: dict[str, _Observer] = {}
     formed: dict[str, list[float]] = defaultdict(list)
@@ -92,19 +93,30 @@ def list_member_losses(store: Store) -> list[MemberLoss]:
             abrupt[node].append(ts)
         elif event.kind not in ("totem.token_lost", "corosync.started", "quorum.members"):
             formed[node].append(ts)
-    found = [
-        loss for observer in per_node.values() for loss in observer.losses if loss.peer not in find_ping_nodes(store)
-    ]
+    logged = (loss for observer in per_node.values() for loss in observer.losses)
+    found = [_date_return(store, loss) for loss in logged if loss.peer not in find_ping_nodes(store)]
     times: dict[tuple[str, str], list[float]] = defaultdict(list)
     for loss in found:
         times[loss.observer, loss.peer].append(loss.ts)
-    found += [
-        MemberLoss(gone.observer, gone.peer, gone.ts, tuple(gone.events), gone.back, gone.unexpected, is_reported=True)
+    reported = [
+        MemberLoss(gone.observer, gone.peer, gone.ts, tuple(gone.events), unexpected=gone.unexpected, is_reported=True)
         for gone in list_reported_losses(store, known, formed, abrupt)
         if not has_time_between(times.get((gone.observer, gone.peer), ()), gone.ts - CONSENSUS_S, gone.ts + CONSENSUS_S)
         and not _never_joined(store, gone.observer, gone.peer, gone.ts)
     ]
+    found += [_date_return(store, loss, by_manager=True) for loss in reported]
     return sorted(found, key=lambda loss: (loss.ts, loss.observer, loss.peer))
+
+
+def _date_return(store: Store, loss: MemberLoss, *, by_manager: bool = False) -> MemberLoss:
+    """Return a loss with the time of the peer's return; it is `by_manager` if only a resource manager logged it."""
+    if loss.back < FOREVER or get_real_time(loss.ts) is None:
+        return loss
+    join = read_returns(store)[loss.peer].find_join(loss.observer, loss.ts, loss.events[0], is_reported=by_manager)
+    if join is None:
+        return loss
+    was_never_gone = join.event in loss.events or (by_manager and join.ts - loss.ts < ONE_MEMBERSHIP_S)
+    return loss._replace(back=loss.ts if was_never_gone else max(join.ts, loss.ts + TICK_S))
 
 
 def _never_joined(store: Store, observer: str, peer: str, ts: float) -> bool:
@@ -131,20 +143,16 @@ def find_partitions(store: Store) -> list[list[MemberLoss]]:
     unsure = (loss for loss in (*list_member_losses(store), *_list_plugin_losses(store)) if not loss.unexpected)
     dated_ = [loss for loss in unsure if loss.observer and get_real_time(loss.ts) is not None]
     unplanned = [loss for loss in dated_ if not any(stops.was_stopping(node, loss.ts) for node in loss[:2])]
-    return _group_mutual_losses([*list_unexpected_losses(store), *unplanned])
+    return _group_mutual_losses(store, [*list_unexpected_losses(store), *unplanned])
 
 
 def _list_plugin_losses(store: Store) -> Iterator[MemberLoss]:
     """Yield the members that the Pacemaker plugin of an excerpt lists as lost, without a line about the token."""
     reported = {event for loss in list_member_losses(store) for event in loss.events}
-    events = store.events("plugin.member_lost", "plugin.member_new") if is_excerpt(store) else ()
-    back: dict[tuple[str, str], float] = {}
-    for event, ts in reversed([*pair_with_times(events)]):
+    for event, ts in pair_with_times(store.events("plugin.member_lost") if is_excerpt(store) else ()):
         observer, peer = event.node or "", event.fields.get("node", "")
-        if event.kind == "plugin.member_new":
-            back[observer, peer] = ts
-        elif event.id not in reported and peer != observer and peer not in NAMELESS:
-            yield MemberLoss(observer, peer, ts, (event.id,), back.get((observer, peer), FOREVER), unexpected=False)
+        if event.id not in reported and peer != observer and peer not in NAMELESS:
+            yield _date_return(store, MemberLoss(observer, peer, ts, (event.id,), unexpected=False))
 
 
 class _Observer:
@@ -154,8 +162,6 @@ class _Observer:
         self.node = node
         self.known = known
         self.losses: list[MemberLoss] = []
-        self.away: dict[str, list[int]] = {}  # the places of those whose peer is not back, by the peer
-        self.unmet: dict[str, list[int]] = defaultdict(list)  # the same, of those from before its own restart
         self.token = NEVER
         self.stopped: dict[str, float] = {}  # when a peer was shut down, as Corosync on both nodes logs it
         self.members: set[str] = set()
@@ -164,56 +170,25 @@ class _Observer:
 
     def add_event(self, event: Event, ts: float) -> None:
         """Take the next event of the node into account."""
-        fields = event.fields
+        fields, left = event.fields, set[str]()
         if event.kind == "corosync.started":
             self.members, self.token = set(), NEVER
-            self._record_restart(ts)
         elif event.kind == "totem.token_lost":
             self.token = ts
         elif event.kind == "totem.membership_formed":
-            joined = resolve_node_ids(fields.get("joined"), self.known)
-            self.formed = (ts, event.id, joined)
-            if ts - self.token <= CONSENSUS_S:
-                self._record_loss(resolve_node_ids(fields.get("left"), self.known), event, ts)
-            self._record_return(joined, ts, event.id)
+            self.formed = (ts, event.id, resolve_node_ids(fields.get("joined"), self.known))
+            left = resolve_node_ids(fields.get("left"), self.known)
         elif event.kind == "totem.left_without_leave":
-            self._record_loss(resolve_node_ids(fields.get("nodes"), self.known), event, ts)
+            left = resolve_node_ids(fields.get("nodes"), self.known)
         elif event.kind == "quorum.members":
             now = resolve_node_ids(fields.get("members"), self.known)
-            if ts - self.token <= CONSENSUS_S:
-                self._record_loss(self.members - now, event, ts)
-            self._record_return(now - self.members, ts)
-            self.members = now
-        elif event.kind.startswith("clm."):
-            self._add_clm_member(event, ts)
-        elif event.kind.startswith("heartbeat."):
-            peers = {fields.get("node", "")}
-            self._record_loss(peers, event, ts) if event.kind == "heartbeat.node_dead" else self._record_return(
-                peers, ts
-            )
-        else:
-            self._add_plugin_member(event, ts)
-
-    def _add_plugin_member(self, event: Event, ts: float) -> None:
-        """Take a member as the Pacemaker plugin lists them, one a line."""
-        name = event.fields.get("node", "")
-        name = self.known.get(event.fields.get("nodeid", ""), name) if name in NAMELESS else name
-        if event.kind == "plugin.member_new":
-            self._record_return({name}, ts)
-        elif ts - self.token <= CONSENSUS_S and name not in NAMELESS:
-            self._record_loss({name}, event, ts)
-
-    def _add_clm_member(self, event: Event, ts: float) -> None:
-        """Take a member by its address, below the line that says what became of it."""
-        if event.kind != "clm.member":
+            left, self.members = self.members - now, now
+        elif event.kind.startswith("clm.members_"):
             self.listing = event.kind
-            return
-        address = event.fields.get("address", "")
-        peers = {self.known.get(address, address)}
-        if self.listing == "clm.members_joined":
-            self._record_return(peers, ts)
-        elif self.listing == "clm.members_left" and ts - self.token <= CONSENSUS_S:
-            self._record_loss(peers, event, ts)
+        elif (self.listing if event.kind == "clm.member" else event.kind) in ONE_LOST:
+            left = {name_member(event, self.known)} - NAMELESS
+        if event.kind in UNEXPECTED or ts - self.token <= CONSENSUS_S:
+            self._record_loss(left, event, ts)
 
     def _record_loss(self, peers: set[str], event: Event, ts: float) -> None:
         near = ts - self.formed[0] < SAME_MEMBERSHIP_S
@@ -223,8 +198,6 @@ class _Observer:
                 continue
             at = self._find_recent_loss(peer, ts)
             if at is None:
-                if peer not in joined:
-                    self.away.setdefault(peer, []).append(len(self.losses))
                 events = tuple(dict.fromkeys((event.id, *formed)))
                 back, is_reported = ts if peer in joined else FOREVER, event.kind.startswith("heartbeat.")
                 self.losses.append(MemberLoss(self.node, peer, ts, events, back, is_reported=is_reported))
@@ -242,25 +215,14 @@ class _Observer:
                 found = place
         return found
 
-    def _record_restart(self, ts: float) -> None:
-        """End the losses that last; their peers are not back for that."""
-        for peer, places in self.away.items():
-            self.unmet[peer] += places
-            for place in places:
-                loss = self.losses[place]
-                self.losses[place] = loss._replace(back=max(ts, loss.ts + TICK_S), rejoined=FOREVER)
-        self.away = {}
 
-    def _record_return(self, peers: set[str], ts: float, ring: int = 0) -> None:
-        """Record who is a member again; a node that joined in the ring of its loss was never gone."""
-        for place in (place for peer in peers for place in self.unmet.pop(peer, ())):
-            self.losses[place] = self.losses[place]._replace(rejoined=ts)
-        for place in (place for peer in peers for place in self.away.pop(peer, ())):
-            loss = self.losses[place]
-            self.losses[place] = loss._replace(back=ts if ring in loss.events else max(ts, loss.ts + TICK_S))
+def _find_end(store: Store, loss: MemberLoss) -> float:
+    """Return until when an observer ran on without the peer: the peer came back, or the observer was restarted."""
+    restart = read_returns(store)[loss.observer].find_first(["corosync"], loss.ts + TICK_S, loss.back)
+    return restart.ts if restart else loss.back
 
 
-def _group_mutual_losses(found: list[MemberLoss]) -> list[list[MemberLoss]]:
+def _group_mutual_losses(store: Store, found: list[MemberLoss]) -> list[list[MemberLoss]]:
     """Group by partition the losses that are mutual, both sides having run apart for a while."""
     lasting = sorted((loss for loss in found if loss.back > loss.ts), key=_get_time)
     seen: dict[tuple[str, str], list[MemberLoss]] = defaultdict(list)
@@ -269,7 +231,7 @@ def _group_mutual_losses(found: list[MemberLoss]) -> list[list[MemberLoss]]:
     groups: list[list[MemberLoss]] = []
     for loss in lasting:
         mutual = any(
-            max(other.ts, loss.ts) < min(other.back, loss.back)
+            max(other.ts, loss.ts) < min(_find_end(store, other), _find_end(store, loss))
             for other in select_losses(
                 seen.get((loss.peer, loss.observer), ()), loss.ts - CONSENSUS_S, loss.ts + CONSENSUS_S
             )

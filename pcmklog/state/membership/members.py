@@ -8,7 +8,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
 from pcmklog.database.near import TimeIndex
-from pcmklog.database.rows import coalesce, get_first_field
+from pcmklog.database.rows import coalesce, get_first_field, group_rows
 from pcmklog.store import Query, Row, Store, once
 
 LOGGED = """
@@ -137,6 +137,7 @@ def _infer_names(store: Store, logged: Mapping[str, str]) -> dict[str, str]:
     for event in lists:
         if get_first_field(event, "count") == "1" and event.node:
             known.setdefault(event.fields["members"].strip(), event.node)
+    known = dict(_find_own_ids(store, lists, known)) | known
     member_lists = {event.fields["members"] for event in lists} | {event.fields["left"] for event in left}
     nameless = {word for members in member_lists for word in _split_ids(members)} - set(known)
     others = {row.name for row in store.table("node")} - set(known.values())
@@ -145,6 +146,16 @@ def _infer_names(store: Store, logged: Mapping[str, str]) -> dict[str, str]:
     if len(nameless) == len(others) == 1:
         known[nameless.pop()] = others.pop()
     return {nodeid: name for nodeid, name in known.items() if nodeid not in logged}
+
+
+def _find_own_ids(store: Store, lists: Iterable[Row], known: Mapping[str, str]) -> Iterator[tuple[str, str]]:
+    """Yield the id that is in all member lists of a node, and to which it has no link."""
+    for node, own in group_rows(lists, "node").items():
+        if node and node not in known.values():
+            always = set.intersection(*({*_split_ids(event.fields["members"])} for event in own))
+            linked = {event.fields.get("host") for event in store.events("knet.link_up", node=node)}
+            if len(ids := always - linked - known.keys()) == 1:
+                yield ids.pop(), node
 
 
 @once

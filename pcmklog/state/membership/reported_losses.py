@@ -9,17 +9,15 @@ from dataclasses import dataclass
 from pcmklog.database.near import TimeIndex, has_time_between
 from pcmklog.database.rows import get_first_field, make_row, sort_rows
 from pcmklog.ingest.files.excerpts import is_excerpt
+from pcmklog.state.nodes.returns import STATE_KINDS
 from pcmklog.state.virtual_time import VIRTUAL_EPOCH
 from pcmklog.store import Row, Store
 
-STATE_KINDS = ("node.state", "node.status", "rgmanager.member_state")
 VICTIM_KINDS = ("fenced.victim", "fenced.fencing", "rgmanager.service_taken_over")
 NO_PART, AT_START = "no longer part of the cluster", "post_join_delay"
 MEMBER_FAILED = re.compile(r"failed there|resource failure")  # why a node is fenced that is still a member
 COROSYNC_LINES_S = 30.0  # seconds in which Corosync's own lines of a loss stand
 SAME_LOSS_S = 3.0  # seconds in which the daemons of one node tell of one loss
-ONE_MEMBERSHIP_S = 0.5  # back so soon, a peer left and joined in one membership, as after a pause of the observer
-FOREVER = float("inf")
 # What says that a node was being shut down, or had been turned off on purpose.
 PLANNED = (
     "node.shutdown_scheduled", "controller.peer_stop_requested", "node.gone_as_planned", "node.expected",
@@ -36,7 +34,6 @@ class ReportedLoss:
     ts: float
     events: list[int]
     unexpected: bool
-    back: float = FOREVER
 
 
 def list_reported_losses(
@@ -84,11 +81,7 @@ def _merge_reports(rows: Iterable[Row], known: Mapping[str, str]) -> list[Report
         ts = VIRTUAL_EPOCH + number * 0.01 if row.ts is None else row.ts
         peer = known.get(row.peer, row.peer)
         last = latest.get((row.observer, peer))
-        if row.back:
-            if last is not None:
-                was_never_gone = row.ts is not None and ts - last.ts < ONE_MEMBERSHIP_S
-                last.back = min(last.back, last.ts if was_never_gone else ts)
-        elif last is not None and ts - last.ts <= SAME_LOSS_S:
+        if last is not None and ts - last.ts <= SAME_LOSS_S:
             last.events.append(row.id)
             last.unexpected |= row.unexpected
         elif peer and peer != row.observer:
@@ -98,7 +91,7 @@ def _merge_reports(rows: Iterable[Row], known: Mapping[str, str]) -> list[Report
 
 
 def _list_reports(store: Store) -> Iterator[Row]:
-    """Yield what nodes logged about a peer that left or is back.
+    """Yield what nodes logged about a peer that left.
 
     What counts as unexpected is written neither after a shutdown in order, nor if only Pacemaker went; that the DC left
     the cluster is written after both.
@@ -117,7 +110,7 @@ def _list_reports(store: Store) -> Iterator[Row]:
     changes = TimeIndex(event._replace(node=get_first_field(event, "node")) for event in store.events("ha.node_state"))
     for event in store.events(*STATE_KINDS, *VICTIM_KINDS, "dc.left", "cpg.left", "node.unclean"):
         kind, state, peer = event.kind, get_first_field(event, "state"), get_first_field(event, "node", "target") or ""
-        other_state = kind in STATE_KINDS and state not in ("lost", "member", "DOWN", "UP")
+        other_state = kind in STATE_KINDS and state not in ("lost", "DOWN")
         if other_state or AT_START in event.text or (kind == "fenced.fencing" and never_came):
             continue
         unexpected = (
@@ -130,8 +123,5 @@ def _list_reports(store: Store) -> Iterator[Row]:
             continue
         seen = changes.last(peer, event.ts) if kind == "fenced.fencing" and event.ts is not None else None
         lines = [seen, event] if seen and get_first_field(seen, "to") == "unknown" else [event]
-        back = state in ("member", "UP")
         for line in lines:
-            yield make_row(
-                id=line.id, ts=lines[0].ts, observer=event.node or "", peer=peer, back=back, unexpected=unexpected
-            )
+            yield make_row(id=line.id, ts=lines[0].ts, observer=event.node or "", peer=peer, unexpected=unexpected)

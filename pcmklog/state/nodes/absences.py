@@ -17,14 +17,17 @@ from pcmklog.state.fencing.requests import read_fencings
 from pcmklog.state.membership.memberships import BATCH_ROWS
 from pcmklog.state.nodes.departures import Departure, list_departures
 from pcmklog.state.nodes.intervals import NO_VALUE, group_intervals
+from pcmklog.state.nodes.returns import Returns, read_returns
 from pcmklog.state.sequences.daemon_run import read_runs
 from pcmklog.store import Row, Store, once
 from pcmklog.words import clock
 
 AbsenceKind = Literal["shutdown", "lost", "fenced", "failed"]
+SLACK_S = 2.0  # timestamps of whole seconds, and what clocks differ by
 REBOOT_S = 30.0  # by which a boot may precede the news of the loss or the fencing
 REJECTED_S = 10.0  # after the result of its fencing, in which a node that rejoined too early stops again
 SHUTDOWN_S = 5.0  # in which a node and its peers log that it left
+LATE_SYSLOG_S = 10.0  # after a node has joined, in which its boot may still be logged
 NO_START = ("refused", "unknown")
 
 
@@ -56,14 +59,15 @@ class _Leave(NamedTuple):
     is_planned: bool = False
     fencing: int | None = None
     departure: Departure | None = None
+    asked: float = -inf  # when that fencing was asked for
 
 
 def fill_absences(store: Store) -> None:
     """Fill the table `absence`."""
     leaves = group_rows(sorted(_list_leaves(store), key=lambda leave: leave.ts), "node")
     if leaves:
-        joins, boots = TimeIndex(_list_joins(store)), TimeIndex(_list_boots(store))
-        found = [absence for own in leaves.values() for absence in _follow_node(own, joins, boots)]
+        joins, returns = TimeIndex(_list_joins(store)), read_returns(store)
+        found = [absence for node, own in leaves.items() for absence in _follow_node(own, joins, returns[node])]
         found.sort(key=lambda absence: (absence.left, absence.node))
         for begin in range(0, len(found), BATCH_ROWS):
             store.add("absence", found[begin : begin + BATCH_ROWS])
@@ -113,16 +117,17 @@ def find_absence(store: Store, node: str, at: float | None) -> Absence | None:
     return row.absence if row else None
 
 
-def _follow_node(leaves: Sequence[_Leave], joins: TimeIndex, boots: TimeIndex) -> Iterator[Absence]:
+def _follow_node(leaves: Sequence[_Leave], joins: TimeIndex, returns: Returns) -> Iterator[Absence]:
     """Yield the absences of one node: each lasts from a sign that it left to the next join."""
     node, own = leaves[0].node, TimeIndex(leaves)
     fencings = TimeIndex(leave for leave in leaves if leave.fencing is not None)
     first: _Leave | None = leaves[0]
+    joined = -inf
     while first is not None:
         left = first.ts
         join = _find_lasting_join(node, left, joins, own, fencings)
         until = join.ts if join else inf
-        fencing = fencings.first(node, left, until + REJECTED_S)
+        fencing = _find_fencing(node, left, until, fencings)
         fenced, number = (fencing.ts, fencing.fencing) if fencing else (None, None)
         end = max(until, coalesce(fenced, until))
         is_orderly = all(leave.is_planned for leave in own.between([node], left, left + SHUTDOWN_S))
@@ -130,7 +135,8 @@ def _follow_node(leaves: Sequence[_Leave], joins: TimeIndex, boots: TimeIndex) -
         # A Corosync that dies takes Pacemaker along, whose stop then looks like a shutdown.
         is_own = first.fencing is None and first.departure is None
         lost = next((one.ts for one in departures if not one.is_planned or (is_own and not first.is_planned)), None)
-        boot = boots.first(node, left - (0.0 if is_own or is_orderly else REBOOT_S), until + REBOOT_S)
+        since = max(joined, left - (0.0 if is_own or is_orderly else REBOOT_S))
+        boot, joined = returns.find_boot(since, until + LATE_SYSLOG_S, fenced), until
         kind = _judge_kind(lost, fenced, is_orderly=is_orderly)
         observers = tuple(dict.fromkeys(one.observer for one in departures))
         yield Absence(node, kind, left, lost, fenced, boot and boot.ts, join and join.ts, observers, number)
@@ -145,10 +151,16 @@ def _judge_kind(lost: float | None, fenced: float | None, *, is_orderly: bool) -
     return "failed" if fenced is None else "fenced"
 
 
+def _find_fencing(node: str, since: float, joined: float, fencings: TimeIndex) -> Row | None:
+    """Return the first fencing from a time on that was asked for before a join; its result may come after that."""
+    fencing = fencings.first(node, since, joined + REJECTED_S)
+    return fencing if fencing and fencing.asked <= joined + SLACK_S else None
+
+
 def _find_lasting_join(node: str, left: float, joins: TimeIndex, leaves: TimeIndex, fencings: TimeIndex) -> Row | None:
     """Return the first join after a time, unless the news of the node's own fencing made it leave again."""
     join = joins.after(node, left)
-    while join and (fencing := fencings.first(node, join.ts, join.ts + REJECTED_S)):
+    while join and (fencing := _find_fencing(node, join.ts, join.ts, fencings)):
         after = leaves.between([node], join.ts, fencing.ts + REJECTED_S)
         if not (ends := [row.ts for row in after if row.fencing is None]):
             break
@@ -163,7 +175,8 @@ def _list_leaves(store: Store) -> Iterator[_Leave]:
         # The news of its fencing, too, makes a node leave: it may have rejoined meanwhile.
         for ts in dict.fromkeys((row.ended, row.notified)) if row.is_done and row.ended else ():
             if ts is not None:
-                yield _Leave(next(numbers), row.target, ts, fencing=row.id)
+                asked = coalesce(row.tried and row.wanted, -inf)
+                yield _Leave(next(numbers), row.target, ts, fencing=row.id, asked=asked)
     yield from (_Leave(next(numbers), boot.node, boot.last) for boot in store.table("boot") if boot.last is not None)
     for run in read_runs(store):
         was_member = run.role == "messaging" and (run.how != "failed" or run.ready is not None or run.began is None)
@@ -202,12 +215,6 @@ def _list_joins(store: Store) -> Iterator[Row]:
         ):
             signs.append((get_first_field(event, "node"), event.ts))
     return (make_row(id=number, node=node, ts=ts) for number, (node, ts) in enumerate(signs) if ts is not None)
-
-
-def _list_boots(store: Store) -> Iterator[Row]:
-    yield from (make_row(id=boot.event, node=boot.node, ts=boot.ts) for boot in store.table("boot"))
-    for event in store.events("kernel.booted", "system.booted", "syslog.started"):
-        yield make_row(id=event.id, node=event.node, ts=event.ts)
 
 
 def describe_return(absence: Absence, *, is_plural: bool = False) -> str:

@@ -1,7 +1,4 @@
-"""The state of each node at the end of the logs.
-
-A machine that has booted is not yet a member, and a member whose Pacemaker is down runs no resources.
-"""
+"""The state of each node at the end of the logs."""
 
 from __future__ import annotations
 
@@ -9,7 +6,9 @@ from math import inf
 from typing import Literal, NamedTuple
 
 from pcmklog.database.rows import coalesce, group_rows
+from pcmklog.state.membership.members import map_node_ids
 from pcmklog.state.nodes.absences import NO_START, REBOOT_S, Absence, read_absences
+from pcmklog.state.nodes.history import read_node_histories
 from pcmklog.state.nodes.intervals import group_intervals
 from pcmklog.state.sequences.daemon_run import DaemonRunRow, read_runs
 from pcmklog.state.status.status_facts import list_status_facts
@@ -37,7 +36,10 @@ def find_node_states(store: Store) -> dict[str, NodeState]:
     shown = {fact.name: fact for fact in list_status_facts(store) if fact.subject == "node" and fact.taken is not None}
     logged = {node.name for node in store.table("node") if node.has_logs}
     found = {}
-    for node in sorted({*absences, *logged}):
+    without_id = logged - {*map_node_ids(store).values()}
+    # A member that is known only by its id may be one of the nodes whose id is not known.
+    doubles = {node for node, one in absences.items() if node.startswith("node ") and without_id - {*one.observers}}
+    for node in sorted({*absences, *logged} - doubles):
         absence, fact = absences.get(node), shown.get(node)
         layers = runs[node, "messaging"] or runs[node, "heartbeat"], runs[node, "mcp"]
         corosync, pacemaker = (own[-1] if own else None for own in layers)
@@ -50,8 +52,12 @@ def find_node_states(store: Store) -> dict[str, NodeState]:
                 found[node] = NodeState(node, "member", absence)
             else:
                 found[node] = _describe_absent(store, absence, corosync, pacemaker)
-        elif pacemaker and pacemaker.how != "running" and not _is_controller_alive(runs[node, "controller"], pacemaker):
-            found[node] = NodeState(node, "no pacemaker", absence, coalesce(pacemaker.ended, pacemaker.last))
+        elif (ended := _find_pacemaker_end(pacemaker, runs[node, "controller"], absence)) is not None:
+            back = read_node_histories(store)[node].is_pacemaker_back(ended)
+            if back.is_no:
+                found[node] = NodeState(node, "no pacemaker", absence, ended)
+            elif absence:
+                found[node] = NodeState(node, "member" if back.is_yes else "unknown", absence)
         elif absence:
             found[node] = NodeState(node, "member", absence)
     return found
@@ -72,9 +78,16 @@ def _is_view_of_absent(store: Store, snapshot: int, absences: dict[str, Absence]
     return bool(stayed) and not any(fact.state in ONLINE or fact.says_online for fact in stayed)
 
 
-def _is_controller_alive(controllers: list[DaemonRunRow], pacemakerd: DaemonRunRow) -> bool:
-    """Return whether Pacemaker may work on although pacemakerd has ended: its children outlive a kill."""
-    return pacemakerd.how != "stopped" and any(run.how == "running" for run in controllers[-1:])
+def _find_pacemaker_end(
+    pacemakerd: DaemonRunRow | None, controllers: list[DaemonRunRow], absence: Absence | None
+) -> float | None:
+    """Return when the last Pacemaker of a node ended; the children of pacemakerd outlive a kill, but not a boot."""
+    controller = controllers[-1] if controllers else None
+    has_booted = controller and controller.how == "lost" and absence and absence.booted is not None
+    run = pacemakerd or (controller if has_booted else None)
+    if run is None or run.how == "running" or (run.how != "stopped" and controller and controller.how == "running"):
+        return None
+    return run.last if run.ended is None else run.ended
 
 
 def _describe_absent(

@@ -8,6 +8,7 @@ where the log has a gap, or ended.
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
+from itertools import pairwise
 from operator import attrgetter
 from typing import NamedTuple
 
@@ -18,6 +19,7 @@ from pcmklog.store import Query, Row, Store
 
 VIEW_ASPECTS = ("ring", "members", "quorum", "dc")
 ASPECTS_BY_ROLE = {"messaging": VIEW_ASPECTS, "controller": ("dc",)}
+TICK_S = 0.001  # of changes with one timestamp only the last counts
 MEMBER_LIST_DELAY_S = 2.0  # seconds from the event of the plugin to its list of members
 # Quorum is taken from Corosync, else from the controller, else from any daemon.
 LOGGED_CHANGES = """
@@ -162,6 +164,7 @@ def _list_daemon_changes(store: Store) -> Iterator[StateChange]:
             yield StateChange(run.node, f"daemon.{run.role}", "unknown" if lost else run.how, *end)
             for aspect in ASPECTS_BY_ROLE.get(run.role, ()):
                 yield StateChange(run.node, aspect, "unknown" if lost else "none", *end)
+    yield from _list_unlogged_ends(runs)
     if parents := [run for run in read_runs(store) if run.role == "mcp" and run.ended is not None]:
         asked = {row.node for row in store.rows("select node from state_change where aspect = 'shutdown'")}
         yield from (
@@ -169,6 +172,15 @@ def _list_daemon_changes(store: Store) -> Iterator[StateChange]:
             for one in parents
             if one.node in asked and one.ended is not None
         )
+
+
+def _list_unlogged_ends(runs: Iterable[DaemonRunRow]) -> Iterator[StateChange]:
+    """Yield that a new Corosync has no view, where the end of the one before it is not in the logs."""
+    for old, new in pairwise(run for run in runs if run.role == "messaging"):
+        if old.node == new.node and old.how == "running" and new.began is not None:
+            yield from (
+                StateChange(new.node, aspect, "none", new.began - TICK_S, new.began_event) for aspect in VIEW_ASPECTS
+            )
 
 
 def _get_end_event(run: DaemonRunRow) -> int | None:

@@ -279,7 +279,7 @@ def _answer_succeeded(store: Store, lost: _Loss, tried: Answer) -> Answer:
         returned = describe_return(absence) if absence else ""
         back = f"; {lost.node} {returned}" if returned else f"; no later line in this log shows {lost.node} again"
         if done.returned and not returned:
-            back = f"; Corosync started on {lost.node} at {clock(done.returned)}"
+            back = f"; {lost.node} was seen again at {clock(done.returned)}"
         how = "It was confirmed by hand" if done.outcome == "confirmed" else "Yes"
         proofs = tuple(done.events[:2]) + ((done.returned_event,) if done.returned_event else ())
         return Answer(question, YES, f"{how}, at {clock(done.ended)}{by}{took}{back}.", proofs)

@@ -16,7 +16,7 @@ from pcmklog.parsers.daemons import get_family
 from pcmklog.state.sequences.companions import complete_companions
 from pcmklog.state.sequences.config_checks import mark_config_checks
 from pcmklog.state.sequences.coverage import find_coverage
-from pcmklog.state.sequences.endings import LogGap, correct_endings
+from pcmklog.state.sequences.endings import correct_endings, is_in_gap
 from pcmklog.state.sequences.lookalikes import mark_lookalikes
 from pcmklog.state.sequences.model import get_child_order, is_version_in, load_stack_model, version_key
 from pcmklog.state.sequences.node_profile import NodeProfile, build_profile
@@ -24,11 +24,7 @@ from pcmklog.state.sequences.reconstruct import reconstruct_sequences
 from pcmklog.state.sequences.relevant_events import select_relevant_events
 from pcmklog.state.sequences.run_tracker import RunTracker
 from pcmklog.state.sequences.tables import TableWriter
-from pcmklog.store import Query, Store
-
-LOG_GAPS = Query(
-    "select began, until from log_hole where node = ? and began < until order by began", requires="rotation"
-)
+from pcmklog.store import Store
 
 __all__ = ["derive_sequences", "get_child_order", "is_version_in", "version_key"]
 
@@ -46,13 +42,13 @@ def derive_sequences(store: Store) -> None:
         events = [event for event in own if event.ts is not None]
         tracker = RunTracker(node, numbers)
         runs = complete_companions(tracker.track(events), events, node, numbers)
-        gaps = [LogGap(row.began, row.until) for row in store.rows(LOG_GAPS, node)]
+        gaps = find_coverage(store).list_gaps(node)
         correct_endings(runs, events, gaps)
         known = build_profile(store, node, runs, events, [event for event in own if event.ts is None])
         nodes.append(known)
         pacemaker |= any(get_family(event.daemon) == "pacemaker" for event in own)
         writer.add_runs(runs, known.stacks)
-        writer.add_boots(node, tracker.boots)
+        writer.add_boots(node, (boot for boot in tracker.boots if not is_in_gap(boot[1], boot[0].ts, gaps)))
         writer.add_sequences(
             reconstruct_sequences(
                 node, runs, events, load_stack_model(known.stack or ""), known.pacemaker, find_coverage(store)

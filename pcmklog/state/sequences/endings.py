@@ -16,6 +16,7 @@ from typing import NamedTuple
 from pcmklog.model import Event
 from pcmklog.parsers import daemons
 from pcmklog.state.sequences.daemon_run import MCP, MESSAGING, DaemonRun
+from pcmklog.state.sequences.gaps import Gap
 
 TIMESTAMP_S = 1.0  # seconds that two timestamps of whole seconds may differ
 ALIVE_KINDS = ("plugin.client_left", "plugin.client_connected")  # they show that this Corosync lives
@@ -23,20 +24,16 @@ FATAL = re.compile(r"Triggered fatal assert|Assertion `.*' failed")  # the proce
 SIGABRT = 6
 
 
-class LogGap(NamedTuple):
-    """A time for which the bundle has no log of the node, although there was one."""
-
-    began: float
-    until: float
-
-
-def correct_endings(runs: Sequence[DaemonRun], events: Sequence[Event], gaps: Sequence[LogGap] = ()) -> None:
+def correct_endings(runs: Sequence[DaemonRun], events: Sequence[Event], gaps: Sequence[Gap] = ()) -> None:
     """Correct how the runs of daemons ended, in place."""
+    by_id = {event.id: event for event in events}
     for run in runs:
-        if run.how == "lost" and any(_may_end_in_gap(run, runs, gap) for gap in gaps):
+        if run.how != "lost":
+            continue
+        boot = by_id.get(run.events.get("ended", -1))
+        if is_in_gap(run.ended, boot.ts, gaps) if boot else any(_may_end_in_gap(run, runs, gap) for gap in gaps):
             run.how, run.ended = "running", None
             run.events.pop("ended", None)
-    by_id = {event.id: event for event in events}
     for run in runs:
         if run.role == MCP and run.how == "lost" and (last := by_id.get(run.last_event or -1)) and _is_abort(last):
             run.signal = SIGABRT  # only systemd would have logged it
@@ -49,18 +46,23 @@ def correct_endings(runs: Sequence[DaemonRun], events: Sequence[Event], gaps: Se
             _end_messaging(run, runs, _MessagingLog(log, starts), lost)
 
 
+def is_in_gap(last: float | None, booted: float | None, gaps: Sequence[Gap]) -> bool:
+    """Return whether lines are missing between a node's last line and its boot, so that it may have been shut down."""
+    return any((last or 0.0) <= gap.began + TIMESTAMP_S and gap.began < (booted or 0.0) for gap in gaps)
+
+
 def _is_abort(event: Event) -> bool:
     return event.kind == "child.fork_failed" or (event.kind == "daemon.asserted" and bool(FATAL.search(event.text)))
 
 
-def _may_end_in_gap(run: DaemonRun, runs: Sequence[DaemonRun], gap: LogGap) -> bool:
+def _may_end_in_gap(run: DaemonRun, runs: Sequence[DaemonRun], gap: Gap) -> bool:
     """Return whether the end of a run may be in a gap: it logged before it, and the next run after it."""
     last = run.last if run.last is not None else run.began
     following = (other.began for other in runs if other.role == run.role and other is not run and other.began)
     return (
         last is not None
         and last <= gap.began + TIMESTAMP_S
-        and all(began <= last or began >= gap.until - TIMESTAMP_S for began in following)
+        and all(began <= last or began > gap.began for began in following)
     )
 
 

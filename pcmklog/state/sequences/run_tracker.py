@@ -9,15 +9,16 @@ report, or silence.  `how` says which:
     refused    the attempt to start was turned down (a second instance, no messaging layer, the wrong plugin mode)
     failed     the start ended with an error
     lost       no word about its end, but it is gone: a new run, a boot, or its clients say so
-    running    alive when the log ends, or where it breaks off because a rotated file is not in the bundle
+    running    alive when the log ends, or where lines are missing that may have its end
 """
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from itertools import count
 from typing import ClassVar
 
+from pcmklog.database.near import has_time_between
 from pcmklog.model import Event
 from pcmklog.parsers import daemons
 from pcmklog.state.sequences.children import UnloggedChildren
@@ -27,6 +28,8 @@ START_ATTEMPT_S = 30.0  # seconds in which an attempt to start pacemakerd shows 
 DOUBLE_START_S = 8.0  # seconds in which a second Corosync finds the first
 SAME_BOOT_S = 2.0  # seconds in which a daemon and the syslog daemon of one boot may come up in either order
 TRAILING_LINES_S = 2.5  # seconds in which the last lines of a daemon may trail its end
+SAME_BANNER_S = 15.0  # by which syslog may write a banner later than the daemon's own log; no boot is that fast
+STARTING_KINDS = ("totem.transport", "corosync.engine_loaded", "quorum.provider")  # they follow Corosync's banner
 CONFIG_CHECKED = "corosync.config_checked"  # the last line of `corosync -t`
 BAD_CONFIG = 8  # COROSYNC_DONE_MAINCONFIGREAD, which only a process that is starting ends with
 MESSAGING_STOP_KINDS = (
@@ -71,6 +74,18 @@ def put_banners_first(events: Sequence[Event]) -> list[Event]:
     return [events[place] for place in sorted(range(len(events)), key=rank)]
 
 
+def drop_copied_banners(events: Iterable[Event]) -> Iterator[Event]:
+    """Leave out the banner of a process that another file has a moment earlier."""
+    first: dict[tuple[str, int | None], Event] = {}
+    for event in events:
+        if event.kind in START_KINDS and event.pid is not None:
+            old = first.get((event.kind, event.pid))
+            if old and old.source != event.source and (event.ts or 0.0) - (old.ts or 0.0) <= SAME_BANNER_S:
+                continue
+            first[event.kind, event.pid] = event
+        yield event
+
+
 class RunTracker:
     """Follows the events of one node in order of time; each handler is named after what happened."""
 
@@ -83,13 +98,18 @@ class RunTracker:
         self.boots: list[tuple[Event, float | None, int | None]] = []
         self.last_logged: dict[int | None, float] = {}  # by the pid of a Corosync
         self.before_pause: dict[int, tuple[float, int | None]] = {}  # by run: its last line before it was quiet
+        self.banners: dict[str, list[float]] = {}  # their times, by role
         self.first_of_boot = 0  # the place in `runs` before which a pid means another process
         self.syslog_stopped: float | None = None
         self.children = UnloggedChildren()
 
     def track(self, events: Iterable[Event]) -> list[DaemonRun]:
         """Return all runs on the node in the order of their start."""
-        events = put_banners_first([event for event in events if event.kind != CONFIG_CHECKED])
+        events = put_banners_first([event for event in drop_copied_banners(events) if event.kind != CONFIG_CHECKED])
+        self.banners = {
+            role: sorted(event.ts or 0.0 for event in events if event.kind == kind)
+            for role, kind in ((MESSAGING, "corosync.started"), (MCP, "pacemakerd.started"))
+        }
         self.last_logged = {
             event.pid: event.ts or 0.0 for event in events if daemons.get_role(event.daemon) == MESSAGING
         }
@@ -212,6 +232,18 @@ class RunTracker:
         new = self._begin_run(event, event.daemon, MESSAGING, event.pid)
         new.version = event.fields.get("version")
         new.parent = run.id if run is not None and run.how == "lost" else None
+
+    def _messaging_starting(self, event: Event) -> None:
+        """Begin a run whose banner is missing, as when Corosync starts before syslog does."""
+        run, at = self.current.get(MESSAGING), event.ts or 0.0
+        since = run and (run.ready or (run.last if run.began is None or not run.is_open else None))
+        has_banner = has_time_between(self.banners[MESSAGING], at - START_ATTEMPT_S, at + SAME_BANNER_S)
+        if since is None or at - since < START_ATTEMPT_S or has_banner:
+            return
+        if self._get_open(MCP) is None:  # the lines of an orderly stop may be missing too
+            self._begin_run(event, event.daemon, MESSAGING, event.pid)
+        elif has_time_between(self.banners[MCP], at, at + START_ATTEMPT_S):
+            self._messaging_started(event)
 
     def _messaging_ready(self, event: Event) -> None:
         run = self._get_open(MESSAGING)
@@ -503,6 +535,7 @@ class RunTracker:
 
     HANDLERS: ClassVar[dict[str, Callable[[RunTracker, Event], None]]] = {
         "corosync.started": _messaging_started,
+        **dict.fromkeys(STARTING_KINDS, _messaging_starting),
         "corosync.synced": _messaging_ready,
         **dict.fromkeys(MESSAGING_STOP_KINDS, _messaging_stopping),
         "corosync.exited": _messaging_exited,
