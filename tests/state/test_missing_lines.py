@@ -144,3 +144,15 @@ def test_two_lines_about_one_discarded_packet_count_once(tmp_path):
     )
     lines = [log(at, "corosync[40]", f" [KNET  ] {one}") for at in (10, 20, 30) for one in said]
     assert "3 times" in list_titles(tmp_path, {"node1/messages": text(lines)}, "CFG705")[0]
+
+
+def test_a_boot_that_a_fencing_cut_short_is_no_return(tmp_path):
+    early = log(115, "systemd[1]", "Started udev.service - Rule-based Manager.")
+    boots = [
+        log(90, "kernel", BOOT),
+        early,
+        log(130, "kernel", BOOT),
+        log(140, "systemd[1]", "Startup finished in 30s."),
+    ]
+    (absence,) = read_absences(loaded(tmp_path, split([*BOTH, *boots, *members(95, "2", "node2"), *fence(101)])))
+    assert absence.booted % 3600 == 130

@@ -36,9 +36,7 @@ def find_node_states(store: Store) -> dict[str, NodeState]:
     shown = {fact.name: fact for fact in list_status_facts(store) if fact.subject == "node" and fact.taken is not None}
     logged = {node.name for node in store.table("node") if node.has_logs}
     found = {}
-    without_id = logged - {*map_node_ids(store).values()}
-    # A member that is known only by its id may be one of the nodes whose id is not known.
-    doubles = {node for node, one in absences.items() if node.startswith("node ") and without_id - {*one.observers}}
+    doubles = {node for node, absence in absences.items() if _may_have_name(store, absence)}
     for node in sorted({*absences, *logged} - doubles):
         absence, fact = absences.get(node), shown.get(node)
         layers = runs[node, "messaging"] or runs[node, "heartbeat"], runs[node, "mcp"]
@@ -69,6 +67,13 @@ def lacks_pacemaker(store: Store, absence: Absence) -> bool:
     if state is None or state.state != "no pacemaker" or state.absence != absence:
         return False
     return bool(coalesce(state.since, inf) < coalesce(absence.booted, absence.rejoined, -inf))
+
+
+def _may_have_name(store: Store, absence: Absence) -> bool:
+    """Return whether a member that is known only by its id may be a node without a known id, whose log goes on."""
+    named = {*map_node_ids(store).values(), *absence.observers}
+    ends = (node.last_ts or -inf for node in store.table("node") if node.name not in named)
+    return absence.node.startswith("node ") and any(end > absence.left for end in ends)
 
 
 def _is_view_of_absent(store: Store, snapshot: int, absences: dict[str, Absence]) -> bool:

@@ -110,10 +110,12 @@ def name_member(event: Event, known: dict[str, str]) -> str:
 
 
 def _list_starts(store: Store) -> Iterator[tuple[str, Sign]]:
-    for event in store.events("kernel.booted", "system.booted", "syslog.started"):
+    begins: dict[str, float] = {}  # of the next boot; only its last line says when it began
+    for event in reversed(store.events("kernel.booted", "system.booted", "syslog.started")):
         if event.node and event.ts is not None:
             took = parse_boot_duration(event.fields.get("duration", ""))
-            last = load_event_times(store)[event.node].last(before=event.ts - took - EARLY_LINES_S)
+            begins[event.node] = min(begins.get(event.node, inf), event.ts - max(took + SLACK_S, EARLY_LINES_S))
+            last = load_event_times(store)[event.node].last(before=begins[event.node])
             yield event.node, Sign(event.ts, event.id, "boot", took=took, silent_since=last or -inf)
     for run in read_runs(store):
         if run.role in (MESSAGING, MCP) and run.began is not None and run.began_event is not None:
