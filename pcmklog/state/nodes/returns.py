@@ -111,7 +111,7 @@ def name_member(event: Event, known: dict[str, str]) -> str:
 
 def _list_starts(store: Store) -> Iterator[tuple[str, Sign]]:
     begins: dict[str, float] = {}  # of the next boot; only its last line says when it began
-    for event in reversed(store.events("kernel.booted", "system.booted", "syslog.started")):
+    for event in reversed([*store.events("kernel.booted", "system.booted", "syslog.started")]):
         if event.node and event.ts is not None:
             took = parse_boot_duration(event.fields.get("duration", ""))
             begins[event.node] = min(begins.get(event.node, inf), event.ts - max(took + SLACK_S, EARLY_LINES_S))
