@@ -16,6 +16,7 @@ from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.engine.causes import is_aside, load_graph
 from pcmklog.state.resources.places import find_places
 from pcmklog.state.resources.tables import Outage
+from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Store
 
 BEFORE_S, AFTER_S = 10.0, 120.0  # before and after an incident, in which a service that goes down belongs to it
@@ -160,7 +161,8 @@ def select_shut_down(store: Store, outages: Sequence[Outage]) -> list[Outage]:
     """Return the outages that began with the shutdown of a node, unless a node without logs may have ended them."""
     if not (stopped := [row for row in outages if row.cause == "stopped" and not (row.is_partial or row.is_removed)]):
         return []
-    lacks_logs = not all(node.has_logs for node in store.table("node"))
+    since = min(row.began for row in stopped)
+    lacks_logs = any(find_coverage(store).is_logged(node.name, since, inf).is_no for node in store.table("node"))
     unknown = {name for name, place in find_places(store).items() if place.may_run} if lacks_logs else ()
     sequences = (row for row in store.table("sequence") if row.kind == "shutdown" and row.began and row.ended)
     shutdowns = group_rows(sequences, "node")
