@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Sequence
-from itertools import pairwise
 from typing import NamedTuple
 
 from pcmklog.incidents.findings.aftermath import find_aftermath
@@ -14,6 +13,7 @@ from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import GRAVE, Finding
 from pcmklog.rules.engine.suppress import explain_harmless, list_usual_errors
 from pcmklog.rules.known.lines import find_harmless_problem
+from pcmklog.state.host.logs.routine import Routine, find_boot_routine
 from pcmklog.store import Query, Row, Store
 
 MAX_LISTED_TEXTS = 20
@@ -47,8 +47,6 @@ where (?::double is null or ts between ? and ?) and id not in (select unnest(?::
 group by daemon, level, words, system
 order by list_position(['emerg', 'alert', 'crit', 'error', 'warning'], level), system, often desc, event
 """
-MIN_RUNS, MIN_PAUSE_S = 3, 30.0  # of a routine job; systemd restarts a unit faster
-BEFORE_FAULT_S, AFTER_FAULT_S = 10.0, 300.0  # what first fails then may belong to the fault
 FAILED_UNITS = Query(
     requires="unit.start_failed",
     sql="""
@@ -80,11 +78,12 @@ def find_open_lines(store: Store, findings: Sequence[Finding], window: Window | 
     """Return the errors that no finding explains, the gravest first; with a window, only those in it."""
     used = sorted({proof for finding in findings for proof in finding.evidence if isinstance(proof, int)})
     since, until = window[:2] if window else (None, None)
-    excused = sorted({*find_aftermath(store, findings), *_find_routine_failures(store, findings)})
+    routine = Routine(faults=sorted(one.at for one in findings if one.at is not None and one.severity in GRAVE))
+    excused = sorted({*find_aftermath(store, findings), *_find_routine_failures(store, routine)})
     left, usual, explained = [] if findings else [*LEFT], list_usual_errors(), {*used, *excused}
     if not store.has(*left) and all(kind in usual or explained.issuperset(ids) for kind, ids in store.rows(ERRORS)):
         return []
-    excused += _find_boot_routine(store, findings)
+    excused += find_boot_routine(store, routine)
     rows = store.rows(OPEN, used, left, sorted(usual), since, since, until, excused)
     first = store.known([row.event for row in rows])
 
@@ -100,32 +99,13 @@ def find_open_lines(store: Store, findings: Sequence[Finding], window: Window | 
     ]
 
 
-def is_recurring_harmlessly(times: Sequence[float], faults: Sequence[float]) -> bool:
-    """Return whether something failed in several separate runs, and did not begin to at the time of a fault."""
-    runs = 1 + sum(later - earlier >= MIN_PAUSE_S for earlier, later in pairwise(times))
-    return runs >= MIN_RUNS and not any(-BEFORE_FAULT_S <= times[0] - at <= AFTER_FAULT_S for at in faults)
-
-
-def _list_fault_times(findings: Sequence[Finding]) -> list[float]:
-    return sorted(finding.at for finding in findings if finding.at is not None and finding.severity in GRAVE)
-
-
-def _find_boot_routine(store: Store, findings: Sequence[Finding]) -> list[int]:
-    if not store.has("kernel.booted", "system.booted", "system.shutting_down") or is_excerpt(store):
-        return []
-    from pcmklog.state.host.logs.boot_routine import find_boot_routine  # noqa: PLC0415 - only where a machine booted
-
-    return find_boot_routine(store, _list_fault_times(findings))
-
-
-def _find_routine_failures(store: Store, findings: Sequence[Finding]) -> Iterator[int]:
+def _find_routine_failures(store: Store, routine: Routine) -> Iterator[int]:
     """Yield the failed starts of the units that keep failing on some node, and have no tie to the cluster."""
-    faults = _list_fault_times(findings)
     rows = store.rows(FAILED_UNITS)
-    recurring = {row.name for row in rows if is_recurring_harmlessly(row.times, faults)}
+    recurring = {row.name for row in rows if routine.is_recurring(row.times).is_yes}
     if recurring and not is_excerpt(store):
-        routine = {name for name in recurring if not _is_tied_to_cluster(store, name)}
-        yield from (event for row in rows if row.name in routine for event in row.ids)
+        unrelated = {name for name in recurring if not _is_tied_to_cluster(store, name)}
+        yield from (event for row in rows if row.name in unrelated for event in row.ids)
 
 
 def _is_tied_to_cluster(store: Store, unit: str) -> bool:

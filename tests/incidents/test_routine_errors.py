@@ -1,25 +1,6 @@
 """A site's job that fails again and again is no open question about the cluster."""
 
-import pytest
-
-from pcmklog.incidents.open_lines import is_recurring_harmlessly
 from tests.support.shop import analyze_shop
-
-
-@pytest.mark.parametrize(
-    ("times", "faults", "is_routine"),
-    [
-        ([0, 60, 120], [], True),
-        ([0, 60, 120], [70], True),
-        ([9000, 9060, 9120], [70], True),
-        ([0, 60], [], False),
-        ([0, 1, 2, 3, 4], [], False),
-        ([65, 125, 185], [70], False),
-        ([90, 150, 210], [70], False),
-    ],
-)
-def test_routine_recurs_and_did_not_begin_with_a_fault(times, faults, is_routine):
-    assert is_recurring_harmlessly(times, faults) is is_routine
 
 
 def test_only_units_with_a_tie_to_the_cluster_stay_open(tmp_path):

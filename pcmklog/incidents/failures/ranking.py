@@ -33,7 +33,7 @@ from pcmklog.parsers import daemons
 from pcmklog.parsers.cleanup.nul_bytes import is_cut_repeat
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.host.logs.lines import LogLine, read_lines
-from pcmklog.state.host.logs.routine import find_routine
+from pcmklog.state.host.logs.routine import Routine, find_routine
 from pcmklog.state.nodes.failed_starts import LAST_WORDS_S
 from pcmklog.state.resources.agent_output import is_noise
 from pcmklog.state.resources.operations import ROUNDING_S
@@ -65,14 +65,6 @@ class Telling(NamedTuple):
     line: LogLine
     score: int
     is_cause: bool
-
-
-class Usual(NamedTuple):
-    """The shapes of the lines of good runs, and of those of the quiet time before or of the peers."""
-
-    good: Collection[str] = ()
-    quiet: Collection[str] = ()
-    programs: Collection[str] = ()  # that logged in good runs
 
 
 def find_telling_lines(
@@ -177,7 +169,7 @@ def _joins_any(output: str, lines: Iterable[str]) -> bool:
 
 
 def _rank(
-    candidates: Sequence[tuple[LogLine, Tie]], subject: Subject, usual: Usual, told: Collection[str]
+    candidates: Sequence[tuple[LogLine, Tie]], subject: Subject, usual: Routine, told: Collection[str]
 ) -> Iterable[Telling]:
     """Return the causes and clues among the lines that report trouble; of those with one shape, the best."""
     programs: set[str] = set()
@@ -188,7 +180,7 @@ def _rank(
         if is_told and not subject.is_operation:
             continue
         score = FOR_TIE[tie] + DURING_THE_RUN * during + _score_content(line) + ALREADY_TOLD * is_told
-        score += IN_A_GOOD_RUN if shape in usual.good else IN_QUIET_TIMES if shape in usual.quiet else 0
+        score += _score_routine(line, usual)
         if score >= MIN_CLUE - FIRST_OF_ITS_PROGRAM and line.program not in programs:
             programs.add(line.program)
             score += FIRST_OF_ITS_PROGRAM
@@ -198,24 +190,25 @@ def _rank(
     return ranked.values()
 
 
-def _can_be_cause(line: LogLine, tie: Tie, subject: Subject, usual: Usual) -> bool:
+def _can_be_cause(line: LogLine, tie: Tie, subject: Subject, usual: Routine) -> bool:
     """Return whether a line of the run may be called the cause; a warning or an inferred process needs more."""
     if _is_warning(line) and (classify_reason(line.message) is None or line.message.startswith(LAUNCHERS)):
         return False
     if subject.is_operation:
-        return tie is not Tie.PROCESS or line.program in usual.programs
+        return tie is not Tie.PROCESS or usual.is_in_good_runs(_shape(line), line.program).is_no
     return tie is Tie.WRITER and bool(subject.finding.daemon) and classify_reason(line.message) is not None
 
 
-def _choose_new(own: Iterable[LogLine], subject: Subject, usual: Usual) -> list[LogLine]:
+def _choose_new(own: Iterable[LogLine], subject: Subject, usual: Routine) -> list[LogLine]:
     """Return what the service logged only in its failed run, whatever the words.
 
     That is where the run first differs from a good one, and the last line; a line that its level calls routine counts
     only if there is no other, and a good run to compare with.
     """
     lines = (line for line in own if not line.continues and not load_vocabulary("summary").search(line.message))
-    new = [line for line in lines if (shape := _shape(line)) not in usual.good and shape not in usual.quiet]
-    known = [line for line in new if line.program in usual.programs and subject.finding.operation != "monitor"]
+    new = [line for line in lines if not _score_routine(line, usual)]
+    compared = new if subject.finding.operation != "monitor" else []
+    known = [line for line in compared if usual.is_in_good_runs(_shape(line), line.program).is_no]
     chosen = [line for line in new if line.level not in ROUTINE_LEVELS] or known
     ends = [*(line for line in chosen[:1] if line in known), *chosen[-1:]]
     return [*{_shape(line): line for line in ends}.values()]
@@ -291,13 +284,18 @@ def _score_content(line: LogLine) -> int:
     )
 
 
+def _score_routine(line: LogLine, usual: Routine) -> int:
+    is_good = usual.is_in_good_runs(shape := _shape(line), line.program).is_yes
+    return IN_A_GOOD_RUN if is_good else IN_QUIET_TIMES if usual.is_in_quiet_times(shape).is_yes else 0
+
+
 def _is_warning(line: LogLine) -> bool:
     return line.level == "warning" or "warning:" in line.message[:40].lower()
 
 
-def _read_usual(store: Store, subject: Subject, ties: Ties, troubled: Sequence[float]) -> Usual:
+def _read_usual(store: Store, subject: Subject, ties: Ties, troubled: Sequence[float]) -> Routine:
     if is_excerpt(store):
-        return Usual()
+        return Routine()
     node, since = subject.finding.node, subject.since - QUIET_S
     good = [
         line
@@ -314,7 +312,7 @@ def _read_usual(store: Store, subject: Subject, ties: Ties, troubled: Sequence[f
             line for line in read_lines(store, None, subject.since, subject.until) if line.node not in (node, None)
         )
         quiet += (line for line in peers if ties.find(line) is not Tie.WRITER)
-    return Usual({*map(_shape, good)}, {*map(_shape, quiet)}, {line.program for line in good})
+    return Routine(good={*map(_shape, good)}, programs={line.program for line in good}, quiet={*map(_shape, quiet)})
 
 
 def _shape(line: LogLine) -> str:

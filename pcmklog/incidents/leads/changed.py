@@ -26,7 +26,7 @@ from pcmklog.state.host.commands.kinds import is_command_of_kind
 from pcmklog.state.host.commands.logged import FOLDER, changes_cluster
 from pcmklog.state.host.job_effects import list_unit_commands
 from pcmklog.state.host.jobs import read_job_runs
-from pcmklog.state.host.logs.routine import MIN_DAYS
+from pcmklog.state.host.logs.routine import Routine
 from pcmklog.state.host.written_files import list_written_files
 from pcmklog.store import Store
 
@@ -223,7 +223,7 @@ def _merge_repeats(leads: Iterable[Lead], *, by_shape: bool = True) -> Iterator[
         shapes.setdefault(shape_of(lead.sort) if by_shape else lead.sort, []).append(lead)
     for alike in shapes.values():
         days = {lead.at // DAY_S for lead in alike if lead.at is not None}
-        if len(days) >= MIN_DAYS or max(Counter(lead.node for lead in alike).values()) > MAX_REPEATS:
+        if Routine().is_daily(len(days)).is_yes or max(Counter(lead.node for lead in alike).values()) > MAX_REPEATS:
             best = _merge(alike)
             yield best if best.is_routine else _mark_routine(best)
             continue

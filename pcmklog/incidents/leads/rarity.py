@@ -11,15 +11,13 @@ from pcmklog.incidents.leads.busy_times import BOOT_S, find_occasion
 from pcmklog.incidents.leads.focus import Focus
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.parsers.timestamps.finder import DAY_S
-from pcmklog.state.host.logs.routine import MIN_DAYS
+from pcmklog.state.host.logs.routine import Routine
 from pcmklog.state.host.logs.shapes import ShapeHistory
 from pcmklog.store import Store
 
 # What is left of a line's points.
 SEEN_BEFORE, SEEN_ON_OTHER_DAYS, ON_PEERS, STEADY, WHEN_ALL_WAS_WELL = 0.8, 0.4, 0.85, 0.25, 0.3
-STEADY_LINES, STEADY_S = 3, 45.0  # at least so many in at least so long a time
 SHORT_S, DOUBLINGS = 600.0, 10  # logs cover weeks after so many doublings of that time
-LATE_INTERVALS = 5  # after the begin of its log, from which on a shape has a begin of its own
 
 
 class Rarity(NamedTuple):
@@ -72,9 +70,10 @@ class Histories:
         return Rarity(value, peers=peers, certainty=self._certainty)
 
     def _rate_alike(self, alike: Sequence[ShapeHistory]) -> float:
-        if any(history.quiet_days >= MIN_DAYS and not self._begins_late(history) for history in alike):
+        pairs = [(Routine(self._log_begins[one.node, one.program], self._focus.onset), one) for one in alike]
+        if any(routine.is_daily(history.quiet_days, history).is_yes for routine, history in pairs):
             return 0.0
-        if any(map(self._is_steady, alike)):
+        if any(routine.is_steady(history).is_yes for routine, history in pairs):
             return STEADY
         before = [history for history in alike if self._focus.was_well(history.first_ts)]
         is_repeated = len(alike) > 1 or any(history.last_ts - history.first_ts > BOOT_S for history in alike)
@@ -84,16 +83,6 @@ class Histories:
         if any(history.quiet_days > 1 for history in alike):
             return SEEN_ON_OTHER_DAYS
         return SEEN_BEFORE if any(history.earlier for history in before) else 1.0
-
-    def _is_steady(self, history: ShapeHistory) -> bool:
-        """Return whether a shape has come again and again since its log began."""
-        is_lasting = history.lines >= STEADY_LINES and self._focus.onset - history.first_ts >= STEADY_S
-        is_unbroken = STEADY_S <= history.last_ts - history.first_ts < (history.quiet_days + 1.5) * DAY_S
-        return is_lasting and is_unbroken and not self._begins_late(history)
-
-    def _begins_late(self, history: ShapeHistory) -> bool:
-        waited = history.first_ts - self._log_begins[history.node, history.program]
-        return waited > max(LATE_INTERVALS * history.interval, DAY_S * (history.quiet_days >= MIN_DAYS) * MIN_DAYS)
 
 
 def list_troubled_days(focus: Focus) -> list[int]:

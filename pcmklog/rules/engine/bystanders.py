@@ -14,7 +14,7 @@ from pcmklog.model import Event, Finding, Line
 from pcmklog.parsers import daemons
 from pcmklog.parsers.timestamps.finder import DAY_S
 from pcmklog.rules.engine.causes import Bystander, is_fault, is_known_fault, load_graph
-from pcmklog.state.host.logs.routine import MIN_DAYS
+from pcmklog.state.host.logs.routine import Routine
 from pcmklog.state.nodes.run_index import RunIndex, list_started_runs
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Store
@@ -47,7 +47,8 @@ def demote_bystanders(store: Store, findings: Sequence[Finding]) -> Iterator[Fin
     for finding in (findings[place] for place in remarks):
         days[finding.code, finding.daemon].add((finding.at or 0.0) // DAY_S)
     for place, finding, kind in candidates:
-        if place not in remarks and kind.routine_effects and len(days[finding.code, finding.daemon]) >= MIN_DAYS:
+        daily = Routine().is_daily(len(days[finding.code, finding.daemon]))
+        if place not in remarks and kind.routine_effects and daily.is_yes:
             effects = [fault for fault in faults if fault.code in kind.routine_effects]
             remarks |= {place: ROUTINE} if _is_aside(store, finding, kind, lives, effects) else {}
     for place, one in enumerate(findings):

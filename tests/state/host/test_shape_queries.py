@@ -66,7 +66,7 @@ def test_large_logs_are_counted_while_they_are_read(store):
 def test_a_line_counts_once_on_the_clusters_clock(store, program):
     line = read_last(store, "app")[0]._replace(program=program)
     times = (HOURS[0] - 30, HOURS[0] - 29, FAULT - 30, FAULT)
-    assert [read_histories(store, [line], before)[0].lines for before in times] == [0, 1, 240, 241]
+    assert [read_histories(store, [line], before)[line].lines for before in times] == [0, 1, 240, 241]
 
 
 def test_a_shape_has_its_history_on_each_node_and_the_place_of_its_first_line(store):

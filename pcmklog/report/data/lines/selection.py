@@ -28,6 +28,7 @@ from pcmklog.report.data.lines.blocks import (
 )
 from pcmklog.state.host.activities import SAME_ACTIVITY_S, read_activities
 from pcmklog.state.host.logs.records import LogLine
+from pcmklog.state.host.logs.routine import Routine
 from pcmklog.store import Store
 
 BEFORE_S, AFTER_S = 300.0, 120.0  # around each finding of an incident
@@ -36,7 +37,7 @@ MAX_LINE_BYTES = 1 << 14  # more than a page shows: a secret has to be whole whe
 MAX_SCANNED = 1_200_000  # lines that are looked at
 MAX_SCANNED_DETAIL = 60_000  # the same for the detail logs of the cluster's daemons, which have no foreign lines
 EXAMPLES = 20  # lines of each shape that are preferred to merely near ones
-MARKED = 3  # lines of one shape and node that are marked, and how often a rare one may occur
+MARKED = 3  # lines of one shape and node that are marked
 RARE_BEFORE_S = 60.0  # before the begin of an incident
 MAX_ACTIVITY_RANGES = 10  # incidents, the gravest first, before which logins and commands are looked for
 PLAIN, RARE, TROUBLE, ACTIVITY = range(4)
@@ -261,7 +262,7 @@ def _mark_unusual(ts: np.ndarray, kept: SelectedLines, counts: Sequence[int], be
         by_node = defaultdict(list)
         for row in rows:
             by_node[kept.nodes[row]].append(row)
-        if is_trouble or (len(by_node) == 1 and max(counts[row] for row in rows) <= MARKED):
+        if is_trouble or not Routine().is_common(max(counts[row] for row in rows), len(by_node)).is_yes:
             for own in by_node.values():
                 last = sorted({seconds[row] for row in own})[:MARKED][-1]  # several files may have the same line
                 for row in own:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Iterator, Sequence
+from collections.abc import Hashable, Iterable, Iterator, Sequence
 from math import inf
 from typing import NamedTuple
 
@@ -12,11 +12,6 @@ from pcmklog.state.host.logs.records import LogLine
 from pcmklog.state.host.logs.shape_table import make_shape_table
 from pcmklog.store import Row, Store
 
-HISTORY = """
-select node, program, shape, sum(count_earlier(lines, first_ts, last_ts, $1)) as lines,
-  list(distinct floor(first_ts / 86400)::integer) as days
-from shape_count where first_ts < $1 and shape in (from unnest($2::bigint[])) group by all
-"""
 SUMMARY = """
 select node, program, shape, max(level) as level, sum(count_earlier(lines, first_ts, last_ts, $2))::bigint as lines,
   sum(count_earlier(lines, first_ts, last_ts, $1))::bigint as earlier,
@@ -24,7 +19,8 @@ select node, program, shape, max(level) as level, sum(count_earlier(lines, first
     filter (first_ts < $2 and not list_contains($3::integer[], floor(first_ts / 86400)::integer)) as quiet_days,
   sum(lines)::bigint as total, min(first_ts) as first_ts, max(last_ts) as last_ts,
   min((first_ts, source, line)) as first_place, max((first_ts, source, line)) as last_place
-from shape_count where shape <> 0 group by all order by first_place, node, program, shape
+from shape_count where shape <> 0 and (len($4::bigint[]) = 0 or shape in (from unnest($4::bigint[])))
+group by all order by first_place, node, program, shape
 """
 # The hash is not shown: a weak password could be found by trying.
 NUMBERED = """
@@ -37,13 +33,6 @@ from (select *, min((first_ts, source, line)) over (partition by program, shape)
 join source s on s.id = c.source
 order by c.source, c.line
 """
-
-
-class History(NamedTuple):
-    """How many lines of a shape a node logged, and on which days since 1970."""
-
-    lines: int = 0
-    days: frozenset[int] = frozenset()
 
 
 class ShapeHistory(NamedTuple):
@@ -72,21 +61,22 @@ class ShapeHistory(NamedTuple):
         return (self.last_ts - self.first_ts) / (self.total - 1) if self.total > 1 else inf
 
 
-def read_histories(store: Store, lines: Sequence[LogLine], before: float) -> list[History]:
-    """Return for each line how often its program logged that shape on its node before a time.
+def read_histories(
+    store: Store, lines: Sequence[LogLine], before: float, troubled_days: Iterable[int] = ()
+) -> dict[LogLine, ShapeHistory]:
+    """Return the history of each line up to a time.  The cluster's lines, and continued records, have none."""
+    keys = {line: (line.node, line.program, identify_shape(line.message)) for line in lines}
+    shapes = {shape for _, _, shape in keys.values()}
+    found = {one[:3]: one for one in summarize_shapes(store, before, before, troubled_days, shapes)}
+    return {line: found[key] for line, key in keys.items() if key in found}
 
-    "Never" is exact.  The lines of Corosync and Pacemaker, and those that continue a record, have no history.
-    """
-    make_shape_table(store)
-    shapes = [identify_shape(line.message) for line in lines]
-    found = {row[:3]: History(row.lines, frozenset(row.days)) for row in store.rows(HISTORY, before, [*{*shapes}])}
-    return [found.get((line.node, line.program, shape), History()) for line, shape in zip(lines, shapes, strict=True)]
 
-
-def summarize_shapes(store: Store, since: float, until: float, troubled_days: Sequence[int] = ()) -> list[ShapeHistory]:
+def summarize_shapes(
+    store: Store, since: float, until: float, troubled_days: Iterable[int] = (), only: Iterable[int] = ()
+) -> list[ShapeHistory]:
     """Return the history of each shape on each node, in the order of their first lines; days count from 1970."""
     make_shape_table(store)
-    rows = store.rows(SUMMARY, since, until, [*troubled_days])
+    rows = store.rows(SUMMARY, since, until, [*troubled_days], [*only])
     return [ShapeHistory._make((*row[:-2], Line(*row.first_place[1:]), Line(*row.last_place[1:]))) for row in rows]
 
 
