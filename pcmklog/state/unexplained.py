@@ -201,7 +201,7 @@ def find_unasked_shutdowns(store: Store) -> Iterator[MachineShutdown]:
         sign = next((one for one in signs if began - COMMAND_S <= one[0] <= absence.left + MACHINE_SHUTDOWN_S), None)
         peers = (one for one in absences if one.node != node and one.left <= absence.left + FOLLOWING_S)
         is_with_others = any(absence.left < (one.rejoined or inf) for one in peers)
-        has_peers = bool(absence.observers) or _has_silent_peer(store, absence, began)
+        has_peers = _has_running_peer(store, absence, began)
         if sign and has_peers and not is_with_others and not _is_asked(store, node, began, absence.left):
             rows = (row for row in list_outages(store) if row.source == node and row.form not in NO_SERVICES)
             outages = tuple(row for row in rows if began - SLACK_S <= row.began <= absence.left)
@@ -209,8 +209,11 @@ def find_unasked_shutdowns(store: Store) -> Iterator[MachineShutdown]:
                 yield MachineShutdown(absence, min(began, sign[0]), sign[1], outages, _is_reboot(store, absence, began))
 
 
-def _has_silent_peer(store: Store, absence: Absence, began: float) -> bool:
-    """Return whether another node was running, but its lines of a shutdown are missing."""
+def _has_running_peer(store: Store, absence: Absence, began: float) -> bool:
+    """Return whether another node saw a node leave, or was running while its lines of that time are missing."""
+    told = (one for one in store.events("node.state") if one.node != absence.node == one.fields.get("node"))
+    if absence.observers or any(began <= (one.ts or inf) <= absence.left + COMMAND_S for one in told):
+        return True
     coverage = find_coverage(store)
     return any(coverage.list_gaps(peer, began, absence.left) for peer in coverage.gaps if peer != absence.node)
 

@@ -16,6 +16,14 @@ BEGIN = [
     (5, f"{CONTROLLER} State transition S_PENDING -> S_NOT_DC"),
     *((at, "app[7]: tick") for at in range(30, 101)),
 ]
+SHUTDOWN = [
+    (200, "systemd[1]: Stopped target Multi-User System."),
+    (200, "pacemakerd[50]: notice: Shutting down Pacemaker"),
+    (202, STOPPED.replace("stop", "start")),
+    (204, "pacemakerd[50]: notice: Shutdown complete"),
+    (205, "corosync[40]:   [SERV  ] Unloading all Corosync service engines."),
+    (206, "corosync[40]:   [MAIN  ] Corosync Cluster Engine exiting normally"),
+]
 LATER = (600, "app[7]: tick")
 
 
@@ -48,11 +56,14 @@ def early(tmp_path_factory):
 
 @pytest.mark.parametrize("view", ["text", "postmortem", "html", "json"])
 def test_each_view_says_that_logs_end_early(early, view):
-    assert "The logs of node2 end at 10:01:40, before node1 logged an operation on it at 10:02:01." in read(early, view)
+    assert "The logs of node2 end at 10:01:40, before node1 logged an operation on node2 at 10:02:01." in read(
+        early, view
+    )
 
 
-def test_the_missing_time_is_asked_for(early):
-    assert "the logs of node2 from Nov 2 10:01:40 to 10:10:00" in early["postmortem"]["needed"]
+def test_the_missing_time_is_asked_for_once(early):
+    needed = [text for text in early["postmortem"]["needed"] if text.startswith("the logs of node2")]
+    assert needed == ["the logs of node2 from Nov 2 10:01:40 to 10:10:00"]
 
 
 def test_logs_that_had_ended_are_not_searched(early):
@@ -67,7 +78,7 @@ def test_a_probe_from_before_the_start_gives_no_reason(early):
 
 def test_a_hole_is_told_and_drawn(tmp_path):
     report = analyze_logs(tmp_path, node1=[*BEGIN, (300, STOPPED)], node2=[*BEGIN, LATER])
-    title = "The logs of node2 have no line from 10:01:40 to 10:10:00, although node1 logged an operation on it at"
+    title = "The logs of node2 have no line from 10:01:40 to 10:10:00, although node1 logged an operation on node2 at"
     assert select(report, "LOG002") == [("warning", f"{title} 10:05:00.")]
     assert [[gap["witnesses"][0]["node"] for gap in row["gaps"]] for row in report["logs"]] == [[], ["node1"]]
     assert "lines missing" in read(report, "html")
@@ -76,21 +87,19 @@ def test_a_hole_is_told_and_drawn(tmp_path):
 def test_logs_that_begin_late_are_a_note_if_nothing_failed_before(tmp_path):
     both = [(at + 200, text) for at, text in BEGIN]
     report = analyze_logs(tmp_path, node1=[(9, STOPPED.replace("stop", "start")), *both], node2=both)
-    title = "The logs of node2 begin at 10:03:21, after node1 logged an operation on it at 10:00:09."
+    title = "The logs of node2 begin at 10:03:21, after node1 logged an operation on node2 at 10:00:09."
     assert select(report, "LOG002") == [("info", title)]
 
 
 def test_a_shutdown_is_found_when_the_logs_of_the_peer_have_ended(tmp_path):
-    shutdown = [
-        (200, "systemd[1]: Stopped target Multi-User System."),
-        (200, "pacemakerd[50]: notice: Shutting down Pacemaker"),
-        (202, STOPPED.replace("stop", "start")),
-        (204, "pacemakerd[50]: notice: Shutdown complete"),
-        (205, "corosync[40]:   [SERV  ] Unloading all Corosync service engines."),
-        (206, "corosync[40]:   [MAIN  ] Corosync Cluster Engine exiting normally"),
-    ]
-    [(_, title)] = select(analyze_logs(tmp_path, node1=BEGIN + shutdown, node2=BEGIN), "SYS964")
+    [(_, title)] = select(analyze_logs(tmp_path, node1=BEGIN + SHUTDOWN, node2=BEGIN), "SYS964")
     assert title.startswith("node1 was shut down in order at 10:03:20, and these logs do not show its return")
+
+
+def test_a_shutdown_is_found_in_logs_without_an_earlier_membership(tmp_path):
+    seen = [(206, f"{CONTROLLER} Node node1 state is now lost"), LATER]
+    [(_, title)] = select(analyze_logs(tmp_path, node1=BEGIN[4:] + SHUTDOWN, node2=seen), "SYS964")
+    assert title.startswith("node1 was shut down in order at 10:03:20, and has not come back")
 
 
 def test_a_reset_is_found_in_logs_that_begin_after_the_startup(tmp_path):

@@ -53,12 +53,14 @@ def list_missing_inputs(
         return []
     whole = [*_nodes(store, findings)]
     absent = {node for one in whole if one.kind == "logs" for node in _get_scope(one.collect)[0]}
+    silences = [*_list_silences(store, findings)]
     answers = [*_answers(store, [one for one in questions if not _awaits_logs(store, one, absent)])]
     wider = [_get_scope(one.collect) for one in answers if one.kind == "logs"]
     wider += [(_get_scope(one.collect)[0], None) for one in whole if one.kind == "logs"]
     needed = (one for one in answers if one.kind != "logs" or not _is_included(_get_scope(one.collect), wider))
+    needed = (one for one in needed if not any(_is_within(one.collect, gap.collect) for gap in silences))
     whole = [_use_same_collector(store, lack) for lack in whole]
-    gaps = (*_holes(store), *_list_silences(store, findings), *_spans(findings))
+    gaps = (*_holes(store), *silences, *_spans(findings))
     found: dict[str, MissingInput] = {}
     for lack in (*whole, *gaps, *_clocks(store, findings), *needed, *of_hosts):
         found.setdefault(lack.what, lack)
@@ -88,6 +90,14 @@ def _is_included(scope: Scope, others: Sequence[Scope]) -> bool:
     """Return whether another request is for all nodes in the same time range, or for the same nodes at any time."""
     nodes, seconds = scope
     return seconds is not None and ((nodes, None) in others or (bool(nodes) and ((), seconds) in others))
+
+
+def _is_within(request: Request, wider: Request) -> bool:
+    """Return whether a request is for the logs of the same nodes as another, and within its time range."""
+    if not isinstance(request, LogRequest):
+        return False
+    (nodes, inner), (others, outer) = _get_scope(request), _get_scope(wider)
+    return nodes == others and bool(inner and outer and outer[0] <= inner[0] and inner[1] <= outer[1])
 
 
 def _nodes(store: Store, findings: Sequence[Finding]) -> Iterator[MissingInput]:
@@ -165,7 +175,7 @@ def _list_silences(store: Store, findings: Sequence[Finding]) -> Iterator[Missin
                 "cluster logs",
                 f"the logs of {one.node} from {first} {clock(one.at)} to {until}",
                 "what happened on it in that time is known only from the logs of others",
-                LogRequest((one.node,), one.at, one.until),
+                LogRequest((one.node,), one.at - LEAD_S, one.until + TRAIL_S),
             )
 
 

@@ -104,12 +104,12 @@ FEW, KNOWN, SHORT = 4, 10, 5.0  # events that a log must lack, that it must have
 BOOT_S = 10.0  # from the first sign of a boot to the first line that the syslog daemon writes
 LOST = ("syslog.rate_limited", "journal.suppressed", "log.dropped", "corosync.log_lost")
 WORKS = {
-    "operation": "an operation on it",
-    "fencing": "a fencing that it executed",
-    "join": "that it joined",
-    "shutdown": "its request to shut down",
-    "attribute": "an attribute that it set",
-    "request": "an operation that it requested as DC",
+    "operation": "an operation on {}",
+    "fencing": "a fencing by {}",
+    "join": "that {} joined",
+    "shutdown": "a shutdown request from {}",
+    "attribute": "an attribute update from {}",
+    "request": "a request from the DC {}",
 }
 
 
@@ -167,7 +167,7 @@ def _report_silence(store: Store, node: str, gap: Gap) -> Finding:
     first, last = find_coverage(store).find_extent() or (work.ts, work.ts)
     return Finding(
         node,
-        f"{lead}, {link} {work.peer} logged {WORKS[work.kind]} at {clock(work.ts)}.",
+        f"{lead}, {link} {work.peer} logged {WORKS[work.kind].format(node)} at {clock(work.ts)}.",
         lead=f"{lead}.",
         severity=None if matters else "info",
         at=max(gap.began, first),

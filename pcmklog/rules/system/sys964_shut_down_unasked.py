@@ -23,6 +23,7 @@ from collections.abc import Iterator
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.state.nodes.presence import find_node_states
+from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.state.unexplained import find_unasked_shutdowns, find_unasked_stops, records_commands
 from pcmklog.store import Store
 from pcmklog.words import clock
@@ -37,7 +38,8 @@ def shut_down_unasked(store: Store) -> Iterator[Finding]:
         is_off = absence.rejoined is None and absence.booted is None and find_node_states(store)[node].state != "member"
         is_planned = one.is_reboot and absence.rejoined is not None
         if is_off or (one.outages and not is_planned and records_commands(store, node)):
-            away = "has not come back" if absence.observers else "these logs do not show its return"
+            is_watched = absence.observers or find_coverage(store).covers(absence.left, 0.0, but=node)
+            away = "has not come back" if is_watched else "these logs do not show its return"
             outcome = f", and {away}" if is_off else ""
             yield Finding(
                 node,

@@ -66,10 +66,10 @@ class Coverage:
         own = [file for file in self.files if node in ("", file.node)]
         return (min(file.first for file in own), max(file.last for file in own)) if own else None
 
-    def find_end(self, node: str = "", *, but: str = "") -> float | None:
-        """Return when the logs of a node end, those of all nodes `but` one, or all; None without logs."""
-        others = () if node or but else (file.last for file in self.files)
-        return max((*(end for _, end in self._spans(node, but)), *others), default=None)
+    def find_end(self, node: str = "") -> float | None:
+        """Return when the logs of a node end, or those of the bundle; None without logs."""
+        others = () if node else (file.last for file in self.files)
+        return max((*(end for _, end in self._spans(node, "")), *others), default=None)
 
     def measure_after(self, ts: float, node: str = "", *, but: str = "") -> float | None:
         """Return for how many seconds after a time the log of a node goes on, or that of any node `but` one.
