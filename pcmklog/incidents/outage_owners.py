@@ -54,7 +54,7 @@ def assign_outages(
     faults = (one for owner in owners for one in owner.faults)
     deleted = {name for one in faults if one.variant.startswith("deleted") for name in one.resources}
     book = _Assignment([row for row in outages if row.cause != "removed" or row.resource in deleted], owners)
-    book.grant(book.claim_by_time("node lost", "no quorum"))
+    book.grant(book.claim_by_time("node lost", "no quorum", "paused"))
     book.grant(book.claim_failed())
     book.grant(book.claim_named())
     book.grant(book.claim_groups())

@@ -68,9 +68,7 @@ def find_planned(store: Store, since: float = -inf, until: float = inf) -> list[
     stops = [
         rows
         for rows in group_by_service(list_interrupted(store))
-        if all(row.cause == "stopped" and row.is_end_seen for row in rows)
-        and rows[0].began <= until
-        and since <= _get_end(rows) < inf
+        if all(row.cause == "stopped" for row in rows) and rows[0].began <= until and since <= _get_end(rows) < inf
     ]
     returned = (one for one in read_absences(store) if one.is_planned and one.rejoined is not None)
     absences = [one for one in returned if one.left <= until and since <= (one.rejoined or inf)]

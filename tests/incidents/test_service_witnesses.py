@@ -5,7 +5,7 @@ from functools import partial
 import pytest
 
 from pcmklog.report import render
-from tests.support.shop import CIB, FAILED, analyze_shop, controller, corosync, result, start_shop, stop
+from tests.support.shop import CIB, FAILED, LOST, analyze_shop, boot, controller, corosync, result, start_shop, stop
 
 EPOCH = 1793613600  # of the shop's second 0
 KEY = "5:1:0:0e6c7b1a-0000-4000-8000-000000000001"
@@ -155,3 +155,8 @@ def test_a_pause_is_an_outage_as_far_as_the_whole_node_stood_still(analyze, time
     paused += " Consider token timeout increase."
     report = analyze(*((at, "n1", f"shopd[7]: order {at} paid") for at in times), corosync(300, "n1", paused))
     assert [expected in text for text in texts(report)] == ([True] if expected else [])
+
+
+def test_a_node_that_booted_before_its_peer_dropped_it_served_no_longer_than_until_that_boot(analyze):
+    (row,) = analyze(*boot(315), *LOST[1:], *start_shop(326, "n2"))["impact"]
+    assert row["down_latest"][11:19] <= "10:05:15"

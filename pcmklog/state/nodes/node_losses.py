@@ -209,6 +209,7 @@ class _LossDater:
         is_cut_off = off is not None and self._was_cut_off(node, missed, last)
         if missed is not None and not is_planned and not is_cut_off and not self._has_survived(node, missed, last):
             onset = self._date_silence(signs, silence, missed, last)
+            onset = onset.no_later_than(signs.boot.ts) if signs.boot else onset
             since = max(onset.ts, coalesce(last, -inf))
         elif off is not None and not (row and is_planned and off - row.ts > FENCING_S):
             onset = self._date_reset(signs, off, last)
@@ -268,7 +269,8 @@ class _LossDater:
         if noticed is not None:
             observers = [signs.departure.observer] if signs.departure else peers
             rings = self._rings.between(observers, noticed - CONSENSUS_S, noticed - SLACK_S)
-            tokens = self._tokens.between(observers, rings[-1].ts if rings else noticed - CONSENSUS_S, noticed + 1)
+            span = rings[-1].ts if rings else noticed - CONSENSUS_S, noticed + 1
+            tokens = self._tokens.between(observers, *span) or self._tokens.between(peers, *span)
         elif signs.boot and not signs.fencing:  # it was up again before they had formed a membership without it
             tokens = self._tokens.between(
                 peers, max(signs.boot.last, signs.boot.ts - REBOOT_S), signs.boot.ts + REBOOT_S
