@@ -110,8 +110,8 @@ def _ends_too_soon(store: Store, state: NodeState) -> bool:
     """Return whether an excerpt ends before a node that went down could have rejoined."""
     if state.state not in ("down", "booted") or state.absence is None or not is_excerpt(store):
         return False
-    end = find_coverage(store).find_end()
-    return end is not None and end - max(state.absence.left, state.absence.fenced or 0.0) < RETURN_S
+    extent = find_coverage(store).find_extent()
+    return extent is not None and extent[1] - max(state.absence.left, state.absence.fenced or 0.0) < RETURN_S
 
 
 def _has_failed_to_return(state: NodeState, findings: Iterable[Finding]) -> bool:

@@ -106,7 +106,7 @@ def test_a_reset_is_found_in_logs_that_begin_after_the_startup(tmp_path):
     lines = [
         (10, f"{CONTROLLER} State transition S_TRANSITION_ENGINE -> S_IDLE"),
         *((at, "app[7]: tick") for at in range(30, 101)),
-        (200, "kernel: Linux version 6.1.0-18-amd64 (debian-kernel@lists.debian.org)"),
+        (200, "kernel: Linux version 6.1.0-18-amd64 (builder@example.com)"),
         (210, "corosync[41]:   [MAIN  ] Corosync Cluster Engine 3.1.7 starting up"),
     ]
     [(_, title)] = select(analyze_logs(tmp_path, node1=lines), "ORD109")
