@@ -74,7 +74,7 @@ def _merge(rows: Sequence[Row]) -> Row:
         is_removed=last.is_removed,
         is_coarse=is_coarse,
         is_end_seen=last.is_end_seen,
-        unseen_on=last.unseen_on,
+        unseen_on=max((row.unseen_on for row in rows if row.ended == last.ended), key=len),
     )
     return add_columns(whole, resources=resources)
 

@@ -504,7 +504,12 @@ def describe_length(outage: Row) -> str:
     begin, end = _describe_begin(outage), clock(outage.ended)
     span = f"from {begin}{',' if ', ' in begin else ''} to {end}"
     if not outage.is_end_seen:
-        return f"{span} at the latest"
+        is_open = outage.earliest is not None and outage.ended - outage.latest < 1 < outage.latest - outage.earliest
+        return (
+            f"from {clock(outage.earliest)} at the earliest to {end} at the latest"
+            if is_open
+            else f"{span} at the latest"
+        )
     if outage.earliest is not None and outage.latest - outage.earliest <= MOMENT_S:
         length = _format_length(outage.seconds, is_rough=outage.is_coarse or outage.basis != "seen")
         return f"for {length} at {clock(outage.began)}" if outage.seconds < MOMENT_S else f"for {length}, {span}"

@@ -146,7 +146,10 @@ def test_a_run_ends_with_the_command_that_stopped_the_service(analyze):
     ("times", "expected"),
     [
         (range(15, 280, 3), "was unavailable for 17 to 20 s, until 10:05:00, while n1 was paused."),
-        (range(15, 280, 40), "may have been unavailable for up to 20 s, until 10:05:00, while Corosync on n1 was"),
+        (
+            [*range(15, 80), *range(80, 280, 40)],
+            "may have been unavailable for up to 20 s, until 10:05:00, while Corosync on n1 was",
+        ),
         (range(15, 300, 3), None),
     ],
 )

@@ -44,6 +44,7 @@ def test_beside_a_node_without_logs_only_a_status_decides():
         ({"absences": {"b": [Absence("b", "fenced", 50, 50, 60, None, None)]}}, []),
         ({"absences": {"b": [Absence("b", "fenced", 50, 50, 60, None, 150)]}}, ["b"]),
         ({"watches": (("a", 0, inf),)}, []),
+        ({"watches": (("a", 0, inf),), "absences": {"a": [Absence("a", "shutdown", 200, *[None] * 4)]}}, ["b"]),
         ({"watches": (("a", 0, 110),)}, ["b"]),
     ],
 )

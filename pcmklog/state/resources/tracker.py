@@ -10,7 +10,7 @@ from __future__ import annotations
 import re
 from bisect import bisect_left
 from collections import defaultdict
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from heapq import merge
 from math import inf
@@ -222,7 +222,9 @@ class Tracker:
         reactions = sorted([*reactions, *(loss.onset.noticed for loss in losses if loss.onset and loss.onset.noticed)])
         at = 0
         seen = read_witnesses(self._store)
-        rows = merge(seen.operations, seen.sightings, _list_unit_steps(self._store), key=attrgetter("ts"))
+        rows: Iterable[Row] = merge(
+            seen.operations, seen.sightings, _list_unit_steps(self._store), key=attrgetter("ts")
+        )
         for row in rows:
             while at < len(losses) and _precedes(losses[at], row):
                 self._lose(losses[at])

@@ -76,7 +76,7 @@ class Sight:
             began <= since + DELAY_S
             and until <= ended
             and not self.coverage.list_gaps(node, since, until)
-            and not any(began <= one.left < until for one in self.absences.get(node, ()))
+            and not any(began <= one.left <= until + SAME_S for one in self.absences.get(node, ()))
             for node, began, ended in self.watches
         )
 
