@@ -236,7 +236,7 @@ class RunTracker:
     def _messaging_starting(self, event: Event) -> None:
         """Begin a run whose banner is missing, as when Corosync starts before syslog does."""
         run, at = self.current.get(MESSAGING), event.ts or 0.0
-        since = run and (run.ready or (run.last if run.began is None or not run.is_open else None))
+        since = None if run is None else run.ready or (run.last if run.began is None or not run.is_open else None)
         has_banner = has_time_between(self.banners[MESSAGING], at - START_ATTEMPT_S, at + SAME_BANNER_S)
         if since is None or at - since < START_ATTEMPT_S or has_banner:
             return
