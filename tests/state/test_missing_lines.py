@@ -156,3 +156,11 @@ def test_a_boot_that_a_fencing_cut_short_is_no_return(tmp_path):
     ]
     (absence,) = read_absences(loaded(tmp_path, split([*BOTH, *boots, *members(95, "2", "node2"), *fence(101)])))
     assert absence.booted % 3600 == 130
+
+
+@pytest.mark.parametrize(("is_seen", "state"), [(False, "no pacemaker"), (True, "member")])
+def test_pacemaker_does_not_outlive_a_fencing_whose_boot_is_not_logged(tmp_path, is_seen, state):
+    said = "info: Node node1 is now a peer | DC=true" if is_seen else IDLE
+    back = [*start(200, 41)[:-2], *meet(205, 41), log(260, "pacemaker-controld[56]", said, "node2")]
+    lines = [*BOTH, *members(100, "2", "node2"), *fence(101), *back]
+    assert map_states(loaded(tmp_path, split(lines))) == {"node1": state}

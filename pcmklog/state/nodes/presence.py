@@ -11,6 +11,7 @@ from pcmklog.state.nodes.absences import NO_START, REBOOT_S, Absence, read_absen
 from pcmklog.state.nodes.history import read_node_histories
 from pcmklog.state.nodes.intervals import group_intervals
 from pcmklog.state.sequences.daemon_run import DaemonRunRow, read_runs
+from pcmklog.state.sequences.readiness import is_pacemaker_seen_by_peer
 from pcmklog.state.status.status_facts import list_status_facts
 from pcmklog.store import Store, once
 
@@ -50,9 +51,15 @@ def find_node_states(store: Store) -> dict[str, NodeState]:
                 found[node] = NodeState(node, "member", absence)
             else:
                 found[node] = _describe_absent(store, absence, corosync, pacemaker)
-        elif (ended := _find_pacemaker_end(pacemaker, runs[node, "controller"], absence)) is not None:
+        elif (ended := _find_pacemaker_end(corosync, pacemaker, runs[node, "controller"], absence)) is not None:
             back = read_node_histories(store)[node].is_pacemaker_back(ended)
-            if back.is_no:
+            if (
+                absence
+                and ended < (rejoined := absence.rejoined or -inf)
+                and is_pacemaker_seen_by_peer(store, node, rejoined, inf)
+            ):
+                found[node] = NodeState(node, "member", absence)
+            elif back.is_no:
                 found[node] = NodeState(node, "no pacemaker", absence, ended)
             elif absence:
                 found[node] = NodeState(node, "member" if back.is_yes else "unknown", absence)
@@ -84,10 +91,17 @@ def _is_view_of_absent(store: Store, snapshot: int, absences: dict[str, Absence]
 
 
 def _find_pacemaker_end(
-    pacemakerd: DaemonRunRow | None, controllers: list[DaemonRunRow], absence: Absence | None
+    corosync: DaemonRunRow | None,
+    pacemakerd: DaemonRunRow | None,
+    controllers: list[DaemonRunRow],
+    absence: Absence | None,
 ) -> float | None:
     """Return when the last Pacemaker of a node ended; the children of pacemakerd outlive a kill, but not a boot."""
     controller = controllers[-1] if controllers else None
+    if absence and absence.fenced and corosync and controller and controller.how == "running":
+        last = max(run.last or inf for run in (pacemakerd, controller) if run)
+        if last <= absence.fenced < coalesce(corosync.began, -inf):  # no line has that boot
+            return last
     has_booted = controller and controller.how == "lost" and absence and absence.booted is not None
     run = pacemakerd or (controller if has_booted else None)
     if run is None or run.how == "running" or (run.how != "stopped" and controller and controller.how == "running"):
