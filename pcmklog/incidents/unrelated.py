@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 
 from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance
-from pcmklog.rules.engine.causes import is_remark, load_graph
+from pcmklog.rules.engine.causes import is_remark, is_service_end, load_graph
 from pcmklog.state.resources.tables import Outage
 
 Ties = Mapping[str, frozenset[str]]
@@ -34,8 +34,7 @@ def split_unrelated(
 
 def _is_spontaneous(finding: Finding) -> bool:
     """Return whether a running service ended for no known fault.  One that hangs may wait for another node."""
-    is_end = finding.code in load_graph().service_ends or finding.variant in load_graph().service_ends
-    return is_end and finding.at is not None and finding.severity != "info" and not finding.caused_by
+    return is_service_end(finding) and finding.at is not None and finding.severity != "info" and not finding.caused_by
 
 
 def _find_service(failure: Finding, ties: Ties) -> frozenset[str]:

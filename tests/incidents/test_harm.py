@@ -309,3 +309,12 @@ def test_a_stop_that_goes_on_is_no_all_clear(analyze):
     report = analyze(sudo(299.5, "n1", "pcs resource disable shop"), *stop_shop(301))
     assert report["postmortem"]["result"] == "A service stopped and is not seen running again"
     assert report["verdict"]["summary"].startswith("No fault is logged, but shop stopped")
+
+
+def test_the_lines_of_a_boot_that_no_line_announces_do_not_date_the_loss_before_it(analyze):
+    early = [
+        (350, "n1", "systemd[1]: Reached target local-fs-pre.target - Preparation for Local File Systems."),
+        (352, "n1", "systemd[1]: Started polkit.service - Authorization Manager."),
+    ]
+    report = analyze(*LOST[:-2], *early, *fence(353), *start_shop(356, "n2"), *boot(380))
+    assert report["impact"][0]["down"][11:19] == "10:05:00"

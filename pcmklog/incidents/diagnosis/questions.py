@@ -111,11 +111,12 @@ class WhoStopped:
 
 @dataclass(frozen=True)
 class WhoRanUnit:
-    """Asks who made systemd start or stop a unit."""
+    """Asks who made systemd start or stop a unit.  That a unit `has_ended` is not explained by who enabled it."""
 
     unit: str
     node: str | None
     at: float
+    has_ended: bool = False
 
 
 @dataclass(frozen=True)

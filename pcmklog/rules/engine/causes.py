@@ -176,6 +176,11 @@ def is_from_outside(finding: Finding) -> bool:
     return finding.variant in load_graph().from_outside
 
 
+def is_service_end(finding: Finding) -> bool:
+    """Return whether a finding says that a running service ended."""
+    return not {finding.code, finding.variant}.isdisjoint(load_graph().service_ends)
+
+
 def outlasts_recovery(finding: Finding) -> bool:
     """Return whether a fault is still there when the cluster has recovered from what it caused."""
     return finding.at is None or is_setting(finding) or finding.code in load_graph().lingering

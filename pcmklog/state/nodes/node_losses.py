@@ -36,6 +36,9 @@ RACE_S = 30.0  # that a fence device may take
 MAX_SEARCHED = 20
 """Of so many losses, the latest, the lines of all programs are read; of the others only the recognised ones."""
 MANAGER_ROLES = ("controller", "executor", "remote")
+STARTUP_KINDS = ("kernel.booted", "system.booted", "syslog.started", "corosync.started")
+EARLY_TARGETS = ("local-fs-pre.target", "Preparation for Local File Systems", "sysinit.target", "System Initialization")
+"""systemd's targets that begin a boot, by name and by description: one that was cut short may log no more."""
 POLLS = """
 select event as id, ts, timeout_text, interval from resource_operation
 where kind in ('resource.timed_out', 'resource.ok', 'resource.action_sent') and ts <= $2
@@ -181,7 +184,9 @@ class _LossDater:
         self._tokens = TimeIndex(store.events("totem.token_lost"))
         self._warnings = TimeIndex(store.events("totem.token_late"))
         self._rings = TimeIndex(store.events("totem.membership_formed", "plugin.membership_stable"))
-        self._startups = TimeIndex(store.events("kernel.booted", "system.booted", "syslog.started", "corosync.started"))
+        targets = (one for one in store.events("systemd.target_reached") if one.pid == 1)
+        early = (one for one in targets if one.fields.get("target", "").startswith(EARLY_TARGETS))
+        self._startups = TimeIndex([*store.events(*STARTUP_KINDS), *early])
         self._survivals = TimeIndex(store.events("pacemaker.messaging_lost", "corosync.unloading", "corosync.exited"))
         self._link_losses = TimeIndex(store.events("kernel.link_down"))
         asked = [row for row in read_fencings(store) if row.origin and row.tried is not None]

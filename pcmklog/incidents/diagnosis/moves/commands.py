@@ -30,6 +30,7 @@ from pcmklog.rules.engine import causes
 from pcmklog.state.config.origins import find_origin, narrow_change
 from pcmklog.state.disruptions import RELAPSE_S, find_disruptions
 from pcmklog.state.host.activities import Activity, read_activities, read_effects
+from pcmklog.state.host.commands.effects import list_effects
 from pcmklog.state.host.commands.kinds import is_command_of_kind, list_paths
 
 DAY_S = 86400.0  # how long before a failure an activity that touched its cause is still named
@@ -121,7 +122,8 @@ def find_unit_commands(case: Case, question: WhoRanUnit) -> Link | None:
     claims = []
     if trigger := next(chain(direct, upgrades, reboots if has_booted else ()), None):
         claims.append(cite_activity(trigger, "trigger", "inferred"))
-    enabling = (one for one in naming if one is not trigger and is_command_of_kind(one.subject, "enables_unit"))
+    earlier = () if question.has_ended else naming
+    enabling = (one for one in earlier if one is not trigger and is_command_of_kind(one.subject, "enables_unit"))
     claims += [cite_activity(one, "before", "inferred") for one in enabling][:1]
     return Link(tuple(claims))
 
@@ -194,7 +196,8 @@ def _touches(activity: Activity, subject: Subject, paths: set[str], quoted: set[
 
 
 def _names_path(activity: Activity, paths: set[str]) -> bool:
-    named = list_paths(activity.subject)
+    effects = list_effects(activity) if is_command_of_kind(activity.subject, "copies") else []
+    named = [one.target for one in effects] or list_paths(activity.subject)
     return any(f"{path}/".startswith(f"{word}/") or word.startswith(f"{path}/") for path in paths for word in named)
 
 

@@ -41,6 +41,7 @@ from pcmklog.parsers import daemons
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.advice.arguments import is_valid
 from pcmklog.rules.engine import causes
+from pcmklog.rules.engine.causes import is_service_end
 from pcmklog.state.host.collection import has_original_lines
 from pcmklog.state.host.logs.lines import LogLine, read_lines
 from pcmklog.state.host.measurements.space import measure_space
@@ -78,7 +79,8 @@ def quote_rule(case: Case, question: WhyFound) -> Link | None:
     stated = tuple(list_stated(case.store, finding, "cause"))
     further: list[Question] = []
     if unit := finding.extra.get("unit"):
-        further += (WhoRanUnit(unit, claim.node, claim.at) for claim in stated if claim.at is not None)
+        has_ended = is_service_end(finding)
+        further += (WhoRanUnit(unit, claim.node, claim.at, has_ended) for claim in stated if claim.at is not None)
     if finding.node and finding.at is not None and not further:
         if is_operation(finding) and finding.operation not in UNPLANNED and not question.is_earlier:
             further.append(

@@ -48,7 +48,7 @@ def _explain_death(case: Case, finding: Finding, death: UnnoticedDeath) -> Suspe
     ending: AnyClaim = ProgramLogged(
         role="trigger", program="systemd", quote=event.text, **cite("logged", event.id, event.ts, event.node)
     )
-    who = WhoRanUnit(finding.extra["unit"], death.failed.node, death.failed.ts)
+    who = WhoRanUnit(finding.extra["unit"], death.failed.node, death.failed.ts, has_ended=True)
     if death.gap is None:
         claim = DeathUnnoticed(resource=death.resource, **cite("inferred", death.definition))
         return Suspect(Ties(fits=True), [ending, claim], questions=[who])

@@ -150,3 +150,11 @@ def test_a_command_that_only_reads_has_not_touched_the_cause(tmp_path):
     told = tell(tmp_path, *commands, *failed)
     assert "ops ran: chmod 0 /srv/shop/orders.db" in told.said("cause")
     assert told.said("before") == []
+
+
+DENIED = operate(2000, "start", "error", "widgetd[700]: /srv/shop/orders.db: Permission denied")
+
+
+def test_a_copy_that_was_made_of_a_file_has_not_touched_it(tmp_path):
+    commands = ran(1400, "cp -p /srv/shop/orders.db /var/backups/x"), ran(1500, "chmod 0 /srv/shop/orders.db")
+    assert tell(tmp_path, *commands, *DENIED).said("before") == []
