@@ -1,6 +1,6 @@
 """The lines that show that a node is back: its boots, the starts of its daemons, and the memberships that it joined.
 
-Losses, fencings and absences take their ends from here; `presence.py` has the history that they make.
+Losses, fencings and absences take their ends from here; `history.py` has the history that they make.
 """
 
 from __future__ import annotations
