@@ -20,6 +20,7 @@ from pcmklog.report.postmortem.overview import MAX_ROWS, build_overview
 from pcmklog.report.postmortem.tables import KINDS, describe_overview, format_overview, format_timeline
 from pcmklog.report.privacy.standins import StandIns
 from pcmklog.state.disruptions import Recovery
+from pcmklog.state.fact import UNKNOWN, Fact
 from tests.support.diagnosis import BOUND, CIB, line, start
 from tests.support.paths import ROOT
 from tests.support.reports import sample_report
@@ -170,7 +171,7 @@ def test_the_table_does_not_call_a_service_down_of_which_instances_may_run(done,
     first = next(one for one in done.reports if one.root.operation == "start")
     whole = next(one for report in done.reports for one in report.outages)
     outage = whole.outage._replace(resource="shop", source="n2", ended=None, **changes)
-    incident = replace(first.incident, recovery=Recovery(), absences=())
+    incident = replace(first.incident, recovery=Recovery(Fact.no() if state == "open" else UNKNOWN), absences=())
     changed = replace(first, incident=incident, impact=(replace(whole, outage=outage, is_earlier=False),))
     (row,) = build_overview([changed] * 2)
     assert (row["what"], row["state"], row["is_down"]) == (what, state, state == "open")

@@ -59,6 +59,7 @@ PARTS: tuple[tuple[Part, str, int, int, int | None], ...] = (
 
 QUOTING = ("failure", "cause", "nearby")  # the parts that cite a line
 INFERRED = " (inferred)"  # no line states that a cause led to the harm
+MAX_BARE_TITLES = 2
 LEFT_OUT = "(The report has more.)"
 REQUEST_LEFT_OUT = f"{LEFT_OUT} It has the command that collects what is still needed."
 ALL_WELL = f"If a service failed all the same, see `pcmklog evidence`. {LEFT_OUT}"
@@ -123,7 +124,19 @@ def _is_first_urgent(report: Report) -> bool:
 def _choose_full(screen: _Screen) -> list[LineBlock]:
     blocks = [*screen.write_blocks()]
     chosen = _choose(blocks, HEIGHT)
-    return chosen if len(chosen) == len(blocks) else _shorten(screen, blocks)
+    return chosen if len(chosen) == len(blocks) else _keep_critical(screen, blocks)
+
+
+def _keep_critical(screen: _Screen, blocks: Sequence[LineBlock]) -> list[LineBlock]:
+    """Return a full screen, with the bare titles of the critical incidents that have no room, if these are few."""
+    plain = _shorten(screen, blocks)
+    chosen, bare = plain, dict[LineBlock, LineBlock]()
+    while missing := [title for title in screen.critical_titles if title not in chosen and title not in bare]:
+        bare |= {title: LineBlock(ALWAYS, title.lines) for title in missing}
+        if len(bare) > MAX_BARE_TITLES:
+            return plain
+        chosen = _shorten(screen, [bare.get(block, block) for block in blocks])
+    return chosen if sum(len(block.lines) for block in chosen) <= HEIGHT else plain
 
 
 def _shorten(screen: _Screen, blocks: Sequence[LineBlock]) -> list[LineBlock]:
@@ -168,6 +181,7 @@ class _Screen:
         self.postmortem: Postmortem = report["postmortem"]
         self.by_id = {finding.get("id"): finding for finding in facts.get_rows(report, "findings")}
         self.first_request: LineBlock | None = None
+        self.critical_titles: list[LineBlock] = []
         self.is_first_urgent = _is_first_urgent(report)
         self.below_label = INDENT + " " * LABEL_WIDTH * (width >= 2 * NARROWEST)
 
@@ -284,6 +298,8 @@ class _Screen:
                 if is_first
                 else LineBlock(FIRST, lines, title)
             )
+            if incident["severity"] == "critical":
+                self.critical_titles.append(title)
             yield title
             yield from self._write_parts(_drop_told(incident, self.postmortem["incidents"]), title, is_first=is_first)
         for note in self.postmortem["further_incidents"]:

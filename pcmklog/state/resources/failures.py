@@ -344,8 +344,9 @@ def _get_task(group: _Group) -> str:
 
 def _list_unanswered(store: Store, known: Sequence[Failure]) -> Iterator[Failure]:
     """Yield a failure for each complaint of an agent that no result of an operation accounts for."""
-    seen = {(f.node, f.rsc): f for f in known}
-    last = {f.node: f for f in known}
+    ordered = sorted(known, key=lambda one: one.ts or 0.0)
+    of_resource, of_node = group_rows(ordered, "node", "rsc"), group_rows(ordered, "node")
+    last: dict[str, Failure] = {}
     told: dict[tuple[str, str], Failure] = {}
     for row in (row for row in list_complaints(store) if _shows_failure(store, row)):
         before = told.get((row.node, row.rsc))
@@ -353,7 +354,10 @@ def _list_unanswered(store: Store, known: Sequence[Failure]) -> Iterator[Failure
             if _is_close(before, row):
                 told[row.node, row.rsc] = before._replace(events=(*before.events, row.id))
             continue
-        if _is_close(last.get(row.node) if row.unnamed else seen.get((row.node, row.rsc)), row):
+        own = of_node[row.node] if row.unnamed else of_resource[row.node, row.rsc]
+        place = bisect_left(own, row.ts or 0.0, key=lambda one: one.ts or 0.0)
+        near = [*own[:1], *own[max(0, place - 1) : place + 1], last.get(row.node) if row.unnamed else None]
+        if any(_is_close(one, row) for one in near):
             continue
         task = row.task or find_task(store, row)
         events = tuple(event for event in (row.id, row.sent) if event is not None)

@@ -128,8 +128,10 @@ def select_unreported(
     for place, row in enumerate(reports):
         times.setdefault((row.node, row.resource, row.task), []).append((row.ts, place))
     repeated: set[int] = set()
-    for row in known:
-        own = times.get((row.node, row.resource, row.task), [])
+    # For a remote node, the DC and the CIB name the host of its connection.
+    names = ((row, {row.node, row.observer} if row.stage == "result" else {row.node}) for row in known)
+    for row, node in ((row, node) for row, nodes in names for node in nodes):
+        own = times.get((node, row.resource, row.task), [])
         first = bisect_left(own, row.ts - SAME_S, key=itemgetter(0))
         same = own[first : bisect_right(own, row.ts + SAME_S, key=itemgetter(0))]
         near = same or sorted(own[max(first - 1, 0) : first + 1], key=lambda one: abs(one[0] - row.ts))[:1]

@@ -37,6 +37,8 @@ with told as (
   select id, ts, node as peer, pid, role, kind, level, fields, fields->>'node' as node from event
   where ts is not null and kind in ('transition.action_confirmed', 'fencing.succeeded', 'node.state', 'attrd.set',
     'controller.peer_stop_requested', 'dc.set', 'dc.unset', 'dc.left', 'resource.execution_requested')
+  -- What a node logged before its clock was set back has a wrong time.
+  qualify ts < {UNSYNCED_S} + min(ts) over (partition by source, event.node order by line desc)
 ), work as (
   select id, ts, peer, node, role, 'operation' as kind from told
   where kind = 'transition.action_confirmed' and regexp_matches(lower(fields->>'result'), '^(ok|not running)')
