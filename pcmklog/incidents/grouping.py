@@ -17,12 +17,11 @@ from dataclasses import dataclass, field, replace
 from functools import cache, partial
 from math import inf
 from operator import attrgetter
-from typing import NamedTuple
+from typing import TYPE_CHECKING, NamedTuple
 
 from pcmklog.incidents.downtime import is_lasting
 from pcmklog.incidents.impact import get_impact
 from pcmklog.incidents.outage_owners import Owner, assign_outages, list_halts, select_shut_down
-from pcmklog.incidents.unrelated import Ties, split_unrelated
 from pcmklog.model import SEVERITIES, Finding, Line
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.engine import causes
@@ -33,6 +32,9 @@ from pcmklog.state.placement.history import find_input, load_cib
 from pcmklog.state.resources.places import ServiceHistory, read_service_history
 from pcmklog.state.resources.tables import NO_SERVICES, Outage, list_outages
 from pcmklog.store import Row, Store
+
+if TYPE_CHECKING:
+    from pcmklog.incidents.unrelated import Ties
 
 FAR = 600.0  # seconds between a cause and its effect from which on they are two incidents
 NEAR = 30.0  # ... between two faults of the same nodes below which they are one
@@ -142,12 +144,17 @@ def _point_back(incidents: Sequence[Incident], findings: Sequence[Finding]) -> I
         roots |= {name: incident.root for name in incident.findings if not causes.is_setting(by_id[name])}
 
 
-def _list_drafts(group: list[Finding], periods: Periods, history: History) -> Iterator[_Draft]:
+def _list_drafts(group: list[Finding], periods: Periods, history: History) -> list[_Draft]:
+    roots = [one for one in group if not one.caused_by and one.severity != "info"]
+    if len(roots) < 2 or not any(map(causes.is_service_end, roots)):
+        return [_Draft(group, periods, history)]
+    from pcmklog.incidents.unrelated import split_unrelated  # noqa: PLC0415 - only for two faults at one time
+
     first = bisect_left(history.outages, (_begin(group) or 0.0) - NEAR, key=attrgetter("began"))
     last = bisect_right(history.outages, (_end(group) or 0.0) + BEFORE, key=attrgetter("began"))
     parts = [*split_unrelated(group, history.outages[first:last], history.load_ties)]
     beside = frozenset(name for _, confined in parts for name in confined)
-    return (_Draft(findings, periods, history, confined, beside) for findings, confined in parts)
+    return [_Draft(findings, periods, history, confined, beside) for findings, confined in parts]
 
 
 class _Draft:

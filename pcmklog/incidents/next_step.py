@@ -162,7 +162,9 @@ def _make_whole(store: Store, report: IncidentReport, chosen: Sequence[Action]) 
     That is stopped before any cleanup, whose probe would find it and restart the service.
     """
     strays = _undo_harms(store, report, list_stray_copies(store, report), chosen)
-    ways_back = [] if strays else _undo_harms(store, report, list_ways_back(store, report), chosen)
+    ways_back = [] if strays else _undo_harms(store, report, list_ways_back(store, report), chosen[:1])
+    given = [one.step.command_lines for one in ways_back if one.step.commands]
+    chosen = [one for one in chosen if one.step.command_lines not in given]
     barriers = _undo_harms(store, report, list_barriers(store, report), [*ways_back, *chosen])
     place = next((at for at, one in enumerate(chosen) if CLEAN_UPS.intersection(one.step.commands)), len(chosen))
     if place < len(chosen) and chosen[place].restores:

@@ -21,8 +21,7 @@ def split_unrelated(
     """Yield each service that failed by itself, and then the rest; `outages` are those of that time."""
     rest = [*findings]
     for failure in filter(_is_spontaneous, findings):
-        has_rival = any(one is not failure and not one.caused_by and one.severity != "info" for one in rest)
-        if not (has_rival and failure in rest and (service := _find_service(failure, load_ties()))):
+        if not (failure in rest and (service := _find_service(failure, load_ties()))):
             continue
         own = [one for one in rest if not service.isdisjoint(map(strip_instance, one.resources))]
         others = [one for one in rest if one not in own]

@@ -39,15 +39,17 @@ from pcmklog.state.disruptions import HEALTHY_S, find_disruptions
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, listing, times
 
-KINDS = "knet.decrypt_failed | knet.digest_invalid | totem.digest_invalid"
 DISCARDS = """
 from event
 where kind in ('knet.decrypt_failed', 'knet.digest_invalid', 'totem.digest_invalid')
   and coalesce(try_cast(fields->>'size' as integer), 99) > 40   -- without salt and hash a packet of knet has 26
 """
-SECONDS = Query(f"select distinct floor(ts) as ts {DISCARDS} and ts is not null order by 1", requires=KINDS)
+SECONDS = Query(
+    f"select distinct floor(ts) as ts {DISCARDS} and ts is not null order by 1",
+    requires="knet.decrypt_failed | knet.digest_invalid | totem.digest_invalid",
+)
 UNREAD = Query(
-    requires=KINDS,
+    requires="knet.decrypt_failed | knet.digest_invalid | totem.digest_invalid",
     sql=f"""
 select node, min(ts) as began, max(ts) as until, list(id order by ts, id) as ids,
   -- knet logs a wrong digest, and then the sender of the same packet
