@@ -324,3 +324,26 @@ def test_the_complaint_of_an_agent_is_no_further_failure_where_its_resource_fail
     complaint = 99.9, "n1", "mysql(db)[700]: ERROR: Config /etc/my.cnf doesn't exist"
     report = analyze(complaint, result(100, "n1", "start", "db", 1), result(1500, "n1", "start", "db", 1))
     assert {row["code"] for row in report["findings"] if row["resources"]} == {"RSC802"}
+
+
+def scheduler(at, text):
+    return at, "n2", f"pacemaker-schedulerd[64]:  warning: {text}"
+
+
+def test_a_fencing_that_was_only_planned_before_the_node_joined_again_is_no_part_of_the_next(analyze):
+    withdrawn = [
+        scheduler(200, "Cluster node n1 will be fenced: peer process is no longer available"),
+        scheduler(200, "n1 is unclean"),
+        controller(201, "n1", "State transition S_PENDING -> S_NOT_DC"),
+    ]
+    lost = scheduler(322.2, "Cluster node n1 will be fenced: peer is no longer part of the cluster")
+    report = analyze(*withdrawn, lost, *LOST)
+    assert [row["at"][11:19] for code in ("MEM407", "FEN601") for row in select(report, code)] == ["10:05:22"] * 2
+
+
+def test_a_service_that_was_left_running_ends_with_the_reboot_and_not_with_the_next_probe(analyze):
+    back = [*boot(130), *join(135, "9"), result(170, "n1", "probe", "db", 7), *start_shop(172, "n1")]
+    back += [controller(109, "n1", "State transition S_NOT_DC -> S_STOPPING")]
+    (service,) = (row for row in analyze(*stop_node(100, "n1"), *back)["services"] if row["resource"] == "db")
+    assert all(row["down_latest"][11:19] <= "10:02:10" for row in service["outages"])
+    assert service["runs"][0]["until"][11:19] <= "10:02:10"

@@ -81,9 +81,9 @@ class OutageRow(_Move):
     down_sign: str
     up: str | None
     seconds: float | None
-    min_s: float | None  # the bounds of `seconds`
-    max_s: float | None
-    unseen_on: list[str]  # the nodes that may have run it meanwhile, and whose logs are missing
+    min_s: NotRequired[float | None]  # the bounds of `seconds`
+    max_s: NotRequired[float | None]
+    unseen_on: NotRequired[list[str]]  # the nodes that may have run it meanwhile, and whose logs are missing
     parts: list[OutagePart]
     length: str  # in words
     members: NotRequired[list[str]]  # of a group, in an incident
@@ -156,7 +156,7 @@ class PresentState(TypedDict):
     at: str | None
     services: list[ServiceStateRow]
     nodes: list[NodeStateRow]
-    left_down: list[str]  # the services that went down, in an incident or not, and are not seen running again
+    left_down: NotRequired[list[str]]  # the services that went down and are not seen running again
     sentences: list[str]
 
 
@@ -207,7 +207,7 @@ class IncidentRow(TypedDict):
     headline: str
     root: str
     findings: list[str]
-    follows: list[str]  # the roots of the earlier incidents that left one of its causes behind
+    follows: NotRequired[list[str]]  # the roots of the earlier incidents that left one of its causes behind
     services: list[OutageRow]
     returned: list[ReturnRow]
     diagnosis: DiagnosisRow | None

@@ -275,8 +275,8 @@ class OverviewRow(TypedDict):
     last_at: str | None
     what: str
     downtime_s: float | None  # of the outages that are over
-    downtime_min_s: float | None
-    downtime_max_s: float | None  # null also where the logs give no bound
+    downtime_min_s: NotRequired[float | None]
+    downtime_max_s: NotRequired[float | None]  # null also where the logs give no bound
     is_estimate: bool
     is_down: bool  # a service is down when the logs end
     cause: str

@@ -27,11 +27,13 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from pcmklog.model import Finding
+from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate
 from pcmklog.rules.engine.unread_actions import detect_unread_actions
 from pcmklog.rules.resources._operations import (
     READS,
+    Episode,
     describe_repeats,
     group_episodes,
     mark_declared,
@@ -40,15 +42,15 @@ from pcmklog.rules.resources._operations import (
 from pcmklog.rules.resources._status import abandoned_resources, failed_operations, timed_out
 from pcmklog.state.resources.failures import DECLARED
 from pcmklog.state.resources.outside.actions import find_outside_stop
+from pcmklog.state.resources.tables import index_services
 from pcmklog.store import Store
 
 
 @rule("RSC803", "monitor-failed", "error", reads=READS)
 def monitor_failed(store: Store) -> Iterator[Finding]:
     """Report the monitors that failed, by node."""
-    for episode in group_episodes(
-        store, lambda failure: failure.task in ("monitor", "probe") and not failure.timed_out
-    ):
+    episodes = group_episodes(store, lambda failure: failure.task in ("monitor", "probe") and not failure.timed_out)
+    for episode in (part for whole in episodes for part in _split_off_stopped(store, whole)):
         finding = episode.finding()
         stop = None if finding.at is None else find_outside_stop(store, finding.resources, episode.node, finding.at)
         if stop:
@@ -65,6 +67,18 @@ def monitor_failed(store: Store) -> Iterator[Finding]:
         count = describe_repeats(failure.rsc for failure in episode.failures)
         yield mark_declared(episode.finding(), f" {episode.failures[0].when}{count}")
     yield from quote_bare_output(store, ["monitor", "probe"])
+
+
+def _split_off_stopped(store: Store, episode: Episode) -> list[Episode]:
+    """Return the failures of a group that was stopped outside the cluster apart from those of other groups."""
+    parents = {name: service.parent for name, service in index_services(store).items() if service.parent}
+    groups = [parents.get(strip_instance(failure.rsc)) for failure in episode.failures]
+    for failure, group in zip(episode.failures, groups, strict=True) if len({*groups} - {None}) > 1 else ():
+        if group and failure.ts is not None and find_outside_stop(store, (failure.rsc,), episode.node, failure.ts):
+            own = tuple(one for one, other in zip(episode.failures, groups, strict=True) if other == group)
+            rest = tuple(one for one, other in zip(episode.failures, groups, strict=True) if other != group)
+            return [episode._replace(failures=own), episode._replace(failures=rest)]
+    return [episode]
 
 
 def detect_status(store: Store) -> Iterator[Candidate]:

@@ -107,4 +107,5 @@ def _find_clearing(store: Store, row: Row) -> FencingRow | None:
         return None
     done = (one for one in read_fencings(store) if one.target == row.node and one.is_done and one.notified)
     prompt = (one for one in done if abs(coalesce(one.wanted, inf) - row.first) <= REACTION_S)
+    prompt = (one for one in prompt if not find_disruptions(store).was_mended(row.first, row.first, by=one.wanted or 0))
     return next((one for one in prompt if row.last <= (one.notified or 0.0) + SLACK_S), None)

@@ -16,6 +16,7 @@ from pcmklog.state.fencing.requests import (
     SUCCESS_KINDS,
     Request,
     list_requests,
+    was_withdrawn,
 )
 from pcmklog.store import Store, once
 
@@ -104,7 +105,8 @@ def list_fencing_episodes(store: Store) -> list[FencingEpisode]:
     by_target: dict[str, list[list[Request]]] = {}
     for request in list_requests(store):
         groups = by_target.setdefault(request.target, [])
-        if groups and _is_same_episode(groups[-1], request.rows[0]):
+        first = request.rows[0]
+        if groups and _is_same_episode(groups[-1], first) and not was_withdrawn(store, groups[-1][-1], first):
             groups[-1].append(request)
         else:
             groups.append([request])

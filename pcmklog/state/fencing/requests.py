@@ -10,6 +10,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass, field
 from typing import Literal, NamedTuple
 
+from pcmklog.database.near import TimeIndex
 from pcmklog.state.fencing.lines import FencingLine, read_fencing_lines
 from pcmklog.state.fencing.startup import is_startup_fencing
 from pcmklog.state.nodes.returns import read_returns
@@ -195,13 +196,26 @@ def list_requests(store: Store) -> list[Request]:
             continue
         mine = by_target.setdefault(row.target, [])
         request = _find_request(mine, row)
-        if request is None:
+        if request is None or was_withdrawn(store, request, row):
             request = Request(row.target)
             mine.append(request)
             found.append(request)
         request.add_line(row)
     _date_returns(store, found)
     return found
+
+
+def was_withdrawn(store: Store, request: Request, row: FencingLine) -> bool:
+    """Return whether a fencing was only planned, and its target had joined the DC again before a new plan."""
+    last = request.rows[-1]
+    if row.kind not in PLAN_KINDS or last.kind not in PLAN_KINDS or row.ts is None or last.ts is None:
+        return False
+    return _index_joins(store).has(request.target, last.ts, row.ts - SAME_RESULT_S) and request.outcome == "not tried"
+
+
+@once
+def _index_joins(store: Store) -> TimeIndex:
+    return TimeIndex(event for event in store.events("controller.state") if event.fields.get("to") == "S_NOT_DC")
 
 
 def _find_request(known: list[Request], row: FencingLine) -> Request | None:

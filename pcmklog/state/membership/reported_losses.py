@@ -113,11 +113,12 @@ def _list_reports(store: Store) -> Iterator[Row]:
         other_state = kind in STATE_KINDS and state not in ("lost", "DOWN")
         if other_state or AT_START in event.text or (kind == "fenced.fencing" and never_came):
             continue
+        is_missed = event.ts is None or missed.has(peer, event.ts - SAME_LOSS_S, event.ts + SAME_LOSS_S)
         unexpected = (
             kind in VICTIM_KINDS
             or (state == "lost" and event.ts is not None and missed.has(peer, event.ts, event.ts + SAME_LOSS_S))
             or (kind == "cpg.left" and "cluster exit" in (get_first_field(event, "reason") or ""))
-            or (kind == "node.unclean" and (NO_PART in event.text or peer in scheduled))
+            or (kind == "node.unclean" and (NO_PART in event.text or (peer in scheduled and is_missed)))
         )
         if kind == "node.unclean" and peer in present and not unexpected:
             continue

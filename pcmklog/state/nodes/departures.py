@@ -18,6 +18,7 @@ from pcmklog.state.fencing.requests import read_fencings
 from pcmklog.state.membership.member_losses import list_unexpected_losses
 from pcmklog.state.membership.members import map_node_ids
 from pcmklog.state.nodes.intervals import NO_VALUE, get_value_at, group_intervals
+from pcmklog.state.nodes.returns import read_returns
 from pcmklog.store import Row, Store
 
 QUORUM_DELAY_S = 2.0  # after a loss, by which the observer knows whether it has quorum
@@ -159,6 +160,8 @@ def _mark_planned(store: Store, departures: Sequence[Departure]) -> Iterator[Dep
             until[node] = max(until[node], end + TRAIL_S)
         last, earlier[row.observer, row.node] = earlier.get((row.observer, row.node)), row
         is_back = last is not None and last.back is not None and last.ts >= began.get(row.node, inf)
+        restart = read_returns(store)[row.node].find_last(["corosync"], until[row.node] - TRAIL_S, row.ts - SAME_LOSS_S)
+        is_back = is_back or restart is not None
         is_lost = is_back and silent.has(row.observer, row.ts - QUORUM_DELAY_S, row.ts + QUORUM_DELAY_S)
         yield row._replace(is_planned=row.ts <= until[row.node] and not is_lost)
 

@@ -20,7 +20,7 @@ from typing import NamedTuple
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import add_columns, coalesce, make_row
 from pcmklog.parsers.resource_names import strip_instance
-from pcmklog.state.nodes.absences import read_absences
+from pcmklog.state.nodes.absences import find_absence, read_absences
 from pcmklog.state.nodes.departures import list_departures
 from pcmklog.state.nodes.intervals import group_intervals, select_intervals
 from pcmklog.state.nodes.node_losses import NodeLoss, find_node_losses
@@ -416,6 +416,13 @@ class Tracker:
         if row.task == "stop" or failed is None:  # after a demotion it runs on
             service.stopping.pop(row.node, None)
 
+    def _find_reboot(self, probe: ResourceOperation, since: float) -> Onset | None:
+        """Return when a reboot ended a copy that Pacemaker had left running, and that a probe has now missed."""
+        away = find_absence(self._store, probe.node, probe.ts) if probe.task == "probe" else None
+        if away is None or away.booted is None or not since < away.left < away.booted < probe.ts:
+            return None
+        return Onset.between(away.left, away.booted, "last line", None)._replace(noticed=probe.ts)
+
     def _apply_monitor(self, service: Course, row: ResourceOperation, at: Step) -> None:
         """Apply a monitor; a probe that finds nothing is no failure, and after a timeout the service may still run."""
         if row.result in ("ok", "promoted"):
@@ -427,7 +434,7 @@ class Tracker:
                 service.up(service.promoted, row.node, at, is_found=is_found or not service.promoted.known)
         elif row.task == "monitor" or row.node in service.running.nodes:
             since = service.running.nodes[row.node].ts if row.node in service.running.nodes else -inf
-            onset = service.monitors[row.node].bound_failure(self._store, row, since)
+            onset = self._find_reboot(row, since) or service.monitors[row.node].bound_failure(self._store, row, since)
             onset = service.failed.setdefault(row.node, onset._replace(event=at.event))
             self._recover_from(row.ts)
             if row.task == "probe" or not row.timed_out:
