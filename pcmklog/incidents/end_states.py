@@ -99,9 +99,9 @@ def find_fenced_off(store: Store) -> dict[str, str]:
     for node, state in find_node_states(store).items():
         if state.state == "down" and state.absence and state.absence.fenced is not None:
             action = next((row.action for row in store.table("fencing") if row.id == state.absence.fencing), None)
-            if action in ("off", "poweroff") or (
-                action and find_coverage(store).covers(state.absence.fenced, RETURN_S)
-            ):
+            coverage, fenced = find_coverage(store), state.absence.fenced
+            is_overdue = coverage.covers(fenced, RETURN_S) and not coverage.covers(fenced, RETURN_S, node)
+            if action in ("off", "poweroff") or (action and is_overdue):
                 found[node] = action
     return found
 

@@ -11,11 +11,13 @@ from typing import NamedTuple
 
 from pcmklog.database.near import has_time_between
 from pcmklog.database.rows import group_rows, sort_rows
+from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.state.host.activities import Activity, read_activities
 from pcmklog.state.host.automatisms import Automatism, find_changing_job, find_stack_stopper
 from pcmklog.state.host.commands.kinds import is_command_of_kind
 from pcmklog.state.host.commands.logged import changes_cluster, read_commands
 from pcmklog.state.nodes.absences import Absence, read_absences
+from pcmklog.state.nodes.intervals import get_value_at, group_intervals
 from pcmklog.state.nodes.shutdown_requests import MACHINE_SHUTDOWN_S, index_shutdown_requests
 from pcmklog.state.nodes.shutdowns import FOLLOWING_S, find_shutdown
 from pcmklog.state.planned import (
@@ -38,6 +40,7 @@ from pcmklog.store import Store, once
 
 EARLIER_S = 3600.0  # by which a command may precede its effect: a delayed shutdown, or the edit of a CIB file
 AFTER_FAULT_S = 300.0  # in which a stop may be the answer to a fault
+COROSYNC_STOP_S = 2.0  # in which a Corosync that is stopping still has its members
 DELETION_S = 120.0  # from a deletion to the last stop that it leads to
 
 
@@ -215,6 +218,11 @@ def _has_running_peer(store: Store, absence: Absence, began: float) -> bool:
     if absence.observers or any(began <= (one.ts or inf) <= absence.left + COMMAND_S for one in told):
         return True
     coverage = find_coverage(store)
+    members = get_value_at(group_intervals(store, "members")[absence.node], absence.left - COROSYNC_STOP_S) or ""
+    if not is_excerpt(store) and any(
+        row.name in members.split(", ") for row in store.table("node") if not row.has_logs
+    ):
+        return True
     return any(coverage.list_gaps(peer, began, absence.left) for peer in coverage.gaps if peer != absence.node)
 
 

@@ -343,7 +343,7 @@ def test_a_fencing_that_was_only_planned_before_the_node_joined_again_is_no_part
 
 def test_a_service_that_was_left_running_ends_with_the_reboot_and_not_with_the_next_probe(analyze):
     back = [*boot(130), *join(135, "9"), result(170, "n1", "probe", "db", 7), *start_shop(172, "n1")]
-    back += [controller(109, "n1", "State transition S_NOT_DC -> S_STOPPING")]
-    (service,) = (row for row in analyze(*stop_node(100, "n1"), *back)["services"] if row["resource"] == "db")
-    assert all(row["down_latest"][11:19] <= "10:02:10" for row in service["outages"])
-    assert service["runs"][0]["until"][11:19] <= "10:02:10"
+    exited = 104, "n1", "pacemakerd[50]:  warning: pacemaker-controld[65] terminated with signal 9 (Killed)"
+    report = analyze(*stop_node(100, "n1"), exited, *back, nodes=("n1",))
+    (service,) = (row for row in report["services"] if row["resource"] == "db")
+    assert [row["down_latest"][11:19] for row in service["outages"]] == ["10:02:10"]

@@ -88,6 +88,8 @@ class StatusDiffs:
             self.results.append(row._replace(stage="confirmation", result=result, rc=int(rc)))
         elif result == "ok" and row.task in ROLES:
             self.sightings.append(Sighting(ended if changed else ts, node, row.resource, ROLES[row.task]))
+        elif result == "ok" and row.task == "monitor" and changed:
+            self.sightings.append(Sighting(ended + 1, node, row.resource))
 
 
 def _make_request(ts: float, node: str, observer: str, operation: re.Match[str]) -> ResourceOperation:

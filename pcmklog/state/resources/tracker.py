@@ -87,7 +87,7 @@ class Downtime:
     def is_ended_by(self, seen: Sighting) -> bool:
         """Return whether a status shows a new copy, and not the old one before the cluster knew better."""
         if seen.node not in (self.source, self.failed_on):
-            return seen.ts > self.onset.ts
+            return seen.ts > (self.onset.earliest or self.onset.ts)
         is_noticed = self.stopped is not None or self.onset.noticed is not None
         return is_noticed and seen.ts > max(self.idle_since, coalesce(self.failed_start, -inf))
 

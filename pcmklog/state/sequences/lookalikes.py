@@ -49,7 +49,7 @@ logged as (
   select w.source, w.line, e.ts from witness w join event e on e.id = w.event
   where w.source in (select source from marker) and e.ts is not null
 )
-select m.event as id, max(coalesce(l.ts, s.first_ts)) as ts
+select m.event as id, max(coalesce(l.ts, s.first_ts)) as ts, bool_and(m.line >= s.lines) as is_last
 from marker m join source s on s.id = m.source asof left join logged l on l.source = m.source and l.line < m.line
 group by m.event
 """
@@ -91,7 +91,10 @@ def _find_syslog_restarts(store: Store) -> Iterator[int]:
 
 
 def _find_late_markers(store: Store, sessions: set[int]) -> Iterator[int]:
-    """Yield the boot markers of journals that were quiet during the boot: another log has it, or a daemon ran on."""
+    """Yield the boot markers of journals that were quiet during the boot: another log has it, or a daemon ran on.
+
+    One that ends its file has no line that would date it.
+    """
     events = store.events("system.booted", "kernel.booted")
     boots = [event for event in events if event.node and event.ts is not None and event.id not in sessions]
     markers = {event.id: event for event in boots if event.daemon == "systemd-journald"}
@@ -101,7 +104,7 @@ def _find_late_markers(store: Store, sessions: set[int]) -> Iterator[int]:
     for before in store.rows(BEFORE_MARKERS, [*markers]):
         marker = markers[before.id]
         other = None if before.ts is None else logged.after(marker.node or "", before.ts)
-        if (other and other.ts < _time(marker) - SAME_START_S) or signs.has_survivor(marker):
+        if before.is_last or (other and other.ts < _time(marker) - SAME_START_S) or signs.has_survivor(marker):
             yield marker.id
 
 
