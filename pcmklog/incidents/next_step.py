@@ -268,7 +268,9 @@ def _is_over(store: Store, report: IncidentReport) -> bool:
     """Return whether nothing is left to restore: the cluster recovered, and in the end lacks no node or copy."""
     is_short = any(isinstance(claim, NodeUnavailable) and claim.away.is_lasting for claim in report.cause)
     is_short = is_short or (report.diagnosis is not None and has_replication_gap(store, report))
-    return report.incident.recovery.fact.is_yes and not is_short and all(claim.is_well for claim in report.state)
+    recovered = report.incident.recovery.fact
+    is_known = recovered.is_yes or (recovered.is_unknown and bool(report.state))
+    return is_known and not is_short and all(claim.is_well for claim in report.state)
 
 
 def _advise_blocked_start(report: IncidentReport, node: str) -> AdviceStep | None:

@@ -347,3 +347,19 @@ def test_a_service_that_was_left_running_ends_with_the_reboot_and_not_with_the_n
     report = analyze(*stop_node(100, "n1"), exited, *back, nodes=("n1",))
     (service,) = (row for row in report["services"] if row["resource"] == "db")
     assert [row["down_latest"][11:19] for row in service["outages"]] == ["10:02:10"]
+
+
+def test_a_node_that_left_without_a_token_timeout_did_not_crash_although_its_lines_are_missing(analyze):
+    filler = [(at, "n2", "CRON[9]: (root) CMD (true)") for at in range(20, 90)]
+    report = analyze(*filler, *stop_corosync(200, "n1")[1:3], *startup(300, "n1"))
+    assert select(report, "ORD109") == []
+
+
+@pytest.mark.parametrize(("reaction", "count"), [([], 1), (stop(210, "n1", "db"), 0)])
+def test_without_a_cib_the_unnoticed_failure_of_a_unit_of_the_cluster_is_no_all_clear(analyze, reaction, count):
+    lines = [
+        (9, "n1", "systemd[1]: Started mariadb.service - Cluster Controlled mariadb."),
+        (200, "n1", "systemd[1]: mariadb.service: Failed with result 'signal'."),
+        (400, "n1", "CRON[9]: (root) CMD (true)"),
+    ]
+    assert len(select(analyze(*lines, *reaction, more={"n2/cib.xml": ""}), "RSC810")) == count

@@ -13,8 +13,9 @@ from pcmklog.incidents.sentences import describe_outage
 from pcmklog.incidents.window import Window
 from pcmklog.report.postmortem.types import Entry, make_entry
 from pcmklog.state.config.changes import Change
-from pcmklog.state.nodes.absences import read_absences
+from pcmklog.state.nodes.absences import find_absence, read_absences
 from pcmklog.state.nodes.restarts import Restart
+from pcmklog.state.nodes.shutdowns import find_shutdown
 from pcmklog.state.planned import MAX_EXAMINED, Interruption, Order, find_planned, list_interrupted
 from pcmklog.state.resources.blocked import list_holds
 from pcmklog.state.resources.tables import Outage, group_by_service
@@ -24,6 +25,7 @@ from pcmklog.words import clock, duration, format_iso, join_first, times
 
 MAX_SERVICES = 3  # that have a sentence of their own in an entry
 MAX_EDITS = 2
+FAILBACK_S = 60.0
 SETTLING_S = 10.0  # after a node has rejoined, in which the cluster probes it
 
 
@@ -62,7 +64,14 @@ def _write_entries(store: Store, stops: Sequence[Stop]) -> list[Entry]:
     proofs = iter(store.evidences([one.order.proof for one in stops if one.order], most=1))
     return [
         make_entry(
-            " ".join((*_describe_effects(one), _describe_order(one.order), *_describe_holds(store, one))),
+            " ".join(
+                (
+                    *_describe_effects(one),
+                    *_describe_occasion(store, one),
+                    _describe_order(one.order),
+                    *_describe_holds(store, one),
+                )
+            ),
             map(build_evidence_row, next(proofs) if one.order else ()),
             at=format_iso(one.order.ts if one.order else one.ts),
             basis="inferred" if one.order else "not in the logs",
@@ -91,6 +100,16 @@ def _describe_effects(interruption: Stop) -> Iterator[str]:
         left = left if absence.fenced is None else max(left, interruption.ts)  # its last line may be older
         how = "was out" if absence.fenced is None else "was fenced on request, and was out"
         yield f"{absence.node} {how} of the cluster for {duration(back - left)}, from {clock(left)} to {clock(back)}."
+
+
+def _describe_occasion(store: Store, stop: Stop) -> Iterator[str]:
+    """Yield what went with a stop that has no order."""
+    for row in stop.outages[:1] if stop.order is None else ():
+        away = find_absence(store, row.target, row.began) if row.target else None
+        if find_shutdown(store, row.source, row.began):
+            yield f"The cluster was being stopped on {row.source}."
+        elif away and away.rejoined and 0 <= row.began - away.rejoined <= FAILBACK_S:
+            yield f"{row.target} had just rejoined."
 
 
 def _describe_holds(store: Store, stop: Stop) -> list[str]:

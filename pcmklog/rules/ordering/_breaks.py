@@ -15,7 +15,7 @@ from pcmklog.model import Line
 from pcmklog.parsers import daemons
 from pcmklog.state.fencing.requests import read_fencings
 from pcmklog.state.host.logs.reset_marks import find_reset_mark
-from pcmklog.state.nodes.absences import find_absence
+from pcmklog.state.nodes.absences import find_absence, select_departures
 from pcmklog.state.nodes.node_losses import find_node_losses
 from pcmklog.state.nodes.returns import (
     EARLY_LINES_S,
@@ -211,6 +211,9 @@ def find_pacemakerd_breaks(store: Store, gone: list[UncleanStop]) -> Iterator[Un
             if row.how == "lost"
             else None
         )
+        covered = covered or (
+            row.how == "lost" and _took_leave(store, row.node, _find_last_before_restart(store, row), row.back)
+        )
         # What a machine does after it has stopped syslog is in no log.
         if not covered and not (boot and closed.has(row.node, row.moment - 1, boot.ts)):
             back = (
@@ -235,6 +238,10 @@ def find_pacemakerd_breaks(store: Store, gone: list[UncleanStop]) -> Iterator[Un
             yield UncleanStop(
                 row.node, f"pacemakerd on {row.node}", begun, row.moment, how, proofs, f"at {clock(begun)}"
             )
+
+
+def _find_last_before_restart(store: Store, lost: Row) -> float:
+    return _last_word(store, lost.node, lost.back - EARLY_LINES_S) or lost.moment
 
 
 def _was_reset(store: Store, lost: Row) -> bool:
@@ -283,8 +290,27 @@ def _broken(store: Store) -> Iterator[Row]:
             last = max(last, own.last(EARLY, ts - BOOTING) or last)
             ran = any((run.began or 0) <= last and coalesce(run.last, run.began, inf) <= ts for run in unended[node])
             is_logged = not is_in_gap(last, ts, find_coverage(store).list_gaps(node))
-            if ran and is_logged and not shutdowns.has(node, last - 60, ts):
+            if ran and is_logged and not shutdowns.has(node, last - 60, ts) and not _took_leave(store, node, last, ts):
                 yield make_row(node=node, last=last, ts=ts, id=event)
+
+
+def _took_leave(store: Store, node: str, last: float, back: float) -> bool:
+    """Return whether a node left its peers in order well after its last line, so that lines of it are missing.
+
+    One that crashes is dropped only after a token timeout, which a peer logs.
+    """
+    absence = find_absence(store, node, back)
+    if absence is None or absence.lost is None or absence.fenced is not None or is_excerpt(store):
+        return False
+    since, until = absence.lost - BOOTING, absence.lost + NEAR
+    is_listed = any(not one.is_reported for one in select_departures(store, absence))
+    has_timed_out = _index_timeouts(store).between(absence.observers, since, until)
+    return is_listed and not has_timed_out and last + EARLY_LINES_S < absence.lost < back
+
+
+@once
+def _index_timeouts(store: Store) -> TimeIndex:
+    return TimeIndex(store.events("totem.token_lost", "totem.left_without_leave"))
 
 
 def _list_parents(store: Store) -> Iterator[DaemonRunRow]:

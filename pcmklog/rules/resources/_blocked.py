@@ -13,7 +13,7 @@ from pcmklog.state.placement.history import find_input, load_placement
 from pcmklog.state.resources.blocked import DISPLACED, SLACK_S, Blockage, list_left_stopped, was_lost
 from pcmklog.state.resources.failures import find_failures
 from pcmklog.state.resources.outside.units import UnitDeath, find_unmanaged_deaths
-from pcmklog.state.resources.outside.unnoticed_deaths import find_unnoticed_deaths
+from pcmklog.state.resources.outside.unnoticed_deaths import find_unnoticed_deaths, list_abandoned_units
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, listing
 
@@ -197,6 +197,16 @@ def report_unnoticed_deaths(store: Store) -> Iterator[Finding]:
             extra={"resource": death.resource, "unit": failed.unit.removesuffix(".service")},
             resources=(death.resource,),
             variant="died-unnoticed",
+        )
+    for started, ended in list_abandoned_units(store):
+        yield Finding(
+            ended.node,
+            f"{ended.fields['unit']}, which the cluster had started, failed on {ended.node} at {clock(ended.ts)}; "
+            "these logs have no reaction of the cluster.",
+            at=ended.ts,
+            evidence=(ended.id, started.id),
+            advice=_number([SHOW_STATUS]),
+            variant="unit-failed",
         )
 
 

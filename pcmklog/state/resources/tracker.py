@@ -417,11 +417,13 @@ class Tracker:
             service.stopping.pop(row.node, None)
 
     def _find_reboot(self, probe: ResourceOperation, since: float) -> Onset | None:
-        """Return when a reboot ended a copy that Pacemaker had left running, and that a probe has now missed."""
+        """Return when a copy ended that a probe misses after a reboot or a crash of its node."""
         away = find_absence(self._store, probe.node, probe.ts) if probe.task == "probe" else None
-        if away is None or away.booted is None or not since < away.left < away.booted < probe.ts:
+        if away is None or (away.is_planned and away.booted is None):
             return None
-        return Onset.between(away.left, away.booted, "last line", None)._replace(noticed=probe.ts)
+        if not since < away.left < (latest := away.booted or probe.ts) <= probe.ts:
+            return None
+        return Onset.between(away.left, latest, "last line", None)._replace(noticed=probe.ts)
 
     def _apply_monitor(self, service: Course, row: ResourceOperation, at: Step) -> None:
         """Apply a monitor; a probe that finds nothing is no failure, and after a timeout the service may still run."""

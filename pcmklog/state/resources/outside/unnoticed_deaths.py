@@ -9,12 +9,13 @@ from typing import TYPE_CHECKING, Literal, NamedTuple
 
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import group_rows
-from pcmklog.model import Line
+from pcmklog.model import Event, Line
 from pcmklog.parsers.cib.values import PROMOTED, STOPPED
 from pcmklog.state.host.boots.shutdowns import find_host_shutdown
 from pcmklog.state.host.commands.logged import FOLDER, read_commands
 from pcmklog.state.placement.history import find_input, load_cib, load_placement
 from pcmklog.state.resources.outside.units import AGENTS, MAX_DEATHS, UNIT_CLASSES
+from pcmklog.state.resources.witnesses import read_witnesses
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Row, Store, once
 
@@ -23,6 +24,7 @@ if TYPE_CHECKING:
 
 MIN_DOWN_S = 30.0  # a shorter break is a restart, by hand or by systemd
 LONG_INTERVAL_S = 120.0
+UNNOTICED_S = 60.0  # in which a usual monitor has run
 LATE_S = 120.0  # after its interval, by when a monitor has a result
 SLACK_S = 1.0  # timestamps of whole seconds
 ENDS = ("unit.failed", "unit.deactivated", "unit.stopped")
@@ -102,12 +104,38 @@ def find_monitor_gap(monitors: Sequence[Operation]) -> MonitorGap | None:
 
 @once
 def find_unnoticed_deaths(store: Store) -> list[UnnoticedDeath]:
-    """Return them by time.  Those of unmanaged resources are left to `resource_units.py`."""
+    """Return them by time.  Those of unmanaged resources are left to `units.py`."""
     steps = group_rows(store.rows(STEPS, UNIT_CLASSES), "resource") if store.has(*ENDS) else {}
     operations = group_rows(store.rows(OPERATIONS, sorted(steps)), "resource") if steps else {}
     ends = (one for name, rows in steps.items() for one in _list_ends(rows, operations.get(name, [])))
     latest = sorted(ends, key=lambda one: one.failed.ts)[-MAX_DEATHS:]
     return [*filter(None, (_explain(store, one) for one in latest if _was_managed(store, one)))]
+
+
+def list_abandoned_units(store: Store) -> list[tuple[Event, Event]]:
+    """Return the start and the failure of each unit that the cluster had started, and that stayed down unnoticed.
+
+    This is for logs without a CIB, where only the description of a unit shows that the cluster manages it.
+    """
+    if not store.has("unit.failed") or find_input(store) is not None:
+        return []
+    last: dict[str, list[Event]] = {}
+    for event in (one for one in store.events("unit.started", "unit.failed") if one.ts is not None):
+        unit = event.fields.get("unit", "")
+        if event.kind == "unit.started":
+            last[unit] = [event] if unit and "Cluster Controlled" in event.text else []
+        elif last.get(unit) and last[unit][0].node == event.node:
+            last[unit].append(event)
+    return [(own[0], own[1]) for own in last.values() if len(own) > 1 and _is_abandoned(store, own[1])]
+
+
+def _is_abandoned(store: Store, failed: Event) -> bool:
+    node, ts = failed.node or "", failed.ts or 0.0
+    has_reacted = any(
+        row.node == node and row.ts >= ts - LATE_S and (row.task == "stop" or row.ts >= ts - SLACK_S)
+        for row in read_witnesses(store).operations
+    )
+    return not has_reacted and find_coverage(store).covers(ts, UNNOTICED_S, node) and _is_watched(store, node, ts, None)
 
 
 def _list_ends(steps: Sequence[Row], operations: Sequence[Row]) -> Iterator[UnnoticedDeath]:
