@@ -363,3 +363,12 @@ def test_without_a_cib_the_unnoticed_failure_of_a_unit_of_the_cluster_is_no_all_
         (400, "n1", "CRON[9]: (root) CMD (true)"),
     ]
     assert len(select(analyze(*lines, *reaction, more={"n2/cib.xml": ""}), "RSC810")) == count
+
+
+def test_a_corosync_whose_banner_is_missing_has_not_lost_the_quorum_that_it_starts_without(analyze):
+    gained = "[QUORUM] This node is within the primary component and will provide service."
+    start = [
+        corosync(200, "n2", "[QUORUM] Using quorum provider corosync_votequorum"),
+        controller(202, "n2", "Quorum lost"),
+    ]
+    assert select(analyze(corosync(3, "n2", gained), *start, corosync(205, "n2", gained)), "QRM501") == []

@@ -42,6 +42,7 @@ SOON = 180.0  # seconds in which the rest of the cluster follows in an ordered s
 LEAVE = 10.0  # seconds from the stop of a node to the loss of its vote
 STOPPED = "Without quorum Pacemaker starts nothing on this node, and by default stops the services that run there."
 GROWN = ", until the members of a changed configuration had joined"
+STARTS = ("corosync.started", "quorum.provider")  # the banner may come before syslog runs
 JOINING = 30.0  # seconds
 BLINK = 1.0  # seconds: several daemons tell of one change in the same moment, each in its turn
 _reloads = index_by_time(
@@ -63,9 +64,7 @@ def quorum_lost(store: Store) -> Iterator[Finding]:
     missed = {(loss.observer, round(loss.ts)) for loss in list_unexpected_losses(store)}
     under = [*_under_pacemaker(store)]
     per_node: dict[str | None, list[Event]] = {}
-    for event in store.events(
-        "quorum.gained", "quorum.lost", "quorum.retained", "quorum.still_lost", "corosync.started"
-    ):
+    for event in store.events("quorum.gained", "quorum.lost", "quorum.retained", "quorum.still_lost", *STARTS):
         per_node.setdefault(event.node, []).append(event)
     for node, events in per_node.items():
         for lost, back in _episodes(events):
@@ -80,11 +79,11 @@ def quorum_lost(store: Store) -> Iterator[Finding]:
 
 def _episodes(events: list[Event]) -> Iterator[tuple[list[Event], Event | None]]:
     """The lines of each loss, and the line that ended it."""
-    had = events[0].kind != "corosync.started"
+    had = events[0].kind not in STARTS
     lost: list[Event] = []
     first = True
     for event in events:
-        if event.kind == "corosync.started":
+        if event.kind in STARTS:
             had = False
         elif event.kind in ("quorum.gained", "quorum.retained"):
             if lost and (event.ts or 0.0) - (lost[0].ts or 0.0) >= BLINK:

@@ -188,7 +188,9 @@ def _add_pause(services: list[Course], pause: Pause) -> None:
 
 
 def _may_run_unseen(store: Store, service: Course, outage: Downtime) -> bool:
-    """Return whether a clone was started before the logs begin, and some node did nothing to it during a clean stop."""
+    """Return whether a clone was started before the logs begin, and some node did nothing to it during its outage."""
+    if outage.failed_on == outage.source and not service.runs:  # all that is known of it is a start that failed
+        return any(node.name not in service.first_result for node in store.table("node"))
     if outage.cause != "stopped" or outage.ended is None or service.first_result.get(outage.source) != outage.stopped:
         return False
     until = outage.ended.ts
