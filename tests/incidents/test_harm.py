@@ -349,9 +349,11 @@ def test_a_service_that_was_left_running_ends_with_the_reboot_and_not_with_the_n
     assert [row["down_latest"][11:19] for row in service["outages"]] == ["10:02:10"]
 
 
+FILLER = [(at, "n2", "CRON[9]: (root) CMD (true)") for at in range(20, 90)]  # so that it is no excerpt
+
+
 def test_a_node_that_left_without_a_token_timeout_did_not_crash_although_its_lines_are_missing(analyze):
-    filler = [(at, "n2", "CRON[9]: (root) CMD (true)") for at in range(20, 90)]
-    report = analyze(*filler, *stop_corosync(200, "n1")[1:3], *startup(300, "n1"))
+    report = analyze(*FILLER, *stop_corosync(200, "n1")[1:3], *startup(300, "n1"))
     assert select(report, "ORD109") == []
 
 
@@ -371,4 +373,4 @@ def test_a_corosync_whose_banner_is_missing_has_not_lost_the_quorum_that_it_star
         corosync(200, "n2", "[QUORUM] Using quorum provider corosync_votequorum"),
         controller(202, "n2", "Quorum lost"),
     ]
-    assert select(analyze(corosync(3, "n2", gained), *start, corosync(205, "n2", gained)), "QRM501") == []
+    assert select(analyze(*FILLER, corosync(3, "n2", gained), *start, corosync(205, "n2", gained)), "QRM501") == []

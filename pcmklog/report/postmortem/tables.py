@@ -102,7 +102,8 @@ def _format_downtime(row: OverviewRow) -> str:
         return "until the logs end"
     if row["downtime_s"] is None:
         return wording.UNKNOWN
-    length = format_downtime(row["downtime_s"], row["downtime_min_s"] or 0.0, row["downtime_max_s"])
+    seconds = row["downtime_s"]  # a report of an earlier release has no bounds
+    length = format_downtime(seconds, row.get("downtime_min_s", seconds) or 0.0, row.get("downtime_max_s", seconds))
     return f"{length} in all" if len(row["ids"]) > 1 else length
 
 

@@ -73,7 +73,9 @@ def _split_off_stopped(store: Store, episode: Episode) -> list[Episode]:
     """Return the failures of a group that was stopped outside the cluster apart from those of other groups."""
     parents = {name: service.parent for name, service in index_services(store).items() if service.parent}
     groups = [parents.get(strip_instance(failure.rsc)) for failure in episode.failures]
-    for failure, group in zip(episode.failures, groups, strict=True) if len({*groups} - {None}) > 1 else ():
+    firsts = {failure.rsc: failure for failure in reversed(episode.failures)}.values()
+    for failure in firsts if len({*groups} - {None}) > 1 else ():
+        group = parents.get(strip_instance(failure.rsc))
         if group and failure.ts is not None and find_outside_stop(store, (failure.rsc,), episode.node, failure.ts):
             own = tuple(one for one, other in zip(episode.failures, groups, strict=True) if other == group)
             rest = tuple(one for one, other in zip(episode.failures, groups, strict=True) if other != group)
