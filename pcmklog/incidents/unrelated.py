@@ -61,7 +61,9 @@ def _may_follow(
     if failure.variant in load_graph().self_explaining:
         return False
     faults = [one for one in others if one.severity != "info"]
-    if any(row.resource in service and row.source != failure.node == row.target for row in outages):
+    began = min(one.at for one in faults if one.at is not None)
+    moves = (row for row in outages if row.resource in service and (row.ended or began) >= began)
+    if any(row.source != failure.node == row.target for row in moves):
         return True  # it had only just arrived
     of_nodes = [one for one in faults if not one.resources]
     hit = {one.node for one in of_nodes if one.node} or {name for one in of_nodes for name in one.nodes}

@@ -78,6 +78,9 @@ def _lacks_pacemaker(store: Store, startup: Row, until: float) -> bool:
 
 def _lacks_quorum(store: Store, startup: Row, until: float) -> bool:
     """Return whether a node said that it had no quorum, and until a time neither got it nor did without."""
+    before = _index_quorum(store).last(startup.node, startup.began) if startup.layers == "pacemaker" else None
+    if before and before.kind in HAS_QUORUM:  # a pacemakerd that adopts its children does not log it again
+        return False
     logged = {event.kind for event in _index_quorum(store).between([startup.node], startup.began - SLACK_S, until)}
     return (
         bool(logged)
