@@ -81,5 +81,5 @@ def test_two_services_that_end_on_one_node_are_one_incident_unless_one_has_its_o
 @pytest.mark.parametrize(("moved", "count"), [(-20, 2), (2, 1)])
 def test_a_service_that_has_just_arrived_is_in_reach_only_of_a_fault_from_before_its_move(moved, count):
     outages = [down("db", moved, moved + 3, "stopped", target="node2"), down("db", 10, 20, source="node2")]
-    faults = [finding("CFG701", until=NOON + 30), failed("db", 10, "node2")]
-    assert len(tell(faults, outages)) == count
+    fault, lost = LOSS
+    assert len(tell([fault, failed("db", 10, "node2")], sorted([lost, *outages], key=lambda row: row.began))) == count
