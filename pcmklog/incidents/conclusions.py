@@ -6,10 +6,11 @@ from typing import assert_never
 
 from pcmklog import packaged
 from pcmklog.incidents.claims import concluded
+from pcmklog.incidents.claims.base import Claim
 from pcmklog.incidents.claims.concluded import Conclusion
 from pcmklog.incidents.diagnosis.catalogue import fill_entry
 from pcmklog.rules.known.words import describe_match
-from pcmklog.state.config.values import HIDDEN
+from pcmklog.state.config.values import HIDDEN, ValueChange
 from pcmklog.words import NOBODY, clock, duration, list_first, listing
 
 MAX_INTERFACES = 4
@@ -60,22 +61,6 @@ LOST_CHANGES = {
     "mount": "a mount",
     "folder": "a folder under /run",
     "unit": "the start of a unit",
-}
-PARTS = {
-    "agent": "is the agent of {user}",
-    "program": "is a program of {user}",
-    "parameter": "is the parameter {source} of {user}",
-    "folder": "is the folder in which {user} has to create {source}",
-    "file": "is needed by {user}",
-    "runtime": "is the parameter {source} of {user}, by which its monitor finds it",
-    "own": "belongs to {user}",
-    "configured": "is named in {source}, a file of {user}",
-    "error": "is named in the error of {user}",
-    "storage": "is mounted on {source}, where {user} has its files",
-    "unit": "is the unit of {user}",
-    "package": "has software of {user}",
-    "account": "is the account of {user}",
-    "interface": "is the interface of {user}",
 }
 MONITOR_GAPS = {
     "missing": "{resource} has no recurring monitor, so the cluster cannot see that it has ended.",
@@ -203,17 +188,14 @@ def describe_conclusion(claim: Conclusion) -> str:  # noqa: C901, PLR0911, PLR09
             parameters = f"its parameters {claim.user_parameter} and {claim.password_parameter}"
             return f"the agent of {claim.resource} takes the refused login, {claim.user}, from {parameters}"
         case concluded.ParameterChanged():
-            return _describe_parameter(claim, at)
+            return _describe_parameter(claim.value, at)
         case concluded.OldValueUsed():
             change = f"{claim.name} of {claim.owner} was changed from {claim.old} to {claim.new} at {at}"
             return f"the parameter {change}, but the configuration of {claim.resource} still has the old value"
-        case concluded.WorkedUntilChange():
-            return _describe_host_change(claim, at, on)
+        case concluded.RuledOut():
+            return f"{claim.act} ({', '.join(filter(None, (claim.node, at)))}). {describe_grounds(claim)}"
         case concluded.AgentMisreported():
             return f"the agent of {claim.resource}, {claim.path}, {MISREPORTS[claim.operation].format(at=at, on=on)}"
-        case concluded.EditNamed():
-            before = "just" if claim.seconds < MOMENT_S else duration(claim.seconds)
-            return f"the file {claim.target} was changed{on} at {at}, {before} before the error that names it"
         case concluded.EffectStands():
             return _describe_effect(claim, at, on)
         case concluded.NotInstalled():
@@ -221,19 +203,10 @@ def describe_conclusion(claim: Conclusion) -> str:  # noqa: C901, PLR0911, PLR09
             return f"the {claim.part} {claim.name} is not installed{on}, so {claim.resource} cannot run there{ran}"
         case concluded.AgentNotRun():
             return f"the agent of {claim.resource}, {claim.path}, cannot be executed{on}: {claim.error}"
-        case concluded.LinkDropped():
-            after = "at once" if claim.seconds < MOMENT_S else f"{duration(claim.seconds)} later"
-            return f"the change of the network cut the link {after}, at {at}: {listing(claim.nodes)} went on logging"
-        case concluded.ConnectionCut():
-            return _describe_cut(claim)
         case concluded.LinkWasDown():
             return _describe_dead_link(claim, at)
         case concluded.WrongNodeFenced():
             return _describe_wrong_node(claim, at)
-        case concluded.AddressRemoved():
-            return (
-                f"the change of the network removed the address of {claim.resource}: its next monitor failed, at {at}"
-            )
         case concluded.JobCoincided():
             return _describe_job(claim, at, on)
         case concluded.OperationWasSlow():
@@ -359,46 +332,32 @@ def _describe_account(claim: concluded.AccountDiffers, on: str) -> str:
     return f"the {claim.kind} {claim.name} has {ids}{effect}"
 
 
+def describe_grounds(claim: Claim) -> str:
+    """Return the sentences that say why a claim has its role."""
+    return " ".join(
+        fill_entry("grounds", one.kind, {"user": one.user, "node": one.node or "", "time": _format_time(one.at)})
+        for one in claim.grounds
+    )
+
+
 def _describe_effect(claim: concluded.EffectStands, at: str, on: str) -> str:
     names = {name: getattr(claim, name) for name in ("target", "detail", "user", "need", "source")}
-    state, part = fill_entry(claim.effect, "text", names), PARTS[claim.part].format(**names)
-    is_same = claim.need == claim.target or not claim.need.startswith("/")
+    names["it"] = "it" if claim.need == claim.target or not claim.need.startswith("/") else claim.need
+    state, part = fill_entry(claim.effect, "text", names), fill_entry("parts", claim.part, names)
+    text = f' ("{claim.old}" became "{claim.new}")' if claim.old else f' (it got "{claim.new}")'
     doubt = ", if that task made a change" if claim.is_requested and claim.role != "cause" else ""
-    return f"{state}{on}{at and f' at {at}'}{doubt}; {'it' if is_same else claim.need} {part}"
+    return f"{state}{on}{at and f' at {at}'}{text if claim.new else ''}{doubt}{part and f'; {part}'}"
 
 
-def _describe_parameter(claim: concluded.ParameterChanged, at: str) -> str:
-    if HIDDEN in (claim.old, claim.new):
-        how = "changed" if claim.new else "removed"
-    elif claim.new is None:
-        how = f"removed (it was {claim.old})" if claim.old else "removed"
+def _describe_parameter(value: ValueChange, at: str) -> str:
+    if HIDDEN in (value.old, value.new):
+        how = "changed" if value.new else "removed"
+    elif value.new is None:
+        how = f"removed (it was {value.old})" if value.old else "removed"
     else:
-        how = f"changed from {claim.old} to {claim.new}" if claim.old else f"set to {claim.new}"
-    what, proof = {
-        "meta": ("meta attribute", "and the error names it"),
-        "operation": (claim.operation, "and the operation then ran into it"),
-    }.get(claim.kind, ("parameter", "and the error names the new value"))
-    if claim.role != "cause":
-        proof = "with no good start between that and the failure"
-    elif claim.failed is not None:
-        proof = _describe_breakdown(claim.resource, claim.failed - (claim.at or 0.0))
-    return f"the {what} {claim.name} of {claim.resource} was {how} at {at}, {proof}"
-
-
-def _describe_breakdown(name: str, seconds: float, where: str = "") -> str:
-    after = "at once" if seconds < MOMENT_S else f"{duration(seconds)} later"
-    return f"and {name}, which had worked until then, failed {after} and has not worked{where} since"
-
-
-def _describe_host_change(claim: concluded.WorkedUntilChange, at: str, on: str) -> str:
-    what = f"the password of {claim.target}" if claim.kind == "password" else f"the {claim.kind} {claim.target}"
-    text = f' ("{claim.old}" became "{claim.new}")' if claim.old and claim.new else ""
-    text = f' (the error names "{claim.new}")' if claim.kind == "setting" else text
-    proof = f"with no good start of {claim.user} between that and the failure"
-    if claim.role == "cause":
-        where = "" if claim.kind in ("password", "setting") else " there"
-        proof = _describe_breakdown(claim.user, claim.failed - (claim.at or 0.0), where)
-    return f"{what} was changed{on} at {at}{text}, {proof}"
+        how = f"changed from {value.old} to {value.new}" if value.old else f"set to {value.new}"
+    what = {"meta": "meta attribute", "operation": value.operation}.get(value.kind, "parameter")
+    return f"the {what} {value.name} of {value.owner} was {how} at {at}"
 
 
 def _describe_job(claim: concluded.JobCoincided, at: str, on: str) -> str:
@@ -427,13 +386,6 @@ def _describe_old_release(claim: concluded.ReleaseTooOld, on: str) -> str:
         return f"{sender}, so its sender is newer than the release{on or ' that rejected it'}"
     supported = f", which Pacemaker {claim.since} supports" if claim.since else ""
     return f"the release of Pacemaker{on} is too old for the {claim.kind.replace('_', ' ')} {claim.name}{supported}"
-
-
-def _describe_cut(claim: concluded.ConnectionCut) -> str:
-    change = f"the change of the {'firewall' if claim.is_filter else 'network'} on {listing(claim.nodes)}"
-    after = "at once" if claim.seconds < MOMENT_S else f"within {duration(claim.seconds)}"
-    peer = f" from {claim.peer}" if claim.peer else ""
-    return f"{change} cut {claim.user} off{peer}: the connection failed {after}{' on each' * (len(claim.nodes) > 1)}"
 
 
 def _describe_silence(claim: concluded.TargetsSilent) -> str:

@@ -63,6 +63,9 @@ def _name_conclusion(claim: AnyClaim) -> str:
         return fill_entry(claim.kind, "because", dict(claim.values))
     if isinstance(claim, concluded.NodeUnavailable):
         return f"the cluster was not running on {claim.node}"
+    if isinstance(claim, concluded.ParameterChanged):
+        name = f"{claim.value.operation} {claim.value.name}".strip()
+        return fill_entry(claim.value.kind, "because", {"target": claim.value.owner, "detail": name})
     fields = {name: listing(value) if name in LISTS else str(value) for name, value in vars(claim).items() if value}
     entry = claim.effect if isinstance(claim, concluded.EffectStands) else type(claim).__name__
     needed = PLACEHOLDER.findall(get_entry(entry).get("because", ""))

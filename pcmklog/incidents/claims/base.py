@@ -23,6 +23,15 @@ class LogSpan(NamedTuple):
     until: float | None = None
 
 
+class Ground(NamedTuple):
+    """The result of a test of a cause: its entry in `catalogue/grounds.toml`, with what failed, a node and a time."""
+
+    kind: str
+    user: str = ""
+    node: str | None = None
+    at: float | None = None
+
+
 _defining = Lock()
 _defined: set[type] = set()
 
@@ -59,7 +68,7 @@ class Claim(_Value):
     """Something that is said about an incident.
 
     It rests on `evidence`, the best first, or on the logs that were `searched` as a whole.  `role` is its part in a
-    diagnosis, and `finding` the finding that reports the same.
+    diagnosis, and `finding` the finding that reports the same.  `grounds` say why it has that role.
     """
 
     basis: Basis
@@ -69,6 +78,7 @@ class Claim(_Value):
     node: str | None = None
     role: Role | None = None
     finding: Finding | None = None
+    grounds: tuple[Ground, ...] = ()
 
     def __post_init__(self) -> None:
         if not self.evidence and self.searched is None:
@@ -76,7 +86,8 @@ class Claim(_Value):
 
     def says_the_same(self, other: Claim) -> bool:
         """Return whether two claims differ only in their role and in what they rest on."""
-        return self == replace(other, basis=self.basis, evidence=self.evidence, searched=self.searched, role=self.role)
+        own = {name: getattr(self, name) for name in ("basis", "evidence", "searched", "role", "grounds")}
+        return self == replace(other, **own)
 
 
 class Support(TypedDict):

@@ -8,6 +8,7 @@ from pcmklog.incidents.claims.base import Claim
 
 if TYPE_CHECKING:
     from pcmklog.rules.known.matching import Match
+    from pcmklog.state.config.values import ValueChange
     from pcmklog.state.nodes.away import Away
     from pcmklog.state.releases.installed import Mismatch
 
@@ -318,16 +319,9 @@ class LoginRefused(Claim):
 
 
 class ParameterChanged(Claim):
-    """A value was changed after the last good start.  The error points to it, or else `failed` is the first failure."""
+    """A value of the CIB was changed after the last success."""
 
-    resource: str
-    name: str
-    old: str | None
-    new: str | None
-    is_added: bool = False
-    kind: str = "parameter"
-    operation: str = ""
-    failed: float | None = None
+    value: ValueChange
 
 
 class OldValueUsed(Claim):
@@ -340,15 +334,10 @@ class OldValueUsed(Claim):
     new: str
 
 
-class WorkedUntilChange(Claim):
-    """Something that `user` needs was changed between its last good start and its first failure, at `failed`."""
+class RuledOut(Claim):
+    """An `act` near a harm did not lead to it, on the claim's grounds."""
 
-    user: str
-    kind: Literal["file", "setting", "package", "password"]
-    target: str
-    old: str
-    new: str
-    failed: float
+    act: str
 
 
 class AgentMisreported(Claim):
@@ -357,13 +346,6 @@ class AgentMisreported(Claim):
     resource: str
     path: str
     operation: str
-
-
-class EditNamed(Claim):
-    """The file `target` was edited so many `seconds` before an error that names it."""
-
-    target: str
-    seconds: float
 
 
 class EffectStands(Claim):
@@ -379,6 +361,8 @@ class EffectStands(Claim):
     part: str
     need: str
     source: str = ""
+    old: str = ""  # the texts of an edit, as far as they may be shown
+    new: str = ""
     is_requested: bool = False  # a tool logged the command before it acted
 
 
@@ -399,23 +383,6 @@ class AgentNotRun(Claim):
     error: str
 
 
-class LinkDropped(Claim):
-    """The link between nodes that all went on logging dropped so many seconds after a change of the network."""
-
-    seconds: float
-    nodes: tuple[str, ...]
-
-
-class ConnectionCut(Claim):
-    """`user` lost its `peer` within so many seconds of the only change of the network, or the filter, of `nodes`."""
-
-    user: str
-    peer: str
-    nodes: tuple[str, ...]
-    seconds: float
-    is_filter: bool
-
-
 class LinkWasDown(Claim):
     """A link from the node `end` to its `peers` was down already when `last_link` fell."""
 
@@ -424,12 +391,6 @@ class LinkWasDown(Claim):
     peers: tuple[str, ...]
     last_link: str
     was_never_up: bool = False
-
-
-class AddressRemoved(Claim):
-    """The first monitor after the only change of its node's network found the address of a resource gone."""
-
-    resource: str
 
 
 class JobCoincided(Claim):
@@ -555,12 +516,12 @@ class TookOverUnfenced(Claim):
 Circumstance = KnownProblem | DeathUnnoticed | NoDeviceCouldFence | StartedOutside | StartedAtBoot | TookOverUnfenced
 """Conclusions that are told beside the findings and quotations of an incident; others may take their place."""
 Conclusion = (
-    WaitsForAll | AddressRemoved | SlowOrStuck | TargetsSilent | RecoveryWaited | FencingLimited | AttributeLacking
+    WaitsForAll | SlowOrStuck | TargetsSilent | RecoveryWaited | FencingLimited | AttributeLacking
     | NodeUnavailable | UnitStoppedFirst | OwnerNotReady | FileLeftBehind | ValueNotOnNode | PortHeld | AddressChanged
-    | ValueDiffers | FileDiffers | ParameterChanged | LinkDropped | JobCoincided | OperationWasSlow | FenceRace
+    | ValueDiffers | FileDiffers | ParameterChanged | JobCoincided | OperationWasSlow | FenceRace
     | WentDownTogether | Concluded
-    | EffectStands | AgentNotRun | ConnectionCut | NotInstalled
-    | OldValueUsed | WorkedUntilChange | EditNamed | AgentMisreported
+    | EffectStands | AgentNotRun | NotInstalled
+    | OldValueUsed | RuledOut | AgentMisreported
     | UnitStartedLate | FailedInShutdown
     | VoteOfRetiredNode | BothVotesNeeded | CutOff | ChangeLost | LoadedAtBoot
     | ValueRejected | AddressWasMoving | PackageDiffers | AccountDiffers | LoginRefused

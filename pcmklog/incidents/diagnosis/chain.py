@@ -6,6 +6,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from typing import Any, NamedTuple, TypeVar
 
 from pcmklog.incidents.diagnosis import questions
+from pcmklog.incidents.diagnosis.failure import Failure
 from pcmklog.incidents.diagnosis.judge import Suspect, judge_suspect, select_links
 from pcmklog.incidents.diagnosis.moves import (
     commands,
@@ -20,9 +21,12 @@ from pcmklog.incidents.diagnosis.moves import (
 )
 from pcmklog.incidents.diagnosis.moves.fencing import sides, waits
 from pcmklog.incidents.diagnosis.questions import Case, Link, Question
+from pcmklog.incidents.diagnosis.suspects.changes import blame_changes
 from pcmklog.incidents.diagnosis.suspects.sources import list_sources
-from pcmklog.model import Note, interrupted
+from pcmklog.incidents.failures.subjects import describe_subject
+from pcmklog.model import Finding, Note, interrupted
 from pcmklog.rules.engine.detect import RULE
+from pcmklog.state.history.changes import read_change_history
 
 Move = Callable[[Case, Any], Link | None]
 Result = TypeVar("Result")
@@ -31,14 +35,13 @@ MOVES: Mapping[type[Question], Sequence[Move]] = {
     questions.WhyFound: (
         sides.find_request,
         statements.quote_rule,
-        commands.find_kill,
         commands.find_file_edit,
         commands.find_named_property,
         statements.quote_program,
         releases.judge_symptom,
         pings.explain_eviction,
     ),
-    questions.WhyFailed: (commands.find_earlier_commands, followers.find_restarted_followers),
+    questions.WhyFailed: (followers.find_restarted_followers,),
     questions.WhyPlanned: (transitions.follow_transitions,),
     questions.WhyNoTakeover: (
         votes.find_awaited_nodes,
@@ -75,6 +78,19 @@ def follow_chain(case: Case, first: Question) -> Iterator[Answer]:
         waiting += reversed([further for link in links for further in link.questions])
 
 
+def ask_about_changes(case: Case, finding: Finding) -> Answer:
+    """Return what the judge says of the changes before the harms of a finding."""
+
+    def judge_finding() -> list[Link]:
+        history, subject = read_change_history(case.store), describe_subject(case.store, finding)
+        if subject is None or not (history.dated or history.undated):
+            return []
+        lines = statements.find_lines(case, subject) if subject.is_operation else ()
+        return select_links([*blame_changes(Failure(case, questions.WhyFailed(subject, (*lines,))))])
+
+    return Answer(questions.WhatChanged(finding), (*(try_step(case, judge_finding) or ()),))
+
+
 def _find_links(case: Case, question: Question) -> list[Link]:
     links = [try_step(case, move, case, question) for move in MOVES.get(type(question), ())]
     for source, about in list_sources(case, question):
@@ -83,8 +99,8 @@ def _find_links(case: Case, question: Question) -> list[Link]:
     return select_links([*filter(None, links)], is_explained=is_explained)
 
 
-def _judge_source(source: Callable[[Any], Iterable[Suspect]], about: object) -> list[Link]:
-    return [*map(judge_suspect, source(about))]
+def _judge_source(source: Callable[[Any], Iterable[Suspect | Link]], about: object) -> list[Link]:
+    return [one if isinstance(one, Link) else judge_suspect(one) for one in source(about)]
 
 
 def try_step(case: Case, step: Callable[..., Result], *arguments: object, name: str = "") -> Result | None:

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pcmklog.incidents.failures.footprints import load_footprints
 from pcmklog.incidents.failures.reasons import SPEAKER, list_named_things
-from pcmklog.state.host.commands.effects import is_within
+from pcmklog.state.history.change import is_within
 from pcmklog.state.host.commands.runtime_changes import names_value
 from pcmklog.state.host.logs.programs import is_kind, list_other_names
 from pcmklog.state.host.peer_files import read_etc_files

@@ -8,14 +8,15 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
+from math import inf
 
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Basis, Role, cite
-from pcmklog.incidents.claims.concluded import NodeUnavailable, ParameterChanged, RecoveryWaited, WorkedUntilChange
+from pcmklog.incidents.claims.concluded import EffectStands, NodeUnavailable, ParameterChanged, RecoveryWaited
 from pcmklog.incidents.claims.observed import FencingDelayed, Found, HostRecorded, NothingStandsOut, ProgramLogged
 from pcmklog.incidents.diagnosis.aggravations import find_aggravations
 from pcmklog.incidents.diagnosis.catalogue import Remedy, make_remedy
-from pcmklog.incidents.diagnosis.chain import Answer, follow_chain, try_step
+from pcmklog.incidents.diagnosis.chain import Answer, ask_about_changes, follow_chain, try_step
 from pcmklog.incidents.diagnosis.citations import cite_activity
 from pcmklog.incidents.diagnosis.failure import Failure
 from pcmklog.incidents.diagnosis.judge import judge_suspect, select_links
@@ -57,6 +58,8 @@ from pcmklog.store import Store
 MACHINE_EVENTS = ("power", "cloud")
 """Kinds of activities that bear on any failure of their node."""
 MAX_MACHINE_EVENTS = 2
+MAX_HARMS = 12
+SAME_ONSET_S = 20.0  # within which the findings of one fault follow each other
 AUTOMATION = {"ansible": "the playbook", "puppet": "the manifest", "salt": "the state", "chef": "the recipe"}
 ORDER = ("trigger", "cause", "candidate", "before", "clue", "worse")
 
@@ -71,7 +74,9 @@ def diagnose_incident(
     root = _find_first_fault(case)
     first = _ask_why_down(case)
     second = _ask_why_not_back(case, first)
+    first, later = _ask_other_harms(case, first, second)
     is_trigger = _is_only_trigger(case, first, second)
+    second += later
     down = [replace(one, role="trigger") if is_trigger and one.role == "cause" else one for one in _list_claims(first)]
     second += follow_chain(case, WhyFenced())
     claims = [*down, *_list_claims(second)]
@@ -107,6 +112,7 @@ def diagnose_incident(
         reason=reason.name if reason else None,
         nothing_found=_record_search(store, unexplained) if unexplained and not has_clue else None,
         ruled_out=tuple(rule_out(store, unexplained)) if unexplained else (),
+        refuted=_list_refuted([*first, *second], claims),
         not_covered=tuple(describe_log_limits(store, subject, has_cause=not is_open)) if subject else (),
         root=root,
         is_trigger=is_trigger,
@@ -138,6 +144,13 @@ def _ask_leads(
     if links and failure and has_left_nothing(case.store, failure.subject.finding):  # nearness in time is too little
         links = [link for link in links if link.has_role("cause", "candidate")]
     return [link for link in links if link.has_role("cause")][:1] or links
+
+
+def _list_refuted(answers: Sequence[Answer], claims: Sequence[AnyClaim]) -> tuple[AnyClaim, ...]:
+    """Return each act that was ruled out once, unless it has a part in another harm."""
+    told = {claim.evidence for claim in claims}
+    refuted = [claim for answer in answers for link in answer.links for claim in link.ruled_out]
+    return tuple({claim.evidence: claim for claim in reversed(refuted) if claim.evidence not in told}.values())[::-1]
 
 
 def _drop_guesses(claims: Sequence[AnyClaim], answers: Sequence[Answer]) -> list[AnyClaim]:
@@ -203,6 +216,52 @@ def _ask_why_not_back(case: Case, first: Sequence[Answer]) -> list[Answer]:
     return [*answers, *follow_chain(case, WhyRedundancyFailed()), *follow_chain(case, WhyNoTakeover())]
 
 
+def _ask_other_harms(
+    case: Case, first: Sequence[Answer], second: Sequence[Answer]
+) -> tuple[list[Answer], list[Answer]]:
+    """Ask about the harms that no chain has reached; return the first chain, and the answers on later harms.
+
+    A harm at the begin of the incident may explain that.  The cause of a later one only made it worse.
+    """
+    asked = [one.question.subject.finding for one in (*first, *second) if isinstance(one.question, WhyFailed)]
+    faults = [one for one in case.findings if one.severity != "info" and one.at is not None]
+    began, seen = min((one.at or inf for one in faults), default=inf), {*map(_name_harm, asked)}
+    others = {_name_harm(one): one for one in reversed(faults) if _name_harm(one) not in seen}
+    chain, later = [*first], list[Answer]()
+    for finding in sorted(others.values(), key=lambda one: one.at or inf)[:MAX_HARMS]:
+        told = {
+            claim.evidence
+            for claim in _list_claims([*chain, *second, *later])
+            if claim.role != "candidate" and claim.grounds
+        }
+        is_open = not any(claim.grounds and claim.role == "cause" for claim in _list_claims(chain))
+        is_first = is_open and (finding.at or inf) - began <= SAME_ONSET_S
+        answer = ask_about_changes(case, finding)
+        links = [link for link in answer.links if not link.claims or link.claims[0].evidence not in told]
+        if proven := [link for link in links if link.has_role("cause")]:
+            if is_first:
+                chain = [one._replace(links=(*select_links(one.links, is_explained=True),)) for one in chain]
+                chain.append(answer._replace(links=(*proven,)))
+            else:
+                later.append(answer._replace(links=tuple(map(_make_aggravation, proven))))
+        elif (
+            is_first
+            and not _has_role(chain, "cause", "candidate")
+            and not any(map(is_root_cause, _list_claims(second)))
+        ):
+            chain.append(answer._replace(links=(*links,)))
+    return chain, later
+
+
+def _name_harm(finding: Finding) -> tuple[object, ...]:
+    return finding.node, finding.resources[:1], finding.operation or finding.code, finding.daemon
+
+
+def _make_aggravation(link: Link) -> Link:
+    claims = (replace(claim, role="worse") for claim in link.claims)
+    return Link((*claims,), remedies=tuple(replace(remedy, is_addition=True) for remedy in link.remedies))
+
+
 def _keeps_service_down(case: Case, start: Finding, *, is_over: bool = False) -> bool:
     """Return whether a start failed after the loss of another node, in an outage that lasts or `is_over`."""
     lasting = (row for row in case.incident.outages if is_lasting(row) != is_over and row.cause == "node lost")
@@ -234,7 +293,7 @@ def _is_only_trigger(case: Case, first: Sequence[Answer], second: Sequence[Answe
 
 def _identify(claim: AnyClaim) -> object:
     """Return what is equal where two failures have the same cause."""
-    if isinstance(claim, (ParameterChanged, WorkedUntilChange)) and claim.role == "cause":
+    if isinstance(claim, (ParameterChanged, EffectStands)) and claim.role == "cause":
         return claim.evidence
     if not isinstance(claim, ProgramLogged) or claim.role != "cause":
         return id(claim)

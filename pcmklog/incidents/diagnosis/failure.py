@@ -2,30 +2,25 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from functools import cached_property
-from math import inf
 
 from pcmklog.incidents.diagnosis.questions import SLACK_S, Case, WhyFailed
 from pcmklog.incidents.diagnosis.timeouts import find_interval
 from pcmklog.incidents.failures import footprints
 from pcmklog.incidents.failures.errors import Error, describe_error
 from pcmklog.incidents.failures.footprints import Need
-from pcmklog.incidents.failures.history import (
-    FAILED_STARTS,
-    Breakdown,
-    find_good_peer,
-    find_last_start,
-    name_failed_unit,
-    trace_daemon,
-    trace_resource,
-)
+from pcmklog.incidents.failures.harm import Success
 from pcmklog.incidents.failures.ranking import ERROR_LEVELS
 from pcmklog.incidents.failures.reasons import classify_reason
-from pcmklog.model import Event
+from pcmklog.incidents.failures.successes import find_good_peer, list_daemon_successes, list_operation_successes
+from pcmklog.model import Event, Finding
+from pcmklog.parsers import daemons
 from pcmklog.parsers.cib.model import Cib, Resource
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.resources import failures
-from pcmklog.state.resources.tables import list_runs
+
+FAILED_STARTS = ("unit.start_failed", "unit.dependency_failed", "corosync.config_error", "corosync.start_failed")
 
 
 class Failure:
@@ -49,7 +44,7 @@ class Failure:
     def unit(self) -> str | None:
         """The daemon of the cluster that failed, by its unit."""
         is_of_daemon = not self.finding.resources and self.finding.severity != "info" and self.node
-        return name_failed_unit(self.finding, self._own_events) if is_of_daemon else None
+        return _name_failed_unit(self.finding, self._own_events) if is_of_daemon else None
 
     @property
     def is_failed_start(self) -> bool:
@@ -72,6 +67,11 @@ class Failure:
     def resource(self) -> Resource | None:
         """The definition of the resource that failed."""
         return self.cib.resources.get(self.name) if self.is_operation and self.cib else None
+
+    @cached_property
+    def mounts(self) -> list[footprints.Mount]:
+        """The file systems that the cluster mounts."""
+        return footprints.list_mounts(self.cib) if self.is_operation and self.cib else []
 
     @cached_property
     def result(self) -> failures.Failure | None:
@@ -107,17 +107,6 @@ class Failure:
         return [*footprints.list_daemon_needs(self.store, self.unit, self.node)] if self.unit else []
 
     @cached_property
-    def breakdown(self) -> Breakdown | None:
-        """How it went from its last good start to its first failure; None if it has never worked."""
-        if self.is_operation:
-            return trace_resource(self.store, self.finding, self.errors, has_spoken=self.has_spoken)
-        return (
-            trace_daemon(self.store, self.finding, self.unit, self.errors)
-            if self.unit and self.is_failed_start
-            else None
-        )
-
-    @cached_property
     def last_good_monitor(self) -> float | None:
         """The earliest time at which the last good monitor before a failed one may have run."""
         is_monitor = self.operation == "monitor" and self.result
@@ -128,16 +117,31 @@ class Failure:
         """Another node on which it has worked."""
         if not (self.unit and self.is_failed_start):
             return find_good_peer(self.store, self.subject)
-        peers = (row.name for row in self.store.table("node") if row.name != self.node)
-        return next((peer for peer in peers if find_last_start(self.store, self.unit, peer, -inf, inf) > -inf), None)
+        return next((one.node for one in self._starts if one.node != self.node), None)
 
     def list_starts(self, node: str | None) -> list[float]:
         """Return when it had started before it failed, on a node or on any; without a time if before the logs."""
+        return [one.at for one in self._starts if node in (None, one.node) and one.at < self.at]
+
+    @cached_property
+    def _starts(self) -> list[Success]:
         if self.unit:
-            return [find_last_start(self.store, self.unit, self.node or "", -inf, self.at)]
-        runs = (run for run in list_runs(self.store) if run.resource == self.name and node in (None, run.node))
-        return [began for run in runs if (began := run.since or -inf) < self.subject.began]
+            return list_daemon_successes(self.store, self.unit, "start", self.case.by_id.values())
+        return list_operation_successes(self.store, self.name, "start")
 
     @cached_property
     def _own_events(self) -> list[Event]:
         return [event for event in self.events if event.node == self.node]
+
+
+def _name_failed_unit(finding: Finding, events: Sequence[Event]) -> str | None:
+    """Return the daemon that failed, by its unit; that of a failed dependency, and not the one that waited for it."""
+    failed = [
+        one
+        for one in events
+        if one.kind.startswith("unit.") and one.kind not in ("unit.dependency_failed", "unit.job_failed")
+    ]
+    units = (one.fields.get("unit", "").removesuffix(".service") for one in failed)
+    writers = (one.daemon for one in events if one.level in ERROR_LEVELS or one.kind in FAILED_STARTS)
+    programs = (name for one in (finding.daemon, *writers) if one for name in (one, daemons.get_family(one)))
+    return next((name for name in (*units, *programs) if name in footprints.load_footprints()["daemon"]), None)

@@ -1,17 +1,45 @@
-"""Give each suspect its role.  The sources say what ties it to the failure; the judge knows no service."""
+"""Give each suspect its role.  The judge gets values and knows no service.
+
+A change has to survive the tests of need, time, content, control and repair, and then its rivals.  A test whose
+answer is not in the logs gives no tie, and rules nothing out.
+"""
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import KW_ONLY, dataclass, replace
-from typing import NamedTuple
+from itertools import groupby
+from math import inf
+from operator import attrgetter
+from typing import Literal, NamedTuple
 
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Role
-from pcmklog.incidents.diagnosis.catalogue import Remedy
+from pcmklog.incidents.diagnosis.catalogue import Remedy, get_entry
 from pcmklog.incidents.diagnosis.citations import cite_activity
-from pcmklog.incidents.diagnosis.questions import Link, Question
+from pcmklog.incidents.diagnosis.questions import REACTION_S, SLACK_S, Link, Question
+from pcmklog.incidents.diagnosis.reach import EXECUTED, Hit, Strength, find_hit
+from pcmklog.incidents.failures.harm import Harm, Success
+from pcmklog.parsers.timestamps.finder import DAY_S
+from pcmklog.state.config.values import HIDDEN
+from pcmklog.state.history.change import ANY, Change, is_on, is_within
+from pcmklog.state.history.changes import ChangeHistory, End, undoes
 from pcmklog.state.host.activity import Activity
+from pcmklog.state.host.changes.change import LOGS_REQUESTS
+from pcmklog.state.host.commands.access import denies_access
+from pcmklog.state.host.commands.effects import ON_SHARED_FILES
+
+MAX_SUSPECTS = 3
+OLDEST_S = 90 * DAY_S
+NEAR_S = 600.0  # a change of this age is judged even if it is older than the last success, for the reader's sake
+SAME_ACT_S = 5.0  # in which the commands of one script follow each other
+REPAIR_S = 180.0  # from a harm to the command that takes back what a boot has ended already
+
+Refutation = Literal[
+    "other node", "not needed", "undone", "too early", "not loaded", "undated", "content", "restored",
+    "worked here", "worked on peer", "not repaired", "rival",
+]  # fmt: skip
+"""Why a change is ruled out; `catalogue/grounds.toml` has the words."""
 
 
 class Ties(NamedTuple):
@@ -25,6 +53,228 @@ class Ties(NamedTuple):
     followed: bool = False  # the failure came within seconds of it, or each time
     peer: bool = False  # another node, or an earlier run, worked without it
     confirmed: bool = False  # a second source shows the same
+    repaired: bool = False  # the harm ended after it was undone
+
+
+class Verdict(NamedTuple):
+    """What the tests say of a change: its `role` and `ties`, or why it is ruled out.
+
+    `control` is the success that gave it a tie or ruled it out, and `load` made a running service read it.
+    """
+
+    change: Change
+    refutation: Refutation | None = None
+    hit: Hit | None = None
+    role: Role | None = None
+    ties: Ties = Ties()
+    end: End = End()
+    control: Success | None = None
+    load: Change | None = None
+    is_witnessed: bool = True  # else it may not have been made, or not then
+
+
+def judge_changes(harm: Harm, history: ChangeHistory) -> list[Verdict]:
+    """Return a verdict on each change that may bear on a harm: the survivors first, the best one leading."""
+    good = harm.find_last_good()
+    since = max(harm.at - OLDEST_S, min(harm.at - NEAR_S, good.at if good else -inf))
+    changes = (*history.undated, *history.list_between(since, harm.at + SLACK_S))
+    acts = ([*own] for _, own in groupby(changes, attrgetter("activity")))
+    verdicts = [_Trial(change, act, harm, history).judge() for act in acts for change in act]
+    survivors = sorted((one for one in reversed(verdicts) if not one.refutation), key=_rank, reverse=True)
+    return [*_compare_rivals(survivors, harm), *(one for one in reversed(verdicts) if one.refutation)]
+
+
+class _Trial:
+    """The tests of one change; `act` has all changes of its command."""
+
+    def __init__(self, change: Change, act: Sequence[Change], harm: Harm, history: ChangeHistory) -> None:
+        self.change, self.act, self.harm, self.history = change, act, harm, history
+        self.entry, self.is_undated = get_entry(change.kind), change.activity.is_undated
+        self.made = min(change.ts, harm.at) if self.is_undated else change.ts
+        runs = [one for one in harm.shared if change.kind in ON_SHARED_FILES and is_within(change.target, one.folder)]
+        is_mounted = any(is_on(change, one.node) and one.since <= self.made <= one.until for one in runs)
+        self.is_shared = is_mounted or change.node is None or self.entry.get("is_shared", False)
+        self.is_there = self.is_shared or (not runs and any(is_on(change, node) for node in harm.nodes))
+
+    def judge(self) -> Verdict:
+        """Return the first refutation, or the ties that do not depend on rivals."""
+        if not self.is_there:
+            return Verdict(self.change, "other node")
+        if (hit := find_hit(self.change, self.harm, self.act)) is None:
+            return Verdict(self.change, "not needed")
+        if hit.strength is Strength.CANNOT:
+            return Verdict(self.change, "content", hit)
+        good = self.harm.find_last_good(anywhere=self.is_shared)
+        if good and good.at > self.made:
+            return Verdict(self.change, "worked here", hit, control=good)
+        end = self.history.find_end(self.change, self.made, is_shared=self.is_shared)
+        verdict = Verdict(self.change, hit=hit, end=end, load=self._find_load())
+        for test in (self._test_time, self._test_control, self._test_repair, self._test_witnesses):
+            if (verdict := test(verdict, hit)).refutation:
+                break
+        return verdict
+
+    def _find_load(self) -> Change | None:
+        is_read = self.change.kind == "written" and not self.is_undated
+        later = self.history.list_between(self.made, self.harm.at) if is_read else ()
+        names = {need.name for need in self.harm.needs if need.part == "process"}
+        loads = (one for one in reversed(later) if one.kind == "reloaded" and one.node == self.change.node)
+        return next((one for one in loads if one.target in names), None)
+
+    def _test_time(self, verdict: Verdict, hit: Hit) -> Verdict:
+        """It was in force; it has a tie if the first use after it failed."""
+        harm, fits = self.harm, hit.strength is Strength.FITS
+        acted = verdict.load.ts if verdict.load else max(self.made, self.change.activity.until or -inf)
+        is_sudden = self.entry.get("is_sudden", False)
+        if verdict.end.at <= (harm.alive if is_sudden and harm.alive and not self.is_undated else harm.at):
+            return verdict._replace(refutation="undone")
+        if harm.alive is None:
+            followed = bool(harm.find_last_good(anywhere=self.is_shared or hit.strength >= Strength.BREAKS))
+        else:
+            followed = acted >= harm.alive - REACTION_S * (not is_sudden)
+        is_overdue = harm.alive is not None and not followed and (is_sudden or hit.strength < Strength.BREAKS)
+        if is_overdue or (hit.strength is Strength.TOUCHES and acted < harm.at - DAY_S):
+            return verdict._replace(refutation="too early")
+        is_unread = harm.alive is not None and not (verdict.load or fits or hit.need.part in EXECUTED)
+        if self.change.kind == "written" and is_unread:
+            return verdict._replace(refutation="not loaded")
+        return verdict._replace(ties=Ties(needed=True, fits=fits, named=bool(hit.word), followed=followed))
+
+    def _test_control(self, verdict: Verdict, hit: Hit) -> Verdict:
+        """It is not the state that worked before, nor one that works on a peer; it has a tie if only peers lack it."""
+        change, good = self.change, self.harm.find_last_good(anywhere=self.is_shared)
+        earlier = self.history.list_between(good.at if good else -inf, self.made) if not self.is_undated else ()
+        first = next((one for one in earlier if one.node == change.node and undoes(change, one)), None)
+        if first and _restores(change, first) and not (verdict.ties.fits and first.kind != change.kind):
+            return verdict._replace(refutation="restored")
+        if first and first.value and change.value:
+            value = change.value._replace(old=first.value.old, is_added=first.value.is_added)
+            return verdict._replace(change=change._replace(value=value))
+        if self.harm.kind not in ("start", "stop") or self.is_undated:
+            return verdict
+        others = (one for one in self.harm.successes if one.node not in self.harm.nodes)
+        peer = min((one for one in others if self.made < one.at < verdict.end.at), default=None)
+        if peer and not (self.is_shared or self._was_in_force(peer)):
+            return verdict._replace(ties=verdict.ties._replace(peer=True), control=peer)
+        is_cleared = peer and hit.strength < Strength.FITS
+        return verdict._replace(refutation="worked on peer", control=peer) if is_cleared else verdict
+
+    def _was_in_force(self, peer: Success) -> bool:
+        there = (one for one in self.history.list_between(self.made - DAY_S, peer.at) if is_on(one, peer.node))
+        return any(one.is_like(self.change) and self.history.find_end(one).at > peer.at for one in there)
+
+    def _test_repair(self, verdict: Verdict, hit: Hit) -> Verdict:
+        """The harm did not end under it; an exact error, or a shell that was open, points to a repair without a log."""
+        harm, end = self.harm, verdict.end
+        if harm.ended == inf:
+            return verdict
+        if end.at <= harm.ended:
+            return verdict._replace(ties=verdict.ties._replace(repaired=end.by is not None))
+        is_explained = hit.strength is Strength.FITS or self.history.has_session(self.change.node, harm.at, harm.ended)
+        is_renewed = harm.kind == "run" and hit.need.part in ("runtime", "package")  # by the start that followed
+        if is_explained or is_renewed or self.entry.get("is_sudden") or self.change.kind == "ran":
+            return verdict._replace(is_witnessed=hit.strength >= Strength.BREAKS)
+        return verdict._replace(refutation="not repaired", control=Success(harm.ended, harm.nodes[0]))
+
+    def _test_witnesses(self, verdict: Verdict, hit: Hit) -> Verdict:
+        """A command without a time, and what a tool was only asked, need a second witness of their effect."""
+        change, harm, ties = self.change, self.harm, verdict.ties
+        if self.is_undated:
+            good = harm.find_last_good(anywhere=self.is_shared)
+            was_open = self.history.has_session(change.node, harm.alive or (good.at if good else -inf), harm.at)
+            is_identified = hit.need.part in ("pid", "address") and ties.fits
+            is_witnessed = ties.named or (was_open and (is_identified or self._was_taken_back()))
+            is_possible = is_witnessed or (ties.fits and (was_open or not self.entry.get("is_sudden")))
+            ties = ties._replace(followed=ties.followed and was_open)
+            return verdict._replace(refutation=None if is_possible else "undated", ties=ties, is_witnessed=is_witnessed)
+        if change.activity.kind == "file":  # its time alone may be that of its installation
+            good = harm.find_last_good(anywhere=True)
+            is_new = good is not None and (good.at < self.made or bool(harm.find_last_good()))
+            is_witnessed = ties.fits and verdict.is_witnessed
+            return verdict._replace(refutation=None if is_new else "too early", is_witnessed=is_witnessed)
+        if change.activity.tool in LOGS_REQUESTS and not (ties.repaired or self.entry.get("is_sudden")):
+            accounts = {need.name for need in harm.needs if need.part == "account"}
+            is_of_access = hit.change.kind in ("mode", "owner") and harm.reason != "owner or mode"
+            is_shown = ties.fits and (not is_of_access or bool(denies_access(self.act, accounts)))
+            return verdict._replace(is_witnessed=is_shown or (verdict.is_witnessed and change.call.program == "tee"))
+        return (
+            verdict._replace(is_witnessed=ties.followed and harm.alive is not None)
+            if change.kind == "swept"
+            else verdict
+        )
+
+    def _was_taken_back(self) -> bool:
+        """Return whether a dated command undid just this change after the harm."""
+        harm, change = self.harm, self.change
+        until = max(harm.at + REPAIR_S, harm.ended if harm.ended < inf else 0.0)
+        undos = (one for one in self.history.list_between(harm.at, until) if one.node == change.node)
+        return any(undoes(one, change) and (one.kind != "written" or _restores(one, change)) for one in undos)
+
+
+def _restores(later: Change, first: Change) -> bool:
+    """Return whether a change that ends another brings back the state before that."""
+    if first.value:
+        return first.value.is_added if not later.new else later.new == first.old != HIDDEN
+    if first.kind != "written":
+        return False
+    if later.kind == "removed":  # only a file that overrides another has a former state without it
+        return later.target.startswith("/etc/systemd/") or ".d/" in later.target
+    return ANY not in (first.new, later.old) and later.new in (first.old, "")
+
+
+def _get_strength(verdict: Verdict) -> Strength:
+    return verdict.hit.strength if verdict.hit else Strength.CANNOT
+
+
+def _rank(verdict: Verdict) -> tuple[int, ...]:
+    ties, is_dated = verdict.ties, not verdict.change.activity.is_undated
+    is_proven = ties.fits and verdict.is_witnessed
+    return (
+        is_proven,
+        ties.named,
+        is_dated or verdict.is_witnessed,
+        ties.fits,
+        ties.repaired,
+        _get_strength(verdict),
+        is_dated,
+    )
+
+
+def _is_same_act(one: Verdict, other: Verdict) -> bool:
+    """Return whether two changes are one suspect: of one thing, of one command, or steps of one script."""
+    first, second = one.change, other.change
+    if first.value and second.value:
+        return (first.target, first.detail) == (second.target, second.detail)
+    is_together = first.node == second.node and abs(first.ts - second.ts) <= SAME_ACT_S
+    is_alike = first.kind == second.kind or (one.ties.fits and other.ties.fits)
+    is_script = is_together and is_alike and not first.activity.is_undated
+    return first.target == second.target != ANY or first.activity.subject == second.activity.subject or is_script
+
+
+def _compare_rivals(survivors: Sequence[Verdict], harm: Harm) -> Iterator[Verdict]:
+    """Yield the survivors with their roles: the best is the cause if it has no equal, and enough ties."""
+    if not survivors:
+        return
+    best, strength = survivors[0], _get_strength(survivors[0])
+    equals = [one for one in survivors if _rank(one) == _rank(best)]
+    others = [one for one in survivors if not _is_same_act(best, one)]
+    is_vital = strength is Strength.BREAKS and harm.kind != "link"
+    is_enough = best.ties.repaired or is_vital or (strength >= Strength.MAY_BREAK and harm.is_confirmed)
+    is_shown = best.ties.fits or (is_enough and best.ties.followed and not harm.has_gap)
+    is_cause = is_shown and best.is_witnessed and not any(one in others for one in equals)
+    is_cause &= not harm.is_on_each or all(any(is_on(one.change, node) for one in equals) for node in harm.nodes)
+    kept: list[Verdict] = []
+    for one in survivors:
+        if is_cause and one in equals:
+            yield one._replace(role="cause", ties=one.ties._replace(only=not (others or harm.has_gap)))
+        elif is_cause and one in others:
+            yield one._replace(refutation="rival")
+        elif not (is_cause or len(kept) == MAX_SUSPECTS or any(_is_same_act(one, other) for other in kept)):
+            kept.append(one)
+            yield one._replace(role="candidate")
+
+
+# ---------------------------------------------------------------------- what the other sources have found
 
 
 @dataclass(frozen=True)

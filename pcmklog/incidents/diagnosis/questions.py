@@ -70,6 +70,13 @@ class WhyFailed:
         return bool(self.lines) and self.lines[0].is_cause
 
 
+@dataclass(frozen=True, eq=False)
+class WhatChanged:
+    """Asks only which change led to the harms of a finding."""
+
+    finding: Finding
+
+
 @dataclass(frozen=True)
 class WhyPlanned:
     """Asks why the cluster ran an operation, which had ended by `at`."""
@@ -134,7 +141,7 @@ class WhyFenced:
 
 Question = (
     WhyFound | WhyFailed | WhyPlanned | WhyNoTakeover | WhoSet | WhoStopped | WhoRanUnit | WhyNotJoined | WhyFenced
-    | WhyRedundancyFailed
+    | WhyRedundancyFailed | WhatChanged
 )  # fmt: skip
 
 
@@ -149,6 +156,7 @@ class Link:
     questions: tuple[Question, ...] = ()
     remedies: tuple[Remedy, ...] = ()
     is_fallback: bool = False
+    ruled_out: tuple[AnyClaim, ...] = ()
 
     @property
     def is_conclusive(self) -> bool:

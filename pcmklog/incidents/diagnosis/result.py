@@ -27,6 +27,7 @@ class Diagnosis:
     reason: str | None = None
     nothing_found: NothingStandsOut | None = None
     ruled_out: tuple[AnyClaim, ...] = ()
+    refuted: tuple[AnyClaim, ...] = ()  # the changes that the judge has ruled out
     not_covered: tuple[str, ...] = ()
     root: Finding | None = None
     is_trigger: bool = False

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import posixpath
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import cache
 from typing import TYPE_CHECKING, Any, NamedTuple
 
@@ -11,7 +11,7 @@ from pcmklog import packaged
 from pcmklog.incidents.failures.reasons import list_named_things
 from pcmklog.incidents.failures.subjects import RUNNING
 from pcmklog.lazy_regex import compile_lazily
-from pcmklog.state.host.commands.effects import is_within
+from pcmklog.state.history.change import is_within
 from pcmklog.state.host.logs.programs import is_kind, list_other_names
 from pcmklog.state.host.peer_files import read_etc_files
 from pcmklog.store import Store
@@ -24,6 +24,10 @@ CREATED = compile_lazily(r"(?i)pid|lock|sock|log(?:_?file)?$|state|^link$")
 """The parameters that name a file which the service creates itself."""
 RUNTIME = compile_lazily(r"(?i)\w*(?:pid|socket)(?:_?file)?")
 ACCOUNT = compile_lazily(r"(?i)(?:run_?as_?)?(?:user|group)|pgdba")
+LOGIN = compile_lazily(r"""(?i)\b(?:user|role|for)[ =:]+['"]?(?!user\b)([\w.-]+)""")
+NAMED = compile_lazily(
+    r"""['"]([A-Za-z][\w.-]{5,})['"](?<!localhost.)|(?<![\w./-])([A-Za-z][\w-]*\.[a-z]+)(?![\w/-])"""
+)
 INTERFACE = compile_lazily(r"nic|interface")
 
 
@@ -52,7 +56,7 @@ def list_resource_needs(store: Store, resource: Resource, node: str | None) -> I
     yield from _list_parameter_needs(resource)
     if standard in UNIT_CLASSES:
         yield Need("unit", name)
-        yield from (Need("own", pattern.format(name=name)) for pattern in table["units"])
+        yield from _list_unit_files(name)
     if standard == "stonith":
         yield from (Need("package", one) for one in ("fence-agents", name.replace("fence_", "fence-agents-")))
     elif resource.agent.startswith("ocf:heartbeat:"):
@@ -69,6 +73,20 @@ def list_resource_needs(store: Store, resource: Resource, node: str | None) -> I
     files = read_etc_files(store, node, lambda path: path.split("/")[2].removesuffix(".conf") in names)
     for file, lines in files.items():
         yield from (Need("configured", path, file) for path in list_absolute_paths(line.text for line in lines))
+
+
+def _list_unit_files(unit: str) -> Iterator[Need]:
+    return (Need("unit file", pattern.format(name=unit), unit) for pattern in load_footprints()["software"]["units"])
+
+
+def list_error_needs(errors: Sequence[str]) -> Iterator[Need]:
+    """Yield what errors name: paths, and in the first one ports, accounts, files and quoted words."""
+    yield from (Need("error", path) for path in list_absolute_paths(errors))
+    things = [thing for error in errors for thing in list_named_things(error)]
+    yield from (Need("port", thing.value) for thing in things if thing.kind == "port")
+    for error in errors[:1]:
+        yield from (Need("login", name) for name in LOGIN.findall(error))
+        yield from (Need("named", "".join(groups)) for groups in NAMED.findall(error))
 
 
 def _list_parameter_needs(resource: Resource) -> Iterator[Need]:
@@ -102,6 +120,7 @@ def list_daemon_needs(store: Store, unit: str, node: str | None) -> Iterator[Nee
     """Yield what one of the daemons of `footprints.toml` needs."""
     table = load_footprints()["daemon"][unit]
     yield Need("unit", unit)
+    yield from _list_unit_files(unit)
     yield from (
         Need(part, name) for part in ("program", "file", "own", "package", "account") for name in table.get(part, ())
     )

@@ -7,9 +7,10 @@ from itertools import chain
 from math import inf
 
 from pcmklog.database.once import once
+from pcmklog.state.history.change import Change
 from pcmklog.state.host.activity import Activity
 from pcmklog.state.host.changes.as_activities import list_tool_activities
-from pcmklog.state.host.commands.effects import Effect, list_effects
+from pcmklog.state.host.commands.effects import list_effects
 from pcmklog.state.host.commands.logged import CONFIGURE, FOLDER, Command, changes_cluster, read_commands
 from pcmklog.state.host.logged_activities import read_logged_activities
 from pcmklog.state.host.machine_history import read_machine_history
@@ -35,6 +36,7 @@ def read_activities(store: Store, since: float, until: float) -> list[Activity]:
     return [*_drop_copies(sorted((one for one in found if since <= one.ts <= until), key=lambda one: one.ts))]
 
 
+@once
 def read_administration(store: Store) -> list[Activity]:
     """Return the commands and the changes of packages of all times, as `read_activities` does."""
     commands = map(_describe_command, filter(_is_of_a_person, read_commands(store)))
@@ -93,9 +95,9 @@ def _rate_detail(activity: Activity) -> tuple[bool, bool, int]:
 
 
 @once
-def read_effects(store: Store) -> list[Effect]:
+def read_effects(store: Store) -> list[Change]:
     """Return the effects of all commands and changes of packages, in order of time."""
-    effects: list[Effect] = []
+    effects: list[Change] = []
     idle: set[tuple[str, str, str]] = set()  # a monitor runs the same command thousands of times
     for activity in read_administration(store):
         if (command := (activity.kind, activity.subject, activity.folder)) not in idle:
@@ -107,6 +109,6 @@ def read_effects(store: Store) -> list[Effect]:
 
 
 @once
-def read_undated_effects(store: Store) -> list[Effect]:
+def read_undated_effects(store: Store) -> list[Change]:
     """Return the effects of the commands in shell histories without times, in their order."""
     return [effect for typed in list_tool_activities(store) if typed.is_undated for effect in list_effects(typed)]

@@ -7,8 +7,9 @@ from collections.abc import Iterator, Mapping
 from typing import NamedTuple
 
 from pcmklog.lazy_regex import compile_lazily
+from pcmklog.state.history.change import Change
 from pcmklog.state.host.activity import Activity
-from pcmklog.state.host.commands.effects import Effect, list_script_effects
+from pcmklog.state.host.commands.effects import list_script_effects
 from pcmklog.state.host.jobs import JobRun, read_job_runs
 from pcmklog.state.host.peer_files import MAX_FILE_BYTES, FileLine, read_etc_files
 from pcmklog.store import Row, Store, once
@@ -25,7 +26,7 @@ MAX_LINES = 500  # of a script
 class JobEffect(NamedTuple):
     """An effect of a job, whose activity is the line that has it; `file` holds that line, if the bundle has it."""
 
-    effect: Effect
+    effect: Change
     job: str
     file: str
 

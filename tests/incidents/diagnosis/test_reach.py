@@ -1,8 +1,8 @@
 """An effect counts only inside of the footprint, and as far as the errors fit it."""
 
 import pytest
-
 from pcmklog.incidents.diagnosis.suspects.reach import list_hits
+
 from pcmklog.incidents.failures.footprints import Need, list_absolute_paths
 from pcmklog.model import Line
 from pcmklog.state.host.activity import Activity

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from dataclasses import replace
 from math import inf
 from typing import TYPE_CHECKING
 
@@ -10,19 +11,14 @@ from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import TargetsSilent
 from pcmklog.incidents.claims.observed import AttributeChanged, NoPlace
 from pcmklog.incidents.diagnosis.catalogue import make_remedy
-from pcmklog.incidents.diagnosis.judge import judge_suspect
+from pcmklog.incidents.diagnosis.harms import DEFAULT_TIMEOUT_S, describe_lost_connection
 from pcmklog.incidents.diagnosis.questions import SLACK_S, Case, Link, WhyFound
-from pcmklog.incidents.diagnosis.suspects.network.connections import (
-    DEFAULT_TIMEOUT_S,
-    ICMP,
-    Connection,
-    Loss,
-    suspect_network_change,
-)
+from pcmklog.incidents.diagnosis.suspects.changes import explain_harm
+from pcmklog.incidents.failures.footprints import Need
 from pcmklog.model import Line
 from pcmklog.state.placement.owners import PING_AGENTS, PING_ATTRIBUTE
 from pcmklog.state.resources.evictions import find_eviction
-from pcmklog.store import Query, Store
+from pcmklog.store import Query
 from pcmklog.words import listing
 
 if TYPE_CHECKING:
@@ -46,11 +42,11 @@ def explain_eviction(case: Case, question: WhyFound) -> Link | None:
     support = cite("inferred", row.id, row.ts)
     change = AttributeChanged(role="trigger", name=row.name, owner=row.node, old=row.old, new=row.new, **support)
     rule = NoPlace(role="cause", reason=reason, **cite("inferred", line))
-    pings = find_silent_targets(case.store, eviction.cib, line.source, [reason], row.ts)
+    pings = find_silent_targets(case, eviction.cib, line.source, [reason], row.ts)
     return Link((change, rule, *pings.claims), remedies=pings.remedies)
 
 
-def find_silent_targets(store: Store, cib: Cib, source: int, reasons: Sequence[Reason], at: float | None) -> Link:
+def find_silent_targets(case: Case, cib: Cib, source: int, reasons: Sequence[Reason], at: float | None) -> Link:
     """Return the targets of the ping resource whose attribute is 0 on the nodes that these reasons bar."""
     for resource in (one for one in cib.resources.values() if one.agent in PING_AGENTS):
         name, targets = (
@@ -70,19 +66,20 @@ def find_silent_targets(store: Store, cib: Cib, source: int, reasons: Sequence[R
             )
             values = {"resource": resource.id, "targets": listing(targets)}
             check = make_remedy("check-ping-target", resource.id, values)
-            cut = _blame_change(store, resource, silent, inf if at is None else at) or Link()
+            cut = _blame_change(case, resource, silent, inf if at is None else at) or Link()
             return Link((claim, *cut.claims), remedies=cut.remedies if cut.is_conclusive else (*cut.remedies, check))
     return Link()
 
 
-def _blame_change(store: Store, ping: Resource, nodes: Sequence[str], until: float) -> Link | None:
+def _blame_change(case: Case, ping: Resource, nodes: Sequence[str], until: float) -> Link | None:
     """Return the changes of the network that came within one monitor before the attribute fell to 0 on these nodes."""
     name = ping.parameters.text("name", PING_ATTRIBUTE)
     monitors = (one for one in ping.operations if one.name == "monitor")
     rounds = (one.interval_ms / 1000 + ((one.timeout_ms or 0) / 1000 or DEFAULT_TIMEOUT_S) for one in monitors)
     delay_s = max(rounds, default=DEFAULT_TIMEOUT_S)
-    drops = ((node, row) for node in nodes for row in store.rows(LAST_DROP, name, node, until + SLACK_S))
-    losses = [Loss(row.ts, row.id, delay_s, (node,)) for node, row in drops]
-    connection = Connection(ping.id, listing(ping.parameters.text("host_list").split()), ICMP)
-    suspect = suspect_network_change(store, connection, losses, ping.id, is_sure=len(losses) == len(nodes))
-    return judge_suspect(suspect) if suspect else None
+    drops = [row.ts for node in nodes for row in case.store.rows(LAST_DROP, name, node, until + SLACK_S)]
+    if not drops:
+        return None
+    traffic = Need("traffic", "icmp", ping.parameters.text("host_list"))
+    harm = describe_lost_connection(ping.id, nodes, (min(drops) - delay_s, max(drops)), traffic)
+    return next(explain_harm(case, replace(harm, is_confirmed=len(drops) == len(nodes), is_on_each=True)))

@@ -31,10 +31,10 @@ from pcmklog.incidents.diagnosis.questions import (
 )
 from pcmklog.incidents.diagnosis.stated import list_stated
 from pcmklog.incidents.diagnosis.suspects.owners.parameters import select_parameter
-from pcmklog.incidents.failures.history import find_good_peer
 from pcmklog.incidents.failures.ranking import Telling, find_systemd_stop, find_telling_lines
 from pcmklog.incidents.failures.reasons import Reason, classify_reason, extract_arguments, list_named_things
 from pcmklog.incidents.failures.subjects import LOOK_BACK_S, Subject, describe_subject, is_operation
+from pcmklog.incidents.failures.successes import find_good_peer
 from pcmklog.incidents.lessons import find_reason_lesson
 from pcmklog.model import Finding
 from pcmklog.parsers import daemons
@@ -98,7 +98,7 @@ def quote_program(case: Case, question: WhyFound) -> Link | None:
         return None
     if _is_explained(case, finding):
         return None if subject.is_operation else Link(questions=(WhyFailed(subject, (), is_explained=True),))
-    lines = _find_lines(case, subject)
+    lines = find_lines(case, subject)
     is_named = finding.id in (case.incident.root, case.incident.headline) or not subject.is_operation
     is_fenced = not (subject.is_operation or finding.daemon)
     claims = tuple(_quote(line, None if is_named else finding, is_fenced=is_fenced) for line in lines)
@@ -113,7 +113,8 @@ def _is_explained(case: Case, finding: Finding) -> bool:
     return bool(is_deliberate or any(list_stated(case.store, finding, "cause")) or find_blockage(case.store, finding))
 
 
-def _find_lines(case: Case, subject: Subject) -> Sequence[Telling]:
+def find_lines(case: Case, subject: Subject) -> Sequence[Telling]:
+    """Return the lines that stand out near a failure, the best first."""
     store, at = case.store, subject.finding.at or 0.0
     if subject.finding.severity == "warning" and not subject.is_operation:
         return ()

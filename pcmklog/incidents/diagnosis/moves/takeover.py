@@ -16,7 +16,6 @@ from pcmklog.incidents.claims.concluded import NodeUnavailable
 from pcmklog.incidents.claims.observed import AttributeChanged, Found, NoPlace, ProgramLogged
 from pcmklog.incidents.diagnosis.catalogue import Remedy, make_remedy
 from pcmklog.incidents.diagnosis.moves.attributes import find_wiped_value, trace_lacking_attribute
-from pcmklog.incidents.diagnosis.moves.named_edits import blame_named_edit
 from pcmklog.incidents.diagnosis.moves.pings import find_silent_targets
 from pcmklog.incidents.diagnosis.moves.votes import (
     blame_pair,
@@ -35,7 +34,10 @@ from pcmklog.incidents.diagnosis.questions import (
     WhyNoTakeover,
     WhyNotJoined,
 )
+from pcmklog.incidents.diagnosis.suspects.changes import explain_harm
 from pcmklog.incidents.diagnosis.suspects.installation import advise_installation
+from pcmklog.incidents.failures.footprints import list_error_needs
+from pcmklog.incidents.failures.harm import Harm, Success
 from pcmklog.incidents.failures.ranking import find_agent_complaint, find_telling_lines
 from pcmklog.incidents.failures.subjects import BLOCKING, LOOK_BACK_S, describe_subject, is_operation
 from pcmklog.model import Finding
@@ -130,10 +132,10 @@ def _explain_blockage(case: Case, blockage: Blockage, *, has_older_cause: bool) 
         support = cite("inferred", locate_reason(store, blockage, reason))
         claims.append(NoPlace(role="worse", reason=reason, effect="blocked later", **support))
     unscored = next((reason for reason in causes if reason.kind == "no-promotion-score"), None)
-    said = _quote_agent(store, blockage, unscored) if unscored else Link()
+    said = _quote_agent(case, blockage, unscored) if unscored else Link()
     claims += said.claims
     cib = load_cib(store, blockage.input.source)
-    pings = find_silent_targets(store, cib, blockage.input.source, causes, blockage.at) if cib else Link()
+    pings = find_silent_targets(case, cib, blockage.input.source, causes, blockage.at) if cib else Link()
     if pings.claims:  # the rule worked as it was meant to
         return Link((*claims, *pings.claims), remedies=pings.remedies)
     origins = (WhoSet(reason.ids, blockage.at, blockage.at) for reason in roots if reason in (*causes, *recent))
@@ -253,12 +255,12 @@ def _trace_attribute(case: Case, blockage: Blockage) -> Iterator[AnyClaim]:
         yield AttributeChanged(role=role, name=row.name, owner=row.node, old=row.old, new=row.new, **support)
 
 
-def _quote_agent(store: Store, blockage: Blockage, reason: Reason) -> Link:
+def _quote_agent(case: Case, blockage: Blockage, reason: Reason) -> Link:
     """Return what the service said when its agent took a node's promotion score, and what the agent said there.
 
     The service's line is a cause if it names a file that had just been edited.
     """
-    lines, nodes = [], []
+    store, lines, nodes = case.store, [], []
     if change := find_attribute_change(store, blockage):
         runs = (run for run in list_runs(store) if run.resource == reason.resource and run.covers(change.ts))
         nodes = [*dict.fromkeys(run.node for run in runs)]
@@ -271,7 +273,12 @@ def _quote_agent(store: Store, blockage: Blockage, reason: Reason) -> Link:
     complaint = seen and find_agent_complaint(
         store, reason.resource, reason.node, seen - LOOK_BACK_S, seen + LOOK_BACK_S
     )
-    edit = blame_named_edit(store, best[0], nodes) if best else Link()
+    edit = Link()
+    for line in best:
+        errors, worked = [line.message], [Success(line.ts - LOOK_BACK_S, node) for node in nodes]
+        harm = Harm(kind="run", name=reason.resource, nodes=(*nodes,), at=line.ts, alive=worked[0].at, errors=errors)
+        links = explain_harm(case, replace(harm, needs=[*list_error_needs(errors)], successes=worked))
+        edit = next((link for link in links if link.has_role("cause")), edit)
     claims = []
     for line in (*best, *([complaint] if complaint else [])):
         role: Role = "cause" if edit.claims and line in best else "clue"

@@ -1,54 +1,174 @@
-"""It worked, something of it was changed, and it has failed ever since: take that change back.
-
-A change is tied to the failure if the error names it, or if it is the only one and nothing else explains the failure.
-"""
+"""Have the changes near a harm judged, and turn the verdicts into claims and steps."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
+from pcmklog.incidents.claims import AnyClaim
+from pcmklog.incidents.claims.base import Ground, Role, Support, cite
+from pcmklog.incidents.claims.concluded import EffectStands, OldValueUsed, ParameterChanged, RuledOut
+from pcmklog.incidents.claims.observed import FilterDrops
 from pcmklog.incidents.diagnosis.catalogue import FENCE_DEVICE, get_step
+from pcmklog.incidents.diagnosis.citations import cite_activity, cite_change
 from pcmklog.incidents.diagnosis.failure import Failure
-from pcmklog.incidents.diagnosis.judge import Suspect, Ties, judge_suspect
-from pcmklog.incidents.diagnosis.questions import Case, Link, WhyFailed
-from pcmklog.incidents.diagnosis.suspects import edits, values
-from pcmklog.incidents.failures.history import Breakdown
-from pcmklog.incidents.failures.subjects import describe_subject
+from pcmklog.incidents.diagnosis.harms import describe_link_loss, list_harms
+from pcmklog.incidents.diagnosis.judge import NEAR_S, Verdict, judge_changes
+from pcmklog.incidents.diagnosis.questions import REACTION_S, Case, Link, WhyFailed
+from pcmklog.incidents.diagnosis.reach import Hit
+from pcmklog.incidents.failures.harm import Harm
+from pcmklog.incidents.failures.line_ties import names_any
+from pcmklog.incidents.failures.subjects import describe_subject, find_stems
+from pcmklog.parsers.timestamps.finder import DAY_S
+from pcmklog.state.config.changes import read_changes
+from pcmklog.state.history.change import Change
+from pcmklog.state.history.changes import ChangeHistory, read_change_history
+from pcmklog.state.history.witnesses import list_job_changes, list_logged_changes
+from pcmklog.state.host.changes.change import LOGS_REQUESTS
+from pcmklog.state.host.commands.filters import DROPS
+from pcmklog.state.host.peer_files import read_etc_files
+from pcmklog.state.membership.link_losses import LinkLoss
+from pcmklog.store import Store
 
-MAX_CANDIDATES = 3
+MAX_COMMANDS = 3
+MAX_RULED_OUT = 8
 
 
-def list_changes(failure: Failure) -> Iterator[Suspect]:
-    """Yield the change between the last good start and the first failure that an error names; else those that may."""
-    case, breakdown = failure.case, failure.breakdown
-    if breakdown is None:
+def blame_changes(failure: Failure) -> Iterator[Link]:
+    """Yield the change that caused each harm of a failure, or else those that may have, and what was ruled out."""
+    for harm in list_harms(failure):
+        yield from explain_harm(failure.case, harm, failure)
+
+
+def explain_harm(case: Case, harm: Harm, failure: Failure | None = None) -> Iterator[Link]:
+    """Yield a link for the cause of a harm or for each suspect, and one with the changes that were ruled out."""
+    store = case.store
+    verdicts = judge_changes(harm, _read_history(store, harm))
+    causes = [one for one in verdicts if one.role == "cause"]
+    for place, own in enumerate([causes] if causes else ([one] for one in verdicts if one.role)):
+        from pcmklog.incidents.diagnosis.undo.changes import advise_change  # noqa: PLC0415 - seldom needed
+
+        remedies = () if place else advise_change(case, harm, own, failure)
+        yield Link((*_list_claims(store, harm, own),), remedies=(*remedies,), is_fallback=not own[0].ties.fits)
+    yield Link(ruled_out=(*_list_ruled_out(harm, verdicts),))
+
+
+def list_network_changes(store: Store, loss: LinkLoss) -> list[Change]:
+    """Return the changes that may have cut a link, the best first."""
+    harm = describe_link_loss(store, loss)
+    survivors = (one for one in judge_changes(harm, _read_history(store, harm)) if one.role)
+    return [one.change for one in survivors if one.hit and one.hit.need.part not in ("process", "pid")]
+
+
+def _read_history(store: Store, harm: Harm) -> ChangeHistory:
+    """Return the history with what is read only near a harm."""
+    history = read_change_history(store)
+    is_of_resource = any(need.part == "resource" for need in harm.needs)
+    if is_of_resource and (harm.has_spoken or harm.alive):
+        history = history.add(list_job_changes(store, harm.nodes[0], harm.alive or harm.at - DAY_S, harm.at))
+    return history.add(list_logged_changes(store, history, harm.nodes, harm.alive or harm.at - NEAR_S, harm.at))
+
+
+def _cite(change: Change) -> Support:
+    return cite("inferred", change.activity.proof, None if change.activity.is_undated else change.ts, change.node)
+
+
+def _cite_act(store: Store, change: Change, role: Role) -> AnyClaim:
+    if change.value is None:
+        return cite_activity(change.activity, role, "inferred")
+    update = next(one for one in read_changes(store) if (one.ts, one.version) == (change.ts, change.activity.subject))
+    return cite_change(store, update, role, "inferred")
+
+
+def _list_claims(store: Store, harm: Harm, verdicts: Sequence[Verdict]) -> Iterator[AnyClaim]:
+    """Yield the state that one suspect left, and the acts that made it so."""
+    best, change = verdicts[0], verdicts[0].change
+    if best.hit is None or change.kind == "ran":
+        yield _cite_act(store, change, "candidate")
         return
-    changed = values.list_value_changes(case, breakdown) if failure.is_operation else []
-    if changed and changed[0].is_named:
-        yield values.suspect_value(case, breakdown, changed[0], is_only=False)
-    elif failure.is_operation and (outdated := values.find_outdated_value(case, breakdown)):
-        yield outdated
-    else:
-        edited = edits.list_host_changes(case.store, breakdown, failure.needs)
-        suspects = [*_list_unnamed(case, breakdown, changed, edited)][:MAX_CANDIDATES]
-        yield from (replace(suspect, gives_way=True) for suspect in suspects[:1])
-        yield from (replace(suspect, gives_way=True, test=()) for suspect in suspects[1:])
+    yield replace(_state_change(store, harm, change, best.hit), role=best.role, grounds=(*_list_grounds(harm, best),))
+    role: Role = "cause" if best.role == "cause" else "before"
+    if change.value:
+        role = "trigger" if harm.at - change.ts <= REACTION_S and best.role == "cause" else "before"
+    acts = [*{one.change.activity: one.change for one in verdicts}.values()][:MAX_COMMANDS]
+    yield from (_cite_act(store, one, role) for one in reversed(acts) if one.activity.kind != "file")
+    yield from _cite_dropping_rule(store, best.hit) if best.role == "cause" and change.kind == "filtered" else ()
+    if best.role == "cause" and (other := best.load or _find_loaded_edit(store, change)):
+        yield _cite_act(store, other, "before")
 
 
-def _list_unnamed(
-    case: Case, breakdown: Breakdown, changed: Sequence[values.ChangedValue], edited: Sequence[edits.Edit]
-) -> Iterator[Suspect]:
-    named = [edit for edit in edited if edit.is_named]
-    if len(named) == 1 and breakdown.is_lasting:
-        yield edits.suspect_edit(case.store, breakdown, named[0], Ties(needed=True, named=True))
-    elif breakdown.may_follow_any_change and (breakdown.is_lasting or not breakdown.has_spoken):
-        is_only = len(changed) + len(edited) == 1 and breakdown.is_lasting and breakdown.is_confirmed
-        yield from (values.suspect_value(case, breakdown, value, is_only=is_only) for value in changed)
-        for edit in edited:
-            ties = Ties(needed=True, only=is_only and edit.has_worked_there)
-            if ties.only or breakdown.has_spoken:  # else it is among the standing effects
-                yield edits.suspect_edit(case.store, breakdown, edit, ties)
+def _state_change(store: Store, harm: Harm, change: Change, hit: Hit) -> AnyClaim:
+    from pcmklog.incidents.diagnosis.undo.edits import read_shown_substitution  # noqa: PLC0415 - seldom needed
+
+    support, value = _cite(change), change.value
+    if value and hit.need.part == "old value":
+        return OldValueUsed(
+            resource=harm.name, owner=value.owner, name=value.name, old=change.old, new=change.new, **support
+        )
+    if value:
+        return ParameterChanged(value=value, **support)
+    text = read_shown_substitution(store, change.activity.subject)
+    return EffectStands(
+        effect=hit.change.kind,
+        target=change.target,
+        detail="" if change.kind == "swept" else change.detail,
+        user=hit.need.source if hit.need.part in ("pid", "process") and hit.need.source else harm.name,
+        part=hit.need.part,
+        need=hit.need.name,
+        source=hit.need.source,
+        old=text.old,
+        new=text.new if text.old and text.new else hit.word,
+        is_requested=change.activity.tool in LOGS_REQUESTS,
+        **support,
+    )
+
+
+def _cite_dropping_rule(store: Store, hit: Hit) -> Iterator[AnyClaim]:
+    """Yield the first line of a loaded file that drops the protocol or port by name."""
+    path, name = hit.change.target, hit.need.name.rpartition("/")[2]
+    lines = read_etc_files(store, hit.change.node, path.__eq__).get(path, ()) if name else ()
+    for line in [one for one in lines if DROPS.search(one.text) and names_any(one.text, [name])][:1]:
+        yield FilterDrops(role="cause", path=path, rule=line.text, **cite("inferred", line.proof, None, line.node))
+
+
+def _find_loaded_edit(store: Store, load: Change) -> Change | None:
+    """Return the last edit of a file of the unit or tool that loaded unknown settings of the network."""
+    if load.kind not in ("filtered", "network-restarted") or load.traffic:
+        return None
+    stems = find_stems(" ".join(load.call.operands[1:]) if load.call.program == "systemctl" else load.call.program)
+    earlier = reversed(read_change_history(store).list_between(load.ts - DAY_S, load.ts))
+    edits = (one for one in earlier if (one.kind, one.node) == ("written", load.node) and not one.is_comment)
+    return next((one for one in edits if one.target == load.target or stems & find_stems(one.target)), None)
+
+
+def _list_grounds(harm: Harm, verdict: Verdict) -> Iterator[Ground]:
+    ties, change = verdict.ties, verdict.change
+    if ties.fits:
+        yield Ground("named" if ties.named else "fits")
+    if change.activity.is_undated:
+        yield Ground("typed then" if ties.followed else "undated", node=change.node)
+    elif ties.followed:
+        yield Ground("first use", harm.name) if harm.alive is None else Ground("followed", harm.name, at=harm.at)
+    if ties.peer and verdict.control:
+        yield Ground("peer", harm.name, verdict.control.node)
+    if ties.repaired:
+        yield Ground("repaired", harm.name, at=verdict.end.at)
+    if ties.only and not ties.fits:
+        yield Ground("only", harm.name)
+
+
+def _list_ruled_out(harm: Harm, verdicts: Sequence[Verdict]) -> Iterator[RuledOut]:
+    """Yield the acts that a reader might suspect: those on needed things, and the latest others."""
+    seen = {one.change.activity for one in verdicts if one.role}
+    dated = (one for one in verdicts if not one.change.activity.is_undated and one.change.kind != "ran")
+    near = (one for one in dated if one.change.ts >= harm.at - NEAR_S and one.refutation != "other node")
+    for one in sorted(near, key=lambda one: one.hit is None)[:MAX_RULED_OUT]:
+        if one.refutation and one.change.activity not in seen:
+            seen.add(one.change.activity)
+            at, node = one.control or (one.end.at if one.refutation == "undone" else None, None)
+            value, ground = one.change.value, Ground(one.refutation, harm.name, node, at)
+            act = f"{one.change.detail} of {value.owner} was changed" if value else one.change.activity.text
+            yield RuledOut(act=act, grounds=(ground,), **_cite(one.change))
 
 
 def find_change_of_device(case: Case, device: str, before: float) -> Link | None:
@@ -58,8 +178,8 @@ def find_change_of_device(case: Case, device: str, before: float) -> Link | None
     if (subject := describe_subject(case.store, finding) if finding else None) is None:
         return None
     failure = Failure(case, WhyFailed(subject, ()), has_spoken=True)
-    link = next(map(judge_suspect, list_changes(failure)), None)
-    if link is None or not link.has_role("cause"):
+    link = next((one for one in blame_changes(failure) if one.has_role("cause")), None)
+    if link is None:
         return None
     remedies = (
         replace(

@@ -19,9 +19,9 @@ from pcmklog.incidents.diagnosis.moves.commands import DAY_S
 from pcmklog.incidents.diagnosis.suspects.owners.units import is_of_cluster
 from pcmklog.incidents.failures.footprints import list_absolute_paths, load_footprints
 from pcmklog.incidents.failures.reasons import LIMITS, classify_reason, extract_arguments
+from pcmklog.state.history.change import is_within
 from pcmklog.state.host.boots.unit_jobs import find_phase
 from pcmklog.state.host.boots.units import UnitChange, read_unit_changes
-from pcmklog.state.host.commands.effects import is_within
 from pcmklog.state.resources.outside.units import map_units
 
 BEFORE_S = 600.0  # from the start of a unit to the first failure

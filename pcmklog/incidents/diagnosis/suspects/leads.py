@@ -257,34 +257,21 @@ def _suspect_lead(case: OpenCase, lead: Lead) -> Suspect | None:
     if isinstance(subject, HostChange) and subject.is_session:
         was_open = (subject.until or inf) >= (case.at or inf) - FOLLOWED_S
         return Suspect(Ties(), [_cite_lead(lead)], [_choose_test(case, lead)]) if was_open and not reason else None
-    if (
-        isinstance(subject, kinds.FileWritten)
-        and relations.get("error") == subject.path
-        and case.failure
-        and case.failure.breakdown
-    ):
-        support = cite("inferred", lead.proof, lead.at, lead.node)
-        ties = Ties(
-            named=True, only=(lead.at or 0.0) > case.failure.breakdown.worked and case.failure.breakdown.is_lasting
-        )
-        return _suspect_entry(case, "named-file-modified", ties, {"path": subject.path}, support)
+    is_command = isinstance(subject, Activity) and subject.kind in ("command", "package")
+    if is_command or isinstance(subject, HostChange | Change | kinds.FileWritten):  # the history has these
+        return None
     if "error" in relations:
         ties = Ties(named=True)
     elif reason and reason.brought_about_by and reason.brought_about_by.search(_get_text(lead)) and lead.at:
         ties = Ties(fits=True)
     elif relations.keys() & {"failed", "topic"} or ("needed" in relations and case.failure and case.failure.name):
-        worked = case.failure.breakdown.worked if case.failure and case.failure.breakdown else inf
+        worked = max(case.failure.list_starts(None), default=inf) if case.failure else inf
         ties = Ties(needed=not (reason and (lead.at or inf) < worked))  # beside a reason, only since it worked
     else:
-        is_wanted = not (reason or case.has_suspect or _needs_tie(case, lead))
+        is_wanted = not (reason or case.has_suspect or isinstance(subject, kinds.NewLine))
         is_near = is_wanted and lead.times == 1 and case.has_followed(lead)
         return Suspect(Ties(), [_cite_lead(lead)], [_choose_test(case, lead)]) if is_near else None
     return Suspect(ties, [_cite_lead(lead)], [_choose_test(case, lead)]) if any(ties) else None
-
-
-def _needs_tie(case: OpenCase, lead: Lead) -> bool:
-    """Return whether a lead is a mere line, or a change of the CIB where a process or a node failed."""
-    return isinstance(lead.subject, kinds.NewLine) or (isinstance(lead.subject, Change) and not case.finding.resources)
 
 
 def _is_symptom(lead: Lead) -> bool:

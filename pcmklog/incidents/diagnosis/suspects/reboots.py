@@ -5,7 +5,6 @@ It serves a Corosync that stays alone beside running peers, and whatever has not
 
 from __future__ import annotations
 
-import ipaddress
 import re
 from collections.abc import Collection, Iterator, Sequence
 from math import inf
@@ -34,6 +33,7 @@ from pcmklog.state.config.config_files import list_nodes, read_files
 from pcmklog.state.host.boots.boot_spans import BOOT_S
 from pcmklog.state.host.boots.units import read_unit_changes
 from pcmklog.state.host.bound_addresses import is_loopback, list_bound_addresses
+from pcmklog.state.host.commands.filters import DROPS, is_in_network
 from pcmklog.state.host.commands.runtime_changes import (
     FIREWALL_UNIT,
     LostChange,
@@ -53,7 +53,6 @@ from pcmklog.words import listing
 
 DEFAULT_PORT = 5405
 FIREWALLD_SERVICE = "high-availability"
-DROPS = re.compile(r"(?i)\b(?:drop|reject)\b")
 PORT_RANGE = re.compile(r"\b(\d+)[-:](\d+)\b")
 NETWORK_KINDS = ("address", "route", "mtu")
 NO_NETWORK_FILES = ("/etc/hosts", "/etc/corosync/")
@@ -151,7 +150,7 @@ def _list_lost_changes(
     addresses = {row.value for row in rows}
     for change in list_lost_changes(store, reboot):
         kind, target = change.setting.kind, change.target
-        covers = any(_is_in_network(address, target) for address in addresses)
+        covers = any(is_in_network(address, target) for address in addresses)
         if change.setting.filters:
             is_tied = kind == "firewall-off" or covers or names_port(target, ports)
             if is_tied or not target:
@@ -197,13 +196,6 @@ def names_port(text: str, ports: Collection[int]) -> bool:
     """
     is_in_range = any(int(low) <= port <= int(high) for low, high in PORT_RANGE.findall(text) for port in ports)
     return is_in_range or any(names_value(text, str(value)) for value in (*ports, FIREWALLD_SERVICE))
-
-
-def _is_in_network(address: str, network: str) -> bool:
-    try:
-        return ipaddress.ip_address(address) in ipaddress.ip_network(network, strict=False)
-    except ValueError:
-        return False
 
 
 def _has_loaded_firewall(store: Store, reboot: Reboot) -> bool:

@@ -9,6 +9,7 @@ from pcmklog.incidents.diagnosis.failure import Failure
 from pcmklog.incidents.diagnosis.judge import Suspect
 from pcmklog.incidents.diagnosis.questions import (
     Case,
+    Link,
     Question,
     WhyFailed,
     WhyNoTakeover,
@@ -20,7 +21,6 @@ from pcmklog.incidents.diagnosis.suspects import (
     changes,
     consumers,
     differences,
-    effects,
     installation,
     jobs,
     monitors,
@@ -33,26 +33,22 @@ from pcmklog.incidents.diagnosis.suspects import (
     together,
     wrong_node,
 )
-from pcmklog.incidents.diagnosis.suspects.network import changes as network
-from pcmklog.incidents.diagnosis.suspects.network import connections, dead_links, tokens
+from pcmklog.incidents.diagnosis.suspects.network import dead_links, tokens
 from pcmklog.incidents.diagnosis.suspects.ordering import constraints, faults, host, late_nodes
 
-Source = Callable[[Any], Iterable[Suspect]]
+Source = Callable[[Any], Iterable[Suspect | Link]]
 
-OF_FAILURES: tuple[Callable[[Failure], Iterable[Suspect]], ...] = (
+OF_FAILURES: tuple[Callable[[Failure], Iterable[Suspect | Link]], ...] = (
     installation.list_missing_software,
-    effects.list_standing_effects,
     reboots.list_undone_by_boot,
     differences.list_differences,
     progress.list_slow_operations,
     jobs.list_jobs,
     consumers.list_consumers,
-    network.list_changes_of_links,
-    connections.list_cut_connections,
     faults.list_missing_units,
     late_nodes.list_slow_units,
+    changes.blame_changes,
     owners.list_owners,
-    changes.list_changes,
     agents.list_wrong_results,
     host.list_host_obstacles,
     constraints.list_early_stops,

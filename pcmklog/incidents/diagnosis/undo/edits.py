@@ -8,8 +8,8 @@ from pcmklog.incidents.diagnosis.catalogue import Remedy
 from pcmklog.incidents.diagnosis.undo.guard import Undo, make_undo
 from pcmklog.incidents.failures.reasons import extract_arguments
 from pcmklog.model import Finding
+from pcmklog.state.history.change import Change
 from pcmklog.state.host.activities import read_effects
-from pcmklog.state.host.commands.effects import Effect, is_undone
 from pcmklog.state.host.commands.substitutions import Substitution, parse_substitution
 from pcmklog.state.host.named_values import is_edit_shown
 from pcmklog.state.host.peer_files import read_etc_files
@@ -18,21 +18,20 @@ from pcmklog.words import listing
 
 
 def advise_revert(
-    store: Store, finding: Finding, edit: Effect, errors: Sequence[str], *, has_reason: bool
+    store: Store, finding: Finding, edit: Change, errors: Sequence[str], *, has_reason: bool
 ) -> Iterator[Remedy]:
     """Yield how to take an edit back on all nodes that have it; without its old text, a known reason says more."""
     same = [effect for effect in read_effects(store) if (effect.kind, effect.target) == (edit.kind, edit.target)]
-    last = {effect.node: effect for effect in same}
+    last = {effect.node: effect for effect in same if not effect.is_comment}
     nodes = [node for node, effect in last.items() if node and effect.activity.subject == edit.activity.subject]
     text = read_shown_substitution(store, edit.activity.subject)
-    later = (effect for effect in same if effect.node == edit.node and effect.ts > edit.ts)
-    if is_undone(edit, later, has_booted=False) or (has_reason and not (text.old and text.new)):
+    if has_reason and not (text.old and text.new):
         return
     places = (place for place in map(extract_arguments, errors) if place.get("path") == edit.target)
     number = next((int(place["line"][:9]) for place in places if "line" in place), None)
     undo = invert_edit(text, [_read_copy(store, node, edit.target) for node in nodes], number)
     values = {"path": edit.target, "files": edit.target, "old": text.old, "new": text.new, "word": text.new}
-    yield make_undo(undo, finding, values | {"place": listing(nodes)})
+    yield make_undo(undo, finding, values | {"place": listing(nodes) or edit.node or "the node"})
 
 
 def read_shown_substitution(store: Store, command: str) -> Substitution:

@@ -15,9 +15,11 @@ from pcmklog.incidents.diagnosis.undo.guard import Undo, make_undo
 from pcmklog.incidents.failures.footprints import Mount, Need
 from pcmklog.model import Finding
 from pcmklog.parsers.config.packages import list_versions
+from pcmklog.state.history.change import Change, is_on, is_within
+from pcmklog.state.history.changes import read_change_history
 from pcmklog.state.host.activities import read_effects
 from pcmklog.state.host.commands.copies import has_target_folder, is_new_name
-from pcmklog.state.host.commands.effects import ON_SHARED_FILES, Effect, is_on, is_undone, is_within
+from pcmklog.state.host.commands.effects import ON_SHARED_FILES
 from pcmklog.state.host.commands.mounts import parse_fstab_line, parse_mount
 from pcmklog.state.host.packages import read_versions
 from pcmklog.state.host.peer_files import read_etc_files
@@ -42,7 +44,7 @@ class Damage(NamedTuple):
     The user runs as `account`, if that is known, and `mounts` are the file systems of the cluster.
     """
 
-    effect: Effect
+    effect: Change
     need: Need
     user: str
     targets: Sequence[str] = ()
@@ -69,7 +71,7 @@ def advise_undo(store: Store, finding: Finding, damage: Damage) -> Remedy:
     is_plural = len(damage.targets) > 1 and path == effect.target
     alike = (other for other in read_effects(store) if (other.activity, other.kind) == (effect.activity, effect.kind))
     others = [other.target for other in alike if other.target != effect.target and effect.kind in ONE_AT_A_TIME]
-    values = dict.fromkeys(("target", "unit", "package", "name", "interface"), effect.target) | {
+    values = dict.fromkeys(("target", "unit", "package", "name", "interface", "port"), effect.target) | {
         "path": path,
         "paths": listing(damage.targets) if is_plural else path,
         "others": listing(others),
@@ -93,15 +95,9 @@ def _name_place(store: Store, damage: Damage) -> str:
         return f"the node that has {mount.resource} mounted"
     same = [other for other in read_effects(store) if (other.call, other.target) == (effect.call, effect.target)]
     last = {other.node: other for other in same if effect.kind in (other.kind, "not-executable")}
-    standing = [effect, *(other for other in last.values() if _stands(store, other))]
+    standing = [effect, *(other for other in last.values() if read_change_history(store).find_end(other).at == inf)]
     nodes = [row.name for row in store.table("node") if any(is_on(other, row.name) for other in standing)]
     return listing(sorted(nodes)) or effect.node or "the node"
-
-
-def _stands(store: Store, effect: Effect) -> bool:
-    later = (other for other in read_effects(store) if other.ts > effect.ts and is_on(other, effect.node))
-    has_booted = any(row.ts > effect.ts and is_on(effect, row.node) for row in store.table("boot"))
-    return not is_undone(effect, later, has_booted=has_booted)
 
 
 # ---------------------------------------------------------------------- files
@@ -127,7 +123,7 @@ def _invert_move(store: Store, damage: Damage) -> Undo:
     return invert_move(effect, [other for other in read_effects(store) if is_on(other, effect.node)])
 
 
-def invert_move(effect: Effect, effects: Sequence[Effect]) -> Undo:
+def invert_move(effect: Change, effects: Sequence[Change]) -> Undo:
     """Return the undo of a move; the `effects` of its node may show a folder at the new place, or that it is gone."""
     path, call = effect.detail, effect.call
     inside = posixpath.join(path, posixpath.basename(effect.target))
@@ -213,7 +209,7 @@ def _read_installed(store: Store, node: str, package: str) -> set[str]:
     return {*re.findall(rf"(?:\b\d+:)?{re.escape(logged.text)}", text)[-1:]}
 
 
-def invert_link_down(effect: Effect) -> Undo:
+def invert_link_down(effect: Change) -> Undo:
     """Return the undo with the tool that took a link down; `ip` alone brings back no address that another removed."""
     call = effect.call
     if call.program == "nmcli":

@@ -5,12 +5,12 @@ from __future__ import annotations
 import re
 from collections.abc import Collection, Iterable
 
-from pcmklog.state.host.commands.effects import Effect
+from pcmklog.state.history.change import Change
 
 READ_WRITE = 0o6
 
 
-def denies_access(effects: Iterable[Effect], accounts: Collection[str]) -> bool | None:
+def denies_access(effects: Iterable[Change], accounts: Collection[str]) -> bool | None:
     """Return whether the effects of one command on one path shut a service out; None if they leave that open.
 
     A service whose `accounts` are not known is taken not to run as root, whom no mode denies.
@@ -31,6 +31,6 @@ def denies_access(effects: Iterable[Effect], accounts: Collection[str]) -> bool 
     return False if possible == {READ_WRITE} else True if possible == {0} else None
 
 
-def _split_owner(effect: Effect) -> tuple[str, str]:
+def _split_owner(effect: Change) -> tuple[str, str]:
     owner, _, group = effect.detail.partition(":")
     return ("", group or owner) if effect.call.program == "chgrp" else (owner, group)

@@ -8,69 +8,40 @@ from __future__ import annotations
 import posixpath
 import re
 import shlex
-from collections.abc import Iterable, Iterator, Mapping, Sequence
-from fnmatch import fnmatchcase
+from collections.abc import Iterator, Mapping, Sequence
 from functools import cache
 from itertools import dropwhile
 from typing import Any, NamedTuple
 
 from pcmklog import packaged
+from pcmklog.state.history.change import ANY, Change
 from pcmklog.state.host.activity import Activity
 from pcmklog.state.host.commands.copies import list_copies
+from pcmklog.state.host.commands.filters import list_filter_rules
 from pcmklog.state.host.commands.operands import SELECTORS, TESTS
 from pcmklog.state.host.commands.options import Call, parse_call
 from pcmklog.state.host.commands.splitting import decode_logged, split_logged, split_script
+from pcmklog.state.host.commands.substitutions import read_sed_texts
 
-ON_NAMES = ("masked", "unmasked", "uninstalled", "installed", "account-", "link-")
-"""How the kinds of effects begin whose target is no path."""
 ON_SHARED_FILES = (
-    "removed",
-    "moved",
-    "written",
-    "created",
-    "filled",
-    "mode",
-    "opened",
-    "owner",
-    "immutable",
-    "mutable",
-)
+    "removed", "moved", "written", "created", "filled", "mode", "opened", "owner", "immutable", "mutable",
+)  # fmt: skip
 """The effects that go with a file system to the next node."""
+ON_PATHS = (*ON_SHARED_FILES, "swept", "read-only", "writable", "mounted", "unmounted")
 SHELLS = frozenset({"sh", "bash", "dash", "ksh", "zsh", "su"})
 REMOTE_PATH = re.compile(r"(?:[^@/:]+@)?([\w.-]+):(/(?!/).*)")
 VARIABLE = re.compile(r"\w+=")
 PIPED_REMOVAL = re.compile(r"(\bfind [^|;&]*)\| *xargs(?: -\S+)* (?:\S*/)?rm\b[^|;&]*")
+APPENDS = re.compile(r">>|\btee (?:-a|--append) ")
 MAX_DEPTH = 4  # of commands inside of commands
 MAX_COMMAND_CHARS = 2000
 
 
-class Effect(NamedTuple):
-    """What an activity did to a `target` on a node; `detail` is the new mode, owner or place.
-
-    `call` is the one of its commands that did it.
-    """
-
-    kind: str
-    target: str
-    node: str | None
-    activity: Activity
-    detail: str = ""
-    call: Call = Call()
-
-    @property
-    def is_recursive(self) -> bool:
-        return self.call.has("--recursive")
-
-    @property
-    def ts(self) -> float:
-        return self.activity.ts
-
-
-def list_effects(activity: Activity) -> list[Effect]:
+def list_effects(activity: Activity) -> list[Change]:
     """Return what an activity did, also through a shell or through ssh."""
     if activity.kind == "package":
         return [
-            Effect("uninstalled" if activity.is_removal else "installed", activity.subject, activity.node, activity)
+            Change("uninstalled" if activity.is_removal else "installed", activity.subject, activity.node, activity)
         ]
     if len(activity.subject) > MAX_COMMAND_CHARS:
         return []
@@ -78,13 +49,13 @@ def list_effects(activity: Activity) -> list[Effect]:
     return [*_read_script(activity.subject, place)]
 
 
-def list_script_effects(activity: Activity) -> list[Effect]:
+def list_script_effects(activity: Activity) -> list[Change]:
     """Return what an activity did whose subject is a line for a shell, as that of a job is."""
     place = _Place(activity, activity.node, decode_logged(activity.folder), depth=1)
     return [*_read_script(activity.subject, place)] if len(activity.subject) <= MAX_COMMAND_CHARS else []
 
 
-def list_commands(activity: Activity) -> list[Effect]:
+def list_commands(activity: Activity) -> list[Change]:
     """Return each program that a command line ran, as an effect `ran` whose detail is that command alone."""
     if activity.kind != "command" or len(activity.subject) > MAX_COMMAND_CHARS:
         return []
@@ -92,39 +63,9 @@ def list_commands(activity: Activity) -> list[Effect]:
     return [one for one in _read_script(activity.subject, place) if one.kind == "ran"]
 
 
-def is_undone(effect: Effect, later: Iterable[Effect], *, has_booted: bool) -> bool:
-    """Return whether a boot, or one of the effects of later commands, has ended an effect."""
-    kinds = _load_table()["undone_by"].get(effect.kind, ())
-    if has_booted and (
-        "boot" in kinds or effect.detail == "runtime" or effect.target.startswith(("/run/", "/var/run/"))
-    ):
-        return True
-    return any(one.kind in kinds and one.activity is not effect.activity and _undoes(one, effect) for one in later)
-
-
-def is_on(effect: Effect, node: str | None) -> bool:
-    """Return whether an effect is on a node, with or without its domain."""
-    return bool(effect.node and node) and (effect.node or "").partition(".")[0] == (node or "").partition(".")[0]
-
-
-def is_within(path: str, folder: str) -> bool:
-    """Return whether a path is a folder or lies in it; the folder may have the wildcards of a shell.
-
-    >>> is_within("/srv/a/b", "/srv/a"), is_within("/srv/ab", "/srv/a"), is_within("/srv/a/b", "/srv/*")
-    (True, False, True)
-    """
-    parts, wanted = path.rstrip("/").split("/"), folder.rstrip("/").split("/")
-    return len(parts) >= len(wanted) and all(map(fnmatchcase, parts, wanted))
-
-
-def _undoes(later: Effect, effect: Effect) -> bool:
-    if effect.kind in ("removed", "moved"):  # whatever is put there needs the folder, and a copied folder may have it
-        is_copied = later.kind == "written" and is_within(effect.target, later.target)
-        return is_copied or is_within(later.target, effect.target)
-    if effect.kind in ("masked", "account-locked") and later.detail != effect.detail:
-        return False
-    is_wide = later.is_recursive or later.kind in ("removed", "mounted")
-    return later.target == effect.target or (is_wide and is_within(effect.target, later.target))
+def list_undoing_kinds(kind: str) -> Sequence[str]:
+    """Return the kinds of changes that end one of this kind; `boot` is among them if it is not stored."""
+    return tuple(_load_table()["undone_by"].get(kind, ()))
 
 
 class _Place(NamedTuple):
@@ -142,20 +83,23 @@ class _Place(NamedTuple):
         return posixpath.normpath(posixpath.join(self.folder, path)) if is_known else ""
 
 
-def _read_script(text: str, place: _Place) -> Iterator[Effect]:
+def _read_script(text: str, place: _Place) -> Iterator[Change]:
     """Yield the effects of a command line; only inside of a shell do `;` and `>` mean something."""
     if not place.depth:
         yield from _read_command(split_logged(text), place)
         return
+    echoed, old = ANY, "" if APPENDS.search(text) or place.activity.is_equivalent else ANY
     for words, outputs in split_script(PIPED_REMOVAL.sub(r"\1 -delete ", text)):
         if words[:1] == ["cd"]:
             place = place._replace(folder=place.resolve(words[-1]) if words[1:] else "")
-        yield from _read_command(words, place)
+        for change in _read_command(words, place):
+            yield change._replace(old=old, new=echoed) if change.call.program == "tee" and echoed != ANY else change
+        echoed = " ".join(words[1:]) if words[:1] in (["echo"], ["printf"]) else ANY
         files = (path for path in map(place.resolve, outputs) if path not in ("", "/dev/null"))
-        yield from (Effect("written", path, place.node, place.activity) for path in files)
+        yield from (Change("written", path, place.node, place.activity, old=old, new=echoed) for path in files)
 
 
-def _read_command(words: Sequence[str], place: _Place) -> Iterator[Effect]:
+def _read_command(words: Sequence[str], place: _Place) -> Iterator[Change]:
     words = [*dropwhile(VARIABLE.match, words)]
     if not words or place.depth > MAX_DEPTH:
         return
@@ -171,7 +115,10 @@ def _read_command(words: Sequence[str], place: _Place) -> Iterator[Effect]:
     elif call.is_inert:
         return
     elif place.lists_commands:
-        yield Effect("ran", call.program, place.node, place.activity, call.text, call)
+        yield Change("ran", call.program, place.node, place.activity, call.text, call)
+    elif re.fullmatch(_load_table()["firewalls"], call.program):
+        for kind, rule, traffic in list_filter_rules(call):
+            yield Change(kind, rule, place.node, place.activity, call=call, traffic=traffic)
     else:
         yield from _apply_entries(call, place)
 
@@ -184,7 +131,7 @@ def _extract_script(arguments: Sequence[str]) -> str:
     return " ".join(shlex.quote(word) if " " in word else word for word in words)
 
 
-def _apply_entries(call: Call, place: _Place) -> Iterator[Effect]:
+def _apply_entries(call: Call, place: _Place) -> Iterator[Change]:
     for entry in _index_entries().get(call.program, ()):
         verb = re.match(rf"(?:{entry['verb']})(?!\S)" if "verb" in entry else "", " ".join(call.operands))
         if verb and _meets_conditions(entry, call, place.activity.ts):
@@ -197,27 +144,32 @@ def _meets_conditions(entry: Mapping[str, Any], call: Call, at: float) -> bool:
     return (
         ("options" not in entry or call.has(*entry["options"]))
         and ("test" not in entry or TESTS[entry["test"]](call, at))
-        and re.search(entry.get("when", ""), " ".join(call.arguments)) is not None
+        and re.search(entry.get("when", entry.get("setting", "")), " ".join(call.arguments)) is not None
     )
 
 
-def _apply_entry(entry: Mapping[str, Any], call: Call, verb: str, place: _Place) -> Iterator[Effect]:
+def _apply_entry(entry: Mapping[str, Any], call: Call, verb: str, place: _Place) -> Iterator[Change]:
     kind, which = entry["effect"], entry.get("detail", "")
     detail = call.text if which == "command" else verb if which == "verb" else call.get_value(which)
     moves = dict(list_copies(call)) if kind == "moved" else {}
+    old, new = read_sed_texts(call) if call.program == "sed" else (ANY, ANY)
+    if "setting" in entry and (setting := re.search(entry["setting"], " ".join(call.arguments))):
+        detail, new = setting["name"], f"{setting['value']} {setting['name']}"
     for target in _select_targets(entry, call._replace(operands=call.operands[len(verb.split()) :])):
         remote = REMOTE_PATH.fullmatch(target) if call.program in ("scp", "rsync") else None
         node, path = remote.groups() if remote else (place.node, target)
         if moves:
             detail = place.resolve(moves[target]) or moves[target]
-        if name := target.removesuffix(".service") if kind.startswith(ON_NAMES) else place.resolve(path):
-            yield Effect(kind, name, node, place.activity, entry.get("form", detail), call)
+        if name := place.resolve(path) if kind in ON_PATHS else target.removesuffix(".service"):
+            yield Change(kind, name, node, place.activity, entry.get("form", detail), call, old, new)
 
 
 def _select_targets(entry: Mapping[str, Any], call: Call) -> Sequence[str]:
     if "target" in entry:
         found = re.search(entry["target"], " ".join(call.arguments))
-        return [found[1] + entry.get("suffix", "")] if found else []
+        return [found[1] + entry.get("suffix", "")] if found else entry.get("names", [])
+    if "names" in entry:
+        return [*entry["names"]]
     return SELECTORS[entry["targets"]](call) if "targets" in entry else call.operands
 
 

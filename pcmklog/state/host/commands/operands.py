@@ -12,11 +12,21 @@ from math import inf, nan
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.parsers.timestamps.finder import DAY_S
 from pcmklog.state.host.commands.copies import list_copies
+from pcmklog.state.host.commands.kinds import is_command_of_kind
 from pcmklog.state.host.commands.mounts import parse_mount
 from pcmklog.state.host.commands.options import Call
 from pcmklog.state.host.commands.substitutions import split_sed
 
 TEMPORARY = ("/tmp", "/var/tmp")  # noqa: S108 - systemd: tmpfiles.d/tmp.conf
+ENDING_SIGNALS = ("TERM", "15", "KILL", "9", "INT", "2", "QUIT", "3", "ABRT", "6", "SEGV", "11")  # signal(7)
+SERVICES = (
+    (("mysql", "mariadb"), "mysql"),
+    ("redis", "redis"),
+    ("valkey", "valkey"),
+    ("pg_", "postgresql"),
+    ("apache", "apache"),
+)
+"""How the tools of a service begin, if they do not have its name."""
 GRANT = compile_lazily(r"d(?:efault)?:.*|(?:u|user|g|group):[^:]+:(?:r[wxX-]*|[4-7])|.*:(?:rw[xX]|7)")
 """An entry of an ACL that is for future files, lets a named user or group read, or allows everything."""
 RPM_VERSION = compile_lazily(r"-\d[^-]*-\d[^-]*$|\.(?:rpm|x86_64|noarch|aarch64|ppc64le|s390x)$")
@@ -33,6 +43,11 @@ def _list_packages(call: Call) -> list[str]:
 def _select_interface(call: Call) -> list[str]:
     named = [name for word, name in pairwise(call.operands) if word == "dev"]
     return named or [word for word in call.operands if word not in ("up", "down")][:1]
+
+
+def _find_signal(call: Call) -> str:
+    given = (name[1:] for name, _ in call.options if re.fullmatch(r"-(?:\d+|[A-Za-z]{3,}\d?)", name))
+    return (call.get_value("--signal") or next(given, "TERM")).upper().removeprefix("SIG")
 
 
 def _may_deny(call: Call, _at: float) -> bool:
@@ -70,9 +85,17 @@ SELECTORS: Mapping[str, Callable[[Call], Sequence[str]]] = {
     "mount point": lambda call: [parse_mount(call).directory],
     "packages": _list_packages,
     "interface": _select_interface,
+    "service": lambda call: [next((name for start, name in SERVICES if call.program.startswith(start)), call.program)],
+    "first": lambda call: call.operands[:1],
+    "processes": lambda call: [posixpath.basename(word) for word in call.operands],
 }
 TESTS: Mapping[str, Callable[[Call, float], bool]] = {
     "may deny": _may_deny,
+    "ends": lambda call, _: _find_signal(call) in ENDING_SIGNALS and not call.has("-l", "-L"),
+    "freezes": lambda call, _: _find_signal(call) in ("STOP", "19"),
+    "continues": lambda call, _: _find_signal(call) in ("CONT", "18"),
+    "hangs up": lambda call, _: _find_signal(call) in ("HUP", "1"),
+    "changes network": lambda call, _: is_command_of_kind(call.text, "changes_network"),
     "mounts": lambda call, _: "remount" not in parse_mount(call).options,
     "remounts read-only": lambda call, _: _find_remounted_access(call) == "ro",
     "remounts writable": lambda call, _: _find_remounted_access(call) == "rw",

@@ -13,9 +13,10 @@ from math import inf
 from typing import NamedTuple
 
 from pcmklog import packaged
+from pcmklog.state.history.change import Change
 from pcmklog.state.host.activities import Activity, read_administration, read_effects
 from pcmklog.state.host.boots.boot_spans import BOOT_S, list_boot_spans
-from pcmklog.state.host.commands.effects import Effect, list_commands
+from pcmklog.state.host.commands.effects import list_commands
 from pcmklog.state.host.commands.mounts import parse_fstab_line, parse_mount
 from pcmklog.state.host.commands.options import Call
 from pcmklog.state.host.own_values import identify_node
@@ -132,7 +133,7 @@ def _mounts_disk(store: Store, node: str, change: LostChange) -> bool:
     return bool(source) and any(entry.source == source for entry in entries)
 
 
-def list_edits(store: Store, reboot: Reboot, setting: Setting) -> list[Effect]:
+def list_edits(store: Store, reboot: Reboot, setting: Setting) -> list[Change]:
     """Return the commands that wrote a file of a setting between the two boots."""
     written = (one for one in read_effects(store) if one.kind == "written" and one.node == reboot.node)
     return [one for one in written if reboot.since < one.ts < reboot.at and setting.is_saved_in(one.target)]
@@ -169,7 +170,7 @@ def names_value(text: str, value: str) -> bool:
 
 
 @once
-def _read_commands(store: Store) -> list[Effect]:
+def _read_commands(store: Store) -> list[Change]:
     return [one for activity in read_administration(store) for one in list_commands(activity)]
 
 

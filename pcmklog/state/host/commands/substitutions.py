@@ -8,6 +8,7 @@ from typing import NamedTuple
 
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.state.config.values import SECRET
+from pcmklog.state.history.change import ANY
 from pcmklog.state.host.commands.options import Call, parse_call
 from pcmklog.state.host.commands.splitting import split_logged
 
@@ -17,6 +18,8 @@ SCRIPT = compile_lazily(
 )
 """One substitution on all lines."""
 WHOLE_SCRIPT = compile_lazily(r"[^s]*s([/|#,@!%])(?:(?:\\.|(?!\1)[^\\])*\1){2}\w*|(?:/.*/|[\d,$]+)d")
+ADDITION = compile_lazily(r"(?:\d+|\$|/[^/]*/) ?[ai]\\? *(.+)")
+DELETION = compile_lazily(r"/\^?([^/]+)/d")
 TOKEN_TIMEOUT = compile_lazily(r"\btoken: *\d{1,6}(?!\S)")  # of Corosync, and no secret
 ESCAPED = compile_lazily(r"\\([/.#,@!% ])")
 PLAIN = compile_lazily(r"[\w ./:=,;@%#\"-]+", re.ASCII)
@@ -62,6 +65,18 @@ def parse_substitution(command: str) -> Substitution:
     old, new = (text if PLAIN.fullmatch(text) else "" for text in texts)
     anchors = "^" * found["old"].startswith("^"), "$" * found["old"].endswith("$")
     return Substitution(old, new, bool(found["flags"]), anchors)
+
+
+def read_sed_texts(call: Call) -> tuple[str, str]:
+    """Return the text that a sed took out and the one that it put in; either may be unknown."""
+    script = split_sed(call)[0]
+    if found := ADDITION.fullmatch(script):
+        return "", found[1]
+    if found := DELETION.fullmatch(script):
+        return found[1], ""
+    if found := SCRIPT.fullmatch(script):
+        return ESCAPED.sub(r"\1", found["old"]).strip("^$") or ANY, ESCAPED.sub(r"\1", found["new"])
+    return ANY, ANY
 
 
 def split_sed(call: Call) -> tuple[str, tuple[str, ...]]:

@@ -7,14 +7,14 @@ import re
 from fnmatch import fnmatchcase
 from itertools import pairwise
 
-from pcmklog.state.host.commands.effects import Effect, is_within
+from pcmklog.state.history.change import Change, is_within
 
 SOCKET = re.compile(r"\.sock(?:et)?$|/\.s\.[^/]*\d$")
 NAME_TESTS = ("-name", "-iname", "-path", "-ipath", "-wholename")
 EXCLUSIONS = ("-x", "-X", "--protect")
 
 
-def may_sweep(effect: Effect, path: str) -> bool:
+def may_sweep(effect: Change, path: str) -> bool:
     """Return whether a path passes the tests of a `swept` effect by its name; its age and size are not known."""
     if path == effect.target or not is_within(path, effect.target):
         return False

@@ -1,9 +1,9 @@
 """A command or a change is blamed for its target, never for its time alone."""
 
 import pytest
+from pcmklog.incidents.diagnosis.suspects.values import merge_value_changes, select_parameters
 
 from pcmklog.incidents.diagnosis.moves.commands import ends_program
-from pcmklog.incidents.diagnosis.suspects.values import merge_value_changes, select_parameters
 from pcmklog.state.config.changes import Change, ValueChange
 from pcmklog.state.host.commands.kinds import is_command_of_kind
 from tests.incidents.diagnosis.moves.scenes import (

@@ -1,8 +1,8 @@
 """An error that names a file which was edited just before, also on a peer."""
 
 import pytest
-
 from pcmklog.incidents.diagnosis.moves.named_edits import select_named_edit
+
 from pcmklog.state.host.commands.effects import list_effects
 from tests.incidents.diagnosis.moves.scenes import make_activity, make_line
 

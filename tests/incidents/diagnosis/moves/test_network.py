@@ -1,8 +1,8 @@
 """A change of the network is the cause of a lost link if both ends lived on and nothing else explains it."""
 
 import pytest
-
 from pcmklog.incidents.diagnosis.suspects.network.changes import select_network_changes
+
 from pcmklog.state.membership.link_losses import LinkLoss
 from tests.incidents.diagnosis.moves.scenes import (
     form_ring,

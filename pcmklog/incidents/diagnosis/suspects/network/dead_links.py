@@ -12,12 +12,11 @@ from pcmklog.incidents.diagnosis.catalogue import Remedy, make_remedy
 from pcmklog.incidents.diagnosis.citations import cite_activity
 from pcmklog.incidents.diagnosis.judge import Suspect, Ties
 from pcmklog.incidents.diagnosis.questions import REACTION_S, Case
-from pcmklog.incidents.diagnosis.suspects.network.changes import list_network_changes
+from pcmklog.incidents.diagnosis.suspects.changes import list_network_changes
 from pcmklog.incidents.diagnosis.undo.effects import invert_link_down
 from pcmklog.incidents.diagnosis.undo.guard import make_undo
 from pcmklog.model import Event
-from pcmklog.state.host.activities import Activity
-from pcmklog.state.host.commands.effects import list_effects
+from pcmklog.state.history.change import Change
 from pcmklog.state.membership.link_losses import find_link_loss
 from pcmklog.state.membership.links import DOWN, DeadLink, list_dead_links
 
@@ -54,15 +53,14 @@ def _suspect_link(case: Case, fall: Event, outages: Sequence[DeadLink]) -> Suspe
         finding=next((one for one in case.findings if first.event in one.evidence and not first.was_never_up), None),
         **cite("inferred", first.event, first.since),
     )
-    earlier = (cite_activity(one, "before", "inferred") for one in changes[-1:])
+    earlier = (cite_activity(one.activity, "before", "inferred") for one in changes[:1])
     return Suspect(Ties(fits=True, needed=True), [claim, *earlier], [_choose_remedy(claim, outages, changes)])
 
 
-def _choose_remedy(claim: LinkWasDown, outages: Sequence[DeadLink], changes: Sequence[Activity]) -> Remedy:
+def _choose_remedy(claim: LinkWasDown, outages: Sequence[DeadLink], effects: Sequence[Change]) -> Remedy:
     values = {"link": claim.link, "node": claim.end}
     if all(one.back is not None for one in outages):
         return make_remedy("check-links-first", "link", values)
-    effects = list_effects(changes[0]) if len(changes) == 1 else []
     if [effect.kind for effect in effects] == ["link-down"] and (node := effects[0].node):
         values |= {"node": node, "place": node, "interface": effects[0].target}
         undo, check = (

@@ -12,7 +12,7 @@ from pcmklog.incidents.claims.concluded import TokenLowered
 from pcmklog.incidents.diagnosis.catalogue import make_remedy
 from pcmklog.incidents.diagnosis.judge import Suspect, Ties
 from pcmklog.incidents.diagnosis.questions import Case
-from pcmklog.incidents.diagnosis.suspects.network.changes import list_network_changes
+from pcmklog.incidents.diagnosis.suspects.changes import list_network_changes
 from pcmklog.ingest.identity.backups import BACKUP
 from pcmklog.model import Event, Line
 from pcmklog.state.config.config_files import ConfigFile, parse_number, read_files

@@ -15,7 +15,7 @@ from pcmklog.incidents.diagnosis.failure import Failure
 from pcmklog.incidents.diagnosis.judge import Suspect, Ties
 from pcmklog.incidents.diagnosis.suspects.owners.providers import name_in_constraint
 from pcmklog.model import Line
-from pcmklog.state.host.commands.effects import is_within
+from pcmklog.state.history.change import is_within
 from pcmklog.state.placement.history import find_input
 from pcmklog.state.placement.needs import is_ordered_after, list_provided
 from pcmklog.state.resources.tables import list_runs

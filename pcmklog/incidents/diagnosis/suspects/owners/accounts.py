@@ -12,9 +12,9 @@ from pcmklog.incidents.diagnosis.judge import Suspect, Ties
 from pcmklog.incidents.diagnosis.questions import Case
 from pcmklog.incidents.diagnosis.suspects.owners.providers import list_providers
 from pcmklog.incidents.failures.errors import Error
-from pcmklog.incidents.failures.history import find_good_peer
 from pcmklog.incidents.failures.reasons import DENIED, Thing, classify_reason
 from pcmklog.incidents.failures.subjects import load_results
+from pcmklog.incidents.failures.successes import find_good_peer
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.state.host.accounts import FILES, read_account_ids
 from pcmklog.state.host.logs.programs import list_other_names

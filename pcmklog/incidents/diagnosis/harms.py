@@ -1,0 +1,260 @@
+"""Describe the harms of a failure for the judge: of an operation, a daemon, a link, or a node that stayed alone."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from math import inf
+from typing import cast
+
+from pcmklog.incidents.diagnosis.failure import Failure
+from pcmklog.incidents.diagnosis.questions import REACTION_S
+from pcmklog.incidents.diagnosis.suspects.installation import find_execution_error
+from pcmklog.incidents.diagnosis.timeouts import find_configured_timeout
+from pcmklog.incidents.failures import footprints
+from pcmklog.incidents.failures.footprints import Need
+from pcmklog.incidents.failures.harm import Harm, Kind, SharedRun
+from pcmklog.incidents.failures.reasons import classify_reason, extract_arguments
+from pcmklog.incidents.failures.subjects import AFTER_S, LOOK_BACK_S
+from pcmklog.incidents.failures.successes import list_daemon_successes, list_joins, list_operation_successes
+from pcmklog.parsers import daemons
+from pcmklog.parsers.resource_names import strip_instance
+from pcmklog.state.history.change import ANY
+from pcmklog.state.history.changes import read_change_history
+from pcmklog.state.host.bound_addresses import list_bound_addresses
+from pcmklog.state.host.inventory import find_inventory
+from pcmklog.state.host.logs.lines import read_lines
+from pcmklog.state.host.logs.programs import is_kind, list_other_names
+from pcmklog.state.membership.link_losses import LinkLoss, find_link_loss
+from pcmklog.state.nodes.away import find_last_run
+from pcmklog.state.resources.failures import find_failures
+from pcmklog.state.resources.tables import list_runs
+from pcmklog.state.sequences.coverage import find_coverage
+from pcmklog.state.sequences.daemon_run import MESSAGING, read_runs
+from pcmklog.store import Store
+
+LINK_DROP_S = 10.0  # from a change of the network to the loss of a link, beside the token timeout
+DEFAULT_TIMEOUT_S = 20.0
+NOTICED_S = {"run": REACTION_S, "hang": 180.0}  # within which it shows that a daemon has ended, or stands still
+QDEVICE_LOSSES = ("qdevice.connect_failed", "qdevice.echo_missed", "qdevice.disconnected")
+COROSYNC_PORT, QNETD_PORT, REMOTE_PORT = 5405, "5403", "3121"
+ADDRESS_AGENTS = ("IPaddr", "IPv6addr")
+REMOTE_AGENT = "ocf:pacemaker:remote"
+ADDED_ADDRESS = re.compile(r"Adding inet6? address ([^\s/]+).* to device (\S+)")  # resource-agents: IPaddr2
+COMM_CHARS = 15  # of the name by which pkill finds a process
+
+
+def list_harms(failure: Failure) -> Iterator[Harm]:
+    """Yield the harms of a failure; one finding may show several, or none that a change can lead to."""
+    harms = _list_of_operation(failure) if failure.is_operation else _list_of_stack(failure)
+    for harm in harms:
+        good, coverage = harm.find_last_good(), find_coverage(failure.store)
+        since = harm.alive or (good.at if good else harm.at)
+        has_gap = any(coverage.list_gaps(node, since, harm.at) for node in harm.nodes)
+        yield replace(harm, needs=[*harm.needs, *footprints.list_error_needs(harm.errors)], has_gap=has_gap)
+
+
+def describe_lost_connection(name: str, nodes: Sequence[str], span: tuple[float, float], traffic: Need) -> Harm:
+    """Return that something lost its peer in a time range."""
+    needs = [traffic, Need("interface", ANY)]
+    alive = span[0] - LINK_DROP_S
+    return Harm(kind="link", name=name, nodes=(*nodes,), at=span[1], alive=alive, needs=needs, is_confirmed=True)
+
+
+# ---------------------------------------------------------------------- resources
+
+
+def _list_of_operation(failure: Failure) -> Iterator[Harm]:
+    store, name, at, result = failure.store, failure.name, failure.subject.until - AFTER_S, failure.result
+    kind: Kind = "stop" if failure.operation == "stop" else "run" if failure.operation == "monitor" else "start"
+    successes = list_operation_successes(store, name, "stop" if kind == "stop" else "start")
+    unexecuted = find_execution_error(failure)
+    errors = [*filter(None, (*failure.errors, unexecuted.text if unexecuted else ""))]
+    timed_out = failure.operation if result and result.timed_out else ""
+    timeout = find_configured_timeout(failure.case, result, at) if result and kind == "run" else None
+    wait_s = timeout.seconds if timeout else DEFAULT_TIMEOUT_S
+    alive = (failure.last_good_monitor or failure.subject.began) - wait_s * bool(timed_out) if kind == "run" else None
+    worked = max((one.at for one in successes if one.at < at), default=-inf)
+    attempts = sum(
+        strip_instance(one.rsc) == name and worked < (one.ts or 0.0) <= at + LOOK_BACK_S for one in find_failures(store)
+    )
+    mounts = {one.resource: one for one in failure.mounts if one.resource != name}
+    needs = [*failure.needs, *_list_own_names(failure), *(_list_running_needs(failure, at) if alive else ())]
+    needs += footprints.list_storage_needs([*needs, *footprints.list_error_needs(errors)], mounts.values())
+    runs = (run for run in list_runs(store) if run.resource in mounts)
+    yield Harm(
+        kind=kind,
+        name=name,
+        nodes=(failure.node or "",),
+        at=at,
+        alive=alive,
+        needs=needs,
+        errors=errors,
+        successes=successes,
+        shared=[
+            SharedRun(mounts[run.resource].directory, run.node, run.since or -inf, run.until or inf) for run in runs
+        ],
+        timed_out=timed_out,
+        has_spoken=failure.has_spoken and bool(errors),
+        is_confirmed=failure.has_spoken or (attempts > 1 and not timed_out),
+    )
+    if alive and not failure.subject.agent_name.startswith(ADDRESS_AGENTS):
+        yield from _list_connections(failure, (alive - wait_s * (not timed_out), at), is_timeout=bool(timed_out))
+
+
+def _list_own_names(failure: Failure) -> Iterator[Need]:
+    """Yield the resource with those that contain it, and the names of its processes; without a CIB, by its lines."""
+    cib, subject = failure.cib, failure.subject
+    parents = (name for name in cib.resources if failure.name in cib.units(name)) if cib else ()
+    yield from (Need("resource", name) for name in (failure.name, *parents))
+    agent = subject.agent_name.lower().removesuffix(".service")
+    if not is_kind(agent, "infrastructure"):
+        names = {agent, *subject.programs, *subject.binaries} - {""}
+        names |= set() if agent else {one.line.program.lower() for one in failure.lines if one.is_cause} - {"systemd"}
+        yield from (Need("process", name) for name in sorted(names | list_other_names(names)))
+
+
+def _list_running_needs(failure: Failure, at: float) -> Iterator[Need]:
+    """Yield what only a running resource has: its pid files, its address, and the processes of its last start."""
+    resource, history = failure.resource, read_change_history(failure.store)
+    yield from footprints.list_runtime_needs(resource) if resource else ()
+    kinds = {one.kind for one in (*history.undated, *history.list_between(at - LOOK_BACK_S, at))}
+    started = max(failure.list_starts(failure.node), default=-inf)
+    is_wanted = started > -inf and kinds & {"killed", "frozen", "network-restarted", "link-down"}
+    lines = read_lines(failure.store, failure.node, started - REACTION_S, started + AFTER_S) if is_wanted else []
+    if resource and failure.subject.agent_name.startswith(ADDRESS_AGENTS):
+        address = resource.parameters.text("ip") or resource.parameters.text("ipv6addr")
+        added = (found[2] for line in lines if (found := ADDED_ADDRESS.search(line.message)) and found[1] == address)
+        yield Need("address", address)
+        yield Need("carrier", resource.parameters.text("nic") or next(added, ANY))
+    else:
+        names = {need.name for need in _list_own_names(failure) if need.part == "process"}
+        yield from {Need("pid", str(line.pid)): None for line in lines if line.pid and line.program.lower() in names}
+
+
+def _list_connections(failure: Failure, span: tuple[float, float], *, is_timeout: bool) -> Iterator[Harm]:
+    """Yield the connection that a monitor could not make, or may have hung on."""
+    resource, nodes = failure.resource, [failure.node or ""]
+    errors = [*(telling.line.message for telling in failure.lines[:1]), failure.finding.quote]
+    reasons = {reason.name: error for error in errors if (reason := classify_reason(error))}
+    named = extract_arguments(reasons.get("timeout", ""))
+    host, port = named.get("host", ""), named.get("port", "")
+    is_sure = "timeout" in reasons and "refused" not in reasons["timeout"].lower()  # as a dead service does too
+    if resource and resource.agent == REMOTE_AGENT:
+        text, is_sure, nodes = resource.parameters.text, True, [*nodes, failure.name]
+        host, port = text("server", failure.name), text("port", REMOTE_PORT)
+    elif resource and resource.is_fence_device:
+        text, is_sure = resource.parameters.text, "timeout" in reasons or is_timeout
+        host, port = text("ip") or text("ipaddr"), text("ipport")
+    elif not (is_timeout or "timeout" in reasons) or ("path" in named and not port):
+        return
+    if not reasons or "timeout" in reasons:
+        harm = describe_lost_connection(failure.name, nodes, span, Need("traffic", f"/{port}", host))
+        yield replace(harm, is_confirmed=is_sure)
+
+
+# ---------------------------------------------------------------------- daemons and links
+
+
+def _list_of_stack(failure: Failure) -> Iterator[Harm]:
+    store, finding = failure.store, failure.finding
+    if loss := find_link_loss(store, finding.evidence):
+        yield describe_link_loss(store, loss)
+    if any(event.kind in QDEVICE_LOSSES for event in failure.events):
+        yield from _list_quorum_device(failure)
+    listed = [name.split() for name, codes in footprints.load_footprints()["harms"].items() if finding.code in codes]
+    if failure.unit and (failure.is_failed_start or not listed):
+        listed = [[failure.unit, "start" if failure.is_failed_start else "run"]]
+    for unit, kind in listed:
+        if kind == "join":
+            yield from _list_lone_nodes(failure)
+        elif failure.node:
+            yield _describe_daemon(failure, failure.node, unit, cast("Kind", kind))
+
+
+def describe_link_loss(store: Store, loss: LinkLoss) -> Harm:
+    """Return that nodes stopped hearing each other; the network is not asked if a node stood still or shut down."""
+    nodes, alive = tuple(dict.fromkeys((*loss.nodes, *loss.lost))), loss.ts - loss.delay_s - LINK_DROP_S
+    needs = [need for node in loss.lost for need in _list_processes(store, node, "corosync", (alive, loss.ts))]
+    needs += () if loss.is_explained else _list_link_needs(store, nodes)
+    return Harm(
+        kind="link",
+        name="Corosync",
+        nodes=nodes,
+        at=loss.ts,
+        alive=alive,
+        needs=needs,
+        is_confirmed=loss.are_both_alive,
+    )
+
+
+def _list_link_needs(store: Store, nodes: Sequence[str]) -> Iterator[Need]:
+    bound = [one for node in nodes for one in list_bound_addresses(store, node)]
+    addresses = {row.value for row in store.settings("corosync.conf") if row.path.endswith("_addr")}
+    addresses |= {one.address for one in bound}
+    for port in sorted({one.port for one in bound if one.port} or {COROSYNC_PORT}):
+        yield Need("traffic", f"udp/{port}", " ".join(sorted(addresses)))
+    yield from (Need("address", address) for address in sorted(addresses))
+    listed = (
+        [one for one in find_inventory(store, node).addresses or () if one.address in addresses] for node in nodes
+    )
+    # A bond, a bridge or a VLAN needs further interfaces.
+    names = {one.interface for own in listed for one in own}
+    is_plain = bool(names) and all(re.fullmatch(r"e\w+", name) for name in names)
+    yield from (Need("interface", name) for name in (*sorted(names), *(() if is_plain else (ANY,))))
+
+
+def _list_quorum_device(failure: Failure) -> Iterator[Harm]:
+    store = failure.store
+    events = (one for one in store.events(*QDEVICE_LOSSES) if failure.case.incident.covers(one.ts))
+    first = {one.node: one.ts for one in reversed([*events]) if one.node and one.ts}
+    server = {row.path.rpartition(".")[2]: row.value for row in store.settings("corosync.conf", "quorum.device.net.%")}
+    traffic = Need("traffic", f"tcp/{server.get('port', QNETD_PORT)}", server.get("host", ""))
+    if first:
+        span = min(first.values()) - REACTION_S, max(first.values())
+        yield replace(describe_lost_connection("the quorum device", sorted(first), span, traffic), is_on_each=True)
+
+
+def _list_lone_nodes(failure: Failure) -> Iterator[Harm]:
+    """Yield the start of each Corosync that had just come up, and joined nobody."""
+    store = failure.store
+    for node in (row.name for row in store.table("node")):
+        run, joins = find_last_run(store, node, MESSAGING, failure.at + AFTER_S), list_joins(store, node)
+        began = run.began if run and run.began and run.began >= failure.at - LOOK_BACK_S else None
+        if began and not any(began <= one.at <= max(failure.at, began + LINK_DROP_S) for one in joins):
+            yield replace(_describe_daemon(failure, node, "corosync", "start"), at=began, successes=joins)
+
+
+def _describe_daemon(failure: Failure, node: str, unit: str, kind: Kind) -> Harm:
+    store, finding, at = failure.store, failure.finding, failure.at
+    alive = at - NOTICED_S[kind] if kind in NOTICED_S else None
+    needs = [*footprints.list_daemon_needs(store, unit, node)]
+    is_own = bool(finding.daemon) and daemons.get_family(finding.daemon) == unit
+    needs += _list_processes(store, node, finding.daemon if is_own else unit, (alive or at, at))
+    needs += [Need("pid", str(finding.pid), finding.daemon)] if is_own and finding.pid else ()
+    errors = [*filter(None, (*failure.errors, finding.quote))]
+    return Harm(
+        kind=kind,
+        name=footprints.load_footprints()["daemon"][unit]["title"],
+        nodes=(node,),
+        at=at,
+        alive=alive,
+        needs=needs,
+        errors=errors,
+        successes=list_daemon_successes(store, unit, kind, failure.case.by_id.values())
+        if kind in ("start", "stop")
+        else (),
+        has_spoken=bool(errors) and kind == "start",
+        is_confirmed=bool(errors) and kind == "start",
+    )
+
+
+def _list_processes(store: Store, node: str, name: str, span: tuple[float, float]) -> Iterator[Need]:
+    """Yield the names and pids of a daemon, or of all of a family, that ran in a time range."""
+    yield from (Need("process", one, name) for one in dict.fromkeys((name, name[:COMM_CHARS])))
+    for run in read_runs(store):
+        is_over = run.how in ("stopped", "exited", "killed") and (run.ended or inf) < span[0]
+        is_own = run.node == node and name in (run.daemon, daemons.get_family(run.daemon))
+        if is_own and run.pid and not is_over and run in (find_last_run(store, node, run.role, at) for at in span):
+            yield Need("pid", str(run.pid), run.daemon)

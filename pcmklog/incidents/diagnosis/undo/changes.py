@@ -1,0 +1,147 @@
+"""Choose the steps for a judged change: what takes a cause back, or what would decide about a suspect."""
+
+from __future__ import annotations
+
+import posixpath
+import re
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import replace
+from math import inf
+
+from pcmklog.incidents.diagnosis.catalogue import Remedy, get_entry, get_step, make_remedy
+from pcmklog.incidents.diagnosis.failure import Failure
+from pcmklog.incidents.diagnosis.judge import Verdict
+from pcmklog.incidents.diagnosis.questions import Case
+from pcmklog.incidents.diagnosis.reach import Hit, Strength
+from pcmklog.incidents.diagnosis.undo.edits import advise_revert
+from pcmklog.incidents.diagnosis.undo.effects import Damage, advise_undo
+from pcmklog.incidents.diagnosis.undo.values import advise_following, advise_restore
+from pcmklog.incidents.failures import footprints
+from pcmklog.incidents.failures.harm import Harm
+from pcmklog.rules.advice.guard import PATH_MISSED
+from pcmklog.state.host.commands.filters import DROPS
+from pcmklog.state.host.commands.substitutions import parse_substitution
+from pcmklog.state.host.job_effects import list_job_effects, list_last_runs
+from pcmklog.words import clock, listing
+
+DENIED_USER = re.compile(r"not (?:writ|read)able by (?:user )?([a-z_][\w-]*)$")
+PLAIN_PATH = re.compile(r"[\w./-]+")
+COPIED_FROM = re.compile(r"\b(?:cp|mv|install) (?:[^/;&|]* )?(/[\w./-]+)/[\w.-]+ /")
+OF_PAIRS = (None, "key mismatch")
+"""The classes of errors about one file that the change of another beside it may lead to."""
+
+
+def advise_change(case: Case, harm: Harm, verdicts: Sequence[Verdict], failure: Failure | None) -> Iterator[Remedy]:
+    """Yield the steps for one suspect, which may have several verdicts."""
+    best, hits = verdicts[0], [one.hit for one in verdicts if one.hit]
+    change, is_cause, about = best.change, best.role == "cause", failure.finding if failure else harm.name
+    values = {"target": change.target, "path": change.target, "user": harm.name, "place": change.node or ""}
+    if is_cause and best.ties.repaired:
+        remedy = make_remedy("was-undone", about, values | {"time": clock(best.end.at)})
+        yield replace(remedy, prevention=get_entry(hits[0].change.kind).get("prevent", ""))
+    elif harm.kind == "link" and hits[0].need.part not in ("process", "pid"):
+        yield _advise_network(harm, verdicts, failure)
+    elif failure is None:
+        yield from [replace(make_remedy(change.kind, change.target, values), restores=False)] * (best.end.at == inf)
+    elif change.value and hits[0].need.part == "old value" and failure.resource:
+        yield advise_following(change.value, failure.finding, failure.resource)
+    elif change.value:
+        yield advise_restore(change.value, failure.finding, case.load_cib(), is_sure=is_cause and best.end.at == inf)
+    elif is_cause and (change.activity.kind == "job" or change.kind == "swept"):
+        yield _mark_missed(_advise_sparing(failure, harm, hits[0]), hits[0])
+    elif is_cause and (best.end.at == inf or get_entry(change.kind).get("is_sudden")):
+        yield from (_mark_missed(remedy, hits[0]) for remedy in _advise_undo(failure, harm, hits))
+    elif best.end.at == inf and hits[0].strength > Strength.TOUCHES:
+        yield make_remedy("check-effect", about, values)
+
+
+def _mark_missed(remedy: Remedy, hit: Hit) -> Remedy:
+    return replace(remedy, signs=(PATH_MISSED,)) if hit.strength is Strength.FITS else remedy
+
+
+def _advise_network(harm: Harm, verdicts: Sequence[Verdict], failure: Failure | None) -> Remedy:
+    change, is_cause = verdicts[0].change, verdicts[0].role == "cause"
+    act, needs = change.activity, [need for need in harm.needs if need.part == "traffic"]
+    ports = ", ".join(filter(None, (need.name.partition("/")[2] for need in needs)))
+    values = {"node": listing(sorted({one.change.node or "" for one in verdicts})), "path": change.target}
+    values |= {"command": act.text if act.is_equivalent else act.subject, "user": harm.name}
+    if harm.name == "Corosync":
+        entry = "undo-network-change" if is_cause else "check-network-change"
+        return make_remedy(entry, "network", values | {"ports": f"UDP port {ports}"})
+    peer = f" to {listing(needs[0].source.split())}" if needs[0].source else ""
+    values["traffic"] = f"port {ports}{peer}" if ports else f"its connections{peer}"
+    if needs[0].name == "icmp":
+        values["traffic"] = f"ICMP (echo requests{peer} and their replies)"
+    if not is_cause:
+        return make_remedy("check-connection", "network", values)
+    entry = "allow-traffic" if change.kind == "filtered" else "restore-connection"
+    if change.target.startswith("/"):
+        entry = "allow-traffic-in-file"
+    elif change.traffic and DROPS.search(change.target):
+        entry = "remove-filter-rule"
+    return make_remedy(entry, failure.finding if failure and failure.is_operation else harm.name, values)
+
+
+def _advise_undo(failure: Failure, harm: Harm, hits: Sequence[Hit]) -> Iterable[Remedy]:
+    """Return the inverse of the best change, for all paths to which its command did the same."""
+    hit, change, finding = hits[0], hits[0].change, failure.finding
+    values = {"target": change.target, "user": harm.name, "word": hit.word, "change": change.activity.text}
+    if change.kind == "written":
+        return _advise_edit(failure, harm, hit, values)
+    if change.kind == "setting":
+        form = footprints.load_footprints()["settings"][change.target]
+        folder = next((need.name for need in harm.needs if need.source == form.get("folder")), "")
+        return [
+            make_remedy(
+                "setting", finding, values | {"target": change.detail, "file": posixpath.join(folder, form["file"])}
+            )
+        ]
+    if change.kind == "installed":
+        return [] if harm.reason else [make_remedy("installed", finding, values)]
+    if hit.need.part == "carrier":
+        return [make_remedy("network-restarted", finding)]
+    own = [one.change for one in hits if one.change.activity == change.activity]
+    known = footprints.find_account(failure.resource) if failure.resource else ""
+    account = next((found[1] for found in map(DENIED_USER.search, harm.errors) if found), known)
+    targets = sorted({one.target for one in own if one.kind == change.kind})
+    remedy = advise_undo(failure.store, finding, Damage(change, hit.need, harm.name, targets, account, failure.mounts))
+    if {one.kind for one in own} >= {"mode", "owner"}:
+        return [
+            replace(remedy, step=get_step("undo-access").replace("<below>", " and all below" * change.is_recursive))
+        ]
+    return [remedy]
+
+
+def _advise_edit(failure: Failure, harm: Harm, hit: Hit, values: dict[str, str]) -> Iterable[Remedy]:
+    """Return how to take an edit back, unless the program itself says better what to correct."""
+    change, folder = hit.change, posixpath.dirname(hit.change.target)
+    named = footprints.list_absolute_paths(harm.errors[:1] if harm.has_spoken and harm.reason in OF_PAIRS else ())
+    beside = [path for path in named if posixpath.dirname(path) == folder != "/etc" and change.target not in named]
+    if parse_substitution(change.activity.subject).new or not (hit.word or beside):
+        has_reason = harm.reason is not None and not hit.word
+        return advise_revert(failure.store, failure.finding, change, harm.errors, has_reason=has_reason)
+    if hit.word:
+        return [make_remedy("remove-written", failure.finding, values | {"files": change.target})]
+    copied = COPIED_FROM.search(change.activity.subject)
+    values |= {"path": beside[0], "source": copied[1] if copied else "the place that it came from"}
+    return [make_remedy("complete-edit", failure.finding, values)]
+
+
+def _advise_sparing(failure: Failure, harm: Harm, hit: Hit) -> Remedy:
+    """Return how to keep a job or a cleaner from doing it again, and the inverse unless the service is back there."""
+    store, change, finding = failure.store, hit.change, failure.finding
+    path = hit.need.name if change.kind == "swept" or "*" in change.target else change.target
+    what = f'the command "{change.activity.subject}"'
+    runs = list_last_runs(store, change.node, change.ts - 1, harm.at) if change.activity.kind == "job" else ()
+    jobs = (one for run in runs for one in list_job_effects(store, run) if one.effect.activity == change.activity)
+    if job := next(jobs, None):
+        what = f"the job in {job.file}" if job.file else f'the job "{job.job}"'
+    remedy = make_remedy("spare-in-job" if job else "spare-in-command", finding, {"target": path, "job": what})
+    steps = [remedy.step]
+    if change.detail.startswith("find ") and PLAIN_PATH.fullmatch(path):
+        steps.append(get_step("spare-in-find"))
+    if harm.ended == inf and hit.need.part != "runtime" and change.kind in ("swept", "removed", "mode", "owner"):
+        undo = advise_undo(store, finding, Damage(change, hit.need, failure.name, mounts=failure.mounts))
+        steps.append(undo.step)
+        remedy = replace(remedy, values={**undo.values, **remedy.values})
+    return replace(remedy, step="\n".join(steps), restores=harm.ended == inf)

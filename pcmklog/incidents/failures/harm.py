@@ -1,0 +1,71 @@
+"""A harm as a value: what failed, what that needs, what it said, and when the same thing worked."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from functools import cached_property
+from math import inf
+from typing import Literal, NamedTuple
+
+from pcmklog.incidents.failures.footprints import Need
+from pcmklog.incidents.failures.reasons import classify_reason
+
+Kind = Literal["start", "stop", "run", "hang", "boot", "link"]
+"""It did not come up or join; did not stop; ended or failed a monitor; stood still; was not started; lost its peer."""
+
+
+class Success(NamedTuple):
+    """A time at which it did well what it failed to do; -inf if that was before the logs.  For a run, its start."""
+
+    at: float
+    node: str
+
+
+class SharedRun(NamedTuple):
+    """A time in which a node had a file system of the cluster mounted."""
+
+    folder: str
+    node: str
+    since: float
+    until: float
+
+
+@dataclass(frozen=True, kw_only=True)
+class Harm:
+    """The failure of a resource, a daemon or a link on some `nodes`, which showed `at` a time.
+
+    What was running still did so at `alive`.  It `has_spoken` if the first of its `errors` says why it failed, and
+    `is_confirmed` if it was no passing mishap: it said why, it failed again, or both ends of a link logged it.
+    It `has_gap` if the logs lack some of the time since it last worked.
+    """
+
+    kind: Kind
+    name: str
+    nodes: tuple[str, ...]
+    at: float
+    alive: float | None = None
+    needs: Sequence[Need] = ()
+    errors: Sequence[str] = ()
+    successes: Sequence[Success] = ()
+    shared: Sequence[SharedRun] = ()
+    timed_out: str = ""  # the operation that did
+    has_spoken: bool = False
+    is_confirmed: bool = False
+    has_gap: bool = False
+    is_on_each: bool = False  # each node failed by itself, so a cause has to be on all
+
+    @cached_property
+    def reason(self) -> str | None:
+        """The class of the reason that it gave."""
+        return found.name if self.has_spoken and (found := classify_reason(self.errors[0])) else None
+
+    @cached_property
+    def ended(self) -> float:
+        """When it worked on its nodes again; inf if the logs do not show that."""
+        return min((one.at for one in self.successes if one.at > self.at and one.node in self.nodes), default=inf)
+
+    def find_last_good(self, *, anywhere: bool = False) -> Success | None:
+        """Return the last success before the harm, on its nodes or on any."""
+        earlier = (one for one in self.successes if one.at < self.at)
+        return max((one for one in earlier if anywhere or one.node in self.nodes), default=None)

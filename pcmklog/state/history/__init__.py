@@ -1,0 +1,1 @@
+"""What was changed, by whom, and for how long it was in force, whatever logged it."""

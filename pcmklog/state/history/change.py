@@ -1,0 +1,70 @@
+"""A change of one thing, as a value."""
+
+from __future__ import annotations
+
+import re
+from fnmatch import fnmatchcase
+from typing import TYPE_CHECKING, NamedTuple
+
+from pcmklog.state.host.activity import Activity
+from pcmklog.state.host.commands.options import Call
+
+if TYPE_CHECKING:
+    from pcmklog.state.config.values import ValueChange
+    from pcmklog.state.host.commands.filters import Traffic
+
+ANY = "*"
+"""Stands for a name or a text that is not known, or for all."""
+COMMENTS = re.compile(r"(?:[ \t]*#(?!!|include)[^\n\\]*\n?)+")
+
+
+class Change(NamedTuple):
+    """What happened to a `target`: a path, unit, package, account, interface, address, process or resource.
+
+    `kind` is its entry in the catalogue of causes, and `node` is None for the whole cluster.  `activity` is the act,
+    with its author, time and line; `call` is the one of its commands that did it.  `detail` is the new mode, owner or
+    place, or the name of a setting.  `old` and `new` are the texts that went and came, and are not masked.
+    """
+
+    kind: str
+    target: str
+    node: str | None
+    activity: Activity
+    detail: str = ""
+    call: Call = Call()
+    old: str = ANY
+    new: str = ANY
+    traffic: Traffic | None = None  # that a rule of a packet filter is for, if that is known
+    value: ValueChange | None = None  # of the CIB
+
+    @property
+    def is_recursive(self) -> bool:
+        return self.call.has("--recursive")
+
+    @property
+    def is_comment(self) -> bool:
+        """Whether it only added comments to a file."""
+        return self.kind == "written" and not self.old and COMMENTS.fullmatch(self.new) is not None
+
+    @property
+    def ts(self) -> float:
+        return self.activity.ts
+
+    def is_like(self, other: Change) -> bool:
+        """Return whether two changes did the same, wherever and whenever."""
+        return all(getattr(self, name) == getattr(other, name) for name in ("kind", "target", "detail", "call", "new"))
+
+
+def is_on(change: Change, node: str | None) -> bool:
+    """Return whether a change is on a node, with or without its domain."""
+    return bool(change.node and node) and (change.node or "").partition(".")[0] == (node or "").partition(".")[0]
+
+
+def is_within(path: str, folder: str) -> bool:
+    """Return whether a path is a folder or lies in it; the folder may have the wildcards of a shell.
+
+    >>> is_within("/srv/a/b", "/srv/a"), is_within("/srv/ab", "/srv/a"), is_within("/srv/a/b", "/srv/*")
+    (True, False, True)
+    """
+    parts, wanted = path.rstrip("/").split("/"), folder.rstrip("/").split("/")
+    return len(parts) >= len(wanted) and all(map(fnmatchcase, parts, wanted))

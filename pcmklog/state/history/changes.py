@@ -1,0 +1,132 @@
+"""The history of changes.  It answers what was changed in a time range, and until when that was in force."""
+
+from __future__ import annotations
+
+from bisect import bisect_left, bisect_right
+from collections import Counter
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import dataclass, replace
+from itertools import dropwhile
+from math import inf
+from operator import attrgetter
+from typing import NamedTuple
+
+from pcmklog.state.config.changes import read_changes
+from pcmklog.state.history.change import ANY, Change, is_on, is_within
+from pcmklog.state.host.activities import Activity, read_administration, read_effects, read_undated_effects
+from pcmklog.state.host.changes.gather import read_host_changes
+from pcmklog.state.host.commands.effects import list_commands, list_undoing_kinds
+from pcmklog.state.host.commands.kinds import is_command_of_kind
+from pcmklog.state.host.commands.logged import changes_cluster
+from pcmklog.store import Store, once
+
+MAX_REPEATS = 5  # of a command of unknown effect; one that is run more often is routine
+get_time = attrgetter("ts")
+
+
+class End(NamedTuple):
+    """When a change ceased to be in force, and `by` which other; by none if a boot ended it, or nothing did."""
+
+    at: float = inf
+    by: Change | None = None
+
+
+class Session(NamedTuple):
+    """A time in which somebody had a shell on a node."""
+
+    node: str | None
+    since: float
+    until: float
+
+
+@dataclass(frozen=True)
+class ChangeHistory:
+    """The changes of a cluster in order of time, and the `undated` ones in the order of their files."""
+
+    dated: Sequence[Change] = ()
+    undated: Sequence[Change] = ()
+    boots: Sequence[tuple[str, float]] = ()
+    sessions: Sequence[Session] = ()
+
+    def add(self, changes: Iterable[Change]) -> ChangeHistory:
+        """Return the history with further changes, which are read only near a harm."""
+        added = [*changes]
+        return replace(self, dated=sorted((*self.dated, *added), key=get_time)) if added else self
+
+    def list_between(self, since: float, until: float) -> Sequence[Change]:
+        """Return the dated changes of a time range."""
+        return self.dated[bisect_left(self.dated, since, key=get_time) : bisect_right(self.dated, until, key=get_time)]
+
+    def has_session(self, node: str | None, since: float, until: float) -> bool:
+        """Return whether something may have been typed on a node that no log has with its time."""
+        return any(one.node == node and one.since <= until and since <= one.until for one in self.sessions)
+
+    def find_end(self, change: Change, made: float | None = None, *, is_shared: bool = False) -> End:
+        """Return the end of a change; an undated one is taken to be `made` then.  Any node can undo a shared one."""
+        made = change.ts if made is None else made
+        own = self.undated if change.activity.is_undated else self.list_between(made, inf)
+        later = [*dropwhile(lambda other: other.activity != change.activity, own)]
+        later += self.list_between(made, inf) if change.activity.is_undated else ()
+        near = (one for one in later if is_shared or change.node is None or is_on(one, change.node))
+        undo = next((one for one in near if undoes(one, change)), None)
+        at = inf if undo is None else made if undo.activity.is_undated else undo.ts
+        boots = (ts for node, ts in self.boots if ts > made and is_on(change, node))
+        booted = min(boots, default=inf) if _is_transient(change) else inf
+        return End(booted) if booted < at else End(at, undo)
+
+
+def undoes(later: Change, change: Change) -> bool:
+    """Return whether a later change ends an earlier one on its node."""
+    if later.kind not in list_undoing_kinds(change.kind) or later.activity == change.activity or later.is_comment:
+        return False
+    if change.kind in ("removed", "moved"):  # whatever is put there needs the folder, and a copied folder may have it
+        is_copied = later.kind == "written" and is_within(change.target, later.target)
+        return is_copied or is_within(later.target, change.target)
+    if change.kind == "filtered":  # the target of a rule begins with its table
+        return later.target == ANY or f"{change.target} ".startswith(f"{later.target} ")
+    if (change.value or change.kind in ("masked", "account-locked")) and later.detail != change.detail:
+        return False
+    is_other_text = later.old != ANY and not (later.old and (change.new == ANY or later.old in change.new))
+    if change.kind == later.kind == "written" and is_other_text:
+        return False
+    is_wide = later.is_recursive or later.kind in ("removed", "mounted")
+    return later.target == change.target or (is_wide and is_within(change.target, later.target))
+
+
+def _is_transient(change: Change) -> bool:
+    is_in_memory = change.detail == "runtime" or change.target.startswith(("/run/", "/var/run/"))
+    return is_in_memory or "boot" in list_undoing_kinds(change.kind)
+
+
+@once
+def read_change_history(store: Store) -> ChangeHistory:
+    """Return what commands, tools and package managers did to the nodes, and the values that were set in the CIB."""
+    logins = (one for one in read_host_changes(store) if one.is_session)
+    return ChangeHistory(
+        sorted((*read_effects(store), *_list_other_commands(store), *_list_values(store)), key=get_time),
+        read_undated_effects(store),
+        [(row.node, row.ts) for row in store.table("boot")],
+        [Session(one.node, one.ts, one.until or one.ts) for one in logins if one.ts is not None],
+    )
+
+
+def _list_other_commands(store: Store) -> Iterator[Change]:
+    """Yield the commands whose effect is not known, unless they only read or are routine."""
+    known = {change.activity.subject for change in read_effects(store)}
+    activities = [one for one in read_administration(store) if one.subject not in known]
+    counts = Counter((one.node, one.subject) for one in activities)
+    for activity in (one for one in activities if counts[one.node, one.subject] <= MAX_REPEATS):
+        for change in list_commands(activity):
+            is_idle = is_command_of_kind(f"{change.detail} ", "only_reads", "only_looks", "stops_cluster", "reboots")
+            if not (is_idle or changes_cluster(change.detail)):
+                yield change._replace(new=" ".join(change.call.arguments))
+
+
+def _list_values(store: Store) -> Iterator[Change]:
+    for update in read_changes(store):
+        for value in (one for one in update.values if one.kind in ("parameter", "meta", "operation")):
+            act = Activity(update.ts, update.node, "cib", "", update.version, update.get_proof(value.element_id))
+            name = f"{value.operation} {value.name}".strip()
+            yield Change(
+                value.kind, value.owner, None, act, name, old=value.old or "", new=value.new or "", value=value
+            )
