@@ -24,6 +24,8 @@ def describe_harm_and_cause(report: IncidentReport) -> str:
     causes = [claim for claim in report.select_graded("cause") if claim.role == "cause"]
     if sum(isinstance(claim, NoPlace) for claim in causes) > 1:  # none of them is the cause alone
         causes = [claim for claim in causes if not isinstance(claim, NoPlace)]
+    if len({claim.user for claim in causes if isinstance(claim, concluded.EffectStands)}) > 1:  # of several harms
+        return ""
     causes.sort(key=lambda claim: GENERAL.index(type(claim)) if isinstance(claim, GENERAL) else -1)
     if not (because := next(filter(None, map(name_cause, causes)), "")):
         return ""

@@ -361,6 +361,7 @@ class EffectStands(Claim):
     part: str
     need: str
     source: str = ""
+    nodes: tuple[str, ...] = ()  # all on which it was done
     old: str = ""  # the texts of an edit, as far as they may be shown
     new: str = ""
     is_requested: bool = False  # a tool logged the command before it acted

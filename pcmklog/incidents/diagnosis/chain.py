@@ -85,6 +85,8 @@ def ask_about_changes(case: Case, finding: Finding) -> Answer:
         history, subject = read_change_history(case.store), describe_subject(case.store, finding)
         if subject is None or not (history.dated or history.undated):
             return []
+        if subject.is_operation and statements.is_explained(case, finding):
+            return []
         lines = statements.find_lines(case, subject) if subject.is_operation else ()
         return select_links([*blame_changes(Failure(case, questions.WhyFailed(subject, (*lines,))))])
 

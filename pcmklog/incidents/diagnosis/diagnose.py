@@ -221,7 +221,8 @@ def _ask_other_harms(
 ) -> tuple[list[Answer], list[Answer]]:
     """Ask about the harms that no chain has reached; return the first chain, and the answers on later harms.
 
-    A harm at the begin of the incident may explain that.  The cause of a later one only made it worse.
+    A harm at the begin of the incident may explain that.  A later one has its cause beside that of the first if it
+    is a fault of its own; else that only made it worse.
     """
     asked = [one.question.subject.finding for one in (*first, *second) if isinstance(one.question, WhyFailed)]
     faults = [one for one in case.findings if one.severity != "info" and one.at is not None]
@@ -229,19 +230,17 @@ def _ask_other_harms(
     others = {_name_harm(one): one for one in reversed(faults) if _name_harm(one) not in seen}
     chain, later = [*first], list[Answer]()
     for finding in sorted(others.values(), key=lambda one: one.at or inf)[:MAX_HARMS]:
-        told = {
-            claim.evidence
-            for claim in _list_claims([*chain, *second, *later])
-            if claim.role != "candidate" and claim.grounds
-        }
+        told = {_name_change(claim) for claim in _list_claims([*chain, *second, *later]) if claim.role != "candidate"}
         is_open = not any(claim.grounds and claim.role == "cause" for claim in _list_claims(chain))
         is_first = is_open and (finding.at or inf) - began <= SAME_ONSET_S
         answer = ask_about_changes(case, finding)
-        links = [link for link in answer.links if not link.claims or link.claims[0].evidence not in told]
+        links = [link for link in answer.links if not link.claims or _name_change(link.claims[0]) not in told]
         if proven := [link for link in links if link.has_role("cause")]:
             if is_first:
                 chain = [one._replace(links=(*select_links(one.links, is_explained=True),)) for one in chain]
                 chain.append(answer._replace(links=(*proven,)))
+            elif is_operation(finding) and not finding.caused_by and _has_role(chain, "cause"):
+                later.append(answer._replace(links=(*proven,)))
             else:
                 later.append(answer._replace(links=tuple(map(_make_aggravation, proven))))
         elif (
@@ -255,6 +254,13 @@ def _ask_other_harms(
 
 def _name_harm(finding: Finding) -> tuple[object, ...]:
     return finding.node, finding.resources[:1], finding.operation or finding.code, finding.daemon
+
+
+def _name_change(claim: AnyClaim) -> object:
+    """Return what is equal where one change is blamed twice, or on several nodes."""
+    if isinstance(claim, ParameterChanged):
+        return claim.value
+    return (claim.effect, claim.target) if isinstance(claim, EffectStands) else id(claim)
 
 
 def _make_aggravation(link: Link) -> Link:
@@ -294,7 +300,7 @@ def _is_only_trigger(case: Case, first: Sequence[Answer], second: Sequence[Answe
 def _identify(claim: AnyClaim) -> object:
     """Return what is equal where two failures have the same cause."""
     if isinstance(claim, (ParameterChanged, EffectStands)) and claim.role == "cause":
-        return claim.evidence
+        return _name_change(claim)
     if not isinstance(claim, ProgramLogged) or claim.role != "cause":
         return id(claim)
     return reason.name if (reason := classify_reason(claim.quote)) else claim.quote

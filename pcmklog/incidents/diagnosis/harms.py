@@ -18,10 +18,11 @@ from pcmklog.incidents.failures.harm import Harm, Kind, SharedRun
 from pcmklog.incidents.failures.reasons import classify_reason, extract_arguments
 from pcmklog.incidents.failures.subjects import AFTER_S, LOOK_BACK_S
 from pcmklog.incidents.failures.successes import list_daemon_successes, list_joins, list_operation_successes
+from pcmklog.incidents.grades import is_symptom
 from pcmklog.parsers import daemons
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.history.change import ANY
-from pcmklog.state.history.changes import read_change_history
+from pcmklog.state.history.changes import ChangeHistory, read_change_history
 from pcmklog.state.host.bound_addresses import list_bound_addresses
 from pcmklog.state.host.inventory import find_inventory
 from pcmklog.state.host.logs.lines import read_lines
@@ -31,7 +32,7 @@ from pcmklog.state.nodes.away import find_last_run
 from pcmklog.state.resources.failures import find_failures
 from pcmklog.state.resources.tables import list_runs
 from pcmklog.state.sequences.coverage import find_coverage
-from pcmklog.state.sequences.daemon_run import MESSAGING, read_runs
+from pcmklog.state.sequences.daemon_run import MESSAGING, parse_int, read_runs
 from pcmklog.store import Store
 
 LINK_DROP_S = 10.0  # from a change of the network to the loss of a link, beside the token timeout
@@ -42,6 +43,8 @@ COROSYNC_PORT, QNETD_PORT, REMOTE_PORT = 5405, "5403", "3121"
 ADDRESS_AGENTS = ("IPaddr", "IPv6addr")
 REMOTE_AGENT = "ocf:pacemaker:remote"
 ADDED_ADDRESS = re.compile(r"Adding inet6? address ([^\s/]+).* to device (\S+)")  # resource-agents: IPaddr2
+SIGNALLED = re.compile(r"code=killed|with result 'signal'")  # systemd: src/core/unit.c
+START_S, NEAR_PIDS = 10.0, 60  # a process is of a start if its pid is so near to the last that logged in that time
 COMM_CHARS = 15  # of the name by which pkill finds a process
 
 
@@ -80,7 +83,7 @@ def _list_of_operation(failure: Failure) -> Iterator[Harm]:
         strip_instance(one.rsc) == name and worked < (one.ts or 0.0) <= at + LOOK_BACK_S for one in find_failures(store)
     )
     mounts = {one.resource: one for one in failure.mounts if one.resource != name}
-    needs = [*failure.needs, *_list_own_names(failure), *(_list_running_needs(failure, at) if alive else ())]
+    needs = [*(_list_running_needs(failure, at) if alive else ()), *failure.needs, *_list_own_names(failure)]
     needs += footprints.list_storage_needs([*needs, *footprints.list_error_needs(errors)], mounts.values())
     runs = (run for run in list_runs(store) if run.resource in mounts)
     yield Harm(
@@ -92,6 +95,7 @@ def _list_of_operation(failure: Failure) -> Iterator[Harm]:
         needs=needs,
         errors=errors,
         successes=successes,
+        starts=list_operation_successes(store, name, "start") if kind == "stop" else (),
         shared=[
             SharedRun(mounts[run.resource].directory, run.node, run.since or -inf, run.until or inf) for run in runs
         ],
@@ -130,7 +134,20 @@ def _list_running_needs(failure: Failure, at: float) -> Iterator[Need]:
         yield Need("carrier", resource.parameters.text("nic") or next(added, ANY))
     else:
         names = {need.name for need in _list_own_names(failure) if need.part == "process"}
-        yield from {Need("pid", str(line.pid)): None for line in lines if line.pid and line.program.lower() in names}
+        pids = {str(line.pid) for line in lines if line.pid and line.program.lower() in names}
+        pids |= _identify_killed(
+            failure, history, [line.pid for line in lines if line.pid and line.ts >= started - START_S]
+        )
+        yield from (Need("pid", pid) for pid in sorted(pids))
+
+
+def _identify_killed(failure: Failure, history: ChangeHistory, neighbours: Sequence[int]) -> set[str]:
+    """Return the pids that were killed as systemd saw a signal end the service, or were given out at its start."""
+    ends = [one.line.ts for one in failure.lines if SIGNALLED.search(one.line.message)]
+    kills = [one for at in ends for one in history.list_between(at - AFTER_S, at + 1)]
+    if ends and neighbours:
+        kills += (one for one in history.undated if abs((parse_int(one.target) or inf) - max(neighbours)) <= NEAR_PIDS)
+    return {one.target for one in kills if (one.kind, one.node) == ("killed", failure.node) and one.target.isdecimal()}
 
 
 def _list_connections(failure: Failure, span: tuple[float, float], *, is_timeout: bool) -> Iterator[Harm]:
@@ -164,7 +181,7 @@ def _list_of_stack(failure: Failure) -> Iterator[Harm]:
     if any(event.kind in QDEVICE_LOSSES for event in failure.events):
         yield from _list_quorum_device(failure)
     listed = [name.split() for name, codes in footprints.load_footprints()["harms"].items() if finding.code in codes]
-    if failure.unit and (failure.is_failed_start or not listed):
+    if failure.unit and (failure.is_failed_start or (is_symptom(finding) and not listed)):
         listed = [[failure.unit, "start" if failure.is_failed_start else "run"]]
     for unit, kind in listed:
         if kind == "join":
@@ -251,10 +268,10 @@ def _describe_daemon(failure: Failure, node: str, unit: str, kind: Kind) -> Harm
 
 
 def _list_processes(store: Store, node: str, name: str, span: tuple[float, float]) -> Iterator[Need]:
-    """Yield the names and pids of a daemon, or of all of a family, that ran in a time range."""
+    """Yield the names and pids of a daemon that ran in a time range."""
     yield from (Need("process", one, name) for one in dict.fromkeys((name, name[:COMM_CHARS])))
     for run in read_runs(store):
         is_over = run.how in ("stopped", "exited", "killed") and (run.ended or inf) < span[0]
-        is_own = run.node == node and name in (run.daemon, daemons.get_family(run.daemon))
+        is_own = run.node == node and run.daemon in (name, f"{name}d")
         if is_own and run.pid and not is_over and run in (find_last_run(store, node, run.role, at) for at in span):
             yield Need("pid", str(run.pid), run.daemon)

@@ -37,7 +37,7 @@ REPAIR_S = 180.0  # from a harm to the command that takes back what a boot has e
 
 Refutation = Literal[
     "other node", "not needed", "undone", "too early", "not loaded", "undated", "content", "restored",
-    "worked here", "worked on peer", "not repaired", "rival",
+    "worked here", "worked on peer", "first value", "not repaired", "rival",
 ]  # fmt: skip
 """Why a change is ruled out; `catalogue/grounds.toml` has the words."""
 
@@ -104,9 +104,12 @@ class _Trial:
             return Verdict(self.change, "not needed")
         if hit.strength is Strength.CANNOT:
             return Verdict(self.change, "content", hit)
-        good = self.harm.find_last_good(anywhere=self.is_shared)
-        if good and good.at > self.made:
+        starts = () if self.change.kind == "operation" else self.harm.starts  # a start does not try a stop's timeout
+        tried = replace(self.harm, successes=(*self.harm.successes, *starts))
+        if (good := tried.find_last_good(anywhere=self.is_shared)) and good.at > self.made:
             return Verdict(self.change, "worked here", hit, control=good)
+        if not good and self.change.kind in ("parameter", "meta") and not self.change.old:
+            return Verdict(self.change, "first value", hit)
         end = self.history.find_end(self.change, self.made, is_shared=self.is_shared)
         verdict = Verdict(self.change, hit=hit, end=end, load=self._find_load())
         for test in (self._test_time, self._test_control, self._test_repair, self._test_witnesses):
@@ -131,7 +134,9 @@ class _Trial:
         if harm.alive is None:
             followed = bool(harm.find_last_good(anywhere=self.is_shared or hit.strength >= Strength.BREAKS))
         else:
-            followed = acted >= harm.alive - REACTION_S * (not is_sudden)
+            followed = acted >= harm.alive - REACTION_S * (
+                not is_sudden or (harm.kind, hit.need.part) == ("run", "pid")
+            )
         is_overdue = harm.alive is not None and not followed and (is_sudden or hit.strength < Strength.BREAKS)
         if is_overdue or (hit.strength is Strength.TOUCHES and acted < harm.at - DAY_S):
             return verdict._replace(refutation="too early")
@@ -182,7 +187,8 @@ class _Trial:
         if self.is_undated:
             good = harm.find_last_good(anywhere=self.is_shared)
             was_open = self.history.has_session(change.node, harm.alive or (good.at if good else -inf), harm.at)
-            is_identified = hit.need.part in ("pid", "address") and ties.fits
+            is_identified = hit.need.part in ("pid", "address") and not hit.need.source and harm.kind == "run"
+            is_identified |= hit.is_explained and self.entry.get("is_sudden", False)
             is_witnessed = ties.named or (was_open and (is_identified or self._was_taken_back()))
             is_possible = is_witnessed or (ties.fits and (was_open or not self.entry.get("is_sudden")))
             ties = ties._replace(followed=ties.followed and was_open)
@@ -265,7 +271,7 @@ def _compare_rivals(survivors: Sequence[Verdict], harm: Harm) -> Iterator[Verdic
     is_cause &= not harm.is_on_each or all(any(is_on(one.change, node) for one in equals) for node in harm.nodes)
     kept: list[Verdict] = []
     for one in survivors:
-        if is_cause and one in equals:
+        if is_cause and (one in equals or one.change.activity == best.change.activity):
             yield one._replace(role="cause", ties=one.ties._replace(only=not (others or harm.has_gap)))
         elif is_cause and one in others:
             yield one._replace(refutation="rival")
@@ -322,6 +328,6 @@ def judge_suspect(suspect: Suspect) -> Link:
 def select_links(links: Sequence[Link], *, is_explained: bool = False) -> list[Link]:
     """Return the links that stand beside each other: what is proven, here or before, leaves no room for a guess."""
     if any(link.is_conclusive and not link.is_fallback for link in links):
-        links = [link for link in links if not link.is_fallback]
+        links = [Link(link.residue) if link.is_fallback else link for link in links]
     is_proven = is_explained or any(link.has_role("cause") for link in links)
     return [link for link in links if not (is_proven and link.has_role("candidate"))]

@@ -149,13 +149,14 @@ Question = (
 class Link:
     """The answer of a move or of the judge: what it claims, what is to be explained next, and what would undo it.
 
-    A link that `is_fallback` gives way to one that is conclusive.
+    A link that `is_fallback` gives way to one that is conclusive, and leaves only its `residue`.
     """
 
     claims: tuple[AnyClaim, ...] = ()
     questions: tuple[Question, ...] = ()
     remedies: tuple[Remedy, ...] = ()
     is_fallback: bool = False
+    residue: tuple[AnyClaim, ...] = ()
     ruled_out: tuple[AnyClaim, ...] = ()
 
     @property

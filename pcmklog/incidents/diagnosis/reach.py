@@ -27,6 +27,7 @@ OF_ANY_CHANGE = (
     "certificate not trusted", "unknown account", "bad program", "file system type",
 )  # fmt: skip
 """The classes of errors that a new text may lead to without being named in them."""
+OF_ACCESS = ("permission", "owner or mode")
 COMMON_VALUES = frozenset({"true", "false", "yes", "off", "none", "auto", "default", "start", "stop", "error", HIDDEN})
 MIN_VALUE_CHARS, MIN_WORD_CHARS = 3, 4  # a shorter one may stand in an error by chance
 NOT_EXECUTABLE = compile_lazily(r"[0-7]?[0246]{3}|a?-[rw]*x[rw]*|ugo-x")
@@ -57,11 +58,12 @@ class Hit(NamedTuple):
     change: Change
     need: Need
     word: str = ""
+    is_explained: bool = False  # an error is of the kind that it leads to
 
 
 def find_hit(change: Change, harm: Harm, siblings: Sequence[Change] = ()) -> Hit | None:
     """Return the strongest hit of a change; None if its thing is not needed.  `siblings` are those of the same act."""
-    hits = (_rate(_refine(change, need), need, harm, siblings) for need in _list_reached(change, harm))
+    hits = (_rate(_refine(change, need, harm), need, harm, siblings) for need in _list_reached(change, harm))
     return max(hits, key=lambda hit: hit.strength, default=None)
 
 
@@ -126,11 +128,18 @@ def _has_old_value(change: Change, harm: Harm) -> bool:
 # ---------------------------------------------------------------------- content
 
 
-def _refine(change: Change, need: Need) -> Change:
+def _refine(change: Change, need: Need, harm: Harm) -> Change:
     """Return a change as the narrower kind that it is for a need."""
     if change.kind == "mode" and need.part in EXECUTED and is_within(change.target, need.name):
         return change._replace(kind="not-executable")
-    return change._replace(kind="unit-written") if (change.kind, need.part) == ("written", "unit file") else change
+    if change.kind != "written" or change.is_comment:
+        return change
+    is_new_tree = change.call.program == "cp" and change.call.has("-r", "-R", "--recursive")
+    if is_new_tree and harm.reason in OF_ACCESS and not change.call.has("-a", "-p", "--archive", "--preserve"):
+        return change._replace(kind="copied")
+    if change.target.endswith("/corosync/authkey"):
+        return change._replace(kind="key-written")
+    return change._replace(kind="unit-written") if need.part == "unit file" else change
 
 
 def _rate(change: Change, need: Need, harm: Harm, siblings: Sequence[Change]) -> Hit:
@@ -144,7 +153,7 @@ def _rate(change: Change, need: Need, harm: Harm, siblings: Sequence[Change]) ->
     is_named = is_text and harm.reason in OF_ANY_CHANGE and _names_file(harm, change)
     is_explained = any(explains(entry, error) and _is_about(error, change, need) for error in harm.errors)
     if fits or word or is_exact or is_named or is_explained:
-        return Hit(Strength.FITS, change, need, word)
+        return Hit(Strength.FITS, change, need, word, is_explained)
     return Hit(_rate_unexplained(change, need, harm), change, need)
 
 
@@ -185,7 +194,7 @@ def _judge_value(change: Change, need: Need, harm: Harm, siblings: Sequence[Chan
             is_idle = harm.reason != "owner or mode" and denies_access(alike, accounts) is False
             is_idle |= change.kind == "owner" and re.split("[:.]", change.detail)[0] in accounts
         case _:
-            is_idle = change.is_comment or (change.kind == "unit-written" and change.new.startswith("#"))
+            is_idle = change.is_comment
     return False if is_idle else None
 
 
@@ -227,10 +236,12 @@ def _is_about(error: str, change: Change, need: Need) -> bool:
     paths = list_absolute_paths([error])
     if change.kind in ("uninstalled", "swept"):
         return need.name in paths if change.kind == "swept" else not paths or need.name in error.lower()
-    if "parts" in get_entry(change.kind) or change.kind in ("filled", "unit-written"):
+    if "parts" in get_entry(change.kind) or change.kind in ("filled", "unit-written", "key-written"):
         return True
     if need.part == "storage":
         paths += [need.name + path.removeprefix(need.source) for path in paths if is_within(path, need.source)]
+    if (reason := classify_reason(error)) and reason.name == "key mismatch":  # it names only one of the pair
+        return posixpath.dirname(change.target) in map(posixpath.dirname, paths)
     if paths:
         return any(is_within(path, change.target) for path in paths)
     if posixpath.basename(change.target) in re.findall(r"[\w.-]*[.-]\w+", error):

@@ -48,6 +48,7 @@ class Harm:
     needs: Sequence[Need] = ()
     errors: Sequence[str] = ()
     successes: Sequence[Success] = ()
+    starts: Sequence[Success] = ()  # before a stop that failed
     shared: Sequence[SharedRun] = ()
     timed_out: str = ""  # the operation that did
     has_spoken: bool = False

@@ -11,6 +11,7 @@ from pcmklog.incidents.leads.collect import FOR_EVIDENCE, Leads, read_lead_lines
 from pcmklog.incidents.leads.focus import Focus, focus_on_incident, focus_on_span
 from pcmklog.incidents.leads.lead import Lead
 from pcmklog.incidents.leads.wording import describe_limit
+from pcmklog.incidents.sentences import describe_claim
 from pcmklog.model import SEVERITIES, Finding, PcmklogError
 from pcmklog.query.examined import Examined
 from pcmklog.query.timeline import Wanted, resolve_time_range
@@ -47,6 +48,7 @@ class EvidenceLists(TypedDict):
     differs: list[LeadRow]
     new: list[LeadRow]
     stands: list[LeadRow]
+    ruled_out: list[str]  # changes near the harm, each with the test that it failed
     left_out: dict[ListName, int]
     limits: list[str]
 
@@ -95,7 +97,7 @@ def write_evidence(done: Examined, choice: Choice) -> EvidenceLists:
         "question": "",
         "summary": "",
         "other_incidents": [incident.id for incident in done.incidents if incident.id != choice.about],
-        "changed": [], "differs": [], "new": [], "stands": [], "left_out": {}, "limits": [],
+        "changed": [], "differs": [], "new": [], "stands": [], "ruled_out": [], "left_out": {}, "limits": [],
     }  # fmt: skip
     leads = Leads(store, focus or focus_on_span(0.0, 0.0, (), own), FOR_EVIDENCE)
     states = [state for report in choice.done.reports or () for state in report.state] if own else []
@@ -109,6 +111,8 @@ def write_evidence(done: Examined, choice: Choice) -> EvidenceLists:
     with told_on(focus.onset if focus else None):
         for name, ranked in lists.items():
             found[name] = write_lead_rows(ranked, read_lead_lines(store, ranked))
+        diagnoses = (report.diagnosis for report in choice.done.reports or () if report.diagnosis and own)
+        found["ruled_out"] = [describe_claim(claim) for diagnosis in diagnoses for claim in diagnosis.refuted]
     found["limits"] = [*map(describe_limit, leads.limits)]
     return found
 

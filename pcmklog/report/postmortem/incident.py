@@ -4,10 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from datetime import datetime
+from itertools import islice
 
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.concluded import Conclusion, NotRuledOut
 from pcmklog.incidents.claims.observed import CommandRun, EndState, Found, HostRecorded, ServiceDown, ServiceEndState
+from pcmklog.incidents.conclusions import describe_grounds
 from pcmklog.incidents.grades import grade_claims
 from pcmklog.incidents.headline import describe_harm_and_cause
 from pcmklog.incidents.incident_report import IncidentReport
@@ -71,6 +73,7 @@ def _write_parts(report: IncidentReport, number: int, local_time: str | None, *,
         "failure": [*failure, *(entry.copy() for entry in cause if entry["grade"] == "failure")],
         "cause": cause,
         "not_established": _describe_lack(report),
+        "grounds": _write_grounds(report),
         "suspects": [*_write_suspects(report, proof)],
         "evidence": evidence,
         "nearby": [*_write_causes(report, report.nearby, is_nearby=True)],
@@ -89,6 +92,13 @@ def _write_parts(report: IncidentReport, number: int, local_time: str | None, *,
         "timeline_left_out": 0,
         "leads": {},
     }
+
+
+def _write_grounds(report: IncidentReport) -> list[Entry]:
+    """Return the grounds of the cause that was tested, or else of the first that no line states."""
+    causes = sorted(report.select_graded("cause"), key=lambda claim: not claim.grounds)
+    texts = (describe_grounds(claim) for claim in causes if claim.basis == "inferred" and claim.role == "cause")
+    return [make_entry(text) for text in islice(texts, 1) if text]
 
 
 def _describe_lack(report: IncidentReport) -> str:

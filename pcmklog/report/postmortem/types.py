@@ -8,13 +8,14 @@ from typing import Any, Literal, NotRequired, TypedDict
 
 Part = Literal[
     "impact", "trigger", "failure", "cause", "suspects", "evidence", "nearby", "worse", "related", "ruled_out", "state",
-    "done", "remarks",
+    "done", "remarks", "grounds",
 ]  # fmt: skip
 LABELS: dict[Part, str] = {
     "impact": "Impact",
     "trigger": "Trigger",
     "failure": "Failure",
     "cause": "Cause",
+    "grounds": "Grounds",
     "suspects": "Suspects",
     "evidence": "Evidence",
     "nearby": "Around the same time",
@@ -179,6 +180,7 @@ class Incident(TypedDict):
     failure: list[Entry]
     cause: list[Entry]  # all that is known on the cause, of any grade; views show `select_entries`
     not_established: str  # what stands in the place of a cause
+    grounds: NotRequired[list[Entry]]  # the tests that the cause has passed, or the model that proves it
     suspects: list[Entry]
     evidence: list[Entry]
     nearby: list[Entry]  # a first fault that is not shown to have led to the headline, with its own cause
@@ -328,6 +330,8 @@ class Postmortem(TypedDict):
 
 def select_entries(incident: Incident, part: Part) -> list[Entry]:
     """Return what a view shows under a heading: under "Cause" only causes, or that none is established."""
+    if part == "grounds" and is_concluded(incident):
+        return []
     if part != "cause" or "grade" not in incident:  # a stored report of an earlier release has no grades
         return incident.get(part, [])
     if is_concluded(incident):
@@ -351,6 +355,8 @@ def name_basis(incident: Incident, part: Part) -> str:
     """Return how well a trigger or cause is known: `logged` only if the logs state each of its links."""
     if part == "cause" and is_concluded(incident):
         return "from the notes"
+    if part == "cause" and incident.get("grounds"):
+        return ""
     bases = (
         {entry["basis"] for entry in select_entries(incident, part)} & {"logged", "inferred"}
         if part in ("trigger", "cause")

@@ -46,6 +46,7 @@ PARTS: tuple[tuple[Part, str, int, int, int | None], ...] = (
     ("trigger", "Trigger", FIRST, FIRST, THIRD),
     ("failure", "Failure", FIRST, SECOND, THIRD),
     ("cause", "Cause", FIRST, FIRST, FIRST),
+    ("grounds", "Grounds", FIRST, SECOND, FOURTH),
     ("suspects", "Suspects", FIRST, FIRST, SECOND),
     ("evidence", "Evidence", FIRST, FOURTH, None),
     ("nearby", "Nearby", FIRST, SECOND, THIRD),
@@ -525,7 +526,8 @@ def _drop_told(incident: Incident, incidents: Sequence[Incident]) -> Incident:
     text = f"The same as in incident {first['number']}."
     entry: Entry = {**select_entries(incident, "cause")[0], "text": text, "quote": "", "lines": [], "finding": None}
     failure = [told for told in incident.get("failure", []) if not told["quote"]]
-    return {**incident, "cause": [entry], "failure": failure, "suspects": [], "fix": [], "prevention": []}
+    short: Incident = {**incident, "cause": [entry], "failure": failure, "grounds": [], "suspects": []}
+    return {**short, "fix": [], "prevention": []}
 
 
 def _heading(text: str) -> list[Line]:

@@ -86,7 +86,9 @@ def explains(entry: Mapping[str, Any], error: str) -> bool:
 
 
 def contradicts(entry: Mapping[str, Any], error: str) -> bool:
-    """Return whether an error is of one of the entry's `unless_reasons`, which its cause cannot lead to."""
+    """Return whether an error is one that the cause cannot lead to: by `unless_reasons` or `unless_error`."""
+    if "unless_error" in entry and re.search(entry["unless_error"], error):
+        return True
     reason = classify_reason(error) if "unless_reasons" in entry else None
     return reason is not None and reason.name in entry["unless_reasons"]
 

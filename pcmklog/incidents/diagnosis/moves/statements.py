@@ -96,7 +96,7 @@ def quote_program(case: Case, question: WhyFound) -> Link | None:
     store, finding = case.store, question.finding
     if (subject := describe_subject(store, finding)) is None:
         return None
-    if _is_explained(case, finding):
+    if is_explained(case, finding):
         return None if subject.is_operation else Link(questions=(WhyFailed(subject, (), is_explained=True),))
     lines = find_lines(case, subject)
     is_named = finding.id in (case.incident.root, case.incident.headline) or not subject.is_operation
@@ -107,7 +107,7 @@ def quote_program(case: Case, question: WhyFound) -> Link | None:
     return Link(claims, (further,), remedies)
 
 
-def _is_explained(case: Case, finding: Finding) -> bool:
+def is_explained(case: Case, finding: Finding) -> bool:
     """Return whether a person asked for a fault, or its rule or the CIB gives the cause."""
     is_deliberate = finding.variant in causes.load_graph().deliberate or find_request(case, WhyFound(finding))
     return bool(is_deliberate or any(list_stated(case.store, finding, "cause")) or find_blockage(case.store, finding))

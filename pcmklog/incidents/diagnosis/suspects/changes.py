@@ -9,7 +9,7 @@ from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Ground, Role, Support, cite
 from pcmklog.incidents.claims.concluded import EffectStands, OldValueUsed, ParameterChanged, RuledOut
 from pcmklog.incidents.claims.observed import FilterDrops
-from pcmklog.incidents.diagnosis.catalogue import FENCE_DEVICE, get_step
+from pcmklog.incidents.diagnosis.catalogue import FENCE_DEVICE, get_entry, get_step
 from pcmklog.incidents.diagnosis.citations import cite_activity, cite_change
 from pcmklog.incidents.diagnosis.failure import Failure
 from pcmklog.incidents.diagnosis.harms import describe_link_loss, list_harms
@@ -19,6 +19,7 @@ from pcmklog.incidents.diagnosis.reach import Hit
 from pcmklog.incidents.failures.harm import Harm
 from pcmklog.incidents.failures.line_ties import names_any
 from pcmklog.incidents.failures.subjects import describe_subject, find_stems
+from pcmklog.incidents.grades import is_symptom
 from pcmklog.parsers.timestamps.finder import DAY_S
 from pcmklog.state.config.changes import read_changes
 from pcmklog.state.history.change import Change
@@ -29,6 +30,7 @@ from pcmklog.state.host.commands.filters import DROPS
 from pcmklog.state.host.peer_files import read_etc_files
 from pcmklog.state.membership.link_losses import LinkLoss
 from pcmklog.store import Store
+from pcmklog.words import natural
 
 MAX_COMMANDS = 3
 MAX_RULED_OUT = 8
@@ -37,7 +39,8 @@ MAX_RULED_OUT = 8
 def blame_changes(failure: Failure) -> Iterator[Link]:
     """Yield the change that caused each harm of a failure, or else those that may have, and what was ruled out."""
     for harm in list_harms(failure):
-        yield from explain_harm(failure.case, harm, failure)
+        links = explain_harm(failure.case, harm, failure)
+        yield from (link for link in links if is_symptom(failure.finding) or not link.has_role("candidate"))
 
 
 def explain_harm(case: Case, harm: Harm, failure: Failure | None = None) -> Iterator[Link]:
@@ -49,7 +52,10 @@ def explain_harm(case: Case, harm: Harm, failure: Failure | None = None) -> Iter
         from pcmklog.incidents.diagnosis.undo.changes import advise_change  # noqa: PLC0415 - seldom needed
 
         remedies = () if place else advise_change(case, harm, own, failure)
-        yield Link((*_list_claims(store, harm, own),), remedies=(*remedies,), is_fallback=not own[0].ties.fits)
+        claims, fits = (*_list_claims(store, harm, own),), own[0].ties.fits
+        acts = tuple(replace(claim, role="before") for claim in claims[1:] if causes and fits)
+        gives_way = not fits or get_entry(own[0].change.kind).get("gives_way", False)
+        yield Link(claims, remedies=(*remedies,), is_fallback=gives_way, residue=acts)
     yield Link(ruled_out=(*_list_ruled_out(harm, verdicts),))
 
 
@@ -86,7 +92,10 @@ def _list_claims(store: Store, harm: Harm, verdicts: Sequence[Verdict]) -> Itera
     if best.hit is None or change.kind == "ran":
         yield _cite_act(store, change, "candidate")
         return
-    yield replace(_state_change(store, harm, change, best.hit), role=best.role, grounds=(*_list_grounds(harm, best),))
+    nodes = sorted({one.change.node or "" for one in verdicts}, key=natural)
+    yield replace(
+        _state_change(store, harm, change, best.hit, nodes), role=best.role, grounds=(*_list_grounds(harm, best),)
+    )
     role: Role = "cause" if best.role == "cause" else "before"
     if change.value:
         role = "trigger" if harm.at - change.ts <= REACTION_S and best.role == "cause" else "before"
@@ -97,7 +106,7 @@ def _list_claims(store: Store, harm: Harm, verdicts: Sequence[Verdict]) -> Itera
         yield _cite_act(store, other, "before")
 
 
-def _state_change(store: Store, harm: Harm, change: Change, hit: Hit) -> AnyClaim:
+def _state_change(store: Store, harm: Harm, change: Change, hit: Hit, nodes: Sequence[str]) -> AnyClaim:
     from pcmklog.incidents.diagnosis.undo.edits import read_shown_substitution  # noqa: PLC0415 - seldom needed
 
     support, value = _cite(change), change.value
@@ -116,6 +125,7 @@ def _state_change(store: Store, harm: Harm, change: Change, hit: Hit) -> AnyClai
         part=hit.need.part,
         need=hit.need.name,
         source=hit.need.source,
+        nodes=(*nodes,),
         old=text.old,
         new=text.new if text.old and text.new else hit.word,
         is_requested=change.activity.tool in LOGS_REQUESTS,

@@ -52,7 +52,8 @@ def advise_change(case: Case, harm: Harm, verdicts: Sequence[Verdict], failure: 
     elif is_cause and (best.end.at == inf or get_entry(change.kind).get("is_sudden")):
         yield from (_mark_missed(remedy, hits[0]) for remedy in _advise_undo(failure, harm, hits))
     elif best.end.at == inf and hits[0].strength > Strength.TOUCHES:
-        yield make_remedy("check-effect", about, values)
+        check = make_remedy("check-effect", about, values)
+        yield replace(check, step=get_entry(hits[0].change.kind).get("test", check.step))
 
 
 def _mark_missed(remedy: Remedy, hit: Hit) -> Remedy:
@@ -96,8 +97,8 @@ def _advise_undo(failure: Failure, harm: Harm, hits: Sequence[Hit]) -> Iterable[
                 "setting", finding, values | {"target": change.detail, "file": posixpath.join(folder, form["file"])}
             )
         ]
-    if change.kind == "installed":
-        return [] if harm.reason else [make_remedy("installed", finding, values)]
+    if change.kind == "installed" or (change.kind, harm.name) == ("copied", "Pacemaker"):  # its error's step says more
+        return [] if harm.reason else [make_remedy(change.kind, finding, values)]
     if hit.need.part == "carrier":
         return [make_remedy("network-restarted", finding)]
     own = [one.change for one in hits if one.change.activity == change.activity]
