@@ -67,7 +67,9 @@ class Ties:
         self._names = _compile_names({*self._resources, *subject.names, *subject.values})
         self.knows_software = bool(software and list_other_names(software))
         """Whether its agent runs a well-known program, which logs under its own names."""
-        self._own_names = {*software, *list_other_names(software), *self._software}
+        logging = {line.program.lower() for line in lines if line.program != name_program(line.file)}
+        guessed = set() if software else (words & logging) | list_other_names(words)
+        self._own_names = {*software, *list_other_names(software), *self._software} if self._software else guessed
         self._writers: dict[tuple[str, str], bool] = {}
 
     def find(self, line: LogLine) -> Tie | None:
@@ -126,7 +128,7 @@ class Ties:
         return self._writers[key]
 
     def _is_namesake(self, line: LogLine) -> bool:
-        if not self._software or line.program != name_program(line.file) or self._is_at_parameter(line.file):
+        if not self._own_names or line.program != name_program(line.file) or self._is_at_parameter(line.file):
             return False
         program = line.program.lower()
         return program not in self._resources and not any(
