@@ -165,6 +165,7 @@ def _describe_write(change: HostChange, event: _Event) -> HostChange | None:
         action=decode_audit_value(values.get("comm", "")),
         targets=tuple(paths),
         command=shlex.join(title.split("\0")) if title else None,
+        folder=folder,
         detail=" ".join((call, *paths)),
     )
     return change if paths else None
