@@ -60,6 +60,8 @@ def measure_load(store: Store, node: str, since: float, until: float) -> Iterato
     for name, topic in TOPICS.items():
         every = _read_samples(store).get((node, name), ())
         samples = [one for one in every if one.since < until and one.until > since]
+        # A node that goes down does not finish its last interval.
+        samples = samples or [one for one in every if 0 <= since - one.until < one.until - one.since]
         if not samples or (topic.needs_support and not any(one.value for one in every)):
             continue
         worst = max(samples, key=lambda sample: sample.value)
