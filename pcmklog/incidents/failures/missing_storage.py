@@ -33,6 +33,10 @@ def list_absences(store: Store, cib: Cib | None, node: str, stack: Stack, failed
     if absent and lowest and (absent[0].layer == "session" or lowest.entry != UNEXPLAINED):
         yield lowest
         return
+    if not absent and (unlisted := absences.find_unlisted_disk(store, node, good.node, worked)):
+        disk, pvid, proof, is_needed = unlisted
+        own = values | {"disk": disk, "word": pvid, "path": absences.DEVICES_FILE}
+        yield Obstacle("disk-not-listed", own, {"fits": True, "needed": is_needed}, proof, None)
     settings = [*absences.list_differing_settings(store, node, good.node, worked)]
     settings = [setting for setting in settings if not absent or setting.layer == absent[0].layer]
     has_disks = absent is not None and len(absent) < len(carriers)  # else a difference may be a harmless one

@@ -12,11 +12,11 @@ from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Line
 from pcmklog.state.host.boots.units import UnitChange, read_unit_changes
 from pcmklog.state.host.outputs import CommandOutput, read_node_outputs
-from pcmklog.state.host.peer_files import compare_peer_files
+from pcmklog.state.host.peer_files import compare_peer_files, read_etc_files
 from pcmklog.state.storage.changes import StorageChange, find_uptime, list_storage_changes, load_layers, map_present
 from pcmklog.state.storage.gaps import BOOT_S, FROM_HOST, SAME_LOGIN_S
 from pcmklog.state.storage.providers import SETTLE_S
-from pcmklog.state.storage.stacks import Stack
+from pcmklog.state.storage.stacks import Stack, split_device
 from pcmklog.store import Store
 
 if TYPE_CHECKING:
@@ -25,6 +25,8 @@ if TYPE_CHECKING:
 NODE_RECORDS = CommandOutput(compile_lazily(r"(?:^|[/!])(?:etc|var/lib)/iscsi/nodes/"))
 PRINTED_RECORDS = CommandOutput.named("iscsiadm m node")  # one for each portal and interface
 STARTUP_KEYS = ("node.startup", "node.conn[0].startup")  # open-iscsi logs in at boot if either says so
+DEVICES_FILE = "/etc/lvm/devices/system.devices"  # lvmdevices(8)
+LISTED_DISK = compile_lazily(r"IDNAME=(\S+) DEVNAME=(\S+) PVID=(\w+)")
 NAMED_ALIKE = ("session", "map")  # on all nodes and in all boots, and always logged when they come
 
 
@@ -92,6 +94,21 @@ def list_differing_settings(store: Store, node: str, peer: str, stack: Stack) ->
             lines = (*file.only_here, *file.only_on_peers) if re.match(layer["files"], file.path) else ()
             keys = ((re.match(layer["settings"], line.text), line) for line in lines)
             yield from [Setting(name, key[0], file.path, line.proof) for key, line in keys if key][:1]
+
+
+def find_unlisted_disk(store: Store, node: str, peer: str, stack: Stack) -> tuple[str, str, Line, bool] | None:
+    """Return a disk that only the peer's LVM may use, its PVID and line, and whether it is known to carry a stack."""
+    paths = (DEVICES_FILE, "/etc/lvm/lvm.conf", "/etc/lvm/lvmlocal.conf")
+    here, there = (read_etc_files(store, name, paths.__contains__) for name in (node, peer))
+    text = "".join(f"{line.text} " for lines in here.values() for line in lines)
+    if DEVICES_FILE not in here or not stack.list_names("group") or re.search(r"use_devicesfile ?= ?0", text):
+        return None
+    listed = [(disk, line.proof) for line in there.get(DEVICES_FILE, ()) if (disk := LISTED_DISK.search(line.text))]
+    own = [(disk, proof) for disk, proof in listed if split_device(disk[2]) & stack.parts]
+    for disk, proof in own or [pair for pair in listed if pair[0][1].startswith("mpath-")]:
+        if f"IDNAME={disk[1]} " not in text and f"PVID={disk[3]} " not in text:
+            return disk[2], disk[3], proof, bool(own)
+    return None
 
 
 def _read_records(store: Store, node: str) -> Iterator[dict[str, tuple[str, Line]]]:
