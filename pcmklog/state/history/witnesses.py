@@ -2,19 +2,32 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Collection, Iterator
+from itertools import product
 
-from pcmklog.state.history.change import Change, is_within
-from pcmklog.state.history.changes import ChangeHistory
+from pcmklog import packaged
+from pcmklog.state.history.change import ANY, Change, is_on, is_within
+from pcmklog.state.history.changes import ChangeHistory, get_time
 from pcmklog.state.host.activity import Activity
 from pcmklog.state.host.boots.units import read_unit_changes
 from pcmklog.state.host.commands.effects import list_effects
 from pcmklog.state.host.file_times import PRECISION_S
 from pcmklog.state.host.job_effects import list_job_effects, list_last_runs
+from pcmklog.state.host.logged_activities import is_of_boot_or_shutdown, list_denials
+from pcmklog.state.host.logs.lines import read_lines
+from pcmklog.state.host.logs.programs import list_other_names
+from pcmklog.state.host.marked_lines import find_in_system_logs, select_system_chunks
 from pcmklog.state.host.written_files import list_written_files
 from pcmklog.store import Store
 
 SAME_ACT_S = 5.0  # from a command to the line that shows its effect
+RESTART_S = 15.0  # the same for a command that sets up the network
+AROUND_S = 300.0  # in which lines tell the state of an interface before a change, and its end
+SAME_SECOND_S, ALERT_S = 1.5, 15.0  # from an error to the line of audit, and to that of setroubleshoot
+MAX_DENIALS = 20
+TABLE = packaged.table("pcmklog.state.history", "witnesses.toml")
+MARKS = tuple(mark.encode() for mark in TABLE["marks"])
 
 
 def list_job_changes(store: Store, node: str, since: float, until: float) -> Iterator[Change]:
@@ -34,6 +47,51 @@ def list_logged_changes(
         is_known = any(change.kind != "written" or is_within(change.target, one.target) for one in alike)
         if change.node in nodes and not is_known:
             yield change
+    for node in nodes:
+        yield from _list_network_changes(store, known, node, since, until + AROUND_S)
+        yield from _list_met_denials(store, node, since, until)
+
+
+def _list_network_changes(store: Store, known: ChangeHistory, node: str, since: float, until: float) -> list[Change]:
+    """Return the changes of `witnesses.toml`; nmcli names a connection, so a line adds the interface to its act."""
+    changes: list[Change] = []
+    states: dict[tuple[int, str, str], str] = {}
+    hits = find_in_system_logs(store, select_system_chunks(store, since - AROUND_S, until, [node]), MARKS)
+    own = (hit for hit in hits if hit.node == node and hit.ts <= until and not re.search(TABLE["ignored"], hit.text))
+    for hit, row in product(sorted(own, key=get_time), TABLE["line"]):
+        if not (found := re.search(row["pattern"], hit.text)):
+            continue
+        kind, target = row["kind"], next(iter(found.groups()), ANY)
+        key = hit.proof.source, row["of"], target
+        last, states[key] = states.get(key, ""), kind
+        is_change = "text" in row and last in row.get("after", [last]) and hit.ts >= since
+        if not is_change or is_of_boot_or_shutdown(store, hit):
+            continue
+        near = (*known.list_between(hit.ts - RESTART_S, hit.ts + 1), *changes[-1:])
+        acts = [one for one in near if is_on(one, node) and one.kind in row["told_by"] and hit.ts - one.ts <= RESTART_S]
+        if not any(one.target in (ANY, target) for one in acts):
+            text = row["text"].format(target)
+            act = Activity(hit.ts, node, "network", text, text, hit.proof, is_equivalent=True)
+            typed = [one for one in acts if one.call.program == "nmcli" and one.kind == kind]
+            is_typed = typed and hit.ts - typed[-1].ts <= SAME_SECOND_S
+            changes.append(Change(kind, target, node, typed[-1].activity if is_typed else act))
+    return changes
+
+
+def _list_met_denials(store: Store, node: str, since: float, until: float) -> Iterator[Change]:
+    """Yield the denials of which their program complained at once; SELinux often leaves the folder to that error."""
+    own = (one for one in list_denials(store, since, until + ALERT_S) if one.node == node and one.target)
+    last = {(one.activity.subject, one.ts > until + 1): one for one in own}
+    for denial in sorted(last.values(), key=lambda one: abs(one.ts - until))[:MAX_DENIALS]:
+        programs = {denial.detail.lower(), *list_other_names({denial.detail.lower()})}
+        name = re.escape(denial.target.rstrip("/").rpartition("/")[2])
+        lag_s = ALERT_S if denial.activity.tool else SAME_SECOND_S
+        for line in read_lines(store, node, denial.ts - lag_s, denial.ts + SAME_SECOND_S):
+            is_met = line.program.lower().partition("(")[0] in programs and "permission denied" in line.message.lower()
+            if is_met and (named := re.search(rf"(?<![\w.-])(?:/[\w./@+-]*/|/)?{name}(?!\.?[\w-])", line.message)):
+                act = denial.activity._replace(ts=min(denial.ts, line.ts), subject=denial.detail)
+                yield denial._replace(target=denial.target if "/" in denial.target else named[0], activity=act)
+                break
 
 
 def _list_written_files(store: Store, known: ChangeHistory) -> Iterator[Change]:
