@@ -1,9 +1,11 @@
 """A node that shares the kernel of the machine."""
 
 import os
+import re
 import signal
 import subprocess
 from collections.abc import Sequence
+from contextlib import suppress
 from pathlib import Path
 
 from tools.lab import network
@@ -53,7 +55,8 @@ class Container(Node):
     def _kill(self, process: subprocess.Popen[bytes], pid: int) -> None:
         if pid in list_children(process.pid):
             os.kill(pid, signal.SIGKILL)
-        process.wait()
+        while not wait_until(lambda: process.poll() is not None, 5):
+            _reap_orphans()
         network.disconnect_node(self.name, self.number)
 
     def _find_end(self, process: subprocess.Popen[bytes]) -> str | None:
@@ -85,3 +88,11 @@ class Container(Node):
         except LabError:
             return False
         return "S_IDLE" in state or "S_NOT_DC" in state
+
+
+def _reap_orphans() -> None:
+    """Collect the commands of nodes whose nsenter is gone; as zombies they keep their namespace from ending."""
+    for child in list_children(os.getpid()):
+        if re.search(r"(?m)^NSpid:\s+\d+\s+\d+", read_if_there(Path(f"/proc/{child}/status"))):
+            with suppress(ChildProcessError):
+                os.waitpid(child, os.WNOHANG)

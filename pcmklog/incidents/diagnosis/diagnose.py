@@ -41,8 +41,8 @@ from pcmklog.incidents.diagnosis.suspects.leads import OpenCase, has_own_error, 
 from pcmklog.incidents.downtime import is_lasting
 from pcmklog.incidents.failures.line_ties import LOST_WITHIN_S
 from pcmklog.incidents.failures.reasons import classify_reason
-from pcmklog.incidents.failures.subjects import BLOCKING, Subject, is_operation
-from pcmklog.incidents.grades import is_root_cause, is_symptom
+from pcmklog.incidents.failures.subjects import BLOCKING, Subject, describe_subject, is_operation
+from pcmklog.incidents.grades import ACTS, is_root_cause, is_symptom
 from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.leads.collect import Leads
 from pcmklog.model import Finding
@@ -57,6 +57,7 @@ from pcmklog.store import Store
 
 MACHINE_EVENTS = ("power", "cloud")
 """Kinds of activities that bear on any failure of their node."""
+PAUSE = "MEM405"
 MAX_MACHINE_EVENTS = 2
 MAX_HARMS = 12
 SAME_ONSET_S = 20.0  # within which the findings of one fault follow each other
@@ -77,7 +78,7 @@ def diagnose_incident(
     first, later = _ask_other_harms(case, first, second)
     is_trigger = _is_only_trigger(case, first, second)
     second += later
-    down = [replace(one, role="trigger") if is_trigger and one.role == "cause" else one for one in _list_claims(first)]
+    down = _make_triggers(_list_claims(first)) if is_trigger else _drop_bystanders(_list_claims(first))
     second += follow_chain(case, WhyFenced())
     claims = [*down, *_list_claims(second)]
     waited = {one.target for one in claims if isinstance(one, RecoveryWaited)}
@@ -100,7 +101,8 @@ def diagnose_incident(
     claims += (claim for link in leads for claim in link.claims)
     is_open = not any(claim.role == "cause" and not isinstance(claim, Found) for claim in claims)
     unexplained = subject if subject and is_open and _is_symptom(store, subject) else None
-    claims += _list_circumstances(store, unexplained) if unexplained else ()
+    measured = unexplained or (describe_subject(store, root) if root.code == PAUSE else None)
+    claims += _list_circumstances(store, measured) if measured else ()
     has_clue = any(one.role in ("candidate", "clue") for one in claims) or bool(failure and failure.lines)
     has_clue = has_clue or any(isinstance(one, ProgramLogged) and one.role == "trigger" for one in claims)
     has_clue = has_clue or bool(unexplained and unexplained.finding.daemon and unexplained.finding.quote)
@@ -125,6 +127,20 @@ def diagnose_incident(
             (link.claims[0], link.remedies[0]) for link in leads if link.remedies and not link.has_role("cause")
         ),
     )
+
+
+def _make_triggers(claims: Sequence[AnyClaim]) -> list[AnyClaim]:
+    """Return the causes of a first fault as triggers; of a change, the act says enough."""
+    acts = {claim.evidence for claim in claims if isinstance(claim, ACTS) and claim.role == "cause"}
+    kept = (claim for claim in claims if not (isinstance(claim, EffectStands) and claim.evidence in acts))
+    return [replace(claim, role="trigger") if claim.role == "cause" else claim for claim in kept]
+
+
+def _drop_bystanders(claims: list[AnyClaim]) -> list[AnyClaim]:
+    """Return the claims without the lines near an address that was taken away; its agent logs no error then."""
+    changes = (claim for claim in claims if isinstance(claim, EffectStands) and claim.role == "cause")
+    is_taken = any(claim.part in ("carrier", "address") for claim in changes)
+    return [claim for claim in claims if not (is_taken and isinstance(claim, ProgramLogged))]
 
 
 def _ask_leads(
@@ -229,17 +245,19 @@ def _ask_other_harms(
     began, seen = min((one.at or inf for one in faults), default=inf), {*map(_name_harm, asked)}
     others = {_name_harm(one): one for one in reversed(faults) if _name_harm(one) not in seen}
     chain, later = [*first], list[Answer]()
+    triggers = {claim.evidence for claim in _list_claims(first) if claim.role == "trigger"}
     for finding in sorted(others.values(), key=lambda one: one.at or inf)[:MAX_HARMS]:
         told = {_name_change(claim) for claim in _list_claims([*chain, *second, *later]) if claim.role != "candidate"}
         is_open = not any(claim.grounds and claim.role == "cause" for claim in _list_claims(chain))
         is_first = is_open and (finding.at or inf) - began <= SAME_ONSET_S
         answer = ask_about_changes(case, finding)
         links = [link for link in answer.links if not link.claims or _name_change(link.claims[0]) not in told]
+        links = [link for link in links if not link.claims or link.claims[0].evidence not in triggers]
         if proven := [link for link in links if link.has_role("cause")]:
             if is_first:
                 chain = [one._replace(links=(*select_links(one.links, is_explained=True),)) for one in chain]
                 chain.append(answer._replace(links=(*proven,)))
-            elif is_operation(finding) and not finding.caused_by and _has_role(chain, "cause"):
+            elif finding.operation == "monitor" and _has_role(chain, "cause"):
                 later.append(answer._replace(links=(*proven,)))
             else:
                 later.append(answer._replace(links=tuple(map(_make_aggravation, proven))))

@@ -18,6 +18,7 @@ from pcmklog.model import Event, Finding
 from pcmklog.parsers import daemons
 from pcmklog.parsers.cib.model import Cib, Resource
 from pcmklog.parsers.resource_names import strip_instance
+from pcmklog.state.config.properties import find_maintenance
 from pcmklog.state.resources import failures
 
 FAILED_STARTS = ("unit.start_failed", "unit.dependency_failed", "corosync.config_error", "corosync.start_failed")
@@ -110,7 +111,11 @@ class Failure:
     def last_good_monitor(self) -> float | None:
         """The earliest time at which the last good monitor before a failed one may have run."""
         is_monitor = self.operation == "monitor" and self.result
-        return self.at - find_interval(self.case, self.result) - SLACK_S if is_monitor and self.result else None
+        if not (is_monitor and self.result):
+            return None
+        interval_s = find_interval(self.case, self.result) + SLACK_S
+        paused = find_maintenance(self.store, self.at - interval_s)  # no monitor runs then
+        return (paused.ts if paused else self.at) - interval_s
 
     @cached_property
     def good_peer(self) -> str | None:

@@ -23,16 +23,17 @@ from pcmklog.parsers import daemons
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.history.change import ANY
 from pcmklog.state.history.changes import ChangeHistory, read_change_history
+from pcmklog.state.host.boots.shutdowns import find_host_shutdown
 from pcmklog.state.host.bound_addresses import list_bound_addresses
 from pcmklog.state.host.inventory import find_inventory
-from pcmklog.state.host.logs.lines import read_lines
+from pcmklog.state.host.logs.lines import LogLine, read_lines
 from pcmklog.state.host.logs.programs import is_kind, list_other_names
 from pcmklog.state.membership.link_losses import LinkLoss, find_link_loss
 from pcmklog.state.nodes.away import find_last_run
 from pcmklog.state.resources.failures import find_failures
 from pcmklog.state.resources.tables import list_runs
 from pcmklog.state.sequences.coverage import find_coverage
-from pcmklog.state.sequences.daemon_run import MESSAGING, parse_int, read_runs
+from pcmklog.state.sequences.daemon_run import MCP, MESSAGING, parse_int, read_runs
 from pcmklog.store import Store
 
 LINK_DROP_S = 10.0  # from a change of the network to the loss of a link, beside the token timeout
@@ -43,8 +44,8 @@ COROSYNC_PORT, QNETD_PORT, REMOTE_PORT = 5405, "5403", "3121"
 ADDRESS_AGENTS = ("IPaddr", "IPv6addr")
 REMOTE_AGENT = "ocf:pacemaker:remote"
 ADDED_ADDRESS = re.compile(r"Adding inet6? address ([^\s/]+).* to device (\S+)")  # resource-agents: IPaddr2
-SIGNALLED = re.compile(r"code=killed|with result 'signal'")  # systemd: src/core/unit.c
-START_S, NEAR_PIDS = 10.0, 60  # a process is of a start if its pid is so near to the last that logged in that time
+SIGNALLED = "Main process exited, code=killed"  # systemd: src/core/unit.c
+NEAR_PIDS = 100
 COMM_CHARS = 15  # of the name by which pkill finds a process
 
 
@@ -135,19 +136,25 @@ def _list_running_needs(failure: Failure, at: float) -> Iterator[Need]:
     else:
         names = {need.name for need in _list_own_names(failure) if need.part == "process"}
         pids = {str(line.pid) for line in lines if line.pid and line.program.lower() in names}
-        pids |= _identify_killed(
-            failure, history, [line.pid for line in lines if line.pid and line.ts >= started - START_S]
-        )
+        pids |= _identify_killed(failure, history, _list_new_pids(lines)) if names else set()
         yield from (Need("pid", pid) for pid in sorted(pids))
 
 
-def _identify_killed(failure: Failure, history: ChangeHistory, neighbours: Sequence[int]) -> set[str]:
-    """Return the pids that were killed as systemd saw a signal end the service, or were given out at its start."""
-    ends = [one.line.ts for one in failure.lines if SIGNALLED.search(one.line.message)]
-    kills = [one for at in ends for one in history.list_between(at - AFTER_S, at + 1)]
-    if ends and neighbours:
-        kills += (one for one in history.undated if abs((parse_int(one.target) or inf) - max(neighbours)) <= NEAR_PIDS)
-    return {one.target for one in kills if (one.kind, one.node) == ("killed", failure.node) and one.target.isdecimal()}
+def _list_new_pids(lines: Sequence[LogLine]) -> range:
+    """Return the pids that were given out at about the time of some lines; the kernel counts them up."""
+    last = max((line.pid for line in lines if line.pid), default=None)
+    return range(0) if last is None else range(last - NEAR_PIDS, last + NEAR_PIDS)
+
+
+def _identify_killed(failure: Failure, history: ChangeHistory, new_pids: range) -> set[str]:
+    """Return the pids that were killed as systemd saw a signal end the service, or that date from its start."""
+    since, unit = failure.subject.since, failure.subject.agent_name
+    changes = (*history.undated, *history.list_between(since, failure.at))
+    kills = [one for one in changes if (one.kind, one.node) == ("killed", failure.node) and one.target.isdecimal()]
+    lines = read_lines(failure.store, failure.node, since, failure.at) if kills else []
+    ends = [line.ts for line in lines if line.message.startswith(unit) and SIGNALLED in line.message]
+    timely = {one.target for one in kills for at in ends if -1 <= at - one.ts <= AFTER_S}
+    return timely or {one.target for one in kills if parse_int(one.target) in new_pids}
 
 
 def _list_connections(failure: Failure, span: tuple[float, float], *, is_timeout: bool) -> Iterator[Harm]:
@@ -186,8 +193,14 @@ def _list_of_stack(failure: Failure) -> Iterator[Harm]:
     for unit, kind in listed:
         if kind == "join":
             yield from _list_lone_nodes(failure)
-        elif failure.node:
+        elif failure.node and (kind != "stop" or _was_asked_to_stop(store, failure.node, failure.at)):
             yield _describe_daemon(failure, failure.node, unit, cast("Kind", kind))
+
+
+def _was_asked_to_stop(store: Store, node: str, at: float) -> bool:
+    """Return whether Pacemaker was stopping before a fault, and not in reaction to it."""
+    run = find_last_run(store, node, MCP, at)
+    return (run is not None and (run.stopping or inf) < at - 1) or find_host_shutdown(store, node, at) is not None
 
 
 def describe_link_loss(store: Store, loss: LinkLoss) -> Harm:
@@ -262,6 +275,7 @@ def _describe_daemon(failure: Failure, node: str, unit: str, kind: Kind) -> Harm
         successes=list_daemon_successes(store, unit, kind, failure.case.by_id.values())
         if kind in ("start", "stop")
         else (),
+        starts=list_daemon_successes(store, unit, "start", failure.case.by_id.values()) if kind == "stop" else (),
         has_spoken=bool(errors) and kind == "start",
         is_confirmed=bool(errors) and kind == "start",
     )

@@ -6,7 +6,7 @@ answer is not in the logs gives no tie, and rules nothing out.
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from dataclasses import KW_ONLY, dataclass, replace
 from itertools import groupby
 from math import inf
@@ -30,6 +30,8 @@ from pcmklog.state.host.commands.access import denies_access
 from pcmklog.state.host.commands.effects import ON_SHARED_FILES
 
 MAX_SUSPECTS = 3
+LOCAL = ("/etc/", "/usr/", "/lib/", "/run/", "/var/")
+OF_STOPS = ("operation", "unit-written")  # the kinds of changes that a good start does not clear for a stop
 OLDEST_S = 90 * DAY_S
 NEAR_S = 600.0  # a change of this age is judged even if it is older than the last success, for the reader's sake
 SAME_ACT_S = 5.0  # in which the commands of one script follow each other
@@ -84,6 +86,16 @@ def judge_changes(harm: Harm, history: ChangeHistory) -> list[Verdict]:
     return [*_compare_rivals(survivors, harm), *(one for one in reversed(verdicts) if one.refutation)]
 
 
+def find_repair(
+    names: Collection[str], failures: Sequence[float], ended: float, history: ChangeHistory
+) -> Change | None:
+    """Return the value of these resources that was wrong: the only one set between repeated failures and a success."""
+    span = history.list_between(min(failures, default=inf), ended)
+    own = [one for one in span if one.value and one.target in names]
+    is_only = len(failures) > 1 and len({(one.target, one.detail) for one in own}) == 1
+    return own[-1] if is_only and own[-1].ts >= max(ended - REACTION_S, max(failures) - SAME_ACT_S) else None
+
+
 class _Trial:
     """The tests of one change; `act` has all changes of its command."""
 
@@ -99,12 +111,12 @@ class _Trial:
     def judge(self) -> Verdict:
         """Return the first refutation, or the ties that do not depend on rivals."""
         if not self.is_there:
-            return Verdict(self.change, "other node")
+            return self._judge_elsewhere()
         if (hit := find_hit(self.change, self.harm, self.act)) is None:
             return Verdict(self.change, "not needed")
         if hit.strength is Strength.CANNOT:
             return Verdict(self.change, "content", hit)
-        starts = () if self.change.kind == "operation" else self.harm.starts  # a start does not try a stop's timeout
+        starts = () if hit.change.kind in OF_STOPS else self.harm.starts
         tried = replace(self.harm, successes=(*self.harm.successes, *starts))
         if (good := tried.find_last_good(anywhere=self.is_shared)) and good.at > self.made:
             return Verdict(self.change, "worked here", hit, control=good)
@@ -116,6 +128,16 @@ class _Trial:
             if (verdict := test(verdict, hit)).refutation:
                 break
         return verdict
+
+    def _judge_elsewhere(self) -> Verdict:
+        """A change of data on another node stays a suspect if the error fits: a mount of the host may share them."""
+        change, good = self.change, self.harm.find_last_good(anywhere=True)
+        is_open = change.kind in ON_SHARED_FILES and not (self.harm.shared or change.target.startswith(LOCAL))
+        hit = find_hit(change, self.harm, self.act) if is_open and not self.is_undated else None
+        is_new = hit and hit.is_explained and (not good or good.at < self.made)
+        if is_new and self.history.find_end(change).at > self.harm.at:
+            return Verdict(change, hit=hit, is_witnessed=False)
+        return Verdict(change, "other node")
 
     def _find_load(self) -> Change | None:
         is_read = self.change.kind == "written" and not self.is_undated
@@ -149,8 +171,15 @@ class _Trial:
         """It is not the state that worked before, nor one that works on a peer; it has a tie if only peers lack it."""
         change, good = self.change, self.harm.find_last_good(anywhere=self.is_shared)
         earlier = self.history.list_between(good.at if good else -inf, self.made) if not self.is_undated else ()
-        first = next((one for one in earlier if one.node == change.node and undoes(change, one)), None)
-        if first and _restores(change, first) and not (verdict.ties.fits and first.kind != change.kind):
+        first = next(
+            (one for one in (*earlier, *self.history.undated) if one.node == change.node and undoes(change, one)), None
+        )
+        is_sure = (
+            first
+            and not self.is_undated
+            and not (verdict.ties.fits and (first.kind != change.kind or first.activity.is_undated))
+        )
+        if first and is_sure and _restores(change, first):
             return verdict._replace(refutation="restored")
         if first and first.value and change.value:
             value = change.value._replace(old=first.value.old, is_added=first.value.is_added)

@@ -130,8 +130,10 @@ def _has_old_value(change: Change, harm: Harm) -> bool:
 
 def _refine(change: Change, need: Need, harm: Harm) -> Change:
     """Return a change as the narrower kind that it is for a need."""
-    if change.kind == "mode" and need.part in EXECUTED and is_within(change.target, need.name):
+    if change.kind == "mode" and (need.part in EXECUTED or "bin/" in need.name) and is_within(change.target, need.name):
         return change._replace(kind="not-executable")
+    if change.kind == "network-restarted" and change.target != ANY and change.call.program != "ip":
+        return change._replace(kind="reactivated")
     if change.kind != "written" or change.is_comment:
         return change
     is_new_tree = change.call.program == "cp" and change.call.has("-r", "-R", "--recursive")
@@ -246,4 +248,5 @@ def _is_about(error: str, change: Change, need: Need) -> bool:
         return any(is_within(path, change.target) for path in paths)
     if posixpath.basename(change.target) in re.findall(r"[\w.-]*[.-]\w+", error):
         return True
-    return need.part not in ("own", "configured", "error") and is_within(need.name, change.target)
+    is_sure = change.kind == "not-executable" or need.part not in ("own", "configured", "error")
+    return is_sure and is_within(need.name, change.target)

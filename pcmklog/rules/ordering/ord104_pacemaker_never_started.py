@@ -3,8 +3,9 @@
 ## What it finds
 A node whose Corosync or CMAN expects a separate pacemakerd (`ver: 1`, CMAN, Corosync 2 and later) and ran for at
 least a minute, or until the end of the log, without any attempt to start Pacemaker, while Pacemaker ran on other
-members. Also a Pacemaker that was started more than five minutes after Corosync. Not reported: a Pacemaker that was
-started and failed, or was stopped on request, and a node without a log in which Pacemaker would appear.
+members. Also a Pacemaker that was started more than five minutes after Corosync, or had to be enabled again. Not
+reported: a Pacemaker that was started and failed, or was stopped on request, and a node without a log in which
+Pacemaker would appear.
 
 ## Why it matters
 The node is a member and has a vote, but it runs no resources. The other nodes wait for it in elections.
@@ -29,6 +30,7 @@ from pcmklog.database.near import index_by_time
 from pcmklog.database.rows import add_columns, coalesce, make_row
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
+from pcmklog.state.host.activities import read_effects
 from pcmklog.state.host.inventory import find_inventory
 from pcmklog.state.nodes.left_out import BOOTS
 from pcmklog.state.nodes.run_index import RunIndex, list_started_runs, make_run_lookup
@@ -41,6 +43,7 @@ from pcmklog.words import clock, duration, listing
 PACEMAKER = ("mcp", "cib", "controller", "fencer", "executor", "attrd")
 LONG = 60.0  # seconds without Pacemaker that are no mere pause between two commands
 SHORT = 30.0  # the same when the log, or Corosync itself, ends before Pacemaker came
+MENDED = 15.0  # the same when somebody had to enable it again
 MANY = 3  # messages that nobody took
 TICK = 1e-6  # seconds; no stamp tells less
 LATE = 300.0  # seconds after which a start still counts as forgotten
@@ -94,6 +97,8 @@ def pacemaker_never_started(store: Store) -> Iterator[Finding]:
         until = run.until if run.pacemaker is None else run.pacemaker
         alone = until - run.up
         needed = LATE if run.pacemaker is not None else SHORT if run.until == run.ended or run.ended is None else LONG
+        if MENDED <= alone < needed and run.pacemaker is not None and _was_enabled_again(store, run):
+            needed = MENDED
         if alone < needed:
             continue
         peers = [*_ran(store, run.node, until - needed / 2, until - 1)]
@@ -105,6 +110,14 @@ def pacemaker_never_started(store: Store) -> Iterator[Finding]:
             untaken = store.one(UNTAKEN, run.node, run.up, until)
             if untaken is not None and untaken.n >= MANY and untaken.last - untaken.first >= needed:
                 yield _finding(store, run, until, "although another node runs it")
+
+
+def _was_enabled_again(store: Store, run: Row) -> bool:
+    """Return whether a boot left out a Pacemaker that had run before, and somebody then enabled it."""
+    has_run = any(one.node == run.node and one.role == "mcp" and (one.began or 0) < run.up for one in read_runs(store))
+    changes = read_effects(store) if has_run else ()
+    own = (one for one in changes if (one.kind, one.target, one.node) == ("enabled", "pacemaker", run.node))
+    return any(run.up <= one.ts <= run.pacemaker + LONG for one in own)
 
 
 def _ran(store: Store, node: str, begun: float, until: float) -> Iterator[str]:
@@ -146,6 +159,8 @@ def _finding(store: Store, run: Row, until: float, meanwhile: str) -> Finding:
 
 def _may_be_disabled(store: Store, run: Row) -> bool:
     """Return whether a boot may have left Pacemaker out: not if it is enabled, or Corosync was restarted by hand."""
+    if run.pacemaker is not None and _was_enabled_again(store, run):
+        return True
     if any(one.unit == "pacemaker.service" for one in find_inventory(store, run.node, -inf).enabled_units or ()):
         return False
     boots = [event.ts for event in store.events(*BOOTS, node=run.node) if event.ts is not None]

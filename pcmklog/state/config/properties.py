@@ -62,6 +62,12 @@ def find_change(store: Store, name: str, ts: float) -> PropertyChange | None:
     return changes[place - 1] if place else None
 
 
+def find_maintenance(store: Store, ts: float) -> PropertyChange | None:
+    """Return the logged change by which the cluster was in maintenance mode at a time."""
+    change = find_change(store, "maintenance-mode", ts)
+    return change if change and is_on(change) else None
+
+
 def prove_fencing_disabled(store: Store, ts: float | None) -> list[int | Line]:
     """Return the evidence that fencing was disabled at a time; none if it was not, or if that is not known.
 

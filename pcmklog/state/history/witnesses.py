@@ -5,11 +5,13 @@ from __future__ import annotations
 import re
 from collections.abc import Collection, Iterator
 from itertools import product
+from math import inf
 
 from pcmklog import packaged
 from pcmklog.state.history.change import ANY, Change, is_on, is_within
 from pcmklog.state.history.changes import ChangeHistory, get_time
 from pcmklog.state.host.activity import Activity
+from pcmklog.state.host.boots.shutdowns import find_host_shutdown
 from pcmklog.state.host.boots.units import read_unit_changes
 from pcmklog.state.host.commands.effects import list_effects
 from pcmklog.state.host.file_times import PRECISION_S
@@ -19,6 +21,8 @@ from pcmklog.state.host.logs.lines import read_lines
 from pcmklog.state.host.logs.programs import list_other_names
 from pcmklog.state.host.marked_lines import find_in_system_logs, select_system_chunks
 from pcmklog.state.host.written_files import list_written_files
+from pcmklog.state.nodes.away import find_last_run
+from pcmklog.state.sequences.daemon_run import MESSAGING
 from pcmklog.store import Store
 
 SAME_ACT_S = 5.0  # from a command to the line that shows its effect
@@ -39,7 +43,11 @@ def list_logged_changes(
     store: Store, known: ChangeHistory, nodes: Collection[str], since: float, until: float
 ) -> Iterator[Change]:
     """Yield what the system logged of some nodes in a time range, unless a `known` command did just that."""
-    for change in (*_list_reloads(store, since, until), *_list_written_files(store, known)):
+    for change in (
+        *_list_reloads(store, since, until),
+        *_list_early_stops(store, since, until),
+        *_list_written_files(store, known),
+    ):
         near = known.list_between(
             change.ts - SAME_ACT_S, change.ts + (PRECISION_S if change.ts % 60 == 0 else SAME_ACT_S)
         )
@@ -102,6 +110,16 @@ def _list_written_files(store: Store, known: ChangeHistory) -> Iterator[Change]:
         change = Change("written", file.path, file.node, act)
         text = typed.get((file.node, file.path), change)
         yield change._replace(old=text.old, new=text.new)
+
+
+def _list_early_stops(store: Store, since: float, until: float) -> Iterator[Change]:
+    """Yield the units of the network that a shutdown stopped while Corosync still ran."""
+    for one in read_unit_changes(store, None, since, until + 1):
+        if one.action == "stopping" and re.search(TABLE["network_unit"], f"{one.unit} {one.description}"):
+            run = find_last_run(store, one.node, MESSAGING, one.ts)
+            if run and (run.stopping or run.ended or inf) > one.ts and find_host_shutdown(store, one.node, one.ts):
+                act = Activity(one.ts, one.node, "network", f"systemd stopped {one.name}", one.name, one.proof)
+                yield Change("network-stopped-first", ANY, one.node, act, one.name)
 
 
 def _list_reloads(store: Store, since: float, until: float) -> Iterator[Change]:

@@ -91,7 +91,8 @@ def find_blockages(store: Store) -> list[Blockage]:
     present = list(finder.find_present(newest) if newest.has_status else finder.find_shown(newest))
     known = {(one.resources[0], one.role) for one in present}
     groups: dict[tuple[object, ...], list[Blockage]] = {}
-    for one in (*present, *finder.find_past(known)):
+    past = [row for row in finder.outages if row.ended is not None or (row.resource, row.role) not in known]
+    for one in (*present, *finder.find_past(past, MIN_WAIT_S)):
         roots = frozenset(reason.identity for reason in one.roots)
         groups.setdefault((one.input.source, one.intent, roots), []).append(one)
     joined = map(_join, groups.values())
@@ -110,6 +111,13 @@ def find_blockage(store: Store, finding: Finding) -> Blockage | None:
         return None
     own = (one for one in find_blockages(store) if one.resources == finding.resources)
     return min(own, key=lambda one: abs((one.at or 0.0) - (finding.at or 0.0)), default=None)
+
+
+def find_short_blockage(store: Store, finding: Finding) -> Blockage | None:
+    """Return what blocked the services of a past finding, also if the wait alone is too short to be reported."""
+    finder, span = _Finder(store), (finding.at or inf, finding.until or -inf)
+    rows = [row for row in finder.outages if row.resource in finding.resources and row.covers(sum(span) / 2)]
+    return min(finder.find_past(rows, SLACK_S), key=lambda one: len(one.chain), default=None)
 
 
 def list_holds(store: Store, outage: Outage) -> list[Reason]:
@@ -216,10 +224,9 @@ class _Finder:
         hosts = placement.resources[name].promoted_on if role == PROMOTED else placement.resources[name].running_on
         return (name, role) in self.still_down or not any(placement.status.nodes[node].is_online for node in hosts)
 
-    def find_past(self, known: set[tuple[str, str]]) -> Iterator[Blockage]:
-        """Yield the other outages in which the cluster had nothing left to do, because there was no place."""
-        rows = [row for row in self.outages if row.ended is not None or (row.resource, row.role) not in known]
-        rows = [row for row in rows if (row.ended or inf) - row.began >= MIN_WAIT_S and self.periods]
+    def find_past(self, rows: Sequence[Outage], wait_s: float) -> Iterator[Blockage]:
+        """Yield the outages in which the cluster had nothing left to do, because there was no place."""
+        rows = [row for row in rows if (row.ended or inf) - row.began >= wait_s and self.periods]
         results = sorted(row.ts for runs in Results(self.store).by_place.values() for row in runs) if rows else []
         parsed: set[int] = set()
         for row in sorted(rows, key=lambda row: -row.began):
@@ -228,7 +235,7 @@ class _Finder:
                 for period in self._list_between(row.began, row.ended or inf)
             )
             waited, period = max(waits, key=lambda pair: pair[0], default=(0.0, None))
-            if period is None or waited < MIN_WAIT_S or len(parsed | {period.input.source}) > MAX_INPUTS:
+            if period is None or waited < wait_s or len(parsed | {period.input.source}) > MAX_INPUTS:
                 continue
             parsed.add(period.input.source)
             placement = load_placement(self.store, period.input.source)

@@ -80,8 +80,9 @@ def test_listings_give_clues_and_no_cause(tmp_path):
     files = {"n2/sysstats.txt": LINKS + DF, "n2/systemd.txt": section("/bin/ls -alR /etc/systemd/", listed)}
     told = tell(tmp_path, *operate(100, "start", "ok"), *operate(1000, "start", "error"), files=files)
     clues = " ".join(told.said("clue"))
-    assert all(text in clues for text in ("service.d/c.conf was modified", "450 RX errors", "space of /var when"))
-    assert not told.said("cause", "candidate")
+    assert all(text in clues for text in ("450 RX errors", "space of /var when"))
+    assert ["service.d/c.conf was written" in text for text in told.said("candidate")] == [True]
+    assert not told.said("cause")
 
 
 @pytest.mark.slow

@@ -174,7 +174,7 @@ def test_a_start_that_fails_after_the_loss_of_a_node_has_its_own_cause(tmp_path)
 def test_a_command_with_a_name_that_the_cause_quotes_is_named_without_its_password(tmp_path):
     altered = r"sudo:  ops : PWD=/ ; USER=root ; COMMAND=/usr/bin/db -e 'ALTER USER checker IDENTIFIED BY \'Winter27\''"
     report = report_of(tmp_path, line(1900, altered), *start(2000, "error", "widgetd[7]: Access denied for 'checker'"))
-    (before,) = said(report, "before")
+    (before,) = said(report, "candidate")
     assert "ALTER USER checker" in before
     assert "Winter27" not in str(report)
 

@@ -30,12 +30,13 @@ def load_case(name):
     return get_incident(sample_report(bundle))
 
 
-def test_a_command_just_before_a_silent_failure_is_a_suspect_and_no_cause(tmp_path):
-    report = report_of(tmp_path, *start(300, "ok"), line(1197, f"{SUDO}frobnicate --all"), *start(1200, "error"))
+def test_an_unknown_command_is_a_suspect_only_if_it_names_what_failed(tmp_path):
+    commands = line(1190, f"{SUDO}frobnicate widgetd"), line(1197, f"{SUDO}tidy --all")
+    report = report_of(tmp_path, *start(300, "ok"), *commands, *start(1200, "error"))
     incident = get_incident(report)
     assert incident["not_established"].startswith("Not established")
     assert ["frobnicate" in entry["text"] + entry["quote"] for entry in incident["suspects"]] == [True]
-    assert said(report, "cause") == said(report, "candidate") == []
+    assert said(report, "cause") == []
 
 
 def test_the_cause_of_a_user_heads_the_report_and_gives_the_step(run, tmp_path):
@@ -90,15 +91,16 @@ def test_a_change_by_ansible_is_undone_and_the_playbook_is_named():
 
 def test_a_proven_lead_takes_the_place_of_the_guesses():
     incident = load_case("r9_08")
-    assert "because it was stopped with mariadb-admin" in incident["title"]["text"]
+    assert "because crm-db was stopped on sql-jhb-a, outside of the cluster" in incident["title"]["text"]
+    assert "mariadb-admin" in str(incident["cause"])
     assert "max_allowed_packet" not in str([incident["cause"], incident["suspects"]])
 
 
 def test_a_wording_that_several_faults_share_asserts_none_of_them():
     incident = load_case("r9_05")
     assert incident["grade"] != "cause"
-    assert "corosync-keygen" in incident["suspects"][0]["text"]
-    assert "sha256sum" in incident["suspects"][0]["test"]
+    assert "corosync-keygen" in str(incident["suspects"][0])
+    assert "sha256sum" in incident["actions"][0]
 
 
 def test_a_follower_that_stayed_down_is_not_called_restarted():

@@ -1,21 +1,10 @@
 """An effect counts only inside of the footprint, and as far as the errors fit it."""
 
 import pytest
-from pcmklog.incidents.diagnosis.suspects.reach import list_hits
 
-from pcmklog.incidents.failures.footprints import Need, list_absolute_paths
-from pcmklog.model import Line
-from pcmklog.state.host.activity import Activity
-from pcmklog.state.host.commands.effects import list_effects
+from pcmklog.incidents.diagnosis.reach import find_hit
+from tests.incidents.diagnosis.trials import fail, run
 
-NEEDS = [
-    Need("agent", "/usr/lib/ocf/resource.d/acme/shop"),
-    Need("parameter", "/srv/shop/data", "datadir"),
-    Need("own", "/etc/shop"),
-    Need("own", "/var/log/shop"),
-    Need("storage", "/mnt/san/shop", "/srv/shop"),
-    *(Need(part, "shop") for part in ("unit", "package", "account")),
-]
 DENIED = "cannot open /srv/shop/data/a.db: Permission denied"
 
 
@@ -45,6 +34,5 @@ DENIED = "cannot open /srv/shop/data/a.db: Permission denied"
     ],
 )
 def test_strength_of_an_effect(command, error, expected):
-    effects = list_effects(Activity(0.0, "a", "command", "", command, Line(1, 1)))
-    needs = [*NEEDS, *(Need("error", path) for path in list_absolute_paths([error]))]
-    assert next((one.strength.name for one in list_hits(effects, needs, [error])), None) == expected
+    hit = find_hit(run(500, command)[0], fail(error, has_spoken=False))
+    assert (hit.strength.name if hit and hit.strength else None) == expected

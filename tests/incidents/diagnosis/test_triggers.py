@@ -67,12 +67,12 @@ def test_a_shutdown_is_the_trigger_and_its_command_is_preferred(tmp_path):
 
 
 @pytest.mark.slow
-def test_a_kill_is_the_trigger_only_of_the_process_that_it_names(tmp_path):
+def test_a_kill_is_the_cause_only_for_the_process_that_it_names(tmp_path):
     died = line(2000, "pacemakerd[100]:  warning: pacemaker-attrd[115] terminated with signal 9 (Killed)")
     (own := tmp_path / "a").mkdir()
     (other := tmp_path / "b").mkdir()
-    assert said(report_of(own, ran(1999, "kill -9 115", "n2"), died), "trigger") == ["ops ran: kill -9 115"]
-    assert said(report_of(other, ran(1999, "kill -9 4711", "n2"), died), "trigger") == []
+    assert said(report_of(own, ran(1999, "kill -9 115", "n2"), died), "cause")[1:] == ["ops ran: kill -9 115"]
+    assert said(report_of(other, ran(1999, "kill -9 4711", "n2"), died), "cause") == []
 
 
 @pytest.mark.slow

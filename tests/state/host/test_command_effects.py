@@ -3,8 +3,9 @@
 import pytest
 
 from pcmklog.model import Line
+from pcmklog.state.history.changes import ChangeHistory, undoes
 from pcmklog.state.host.activity import Activity
-from pcmklog.state.host.commands.effects import is_undone, list_effects
+from pcmklog.state.host.commands.effects import list_effects
 
 
 def read(command):
@@ -106,9 +107,9 @@ def test_ssh_has_its_effect_on_the_other_node():
     ],
 )
 def test_a_later_command_undoes_an_effect(command, later, expected):
-    assert is_undone(read(command)[0], read(later), has_booted=False) is expected
+    assert any(undoes(one, read(command)[0]) for one in read(later)) is expected
 
 
 def test_a_boot_undoes_only_what_is_not_stored():
     commands = ("mount -o remount,ro /srv", "systemctl mask x", "systemctl mask --runtime x")
-    assert [is_undone(read(one)[0], (), has_booted=True) for one in commands] == [True, False, True]
+    assert [ChangeHistory(boots=[("a", 9)]).find_end(read(one)[0]).at == 9 for one in commands] == [True, False, True]

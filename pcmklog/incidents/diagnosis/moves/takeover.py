@@ -59,6 +59,7 @@ from pcmklog.state.resources.blocked import (
     Blockage,
     find_blockage,
     find_blockages,
+    find_short_blockage,
 )
 from pcmklog.state.resources.outside.units import find_unmanaged_deaths
 from pcmklog.state.resources.tables import list_runs
@@ -71,6 +72,7 @@ if TYPE_CHECKING:
 
 MAX_BLOCKAGES, MAX_ROOTS, MAX_LINKS, MAX_NODES = 2, 3, 2, 3
 REVERSIBLE = ("standby",)  # a blocker that was set on purpose, and may be taken back at no risk
+STRANDED = "stranded"  # the variant of a finding that gives no reason why no node took over
 BARS_NODE = ("fail-count", "hard-error")
 SETTLE_S = 5.0  # after the begin of an outage, by when the node that it left is seen as gone
 
@@ -93,6 +95,7 @@ def split_blockers(blockers: Sequence[Blocker], began: float | None) -> tuple[li
 def find_blockers(case: Case, _question: WhyNoTakeover) -> Link:
     """Return what kept the services of an incident from every node, or the cluster from its quorum."""
     reported = [one for finding in case.findings if (one := find_blockage(case.store, finding))]
+    reported += filter(None, (find_short_blockage(case.store, one) for one in case.findings if one.variant == STRANDED))
     reported.sort(key=lambda one: not one.is_present)
     absent = _explain_absent_nodes(case)
     links = [

@@ -5,12 +5,10 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from functools import partial
-from math import inf
 from typing import NamedTuple
 
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import AddressChanged, FileDiffers, PackageDiffers, ValueDiffers
-from pcmklog.incidents.claims.observed import HostRecorded
 from pcmklog.incidents.diagnosis.catalogue import make_remedy
 from pcmklog.incidents.diagnosis.failure import Failure
 from pcmklog.incidents.diagnosis.judge import Suspect, Ties
@@ -19,9 +17,7 @@ from pcmklog.incidents.failures.line_ties import names_any, unwrap
 from pcmklog.incidents.failures.ranking import list_own_lines
 from pcmklog.incidents.failures.reasons import classify_reason, list_named_things
 from pcmklog.incidents.failures.subjects import Subject, find_stems
-from pcmklog.state.host.boots.unit_order import UNIT_FILE
 from pcmklog.state.host.bound_addresses import BoundAddress, find_own_entry, list_bound_addresses
-from pcmklog.state.host.file_times import PRECISION_S, read_file_times
 from pcmklog.state.host.inventory import HostsEntry, find_inventory
 from pcmklog.state.host.logs.lines import LogLine, read_lines
 from pcmklog.state.host.logs.programs import list_other_names
@@ -215,7 +211,7 @@ def _list_words(text: str) -> set[str]:
 
 def list_differences(failure: Failure) -> Iterator[Suspect]:
     """Yield what is not as in the last good run, or as on a peer that works."""
-    for compare in (_compare_run, _compare_files, _compare_packages, _compare_file_times):
+    for compare in (_compare_run, _compare_files, _compare_packages):
         yield from compare(failure)
 
 
@@ -230,21 +226,6 @@ def _compare_run(failure: Failure) -> Iterator[Suspect]:
         line, old, new = changed
         support = cite("inferred", line.proof, line.ts, line.node)
         yield Suspect(Ties(), [ValueDiffers(program=line.program, old=old, new=new, **support)])
-
-
-def _compare_file_times(failure: Failure) -> Iterator[Suspect]:
-    """Yield the unit file of a resource, or a program in its parameters, that was modified since its last start."""
-    subject, started = failure.subject, max(failure.list_starts(failure.node), default=-inf)
-
-    def is_used(path: str) -> bool:
-        if unit := UNIT_FILE.search(path):
-            return subject.agent_name in (unit["unit"], unit["unit"].removesuffix(".service"))
-        return path in subject.names and (path.startswith("/etc/") or "bin/" in path)  # not what it writes itself
-
-    files = read_file_times(failure.store, failure.node, is_used) if failure.is_operation and started > -inf else ()
-    for file in [file for file in files if started < file.ts <= subject.began - PRECISION_S][:1]:
-        text = f"{file.path} was modified after the last good start of {failure.name}, according to ls -l"
-        yield Suspect(Ties(), [HostRecorded(text=text, **cite("inferred", file.proof, None, failure.node))])
 
 
 def _compare_files(failure: Failure) -> Iterator[Suspect]:

@@ -15,6 +15,7 @@ from pcmklog.incidents.diagnosis.judge import Suspect, Ties
 from pcmklog.incidents.diagnosis.questions import Case, WhoSet
 from pcmklog.model import Line
 from pcmklog.state.config.origins import find_origin
+from pcmklog.state.config.properties import find_maintenance
 from pcmklog.state.placement.history import find_input, load_placement
 from pcmklog.state.resources.blocked import MIN_WAIT_S, SLACK_S, find_blockage
 from pcmklog.store import Row
@@ -23,6 +24,7 @@ if TYPE_CHECKING:
     from pcmklog.parsers.cib.model import Cib
     from pcmklog.state.placement.explain import Reason
 
+IN_MAINTENANCE, MIN_UNSEEN_S = "ended-in-maintenance", 15.0
 MAX_OUTAGES, MAX_HOLDS = 4, 2
 
 
@@ -34,7 +36,22 @@ def list_holds(case: Case) -> Iterable[Suspect]:
     rows = [row for row in rows if row.resource not in reported and not row.is_removed]
     waited = [row for row in rows if (row.ended or inf) - (row.noticed or row.latest) >= MIN_WAIT_S]
     found = {ids: suspect for row in waited[:MAX_OUTAGES] for ids, suspect in _explain_outage(case, row)}
-    return [*found.values()][:MAX_HOLDS]
+    return [*found.values()][:MAX_HOLDS] or [*_list_past_maintenance(case, rows)][:1]
+
+
+def _list_past_maintenance(case: Case, outages: Iterable[Row]) -> Iterator[Suspect]:
+    """Yield the maintenance mode in which a service ended, and whose end let the cluster recover it."""
+    for row in (row for row in outages if row.ended and row.ended - row.began >= MIN_UNSEEN_S):
+        mode = find_maintenance(case.store, row.began)
+        if mode and mode == find_maintenance(case.store, row.began + MIN_UNSEEN_S) != find_maintenance(
+            case.store, row.ended
+        ):
+            support = cite("inferred", mode.proof, mode.ts)
+            claim = Concluded(kind=IN_MAINTENANCE, values=(("resource", row.resource),), **support)
+            origin = WhoSet(("cib-bootstrap-options-maintenance-mode",), row.began, None)
+            yield Suspect(
+                Ties(fits=True, repaired=True), [claim], [make_remedy(IN_MAINTENANCE, row.resource)], questions=[origin]
+            )
 
 
 def list_unfenced_stops(case: Case) -> Iterator[Suspect]:

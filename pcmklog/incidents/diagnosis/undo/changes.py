@@ -51,7 +51,7 @@ def advise_change(case: Case, harm: Harm, verdicts: Sequence[Verdict], failure: 
         yield _mark_missed(_advise_sparing(failure, harm, hits[0]), hits[0])
     elif is_cause and (best.end.at == inf or get_entry(change.kind).get("is_sudden")):
         yield from (_mark_missed(remedy, hits[0]) for remedy in _advise_undo(failure, harm, hits))
-    elif best.end.at == inf and hits[0].strength > Strength.TOUCHES:
+    elif best.end.at == inf and hits[0].strength > Strength.TOUCHES and change.kind != "installed":
         check = make_remedy("check-effect", about, values)
         yield replace(check, step=get_entry(hits[0].change.kind).get("test", check.step))
 
@@ -66,6 +66,9 @@ def _advise_network(harm: Harm, verdicts: Sequence[Verdict], failure: Failure | 
     ports = ", ".join(filter(None, (need.name.partition("/")[2] for need in needs)))
     values = {"node": listing(sorted({one.change.node or "" for one in verdicts})), "path": change.target}
     values |= {"command": act.text if act.is_equivalent else act.subject, "user": harm.name}
+    if is_cause and act.kind == "network":  # no command is known that could be undone
+        own = {"target": change.target, "interface": change.target, "place": values["node"], "unit": change.detail}
+        return make_remedy(change.kind, "network", own)
     if harm.name == "Corosync":
         entry = "undo-network-change" if is_cause else "check-network-change"
         return make_remedy(entry, "network", values | {"ports": f"UDP port {ports}"})

@@ -6,31 +6,37 @@ import re
 from collections.abc import Sequence
 from math import inf
 
-from pcmklog.incidents.claims.base import cite
-from pcmklog.incidents.claims.concluded import NotInstalled, RecoveryWaited
+from pcmklog.incidents.claims.base import Ground, cite
+from pcmklog.incidents.claims.concluded import Concluded, NotInstalled, RecoveryWaited
 from pcmklog.incidents.claims.observed import ProgramLogged
 from pcmklog.incidents.diagnosis.catalogue import FENCE_DEVICE, make_remedy
+from pcmklog.incidents.diagnosis.judge import find_repair
 from pcmklog.incidents.diagnosis.questions import Case, Link, WhyNoTakeover
 from pcmklog.incidents.diagnosis.suspects.changes import find_change_of_device
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.fencing.agents import SPECIFIC, list_agent_errors
 from pcmklog.state.fencing.requests import FencingRow, read_fencings
+from pcmklog.state.history.change import Change
+from pcmklog.state.history.changes import read_change_history
 from pcmklog.state.resources.failures import find_failures
 
 MIN_DELAY_S = 30.0  # a shorter one only made the outage worse
+CORRECTED = "device-corrected"
 DAY_S = 86400.0
 NO_AGENT = re.compile(r"No such agent$|^Agent \S+ not found")  # its other complaints are about metadata
 NO_DEVICE = "no-device"  # the variant of a failed fencing for which the fencer found no device
 
 
-def measure_wait(attempts: Sequence[FencingRow]) -> tuple[FencingRow, float | None] | None:
+def measure_wait(
+    attempts: Sequence[FencingRow], least_s: float = MIN_DELAY_S
+) -> tuple[FencingRow, float | None] | None:
     """Return the first failed attempt on one node and how long it took until a success; None if that was soon."""
     first = next((row for row in attempts if row.outcome == "failed" and row.ended is not None), None)
     if first is None:
         return None
     began = first.tried or first.wanted or first.ended or 0.0
     done = min((row.ended for row in attempts if row.is_done and row.ended and row.ended >= began), default=inf)
-    return (first, None if done == inf else done - began) if done - began >= MIN_DELAY_S else None
+    return (first, None if done == inf else done - began) if done - began >= least_s else None
 
 
 def find_failed_fencing(case: Case, _question: WhyNoTakeover) -> Link | None:
@@ -43,7 +49,8 @@ def find_failed_fencing(case: Case, _question: WhyNoTakeover) -> Link | None:
         device = next((row.device for row in attempts if row.device and row.outcome == "failed"), "")
         reports = (one for one in case.findings if one.node == target and set(one.evidence) & set(attempts[0].events))
         quote = next((text for one in reports if (text := one.quote or one.extra.get("reason"))), "")
-        if (found := measure_wait(attempts)) is None:
+        repair = _find_repair(case, attempts)  # without it, the wait would have gone on
+        if (found := measure_wait(attempts, 0.0 if repair else MIN_DELAY_S)) is None:
             continue
         from pcmklog.incidents.diagnosis.moves.fencing import limits, unfenceable  # noqa: PLC0415 - seldom needed
 
@@ -65,10 +72,11 @@ def find_failed_fencing(case: Case, _question: WhyNoTakeover) -> Link | None:
             **cite("logged", next(iter(first.events), None), first.ended),
         )
         devices = [device] if device else [one.id for one in usable]
-        if link := _find_missing_agent(case, claim, first) or limits.blame_time_limit(case, claim, first, devices):
+        link = _find_missing_agent(case, claim, first) or limits.blame_time_limit(case, claim, first, devices)
+        if not link and claim.failing_since and (changed := find_change_of_device(case, device, began)):
+            link = Link((claim, *changed.claims), remedies=changed.remedies)
+        if link := link or (_blame_former_value(claim, repair) if repair else None):
             return link
-        if claim.failing_since and (changed := find_change_of_device(case, device, began)):
-            return Link((claim, *changed.claims), remedies=changed.remedies)
         if device:
             values = {"fence device": device, "node": target, "resource": device}
             entry = "repair-blocking-device" if seconds is None else "repair-device"
@@ -80,6 +88,22 @@ def find_failed_fencing(case: Case, _question: WhyNoTakeover) -> Link | None:
         remedies = (make_remedy("map-fence-target", FENCE_DEVICE, {"node": target, "resource": one}) for one in asking)
         return Link((claim,), remedies=(*remedies,)[:1])
     return None
+
+
+def _find_repair(case: Case, attempts: Sequence[FencingRow]) -> Change | None:
+    """Return the change of a fence device after which a fencing that had failed succeeded."""
+    done = min((row.ended for row in attempts if row.outcome == "succeeded" and row.ended), default=-inf)
+    failures = [row.ended for row in attempts if row.outcome == "failed" and row.ended and row.ended < done]
+    cib = case.load_cib(done) if failures else None
+    devices = {one.id for one in cib.resources.values() if one.is_fence_device} if cib else ()
+    return find_repair(devices, failures, done, read_change_history(case.store)) if devices else None
+
+
+def _blame_former_value(wait: RecoveryWaited, repair: Change) -> Link:
+    values, ground = {"name": repair.detail, "resource": repair.target}, Ground("corrected", "Fencing", at=repair.ts)
+    support = cite("inferred", repair.activity.proof)
+    claim = Concluded(role="cause", kind=CORRECTED, values=(*values.items(),), grounds=(ground,), **support)
+    return Link((wait, claim), remedies=(make_remedy(CORRECTED, FENCE_DEVICE, values),))
 
 
 def _find_missing_agent(case: Case, wait: RecoveryWaited, attempt: FencingRow) -> Link | None:
