@@ -3,7 +3,6 @@
 import pytest
 
 from pcmklog.incidents.diagnosis.catalogue import fill_entry
-from pcmklog.incidents.diagnosis.judge import Ties, judge_ties
 from pcmklog.incidents.failures.obstacles import has_own_log, list_obstacles
 from pcmklog.incidents.failures.subjects import describe_subject
 from pcmklog.model import Finding
@@ -115,7 +114,7 @@ def judge(store):
     assert not has_own_log(subject)
     obstacles = [*list_obstacles(store, Setup(store).cib, subject, [])]
     assert not any("<" in fill_entry(found.entry, "text", {"node": "node1", **found.values}) for found in obstacles)
-    return ", ".join(f"{judge_ties(Ties(**found.ties))} {found.fix or found.entry}" for found in obstacles)
+    return ", ".join(f"{found.role} {found.fix or found.entry}" for found in obstacles)
 
 
 @pytest.mark.parametrize("name", CASES)

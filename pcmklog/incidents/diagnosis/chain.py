@@ -7,7 +7,6 @@ from typing import Any, NamedTuple, TypeVar
 
 from pcmklog.incidents.diagnosis import questions
 from pcmklog.incidents.diagnosis.failure import Failure
-from pcmklog.incidents.diagnosis.judge import Suspect, judge_suspect, select_links
 from pcmklog.incidents.diagnosis.moves import (
     commands,
     followers,
@@ -21,6 +20,7 @@ from pcmklog.incidents.diagnosis.moves import (
 )
 from pcmklog.incidents.diagnosis.moves.fencing import sides, waits
 from pcmklog.incidents.diagnosis.questions import Case, Link, Question
+from pcmklog.incidents.diagnosis.rulings import Suspect, link_suspect, select_links
 from pcmklog.incidents.diagnosis.suspects.changes import blame_changes
 from pcmklog.incidents.diagnosis.suspects.sources import list_sources
 from pcmklog.incidents.failures.subjects import describe_subject
@@ -102,7 +102,7 @@ def _find_links(case: Case, question: Question) -> list[Link]:
 
 
 def _judge_source(source: Callable[[Any], Iterable[Suspect | Link]], about: object) -> list[Link]:
-    return [one if isinstance(one, Link) else judge_suspect(one) for one in source(about)]
+    return [one if isinstance(one, Link) else link_suspect(one) for one in source(about)]
 
 
 def try_step(case: Case, step: Callable[..., Result], *arguments: object, name: str = "") -> Result | None:

@@ -19,7 +19,6 @@ from pcmklog.incidents.diagnosis.catalogue import Remedy, make_remedy
 from pcmklog.incidents.diagnosis.chain import Answer, ask_about_changes, follow_chain, try_step
 from pcmklog.incidents.diagnosis.citations import cite_activity
 from pcmklog.incidents.diagnosis.failure import Failure
-from pcmklog.incidents.diagnosis.judge import judge_suspect, select_links
 from pcmklog.incidents.diagnosis.known_problems import find_known_problems
 from pcmklog.incidents.diagnosis.log_limits import describe_log_limits
 from pcmklog.incidents.diagnosis.moves.fencing.sides import find_request
@@ -37,6 +36,7 @@ from pcmklog.incidents.diagnosis.questions import (
 )
 from pcmklog.incidents.diagnosis.result import Diagnosis
 from pcmklog.incidents.diagnosis.ruled_out import find_missing_time, get_log_span, has_system_log, lacks_logs, rule_out
+from pcmklog.incidents.diagnosis.rulings import link_suspect, select_links
 from pcmklog.incidents.diagnosis.suspects.leads import OpenCase, has_own_error, list_lead_suspects
 from pcmklog.incidents.downtime import is_lasting
 from pcmklog.incidents.failures.line_ties import LOST_WITHIN_S
@@ -154,7 +154,7 @@ def _ask_leads(
         known = OpenCase(
             case, find_leads() if find_leads else None, Failure(case, failure) if failure else None, claims
         )
-        return select_links([*map(judge_suspect, list_lead_suspects(known))])
+        return select_links([*map(link_suspect, list_lead_suspects(known))])
 
     links = try_step(case, judge_leads) or []
     if links and failure and has_left_nothing(case.store, failure.subject.finding):  # nearness in time is too little

@@ -10,7 +10,7 @@ from pcmklog.incidents.diagnosis.timeouts import find_interval
 from pcmklog.incidents.failures import footprints
 from pcmklog.incidents.failures.errors import Error, describe_error
 from pcmklog.incidents.failures.footprints import Need
-from pcmklog.incidents.failures.harm import Success
+from pcmklog.incidents.failures.harm import Harm, Kind, Success
 from pcmklog.incidents.failures.ranking import ERROR_LEVELS
 from pcmklog.incidents.failures.reasons import classify_reason
 from pcmklog.incidents.failures.successes import find_good_peer, list_daemon_successes, list_operation_successes
@@ -123,6 +123,19 @@ class Failure:
         if not (self.unit and self.is_failed_start):
             return find_good_peer(self.store, self.subject)
         return next((one.node for one in self._starts if one.node != self.node), None)
+
+    @cached_property
+    def outline(self) -> Harm:
+        """Its harm with the times and places at which it started well, but without needs and errors."""
+        kind: Kind = "start" if self.operation in ("start", "promote", "probe") or self.is_failed_start else "run"
+        return Harm(
+            kind=kind,
+            name=self.name or "The cluster",
+            nodes=(self.node or "",),
+            at=self.at,
+            alive=self.last_good_monitor,
+            successes=self._starts,
+        )
 
     def list_starts(self, node: str | None) -> list[float]:
         """Return when it had started before it failed, on a node or on any; without a time if before the logs."""

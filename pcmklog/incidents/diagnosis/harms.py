@@ -14,7 +14,7 @@ from pcmklog.incidents.diagnosis.suspects.installation import find_execution_err
 from pcmklog.incidents.diagnosis.timeouts import find_configured_timeout
 from pcmklog.incidents.failures import footprints
 from pcmklog.incidents.failures.footprints import Need
-from pcmklog.incidents.failures.harm import Harm, Kind, SharedRun
+from pcmklog.incidents.failures.harm import Harm, Kind, SharedRun, Success
 from pcmklog.incidents.failures.reasons import classify_reason, extract_arguments
 from pcmklog.incidents.failures.subjects import AFTER_S, LOOK_BACK_S
 from pcmklog.incidents.failures.successes import list_daemon_successes, list_joins, list_operation_successes
@@ -64,6 +64,12 @@ def describe_lost_connection(name: str, nodes: Sequence[str], span: tuple[float,
     needs = [traffic, Need("interface", ANY)]
     alive = span[0] - LINK_DROP_S
     return Harm(kind="link", name=name, nodes=(*nodes,), at=span[1], alive=alive, needs=needs, is_confirmed=True)
+
+
+def describe_lone_start(store: Store, node: str, at: float, peers: Sequence[str] = ()) -> Harm:
+    """Return that the Corosync of a node came up and stayed alone, while that of its `peers` ran."""
+    successes = [*list_joins(store, node), *(Success(-inf, peer) for peer in peers)]
+    return Harm(kind="start", name="Corosync", nodes=(node,), at=at, successes=successes)
 
 
 # ---------------------------------------------------------------------- resources

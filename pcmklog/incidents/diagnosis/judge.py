@@ -7,24 +7,22 @@ answer is not in the logs gives no tie, and rules nothing out.
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Sequence
-from dataclasses import KW_ONLY, dataclass, replace
+from dataclasses import replace
 from itertools import groupby
 from math import inf
 from operator import attrgetter
 from typing import Literal, NamedTuple
 
-from pcmklog.incidents.claims import AnyClaim
-from pcmklog.incidents.claims.base import Role
-from pcmklog.incidents.diagnosis.catalogue import Remedy, get_entry
-from pcmklog.incidents.diagnosis.citations import cite_activity
-from pcmklog.incidents.diagnosis.questions import REACTION_S, SLACK_S, Link, Question
+from pcmklog.incidents.claims.base import Ground, Role
+from pcmklog.incidents.diagnosis.catalogue import get_entry
+from pcmklog.incidents.diagnosis.questions import REACTION_S, SLACK_S
 from pcmklog.incidents.diagnosis.reach import EXECUTED, Hit, Strength, find_hit
+from pcmklog.incidents.diagnosis.rulings import Ruling
 from pcmklog.incidents.failures.harm import Harm, Success
 from pcmklog.parsers.timestamps.finder import DAY_S
 from pcmklog.state.config.values import HIDDEN
 from pcmklog.state.history.change import ANY, Change, is_on, is_within
 from pcmklog.state.history.changes import ChangeHistory, End, undoes
-from pcmklog.state.host.activity import Activity
 from pcmklog.state.host.changes.change import LOGS_REQUESTS
 from pcmklog.state.host.commands.access import denies_access
 from pcmklog.state.host.commands.effects import ON_SHARED_FILES
@@ -47,15 +45,12 @@ Refutation = Literal[
 class Ties(NamedTuple):
     """The independent signs that a suspect led to a failure."""
 
-    logged: bool = False  # the logs state the link, which is proof by itself
-    named: bool = False  # an error names it
-    fits: bool = False  # the error or the harm is of a kind that it leads to
-    needed: bool = False  # what failed cannot work with it, by its configuration or by the model of the cluster
-    only: bool = False  # it has no rival, as the only change since the last good run
-    followed: bool = False  # the failure came within seconds of it, or each time
-    peer: bool = False  # another node, or an earlier run, worked without it
-    confirmed: bool = False  # a second source shows the same
+    fits: bool = False  # it gives exactly this error or harm
+    named: bool = False  # the error repeats a value of it
+    followed: bool = False  # the first use after it failed
+    peer: bool = False  # another node worked without it
     repaired: bool = False  # the harm ended after it was undone
+    only: bool = False  # the logs cover the time since the last success, and it has no rival
 
 
 class Verdict(NamedTuple):
@@ -165,7 +160,7 @@ class _Trial:
         is_unread = harm.alive is not None and not (verdict.load or fits or hit.need.part in EXECUTED)
         if self.change.kind == "written" and is_unread:
             return verdict._replace(refutation="not loaded")
-        return verdict._replace(ties=Ties(needed=True, fits=fits, named=bool(hit.word), followed=followed))
+        return verdict._replace(ties=Ties(fits=fits, named=bool(hit.word), followed=followed))
 
     def _test_control(self, verdict: Verdict, hit: Hit) -> Verdict:
         """It is not the state that worked before, nor one that works on a peer; it has a tie if only peers lack it."""
@@ -309,54 +304,40 @@ def _compare_rivals(survivors: Sequence[Verdict], harm: Harm) -> Iterator[Verdic
             yield one._replace(role="candidate")
 
 
-# ---------------------------------------------------------------------- what the other sources have found
+# ---------------------------------------------------------------------- differences, traps and lines
 
 
-@dataclass(frozen=True)
-class Suspect:
-    """Something that was wrong or different at the time of the harm.
+class Condition(NamedTuple):
+    """Something that held on some `nodes`, or on all, and that no logged act made so: a difference, a trap, a line.
 
-    Of its `claims`, those without a role get the judge's.  `commands` made it so, and `proofs` are quoted below a
-    cause.  The `remedies` hold in any role, the `fix` only for a cause, and the `test` otherwise.  One that
-    `gives_way` is dropped beside a deeper cause.
+    Its reader knows its `strength` for the harm, and whether an error or a finding names it.  It has held `since` a
+    time, if that is known; `rivals` are others of its kind that fit as well.
     """
 
-    ties: Ties
-    claims: Sequence[AnyClaim]
-    remedies: Sequence[Remedy] = ()
-    _: KW_ONLY
-    commands: Sequence[Activity] = ()
-    proofs: Sequence[AnyClaim] = ()
-    fix: Sequence[Remedy] = ()
-    test: Sequence[Remedy] = ()
-    questions: Sequence[Question] = ()
-    gives_way: bool = False
+    strength: Strength
+    nodes: Collection[str | None] = ()
+    since: float | None = None
+    until: float = inf
+    is_named: bool = False
+    rivals: int = 0
 
 
-def judge_ties(ties: Ties) -> Role:
-    """Return `cause` for a logged link or two ties, `candidate` for one, and `clue` for what only stands out.
-
-    >>> [judge_ties(ties) for ties in (Ties(logged=True), Ties(named=True, only=True), Ties(peer=True), Ties())]
-    ['cause', 'cause', 'candidate', 'clue']
-    """
-    return "cause" if ties.logged or sum(ties) > 1 else "candidate" if any(ties) else "clue"
-
-
-def judge_suspect(suspect: Suspect) -> Link:
-    """Return the claims of a suspect in their role, the state before the commands, with the steps for that role."""
-    role = judge_ties(suspect.ties)
-    claims = (
-        claim if claim.role else replace(claim, role=role)
-        for claim in (*suspect.claims, *(suspect.proofs if role == "cause" else ()))
-    )
-    commands = (cite_activity(typed, role if role == "cause" else "before", "inferred") for typed in suspect.commands)
-    remedies = (*suspect.remedies, *(suspect.fix if role == "cause" else suspect.test))
-    return Link((*claims, *commands), tuple(suspect.questions), remedies, suspect.gives_way)
-
-
-def select_links(links: Sequence[Link], *, is_explained: bool = False) -> list[Link]:
-    """Return the links that stand beside each other: what is proven, here or before, leaves no room for a guess."""
-    if any(link.is_conclusive and not link.is_fallback for link in links):
-        links = [Link(link.residue) if link.is_fallback else link for link in links]
-    is_proven = is_explained or any(link.has_role("cause") for link in links)
-    return [link for link in links if not (is_proven and link.has_role("candidate"))]
+def judge_condition(condition: Condition, harm: Harm) -> Ruling:
+    """Return the ruling on a condition: a cause if it fits, and its name, its time or a peer ties it to the harm."""
+    since, fits = condition.since, condition.strength is Strength.FITS
+    under = [one for one in harm.successes if not condition.nodes or one.node in condition.nodes]
+    is_late = (since or -inf) > harm.at + SLACK_S or condition.until <= harm.at
+    is_cleared = since is not None and any(since < one.at < harm.at for one in under)
+    is_outlived = not fits and since is None and harm.ended < condition.until
+    if is_late or is_cleared or is_outlived or condition.strength is Strength.CANNOT:
+        return Ruling(None)
+    peer = next((one for one in harm.successes if one not in under), None)
+    is_near = since is not None and since >= (harm.alive or harm.at - SAME_ACT_S)
+    is_first_use = since is not None and harm.kind == "start" and any(one.at < since for one in under)
+    ties = Ties(fits=fits, named=condition.is_named, followed=is_near or is_first_use, peer=peer is not None)
+    if not (fits and sum(ties) > 1) or condition.rivals:
+        return Ruling("candidate" if condition.strength > Strength.TOUCHES else "clue")
+    grounds = [Ground("condition named" if ties.named else "condition fits")]
+    grounds += [Ground("followed" if is_near else "first use", harm.name, at=harm.at)] if ties.followed else ()
+    grounds += [Ground("worked without", harm.name, peer.node)] if peer else ()
+    return Ruling("cause", (*grounds,))

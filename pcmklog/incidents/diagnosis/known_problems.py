@@ -9,7 +9,6 @@ from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.concluded import Conclusion, KnownProblem, goes_deeper
 from pcmklog.incidents.claims.observed import ProgramLogged, RuleStates
 from pcmklog.incidents.diagnosis.catalogue import Remedy, name_subject
-from pcmklog.incidents.diagnosis.judge import Ties, judge_ties
 from pcmklog.incidents.diagnosis.questions import Case, Link
 from pcmklog.incidents.failures.reasons import classify_reason
 from pcmklog.model import Finding
@@ -86,7 +85,7 @@ def _list_loose_lines(case: Case, root: Finding) -> Iterator[Proof]:
 def _claim(match: Match) -> KnownProblem:
     first, second = match.records[0], match.confirmation.proof if match.confirmation else None
     return KnownProblem(
-        role=judge_ties(Ties(fits=True, confirmed=match.confirmation is not None)),
+        role="candidate" if match.confirmation is None else "cause",
         match=match,
         basis="inferred",
         evidence=(first.proof,) if second is None else (first.proof, second),

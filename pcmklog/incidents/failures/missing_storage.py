@@ -42,8 +42,8 @@ def list_absences(store: Store, cib: Cib | None, node: str, stack: Stack, failed
     has_disks = absent is not None and len(absent) < len(carriers)  # else a difference may be a harmless one
     for setting in settings:
         own = values | {"name": setting.name, "path": setting.path}
-        ties = {"fits": True, "only": has_disks and len(settings) == 1}
-        yield Obstacle("storage-setting-differs", own, ties, setting.proof, None, f"correct-{setting.layer}-setting")
+        signs = {"fits": True, "only": has_disks and len(settings) == 1}
+        yield Obstacle("storage-setting-differs", own, signs, setting.proof, None, f"correct-{setting.layer}-setting")
     if lowest and not settings:
         yield lowest
 

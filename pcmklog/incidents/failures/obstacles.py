@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, NamedTuple
 
+from pcmklog.incidents.claims.base import Role
 from pcmklog.incidents.failures.subjects import AFTER_S, Subject
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Line
@@ -28,17 +29,23 @@ SETTLED_S = 30.0  # after a result, in which the units that were starting may st
 
 
 class Obstacle(NamedTuple):
-    """An `entry` of the catalogue with its values and its line; `ties` are fields of the judge's `Ties`.
+    """An `entry` of the catalogue with its values and its line; `signs` say what the model of the host shows.
 
     `fix` names the entry with the step, if that is another one.
     """
 
     entry: str
     values: Mapping[str, str]
-    ties: Mapping[str, bool]
+    signs: Mapping[str, bool]
     proof: int | Line
     at: float | None
     fix: str = ""
+
+    @property
+    def role(self) -> Role:
+        """It is proven by two signs, and possible by one."""
+        count = sum(self.signs.values())
+        return "cause" if count > 1 else "candidate" if count else "clue"
 
 
 def list_obstacles(store: Store, cib: Cib | None, subject: Subject, errors: Sequence[str]) -> Iterator[Obstacle]:
@@ -72,6 +79,6 @@ def _list_waits(store: Store, cib: Cib | None, subject: Subject) -> Iterator[Obs
     if unit and not any(unit in text for text in skipped) and (awaited := list_awaited_units(changes, unit, judged)):
         values = {"resource": name, "unit": unit, "units": listing(change.name for change in awaited)}
         is_started = any(change.unit == unit and change.action == "starting" for change in changes)
-        ties = {"fits": True, "followed": len(awaited) > 1, "confirmed": is_started}
+        signs = {"fits": True, "followed": len(awaited) > 1, "confirmed": is_started}
         fix = "use-nfs-agent" if unit.startswith(("nfs-server", "nfs-kernel-server", "nfsserver")) else ""
-        yield Obstacle("unit-still-waiting", values, ties, awaited[0].proof, awaited[0].ts, fix)
+        yield Obstacle("unit-still-waiting", values, signs, awaited[0].proof, awaited[0].ts, fix)

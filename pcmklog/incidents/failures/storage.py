@@ -67,7 +67,7 @@ class StorageFailure:
         fits = self.is_timeout or not self.resource or bool(own) or IO_FAILED.search(self.said) is not None
         for find in (self._find_early, self._find_lost):
             if found := [obstacle for stack in stacks if (obstacle := find(stack, fits=fits))]:
-                yield max(found, key=lambda obstacle: sum(obstacle.ties.values()))
+                yield max(found, key=lambda obstacle: sum(obstacle.signs.values()))
                 return
         if own and task == "stop" and (self.was_freed or BUSY.search(self.said)):
             yield from self._list_holders(own)
@@ -101,9 +101,9 @@ class StorageFailure:
         if gap is None or self._fails_with(gap) or (not gap.provider and self._was_repaired(gap)):
             return None
         has_run = any(run.resource == self.resource for run in list_runs(self.store))
-        ties = {"fits": True, "named": gap.is_own, "peer": gap.is_only and has_run}
+        signs = {"fits": True, "named": gap.is_own, "peer": gap.is_only and has_run}
         delay = duration(max(gap.change.ts - self.began - 1, 0))
-        return self._describe_gap("storage-late", stack, gap, ties, delay=delay)
+        return self._describe_gap("storage-late", stack, gap, signs, delay=delay)
 
     def _fails_with(self, gap: gaps.Gap) -> bool:
         """Return whether the next start in that boot failed too, although the device had come."""
@@ -121,10 +121,10 @@ class StorageFailure:
         if (gap := gaps.find_early_removal(self.store, self.node, stack, failed)) is None:
             return None
         is_shutdown = find_host_shutdown(self.store, self.node, gap.change.ts) is not None
-        ties = {"fits": fits, "needed": gap.is_own, "confirmed": gap.io_error is not None}
-        return self._describe_gap("storage-early" if is_shutdown else "storage-logged-out", stack, gap, ties)
+        signs = {"fits": fits, "needed": gap.is_own, "confirmed": gap.io_error is not None}
+        return self._describe_gap("storage-early" if is_shutdown else "storage-logged-out", stack, gap, signs)
 
-    def _describe_gap(self, entry: str, stack: Stack, gap: gaps.Gap, ties: dict[str, bool], **more: str) -> Obstacle:
+    def _describe_gap(self, entry: str, stack: Stack, gap: gaps.Gap, signs: dict[str, bool], **more: str) -> Obstacle:
         """Return a gap with the drop-in for its unit, or the wait for its disk, unless that would close a cycle."""
         unit = gap.provider.step.unit if gap.provider else ""
         values = {"resource": stack.resource, "storage": stack.title, "thing": gap.change.title, "unit": unit, **more}
@@ -135,7 +135,7 @@ class StorageFailure:
             values |= {"unit": unit, "shared disk": logins.find_shared_disk(self.store, self.cib, stack.resource)}
         if unit and (opposite := find_opposite_order(self.store, self.node, unit, PACEMAKER)):
             fix, values = "opposite-order", values | {"chain": opposite.values["chain"]}
-        return Obstacle(entry, values | {"layer": gap.change.layer}, ties, gap.change.event, gap.change.ts, fix)
+        return Obstacle(entry, values | {"layer": gap.change.layer}, signs, gap.change.event, gap.change.ts, fix)
 
     def _find_lost(self, stack: Stack, *, fits: bool) -> Obstacle | None:
         if not self.resource:  # the finding on the storage says as much, unless an operation suffered from it
@@ -144,8 +144,8 @@ class StorageFailure:
             return None
         entry = "paths-lost-queued" if loss.io == "queued" and self.is_timeout else "paths-lost"
         values = {"resource": self.resource, "storage": stack.title, "name": loss.name}
-        ties = {"fits": fits, "needed": loss.is_own, "followed": stack.resource == self.resource and self.is_timeout}
-        return Obstacle(entry, values, ties, loss.event, loss.ts)
+        signs = {"fits": fits, "needed": loss.is_own, "followed": stack.resource == self.resource and self.is_timeout}
+        return Obstacle(entry, values, signs, loss.event, loss.ts)
 
     def _list_holders(self, stack: Stack) -> Iterator[Obstacle]:
         found = holders.list_holders(self.store, self.cib, self.node, stack, (self.began, self.ended))
@@ -157,7 +157,7 @@ class StorageFailure:
         if self.was_freed:  # what the kernel holds does not go by itself
             found = [holder for holder in found if holder.kind not in holders.IN_KERNEL]
         for holder in found[:MAX_HOLDERS]:
-            ties = {
+            signs = {
                 "fits": True,
                 "needed": bool(holder.path) and (holder.is_current or bool(search)),
                 "only": is_only and bool(search) and holder.is_current,
@@ -165,6 +165,6 @@ class StorageFailure:
             }
             own = {"name": holder.name, "unit": holder.name if holder.kind == "unit" else ""}
             entry = "held-until-unit-ended" if holder in ended else f"held-by-{holder.kind}"
-            yield Obstacle(entry, values | own, ties, holder.proof, holder.ts)
+            yield Obstacle(entry, values | own, signs, holder.proof, holder.ts)
         if search and not found:
             yield Obstacle("held-by-kernel", values, {"fits": True}, search.id, search.ts)

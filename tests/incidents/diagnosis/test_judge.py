@@ -8,7 +8,7 @@ from pcmklog.incidents.claims.concluded import Concluded
 from pcmklog.incidents.claims.observed import HostRecorded, ProgramLogged
 from pcmklog.incidents.diagnosis.catalogue import Remedy, list_patterned, load_catalogue
 from pcmklog.incidents.diagnosis.chain import MOVES
-from pcmklog.incidents.diagnosis.judge import Suspect, Ties, judge_suspect, select_links
+from pcmklog.incidents.diagnosis.rulings import NOTED, POSSIBLE, PROVEN, Suspect, link_suspect, select_links
 from pcmklog.incidents.grades import grade_claims
 from pcmklog.rules.advice.render import PLACEHOLDER, REFERENCE, parse_reference
 from pcmklog.rules.advice.table import load_commands
@@ -19,8 +19,8 @@ STATE = Concluded(kind="key-generated", values=(("node", "n1"),), basis="inferre
 PROOF = HostRecorded(text="root ran: corosync-keygen", basis="inferred", evidence=(2,))
 
 
-def judge(**ties):
-    return judge_suspect(Suspect(Ties(**ties), [STATE], fix=[FIX], test=[TEST], proofs=[PROOF]))
+def judge(ruling):
+    return link_suspect(Suspect(ruling, [STATE], fix=[FIX], test=[TEST], proofs=[PROOF]))
 
 
 def log_error(quote):
@@ -28,22 +28,21 @@ def log_error(quote):
 
 
 @pytest.mark.parametrize(
-    ("ties", "roles", "remedy"),
+    ("ruling", "roles", "remedy"),
     [
-        ({"logged": True}, ["cause", "cause"], FIX),
-        ({"fits": True, "peer": True}, ["cause", "cause"], FIX),
-        ({"fits": True}, ["candidate"], TEST),
-        ({}, ["clue"], TEST),
+        (PROVEN, ["cause", "cause"], FIX),
+        (POSSIBLE, ["candidate"], TEST),
+        (NOTED, ["clue"], TEST),
     ],
 )
-def test_only_a_cause_gets_its_proofs_and_its_fix(ties, roles, remedy):
-    link = judge(**ties)
+def test_only_a_cause_gets_its_proofs_and_its_fix(ruling, roles, remedy):
+    link = judge(ruling)
     assert [claim.role for claim in link.claims] == roles
     assert link.remedies == (remedy,)
 
 
 def test_a_cause_leaves_no_room_for_a_candidate():
-    cause, candidate = judge(logged=True), judge(named=True)
+    cause, candidate = judge(PROVEN), judge(POSSIBLE)
     assert select_links([candidate, cause]) == [cause]
     assert select_links([candidate]) == [candidate]
     assert select_links([candidate], is_explained=True) == []
@@ -62,9 +61,9 @@ def test_an_error_is_a_cause_only_if_it_says_what_was_wrong(quote, grade):
 
 
 def test_beside_a_state_that_can_be_changed_the_error_is_the_failure():
-    claims = [log_error("cannot open /etc/corosync/authkey: Permission denied"), *judge(logged=True).claims]
+    claims = [log_error("cannot open /etc/corosync/authkey: Permission denied"), *judge(PROVEN).claims]
     assert grade_claims(claims) == ["failure", "cause", "cause"]
-    assert grade_claims(judge(named=True).claims) == ["suspect"]
+    assert grade_claims(judge(POSSIBLE).claims) == ["suspect"]
 
 
 def test_moves_stay_few():

@@ -4,7 +4,8 @@ from dataclasses import replace
 
 import pytest
 
-from pcmklog.incidents.diagnosis.judge import find_repair, judge_changes
+from pcmklog.incidents.diagnosis.judge import Condition, find_repair, judge_changes, judge_condition
+from pcmklog.incidents.diagnosis.reach import Strength
 from pcmklog.incidents.failures.footprints import Need, list_error_needs
 from pcmklog.incidents.failures.harm import SharedRun, Success
 from pcmklog.state.history.changes import Session
@@ -182,3 +183,23 @@ def test_the_only_value_that_was_set_between_the_failures_and_a_success_was_wron
     assert find_repair({"shop"}, [100, 120], 135, make_history(login)) == login[0]
     assert find_repair({"shop"}, [100, 120], 135, make_history(login, delay)) is None
     assert find_repair({"shop"}, [100, 150], 155, make_history(login)) is None
+
+
+@pytest.mark.parametrize(
+    ("condition", "later", "role"),
+    [
+        (Condition(Strength.FITS, ["n2"]), [], "candidate"),
+        (Condition(Strength.FITS, ["n2"]), [Success(1010, "n1")], "cause"),
+        (Condition(Strength.FITS, ["n1", "n2"]), [Success(1010, "n1")], "candidate"),
+        (Condition(Strength.FITS, is_named=True), [], "cause"),
+        (Condition(Strength.FITS, ["n2"], 500), [], "cause"),
+        (Condition(Strength.FITS, ["n2"], 500, rivals=1), [], "candidate"),
+        (Condition(Strength.FITS, ["n2"], 50), [], None),
+        (Condition(Strength.FITS, ["n2"], 1100), [], None),
+        (Condition(Strength.FITS, ["n2"], 500, 600), [], None),
+        (Condition(Strength.MAY_BREAK, ["n2"]), [Success(1010, "n1")], "candidate"),
+        (Condition(Strength.MAY_BREAK, ["n2"]), [Success(1200, "n2")], None),
+    ],
+)
+def test_a_difference_or_a_trap_takes_the_tests_of_time_control_and_repair(condition, later, role):
+    assert judge_condition(condition, fail(REFUSAL, *later)).role == role

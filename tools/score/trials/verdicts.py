@@ -22,6 +22,7 @@ class Topic(StrEnum):
     INCIDENT = "incident"
     ALL_CLEAR = "all-clear"
     CAUSE = "cause"
+    SUSPECT = "suspect"  # the first one that is shown
     BLAME = "blame"
     OUTAGE = "outage"
     DOWNTIME = "downtime"

@@ -16,8 +16,8 @@ from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Role, Support, cite
 from pcmklog.incidents.claims.concluded import NotRuledOut, ReleasesDiffer, ReleaseTooOld, UsualReason
 from pcmklog.incidents.diagnosis.catalogue import Remedy, make_remedy
-from pcmklog.incidents.diagnosis.judge import Suspect, Ties, judge_suspect
 from pcmklog.incidents.diagnosis.questions import SLACK_S, Case, Link, WhyFound
+from pcmklog.incidents.diagnosis.rulings import POSSIBLE, Suspect, link_suspect
 from pcmklog.model import Finding
 from pcmklog.rules.engine.causes import list_ancestors
 from pcmklog.state.config import config_files
@@ -150,7 +150,7 @@ def _list_candidates(finding: Finding, symptom: Symptom, cleared: set[str], roll
     remedies = (
         (replace(remedy, step="\n".join((remedy.step, *tests))),) if any(test.startswith("@") for test in tests) else ()
     )
-    return judge_suspect(Suspect(Ties(fits=True), claims, remedies)) if claims else None
+    return link_suspect(Suspect(POSSIBLE, claims, remedies)) if claims else None
 
 
 def _claim_mismatch(mismatch: Mismatch, role: Role | None) -> ReleasesDiffer:

@@ -8,8 +8,8 @@ from dataclasses import replace
 from math import inf
 
 from pcmklog.incidents.diagnosis.catalogue import Remedy
-from pcmklog.incidents.diagnosis.judge import Suspect, Ties, judge_suspect
 from pcmklog.incidents.diagnosis.questions import Case, Link, WhyNoTakeover
+from pcmklog.incidents.diagnosis.rulings import POSSIBLE, PROVEN, Ruling, Suspect, link_suspect
 from pcmklog.incidents.diagnosis.stated import list_stated
 from pcmklog.incidents.lessons import find_lesson
 from pcmklog.model import Finding
@@ -24,36 +24,35 @@ from pcmklog.store import Store
 VARIANTS = "hana-"  # how those of the findings on a secondary begin
 NOT_SOK = ("hana-not-in-sync", "hana-stale-hook")
 BARS_SECONDARY = (*NOT_SOK, "hana-not-running", "hana-no-score", "hana-barred", "hana-unmanaged")
-HELD = Ties(needed=True, fits=True)  # of a lapse that held at the failure
 STEP_NUMBER = re.compile(r"^\d\. ", re.MULTILINE)
 
 
 def find_unready_secondary(case: Case, _question: WhyNoTakeover) -> Link | None:
     """Return what barred the secondary: the cause if it held before the primary failed, else a candidate."""
     for lapse in (one for one in case.by_id.values() if one.variant.startswith(VARIANTS)):
-        if ties := max(filter(any, _list_ties(case, lapse)), key=sum, default=None):
+        if ruling := max(filter(None, _list_rulings(case, lapse)), key=lambda one: one is PROVEN, default=None):
             claims = [replace(claim, role=None) for claim in list_stated(case.store, lapse, "cause")]
             if claims and lapse.id != case.incident.root:
                 fix = _make_remedy(case.store, lapse)
-                return judge_suspect(Suspect(ties, claims, fix=[fix], test=[replace(fix, is_proven=False)]))
+                return link_suspect(Suspect(ruling, claims, fix=[fix], test=[replace(fix, is_proven=False)]))
     return None
 
 
-def _list_ties(case: Case, lapse: Finding) -> Iterator[Ties]:
-    """Yield the ties of a lapse to each fault of the database in the incident."""
+def _list_rulings(case: Case, lapse: Finding) -> Iterator[Ruling | None]:
+    """Yield whether a lapse led to each fault of the database in the incident."""
     logged = [one for one in list_failures(case.store) if one.at is not None and _is_in_incident(case, one.at)]
     for failure in (one for one in logged if not one.is_taken_over and one.node != lapse.node):
-        yield HELD if _covers(lapse, failure.at) else _tie_undated(lapse)
+        yield PROVEN if _covers(lapse, failure.at) else _rule_on_undated(lapse)
     for finding in (one for one in case.findings if one is not lapse):
         if not any(is_database(case.store, name) for name in finding.resources):
             continue
         if _is_refused(finding, lapse) or _lacks_promotion(case, finding):
             is_timely = _covers(lapse, finding.at, SAME_FAILURE_S) or (finding.at is None and lapse.until is None)
             is_former_primary = finding.operation == "start" and _is_only_shown(lapse)  # it had that role before
-            yield HELD if is_timely or is_former_primary else _tie_undated(lapse)
+            yield PROVEN if is_timely or is_former_primary else _rule_on_undated(lapse)
         elif finding.operation == "monitor" and finding.node != lapse.node and not logged:
             is_primary = finding.node == lapse.extra.get("primary")
-            yield Ties(needed=True, fits=is_primary) if _covers(lapse, finding.at) else _tie_undated(lapse)
+            yield (PROVEN if is_primary else POSSIBLE) if _covers(lapse, finding.at) else _rule_on_undated(lapse)
 
 
 def _is_only_shown(lapse: Finding) -> bool:
@@ -61,9 +60,9 @@ def _is_only_shown(lapse: Finding) -> bool:
     return lapse.until is None and "shown by" in lapse.extra
 
 
-def _tie_undated(lapse: Finding) -> Ties:
-    """Return the ties of a lapse that is not known to have held at a failure; a former primary shows a takeover."""
-    return Ties(needed=_is_only_shown(lapse) and lapse.variant in BARS_SECONDARY)
+def _rule_on_undated(lapse: Finding) -> Ruling | None:
+    """Return the ruling on a lapse that is not known to have held at a failure; a former primary shows a takeover."""
+    return POSSIBLE if _is_only_shown(lapse) and lapse.variant in BARS_SECONDARY else None
 
 
 def _is_refused(finding: Finding, lapse: Finding) -> bool:

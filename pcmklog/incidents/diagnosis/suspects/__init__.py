@@ -1,23 +1,18 @@
-"""The sources of suspects.  Each says what was wrong or different and what ties that to the failure, but gives no role.
+"""The sources of suspects.  `sources.py` says which is asked about what.
 
-sources.py  which source is asked about what
-leads.py    any entry of the four lists, asked last, where the cause is still open
-
-What was changed:
-effects.py        what a command left behind in the footprint of what failed (`reach.py`)
-changes.py        between the last good start and the first failure: in the CIB (`values.py`), on the host (`edits.py`)
+What the judge tests:
+changes.py        each change of the history: files, units, packages, processes, the network, values of the CIB
 reboots.py        what a boot undid, or loaded for the first time
-network/          what cut a link or a connection
-jobs.py, consumers.py  what else ran
-
-What differs, or is missing:
 differences.py    from a peer, or from the last good run
+consumers.py      what else held a port or a mount
+leads.py          lines, units and traps, and the causes of users; asked last, where the cause is still open
+
+What a model proves:
 installation.py   what the node lacks
 owners/           the state of the thing that an error names
 ordering/         what came up too late, or went down too early
+jobs.py           what ran at each failure of a series
 progress.py, agents.py  the operation itself: slow or stuck, or with a result that it must not give
-
-Traps, which the harm exposed:
 monitors.py, policies.py, start_states.py  why a service was not recovered
 second_copies.py, wrong_node.py, together.py, network/  why one fault took more with it
 """

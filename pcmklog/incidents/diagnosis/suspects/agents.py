@@ -11,8 +11,8 @@ from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import AgentMisreported
 from pcmklog.incidents.diagnosis.catalogue import make_remedy
 from pcmklog.incidents.diagnosis.failure import Failure
-from pcmklog.incidents.diagnosis.judge import Suspect, Ties
 from pcmklog.incidents.diagnosis.questions import REACTION_S, SLACK_S, Case
+from pcmklog.incidents.diagnosis.rulings import POSSIBLE, PROVEN, Suspect
 from pcmklog.incidents.failures.footprints import find_agent_file
 from pcmklog.incidents.failures.reasons import classify_reason
 from pcmklog.rules.advice.arguments import PROVIDERS
@@ -45,7 +45,7 @@ def list_wrong_results(failure: Failure) -> Iterator[Suspect]:
         remedy = make_remedy(f"agent-{row.task}", failure.finding, {"path": path})
         if has_reason and row.task == "stop":  # why the service had ended has a step of its own
             remedy = replace(remedy, about=path, restores=False)
-        yield Suspect(Ties(fits=True, confirmed=wrong is not None), [claim], [remedy], gives_way=wrong is None)
+        yield Suspect(PROVEN if wrong is not None else POSSIBLE, [claim], [remedy], gives_way=wrong is None)
 
 
 def select_needless_failure(results: Sequence[ResourceOperation], *, is_gone: bool) -> ResourceOperation | None:

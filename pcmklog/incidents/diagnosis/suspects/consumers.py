@@ -14,8 +14,10 @@ from pcmklog.incidents.claims.concluded import Concluded
 from pcmklog.incidents.claims.observed import ConsumerStarted, MountUserRan
 from pcmklog.incidents.diagnosis.catalogue import make_remedy
 from pcmklog.incidents.diagnosis.failure import Failure
-from pcmklog.incidents.diagnosis.judge import Suspect, Ties
+from pcmklog.incidents.diagnosis.judge import Condition, judge_condition
 from pcmklog.incidents.diagnosis.moves.commands import DAY_S
+from pcmklog.incidents.diagnosis.reach import Strength
+from pcmklog.incidents.diagnosis.rulings import NOTED, Suspect
 from pcmklog.incidents.diagnosis.suspects.owners.units import is_of_cluster
 from pcmklog.incidents.failures.footprints import list_absolute_paths, load_footprints
 from pcmklog.incidents.failures.reasons import LIMITS, classify_reason, extract_arguments
@@ -54,9 +56,7 @@ def _list_new_units(failure: Failure) -> Iterator[Suspect]:
         claim = ConsumerStarted(
             name=unit.name, seconds=first - unit.ts, **cite("same time", unit.proof, unit.ts, unit.node)
         )
-        yield Suspect(
-            Ties(), [claim], [make_remedy("curb-consumer", unit.name, {"unit": unit.name, "node": unit.node})]
-        )
+        yield Suspect(NOTED, [claim], [make_remedy("curb-consumer", unit.name, {"unit": unit.name, "node": unit.node})])
 
 
 def _list_mount_users(failure: Failure, path: str) -> Iterator[Suspect]:
@@ -66,7 +66,7 @@ def _list_mount_users(failure: Failure, path: str) -> Iterator[Suspect]:
     for unit in _select_foreign(failure, naming)[-MAX_UNITS:]:
         claim = MountUserRan(name=unit.name, path=path, **cite("inferred", unit.proof, unit.ts, unit.node))
         values = {"path": path, "node": unit.node, "unit": unit.name}
-        yield Suspect(Ties(), [claim], [make_remedy("free-mount", unit.name, values)])
+        yield Suspect(NOTED, [claim], [make_remedy("free-mount", unit.name, values)])
 
 
 def _list_port_users(failure: Failure) -> Iterator[Suspect]:
@@ -87,7 +87,8 @@ def _list_port_users(failure: Failure) -> Iterator[Suspect]:
             kind="port-taken-by-unit", values=(*values.items(),), **cite("inferred", unit.proof, unit.ts, unit.node)
         )
         fix = [make_remedy("port-taken-by-unit", failure.finding, values)]
-        yield Suspect(Ties(fits=True, only=len(holders) == 1), [claim], fix=fix, gives_way=True)
+        holder = Condition(Strength.FITS, [unit.node], unit.ts, is_named=True, rivals=len(holders) - 1)
+        yield Suspect(judge_condition(holder, failure.outline), [claim], fix=fix, gives_way=True)
 
 
 def _read_since_boot(failure: Failure, since: float) -> list[UnitChange]:

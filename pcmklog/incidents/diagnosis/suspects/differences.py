@@ -5,14 +5,18 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from functools import partial
+from math import inf
 from typing import NamedTuple
 
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import AddressChanged, FileDiffers, PackageDiffers, ValueDiffers
 from pcmklog.incidents.diagnosis.catalogue import make_remedy
 from pcmklog.incidents.diagnosis.failure import Failure
-from pcmklog.incidents.diagnosis.judge import Suspect, Ties
+from pcmklog.incidents.diagnosis.harms import describe_lone_start
+from pcmklog.incidents.diagnosis.judge import Condition, judge_condition
 from pcmklog.incidents.diagnosis.questions import Case, WhyNotJoined
+from pcmklog.incidents.diagnosis.reach import Strength
+from pcmklog.incidents.diagnosis.rulings import Suspect
 from pcmklog.incidents.failures.line_ties import names_any, unwrap
 from pcmklog.incidents.failures.ranking import list_own_lines
 from pcmklog.incidents.failures.reasons import classify_reason, list_named_things
@@ -74,7 +78,8 @@ def compare_startup(case: Case, question: WhyNotJoined) -> Suspect | None:
     entry = _find_hosts_entry(store, node, new.address)
     if entry and not new.is_loopback and _is_known_to_peers(store, node, entry):  # it was renumbered on purpose
         return None
-    ties = Ties(peer=True, confirmed=entry is not None, needed=new.is_loopback)
+    strength = Strength.FITS if entry or new.is_loopback else Strength.MAY_BREAK
+    ruling = judge_condition(Condition(strength, [node], new.ts), describe_lone_start(store, node, new.ts))
     claim = AddressChanged(
         new=new.address,
         old=old.address if old else None,
@@ -83,15 +88,15 @@ def compare_startup(case: Case, question: WhyNotJoined) -> Suspect | None:
     )
     values = {"node": node, "new": new.address, "old": old.address if old else "", "path": HOSTS}
     if (own := find_own_entry(store, node)) and new.address in own.addresses:  # no name was resolved
-        return Suspect(ties, [claim])
+        return Suspect(ruling, [claim])
     if entry is None:
-        return Suspect(ties, [claim], [make_remedy("check-address", node, values)])
+        return Suspect(ruling, [claim], [make_remedy("check-address", node, values)])
     difference = next((one for one in compare_peer_files(store, node) if one.path == HOSTS), None)
     modified = difference.modified if difference and old and old.ts < (difference.modified or 0) < new.ts else None
     support = cite("inferred", entry.proof, modified, node)
     source = FileDiffers(path=HOSTS, quote=f"{entry.address} {entry.name}", **support)
     remedy = make_remedy("restore-address" if old else "correct-address", node, values | {"name": entry.name})
-    return Suspect(ties, [claim, source], [remedy])
+    return Suspect(ruling, [claim, source], [remedy])
 
 
 def _list_joined_runs(store: Store, node: str, bound: Sequence[BoundAddress]) -> list[float | None]:
@@ -225,7 +230,8 @@ def _compare_run(failure: Failure) -> Iterator[Suspect]:
     if good and (changed := next(list_changed_lines(good, list_own_lines(store, subject)), None)):
         line, old, new = changed
         support = cite("inferred", line.proof, line.ts, line.node)
-        yield Suspect(Ties(), [ValueDiffers(program=line.program, old=old, new=new, **support)])
+        ruling = judge_condition(Condition(Strength.TOUCHES, [failure.node], line.ts), failure.outline)
+        yield Suspect(ruling, [ValueDiffers(program=line.program, old=old, new=new, **support)])
 
 
 def _compare_files(failure: Failure) -> Iterator[Suspect]:
@@ -257,7 +263,10 @@ def _compare_files(failure: Failure) -> Iterator[Suspect]:
     if other or is_missing:
         values["line"] = word_peer_line(store, file.path, other or line, node)
     entry = "take-peer-line" if other else "add-peer-line" if is_missing else "review-line"
-    yield Suspect(Ties(named=is_named, peer=is_named), [claim], fix=[make_remedy(entry, finding, values)])
+    # A file that the error names may have become wrong without an edit; a later time is that of the collector's copy.
+    since = file.modified if not is_named and (file.modified or inf) < failure.at else None
+    condition = Condition(Strength.FITS if is_named else Strength.TOUCHES, [node], since, is_named=is_named)
+    yield Suspect(judge_condition(condition, failure.outline), [claim], fix=[make_remedy(entry, finding, values)])
 
 
 def drop_own_differences(file: FileDifference, identify: Callable[[str], Identity]) -> FileDifference:
@@ -310,4 +319,5 @@ def _compare_packages(failure: Failure) -> Iterator[Suspect]:
         support = cite("inferred", here[name].proof, None, failure.node)
         claim = PackageDiffers(package=name, version=new, peer=peer, peer_version=old, resource=failure.name, **support)
         remedy = make_remedy("check-package", failure.finding, {"package": name, "old": old, "new": new, "peer": peer})
-        yield Suspect(Ties(peer=not failure.has_spoken), [claim], [remedy])
+        condition = Condition(Strength.TOUCHES if failure.has_spoken else Strength.MAY_BREAK, [failure.node])
+        yield Suspect(judge_condition(condition, failure.outline), [claim], [remedy])

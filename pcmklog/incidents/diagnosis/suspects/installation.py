@@ -10,7 +10,7 @@ from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import AgentNotRun, NotInstalled
 from pcmklog.incidents.diagnosis.catalogue import Remedy, make_remedy
 from pcmklog.incidents.diagnosis.failure import Failure
-from pcmklog.incidents.diagnosis.judge import Suspect, Ties
+from pcmklog.incidents.diagnosis.rulings import PROVEN, Suspect
 from pcmklog.incidents.diagnosis.undo.guard import Undo, make_undo
 from pcmklog.incidents.failures.footprints import find_agent_file
 from pcmklog.model import Event, Finding
@@ -63,7 +63,7 @@ def list_missing_software(failure: Failure) -> Iterator[Suspect]:
             support = cite("logged", result.id, result.ts, failure.node)
             claim = NotInstalled(resource=failure.name, part=missing.part, name=missing.name, peer=peer, **support)
             remedy = _advise(missing, failure.finding, failure.node, peer)
-            yield Suspect(Ties(logged=True), [claim], [remedy], gives_way=True)
+            yield Suspect(PROVEN, [claim], [remedy], gives_way=True)
     if (event := find_execution_error(failure)) and failure.resource and (path := find_agent_file(failure.resource)):
         yield _suspect_agent_file(failure, event, path)
 
@@ -85,7 +85,7 @@ def _suspect_agent_file(failure: Failure, event: Event, path: str) -> Suspect:
         if other.fields.get("reason") == error and other.fields.get("what", "").startswith(f"{failure.name}_")
     )
     place = listing(sorted({*filter(None, nodes)})) or "the node"
-    return Suspect(Ties(logged=True), [claim], [make_undo(undo, failure.finding, {"path": path, "place": place})])
+    return Suspect(PROVEN, [claim], [make_undo(undo, failure.finding, {"path": path, "place": place})])
 
 
 def advise_installation(store: Store, blockage: Blockage, reason: Reason) -> Remedy | None:

@@ -15,8 +15,8 @@ from pcmklog.incidents.claims.concluded import JobCoincided
 from pcmklog.incidents.claims.observed import UnreadJobBegan
 from pcmklog.incidents.diagnosis.catalogue import make_remedy
 from pcmklog.incidents.diagnosis.failure import Failure
-from pcmklog.incidents.diagnosis.judge import Suspect, Ties
 from pcmklog.incidents.diagnosis.questions import SLACK_S, Case
+from pcmklog.incidents.diagnosis.rulings import POSSIBLE, PROVEN, Suspect
 from pcmklog.incidents.diagnosis.timeouts import find_interval, find_timeout
 from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance
@@ -129,7 +129,7 @@ def _list_coinciding(failure: Failure) -> Iterator[Suspect]:
         )
     names = " or ".join(one.runs[0].name for one in found)
     fix, test = (make_remedy(entry, finding, {"job": names, "node": node or ""}) for entry in ("tame-job", "check-job"))
-    yield Suspect(Ties(followed=True, only=is_proven), claims, fix=[fix], test=[test])
+    yield Suspect(PROVEN if is_proven else POSSIBLE, claims, fix=[fix], test=[test])
 
 
 def _list_unread(failure: Failure) -> Iterator[Suspect]:
@@ -140,7 +140,7 @@ def _list_unread(failure: Failure) -> Iterator[Suspect]:
     if 0 < len(runs) <= MAX_CANDIDATES:
         claims = [UnreadJobBegan(job=run.name, **cite("same time", run.proof, run.began, run.node)) for run in runs]
         values = {"job": " or ".join(run.name for run in runs), "node": runs[0].node, "resource": failure.name}
-        yield Suspect(Ties(followed=True), claims, [make_remedy("check-job", "job", values)])
+        yield Suspect(POSSIBLE, claims, [make_remedy("check-job", "job", values)])
 
 
 def _may_have_run(runs: Sequence[Run], failure: FailedRun, ts: float) -> bool:

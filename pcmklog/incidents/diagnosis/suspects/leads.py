@@ -1,7 +1,7 @@
 """Which of the four lists bears on an incident whose cause is still open?  Any change, difference, line or trap may.
 
-One that an entry of the catalogue recognises has a tie by the harm that it leads to, and that entry's words and steps.
-Any other is told in general words, and has two ties only if it wrote the very file that an error names.
+One that an entry of the catalogue recognises fits by the harm that it leads to, and has that entry's words and steps.
+Any other is told in general words, and is never more than a suspect.
 """
 
 from __future__ import annotations
@@ -9,6 +9,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
+from functools import cached_property
 from math import inf
 from typing import Any
 
@@ -18,11 +19,13 @@ from pcmklog.incidents.claims.concluded import Concluded
 from pcmklog.incidents.claims.observed import ConfigurationChanged, Found, HostRecorded, ProgramLogged
 from pcmklog.incidents.diagnosis.catalogue import Remedy, explains, get_entry, list_patterned, make_remedy
 from pcmklog.incidents.diagnosis.failure import Failure
-from pcmklog.incidents.diagnosis.judge import Suspect, Ties
-from pcmklog.incidents.diagnosis.questions import SLACK_S, Case
+from pcmklog.incidents.diagnosis.judge import Condition, judge_condition
+from pcmklog.incidents.diagnosis.questions import Case
+from pcmklog.incidents.diagnosis.reach import Strength
+from pcmklog.incidents.diagnosis.rulings import POSSIBLE, Ruling, Suspect
 from pcmklog.incidents.failures.footprints import list_absolute_paths
+from pcmklog.incidents.failures.harm import Harm, Success
 from pcmklog.incidents.failures.line_ties import is_of_cluster
-from pcmklog.incidents.failures.reasons import classify_reason
 from pcmklog.incidents.failures.subjects import AFTER_S
 from pcmklog.incidents.leads import lead as kinds
 from pcmklog.incidents.leads.collect import Leads
@@ -38,7 +41,6 @@ from pcmklog.state.host.activity import Activity
 from pcmklog.state.host.changes.change import HostChange
 from pcmklog.state.host.commands.logged import changes_cluster
 from pcmklog.state.nodes.units import identify_unit
-from pcmklog.state.resources.tables import list_runs
 
 MAX_SUSPECTS = 3
 FOLLOWED_S = 10.0  # from a lead to the first symptom
@@ -55,7 +57,6 @@ class OpenCase:
 
     def __init__(self, case: Case, leads: Leads | None, failure: Failure | None, claims: Sequence[AnyClaim]) -> None:
         self.case, self.leads, self.failure, self._claims = case, leads, failure, claims
-        self.has_suspect = any(claim.role == "candidate" for claim in claims)
         self.finding = failure.finding if failure else case.by_id[case.incident.root]
         self.errors = [*filter(None, failure.errors if failure else (self.finding.quote,))]
         self.at = failure.at if failure and failure.name else leads.focus.onset if leads else self.finding.at
@@ -66,19 +67,34 @@ class OpenCase:
         has_harm = any(finding.code in entry.get("harms", ()) for finding in self.case.findings)
         return has_harm or any(explains(entry, error) for error in self.errors)
 
+    @cached_property
+    def harm(self) -> Harm:
+        """The failure of a resource or a daemon; else that of the cluster, whose successes are its startups."""
+        at, moments = self.at or inf, self.leads.focus.moments if self.leads else ()
+        began = min((moment.began - FOLLOWED_S for moment in moments if abs(moment.at - at) <= AFTER_S), default=at)
+        if self.failure and self.failure.name:
+            return replace(self.failure.outline, alive=min(began, self.failure.last_good_monitor or inf))
+        rows = (row for row in self.case.store.table("sequence") if (row.kind, row.outcome) == ("startup", "complete"))
+        worked = [Success(row.ended, row.node) for row in rows if row.ended and row.node == self.finding.node]
+        return Harm(kind="start", name="The cluster", nodes=(), at=at, alive=began, successes=worked)
+
+    def judge_lead(self, lead: Lead, strength: Strength, *, has_control: bool = True) -> Ruling:
+        """Return the judge's ruling on a lead; one that does not set a node apart `has_control` by no peer."""
+        subject, nodes = lead.subject, [lead.node, *lead.other_nodes]
+        if isinstance(subject, DIFFERENCES):
+            peer = self.failure.good_peer if self.failure else None
+            is_own = peer in subject.lacking if isinstance(subject, kinds.ContentDiffers) else subject.is_file
+            nodes = [self.finding.node] if is_own else []
+        elif lead.at is None or lead.node is None or isinstance(subject, Change) or not has_control:
+            nodes = []
+        is_named = any(relation.kind == "error" for relation in lead.relations)
+        return judge_condition(Condition(strength, nodes, lead.at, is_named=is_named), self.harm)
+
     def may_have_led(self, lead: Lead) -> bool:
-        """Return whether a lead lies between the last good start and the failure, on its node, and is not told yet."""
-        if lead.is_routine or (lead.at or -inf) > (self.at or inf) + SLACK_S:
-            return False
+        """Return whether a lead is rare, of the node of the failure, and not told yet."""
         is_of_cib = isinstance(lead.subject, Change) or changes_cluster(_get_text(lead))
-        if not is_of_cib and lead.node is not None and self.nodes.isdisjoint((lead.node, *lead.other_nodes)):
-            return False
-        starts = self.failure.list_starts(None if is_of_cib else self.failure.node) if self.failure else ()
-        elsewhere = [at for node in lead.other_nodes for at in self.failure.list_starts(node)] if self.failure else []
-        if isinstance(lead.subject, Change):  # what it has added or changed may have run since
-            elsewhere += (run.since or -inf for run in list_runs(self.case.store) if run.resource in lead.subject.ids)
-        latest = lead.at or (lead.subject.latest if isinstance(lead.subject, HostChange) else inf)
-        return not self._is_told(lead, is_of_cib=is_of_cib) and latest > max((*starts, *elsewhere), default=-inf)
+        is_there = is_of_cib or lead.node is None or not self.nodes.isdisjoint((lead.node, *lead.other_nodes))
+        return is_there and not lead.is_routine and not self._is_told(lead, is_of_cib=is_of_cib)
 
     def _is_told(self, lead: Lead, *, is_of_cib: bool) -> bool:
         """Return whether a claim has a line of a lead, its file or package, or the command behind its change."""
@@ -89,30 +105,6 @@ class OpenCase:
             or (is_of_cib and claim.role == "trigger" and abs((claim.at or 0.0) - (lead.at or inf)) <= TYPING_S)
             for claim in self._claims
         )
-
-    def has_worked_without(self, lead: Lead) -> bool:
-        """Return whether a lead is of one node, and what failed has worked on another, or on that node before it."""
-        if isinstance(subject := lead.subject, DIFFERENCES) and self.failure and (peer := self.failure.good_peer):
-            has_no_copy = isinstance(subject, kinds.ContentDiffers) and peer in subject.lacking
-            return has_no_copy or (isinstance(subject, kinds.LinesDiffer) and subject.is_file)
-        if lead.at is None or lead.other_nodes or self.failure is None:
-            return False
-        startups = (
-            row for row in self.case.store.table("sequence") if (row.node, row.outcome) == (lead.node, "complete")
-        )
-        return (
-            bool(self.failure.good_peer) if self.failure.name else any((row.ended or inf) < lead.at for row in startups)
-        )
-
-    def has_followed(self, lead: Lead) -> bool:
-        """Return whether the failure came within seconds of a lead, or at the next monitor."""
-        began = self.failure.last_good_monitor if self.failure else None
-        moments = (
-            (moment for moment in self.leads.focus.moments if abs(moment.at - (self.at or 0.0)) <= AFTER_S)
-            if self.leads
-            else ()
-        )
-        return (lead.at or -inf) >= min([began or inf, *(moment.began - FOLLOWED_S for moment in moments)])
 
 
 def list_lead_suspects(case: OpenCase) -> list[Suspect]:
@@ -127,7 +119,7 @@ def list_lead_suspects(case: OpenCase) -> list[Suspect]:
     ]
     told = {proof for suspect in known for claim in suspect.claims for proof in claim.evidence}
     others = ((lead, _suspect_lead(case, lead)) for lead in open_leads if lead.proof not in told)
-    ranked = sorted(((lead, suspect) for lead, suspect in others if suspect), key=lambda pair: _rank(case, *pair))
+    ranked = sorted(((lead, suspect) for lead, suspect in others if suspect), key=lambda pair: _rank(case, pair[0]))
     bursts = {
         (lead.node, lead.sort, round(lead.at or place)): suspect
         for place, (lead, suspect) in reversed([*enumerate(ranked)])
@@ -143,10 +135,9 @@ def has_own_error(leads: Iterable[Lead], node: str | None) -> bool:
     return any(line.program != "systemd" and not is_of_cluster(line) for line in errors)
 
 
-def _rank(case: OpenCase, lead: Lead, suspect: Suspect) -> tuple[int, float]:
-    """Sort by the ties, of which the time counts beside another one too, and then by the score."""
-    has_both = bool(lead.relations) and case.has_followed(lead)
-    return -sum(suspect.ties) - has_both + (not lead.relations), -lead.score
+def _rank(case: OpenCase, lead: Lead) -> tuple[bool, float]:
+    """Sort what came just before the failure first, and then by the score."""
+    return (lead.at or -inf) < (case.harm.alive or inf), -lead.score
 
 
 def _get_text(lead: Lead) -> str:
@@ -187,7 +178,7 @@ def _list_later_findings(case: Case) -> Iterator[Suspect]:
     shown = (finding for finding in case.findings if all(isinstance(proof, Line) for proof in finding.evidence))
     for finding in [finding for finding in shown if finding.code in usual and finding.severity in GRAVE][:1]:
         support = cite("same time", next(iter(finding.evidence), None), finding.at, finding.node)
-        yield Suspect(Ties(fits=True), [Found(finding=finding, **support)])
+        yield Suspect(POSSIBLE, [Found(finding=finding, **support)])
 
 
 # ---------------------------------------------------------------------- with an entry
@@ -200,7 +191,8 @@ def _list_traps(case: OpenCase, entries: Mapping[str, Mapping[str, Any]]) -> Ite
     for name, trap in ((wanted[result.name], trap) for result in results for trap in result.traps[:1]):
         is_needed = not {*trap.ids}.isdisjoint((*case.finding.resources, case.finding.node))
         support = cite("inferred", next(iter(trap.proofs), None))
-        yield _suspect_entry(case, name, Ties(fits=True, needed=is_needed), dict(trap.values), support)
+        ruling = judge_condition(Condition(Strength.FITS, is_named=is_needed), case.harm)
+        yield _suspect_entry(case, name, ruling, dict(trap.values), support)
 
 
 def _recognise(case: OpenCase, leads: Iterable[Lead], name: str, entry: Mapping[str, Any]) -> Suspect | None:
@@ -216,15 +208,15 @@ def _recognise(case: OpenCase, leads: Iterable[Lead], name: str, entry: Mapping[
         for line, found in ((line, re.search(entry["pattern"], text)) for line, text in texts):
             if found is None:
                 continue
-            has_peer = not entry.get("of_failed") and case.has_worked_without(lead)
-            is_named = any(relation.kind == "error" for relation in lead.relations)
-            ties = Ties(fits=True, named=is_named, followed=case.has_followed(lead), peer=has_peer)
+            ruling = case.judge_lead(lead, Strength.FITS, has_control=not entry.get("of_failed"))
+            if ruling.role is None:
+                break
             if line and isinstance(lead.subject, DIFFERENCES):
                 values = {"path": _get_text(lead), **found.groupdict("")}
-                return _suspect_entry(case, name, ties, values, cite("inferred", line, None, case.finding.node))
+                return _suspect_entry(case, name, ruling, values, cite("inferred", line, None, case.finding.node))
             source = _cite_lead(lead)
             support = cite("inferred", next(iter(source.evidence), None), lead.at, lead.node)
-            return _suspect_entry(case, name, ties, found.groupdict(""), support, source)
+            return _suspect_entry(case, name, ruling, found.groupdict(""), support, source)
     return None
 
 
@@ -236,42 +228,31 @@ def _read_lines_below(case: OpenCase, lead: Lead) -> dict[Line, str]:
 
 
 def _suspect_entry(
-    case: OpenCase, name: str, ties: Ties, found: Mapping[str, str], support: Support, *sources: AnyClaim
+    case: OpenCase, name: str, ruling: Ruling, found: Mapping[str, str], support: Support, *sources: AnyClaim
 ) -> Suspect:
     node = support["node"] or case.finding.node or "the node"
     values = {"node": node, "resource": next(iter(case.finding.resources), "the service"), **found}
     claim, fix = Concluded(kind=name, values=tuple(values.items()), **support), make_remedy(name, case.finding, values)
     test = replace(fix, about=name, step=get_entry(name).get("test", ""), prevention="", failure=None, is_proven=False)
-    return Suspect(ties, [claim], fix=[fix], test=[test], proofs=sources)
+    return Suspect(ruling, [claim], fix=[fix], test=[test], proofs=sources)
 
 
 # ---------------------------------------------------------------------- in general words
 
 
 def _suspect_lead(case: OpenCase, lead: Lead) -> Suspect | None:
-    """Return a lead that no entry knows, if it has a tie.  The time alone is none, but shows it if nothing else is."""
-    subject, relations = lead.subject, {relation.kind: relation.name for relation in lead.relations}
-    if _is_symptom(lead) or lead.score < LEAST_SCORE:
-        return None
-    reason = classify_reason(case.errors[0]) if case.failure and case.failure.reason else None
-    if isinstance(subject, HostChange) and subject.is_session:
-        was_open = (subject.until or inf) >= (case.at or inf) - FOLLOWED_S
-        return Suspect(Ties(), [_cite_lead(lead)], [_choose_test(case, lead)]) if was_open and not reason else None
+    """Return a line, a unit or a difference that no entry knows, if what failed needs it and the judge leaves it."""
+    subject, relations = lead.subject, {relation.kind for relation in lead.relations}
     is_command = isinstance(subject, Activity) and subject.kind in ("command", "package")
-    if is_command or isinstance(subject, HostChange | Change | kinds.FileWritten):  # the history has these
+    is_in_history = is_command or isinstance(subject, HostChange | Change | kinds.FileWritten)
+    is_needed = relations & {"error", "failed", "topic"} or (
+        "needed" in relations and case.failure and case.failure.name
+    )
+    if is_in_history or not is_needed or _is_symptom(lead) or lead.score < LEAST_SCORE:
         return None
-    if "error" in relations:
-        ties = Ties(named=True)
-    elif reason and reason.brought_about_by and reason.brought_about_by.search(_get_text(lead)) and lead.at:
-        ties = Ties(fits=True)
-    elif relations.keys() & {"failed", "topic"} or ("needed" in relations and case.failure and case.failure.name):
-        worked = max(case.failure.list_starts(None), default=inf) if case.failure else inf
-        ties = Ties(needed=not (reason and (lead.at or inf) < worked))  # beside a reason, only since it worked
-    else:
-        is_wanted = not (reason or case.has_suspect or isinstance(subject, kinds.NewLine))
-        is_near = is_wanted and lead.times == 1 and case.has_followed(lead)
-        return Suspect(Ties(), [_cite_lead(lead)], [_choose_test(case, lead)]) if is_near else None
-    return Suspect(ties, [_cite_lead(lead)], [_choose_test(case, lead)]) if any(ties) else None
+    has_reason = bool(case.failure and case.failure.reason) and "error" not in relations
+    ruling = case.judge_lead(lead, Strength.MAY_BREAK, has_control=not has_reason)
+    return Suspect(ruling, [_cite_lead(lead)], [_choose_test(case, lead)]) if ruling.role else None
 
 
 def _is_symptom(lead: Lead) -> bool:
@@ -299,9 +280,6 @@ def _choose_test(case: OpenCase, lead: Lead) -> Remedy:
         path for path in list_absolute_paths([text]) if "bin/" not in path and not isinstance(subject, kinds.NewLine)
     ]
     units = subject.names if isinstance(subject, kinds.UnitsChanged) else UNIT_COMMAND.findall(text)
-    if isinstance(subject, HostChange) and subject.is_session:
-        entry = "test-session"
-    else:
-        entry = "test-path" if paths else "test-unit" if units else next(topics, "test-lines" if lead.at else "")
+    entry = "test-path" if paths else "test-unit" if units else next(topics, "test-lines" if lead.at else "")
     values = {"path": "".join(paths[-1:]), "unit": "".join(units[:1]), "node": lead.node or case.finding.node or ""}
     return make_remedy(entry or "test-change", f"lead {lead.proof}", values | {"finding": case.finding.id})

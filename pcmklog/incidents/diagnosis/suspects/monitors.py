@@ -10,8 +10,8 @@ from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import DeathUnnoticed
 from pcmklog.incidents.claims.observed import ProgramLogged
 from pcmklog.incidents.diagnosis.catalogue import Remedy, make_remedy
-from pcmklog.incidents.diagnosis.judge import Suspect, Ties
 from pcmklog.incidents.diagnosis.questions import Case, Question, WhoRanUnit, WhoSet
+from pcmklog.incidents.diagnosis.rulings import POSSIBLE, PROVEN, Suspect
 from pcmklog.model import Finding, Line
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.placement.history import find_input
@@ -51,7 +51,7 @@ def _explain_death(case: Case, finding: Finding, death: UnnoticedDeath) -> Suspe
     who = WhoRanUnit(finding.extra["unit"], death.failed.node, death.failed.ts, has_ended=True)
     if death.gap is None:
         claim = DeathUnnoticed(resource=death.resource, **cite("inferred", death.definition))
-        return Suspect(Ties(fits=True), [ending, claim], questions=[who])
+        return Suspect(POSSIBLE, [ending, claim], questions=[who])
     suspect = _suspect_gap(case, finding, death.gap, death.definition)
     return replace(suspect, claims=[ending, *suspect.claims], questions=[who, *suspect.questions])
 
@@ -76,8 +76,8 @@ def _suspect_gap(case: Case, finding: Finding, gap: MonitorGap, definition: Line
             make_remedy("start-instance", finding.node or "", values),
             make_remedy("monitor-wrapper", name, values),
         )
-        return Suspect(Ties(fits=True, needed=True), [claim], remedies[finding.until is not None :])
-    return Suspect(Ties(fits=True, needed=True), [claim], _close_gap(case, name), questions=questions)
+        return Suspect(PROVEN, [claim], remedies[finding.until is not None :])
+    return Suspect(PROVEN, [claim], _close_gap(case, name), questions=questions)
 
 
 def _close_gap(case: Case, name: str) -> tuple[Remedy, ...]:

@@ -11,8 +11,8 @@ from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import Concluded
 from pcmklog.incidents.claims.observed import NoPlace
 from pcmklog.incidents.diagnosis.catalogue import Remedy, make_remedy
-from pcmklog.incidents.diagnosis.judge import Suspect, Ties
 from pcmklog.incidents.diagnosis.questions import Case, WhoSet
+from pcmklog.incidents.diagnosis.rulings import NOTED, PROVEN, Suspect
 from pcmklog.model import Line
 from pcmklog.state.config.origins import find_origin
 from pcmklog.state.config.properties import find_maintenance
@@ -49,9 +49,7 @@ def _list_past_maintenance(case: Case, outages: Iterable[Row]) -> Iterator[Suspe
             support = cite("inferred", mode.proof, mode.ts)
             claim = Concluded(kind=IN_MAINTENANCE, values=(("resource", row.resource),), **support)
             origin = WhoSet(("cib-bootstrap-options-maintenance-mode",), row.began, None)
-            yield Suspect(
-                Ties(fits=True, repaired=True), [claim], [make_remedy(IN_MAINTENANCE, row.resource)], questions=[origin]
-            )
+            yield Suspect(PROVEN, [claim], [make_remedy(IN_MAINTENANCE, row.resource)], questions=[origin])
 
 
 def list_unfenced_stops(case: Case) -> Iterator[Suspect]:
@@ -67,7 +65,7 @@ def list_unfenced_stops(case: Case) -> Iterator[Suspect]:
         steps = [
             make_remedy(entry, f"{entry} {stop.name}", values) for entry in ("unfenced-stop", "fence-failed-stops")
         ]
-        yield Suspect(Ties(fits=True, needed=True), [claim], steps)
+        yield Suspect(PROVEN, [claim], steps)
 
 
 def _explain_outage(case: Case, outage: Row) -> Iterator[tuple[tuple[str, ...], Suspect]]:
@@ -88,12 +86,12 @@ def _explain_outage(case: Case, outage: Row) -> Iterator[tuple[tuple[str, ...], 
         if reason.kind in (holds.FAILED_STOP, holds.THRESHOLD):  # there the failure itself has to be understood
             yield (
                 (reason.kind,),
-                Suspect(Ties(), [NoPlace(role="worse", reason=reason, effect="no recovery", **support)]),
+                Suspect(NOTED, [NoPlace(role="worse", reason=reason, effect="no recovery", **support)]),
             )
         else:
             claim, remedy = NoPlace(reason=reason, **support), _lift_hold(case, placement.cib, reason)
-            ties, origin_of = Ties(fits=True, needed=True), WhoSet(reason.ids, failed, None)
-            yield reason.ids, Suspect(ties, [claim], [remedy] if remedy else (), questions=[origin_of])
+            ruling, origin_of = PROVEN, WhoSet(reason.ids, failed, None)
+            yield reason.ids, Suspect(ruling, [claim], [remedy] if remedy else (), questions=[origin_of])
 
 
 def _lift_hold(case: Case, then: Cib, reason: Reason) -> Remedy | None:

@@ -9,8 +9,8 @@ from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import OperationWasSlow, SlowOrStuck
 from pcmklog.incidents.diagnosis.catalogue import make_remedy
 from pcmklog.incidents.diagnosis.failure import Failure
-from pcmklog.incidents.diagnosis.judge import Suspect, Ties
 from pcmklog.incidents.diagnosis.questions import SLACK_S
+from pcmklog.incidents.diagnosis.rulings import POSSIBLE, PROVEN, Suspect
 from pcmklog.incidents.diagnosis.timeouts import EARLY_S, find_configured_timeout, find_timeout
 from pcmklog.incidents.failures.line_ties import AGENT, unwrap
 from pcmklog.incidents.failures.ranking import list_own_lines, reports_trouble
@@ -75,7 +75,7 @@ def list_slow_operations(failed: Failure) -> Iterator[Suspect]:
                 resource=failed.name, operation=failure.task, seconds=timeout.seconds, has_logged=bool(own), **support
             )
             remedy = make_remedy("time-operation" if own else "check-progress", finding, {"task": failure.task})
-            yield Suspect(Ties(fits=True), [doubt], [remedy])
+            yield Suspect(POSSIBLE, [doubt], [remedy])
         return
     last = steps[-1]
     claim = OperationWasSlow(
@@ -90,7 +90,7 @@ def list_slow_operations(failed: Failure) -> Iterator[Suspect]:
     if (present := find_configured_timeout(case, failure)) and present.seconds > timeout.seconds + EARLY_S:
         entry, seconds = "raised-timeout", present.seconds
     values = {"task": failure.task, "seconds": str(round(seconds)), "operation": timeout.element}
-    yield Suspect(Ties(fits=True, confirmed=True), [claim], [make_remedy(entry, finding, values)])
+    yield Suspect(PROVEN, [claim], [make_remedy(entry, finding, values)])
 
 
 def _is_of_service(line: LogLine) -> bool:

@@ -23,10 +23,14 @@ from pcmklog.incidents.claims.concluded import (
 from pcmklog.incidents.diagnosis.catalogue import make_remedy
 from pcmklog.incidents.diagnosis.citations import read_typed_commands
 from pcmklog.incidents.diagnosis.failure import Failure
-from pcmklog.incidents.diagnosis.judge import Suspect, Ties, judge_ties
+from pcmklog.incidents.diagnosis.harms import describe_lone_start
+from pcmklog.incidents.diagnosis.judge import Condition, judge_condition
 from pcmklog.incidents.diagnosis.questions import Case, WhyNotJoined
+from pcmklog.incidents.diagnosis.reach import Strength
+from pcmklog.incidents.diagnosis.rulings import NOTED, POSSIBLE, PROVEN, Ruling, Suspect
 from pcmklog.incidents.diagnosis.suspects.differences import compare_startup
 from pcmklog.incidents.diagnosis.undo.boots import advise_repeat
+from pcmklog.incidents.failures.harm import Harm
 from pcmklog.model import GRAVE, Finding
 from pcmklog.rules.engine import causes
 from pcmklog.state.config.config_files import list_nodes, read_files
@@ -74,10 +78,12 @@ def list_isolating_changes(asked: tuple[Case, WhyNotJoined]) -> Iterator[Suspect
     ports = {one.port for one in list_bound_addresses(store, node) if one.port} or {DEFAULT_PORT}
     values = {"node": node, "ports": ", ".join(map(str, sorted(ports)))}
     reboot = find_reboot(store, node, find_last_membership(store, node, isolation.since), isolation.since)
-    suspects = [*_list_lost_changes(store, reboot, ports, values)] if reboot else []
-    suspects += (*_list_files(store, node, reboot, ports, values), *_list_lost_address(store, isolation))
+    harm = describe_lone_start(store, node, isolation.since, isolation.peers)
+    suspects = [*_list_lost_changes(store, harm, reboot, ports, values)] if reboot else []
+    suspects += (*_list_files(store, harm, reboot, ports, values), *_list_lost_address(store, harm, isolation))
+    suspects = [suspect for suspect in suspects if suspect.ruling.role]
     support = cite("inferred", isolation.event, isolation.since, node)
-    if best := max(suspects, key=lambda suspect: judge_ties(suspect.ties) == "cause", default=None):
+    if best := max(suspects, key=lambda suspect: suspect.ruling.role == "cause", default=None):
         yield best
     else:
         enabled = find_enabled_firewall(store, reboot) if reboot else None
@@ -85,12 +91,17 @@ def list_isolating_changes(asked: tuple[Case, WhyNotJoined]) -> Iterator[Suspect
             [NotRuledOut(suspect=name, **support) for name in USUAL],
             make_remedy("check-isolation", node, values),
         )
-        yield Suspect(Ties(fits=True), claims, [remedy], commands=[enabled] if enabled else ())
-    is_explained = best is not None and judge_ties(best.ties) == "cause"
-    yield Suspect(Ties(logged=is_explained), [CutOff(peers=isolation.peers, **support)])
+        yield Suspect(POSSIBLE, claims, [remedy], commands=[enabled] if enabled else ())
+    is_explained = best is not None and best.ruling.role == "cause"
+    yield Suspect(PROVEN if is_explained else NOTED, [CutOff(peers=isolation.peers, **support)])
 
 
-def _list_lost_address(store: Store, isolation: Isolation) -> Iterator[Suspect]:
+def _judge_since_boot(harm: Harm, reboot: Reboot | None, *, fits: bool, until: float = inf) -> Ruling:
+    strength = Strength.FITS if fits else Strength.MAY_BREAK
+    return judge_condition(Condition(strength, harm.nodes, reboot.at if reboot else None, until), harm)
+
+
+def _list_lost_address(store: Store, harm: Harm, isolation: Isolation) -> Iterator[Suspect]:
     """Yield that a node lacks its ring address: proven by its list of addresses, or by both an edit and /etc/hosts."""
     node = isolation.node
     bound = [one for one in list_bound_addresses(store, node) if (one.run_began or one.ts) <= isolation.since + 1]
@@ -113,11 +124,11 @@ def _list_lost_address(store: Store, isolation: Isolation) -> Iterator[Suspect]:
     files = _list_network_files(edit.subject) if edit else []
     values = {"node": node, "old": ring.address, "new": new or named or "its present address"}
     values |= {"key": f"ring{ring.link or 0}_addr", "place": listing(files) or "its network configuration"}
-    ties, remedy = (
-        Ties(needed=True, confirmed=bool(listed) or named == new),
+    ruling, remedy = (
+        _judge_since_boot(harm, None, fits=bool(listed) or named == new),
         make_remedy("align-ring-address", node, values),
     )
-    yield Suspect(ties, [claim], [remedy], commands=[edit] if edit else ())
+    yield Suspect(ruling, [claim], [remedy], commands=[edit] if edit else ())
 
 
 def find_new_address(command: str, old: str) -> str:
@@ -143,7 +154,7 @@ def _find_renamed_address(store: Store, node: str, hosts: Sequence[HostsEntry]) 
 
 
 def _list_lost_changes(
-    store: Store, reboot: Reboot, ports: Collection[int], values: dict[str, str]
+    store: Store, harm: Harm, reboot: Reboot, ports: Collection[int], values: dict[str, str]
 ) -> Iterator[Suspect]:
     """Yield the lost changes that bear on Corosync's packets; a lost rule matters only if a firewall was loaded."""
     rows = [row for row in store.settings("corosync.conf") if row.path.endswith("_addr")]
@@ -155,15 +166,18 @@ def _list_lost_changes(
             is_tied = kind == "firewall-off" or covers or names_port(target, ports)
             if is_tied or not target:
                 is_loaded = is_tied and (bool(change.file) or _has_loaded_firewall(store, reboot))
-                yield _suspect_change(store, change, reboot, reboot.node, values, Ties(fits=True, confirmed=is_loaded))
+                ruling = _judge_since_boot(harm, reboot, fits=is_loaded, until=change.repeated)
+                yield _suspect_change(store, change, reboot, reboot.node, values, ruling)
         elif kind in NETWORK_KINDS and (covers or kind == "mtu" or target == "default"):
-            yield _suspect_change(store, change, reboot, reboot.node, values, Ties(fits=True, needed=covers))
+            ruling = _judge_since_boot(harm, reboot, fits=covers, until=change.repeated)
+            yield _suspect_change(store, change, reboot, reboot.node, values, ruling)
 
 
 def _list_files(
-    store: Store, node: str, reboot: Reboot | None, ports: Collection[int], values: dict[str, str]
+    store: Store, harm: Harm, reboot: Reboot | None, ports: Collection[int], values: dict[str, str]
 ) -> Iterator[Suspect]:
     """Yield the firewall's files that lack the port which the peers' have, and the files that were edited before."""
+    node = harm.nodes[0]
     for setting in (one for one in load_settings() if one.filters or one.kind == "address"):
         edits = list_edits(store, reboot, setting)[-1:] if reboot else []
         files = read_etc_files(store, node, setting.is_saved_in) if setting.filters else {}
@@ -173,7 +187,10 @@ def _list_files(
         lacking = ((path, line) for path, line in _list_peer_lines(store, node) if path in files)
         peer = next(((path, line) for path, line in lacking if names_port(line.text, ports)), None)
         is_loaded = reboot is not None and setting.filters and _has_loaded_firewall(store, reboot)
-        ties = Ties(only=bool(edits), fits=bool(peer) or any(map(DROPS.search, texts)), confirmed=is_loaded)
+        shuts_out = bool(peer) or any(map(DROPS.search, texts))
+        ruling = _judge_since_boot(
+            harm, reboot, fits=bool(edits or is_loaded) if shuts_out else bool(edits) and is_loaded
+        )
         claims: list[AnyClaim] = [
             LoadedAtBoot(path=edit.target, booted=reboot.at, **cite("inferred", edit.activity.proof, edit.ts, node))
             for edit in edits
@@ -185,7 +202,7 @@ def _list_files(
         if claims:
             entry = "open-ports-in-file" if setting.filters else "review-network-file"
             remedy = make_remedy(entry, node, values | {"path": peer[0] if peer else edits[0].target})
-            yield Suspect(ties, claims, [remedy], commands=[edit.activity for edit in edits])
+            yield Suspect(ruling, claims, [remedy], commands=[edit.activity for edit in edits])
 
 
 def names_port(text: str, ports: Collection[int]) -> bool:
@@ -217,25 +234,27 @@ def list_undone_by_boot(failure: Failure) -> Iterator[Suspect]:
     """Yield the lost change that the errors fit best."""
     if not failure.name or failure.node is None:
         return
-    store, node = failure.store, failure.node
+    store, node, found = failure.store, failure.node, []
     reboot = find_reboot(store, node, max(failure.list_starts(node), default=-inf), failure.at)
-    standing = (change for change in list_lost_changes(store, reboot) if change.repeated > failure.at) if reboot else ()
-    scored = [(count_ties(change, failure.errors), change) for change in standing]
-    scored = [(score, change) for score, change in scored if score and not _is_managed(failure.case, change)]
-    if reboot and scored:
-        score, change = max(scored, key=lambda pair: pair[0])
-        yield _suspect_change(store, change, reboot, failure.finding, {"node": node}, Ties(fits=True, named=score > 1))
+    for change in list_lost_changes(store, reboot) if reboot else ():
+        if reboot and (strength := rate_loss(change, failure.errors)) and not _is_managed(failure.case, change):
+            loss = Condition(strength, [node], reboot.at, change.repeated, is_named=strength is Strength.FITS)
+            ruling = judge_condition(loss, failure.outline)
+            found.append(_suspect_change(store, change, reboot, failure.finding, {"node": node}, ruling))
+    yield from sorted((one for one in found if one.ruling.role), key=lambda one: one.ruling.role != "cause")[:1]
 
 
-def count_ties(change: LostChange, errors: Sequence[str]) -> int:
-    """Return 2 if an error is of the kind that the loss leads to and names its target, 1 for one of these, or 0."""
+def rate_loss(change: LostChange, errors: Sequence[str]) -> Strength:
+    """Return that a loss fits if an error is of the kind that it leads to and names its target; it may, for one."""
     setting = change.setting
     fitting = [error for error in errors if setting.errors and re.search(setting.errors, error, re.IGNORECASE)]
     if any(setting.is_specific or names_value(error, change.target) for error in fitting):
-        return 2
-    if not setting.errors:
-        return int(not setting.filters and any(names_value(error, change.target) for error in errors))
-    return int(bool(fitting) and setting.kind not in ("mount", "folder", "address"))  # these errors name their thing
+        return Strength.FITS
+    if setting.errors:
+        is_possible = bool(fitting) and setting.kind not in ("mount", "folder", "address")  # these name their thing
+    else:
+        is_possible = not setting.filters and any(names_value(error, change.target) for error in errors)
+    return Strength.MAY_BREAK if is_possible else Strength.CANNOT
 
 
 def _is_managed(case: Case, change: LostChange) -> bool:
@@ -258,7 +277,7 @@ def _is_managed(case: Case, change: LostChange) -> bool:
 
 
 def _suspect_change(
-    store: Store, change: LostChange, reboot: Reboot, about: str | Finding, values: dict[str, str], ties: Ties
+    store: Store, change: LostChange, reboot: Reboot, about: str | Finding, values: dict[str, str], ruling: Ruling
 ) -> Suspect:
     lines = (pair for pair in _list_peer_lines(store, reboot.node) if pair[0] == change.file)
     line = next(
@@ -273,6 +292,6 @@ def _suspect_change(
         **cite("inferred", change.activity.proof, change.activity.ts, reboot.node),
     )
     if change.setting.kind == "firewall-off":
-        return Suspect(ties, [claim], [make_remedy("open-ports", about, values)])
+        return Suspect(ruling, [claim], [make_remedy("open-ports", about, values)])
     fix, test = ([*advise_repeat(store, change, about, line, is_proven=is_proven)] for is_proven in (True, False))
-    return Suspect(ties, [claim], fix=fix, test=test)
+    return Suspect(ruling, [claim], fix=fix, test=test)

@@ -14,8 +14,8 @@ from pcmklog.incidents.claims.observed import NodeBooted
 from pcmklog.incidents.diagnosis.catalogue import FENCE_DEVICE, Remedy, make_remedy
 from pcmklog.incidents.diagnosis.citations import cite_activity, read_typed_commands
 from pcmklog.incidents.diagnosis.failure import Failure
-from pcmklog.incidents.diagnosis.judge import Suspect, Ties
 from pcmklog.incidents.diagnosis.questions import Case, WhoSet
+from pcmklog.incidents.diagnosis.rulings import POSSIBLE, PROVEN, Suspect
 from pcmklog.incidents.diagnosis.stated import list_stated
 from pcmklog.incidents.failures.line_ties import names_any
 from pcmklog.lazy_regex import compile_lazily
@@ -60,13 +60,9 @@ def _suspect_starter(case: Case, copy: SecondCopy, cib: Cib | None) -> Suspect:
         text = FOLDER.sub("", command.subject)
         if compile_lazily(starter["command"]).match(text) and names_any(command.subject, [thing, f"{thing}.service"]):
             claims = [cite_activity(command, "trigger", "inferred"), outside(is_by_command=True)]
-            return Suspect(
-                Ties(fits=True, named=True), claims, [make_remedy("start-through-cluster", copy.resource, values)]
-            )
+            return Suspect(PROVEN, claims, [make_remedy("start-through-cluster", copy.resource, values)])
     if copy.boot is None:
-        return Suspect(
-            Ties(fits=True), [outside(is_by_command=False)], [make_remedy("find-starter", copy.resource, values)]
-        )
+        return Suspect(POSSIBLE, [outside(is_by_command=False)], [make_remedy("find-starter", copy.resource, values)])
     proofs = [*_list_boot_settings(case, copy, starter, thing)]
     path = next((path for path, _ in proofs if path), "")
     values["file"] = path or starter.get("file", "")
@@ -80,7 +76,7 @@ def _suspect_starter(case: Case, copy: SecondCopy, cib: Cib | None) -> Suspect:
         **cite("inferred", proofs[0][1] if proofs else copy.event),
     )
     remedy = Remedy(copy.resource, starter["step"], values, starter["prevent"], restores=False, is_proven=bool(proofs))
-    return Suspect(Ties(followed=True, confirmed=bool(proofs)), [_cite_boot(case, copy), at_boot], [remedy])
+    return Suspect(PROVEN if bool(proofs) else POSSIBLE, [_cite_boot(case, copy), at_boot], [remedy])
 
 
 def _load_starters() -> dict[str, Starter]:
@@ -136,6 +132,4 @@ def list_disabled_fencing(case: Case) -> Iterator[Suspect]:
     cib = case.load_cib(finding.at)
     ids = cib.properties.ids("stonith-enabled") if cib else ()
     questions = (WhoSet(ids, finding.at, None),) if ids else ()
-    yield Suspect(
-        Ties(fits=True, needed=True), [claim], [make_remedy("enable-fencing", FENCE_DEVICE)], questions=questions
-    )
+    yield Suspect(PROVEN, [claim], [make_remedy("enable-fencing", FENCE_DEVICE)], questions=questions)

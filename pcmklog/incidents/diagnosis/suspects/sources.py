@@ -6,7 +6,6 @@ from collections.abc import Callable, Iterable
 from typing import Any
 
 from pcmklog.incidents.diagnosis.failure import Failure
-from pcmklog.incidents.diagnosis.judge import Suspect
 from pcmklog.incidents.diagnosis.questions import (
     Case,
     Link,
@@ -16,6 +15,7 @@ from pcmklog.incidents.diagnosis.questions import (
     WhyNotJoined,
     WhyRedundancyFailed,
 )
+from pcmklog.incidents.diagnosis.rulings import Suspect
 from pcmklog.incidents.diagnosis.suspects import (
     agents,
     changes,

@@ -10,8 +10,8 @@ from pcmklog.incidents.claims.base import Role, cite
 from pcmklog.incidents.claims.concluded import FileDiffers
 from pcmklog.incidents.claims.observed import ProgramLogged
 from pcmklog.incidents.diagnosis.catalogue import Remedy, make_remedy
-from pcmklog.incidents.diagnosis.judge import Suspect, Ties
 from pcmklog.incidents.diagnosis.questions import Case
+from pcmklog.incidents.diagnosis.rulings import PROVEN, Suspect
 from pcmklog.state.config.start_states import JOINED, StandbySetting, find_forced_standby, list_standby_settings
 from pcmklog.state.resources.blocked import Blockage, find_blockage, find_blockages
 from pcmklog.words import listing
@@ -37,7 +37,7 @@ def list_start_states(case: Case) -> Iterator[Suspect]:
     if setting := settings.get(node or ""):
         support = cite("logged", setting.line, None, node)
         claims.append(FileDiffers(role=role, path=setting.path, quote=setting.text, **support))
-    yield Suspect(Ties(logged=True), claims, [_remove_setting(sorted({*filter(None, forced), *settings}), settings)])
+    yield Suspect(PROVEN, claims, [_remove_setting(sorted({*filter(None, forced), *settings}), settings)])
 
 
 def _list_blockages(case: Case) -> Iterator[tuple[Blockage, Role | None]]:

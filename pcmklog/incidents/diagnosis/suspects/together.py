@@ -8,8 +8,8 @@ from math import inf
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import WentDownTogether
 from pcmklog.incidents.diagnosis.catalogue import make_remedy
-from pcmklog.incidents.diagnosis.judge import Suspect, Ties
 from pcmklog.incidents.diagnosis.questions import Case
+from pcmklog.incidents.diagnosis.rulings import NOTED, Suspect
 from pcmklog.incidents.lessons import find_lesson
 from pcmklog.model import Finding
 from pcmklog.state.fencing.requests import read_fencings
@@ -34,7 +34,7 @@ def list_shared_fate(case: Case) -> Iterator[Suspect]:
     if any((root.at or 0.0) - MAX_SILENCE_S <= at < until for at in begins):
         return
     claim = WentDownTogether(nodes=nodes, **cite("same time", root.evidence[0], root.at))
-    yield Suspect(Ties(), [claim], [make_remedy("find-shared-fault", root.node or "", {"nodes": " ".join(nodes)})])
+    yield Suspect(NOTED, [claim], [make_remedy("find-shared-fault", root.node or "", {"nodes": " ".join(nodes)})])
 
 
 def _find_loss(case: Case, finding: Finding) -> float:

@@ -11,8 +11,8 @@ from pcmklog.database.stamps import load_event_times
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import WrongNodeFenced
 from pcmklog.incidents.diagnosis.catalogue import Remedy, make_remedy
-from pcmklog.incidents.diagnosis.judge import Suspect, Ties
 from pcmklog.incidents.diagnosis.questions import Case, WhoSet
+from pcmklog.incidents.diagnosis.rulings import POSSIBLE, PROVEN, Suspect
 from pcmklog.state.fencing.requests import FencingRow, read_fencings
 from pcmklog.state.nodes.absences import read_absences
 from pcmklog.state.nodes.node_losses import NodeLoss, find_node_losses
@@ -63,8 +63,8 @@ def list_wrong_victims(case: Case) -> Iterator[Suspect]:
             **cite("inferred", next(iter(row.events), None), fell),
         )
         origins = (WhoSet(mistake.device.parameters.ids(mistake.parameter), row.tried, None),) if mistake else ()
-        ties = Ties(followed=True, named=mistake is not None, confirmed=has_outlived)
-        yield Suspect(ties, [claim], [_choose_remedy(case, claim, mistake)], questions=origins)
+        ruling = PROVEN if mistake is not None or has_outlived else POSSIBLE
+        yield Suspect(ruling, [claim], [_choose_remedy(case, claim, mistake)], questions=origins)
         return
 
 

@@ -3,7 +3,7 @@
 import pytest
 
 from pcmklog.analyze import analyze
-from pcmklog.incidents.diagnosis.suspects.reboots import count_ties
+from pcmklog.incidents.diagnosis.suspects.reboots import rate_loss
 from pcmklog.state.host.commands.runtime_changes import LostChange, match_setting
 from tests.incidents.diagnosis.moves.scenes import (
     CONTROLLER,
@@ -89,7 +89,7 @@ def test_nobody_is_cut_off_from_a_peer_that_has_stopped(tmp_path):
 )
 def test_an_error_is_tied_to_a_lost_change(command, error, ties):
     change = LostChange(*match_setting(command), command, make_activity(1.0, command))
-    assert count_ties(change, [error]) == ties
+    assert rate_loss(change, [error]).name == ("CANNOT", "MAY_BREAK", "FITS")[ties]
 
 
 @pytest.mark.parametrize(

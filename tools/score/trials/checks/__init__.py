@@ -9,6 +9,7 @@ CHECKS = (
     incidents.check_all_clear,
     causes.check_causes,
     causes.check_blame,
+    causes.check_first_suspects,
     outages.check_stated_outages,
     outages.check_real_outages,
     outages.check_places,

@@ -36,6 +36,17 @@ def check_blame(case: Comparison) -> Iterator[Result]:
             yield from _find_swapped_faults(case, episode, incident, [one.text for one in said if one.label == "cause"])
 
 
+def check_first_suspects(case: Comparison) -> Iterator[Result]:
+    """Yield whether the first suspect of each incident names a fault, itself or by the command on its line."""
+    for episode in case.episodes:
+        for incident in () if any(one.is_broken for one in episode.plays) else case.list_incidents(episode):
+            rows = [row for row in (incident.get("diagnosis") or {}).get("statements", ()) if row["grade"] == "suspect"]
+            own = [row["text"] for row in rows if row.get("evidence") == rows[0].get("evidence")]
+            is_true = any(fault.is_named_in(text) for fault in episode.faults for text in own)
+            if own:
+                yield Result(Topic.SUSPECT, Verdict.RIGHT if is_true else Verdict.MISLEADING, episode.began, own[0])
+
+
 def _is_cause_due(case: Comparison, episode: Episode, fault: Fault) -> bool:
     is_beside = len(episode.faults) > 1 and _is_confined(case.record, episode, fault)
     is_harmless = is_beside and not list_harmful_outages(case.record, episode, fault.group)

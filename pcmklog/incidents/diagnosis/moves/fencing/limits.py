@@ -15,7 +15,6 @@ from typing import NamedTuple
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import FencingLimited, RecoveryWaited
 from pcmklog.incidents.diagnosis.catalogue import FENCE_DEVICE, make_remedy
-from pcmklog.incidents.diagnosis.judge import Ties, judge_ties
 from pcmklog.incidents.diagnosis.questions import SLACK_S, Case, Link, WhoSet
 from pcmklog.model import Line
 from pcmklog.parsers.cib.model import UNSET, Cib, Value
@@ -84,7 +83,7 @@ def blame_time_limit(case: Case, wait: RecoveryWaited, attempt: FencingRow, devi
         return None
     proof = Line(chosen.source, limit.setting.line or cib.resources[limit.device].line or 1)
     claim = FencingLimited(
-        role=judge_ties(Ties(logged=limit.is_short)),
+        role="cause" if limit.is_short else "clue",
         device=limit.device,
         name=limit.name,
         is_property=limit.name == PROPERTY,

@@ -10,8 +10,8 @@ from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import LinkWasDown
 from pcmklog.incidents.diagnosis.catalogue import Remedy, make_remedy
 from pcmklog.incidents.diagnosis.citations import cite_activity
-from pcmklog.incidents.diagnosis.judge import Suspect, Ties
 from pcmklog.incidents.diagnosis.questions import REACTION_S, Case
+from pcmklog.incidents.diagnosis.rulings import PROVEN, Suspect
 from pcmklog.incidents.diagnosis.suspects.changes import list_network_changes
 from pcmklog.incidents.diagnosis.undo.effects import invert_link_down
 from pcmklog.incidents.diagnosis.undo.guard import make_undo
@@ -54,7 +54,7 @@ def _suspect_link(case: Case, fall: Event, outages: Sequence[DeadLink]) -> Suspe
         **cite("inferred", first.event, first.since),
     )
     earlier = (cite_activity(one.activity, "before", "inferred") for one in changes[:1])
-    return Suspect(Ties(fits=True, needed=True), [claim, *earlier], [_choose_remedy(claim, outages, changes)])
+    return Suspect(PROVEN, [claim, *earlier], [_choose_remedy(claim, outages, changes)])
 
 
 def _choose_remedy(claim: LinkWasDown, outages: Sequence[DeadLink], effects: Sequence[Change]) -> Remedy:

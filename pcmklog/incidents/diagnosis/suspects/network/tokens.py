@@ -10,8 +10,8 @@ from typing import NamedTuple
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import TokenLowered
 from pcmklog.incidents.diagnosis.catalogue import make_remedy
-from pcmklog.incidents.diagnosis.judge import Suspect, Ties
 from pcmklog.incidents.diagnosis.questions import Case
+from pcmklog.incidents.diagnosis.rulings import POSSIBLE, PROVEN, Suspect
 from pcmklog.incidents.diagnosis.suspects.changes import list_network_changes
 from pcmklog.ingest.identity.backups import BACKUP
 from pcmklog.model import Event, Line
@@ -71,8 +71,8 @@ def list_lowered_token(case: Case) -> Iterator[Suspect]:
         **cite("inferred", lowering.proof, lowering.at),
     )
     values = {"old": str(lowering.old_ms), "new": str(token_ms)}
-    ties = Ties(fits=True, confirmed=is_back or has_stalled, followed=is_recent)
-    yield Suspect(ties, [claim], [make_remedy("restore-token", "token", values)])
+    ruling = PROVEN if is_back or has_stalled or is_recent else POSSIBLE
+    yield Suspect(ruling, [claim], [make_remedy("restore-token", "token", values)])
 
 
 def _find_lowering(store: Store, file: ConfigFile, token_ms: int, before: float) -> Lowering | None:

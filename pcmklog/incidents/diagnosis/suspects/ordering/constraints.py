@@ -12,7 +12,7 @@ from pcmklog.incidents.claims.concluded import OrderGap, StoppedUnderUser
 from pcmklog.incidents.diagnosis.catalogue import make_remedy
 from pcmklog.incidents.diagnosis.configuration import has_configuration
 from pcmklog.incidents.diagnosis.failure import Failure
-from pcmklog.incidents.diagnosis.judge import Suspect, Ties
+from pcmklog.incidents.diagnosis.rulings import POSSIBLE, PROVEN, Suspect
 from pcmklog.incidents.diagnosis.suspects.owners.providers import name_in_constraint
 from pcmklog.model import Line
 from pcmklog.state.history.change import is_within
@@ -79,7 +79,7 @@ def list_early_stops(failure: Failure) -> Iterator[Suspect]:
     values = {"first": name_in_constraint(cib, name), "then": name_in_constraint(cib, tie.user)}
     fix = make_remedy(STOP_REMEDIES[tie.gap], finding, values | {"constraint": tie.constraint})
     test = replace(fix, about=f"order of {name}", failure=None)  # a guess replaces no other step
-    yield Suspect(Ties(fits=True, needed=is_used), [claim], fix=[fix], test=[test])
+    yield Suspect(PROVEN if is_used else POSSIBLE, [claim], fix=[fix], test=[test])
 
 
 def _is_address(resource: Resource) -> bool:

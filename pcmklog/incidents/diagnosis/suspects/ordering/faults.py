@@ -11,9 +11,9 @@ from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import FailedInShutdown, UnitStartedLate, UnitStoppedFirst
 from pcmklog.incidents.diagnosis.catalogue import Remedy, get_step, make_remedy
 from pcmklog.incidents.diagnosis.failure import Failure
-from pcmklog.incidents.diagnosis.judge import Suspect, Ties
 from pcmklog.incidents.diagnosis.questions import SLACK_S
 from pcmklog.incidents.diagnosis.ruled_out import has_system_log
+from pcmklog.incidents.diagnosis.rulings import POSSIBLE, PROVEN, Suspect
 from pcmklog.incidents.diagnosis.suspects.ordering import attempts, needs
 from pcmklog.incidents.diagnosis.suspects.ordering.needs import Attempt, Lack, Need
 from pcmklog.incidents.diagnosis.suspects.owners import units
@@ -174,7 +174,7 @@ def _suspect_shutdown(store: Store, error: Error, phase: Phase | None) -> Suspec
         **cite("same time", last.stopping_event if is_stop else next(iter(finding.evidence), None), at, node),
     )
     remedy = _put_beside(make_remedy("which-stopped-unit", finding), node)
-    return Suspect(Ties(followed=True), [claim], [remedy] if phase or not is_stop else ())
+    return Suspect(POSSIBLE, [claim], [remedy] if phase or not is_stop else ())
 
 
 def _find_stopping_pacemaker(store: Store, node: str, at: float) -> Row | None:
@@ -237,8 +237,8 @@ def _suspect_units(store: Store, need: Need, phase: Phase, finding: Finding, nam
         )
         for place, job in enumerate(need.jobs)
     )
-    ties = Ties(followed=True, needed=need.is_proven)
-    return Suspect(ties, claims, [_choose_remedy(store, need, phase, finding, lack)])
+    ruling = PROVEN if need.is_proven else POSSIBLE
+    return Suspect(ruling, claims, [_choose_remedy(store, need, phase, finding, lack)])
 
 
 def _choose_remedy(store: Store, need: Need, phase: Phase, finding: Finding, lack: Lack | None) -> Remedy:

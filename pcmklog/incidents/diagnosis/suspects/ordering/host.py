@@ -9,7 +9,7 @@ from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import Concluded
 from pcmklog.incidents.diagnosis.catalogue import get_entry, make_remedy
 from pcmklog.incidents.diagnosis.failure import Failure
-from pcmklog.incidents.diagnosis.judge import Suspect, Ties
+from pcmklog.incidents.diagnosis.rulings import Ruling, Suspect
 from pcmklog.incidents.failures.obstacles import list_obstacles
 from pcmklog.incidents.failures.subjects import describe_subject, is_operation
 
@@ -30,4 +30,4 @@ def list_host_obstacles(failure: Failure) -> Iterator[Suspect]:
         claim = Concluded(kind=obstacle.entry, values=tuple(values.items()), **support)
         fix = make_remedy(obstacle.fix or obstacle.entry, about, values)
         test = replace(fix, step=get_entry(obstacle.entry).get("test", fix.step), prevention="")
-        yield Suspect(Ties(**obstacle.ties), [claim], fix=[fix], test=[test])
+        yield Suspect(Ruling(obstacle.role), [claim], fix=[fix], test=[test])

@@ -9,8 +9,8 @@ from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import StartHeldUp
 from pcmklog.incidents.diagnosis.catalogue import make_remedy
 from pcmklog.incidents.diagnosis.failure import Failure
-from pcmklog.incidents.diagnosis.judge import Suspect, Ties
 from pcmklog.incidents.diagnosis.questions import SLACK_S
+from pcmklog.incidents.diagnosis.rulings import PROVEN, Suspect
 from pcmklog.state.fencing.requests import read_fencings
 from pcmklog.state.host.boots.unit_jobs import LONGEST_BOOT_S, UnitJob, select_jobs
 from pcmklog.state.host.boots.units import UnitChange, read_unit_changes
@@ -50,4 +50,4 @@ def list_slow_units(failure: Failure) -> Iterator[Suspect]:
     claim = StartHeldUp(unit=name, seconds=seconds, **cite("inferred", job.step.proof, job.began, node))
     deadtime = f"{(ceil(seconds / MINUTE_S) + 1) * MINUTE_S}s"
     values = {"node": node, "name": name, "unit": job.step.unit, "value": deadtime}
-    yield Suspect(Ties(followed=True, only=True), [claim], [make_remedy("free-corosync-start", node, values)])
+    yield Suspect(PROVEN, [claim], [make_remedy("free-corosync-start", node, values)])

@@ -14,7 +14,7 @@ from collections.abc import Iterator
 from itertools import chain, islice
 
 from pcmklog.incidents.diagnosis.failure import Failure
-from pcmklog.incidents.diagnosis.judge import Suspect
+from pcmklog.incidents.diagnosis.rulings import Suspect
 from pcmklog.incidents.diagnosis.suspects.owners import accounts, devices, inventory, parameters, providers
 
 FINDERS = (

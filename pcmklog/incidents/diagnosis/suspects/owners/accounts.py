@@ -8,8 +8,11 @@ from typing import TYPE_CHECKING
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import AccountDiffers
 from pcmklog.incidents.diagnosis.catalogue import make_remedy
-from pcmklog.incidents.diagnosis.judge import Suspect, Ties
-from pcmklog.incidents.diagnosis.questions import Case
+from pcmklog.incidents.diagnosis.failure import Failure
+from pcmklog.incidents.diagnosis.judge import Condition, judge_condition
+from pcmklog.incidents.diagnosis.questions import Case, WhyFailed
+from pcmklog.incidents.diagnosis.reach import Strength
+from pcmklog.incidents.diagnosis.rulings import Suspect
 from pcmklog.incidents.diagnosis.suspects.owners.providers import list_providers
 from pcmklog.incidents.failures.errors import Error
 from pcmklog.incidents.failures.reasons import DENIED, Thing, classify_reason
@@ -53,7 +56,10 @@ def find_other_account(case: Case, error: Error) -> Suspect | None:
         storage = _find_storage(cib, error) if cib and name in here else ""
         results = load_results(store).by_place.get((error.resource, finding.node or ""), ())
         has_worked = any(row.ok and row.task == "start" for row in results)
-        ties = Ties(peer=True, fits=name not in here or (bool(storage) and not has_worked))
+        strength = Strength.FITS if name not in here or (storage and not has_worked) else Strength.MAY_BREAK
+        ruling = judge_condition(
+            Condition(strength, [finding.node]), Failure(case, WhyFailed(error.subject, ())).outline
+        )
         claim = AccountDiffers(
             kind=kind,
             name=name,
@@ -65,7 +71,7 @@ def find_other_account(case: Case, error: Error) -> Suspect | None:
         )
         values = {"name": name, "old": str(here.get(name, "")), "new": str(there[name]), "peer": peer, "kind": kind}
         remedy = make_remedy(f"align-{kind}" if name in here else "create-account", finding, values)
-        return Suspect(ties, [claim], fix=[remedy])
+        return Suspect(ruling, [claim], fix=[remedy])
     return None
 
 

@@ -11,8 +11,8 @@ from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import AddressWasMoving, Concluded, DeviceValue, ValueRejected
 from pcmklog.incidents.diagnosis.catalogue import make_remedy
 from pcmklog.incidents.diagnosis.failure import Failure
-from pcmklog.incidents.diagnosis.judge import Suspect, Ties
 from pcmklog.incidents.diagnosis.questions import SLACK_S, Case
+from pcmklog.incidents.diagnosis.rulings import POSSIBLE, PROVEN, Suspect
 from pcmklog.incidents.diagnosis.suspects.owners.providers import list_providers
 from pcmklog.incidents.failures.errors import is_unanswered
 from pcmklog.incidents.failures.reasons import Thing, classify_reason, list_named_things
@@ -92,7 +92,7 @@ def find_moving_address(case: Case, attempts: Sequence[Attempt]) -> Suspect | No
             claim = AddressWasMoving(address=thing.value, owner=owner, agent=first.agent, **support)
             is_sticky = cib is not None and cib.resources[owner].meta.text("resource-stickiness", "0") != "0"
             remedy = make_remedy("keep-in-place", owner, {"first": owner})
-            return Suspect(Ties(named=True, followed=True), [claim], [] if is_sticky else [remedy])
+            return Suspect(PROVEN, [claim], [] if is_sticky else [remedy])
     return None
 
 
@@ -162,8 +162,8 @@ def find_rejected_value(case: Case, attempts: Sequence[Attempt]) -> Suspect | No
         **cite("inferred", quoted.event, quoted.ts, quoted.node),
     )
     values = {"fence device": found.device, "fence agent": first.agent, "name": found.name, "old": found.value}
-    ties = Ties(named=True, only=found.kind != "address")
-    return Suspect(ties, [claim], [make_remedy(f"device-{found.kind}", found.device, values)])
+    ruling = PROVEN if found.kind != "address" else POSSIBLE
+    return Suspect(ruling, [claim], [make_remedy(f"device-{found.kind}", found.device, values)])
 
 
 def list_silent_refusals(failure: Failure) -> Iterator[Suspect]:
@@ -171,4 +171,4 @@ def list_silent_refusals(failure: Failure) -> Iterator[Suspect]:
     if failure.resource and failure.resource.is_fence_device and failure.errors[0].endswith(NO_LOGIN) and failure.lines:
         values = {"resource": failure.name, "node": failure.node or ""}
         claim = Concluded(kind=EITHER, values=(*values.items(),), **cite("inferred", None, failure.at, failure.node))
-        yield Suspect(Ties(fits=True), [claim], [make_remedy(EITHER, failure.name, values)], gives_way=True)
+        yield Suspect(POSSIBLE, [claim], [make_remedy(EITHER, failure.name, values)], gives_way=True)

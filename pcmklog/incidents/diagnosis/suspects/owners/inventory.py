@@ -9,8 +9,8 @@ from typing import TYPE_CHECKING
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import PortHeld, ValueNotOnNode
 from pcmklog.incidents.diagnosis.catalogue import make_remedy
-from pcmklog.incidents.diagnosis.judge import Suspect, Ties
 from pcmklog.incidents.diagnosis.questions import Case
+from pcmklog.incidents.diagnosis.rulings import PROVEN, Suspect
 from pcmklog.incidents.failures.errors import Error
 from pcmklog.incidents.failures.subjects import find_stems
 from pcmklog.state.host.inventory import Inventory, Listener, find_inventory
@@ -48,7 +48,7 @@ def find_missing_interface(case: Case, error: Error) -> Suspect | None:
         present=tuple(one.name for one in interfaces),
         **cite("inferred", interfaces[0].proof if interfaces else None, None, finding.node),
     )
-    return Suspect(Ties(named=True, needed=True), [claim], [make_remedy("correct-parameter", finding, {"name": name})])
+    return Suspect(PROVEN, [claim], [make_remedy("correct-parameter", finding, {"name": name})])
 
 
 def _creates_interfaces(cib: Cib) -> bool:
@@ -86,4 +86,4 @@ def find_port_holder(case: Case, error: Error) -> Suspect | None:
     support = cite("inferred", one.proof, None, finding.node)
     values = {"program": one.program, "port": str(one.port), "node": finding.node or ""}
     claim = PortHeld(port=one.port, program=one.program, **support)
-    return Suspect(Ties(named=True, fits=True), [claim], [make_remedy("free-port", finding, values)])
+    return Suspect(PROVEN, [claim], [make_remedy("free-port", finding, values)])

@@ -9,8 +9,8 @@ from typing import TYPE_CHECKING
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import LoginRefused
 from pcmklog.incidents.diagnosis.catalogue import make_remedy
-from pcmklog.incidents.diagnosis.judge import Suspect, Ties
 from pcmklog.incidents.diagnosis.questions import Case, WhoSet
+from pcmklog.incidents.diagnosis.rulings import PROVEN, Suspect
 from pcmklog.incidents.failures.errors import Error
 from pcmklog.incidents.failures.line_ties import names_any
 from pcmklog.incidents.failures.reasons import classify_reason
@@ -63,4 +63,4 @@ def find_refused_login(case: Case, error: Error) -> Suspect | None:
     values = {"name": password, "user": claim.user, "fence device": resource.id}
     remedy = make_remedy("set-device-password" if resource.is_fence_device else "set-password", finding, values)
     origins = [WhoSet(ids, finding.at, error.subject.began)] if is_new else []
-    return Suspect(Ties(named=True, fits=True), [claim], [remedy], questions=origins)
+    return Suspect(PROVEN, [claim], [remedy], questions=origins)

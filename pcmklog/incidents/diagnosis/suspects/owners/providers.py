@@ -10,8 +10,8 @@ from typing import TYPE_CHECKING, NamedTuple
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import FileLeftBehind, OwnerNotReady, OwnerState
 from pcmklog.incidents.diagnosis.catalogue import Remedy, make_remedy
-from pcmklog.incidents.diagnosis.judge import Suspect, Ties
 from pcmklog.incidents.diagnosis.questions import SLACK_S, Case
+from pcmklog.incidents.diagnosis.rulings import POSSIBLE, PROVEN, Suspect
 from pcmklog.incidents.failures.errors import Error
 from pcmklog.incidents.failures.reasons import Thing
 from pcmklog.state.placement.needs import are_colocated, is_ordered_after, list_provided
@@ -95,7 +95,7 @@ def find_provider(case: Case, error: Error) -> Suspect | None:
             **cite("inferred", proof, None, node),
         )
         remedy = _choose_order(cib, error, provider.resource, is_remote=is_remote)
-        return Suspect(Ties(named=True, needed=not is_doubtful), [claim], [remedy])
+        return Suspect(POSSIBLE if is_doubtful else PROVEN, [claim], [remedy])
     return None
 
 
@@ -140,7 +140,7 @@ def find_stale_file(case: Case, error: Error) -> Suspect | None:
         path=shared.thing, owner=shared.resource, resource=error.resource, source=last.node, **support
     )
     remedy = make_remedy("stale-file", finding, {"path": shared.thing, "first": shared.resource})
-    return Suspect(Ties(named=True, fits=True), [claim], [remedy])
+    return Suspect(PROVEN, [claim], [remedy])
 
 
 def _was_fenced(case: Case, run: Run) -> bool:

@@ -1,0 +1,68 @@
+"""A suspect with the ruling on it, which the judge or a model has made, and how it becomes a link of a chain."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import KW_ONLY, dataclass, replace
+from typing import NamedTuple
+
+from pcmklog.incidents.claims import AnyClaim
+from pcmklog.incidents.claims.base import Ground, Role
+from pcmklog.incidents.diagnosis.catalogue import Remedy
+from pcmklog.incidents.diagnosis.citations import cite_activity
+from pcmklog.incidents.diagnosis.questions import Link, Question
+from pcmklog.state.host.activity import Activity
+
+
+class Ruling(NamedTuple):
+    """The role of a suspect, which is None if it is ruled out, and the grounds for that."""
+
+    role: Role | None
+    grounds: tuple[Ground, ...] = ()
+
+
+PROVEN, POSSIBLE, NOTED = Ruling("cause"), Ruling("candidate"), Ruling("clue")
+"""What a model says, such as that of placement or of storage: it proves a cause, allows one, or only sees something."""
+
+
+@dataclass(frozen=True)
+class Suspect:
+    """Something that was wrong or different at the time of the harm.
+
+    Of its `claims`, those without a role get the ruling's.  `commands` made it so, and `proofs` are quoted below a
+    cause.  The `remedies` hold in any role, the `fix` only for a cause, and the `test` otherwise.  One that
+    `gives_way` is dropped beside a deeper cause.
+    """
+
+    ruling: Ruling
+    claims: Sequence[AnyClaim]
+    remedies: Sequence[Remedy] = ()
+    _: KW_ONLY
+    commands: Sequence[Activity] = ()
+    proofs: Sequence[AnyClaim] = ()
+    fix: Sequence[Remedy] = ()
+    test: Sequence[Remedy] = ()
+    questions: Sequence[Question] = ()
+    gives_way: bool = False
+
+
+def link_suspect(suspect: Suspect) -> Link:
+    """Return the claims of a suspect in their role, the state before the commands, with the steps for that role."""
+    role, grounds = suspect.ruling
+    if role is None:
+        return Link()
+    claims = (
+        claim if claim.role else replace(claim, role=role, grounds=grounds)
+        for claim in (*suspect.claims, *(suspect.proofs if role == "cause" else ()))
+    )
+    commands = (cite_activity(typed, role if role == "cause" else "before", "inferred") for typed in suspect.commands)
+    remedies = (*suspect.remedies, *(suspect.fix if role == "cause" else suspect.test))
+    return Link((*claims, *commands), tuple(suspect.questions), remedies, suspect.gives_way)
+
+
+def select_links(links: Sequence[Link], *, is_explained: bool = False) -> list[Link]:
+    """Return the links that stand beside each other: what is proven, here or before, leaves no room for a guess."""
+    if any(link.is_conclusive and not link.is_fallback for link in links):
+        links = [Link(link.residue) if link.is_fallback else link for link in links]
+    is_proven = is_explained or any(link.has_role("cause") for link in links)
+    return [link for link in links if not (is_proven and link.has_role("candidate"))]
