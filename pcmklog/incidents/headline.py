@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
 from pcmklog.incidents.claims import AnyClaim, concluded
 from pcmklog.incidents.claims.observed import Found, NoPlace, ProgramLogged, RuleStates
 from pcmklog.incidents.diagnosis.catalogue import fill_entry, get_entry
@@ -24,7 +26,7 @@ def describe_harm_and_cause(report: IncidentReport) -> str:
     causes = [claim for claim in report.select_graded("cause") if claim.role == "cause"]
     if sum(isinstance(claim, NoPlace) for claim in causes) > 1:  # none of them is the cause alone
         causes = [claim for claim in causes if not isinstance(claim, NoPlace)]
-    if len({claim.user for claim in causes if isinstance(claim, concluded.EffectStands)}) > 1:  # of several harms
+    if _has_several_harms(report, causes):
         return ""
     causes.sort(key=lambda claim: GENERAL.index(type(claim)) if isinstance(claim, GENERAL) else -1)
     if not (because := next(filter(None, map(name_cause, causes)), "")):
@@ -35,6 +37,13 @@ def describe_harm_and_cause(report: IncidentReport) -> str:
     if _is_fault_in_move(report) and (harm := describe_harm(report.outages, report.state)):
         return f"{harm} During the stop, {describe_effect([finding])} because {because}."
     return describe_harm(report.outages, report.state, because)
+
+
+def _has_several_harms(report: IncidentReport, causes: Sequence[AnyClaim]) -> bool:
+    """Return whether no one cause explains all: changes hit several things, or one service beside a lost node."""
+    users = {claim.user.lower() for claim in causes if isinstance(claim, concluded.EffectStands)}
+    failed = {name.lower() for one in report.outages if one.outage.cause == "failed" for name in one.outage.resources}
+    return len(users) > 1 or bool(users & failed and any(one.outage.cause == "node lost" for one in report.outages))
 
 
 def _is_fault_in_move(report: IncidentReport) -> bool:

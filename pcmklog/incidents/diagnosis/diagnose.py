@@ -85,6 +85,7 @@ def diagnose_incident(
     worse = find_aggravations(store, case.incident, case.findings)
     claims += (one for one in worse if not (isinstance(one, FencingDelayed) and one.target in waited))
     known = try_step(case, find_known_problems, case, claims) or Link()
+    known = Link() if _has_tested_cause(first) and not known.has_role("cause") else known
     claims += known.claims
 
     chains = (second, first) if is_trigger else (first, second)  # that of the cause first
@@ -245,17 +246,17 @@ def _ask_other_harms(
     began, seen = min((one.at or inf for one in faults), default=inf), {*map(_name_harm, asked)}
     others = {_name_harm(one): one for one in reversed(faults) if _name_harm(one) not in seen}
     chain, later = [*first], list[Answer]()
-    triggers = {claim.evidence for claim in _list_claims(first) if claim.role == "trigger"}
+    settled = (link for one in (*first, *second) for link in one.links if not link.has_role("candidate"))
+    acts = {claim.evidence for link in settled for claim in link.claims if isinstance(claim, ACTS)}
     for finding in sorted(others.values(), key=lambda one: one.at or inf)[:MAX_HARMS]:
         told = {_name_change(claim) for claim in _list_claims([*chain, *second, *later]) if claim.role != "candidate"}
-        is_open = not any(claim.grounds and claim.role == "cause" for claim in _list_claims(chain))
-        is_first = is_open and (finding.at or inf) - began <= SAME_ONSET_S
+        is_open = not _has_tested_cause(chain)
+        is_first = is_open and (finding.at or inf) - began <= SAME_ONSET_S and not _is_beside(case, finding)
         answer = ask_about_changes(case, finding)
         links = [link for link in answer.links if not link.claims or _name_change(link.claims[0]) not in told]
-        links = [link for link in links if not link.claims or link.claims[0].evidence not in triggers]
+        links = [link for link in links if not link.claims or link.claims[0].evidence not in acts]
         if proven := [link for link in links if link.has_role("cause")]:
             if is_first:
-                chain = [one._replace(links=(*select_links(one.links, is_explained=True),)) for one in chain]
                 chain.append(answer._replace(links=(*proven,)))
             elif finding.operation == "monitor" and _has_role(chain, "cause"):
                 later.append(answer._replace(links=(*proven,)))
@@ -267,7 +268,20 @@ def _ask_other_harms(
             and not any(map(is_root_cause, _list_claims(second)))
         ):
             chain.append(answer._replace(links=(*links,)))
+    if _has_tested_cause(chain):
+        chain = [one._replace(links=(*select_links(one.links, is_explained=True),)) for one in chain]
     return chain, later
+
+
+def _has_tested_cause(answers: Iterable[Answer]) -> bool:
+    return any(claim.grounds and claim.role == "cause" for claim in _list_claims(answers))
+
+
+def _is_beside(case: Case, finding: Finding) -> bool:
+    """Return whether a service failed on one node while another node lost its own: its cause is not theirs."""
+    return is_operation(finding) and any(
+        row.source != finding.node and row.cause != "stopped" for row in case.incident.outages
+    )
 
 
 def _name_harm(finding: Finding) -> tuple[object, ...]:

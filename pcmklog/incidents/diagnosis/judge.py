@@ -151,7 +151,7 @@ class _Trial:
         if harm.alive is None:
             followed = bool(harm.find_last_good(anywhere=self.is_shared or hit.strength >= Strength.BREAKS))
         else:
-            followed = acted >= harm.alive - REACTION_S * (
+            followed = acted >= harm.alive - self.entry.get("delay_s", REACTION_S) * (
                 not is_sudden or (harm.kind, hit.need.part) == ("run", "pid")
             )
         is_overdue = harm.alive is not None and not followed and (is_sudden or hit.strength < Strength.BREAKS)
@@ -295,7 +295,8 @@ def _compare_rivals(survivors: Sequence[Verdict], harm: Harm) -> Iterator[Verdic
     is_cause &= not harm.is_on_each or all(any(is_on(one.change, node) for one in equals) for node in harm.nodes)
     kept: list[Verdict] = []
     for one in survivors:
-        if is_cause and (one in equals or one.change.activity == best.change.activity):
+        is_part = one in equals and not one.change.activity.is_undated  # an earlier line of a history may be years old
+        if is_cause and (is_part or one.change.activity == best.change.activity):
             yield one._replace(role="cause", ties=one.ties._replace(only=not (others or harm.has_gap)))
         elif is_cause and one in others:
             yield one._replace(refutation="rival")

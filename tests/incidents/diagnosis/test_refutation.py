@@ -203,3 +203,8 @@ def test_the_only_value_that_was_set_between_the_failures_and_a_success_was_wron
 )
 def test_a_difference_or_a_trap_takes_the_tests_of_time_control_and_repair(condition, later, role):
     assert judge_condition(condition, fail(REFUSAL, *later)).role == role
+
+
+def test_of_several_lines_of_a_history_only_the_last_is_blamed():
+    acts = run(None, "service shop stop"), run(None, "systemctl stop shop")
+    assert judge(replace(ENDED, errors=["inactive"]), *acts, sessions=SHELL) == [None, "cause"]

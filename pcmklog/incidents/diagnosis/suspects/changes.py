@@ -53,8 +53,10 @@ def explain_harm(case: Case, harm: Harm, failure: Failure | None = None) -> Iter
 
         remedies = () if place else advise_change(case, harm, own, failure)
         claims, fits = (*_list_claims(store, harm, own),), own[0].ties.fits
-        acts = tuple(replace(claim, role="before") for claim in claims[1:] if causes and fits)
-        gives_way = not fits or get_entry(own[0].change.kind).get("gives_way", False)
+        entry = get_entry(own[0].change.kind)
+        role: Role = "trigger" if entry.get("is_sudden") else "before"
+        acts = tuple(replace(claim, role=role) for claim in claims[1:] if causes and fits)
+        gives_way = not fits or entry.get("gives_way", False)
         yield Link(claims, remedies=(*remedies,), is_fallback=gives_way, residue=acts)
     yield Link(ruled_out=(*_list_ruled_out(harm, verdicts),))
 

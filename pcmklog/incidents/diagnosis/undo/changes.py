@@ -12,13 +12,14 @@ from pcmklog.incidents.diagnosis.catalogue import Remedy, get_entry, get_step, m
 from pcmklog.incidents.diagnosis.failure import Failure
 from pcmklog.incidents.diagnosis.judge import Verdict
 from pcmklog.incidents.diagnosis.questions import Case
-from pcmklog.incidents.diagnosis.reach import Hit, Strength
+from pcmklog.incidents.diagnosis.reach import Hit, Strength, find_hit
 from pcmklog.incidents.diagnosis.undo.edits import advise_revert
 from pcmklog.incidents.diagnosis.undo.effects import Damage, advise_undo
 from pcmklog.incidents.diagnosis.undo.values import advise_following, advise_restore
 from pcmklog.incidents.failures import footprints
 from pcmklog.incidents.failures.harm import Harm
 from pcmklog.rules.advice.guard import PATH_MISSED
+from pcmklog.state.host.commands.effects import list_effects
 from pcmklog.state.host.commands.filters import DROPS
 from pcmklog.state.host.commands.substitutions import parse_substitution
 from pcmklog.state.host.job_effects import list_job_effects, list_last_runs
@@ -50,7 +51,7 @@ def advise_change(case: Case, harm: Harm, verdicts: Sequence[Verdict], failure: 
     elif is_cause and (change.activity.kind == "job" or change.kind == "swept"):
         yield _mark_missed(_advise_sparing(failure, harm, hits[0]), hits[0])
     elif is_cause and (best.end.at == inf or get_entry(change.kind).get("is_sudden")):
-        yield from (_mark_missed(remedy, hits[0]) for remedy in _advise_undo(failure, harm, hits))
+        yield from (_mark_missed(remedy, hits[0]) for remedy in _advise_undo(failure, harm, hits[0]))
     elif best.end.at == inf and hits[0].strength > Strength.TOUCHES and change.kind != "installed":
         check = make_remedy("check-effect", about, values)
         yield replace(check, step=get_entry(hits[0].change.kind).get("test", check.step))
@@ -86,9 +87,9 @@ def _advise_network(harm: Harm, verdicts: Sequence[Verdict], failure: Failure | 
     return make_remedy(entry, failure.finding if failure and failure.is_operation else harm.name, values)
 
 
-def _advise_undo(failure: Failure, harm: Harm, hits: Sequence[Hit]) -> Iterable[Remedy]:
+def _advise_undo(failure: Failure, harm: Harm, hit: Hit) -> Iterable[Remedy]:
     """Return the inverse of the best change, for all paths to which its command did the same."""
-    hit, change, finding = hits[0], hits[0].change, failure.finding
+    change, finding = hit.change, failure.finding
     values = {"target": change.target, "user": harm.name, "word": hit.word, "change": change.activity.text}
     if change.kind == "written":
         return _advise_edit(failure, harm, hit, values)
@@ -104,7 +105,7 @@ def _advise_undo(failure: Failure, harm: Harm, hits: Sequence[Hit]) -> Iterable[
         return [] if harm.reason else [make_remedy(change.kind, finding, values)]
     if hit.need.part == "carrier":
         return [make_remedy("network-restarted", finding)]
-    own = [one.change for one in hits if one.change.activity == change.activity]
+    own = [change, *(one for one in list_effects(change.activity) if find_hit(one, harm))]
     known = footprints.find_account(failure.resource) if failure.resource else ""
     account = next((found[1] for found in map(DENIED_USER.search, harm.errors) if found), known)
     targets = sorted({one.target for one in own if one.kind == change.kind})
