@@ -19,6 +19,7 @@ OWNER_STATES = {
     "not started": "had not started there yet; no order lets {resource} wait for it",
     "not running": "was not running; no order lets {resource} wait for it",
     "stopped": "was no longer running; no order stops {resource} before it",
+    "reversed": "is ordered to start only after {resource}",
     "elsewhere": "ran on another node; nothing keeps the two together",
 }
 ORDER_GAPS = {
@@ -151,7 +152,7 @@ def describe_conclusion(claim: Conclusion) -> str:  # noqa: C901, PLR0911, PLR09
         case concluded.FailedInShutdown():
             return _describe_failure_in_shutdown(claim, at, on)
         case concluded.OwnerNotReady():
-            state = OWNER_STATES[claim.state].replace("{resource}", claim.resource)
+            state = OWNER_STATES["reversed" if claim.is_reversed else claim.state].replace("{resource}", claim.resource)
             return f"the resource {claim.owner} provides {claim.thing}, and it {state}"
         case concluded.FileLeftBehind():
             origin = f"{claim.resource} last ran on {claim.source}, which was fenced before it could stop"

@@ -207,6 +207,7 @@ class OwnerNotReady(Claim):
     owner: str
     resource: str
     state: OwnerState
+    is_reversed: bool = False  # an order lets the owner wait for the resource
 
 
 class FileLeftBehind(Claim):

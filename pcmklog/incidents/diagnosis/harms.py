@@ -269,7 +269,7 @@ def _describe_daemon(failure: Failure, node: str, unit: str, kind: Kind) -> Harm
     is_own = bool(finding.daemon) and daemons.get_family(finding.daemon) == unit
     needs += _list_processes(store, node, finding.daemon if is_own else unit, (alive or at, at))
     needs += [Need("pid", str(finding.pid), finding.daemon)] if is_own and finding.pid else ()
-    ends = (event.text for event in failure.events[:1] if alive)  # the end of a child is only a warning
+    ends = (event.text for event in failure.events if alive and event.id == finding.evidence[0])  # of any level
     errors = [*filter(None, (*ends, *failure.errors, finding.quote))]
     return Harm(
         kind=kind,

@@ -92,6 +92,7 @@ def find_provider(case: Case, error: Error) -> Suspect | None:
             owner=provider.resource,
             resource=error.resource,
             state=state,
+            is_reversed=finding.operation == "start" and is_ordered_after(cib, provider.resource, error.resource),
             **cite("inferred", proof, None, node),
         )
         remedy = _choose_order(cib, error, provider.resource, is_remote=is_remote)
