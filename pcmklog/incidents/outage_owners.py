@@ -112,9 +112,10 @@ class _Assignment:
             for name in sorted(names):
                 under_way = _select(self._by_resource[name], since, until, earlier=ROLES)
                 yield from ((row, place) for row in under_way if _is_about(fault, row))
-                # A group is stopped from its last member, so the turn of the named one may come later.
+                # What needs a resource is stopped first, so the turn of the named one may come later.
                 for row in _select(self._by_resource[name], until, until + AFTER_S)[:1]:
-                    sooner = _select(self._by_group[row.parent], since, until) if row.parent else ()
+                    near = _select(self._outages, since, until)
+                    sooner = (one for one in near if one.resource in names or (row.parent and one.parent == row.parent))
                     if any(other.cause in CLEAN and _overlap(row, other) for other in sooner):
                         yield row, place
 

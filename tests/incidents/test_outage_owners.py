@@ -83,3 +83,8 @@ def test_a_service_that_has_just_arrived_is_in_reach_only_of_a_fault_from_before
     outages = [down("db", moved, moved + 3, "stopped", target="node2"), down("db", 10, 20, source="node2")]
     fault, lost = LOSS
     assert len(tell([fault, failed("db", 10, "node2")], sorted([lost, *outages], key=lambda row: row.began))) == count
+
+
+def test_the_resources_that_one_fault_names_are_stopped_in_turn():
+    stops = [down("web", 0, 300, "stopped"), down("db", 15, 290, "stopped", role="promoted")]
+    assert tell([finding("RSC810", 0.0, resources=("db", "web"))], stops) == [stops]
