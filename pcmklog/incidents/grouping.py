@@ -127,8 +127,10 @@ def group_findings(findings: Sequence[Finding], history: History | None = None) 
     groups = [group for group in _with_undated_states(merged) if not _is_remark(group)]
     undated = [_build_incident(group) for group in groups if _begin(group) is None]
     groups = sorted((group for group in groups if _begin(group) is not None), key=lambda group: _begin(group) or 0.0)
-    down = assign_outages(history.outages, [_Draft(group, periods, history).owner for group in groups])
-    drafts = [draft for group in _join_halted(groups, down) for draft in _list_drafts(group, periods, history)]
+    if len(groups) > 1 and any(all(map(_only_halts, group)) for group in groups):
+        owners = [_Draft(group, periods, history).owner for group in groups]
+        groups = _join_halted(groups, assign_outages(history.outages, owners))
+    drafts = [draft for group in groups for draft in _list_drafts(group, periods, history)]
     drafts.sort(key=lambda draft: draft.owner.began)
     down = assign_outages(history.outages, [draft.owner for draft in drafts], history.shut_down)
     return order_incidents([*_point_back([*map(_Draft.finish, drafts, down)], findings), *undated], findings)
