@@ -357,7 +357,7 @@ def _identify_state(claim: EndState) -> object:
         return claim.place if claim.place.nodes else claim.place.state
     state, absence = claim.state, claim.state.absence
     if state.state in ("member", "separated", "down") and absence:
-        return "node", state.state
+        return "node", state.state, state.is_pacemaker_unseen
     times = (absence.booted, absence.rejoined) if state.state == "booted" and absence else (state.since,)
     return "node", state.state, *_in_seconds(*times)
 
@@ -367,14 +367,14 @@ def _in_seconds(*times: float | None) -> tuple[int | None, ...]:
 
 
 def _describe_place(place: Place, *, is_plural: bool) -> str:
-    is_, was, has, runs = ("are", "were", "have", "run") if is_plural else ("is", "was", "has", "runs")
+    is_, was, runs = ("are", "were", "run") if is_plural else ("is", "was", "runs")
     if not place.nodes:
         words = {
             "down": f"{is_} not running",
             "stopped": f"{was} stopped on request",
             "removed": f"{was} removed from the configuration",
         }
-        return words.get(place.state, f"{has} no later start in these logs")
+        return words.get(place.state, "may or may not run when these logs end")
     promoted = f", promoted on {listing(place.promoted)}" if place.promoted else ""
     role = ", with no instance promoted" if place.state == "unpromoted" else promoted
     taken = "" if place.taken is None else f" at {clock(place.taken)}"
@@ -386,8 +386,9 @@ def _describe_node_state(state: NodeState, *, is_plural: bool) -> str:
     is_, has, its = ("are", "have", "their") if is_plural else ("is", "has", "its")
     if state.state == "no pacemaker" or state.absence is None:
         return f"{has} had no Pacemaker running since {clock(state.since)}"
+    doubt = f", but these logs do not show {its} Pacemaker" if state.is_pacemaker_unseen else ""
     return {
-        "member": "are members again" if is_plural else "is a member again",
+        "member": ("are members again" if is_plural else "is a member again") + doubt,
         "booted": describe_return(state.absence, is_plural=is_plural),
         "separated": f"{is_} running but {has} not rejoined the other nodes",
         "stopped": f"stopped {its} cluster software at {clock(state.since)}",
@@ -524,6 +525,8 @@ def _describe_range(outage: Row, span: str) -> str:
         return f"for an unknown time, until {end}" if is_brief else f"for at least {shortest}, {span}"
     if outage.sign == "no response":
         longest = _format_whole(outage.ended - outage.earliest)
+        if outage.fenced is None and outage.latest == outage.noticed:  # neither a fencing nor a boot bounds it
+            return f"for about {longest}, {span} (perhaps not at all if {outage.source} ran on)"
         return f"for about {longest}, {span} ({'under 1 s' if is_brief else shortest} if only Corosync hung)"
     if outage.cause == "paused":
         return f"for {_format_bounds(outage)}, until {end}"

@@ -51,6 +51,8 @@ def _nowhere(service: Row) -> str:
         return f"stopped on request at {wording.format_timestamp(last['down']).split('.')[0]}"
     if last.get("cause") == "removed" and not last.get("up"):
         return CAUSES["removed"]
+    if service.get("may_run") and (not last or last.get("up")):
+        return "not in these logs"
     return "no later start in these logs" if service.get("may_run") else "nowhere"
 
 

@@ -5,7 +5,22 @@ from functools import partial
 import pytest
 
 from pcmklog.report import render
-from tests.support.shop import CIB, FAILED, LOST, analyze_shop, boot, controller, corosync, result, start_shop, stop
+from pcmklog.state.nodes.presence import find_node_states
+from pcmklog.state.resources.tables import index_services
+from tests.support.shop import (
+    CIB,
+    FAILED,
+    LOST,
+    analyze_shop,
+    boot,
+    controller,
+    corosync,
+    examine_shop,
+    join,
+    result,
+    start_shop,
+    stop,
+)
 
 EPOCH = 1793613600  # of the shop's second 0
 KEY = "5:1:0:0e6c7b1a-0000-4000-8000-000000000001"
@@ -163,3 +178,82 @@ def test_a_pause_is_an_outage_as_far_as_the_whole_node_stood_still(analyze, time
 def test_a_node_that_booted_before_its_peer_dropped_it_served_no_longer_than_until_that_boot(analyze):
     (row,) = analyze(*boot(315), *LOST[1:], *start_shop(326, "n2"))["impact"]
     assert row["down_latest"][11:19] <= "10:05:15"
+
+
+def request(at, task, rsc):
+    return controller(at, "n2", f"Initiating {task} operation {rsc}_{task}_0 on n1")
+
+
+TAKEN_OVER = [confirm(10, "start", "db"), *LOST[:4], result(326, "n2", "start", "db")]
+OTHER_DC = controller(401, "n2", "Another DC detected: n1 (op=noop)")
+
+
+@pytest.mark.parametrize(
+    ("later", "causes"),
+    [
+        ([OTHER_DC, request(403, "stop", "db")], []),
+        ([request(403, "stop", "db")], ["node lost"]),
+        ([OTHER_DC], ["node lost"]),
+        ([*LOST[4:], OTHER_DC, request(403, "stop", "db")], ["node lost"]),
+    ],
+    ids=["ran on", "started at boot", "stopped it", "fenced"],
+)
+def test_a_node_that_returns_from_its_own_partition_with_the_service_kept_it_running(analyze, later, causes):
+    report = analyze(*TAKEN_OVER, *join(400, 13), *later, nodes=("n2",))
+    assert [row["cause"] for row in get_service(report)["outages"]] == causes
+
+
+def test_nothing_but_a_fencing_or_a_boot_shows_that_a_silent_node_ended_its_service(analyze):
+    (text,) = texts(analyze(*TAKEN_OVER, nodes=("n2",)))
+    assert "(perhaps not at all if n1 ran on)" in text
+
+
+@pytest.mark.parametrize(
+    "doom",
+    [stop(100, "n1", "vip", rc=1), [controller(100, "n1", "Requesting fencing (reboot) of node n1")]],
+    ids=["failed stop", "fencing"],
+)
+@pytest.mark.parametrize(("last", "nodes"), [(102, []), (200, ["n1"])])
+def test_what_runs_on_a_node_is_unknown_if_the_logs_end_as_its_fencing_is_due(analyze, doom, last, nodes):
+    service = get_service(analyze(*doom, (last, "n1", "cron[3]: tick"), nodes=("n1",)))
+    assert (service["nodes"] or [], service["outages"]) == (nodes, [])
+
+
+def test_a_clean_stop_shows_a_run_that_began_before_the_logs(analyze):
+    (run,) = get_service(analyze(*stop(100, "n1", "db"), start=[]))["runs"]
+    assert (run["node"], run["since"], run["until"][11:19]) == ("n1", None, "10:01:40")
+
+
+@pytest.mark.parametrize(("at", "target"), [(110.2, "n1"), (115, "n2")])
+def test_a_clone_that_comes_back_everywhere_at_once_has_not_moved(analyze, at, target):
+    lines = *stop(100, "n1", "db"), result(110, "n2", "start", "db"), result(at, "n1", "start", "db")
+    cib = CIB.replace("<group", '<clone id="all"><group').replace("</group>", "</group></clone>")
+    assert [row["to"] for row in get_service(analyze(*lines, more={"n2/cib.xml": cib}))["outages"]] == [target]
+
+
+@pytest.mark.parametrize(("name", "form"), [("fence-pdu", "fencing"), ("geofence-api", "primitive")])
+def test_without_a_cib_a_fence_device_is_known_by_its_name(tmp_path, name, form):
+    store = examine_shop(tmp_path, result(20, "n1", "start", name), more={"n2/cib.xml": ""}).store
+    assert index_services(store)[name].form == form
+
+
+@pytest.mark.parametrize(("host", "codes"), [("n1", ["RSC810"]), ("n2", [])])
+def test_the_cib_shows_that_the_cluster_started_a_unit_before_the_logs_begin(tmp_path, host, codes):
+    cib = make_cib(host, 10).replace('class="ocf" provider="heartbeat" type="mysql"', 'class="systemd" type="mariadb"')
+    cib = cib.replace("<cib ", f'<cib execution-date="{EPOCH + 20}" ')
+    lines = (200, "n1", "systemd[1]: mariadb.service: Failed with result 'signal'."), (400, "n1", "cron[3]: tick")
+    done = examine_shop(tmp_path, *lines, start=[], more={"n2/cib.xml": cib, "n2/pe-input-1": cib}, select=["RSC810"])
+    assert [one.code for one in done.findings] == codes
+
+
+@pytest.mark.parametrize(
+    ("later", "is_unseen"),
+    [
+        ([], True),
+        ([confirm(410, "start", "db")], False),
+        ([(405, "n2", "pacemaker-attrd[63]:  notice: Node n1 state is now member")], False),
+    ],
+)
+def test_the_membership_of_a_node_without_logs_does_not_show_its_pacemaker(tmp_path, later, is_unseen):
+    state = find_node_states(examine_shop(tmp_path, *LOST, *join(400, 13), *later, nodes=("n2",)).store)["n1"]
+    assert (state.state, state.is_pacemaker_unseen) == ("member", is_unseen)

@@ -204,7 +204,7 @@ def report_unnoticed_deaths(store: Store) -> Iterator[Finding]:
             f"{ended.fields['unit']}, which the cluster had started, failed on {ended.node} at {clock(ended.ts)}; "
             "these logs have no reaction of the cluster.",
             at=ended.ts,
-            evidence=(ended.id, started.id),
+            evidence=(ended.id, started),
             advice=_number([SHOW_STATUS]),
             variant="unit-failed",
         )

@@ -50,7 +50,7 @@ order by ts nulls first, id
 """,
 )
 
-DEVICE_NAME = compile_lazily(r"(?i)stonith|fence_|fencing")
+DEVICE_NAME = compile_lazily(r"(?i)stonith|fence_|fencing|\bfence\b")
 DEVICES = """
 select fields->>'device' as name from event where kind like 'fencing.device%'
 union select name from snapshot_fact where subject = 'resource' and action like 'stonith:%'

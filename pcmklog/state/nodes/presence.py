@@ -10,6 +10,8 @@ from pcmklog.state.membership.members import map_node_ids
 from pcmklog.state.nodes.absences import NO_START, REBOOT_S, Absence, read_absences
 from pcmklog.state.nodes.history import read_node_histories
 from pcmklog.state.nodes.intervals import group_intervals
+from pcmklog.state.resources.witnesses import read_witnesses
+from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.state.sequences.daemon_run import DaemonRunRow, read_runs
 from pcmklog.state.sequences.readiness import is_pacemaker_seen_by_peer
 from pcmklog.state.status.status_facts import list_status_facts
@@ -17,6 +19,11 @@ from pcmklog.store import Store, once
 
 State = Literal["member", "no pacemaker", "booted", "separated", "stopped", "no corosync", "down", "unknown"]
 ONLINE = ("online", "standby", "maintenance")
+# These daemons learn of a member from its own daemon; the controller hears of it from Corosync alone.
+GREETINGS = """
+select id from event where kind = 'node.state' and role in ('cib', 'fencer', 'attrd')
+  and (fields->>'state') = 'member' and (fields->>'node') = ? and ts >= ? limit 1
+"""
 SLACK_S = 2.0
 
 
@@ -27,6 +34,7 @@ class NodeState(NamedTuple):
     state: State
     absence: Absence | None = None
     since: float | None = None  # when its Pacemaker or Corosync ended
+    is_pacemaker_unseen: bool = False  # of a member: only Corosync is known to be back
 
 
 @once
@@ -64,8 +72,22 @@ def find_node_states(store: Store) -> dict[str, NodeState]:
             elif absence:
                 found[node] = NodeState(node, "member" if back.is_yes else "unknown", absence)
         elif absence:
-            found[node] = NodeState(node, "member", absence)
+            rejoined = coalesce(absence.rejoined, inf)
+            is_shown = fact is not None and fact.state in ONLINE and coalesce(fact.taken, -inf) >= rejoined
+            is_unseen = not is_shown and _is_pacemaker_unseen(store, node, rejoined)
+            found[node] = NodeState(node, "member", absence, is_pacemaker_unseen=is_unseen)
     return found
+
+
+def _is_pacemaker_unseen(store: Store, node: str, rejoined: float) -> bool:
+    """Return whether the logs of a node end before it rejoined, and no peer has heard of its Pacemaker since."""
+    since = rejoined - SLACK_S
+    if coalesce(find_coverage(store).find_end(node), -inf) >= since or is_pacemaker_seen_by_peer(
+        store, node, since, inf
+    ):
+        return False
+    has_worked = any(row.node == node and row.ts >= since for row in read_witnesses(store).operations)
+    return not has_worked and not store.rows(GREETINGS, node, since)
 
 
 def lacks_pacemaker(store: Store, absence: Absence) -> bool:

@@ -12,7 +12,9 @@ from typing import Any
 
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import coalesce, group_rows, make_row
+from pcmklog.state.fencing.agents import is_fence_device
 from pcmklog.state.membership.link_losses import find_cut_off
+from pcmklog.state.nodes.absences import find_absence
 from pcmklog.state.nodes.ends.pauses import LOOK_SHARE, Pause, find_pauses
 from pcmklog.state.onset import Onset, Sign
 from pcmklog.state.resources.tables import Outage, Service
@@ -64,6 +66,10 @@ def fill_services(store: Store) -> None:
     tracker = Tracker(store, is_cloned | {name: not keys.keys().isdisjoint(WRAPPERS) for name, keys in config.items()})
     tracker.follow()
     if services := [one for one in tracker.services.values() if one.running.known or one.promoted.known]:
+        guessed = (one.name for one in services if one.name not in config and is_fence_device(store, one.name))
+        forms = dict.fromkeys(guessed, "fencing") | forms
+        for service in services if store.has("dc.another") else ():
+            service.outages = [one for one in service.outages if not _has_run_on(store, service, one)]
         _date_by_last_words(store, services, config)
         _date_slow_stops(store, services, config)
         _bound_by_cut_off(store, services)
@@ -132,6 +138,18 @@ def _waits_for(outer: Outage, inner: Outage) -> bool:
     if outer.stopped is None or outer.ended is None or inner.ended is None:
         return False
     return abs(inner.began - outer.stopped) <= REACTION_S and inner.ended <= outer.ended <= inner.ended + PLANNING_S
+
+
+def _has_run_on(store: Store, service: Course, down: Downtime) -> bool:
+    """Return whether a lost node came back as the DC of its own partition, and still had the service to stop."""
+    away = find_absence(store, down.source, down.onset.noticed) if down.cause == "node lost" and down.ended else None
+    if away is None or away.rejoined is None or away.fenced or away.booted:
+        return False
+    since, until = away.rejoined - REACTION_S, away.rejoined + PLANNING_S
+    rivals = {one.fields.get("node") for one in store.events("dc.another") if since <= (one.ts or inf) <= until}
+    own = (row for row in read_witnesses(store).operations if (row.node, row.resource) == (away.node, service.name))
+    tasks = (row.task for row in own if away.left < row.ts <= until and row.task not in ("probe", "monitor", "notify"))
+    return away.node in rivals and next(tasks, None) in (("demote", "stop") if down.role == "started" else ("demote",))
 
 
 def _bound_unseen_ends(store: Store, services: list[Course]) -> None:

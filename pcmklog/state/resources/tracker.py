@@ -40,10 +40,12 @@ PLANS = tuple(f"resource.{action}_planned" for action in ("stop", "move", "recov
 REPLICA = re.compile(r"(?P<bundle>.+)-(?:docker|podman|rkt)-\d+")
 WAS_PROMOTED = re.compile(r"\s*(?:Promoted|Master)\b")
 INCONCLUSIVE = ("cancelled", "pending", "not installed")
+STOPPED = ("ok", "not running")
 MOVE_S = 120  # a start that follows a stop so soon belongs to the same move or restart
 REACTION_S = 3.0  # from a failure, or the previous stop of its recovery, to the request for the next stop
 HANDOVER_S = 1.0  # from the result of a start to the request for one that is ordered after it
 PLANNING_S = 60.0  # from the loss of a node to the transition that recovers its resources
+FENCING_S = 10.0  # logs that end sooner after a fencing became due leave its outcome open
 MAX_COPIES = 64  # of a clone: two roles on each of 32 nodes
 
 
@@ -132,6 +134,9 @@ class Course:
             if is_found and down.cause == "stopped":  # a move to a node whose log is missing
                 self.outages.remove(down)
             role.down = None
+        for last in self.outages[-2:]:  # of copies that come back together, the one that had gone counts
+            if (last.role, last.source) == (role.name, node) and last.ended and at.ts - last.ended.ts < HANDOVER_S:
+                last.target = node
         if node not in role.nodes:
             role.nodes[node] = role.changed = at
             (role.found.add if is_found else role.found.discard)(node)
@@ -242,6 +247,16 @@ class Tracker:
             self._lose(loss)
         for service in self.services.values():
             self._end_if_removed(service, inf)
+        self._end_before_fencing(seen.operations)
+
+    def _end_before_fencing(self, operations: Iterable[ResourceOperation]) -> None:
+        """End the runs on a node whose failed stop or requested fencing is the last that the logs show."""
+        end = coalesce(self._coverage.find_end(), inf)
+        stops = (row for row in operations if row.task == "stop" and row.stage != "request")
+        due = [(row.node, row.ts) for row in stops if row.result not in (*STOPPED, *INCONCLUSIVE)]
+        due += ((row.target, row.wanted) for row in self._store.table("fencing") if row.wanted and not row.ended)
+        for node in sorted({node for node, ts in due if end - ts < FENCING_S}):
+            self._lose(NodeLoss(node, end, None, None))
 
     def _end_if_removed(self, service: Course, now: float) -> None:
         """End the outage of a resource that was deleted and not replaced at once; one that ran until then had none."""
@@ -349,7 +364,7 @@ class Tracker:
             case "start" | "migrate_from" | "promote":
                 self._apply_start(service, row, at, ok=row.ok)
             case "stop" | "demote":
-                self._apply_stop(service, row, at, ok=row.result in ("ok", "not running"))
+                self._apply_stop(service, row, at, ok=row.result in STOPPED)
             case "monitor" | "probe":
                 self._apply_monitor(service, row, at)
         if row.task == "stop" or (row.task in ("monitor", "probe") and row.result == "not running"):
@@ -406,6 +421,8 @@ class Tracker:
         onset = failed.no_later_than(asked.ts) if failed else asked.to_onset()
         if cause != "stopped":
             self._recover_from(row.ts)
+        elif row.task == "stop" and not service.running.known:  # it was started before the logs begin
+            service.up(service.running, row.node, asked, is_found=True)
         roles = [service.promoted] * service.promoted.known + [service.running] * (row.task == "stop")
         for role in roles:
             service.off(role, row.node, onset, cause)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from bisect import bisect_right
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from math import inf
 from typing import TYPE_CHECKING, Literal, NamedTuple
 
@@ -105,20 +105,22 @@ def find_monitor_gap(monitors: Sequence[Operation]) -> MonitorGap | None:
 @once
 def find_unnoticed_deaths(store: Store) -> list[UnnoticedDeath]:
     """Return them by time.  Those of unmanaged resources are left to `units.py`."""
-    steps = group_rows(store.rows(STEPS, UNIT_CLASSES), "resource") if store.has(*ENDS) else {}
+    steps = _group_steps(store)
     operations = group_rows(store.rows(OPERATIONS, sorted(steps)), "resource") if steps else {}
     ends = (one for name, rows in steps.items() for one in _list_ends(rows, operations.get(name, [])))
     latest = sorted(ends, key=lambda one: one.failed.ts)[-MAX_DEATHS:]
     return [*filter(None, (_explain(store, one) for one in latest if _was_managed(store, one)))]
 
 
-def list_abandoned_units(store: Store) -> list[tuple[Event, Event]]:
-    """Return the start and the failure of each unit that the cluster had started, and that stayed down unnoticed.
+def list_abandoned_units(store: Store) -> list[tuple[int | Line, Event]]:
+    """Return the failed units to which no reaction is logged, each after the proof that the cluster had started it.
 
-    This is for logs without a CIB, where only the description of a unit shows that the cluster manages it.
+    Without a CIB, only the description of a unit shows that the cluster manages it.
     """
-    if not store.has("unit.failed") or find_input(store) is not None:
+    if not store.has("unit.failed"):
         return []
+    if find_input(store) is not None:
+        return [*_list_started_earlier(store)]
     last: dict[str, list[Event]] = {}
     for event in (one for one in store.events("unit.started", "unit.failed") if one.ts is not None):
         unit = event.fields.get("unit", "")
@@ -126,7 +128,25 @@ def list_abandoned_units(store: Store) -> list[tuple[Event, Event]]:
             last[unit] = [event] if unit and "Cluster Controlled" in event.text else []
         elif last.get(unit) and last[unit][0].node == event.node:
             last[unit].append(event)
-    return [(own[0], own[1]) for own in last.values() if len(own) > 1 and _is_abandoned(store, own[1])]
+    ends = (own for own in last.values() if len(own) > 1 and _is_abandoned(store, own[1]))
+    return [(start.id, end) for start, end, *_ in ends if _is_watched(store, end.node or "", end.ts or 0.0, None)]
+
+
+def _list_started_earlier(store: Store) -> Iterator[tuple[Line, Event]]:
+    """Yield those of whose resource no operation is logged, so that only the CIB shows where it ran."""
+    known = {row.resource for rows in (read_witnesses(store).operations, find_unnoticed_deaths(store)) for row in rows}
+    for name, (*_, end) in _group_steps(store).items():
+        is_open = end.kind == "unit.failed" and not end.is_instance and name not in known
+        used = find_input(store, end.ts) if is_open and not find_host_shutdown(store, end.node, end.ts) else None
+        if used and (placement := load_placement(store, used.source)) and (state := placement.resources.get(name)):
+            failed = store.known([end.id])[end.id]
+            if state.is_managed and end.node in {*state.running_on} - {*state.held_on} and _is_abandoned(store, failed):
+                yield Line(used.source, placement.cib.resources[name].line), failed
+
+
+@once
+def _group_steps(store: Store) -> Mapping[str, Sequence[Row]]:
+    return group_rows(store.rows(STEPS, UNIT_CLASSES), "resource") if store.has(*ENDS) else {}
 
 
 def _is_abandoned(store: Store, failed: Event) -> bool:
@@ -135,7 +155,7 @@ def _is_abandoned(store: Store, failed: Event) -> bool:
         row.node == node and row.ts >= ts - LATE_S and (row.task == "stop" or row.ts >= ts - SLACK_S)
         for row in read_witnesses(store).operations
     )
-    return not has_reacted and find_coverage(store).covers(ts, UNNOTICED_S, node) and _is_watched(store, node, ts, None)
+    return not has_reacted and find_coverage(store).covers(ts, UNNOTICED_S, node)
 
 
 def _list_ends(steps: Sequence[Row], operations: Sequence[Row]) -> Iterator[UnnoticedDeath]:
