@@ -111,3 +111,13 @@ def test_a_reset_is_found_in_logs_that_begin_after_the_startup(tmp_path):
     ]
     [(_, title)] = select(analyze_logs(tmp_path, node1=lines), "ORD109")
     assert title.startswith("Node node1 went down uncleanly")
+
+
+@pytest.mark.parametrize(("failed", "count"), [(200, 1), (50, 0)], ids=["new", "synchronised"])
+def test_the_first_failure_that_a_node_reports_is_work(tmp_path, failed, count):
+    said = f"Setting last-failure-db#monitor_10000[node2]: (unset) -> {1793613600 + failed} | from node2"
+    own = (20, "pacemaker-attrd[63]: notice: Node node1 state is now member")
+    told = (200, f"pacemaker-attrd[63]: notice: {said} with no write delay")
+    assert (
+        len(select(analyze_logs(tmp_path, node1=[*BEGIN, told, LATER], node2=[*BEGIN, own, LATER]), "LOG002")) == count
+    )

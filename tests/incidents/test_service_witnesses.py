@@ -257,3 +257,17 @@ def test_the_cib_shows_that_the_cluster_started_a_unit_before_the_logs_begin(tmp
 def test_the_membership_of_a_node_without_logs_does_not_show_its_pacemaker(tmp_path, later, is_unseen):
     state = find_node_states(examine_shop(tmp_path, *LOST, *join(400, 13), *later, nodes=("n2",)).store)["n1"]
     assert (state.state, state.is_pacemaker_unseen) == ("member", is_unseen)
+
+
+def test_a_start_that_fails_where_the_service_ran_shows_an_end_that_is_not_logged(analyze):
+    (row,) = get_service(analyze(result(200, "n1", "start", "db", 1), *stop(201, "n1", "db")))["outages"]
+    assert (row["cause"], row["down_earliest"], row["down_latest"][11:19]) == ("failed", None, "10:03:20")
+
+
+def test_a_third_node_shows_the_closed_port_if_the_rules_of_the_former_host_are_missing(tmp_path):
+    rules = "table inet filter {\nchain input {\ntype filter hook input priority 0; policy drop;\n"
+    rules += "tcp dport %d accept\n}\n}\n"
+    more = {"n2/etc/nftables.conf": rules % 22, "n3/etc/nftables.conf": rules % 3306}
+    lines = controller(3, "n3", "Quorum acquired"), *stop(100, "n1", "db"), result(104, "n2", "start", "db")
+    done = examine_shop(tmp_path, *lines, nodes=("n1", "n2", "n3"), more=more, select=["SYS962"])
+    assert [(one.node, one.extra["peer"]) for one in done.findings] == [("n2", "n3")]

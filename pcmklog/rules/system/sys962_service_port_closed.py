@@ -58,9 +58,9 @@ USUAL_PORTS: dict[str, dict[int, tuple[str, ...]]] = {  # with their names in /e
 @rule("SYS962", "service-port-closed", "error")
 def service_port_closed(store: Store) -> Iterator[Finding]:
     """Report the services that run behind a closed port when the logs end."""
-    paths = [row.path for row in store.table("source") if "etc/" in row.path]
-    has_rules = any(map(FIREWALL_FILE.search, paths))
-    newest = find_input(store) if list_outages(store) and (paths or has_listed_rules(store)) else None
+    files = [row for row in store.table("source") if "etc/" in row.path]
+    with_rules = {row.node for row in files if FIREWALL_FILE.search(row.path)}
+    newest = find_input(store) if list_outages(store) and (files or has_listed_rules(store)) else None
     if newest is None or (cib := load_cib(store, newest.source)) is None:
         return
     cloned = {one.id for one in cib.resources.values() if one.is_cloned}  # of these, clients use the promoted instance
@@ -72,7 +72,8 @@ def service_port_closed(store: Store) -> Iterator[Finding]:
             continue
         if listener := find_other_listener(store, run.node, peer, _list_names(resource)):
             yield from _report_listener(store, run, listener)
-        closed = find_closed_port(store, run.node, peer, _list_ports(resource)) if has_rules else None
+        model = peer if peer in with_rules else min(with_rules - {run.node, None}, default=peer)
+        closed = find_closed_port(store, run.node, model, _list_ports(resource)) if with_rules else None
         is_loaded = is_in_force(store, run.node, closed) if closed else False
         dropped = None if is_loaded else find_dropped_port(store, run.node, peer, _list_ports(resource))
         if dropped:
@@ -91,7 +92,7 @@ def service_port_closed(store: Store) -> Iterator[Finding]:
             extra={
                 "port": str(closed.port),
                 "path": closed.path,
-                "peer": peer,
+                "peer": model,
                 "rule": closed.peer_rule.text,
                 "new line": word_peer_line(store, closed.path, closed.peer_rule, run.node),
             },

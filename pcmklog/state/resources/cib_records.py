@@ -24,12 +24,12 @@ from pcmklog.state.placement.history import Input, find_input, list_inputs, load
 from pcmklog.state.resources.operations import ResourceOperation, Result
 from pcmklog.state.resources.witnesses import NO_EVENT, Sighting
 from pcmklog.state.sequences.coverage import Span
+from pcmklog.state.sequences.gaps import ZONE_S
 from pcmklog.state.status.observations import ONLINE, Observation, read_cib_status, read_status_output
 from pcmklog.store import Store
 
 MAX_CHUNKS = 8  # of about a megabyte; the latest are read
 MAX_INPUTS = 4  # of the scheduler, beside the newest CIB
-ZONE_S = 900  # a log without a zone may differ from the times in the CIB by a multiple of this
 FRESH_S = 5.0  # from the end of an operation to its entry
 ENTRY = re.compile(r"\+ .*?(?:<lrm_rsc_op (?P<added>.*)|/lrm_rsc_op\[[^\]]*\]: +(?P<changed>.*))")
 NODE_ID = re.compile(r"/node_state\[@id='([^']+)'\]")

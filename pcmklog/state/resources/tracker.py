@@ -396,6 +396,8 @@ class Tracker:
             service.up(role, row.node, at)
             return
         self._recover_from(row.ts)
+        if row.task == "start" and role.nodes.get(row.node, at).ts < at.ts - REACTION_S:  # its end is not logged
+            service.off(role, row.node, service.failed.get(row.node, at.to_onset()._replace(earliest=None)), "failed")
         if not role.nodes and not (role is service.promoted and not role.known):
             service.off(role, row.node, at.to_onset(), "failed")
             if role.down and role.down.cause == "stopped" and at.ts - role.down.onset.ts <= MOVE_S:

@@ -23,6 +23,7 @@ from pcmklog.words import clock
 
 DELAY_S = 5.0  # between a node's own line about its work and that of a peer
 UNSYNCED_S = 60.0  # from a line that a reset took out of the page cache until the peers have lost the node
+ZONE_S = 900  # a log without a zone may differ from the true time by a multiple of this
 MAX_WITNESSES = 3
 ROTATED = Query(
     requires="rotation",
@@ -56,7 +57,12 @@ with told as (
   select id, ts, peer, node, role, 'shutdown' from told where kind = 'controller.peer_stop_requested'
   union all
   select id, ts, peer, node, role, 'attribute' from told
-  where kind = 'attrd.set' and level = 'notice' and (fields->>'source') = node and (fields->>'old') <> '(unset)'
+  where kind = 'attrd.set' and level = 'notice' and (fields->>'source') = node and (
+    (fields->>'old') <> '(unset)'
+    -- A first value may be an old one that a join passes on, unless it is the present time in some zone.
+    or starts_with(fields->>'name', 'last-failure-')
+      and (abs(ts - try_cast(fields->>'new' as bigint)) + {DELAY_S}) % {ZONE_S} < 2 * {DELAY_S}
+  )
   union all
   select id, ts, peer, last_value(
     case when kind = 'dc.set' then node when kind like 'dc.%' or (fields->>'state') = 'lost' then '' end ignore nulls
