@@ -164,3 +164,15 @@ def test_pacemaker_does_not_outlive_a_fencing_whose_boot_is_not_logged(tmp_path,
     back = [*start(200, 41)[:-2], *meet(205, 41), log(260, "pacemaker-controld[56]", said, "node2")]
     lines = [*BOTH, *members(100, "2", "node2"), *fence(101), *back]
     assert map_states(loaded(tmp_path, split(lines))) == {"node1": state}
+
+
+@pytest.mark.parametrize(
+    ("said", "count"),
+    [("[CFG   ] Node 1 was shut down by sysadmin", 0), ("[TOTEM ] A processor failed, forming new configuration.", 1)],
+)
+def test_a_peer_shows_the_stop_of_corosync_that_syslog_missed(tmp_path, said, count):
+    stop = [REBOOT[1], log(102, "pacemakerd[50]", "notice: Shutdown complete")]
+    peer = [log(104, "corosync[40]", f" {said}", "node2"), *members(105, "2", "node2")]
+    back = [log(190, "kernel", BOOT), *start(200, 41), *meet(205, 41)]
+    filler = [log(20 + n / 10, "cron[3]", "tick") for n in range(70)]
+    assert len(list_titles(tmp_path, split([*BOTH, *filler, *stop, *peer, *back]))) == count

@@ -295,7 +295,7 @@ def _broken(store: Store) -> Iterator[Row]:
 
 
 def _took_leave(store: Store, node: str, last: float, back: float) -> bool:
-    """Return whether a node left its peers in order well after its last line, so that lines of it are missing.
+    """Return whether a node left its peers in order, well after its last line or right after Pacemaker had stopped.
 
     One that crashes is dropped only after a token timeout, which a peer logs.
     """
@@ -305,7 +305,9 @@ def _took_leave(store: Store, node: str, last: float, back: float) -> bool:
     since, until = absence.lost - BOOTING, absence.lost + NEAR
     is_listed = any(not one.is_reported for one in select_departures(store, absence))
     has_timed_out = _index_timeouts(store).between(absence.observers, since, until)
-    return is_listed and not has_timed_out and last + EARLY_LINES_S < absence.lost < back
+    stops = (run.ended for run in read_runs(store) if (run.node, run.role, run.how) == (node, "mcp", "stopped"))
+    is_stopping = any(ended and last - EARLY_LINES_S <= ended <= absence.lost for ended in stops)
+    return is_listed and not has_timed_out and last + (0 if is_stopping else EARLY_LINES_S) < absence.lost < back
 
 
 @once
