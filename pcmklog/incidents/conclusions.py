@@ -40,8 +40,6 @@ SUSPECTS = {
     "other cluster": "the packets come from another cluster on the same address and port",
     "startup": "Pacemaker had only just started, and was still waiting for a DC",
     "lost messages": "messages between the nodes are lost, as with a firewall or a wrong MTU",
-    "firewall": "a firewall drops Corosync's packets",
-    "address": "an address or route of the node is not the one that its peers expect",
 }
 MISREPORTS = {
     "stop": "failed the stop{on} at {at} although the service was already stopped; such a stop must succeed",

@@ -12,6 +12,7 @@ from tests.support.shop import (
     boot,
     controller,
     corosync,
+    examine_shop,
     fence,
     join,
     result,
@@ -320,10 +321,10 @@ def test_the_lines_of_a_boot_that_no_line_announces_do_not_date_the_loss_before_
     assert report["impact"][0]["down"][11:19] == "10:05:00"
 
 
-def test_the_complaint_of_an_agent_is_no_further_failure_where_its_resource_fails_again_later(analyze):
+def test_the_complaint_of_an_agent_is_no_further_failure_where_its_resource_fails_again_later(tmp_path):
     complaint = 99.9, "n1", "mysql(db)[700]: ERROR: Config /etc/my.cnf doesn't exist"
-    report = analyze(complaint, result(100, "n1", "start", "db", 1), result(1500, "n1", "start", "db", 1))
-    assert {row["code"] for row in report["findings"] if row["resources"]} == {"RSC802"}
+    done = examine_shop(tmp_path, complaint, result(100, "n1", "start", "db", 1), result(1500, "n1", "start", "db", 1))
+    assert {one.code for one in done.findings if one.resources} == {"RSC802"}
 
 
 def scheduler(at, text):

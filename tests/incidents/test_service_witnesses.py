@@ -271,3 +271,10 @@ def test_a_third_node_shows_the_closed_port_if_the_rules_of_the_former_host_are_
     lines = controller(3, "n3", "Quorum acquired"), *stop(100, "n1", "db"), result(104, "n2", "start", "db")
     done = examine_shop(tmp_path, *lines, nodes=("n1", "n2", "n3"), more=more, select=["SYS962"])
     assert [(one.node, one.extra["peer"]) for one in done.findings] == [("n2", "n3")]
+
+
+def test_without_a_cib_a_slow_stop_may_have_reached_its_unit_late(analyze):
+    unit = 108, "n1", "systemd[1]: Stopping mariadb.service - MariaDB..."
+    lines = *stop(100, "n1", "db", 10), unit, result(130, "n2", "start", "db")
+    (row,) = get_service(analyze(*lines, more={"n2/cib.xml": ""}))["outages"]
+    assert (row["down_earliest"][11:19], row["down_latest"][11:19]) == ("10:01:40", "10:01:48")

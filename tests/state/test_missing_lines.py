@@ -6,6 +6,7 @@ from pcmklog.pipeline import examine
 from pcmklog.state.membership.members import map_node_ids
 from pcmklog.state.nodes.absences import read_absences
 from pcmklog.state.nodes.presence import find_node_states
+from pcmklog.state.sequences.daemon_run import read_runs
 from tests.support.logs import COROSYNC_START, bundle, corosync, loaded, text
 
 IDLE = "notice: State transition S_PENDING -> S_NOT_DC"
@@ -176,3 +177,10 @@ def test_a_peer_shows_the_stop_of_corosync_that_syslog_missed(tmp_path, said, co
     back = [log(190, "kernel", BOOT), *start(200, 41), *meet(205, 41)]
     filler = [log(20 + n / 10, "cron[3]", "tick") for n in range(70)]
     assert len(list_titles(tmp_path, split([*BOTH, *filler, *stop, *peer, *back]))) == count
+
+
+def test_a_quiet_corosync_ran_until_pacemaker_had_stopped_in_order(tmp_path):
+    stop = [REBOOT[1], log(102, "pacemakerd[50]", "notice: Shutdown complete")]
+    runs = read_runs(loaded(tmp_path, split([*BOTH, *stop, log(190, "kernel", BOOT)])))
+    ends = {run.role: run.ended for run in runs if run.node == "node1"}
+    assert ends["messaging"] == ends["mcp"]

@@ -99,5 +99,5 @@ def examine_shop(folder, *lines, digits=3, nodes=("n1", "n2"), more=None, start=
 
 def analyze_shop(folder, *lines, **options):
     report = assemble_report(examine_shop(folder, *lines, **options), None)
-    assert list_contradictions(report) == []
+    assert not (found := list_contradictions(report)), found
     return report

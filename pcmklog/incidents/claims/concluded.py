@@ -12,9 +12,7 @@ if TYPE_CHECKING:
     from pcmklog.state.nodes.away import Away
     from pcmklog.state.releases.installed import Mismatch
 
-UsualReason = Literal[
-    "corosync", "pacemaker", "key", "encryption", "other cluster", "startup", "lost messages", "firewall", "address"
-]
+UsualReason = Literal["corosync", "pacemaker", "key", "encryption", "other cluster", "startup", "lost messages"]
 """What may keep nodes apart; the first two stand for the releases of these products."""
 OwnerState = Literal["not started", "not running", "stopped", "elsewhere"]
 OrderGap = Literal["one-way", "optional", "missing"]

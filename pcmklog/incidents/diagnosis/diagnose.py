@@ -57,7 +57,6 @@ from pcmklog.store import Store
 
 MACHINE_EVENTS = ("power", "cloud")
 """Kinds of activities that bear on any failure of their node."""
-PAUSE = "MEM405"
 MAX_MACHINE_EVENTS = 2
 MAX_HARMS = 12
 SAME_ONSET_S = 20.0  # within which the findings of one fault follow each other
@@ -102,7 +101,7 @@ def diagnose_incident(
     claims += (claim for link in leads for claim in link.claims)
     is_open = not any(claim.role == "cause" and not isinstance(claim, Found) for claim in claims)
     unexplained = subject if subject and is_open and _is_symptom(store, subject) else None
-    measured = unexplained or (describe_subject(store, root) if root.code == PAUSE else None)
+    measured = unexplained or (describe_subject(store, root) if root.code in causes.load_graph().pauses else None)
     claims += _list_circumstances(store, measured) if measured else ()
     has_clue = any(one.role in ("candidate", "clue") for one in claims) or bool(failure and failure.lines)
     has_clue = has_clue or any(isinstance(one, ProgramLogged) and one.role == "trigger" for one in claims)

@@ -119,11 +119,17 @@ def _list_own_names(failure: Failure) -> Iterator[Need]:
     cib, subject = failure.cib, failure.subject
     parents = (name for name in cib.resources if failure.name in cib.units(name)) if cib else ()
     yield from (Need("resource", name) for name in (failure.name, *parents))
-    agent = subject.agent_name.lower().removesuffix(".service")
+    agent = (subject.agent_name or _find_logged_agent(failure)).lower().removesuffix(".service")
     if not is_kind(agent, "infrastructure"):
         names = {agent, *subject.programs, *subject.binaries} - {""}
         names |= set() if agent else {one.line.program.lower() for one in failure.lines if one.is_cause} - {"systemd"}
         yield from (Need("process", name) for name in sorted(names | list_other_names(names)))
+
+
+def _find_logged_agent(failure: Failure) -> str:
+    """Return the agent of a resource by the tag of its lines, such as `mysql(db)`."""
+    lines = read_lines(failure.store, failure.node, failure.subject.since, failure.subject.until)
+    return next((one.program.partition("(")[0] for one in lines if one.program.endswith(f"({failure.name})")), "")
 
 
 def _list_running_needs(failure: Failure, at: float) -> Iterator[Need]:

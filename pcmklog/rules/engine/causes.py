@@ -104,6 +104,9 @@ class Graph(NamedTuple):
     halting: tuple[str, ...]
     refused_starts: tuple[str, ...]
     service_ends: tuple[str, ...]
+    quorum_losses: tuple[str, ...]
+    pauses: tuple[str, ...]
+    left_running: tuple[str, ...]
 
 
 @cache

@@ -44,7 +44,7 @@ where p.role = 'mcp' and p.how = 'stopped' and p.ended is not null
   and not exists (
     select 1 from life m
     where m.node = p.node and m.role = 'messaging' and m.how in ('killed', 'lost', 'exited')
-      and m.ended between p.stopping - 5 and p.ended
+      and m.ended between p.stopping - 5 and p.ended and (m.how <> 'lost' or m.ended < p.ended)
   )
 """,
 )

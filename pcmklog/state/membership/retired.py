@@ -29,6 +29,13 @@ class RetiredNode(NamedTuple):
     removal: Activity | None
 
 
+def find_node_removals(store: Store) -> dict[str, Activity]:
+    """Return the commands that removed a node from Pacemaker after it had left for the last time."""
+    gone = {one.node: inf if one.rejoined else one.left for one in read_absences(store)}
+    typed = ((REMOVAL.search(one.subject), one) for one in read_administration(store))
+    return {found[1]: one for found, one in typed if found and one.ts >= gone.get(found[1], inf)}
+
+
 @once
 def find_retired_nodes(store: Store) -> dict[str, RetiredNode]:
     """Return the nodes that are out when the logs end, and were removed by a command or are not in the newest CIB."""
@@ -44,11 +51,7 @@ def find_retired_nodes(store: Store) -> dict[str, RetiredNode]:
         for name, left in gone.items()
         if known and name not in known and newest and left <= coalesce(newest.ts, inf)
     }
-    removals = {
-        found[1]: one
-        for one in (read_administration(store) if configs else ())
-        if (found := REMOVAL.search(one.subject)) and one.ts >= gone.get(found[1], inf)
-    }
+    removals = find_node_removals(store) if configs else {}
     config = next((config for config in configs if config.file.node not in {*unknown, *removals}), None)
     if config is None:
         return {}

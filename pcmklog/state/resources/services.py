@@ -256,15 +256,16 @@ def _date_slow_stops(store: Store, services: list[Course], config: Config) -> No
         (one, one.stopped, service.name)
         for service in services
         for one in service.outages
-        if service.name in config and (one.cause, one.onset.sign) == ("stopped", "operation")
+        if (one.cause, one.onset.sign) == ("stopped", "operation")
         if one.stopped is not None and one.stopped - one.onset.ts >= SLOW_STOP_S
     ]
     for outage, stopped, name in sorted(slow, key=lambda found: -found[1])[:MAX_SLOW_STOPS]:
         from pcmklog.state.resources.slow_stops import find_stop_effect  # noqa: PLC0415 - only where a stop was slow
 
-        effect = find_stop_effect(store, name, config[name], outage.source, (outage.onset.ts, stopped))
+        effect = find_stop_effect(store, name, config.get(name, {}), outage.source, (outage.onset.ts, stopped))
         if effect is not None and effect - outage.onset.ts >= SLOW_STOP_S:
-            outage.onset = outage.onset.no_earlier_than(effect)._replace(sign="slow stop")
+            later = outage.onset.no_earlier_than(effect) if name in config else outage.onset._replace(latest=effect)
+            outage.onset = later._replace(sign="slow stop")
 
 
 def _bound_by_cut_off(store: Store, services: list[Course]) -> None:

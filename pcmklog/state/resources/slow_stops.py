@@ -15,7 +15,12 @@ ADDRESS_FOUND = "IP status = ok"
 def find_stop_effect(
     store: Store, resource: str, agent: Mapping[str, str], node: str, span: tuple[float, float]
 ) -> float | None:
-    """Return until when in the `span` of its stop a resource was untouched; `agent` has its class and type."""
+    """Return until when in the `span` of its stop a resource was untouched; `agent` has its class and type.
+
+    Without them it may be any unit that began to stop then, and the time is the latest possible one.
+    """
+    if not agent:
+        return max((one.ts for one in read_unit_changes(store, node, *span) if one.action == "stopping"), default=None)
     name = agent.get("type", "")
     if agent.get("class") in ("systemd", "service"):
         own = (one for one in read_unit_changes(store, node, *span) if one.unit in (name, f"{name}.service"))

@@ -189,9 +189,12 @@ class RunTracker:
         if not running:
             return
         last = max(running, key=lambda run: run.last or 0.0)
-        self.boots.append((event, last.last, last.last_event))
+        alive, proof, mcp = last.last or 0.0, last.last_event, self.current.get(MCP)
+        if mcp and mcp.how == "stopped" and mcp.ended and alive < mcp.ended <= began:  # that needs a running Corosync
+            alive, proof = mcp.ended, mcp.events.get("ended", proof)
+        self.boots.append((event, alive, proof))
         for run in running:
-            run.end(None, "lost", last.last)
+            run.end(None, "lost", alive)
             run.events["ended"] = event.id
 
     def _forget_pids(self, booted: float) -> None:

@@ -68,8 +68,8 @@ def test_summary_why_and_the_sentences_of_watch_have_the_same_chain(tmp_path):
     assert said(report, "cause")[0] in " ".join(brief)
 
 
-def test_an_inferred_cause_is_marked(tmp_path):
-    assert "(inferred)" in summary.render(report_of(tmp_path, *start(2000, "error", BOUND)))
+def test_an_inferred_cause_has_its_grounds(tmp_path):
+    assert "   Grounds  " in summary.render(report_of(tmp_path, *start(2000, "error", BOUND)))
 
 
 @pytest.mark.slow

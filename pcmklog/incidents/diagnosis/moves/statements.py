@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Sequence
+from itertools import islice
 from math import inf
 from typing import TYPE_CHECKING
 
@@ -29,6 +30,7 @@ from pcmklog.incidents.diagnosis.questions import (
     WhyNotJoined,
     WhyPlanned,
 )
+from pcmklog.incidents.diagnosis.ruled_out import lacks_logs
 from pcmklog.incidents.diagnosis.stated import list_stated
 from pcmklog.incidents.diagnosis.suspects.owners.parameters import select_parameter
 from pcmklog.incidents.failures.ranking import Telling, find_systemd_stop, find_telling_lines
@@ -123,7 +125,19 @@ def find_lines(case: Case, subject: Subject) -> Sequence[Telling]:
     numbers = {proof for one in (*case.findings, *near) for proof in one.evidence if isinstance(proof, int)}
     quoted = {event.text for event in store.known(numbers).values() if event.text}
     troubled = [one.at or 0.0 for one in dated if one.severity != "info"]
-    return find_telling_lines(store, subject, quoted, troubled) or find_systemd_stop(store, subject)
+    own = find_telling_lines(store, subject, quoted, troubled) or find_systemd_stop(store, subject)
+    return own or _read_exit_reason(case, subject.finding)
+
+
+def _read_exit_reason(case: Case, finding: Finding) -> list[Telling]:
+    """Return the reason that an agent on a node without logs gave to the DC, if it is of a known class."""
+    if not (is_operation(finding) and lacks_logs(case.store, finding.node) and classify_reason(finding.quote)):
+        return []
+    events = case.store.known({proof for proof in finding.evidence if isinstance(proof, int)}).values()
+    lines = (line for one in events if one.ts for line in read_lines(case.store, one.node, one.ts - 1, one.ts + 1))
+    said = (one for one in lines if finding.quote in one.message)
+    own = (one._replace(node=finding.node, program=finding.resources[0], message=finding.quote) for one in said)
+    return [Telling(line, 0, is_cause=True) for line in islice(own, 1)]
 
 
 def _quote(telling: Telling, about: Finding | None, *, is_fenced: bool) -> AnyClaim:

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
+from itertools import islice
 from math import inf
 from typing import TYPE_CHECKING, NamedTuple
 
@@ -15,6 +16,7 @@ from pcmklog.incidents.claims.base import Role, cite
 from pcmklog.incidents.claims.concluded import NodeUnavailable
 from pcmklog.incidents.claims.observed import AttributeChanged, Found, NoPlace, ProgramLogged
 from pcmklog.incidents.diagnosis.catalogue import Remedy, make_remedy
+from pcmklog.incidents.diagnosis.citations import cite_activity
 from pcmklog.incidents.diagnosis.moves.attributes import find_wiped_value, trace_lacking_attribute
 from pcmklog.incidents.diagnosis.moves.pings import find_silent_targets
 from pcmklog.incidents.diagnosis.moves.votes import (
@@ -42,14 +44,14 @@ from pcmklog.incidents.failures.ranking import find_agent_complaint, find_tellin
 from pcmklog.incidents.failures.subjects import BLOCKING, LOOK_BACK_S, describe_subject, is_operation
 from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance
-from pcmklog.rules.engine.causes import is_seldom_root, list_ancestors
+from pcmklog.rules.engine.causes import is_seldom_root, list_ancestors, load_graph
 from pcmklog.rules.resources._blocked import find_attribute_change, locate_reason, rank_roots
 from pcmklog.state.config.origins import find_origin
 from pcmklog.state.host.boots.boot_spans import BOOT_S
-from pcmklog.state.membership.retired import find_retired_nodes
+from pcmklog.state.membership.retired import find_node_removals, find_retired_nodes
 from pcmklog.state.nodes.absences import read_absences
 from pcmklog.state.nodes.away import Away, find_last_run, list_nodes_away, list_quorum_losses
-from pcmklog.state.placement.history import load_cib
+from pcmklog.state.placement.history import find_input, load_cib
 from pcmklog.state.resources.blocked import (
     BY_DESIGN,
     DISPLACED,
@@ -61,7 +63,7 @@ from pcmklog.state.resources.blocked import (
     find_blockages,
     find_short_blockage,
 )
-from pcmklog.state.resources.outside.units import find_unmanaged_deaths
+from pcmklog.state.resources.outside.units import find_holds, find_unmanaged_deaths
 from pcmklog.state.resources.tables import list_runs
 from pcmklog.state.sequences.daemon_run import MCP
 from pcmklog.store import Store
@@ -102,6 +104,7 @@ def find_blockers(case: Case, _question: WhyNoTakeover) -> Link:
         _explain_blockage(case, blockage, has_older_cause=absent.has_role("cause"))
         for blockage in reported[:MAX_BLOCKAGES]
     ]
+    links += () if reported else _explain_left_running(case)
     links += (*_explain_closed_nodes(case), *_explain_unmanaged_deaths(case), absent)
     return Link(
         tuple(claim for link in links for claim in link.claims),
@@ -328,6 +331,17 @@ def _explain_unmanaged_deaths(case: Case) -> Iterator[Link]:
                 yield Link((claim,), (WhoSet(reason.ids, finding.at, None),))
 
 
+def _explain_left_running(case: Case) -> Iterator[Link]:
+    """Yield the setting by which a shutdown did not stop a resource."""
+    store, root = case.store, case.by_id[case.incident.root]
+    used = find_input(store, root.at) if root.code in load_graph().left_running else None
+    if used and root.node and (cib := load_cib(store, used.source)):
+        holds = (hold for name in cib.resources for hold in find_holds(store, used.source, name, root.node) or ())
+        for reason, line in islice(holds, 1):
+            claim = NoPlace(role="cause", reason=reason, **cite("inferred", line))
+            yield Link((claim,), (WhoSet(reason.ids, root.at, None),))
+
+
 # ---------------------------------------------------------------------- nodes that were away
 
 
@@ -359,7 +373,7 @@ def _explain_absent_nodes(case: Case) -> Link:
                 (*stale.claims, *real.claims), (*stops[-1:], *real.questions), (*real.remedies, *stale.remedies)
             )
         if older and (is_quorum or _is_only_blocker(case, began)):
-            return _blame_nodes(case, older[:MAX_NODES], stops[-1:], is_quorum=is_quorum)
+            return _blame_nodes(case, older[:MAX_NODES], stops[-1:], is_quorum=is_quorum, recent=recent)
         if is_quorum and (pair := blame_pair(case, recent) or blame_vote_setting(case, recent)):
             return replace(pair, questions=tuple(stops))
         if is_quorum and (device := blame_quorum_device(case, recent, began)):
@@ -398,7 +412,8 @@ def _was_gone(case: Case, node: str, away: Sequence[Away], began: float) -> bool
 def _list_shortages(case: Case) -> Iterator[tuple[float, str | None]]:
     """Yield when the incident lost its quorum, and when a service began to wait, with the node that it had left."""
     faults = [finding.at for finding in case.findings if finding.at is not None and finding.severity != "info"]
-    losses = (at for at in list_quorum_losses(case.store) if case.incident.covers(at))
+    losses = [at for at in list_quorum_losses(case.store) if case.incident.covers(at)]
+    losses = losses or [one.at for one in case.findings if one.code in load_graph().quorum_losses and one.at]
     yield from ((at, None) for at in losses if any(abs(at - fault) <= SETTLE_S for fault in faults))
     for row in case.incident.outages:
         if row.cause != "failed" and (row.requested or inf) - (row.fenced or row.noticed or row.began) >= MIN_WAIT_S:
@@ -429,7 +444,9 @@ def _find_failure(case: Case, away: Away) -> Finding | None:
     return min(first, key=is_seldom_root, default=None)
 
 
-def _blame_nodes(case: Case, nodes: Sequence[Away], triggers: Sequence[Question], *, is_quorum: bool) -> Link:
+def _blame_nodes(
+    case: Case, nodes: Sequence[Away], triggers: Sequence[Question], *, is_quorum: bool, recent: Sequence[Away] = ()
+) -> Link:
     claims: list[AnyClaim] = []
     questions = [*triggers]
     remedies: list[Remedy] = []
@@ -442,6 +459,10 @@ def _blame_nodes(case: Case, nodes: Sequence[Away], triggers: Sequence[Question]
         if one.failure or one.how == "not joined":
             questions += [WhyFound(failure)] if failure and failure.id != case.incident.root else []
             remedies.append(make_remedy("watch-rejoin", "rejoin"))
+        elif removal := find_node_removals(case.store).get(one.node):  # it is not meant to come back
+            claims.append(cite_activity(removal, "before", "inferred"))
+            stopped = (other.node for other in recent if other.is_lasting and other.how == "stopped")
+            remedies += (make_remedy("start-real-node", node, {"node": node}) for node in stopped)
         elif one.how == "separated":
             questions.append(WhyNotJoined(one.node, one.restarted or one.since))
         elif one.how != "lost":

@@ -24,9 +24,11 @@ from pcmklog.model import Event
 from pcmklog.state.config.corosync import CorosyncConfig, read_corosync_configs
 from pcmklog.state.host.boots.units import UnitChange, read_unit_changes
 from pcmklog.state.membership.retired import RetiredNode, find_retired_nodes
+from pcmklog.state.nodes.absences import find_absence
 from pcmklog.state.nodes.away import Away, find_last_run
 from pcmklog.state.nodes.intervals import group_intervals
 from pcmklog.state.releases.installed import find_remote_nodes
+from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.state.sequences.daemon_run import MESSAGING, read_runs
 from pcmklog.words import listing
 
@@ -57,7 +59,9 @@ def find_awaited_nodes(case: Case, _question: WhyNoTakeover) -> Link | None:
         return None
     claim = WaitsForAll(role="cause", missing=tuple(missing), **cite("logged", first.id, first.ts, node))
     values = {"node": missing[0], "missing": listing(missing), "waiting": node}
-    return Link((claim,), remedies=(make_remedy("start-awaited-node", missing[0], values),))
+    is_seen = find_coverage(store).find_end(missing[0]) is not None or find_absence(store, missing[0], first.ts or 0.0)
+    entry = "start-awaited-node" if is_seen else "check-awaited-node"
+    return Link((claim,), remedies=(make_remedy(entry, missing[0], values),))
 
 
 def blame_retired_nodes(case: Case, retired: Sequence[RetiredNode], absent: Sequence[str]) -> Link:

@@ -16,9 +16,7 @@ from pcmklog.incidents.claims.concluded import (
     CutOff,
     FileDiffers,
     LoadedAtBoot,
-    NotRuledOut,
     RingAddressGone,
-    UsualReason,
 )
 from pcmklog.incidents.diagnosis.catalogue import make_remedy
 from pcmklog.incidents.diagnosis.citations import read_typed_commands
@@ -60,13 +58,12 @@ FIREWALLD_SERVICE = "high-availability"
 PORT_RANGE = re.compile(r"\b(\d+)[-:](\d+)\b")
 NETWORK_KINDS = ("address", "route", "mtu")
 NO_NETWORK_FILES = ("/etc/hosts", "/etc/corosync/")
-USUAL: tuple[UsualReason, ...] = ("firewall", "address", "key", "encryption")
 
 # ---------------------------------------------------------------------- a node that does not join
 
 
 def list_isolating_changes(asked: tuple[Case, WhyNotJoined]) -> Iterator[Suspect]:
-    """Yield why a Corosync did not find its running peers; where the bundle does not show it, the usual reasons."""
+    """Yield why a Corosync did not find its running peers; where the bundle does not show it, what to check."""
     case, question = asked
     store, node = case.store, question.node
     if changed := compare_startup(case, question):
@@ -87,11 +84,9 @@ def list_isolating_changes(asked: tuple[Case, WhyNotJoined]) -> Iterator[Suspect
         yield best
     else:
         enabled = find_enabled_firewall(store, reboot) if reboot else None
-        claims, remedy = (
-            [NotRuledOut(suspect=name, **support) for name in USUAL],
-            make_remedy("check-isolation", node, values),
+        yield Suspect(
+            POSSIBLE, [], [make_remedy("check-isolation", node, values)], commands=[enabled] if enabled else ()
         )
-        yield Suspect(POSSIBLE, claims, [remedy], commands=[enabled] if enabled else ())
     is_explained = best is not None and best.ruling.role == "cause"
     yield Suspect(PROVEN if is_explained else NOTED, [CutOff(peers=isolation.peers, **support)])
 

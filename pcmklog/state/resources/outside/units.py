@@ -94,22 +94,21 @@ def find_unmanaged_deaths(store: Store) -> list[UnitDeath]:
     stops = (one for one in _list_final_stops(store, newest.source) if one.resource not in dead)
     for death in sorted([*failures, *stops], key=lambda one: one.failed.ts)[-MAX_DEATHS:]:
         used, node = newest if death.is_stop else find_input(store, death.failed.ts), death.failed.node
-        placement = load_placement(store, used.source) if used else None
-        state = placement.resources.get(death.resource) if placement else None
-        if (
-            used
-            and placement
-            and state
-            and node in state.running_on
-            and (not state.is_managed or node in state.held_on)
-        ):
-            reasons = (one for one in placement.reasons(death.resource) if one.ids)
-            holds = (
-                one for one in reasons if one.kind == "unmanaged" or (one.kind, one.subject) == ("maintenance", node)
-            )
-            lines = {Line(used.source, placement.cib.line_of(one.ids[0]) or 1): one for one in holds}
-            deaths.append(death._replace(holds=tuple((reason, line) for line, reason in lines.items())))
+        if used and (holds := find_holds(store, used.source, death.resource, node)) is not None:
+            deaths.append(death._replace(holds=holds))
     return deaths
+
+
+def find_holds(store: Store, source: int, resource: str, node: str) -> tuple[tuple[Reason, Line], ...] | None:
+    """Return the settings of a CIB that leave a resource on a node to itself; None if it is managed, or not there."""
+    placement = load_placement(store, source)
+    state = placement.resources.get(resource) if placement else None
+    if not (placement and state and node in state.running_on and (not state.is_managed or node in state.held_on)):
+        return None
+    reasons = (one for one in placement.reasons(resource) if one.ids)
+    holds = (one for one in reasons if one.kind == "unmanaged" or (one.kind, one.subject) == ("maintenance", node))
+    lines = {Line(source, placement.cib.line_of(one.ids[0]) or 1): one for one in holds}
+    return tuple((reason, line) for line, reason in lines.items())
 
 
 def _list_final_stops(store: Store, source: int) -> Iterator[UnitDeath]:

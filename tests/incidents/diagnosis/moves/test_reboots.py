@@ -2,7 +2,6 @@
 
 import pytest
 
-from pcmklog.analyze import analyze
 from pcmklog.incidents.diagnosis.suspects.reboots import rate_loss
 from pcmklog.state.host.commands.runtime_changes import LostChange, match_setting
 from tests.incidents.diagnosis.moves.scenes import (
@@ -51,13 +50,10 @@ def test_an_unsaved_rule_is_repeated_and_saved(tmp_path):
 
 
 @pytest.mark.slow
-def test_a_saved_rule_leaves_candidates(tmp_path):
+def test_a_saved_rule_leaves_only_what_to_check(tmp_path):
     told = stay_alone(tmp_path, "firewall-cmd --permanent --add-port=5415/udp", RULE)
     assert not told.said("cause")
-    assert "a firewall drops Corosync's packets" in told.said("candidate")
-    timeline = analyze([tmp_path])["postmortem"]["incidents"][0]["timeline"]
-    assert timeline
-    assert "a firewall drops" not in str(timeline)
+    assert not told.said("candidate")
     assert "UDP port 5415" in told.steps
 
 

@@ -1,0 +1,60 @@
+"""A cause stays as long as a part of the bundle proves it, and the advice claims no more than that part shows."""
+
+import re
+import tarfile
+
+import pytest
+
+from pcmklog.analyze import analyze
+from tests.support.paths import SAMPLES
+from tests.support.reports import sample_report
+from tools.score.cases import list_bundles
+from tools.score.partial.cutting import write_part
+from tools.score.partial.lab_case import load_labels, plan_parts
+
+
+def analyze_part(name, part, work):
+    labels = load_labels(case := SAMPLES / "lab" / name)
+    bundle, parts = plan_parts(case, labels, sample_report(*list_bundles(case, labels)), work)
+    folder = write_part(bundle, next(one for one in parts if one.name == part), work / part)
+    return analyze([folder], jobs=1, page=False)["postmortem"]["incidents"][0]
+
+
+@pytest.mark.parametrize(
+    ("name", "part", "cause"),
+    [
+        ("r9_08_manual_shutdown", "syslog", "mariadb-admin"),
+        ("r6_01_tie_breaker", "late", "auto_tie_breaker"),
+        ("r5_03_left_unmanaged", "only-kestrel", "is-managed=false"),
+        ("r8_02_old_primary_locked", "only-pgsyd2", "PGSQL.lock"),
+    ],
+)
+def test_a_part_that_has_the_lines_has_the_cause(tmp_path, name, part, cause):
+    entries = analyze_part(name, part, tmp_path)["cause"]
+    assert any(cause in one["text"] + one["quote"] for one in entries if one["grade"] == "cause")
+
+
+@pytest.mark.parametrize(
+    ("name", "part", "step"),
+    [
+        ("r3_02_retired_node_votes", "logs", "If birch is off, power it on"),
+        ("r8_01_node_renumbered", "late", "do not show whether hel-web1 runs"),
+    ],
+)
+def test_no_node_is_to_be_started_that_was_removed_or_may_run(tmp_path, name, part, step):
+    assert step in analyze_part(name, part, tmp_path)["actions"][0]
+
+
+def test_a_change_is_named_although_the_last_good_start_was_rotated_away(tmp_path):
+    (archive,) = (SAMPLES / "lab/r5_05_preload_library").glob("*.tar*")
+    with tarfile.open(archive) as tar:
+        files = {one.name: tar.extractfile(one).read() for one in tar if one.isfile() and "/pengine/" not in one.name}
+    for name, data in files.items():
+        (path := tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
+        first = re.search(rb"(?m)^.{0,12}14:(45:(0[6-9]|[1-5])|4[6-9])", data)
+        cut = (first.start() if first else len(data)) if "/var/log/" in name else 0
+        path.write_bytes(data[cut:])
+        if path.name == "auth.log":
+            path.with_name("auth.log.3").write_bytes(data[:cut].replace(b"2026-12-26", b"2026-12-05"))
+    entries = analyze([tmp_path], jobs=1, page=False)["postmortem"]["incidents"][0]["cause"]
+    assert any("alter system set" in one["text"] + one["quote"] for one in entries)

@@ -1,0 +1,37 @@
+"""The reader sees why a change is the cause, who made it, and why another is not."""
+
+import pytest
+from typer.testing import CliRunner
+
+from pcmklog.cli.app import app
+from pcmklog.report import render
+from tests.support.diagnosis import line, report_of, start
+
+SUDO = "sudo:      ops : PWD=/home/ops ; USER=root ; COMMAND=/usr/bin/"
+MISSING = "widgetd[700]: cannot open /srv/shop/data/index: No such file or directory"
+
+
+@pytest.fixture(scope="module")
+def folder(tmp_path_factory):
+    return tmp_path_factory.mktemp("logs")
+
+
+@pytest.fixture(scope="module")
+def report(folder):
+    acts = line(1800, f"{SUDO}rm /srv/shop/data/index"), line(1990, f"{SUDO}chmod 600 /etc/issue")
+    return report_of(folder, *start(100, "ok"), *acts, *start(2000, "error", MISSING))
+
+
+@pytest.mark.parametrize("view", ["text", "postmortem", "html"])
+def test_a_cause_comes_with_its_grounds_and_its_author(report, view):
+    text = " ".join(render(report, view).split())
+    assert "ops ran" in text
+    assert report["postmortem"]["incidents"][0]["grounds"][0]["text"].split(".")[0] in text
+
+
+def test_the_nearer_change_is_only_among_what_was_ruled_out(report, folder):
+    assert (
+        "/etc/issue"
+        in CliRunner().invoke(app, ["evidence", str(folder)]).output.partition("Ruled out")[2].split("\n\n")[0]
+    )
+    assert "/etc/issue" not in render(report, "text")
