@@ -389,7 +389,15 @@ def test_an_innocent_cause_is_false_and_an_innocent_suspect_misleads(trial, text
     assert alibi in false.detail
     assert trial.find(Verdict.MISSING) == {(1, Topic.CAUSE)}
     trial.cause["grade"] = "suspect"
-    assert (trial.find(Verdict.FALSE), trial.find(Verdict.MISLEADING)) == (set(), {(1, Topic.BLAME)})
+    assert (trial.find(Verdict.FALSE), trial.find(Verdict.MISLEADING)) == (
+        set(),
+        {(1, Topic.BLAME), (1, Topic.SUSPECT)},
+    )
+
+
+def test_a_first_suspect_that_names_the_fault_is_right(trial):
+    trial.cause["grade"] = "suspect"
+    assert (1, Topic.SUSPECT) in trial.find(Verdict.RIGHT)
 
 
 @pytest.mark.parametrize("family", ["service", "core"])

@@ -1,9 +1,7 @@
 """The reader sees why a change is the cause, who made it, and why another is not."""
 
 import pytest
-from typer.testing import CliRunner
 
-from pcmklog.cli.app import app
 from pcmklog.report import render
 from tests.support.diagnosis import line, report_of, start
 
@@ -29,9 +27,6 @@ def test_a_cause_comes_with_its_grounds_and_its_author(report, view):
     assert report["postmortem"]["incidents"][0]["grounds"][0]["text"].split(".")[0] in text
 
 
-def test_the_nearer_change_is_only_among_what_was_ruled_out(report, folder):
-    assert (
-        "/etc/issue"
-        in CliRunner().invoke(app, ["evidence", str(folder)]).output.partition("Ruled out")[2].split("\n\n")[0]
-    )
+def test_the_nearer_change_is_only_among_what_was_ruled_out(report, folder, run):
+    assert "# Ruled out\n- ops ran: chmod 600 /etc/issue" in run("evidence", folder).stdout
     assert "/etc/issue" not in render(report, "text")
