@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, Any, Unpack, cast
 from pcmklog.bundle import Limits, open_bundle
 from pcmklog.database import saved
 from pcmklog.database.saved import ReuseLevel
-from pcmklog.incidents.explain import MAX_DIAGNOSED, explain_incidents
+from pcmklog.incidents.explain import MAX_DIAGNOSED
 from pcmklog.incidents.failures.reasons import list_reason_names
 from pcmklog.incidents.findings import baseline
 from pcmklog.incidents.findings.clusters import Cluster, collect_incidents, link_cluster_findings, list_all_findings
@@ -96,7 +96,16 @@ def examine(paths: Sequence[Path], *, with_tables: bool = False, **options: Unpa
             _save(done, Path(target), paths[0] if database else None, options)
         if accepted:
             done = done.apply_baseline(accepted)
-        return done.apply_time_range(window) if (window := options.get("window")) else done
+        return _narrow(done, options)
+
+
+def _narrow(done: Examined, options: Options) -> Examined:
+    choice = options.get("window"), options.get("incident"), options.get("service")
+    if choice == (None, None, None):
+        return done
+    from pcmklog.query.choice import choose_window  # noqa: PLC0415 - only a report on a part needs it
+
+    return done.keep_window(choose_window(done, *choice))
 
 
 # ---------------------------------------------------------------------- files -> tables
@@ -273,11 +282,7 @@ def examine_clusters(
 
 def explain(done: Examined, max_diagnosed: int = MAX_DIAGNOSED) -> Examined:
     """Diagnose the incidents and build their reports.  Commands that show no incident leave this stage out."""
-    if done.reports is not None:
-        return done
-    with shown_in(done.store.zone):
-        reports = explain_incidents(done.store, done.incidents, done.findings, done.parts, max_diagnosed)
-    return done._replace(reports=reports)
+    return done.explain(max_diagnosed) if done.reports is None else done
 
 
 def _save(done: Examined, target: Path, source: Path | None, options: Options) -> None:
@@ -310,6 +315,7 @@ def assemble_in_steps(
 
     `with_helpers` lets other processes begin on the page meanwhile.
     """
+    done = explain(done) if done.whole else done  # that may add findings
     page = PageData(done, clean, application_lines=application_lines, with_helpers=with_helpers)
     with shown_in(done.store.zone), page.prepare_events():
         reports = explain(done).reports or ()
@@ -318,7 +324,7 @@ def assemble_in_steps(
             done.store, done.bundle, done.checks, done.findings, done.parts, reports,
             window=done.window, accepted=[finding for finding, _ in done.accepted],
             build_story=partial(done.build_story, application_lines=application_lines) if stories else None,
-            has_notes=bool(done.notes),
+            noted=[one.heading for one in done.notes if any(field.text for field in one.fields)],
         )  # fmt: skip
     result["accepted"] = [
         {"id": finding.id, "code": finding.code, "node": finding.node, "title": finding.title, "reason": entry.reason}

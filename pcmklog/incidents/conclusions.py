@@ -335,17 +335,20 @@ def describe_grounds(claim: Claim) -> str:
     """Return the sentences that say why a claim has its role."""
     if not claim.grounds:
         return fill_entry("proofs", type(claim).__name__, {})
-    return " ".join(
-        fill_entry("grounds", one.kind, {"user": one.user, "node": one.node or "", "time": _format_time(one.at)})
-        for one in claim.grounds
-    )
+    sentences, last = [], ""
+    for one in claim.grounds:
+        values = {"user": "It" if one.user == last else one.user, "node": one.node or "", "time": _format_time(one.at)}
+        sentences.append(fill_entry("grounds", one.kind, values))
+        last = one.user
+    return " ".join(sentences)
 
 
 def _describe_effect(claim: concluded.EffectStands, at: str, on: str) -> str:
     names = {name: getattr(claim, name) for name in ("target", "detail", "user", "need", "source")}
     names["it"] = "it" if claim.need == claim.target or not claim.need.startswith("/") else claim.need
     state, part = fill_entry(claim.effect, "text", names), fill_entry("parts", claim.part, names)
-    text = f' ("{claim.old}" became "{claim.new}")' if claim.old else f' (it got "{claim.new}")'
+    part = "" if claim.target.lower() == claim.user.lower() else part
+    text = f' ("{claim.old}" became "{claim.new}")' if claim.old else f' ("{claim.new}" was added)'
     doubt = ", if that task made a change" if claim.is_requested and claim.role == "candidate" else ""
     on = f" on {listing(claim.nodes)}" if len(claim.nodes) > 1 else on
     return f"{state}{on}{at and f' at {at}'}{text if claim.new else ''}{doubt}{part and f'; {part}'}"

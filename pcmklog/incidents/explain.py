@@ -36,8 +36,13 @@ def explain_incidents(
     findings: Sequence[Finding],
     clusters: Sequence[Cluster] = (),
     max_diagnosed: int = MAX_DIAGNOSED,
+    *,
+    among: Sequence[Incident] = (),
 ) -> list[IncidentReport]:
-    """Return a report for each incident, in their order; `clusters` are those of a bundle that has several."""
+    """Return a report for each incident, in their order; `clusters` are those of a bundle that has several.
+
+    Where the incidents are only some, they are `among` those of the bundle, whose `findings` these are.
+    """
     size = sum(row.bytes or 0 for row in store.table("source")) if len(incidents) > MIN_DIAGNOSED else 0
     affordable = max(MIN_DIAGNOSED, int(DIAGNOSIS_BUDGET_BYTES / (size or 1)))
     diagnosed = {incident.id for incident in incidents[: min(max_diagnosed, affordable)]}
@@ -46,7 +51,7 @@ def explain_incidents(
     reports = {
         report.incident.id: replace(report, cluster=name)
         for name, own_store, own_findings in groups
-        for report in _explain_cluster(own_store, incidents, own_findings, diagnosed)
+        for report in _explain_cluster(own_store, among or incidents, own_findings, diagnosed, incidents)
     }
     return [reports[incident.id] for incident in incidents]
 
@@ -55,7 +60,7 @@ def explain_incident(
     store: Store, incident: Incident, incidents: Sequence[Incident], findings: Sequence[Finding]
 ) -> IncidentReport:
     """Return the report of one of the `incidents` of a single cluster."""
-    return next(_explain_cluster(store, incidents, findings, {incident.id}, only=incident))
+    return next(_explain_cluster(store, incidents, findings, {incident.id}, [incident]))
 
 
 def _explain_cluster(
@@ -63,22 +68,24 @@ def _explain_cluster(
     incidents: Sequence[Incident],
     findings: Sequence[Finding],
     diagnosed: set[str],
-    only: Incident | None = None,
+    wanted: Sequence[Incident],
 ) -> Iterator[IncidentReport]:
     by_id = {finding.id: finding for finding in findings if not finding.is_only_quoted}
     if not (own := [incident for incident in incidents if incident.root in by_id]):
         return
     diagnoses = Diagnoses(store, own, findings)
-    read_line = _make_line_reader(store, by_id.values() if len(by_id) > FEW_FINDINGS and not only else ())
+    read_line = _make_line_reader(
+        store, by_id.values() if len(by_id) > FEW_FINDINGS and len(wanted) >= len(own) else ()
+    )
     states: dict[str, list[EndState]] = {incident.id: [] for incident in own}
     for state in find_end_states(store, own, by_id):
         for name in state.incidents:
             states[name].append(state)
     services = [row for row in store.table("service") if row.form not in NO_SERVICES]
     are_services_logged = any(row.nodes is not None for row in services)
-    for incident in [only] if only else own:
-        has_leads = (only or incident in own[:MIN_DIAGNOSED]) and not is_excerpt(store)
-        diagnosis = diagnoses.find(incident, by_id, has_leads=bool(has_leads)) if incident.id in diagnosed else None
+    for place, incident in enumerate(one for one in wanted if one.root in by_id):
+        has_leads = place < MIN_DIAGNOSED and not is_excerpt(store)
+        diagnosis = diagnoses.find(incident, by_id, has_leads=has_leads) if incident.id in diagnosed else None
         down = () if incident.outages else list_down_meanwhile(list_outages(store), incident.began, incident.ended)
         is_known = are_services_logged and not incident.outages and _would_show_outage(store, incident)
         report = arrange_claims(

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from dataclasses import replace
 
 from pcmklog.incidents.claims import AnyClaim, concluded
 from pcmklog.incidents.claims.observed import Found, NoPlace, ProgramLogged, RuleStates
@@ -21,15 +22,28 @@ GENERAL = (concluded.NodeUnavailable, RuleStates, NoPlace, Found)
 """The claims that say less than any other on the same cause, the least telling last."""
 
 
-def describe_harm_and_cause(report: IncidentReport) -> str:
-    """Return `web is down because ...`; empty unless both are known.  A lack of quorum is a harm by itself."""
+def name_main_cause(report: IncidentReport, subject: str = "") -> str:
+    """Return the one cause of an incident as a clause to follow "because"; empty if there is none.
+
+    The `subject` of its sentence is not named again.
+    """
     causes = [claim for claim in report.select_graded("cause") if claim.role == "cause"]
     if sum(isinstance(claim, NoPlace) for claim in causes) > 1:  # none of them is the cause alone
         causes = [claim for claim in causes if not isinstance(claim, NoPlace)]
     if _has_several_harms(report, causes):
         return ""
     causes.sort(key=lambda claim: GENERAL.index(type(claim)) if isinstance(claim, GENERAL) else -1)
-    if not (because := next(filter(None, map(name_cause, causes)), "")):
+    causes = [
+        replace(one, user="it") if isinstance(one, concluded.EffectStands) and one.user == subject else one
+        for one in causes
+    ]
+    return next(filter(None, map(name_cause, causes)), "")
+
+
+def describe_harm_and_cause(report: IncidentReport) -> str:
+    """Return `web is down because ...`; empty unless both are known.  A lack of quorum is a harm by itself."""
+    down = {one.outage.resource for one in report.outages}
+    if not (because := name_main_cause(report, down.pop() if len(down) == 1 else "")):
         return ""
     finding, is_trigger = report.headline.finding, report.diagnosis and report.diagnosis.is_trigger
     if finding.code in load_graph().halting and not (report.outages or is_trigger or finding.names_end):

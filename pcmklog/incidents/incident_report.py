@@ -75,6 +75,7 @@ class IncidentReport:
     read_line: ReadLine = field(compare=False, repr=False)
     state: tuple[EndState, ...] = ()
     cluster: str | None = None
+    repairs: tuple[AnyClaim, ...] = ()  # the acts that have removed a cause
     next_step: AdviceStep | None = None
     now: tuple[AdviceStep, ...] = ()
     fix: tuple[AdviceStep, ...] = ()
@@ -88,6 +89,10 @@ class IncidentReport:
         if "cause" in grades or is_asked_for or not is_symptom(self.headline.finding):
             return "cause"
         return "suspect" if "suspect" in grades else "failure"
+
+    def list_reasons(self) -> list[AnyClaim]:
+        """Return all claims on what led to it or made it worse."""
+        return [*self.trigger, *self.cause, *self.nearby, *self.worse]
 
     def select_graded(self, grade: Grade) -> list[AnyClaim]:
         """Return the claims of `cause` that have a grade."""

@@ -8,15 +8,20 @@ from itertools import chain, islice
 from math import inf, nextafter
 from typing import TYPE_CHECKING, NamedTuple
 
+from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.concluded import NodeUnavailable
 from pcmklog.incidents.claims.observed import NodeEndState, ProgramLogged
 from pcmklog.incidents.diagnosis.catalogue import FENCE_DEVICE, Remedy
+from pcmklog.incidents.diagnosis.citations import cite_activity
 from pcmklog.incidents.diagnosis.result import Diagnosis
 from pcmklog.incidents.diagnosis.ruled_out import has_kernel_log, has_system_log
+from pcmklog.incidents.done_steps import find_done
 from pcmklog.incidents.end_states import find_fenced_off
+from pcmklog.incidents.failures.errors import is_killed
 from pcmklog.incidents.failures.obstacles import has_own_log
 from pcmklog.incidents.failures.reasons import classify_reason
 from pcmklog.incidents.failures.subjects import BLOCKING, Subject, describe_subject, is_operation
+from pcmklog.incidents.grades import ACTS
 from pcmklog.incidents.impact import get_impact
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.lasting_harms import Harm, has_replication_gap, list_barriers, list_stray_copies, list_ways_back
@@ -34,12 +39,14 @@ from pcmklog.rules.advice.table import load_commands
 from pcmklog.rules.engine import causes
 from pcmklog.state.config.origins import find_origin
 from pcmklog.state.disruptions import judge_restart
+from pcmklog.state.history.change import Change
+from pcmklog.state.history.changes import read_change_history
 from pcmklog.state.host.machine_history import read_machine_history
 from pcmklog.state.nodes.run_index import has_pacemaker_started
 from pcmklog.state.placement.history import find_input, load_cib
 from pcmklog.state.resources.places import read_service_history
 from pcmklog.store import Store
-from pcmklog.words import listing
+from pcmklog.words import clock, listing
 
 if TYPE_CHECKING:
     from pcmklog.parsers.cib.model import Location
@@ -62,6 +69,10 @@ COMMAND_BY_TOOL = {
 }
 
 OWN_LOG = "[reads] Read the log that <resource> itself writes on <node>, for that time."
+FIND_SIGNAL = (
+    "[reads] A signal ended <resource> on <node>, and these logs do not show its sender. Ask who or which script "
+    "was at work there, and look for a crash or a lack of memory:\n@read-kernel-log"
+)
 READ_BUNDLE = "[reads] The bundle has the log of <node>; read what it logged around that time:\n@read-bundle"
 FENCED = "Fencing has ended this. Before the next stop or move,"
 START_CLUSTER = "If the cluster does not run on <node>, start it:\n@start-cluster"
@@ -71,6 +82,7 @@ CLEAR_MOVE = "The move has left the constraint <constraint>; remove it when all 
 START_IF_AWAY = "Start the cluster on <node>, which has not rejoined in these logs:\n@start-cluster"
 POWER_ON = f"If <node> is off, power it on. {START_IF_AWAY}"
 STILL_OFF = "<node> was fenced (<action>) and has not come back; it has to be powered on for commands there."
+REPAIRED = "Nothing is left to undo: the repair was made at {time}."
 VERIFY = "[reads] See that all nodes are online and all services run:\n@show-status"
 START_PACEMAKER = "Start Pacemaker on <node>, once the reason for which it ended is gone:\n@start-pacemaker"
 STARTS = frozenset(
@@ -124,6 +136,8 @@ def add_actions(store: Store, report: IncidentReport) -> IncidentReport:
             )
     actions += islice(_advise_separate_faults(report), 1) if report.diagnosis and is_excerpt(store) else ()
     actions += _list_boot_settings(store, report, [one.step for one in actions])
+    actions, repairs = _drop_done(store, report, actions)
+    report = replace(report, repairs=tuple(repairs))
     actions = _make_whole(store, report, [*_mention_power(store, report, actions)])
     now, fix = (dict.fromkeys(one.step for one in actions if one.restores is wanted) for wanted in (True, False))
     asked = report.diagnosis.tests if report.diagnosis else ()
@@ -131,6 +145,22 @@ def add_actions(store: Store, report: IncidentReport) -> IncidentReport:
     report = replace(report, tests=tuple((claim, step) for claim, step in tests if step))
     first = next((one.step for one in actions if not one.is_stopgap), None)
     return replace(report, next_step=first, now=tuple(now), fix=tuple(fix))
+
+
+def _drop_done(store: Store, report: IncidentReport, actions: Sequence[Action]) -> tuple[list[Action], list[AnyClaim]]:
+    """Return the actions that are left to do, and the acts that have done the others or ended a cause."""
+    repairs = list[AnyClaim](claim.repair for claim in report.list_reasons() if isinstance(claim.repair, ACTS))
+    began, left = report.incident.began, []
+    for action in actions:
+        done: list[Change] = []
+        if began and report.diagnosis and action.step.effect != "reads" and _is_over(store, report):
+            nodes = [*filter(None, action.nodes[:1] or [report.root.node])]
+            done = find_done(action.step.command_lines, nodes, began, read_change_history(store))
+        repairs += (cite_activity(one.activity, "clue", "inferred") for one in done)
+        left += [] if done else [action]
+    if actions and not left:
+        left.append(Action(AdviceStep(REPAIRED.format(time=clock(repairs[-1].at))), restores=False))
+    return left, [*dict.fromkeys(repairs)]
 
 
 def _advise_separate_faults(report: IncidentReport) -> Iterator[Action]:
@@ -253,6 +283,7 @@ def _list_boot_settings(store: Store, report: IncidentReport, chosen: Collection
     away = (claim.away for claim in report.cause if isinstance(claim, NodeUnavailable))
     by_hand = {one.node for one in away if not _has_booted(store, one.node, one.since)}
     tried = {one.node for one in report.findings if one.code in causes.load_graph().refused_starts}
+    tried |= {claim.node for claim in report.cause if claim.grounds}  # the step for a tested cause is more exact
     first = (one for one in report.findings if not one.caused_by and one.severity != "info" and one.node not in tried)
     for finding in (one for one in first if one.node not in by_hand):  # no boot has left those without Pacemaker
         start, setting, *_ = *list_safe_steps(finding.steps), None, None
@@ -309,7 +340,7 @@ def _apply_remedy(store: Store, report: IncidentReport, remedy: Remedy) -> Itera
         elif is_operation(finding):
             steps += _advise_recovery(store, blocked) if remedy.is_proven else ()
             restores |= len(steps) > 1
-        elif _needs_start(report, finding.node) and "@restart-pacemaker" not in remedy.step:
+        elif _needs_start(report, finding) and "@restart-pacemaker" not in remedy.step:
             steps.append(START_CLUSTER)
     if step := _render(store, finding, "\n".join(steps), values, (*remedy.signs, *_list_error_signs(report, finding))):
         yield Action(step, (remedy.values.get("node") or finding.node, *finding.nodes * bool(remedy.failure)), restores)
@@ -325,10 +356,11 @@ def _list_error_signs(report: IncidentReport, finding: Finding) -> Iterator[str]
     return (f"error:{reason.name}" for reason in map(classify_reason, filter(None, quotes)) if reason)
 
 
-def _needs_start(report: IncidentReport, node: str | None) -> bool:
+def _needs_start(report: IncidentReport, failure: Finding) -> bool:
     """Return whether a node is out; one that left on purpose counts if it was missed afterwards."""
     missed = (claim.node for claim in report.cause if isinstance(claim, NodeUnavailable) and claim.away.is_lasting)
-    return node in missed or not any(claim.name == node and claim.is_well for claim in report.state)
+    own = [claim.is_well for claim in report.state if claim.name == failure.node]
+    return failure.node in missed or not (any(own) if own else report.incident.recovery.fact.is_yes)
 
 
 def _find_leftover(store: Store, failure: Finding) -> Location | None:
@@ -357,6 +389,8 @@ def _advise_without_cause(
     steps = [step for step in steps if not _only_runs(step, done)] or steps
     if not subject or not steps or not _only_runs(steps[0], answered):
         return next(iter(steps), None)
+    if subject.is_operation and is_killed(finding.quote):
+        return _render(store, finding, FIND_SIGNAL, {})
     if subject.is_operation:
         return _render(store, finding, OWN_LOG if has_own_log(subject) else READ_BUNDLE, {"finding": finding.id})
     # Later steps that change something, or have no command, presuppose what the first one would have shown.

@@ -3,11 +3,15 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
+from math import inf
 
+from pcmklog.database.rows import coalesce
 from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.engine.causes import is_remark, is_service_end, load_graph
 from pcmklog.state.resources.tables import Outage
+
+SETTLED_S = 15.0  # for which a service has to run well before its failure counts as a new one
 
 Ties = Mapping[str, frozenset[str]]
 """For each resource, itself and all that groups and constraints tie to it.  Of a missing one nothing is known."""
@@ -56,6 +60,11 @@ def _may_follow(
     failure: Finding, others: Sequence[Finding], outages: Sequence[Outage], service: frozenset[str]
 ) -> bool:
     """Return whether the other faults can have reached a service: they took it down, or befell its node."""
+    own = (
+        row for row in outages if row.resource in service and row.cause == "failed" and row.covers(failure.at or 0.0)
+    )
+    alive = min((coalesce(row.earliest, -inf) for row in own), default=-inf)
+    outages = [row for row in outages if coalesce(row.ended, inf) > alive - SETTLED_S]
     if any(row.resource in service and row.cause in ("node lost", "no quorum") for row in outages):
         return True
     if failure.variant in load_graph().self_explaining:

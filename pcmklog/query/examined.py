@@ -34,6 +34,7 @@ class Examined(NamedTuple):
 
     `parts` are its clusters if it has several.  Findings keep their ids when some are filtered out.  `reports` are
     those of the incidents, once `pipeline.explain` has run.  `notes` are the sections of an author's notes.
+    `whole` is the analysis before it was narrowed to its `window`.
     """
 
     store: Store
@@ -46,6 +47,7 @@ class Examined(NamedTuple):
     accepted: Sequence[tuple[Finding, baseline.Accepted]] = ()
     reports: Sequence[IncidentReport] | None = None
     notes: Sequence[Section] = ()
+    whole: Examined | None = None
 
     def write_tables(self) -> Examined:
         """Put the findings, incidents, diagnoses and changes into the store, for SQL and for saved databases.
@@ -63,9 +65,10 @@ class Examined(NamedTuple):
 
     def build_story(self, report: IncidentReport, *, application_lines: bool = True) -> Story:
         """Return the timeline of an incident; without `application_lines`, only those that its report cites."""
-        store, findings = self.find_cluster(report.incident.root)
+        whole = self.whole or self
+        store, findings = whole.find_cluster(report.incident.root)
         own = {finding.id for finding in findings}
-        incidents = [one for one in self.incidents if one.root in own]
+        incidents = [one for one in whole.incidents if one.root in own]
         is_private = None if application_lines else partial(is_of_application, self.store)
         return build_story(store, report, incidents, is_private, findings)
 
@@ -79,7 +82,7 @@ class Examined(NamedTuple):
         others = {name for one in self.incidents if one is not incident for name in one.findings}
         others -= find_with_causes(incident.findings, {finding.id: finding for finding in self.findings})
         findings = [finding for finding in self.findings if finding.id not in others]
-        return _keep_findings(self, findings)._replace(incidents=[incident])
+        return _keep_findings(self, findings)._replace(incidents=[incident], whole=self.whole or self)
 
     def apply_baseline(self, entries: Sequence[baseline.Accepted]) -> Examined:
         """Move the findings that a baseline accepts to `accepted`."""
@@ -94,8 +97,29 @@ class Examined(NamedTuple):
 
     def keep_span(self, since: float, until: float) -> Examined:
         """Keep the findings between two times, and earlier ones that caused them."""
-        findings, incidents, window = narrow_to_window(self.findings, self.incidents, since, until)
-        return _keep_findings(self, findings)._replace(incidents=incidents, window=window)
+        return self.keep_window(Window(since, until))
+
+    def keep_window(self, window: Window) -> Examined:
+        """Keep the findings and incidents that a window is about, and earlier findings that caused them."""
+        findings, incidents, window = narrow_to_window(self.findings, self.incidents, window)
+        return _keep_findings(self, findings)._replace(incidents=incidents, window=window, whole=self.whole or self)
+
+    def explain(self, max_diagnosed: int) -> Examined:
+        """Add the reports of the incidents.  Their causes are sought in the whole bundle, and are kept with them."""
+        whole = self.whole or self
+        with shown_in(self.store.zone):
+            reports = explain_incidents(
+                self.store, self.incidents, whole.findings, whole.parts, max_diagnosed, among=whole.incidents
+            )
+        cited = {one.finding.id for report in reports for one in report.list_reasons() if one.finding}
+        kept = {finding.id for finding in self.findings}
+        if not (older := find_with_causes(cited, {one.id: one for one in whole.findings}) - kept):
+            return self._replace(reports=reports)
+        wider, window = _keep_findings(whole, [one for one in whole.findings if one.id in kept | older]), self.window
+        if window:
+            outside = tuple(one for one in window.outside if one.id not in older)
+            window = window._replace(causes=window.causes | older, outside=outside)
+        return self._replace(findings=wider.findings, parts=wider.parts, window=window, reports=reports)
 
 
 def _keep_findings(done: Examined, findings: list[Finding]) -> Examined:

@@ -30,6 +30,8 @@ class Options(TypedDict, total=False):
     ignore: Sequence[str]
     baseline: Path | None  # a file of accepted findings
     window: Wanted | None  # the time range of the report
+    incident: str | None  # the id of the only incident of the report
+    service: str | None  # the resource, group or clone whose incidents are reported
     # What is shown and saved
     notes: Path | None  # a file with conclusions, with which the report then leads
     notes_map: StandIns | None  # the stand-ins that the notes use; by default those that `redact` has already

@@ -170,7 +170,11 @@ def describe_time_range(report: Report) -> str:
     ]
     rest = f"; outside of it: {', '.join(outside)}" if outside else ""
     times = wording.format_short_range(asked.get("since"), asked.get("until"))
-    return f"Time range {times} {wording.get_zone_name()}{rest}"
+    if asked.get("incident"):
+        return f"Only incident {asked['incident']}{rest}"
+    service = f"only the service {asked['service']}" if asked.get("service") else ""
+    scope = ", ".join(filter(None, (asked.get("since") and f"time range {times} {wording.get_zone_name()}", service)))
+    return f"{scope[:1].upper()}{scope[1:]}{rest}"
 
 
 def format_location(evidence: Row) -> str:

@@ -5,7 +5,7 @@ from math import inf
 import pytest
 
 from pcmklog.incidents.grouping import History, group_findings, list_root_causes
-from pcmklog.incidents.window import narrow_to_window
+from pcmklog.incidents.window import Window, narrow_to_window
 from pcmklog.pipeline import examine
 from pcmklog.report.facts import count_by_severity
 from pcmklog.rules.engine import causes
@@ -141,13 +141,13 @@ def test_an_open_incident_comes_before_a_graver_one_that_is_over():
 
 
 def test_an_open_incident_lies_in_every_later_time_range():
-    findings, incidents, _ = narrow_to_window(*over_and_open(), NOON + 5000, NOON + 6000)
+    findings, incidents, _ = narrow_to_window(*over_and_open(), Window(NOON + 5000, NOON + 6000))
     assert ([one.code for one in findings], len(incidents)) == (["RSC802"], 1)
 
 
 def test_an_incident_that_only_reaches_into_a_time_range_does_not_head_it():
     found = analyse(Disruptions(), finding("QRM501", until=NOON + 60), finding("RSC802", 70.0, "node2"))
-    _, incidents, _ = narrow_to_window(*found, NOON + 50, NOON + 100)
+    _, incidents, _ = narrow_to_window(*found, Window(NOON + 50, NOON + 100))
     assert [one.severity for one in incidents] == ["error", "critical"]
 
 

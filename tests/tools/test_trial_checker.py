@@ -183,7 +183,7 @@ SILENCE = Output({}, "", "")
 
 def test_a_right_report_has_no_disagreement(trial):
     assert trial.find(Verdict.FALSE) == trial.find(Verdict.MISSING) == set()
-    assert {topic for _, topic in trial.find(Verdict.RIGHT)} == {*Topic} - {Topic.BLAME, Topic.ALL_CLEAR}
+    assert {topic for _, topic in trial.find(Verdict.RIGHT)} == {*Topic} - {Topic.BLAME, Topic.ALL_CLEAR, Topic.SUSPECT}
 
 
 def test_an_empty_report_is_missing_everywhere_and_never_right(trial):

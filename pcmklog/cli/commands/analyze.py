@@ -42,6 +42,7 @@ ARCHIVE = re.compile(
     r"(\.(tar|tgz|tbz2?|txz|tzst|zip|7z|rar|log|txt|journal|gz|bz2|xz|zst|lz4|lzo|lzma|Z|part\d+|00[01]))+$",
     re.IGNORECASE,
 )
+MAX_NAME = 40
 LOCAL = Path("/")
 REPORTS = Path("reports")
 NOTHING = (
@@ -86,6 +87,8 @@ def analyze(  # noqa: PLR0913 - one parameter an option
     notes: Annotated[
         Path | None, typer.Option(metavar="FILE", help="Lead with your conclusion; see pcmklog notes.")
     ] = None,
+    incident: Annotated[str | None, typer.Option(metavar="ID", help="Only this incident, such as i3.")] = None,
+    service: Annotated[str | None, typer.Option(metavar="NAME", help="Only the incidents of this service.")] = None,
     window: TimeRangeOptions,
     database: Annotated[
         Path | None, typer.Option(metavar="FILE", help="Save the analysed bundle, or upgrade a saved one.")
@@ -117,6 +120,8 @@ def analyze(  # noqa: PLR0913 - one parameter an option
         chosen = [*dict.fromkeys(formats)] or (
             [ReportFormat.TEXT] if to_stdout else [ReportFormat.HTML, ReportFormat.JSON]
         )
+        is_one_story = incident or service or window.around
+        chosen += [ReportFormat.POSTMORTEM] if is_one_story and not (formats or to_stdout) else []
         chosen += [ReportFormat.HTML] if show and ReportFormat.HTML not in chosen else []
         check_output(chosen, to_stdout=to_stdout, show=show)
         from pcmklog.analyze import make_redactor
@@ -136,7 +141,7 @@ def analyze(  # noqa: PLR0913 - one parameter an option
                 "database": database,
                 "window": build_time_selection(window),
             }
-            options |= {"baseline": baseline}
+            options |= {"baseline": baseline, "incident": incident, "service": service}
             done = examine(bundles, **options)
             clean = make_redactor(done, secrets=options["secrets"], redact=options["redact"])
             report, add_page_data = assemble_in_steps(
@@ -157,7 +162,7 @@ def analyze(  # noqa: PLR0913 - one parameter an option
         if to_stdout:
             _to_stdout(report, chosen[0], color)
         else:
-            stem = _stem(Path(report["bundle"]["name"]) if reading.redact else bundles[0])
+            stem = _stem(Path(report["bundle"]["name"]) if reading.redact else bundles[0]) + _name_choice(report)
             inputs = list_input_paths([*bundles, baseline, database, notes], reading)
             written = _to_folder(report, chosen, (output or REPORTS) / stem, inputs, reading)
             if show:
@@ -249,6 +254,13 @@ def _open(page: Path) -> None:
 
     if not webbrowser.open(page.absolute().as_uri()):
         print(f"pcmklog: There is no browser to be found here: open {page} yourself.", file=sys.stderr)
+
+
+def _name_choice(report: Report) -> str:
+    """Return what keeps the files of one incident or service apart from those of the whole bundle."""
+    window = report["window"] or {}
+    name = window.get("incident") or window.get("service")
+    return "-" + re.sub(r"[^\w.-]", "_", name)[:MAX_NAME] if name else ""
 
 
 def _stem(bundle: Path) -> str:

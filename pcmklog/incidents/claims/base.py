@@ -79,6 +79,7 @@ class Claim(_Value):
     role: Role | None = None
     finding: Finding | None = None
     grounds: tuple[Ground, ...] = ()
+    repair: Claim | None = None  # the act that ended a cause
 
     def __post_init__(self) -> None:
         if not self.evidence and self.searched is None:
@@ -86,7 +87,7 @@ class Claim(_Value):
 
     def says_the_same(self, other: Claim) -> bool:
         """Return whether two claims differ only in their role and in what they rest on."""
-        own = {name: getattr(self, name) for name in ("basis", "evidence", "searched", "role", "grounds")}
+        own = {name: getattr(self, name) for name in ("basis", "evidence", "searched", "role", "grounds", "repair")}
         return self == replace(other, **own)
 
 

@@ -158,7 +158,9 @@ class _Trial:
         if is_overdue or (hit.strength is Strength.TOUCHES and acted < harm.at - DAY_S):
             return verdict._replace(refutation="too early")
         is_unread = harm.alive is not None and not (verdict.load or fits or hit.need.part in EXECUTED)
-        if self.change.kind == "written" and is_unread:
+        if self.change.kind == "written" and (
+            is_unread or (harm.alive and hit.change.kind == "unit-written" and self.is_undated)
+        ):
             return verdict._replace(refutation="not loaded")
         return verdict._replace(ties=Ties(fits=fits, named=bool(hit.word), followed=followed))
 
@@ -174,7 +176,7 @@ class _Trial:
             and not self.is_undated
             and not (verdict.ties.fits and (first.kind != change.kind or first.activity.is_undated))
         )
-        if first and is_sure and _restores(change, first):
+        if first and is_sure and restores(change, first):
             return verdict._replace(refutation="restored")
         if first and first.value and change.value:
             value = change.value._replace(old=first.value.old, is_added=first.value.is_added)
@@ -238,10 +240,10 @@ class _Trial:
         harm, change = self.harm, self.change
         until = max(harm.at + REPAIR_S, harm.ended if harm.ended < inf else 0.0)
         undos = (one for one in self.history.list_between(harm.at, until) if one.node == change.node)
-        return any(undoes(one, change) and (one.kind != "written" or _restores(one, change)) for one in undos)
+        return any(undoes(one, change) and (one.kind != "written" or restores(one, change)) for one in undos)
 
 
-def _restores(later: Change, first: Change) -> bool:
+def restores(later: Change, first: Change) -> bool:
     """Return whether a change that ends another brings back the state before that."""
     if first.value:
         return first.value.is_added if not later.new else later.new == first.old != HIDDEN

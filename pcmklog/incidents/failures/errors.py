@@ -50,3 +50,8 @@ def is_unanswered(message: str) -> bool:
     reason = classify_reason(message)
     name = reason.name if reason else None
     return name == "timeout" or (name in ("missing file", None) and CONNECTING.search(message) is not None)
+
+
+def is_killed(message: str) -> bool:
+    """Return whether systemd says that a signal ended a service."""
+    return "Failed with result 'signal'" in message or "code=killed, status=9/KILL" in message

@@ -72,8 +72,11 @@ def build_story(
     context: list[StoryEntry] = []
     if leads and period:
         is_explained = any(claim.role == "cause" and claim.finding is None for claim in report.cause)
-        times = sorted({round(entry.at) for entry in links if entry.at is not None and entry.kind != "good"})
-        context = [*_drop_told(store, list_context(leads, period, times, is_explained=is_explained), links, report)]
+        times = sorted(
+            {round(entry.at) for entry in links if entry.at is not None and entry.kind not in ("good", "repair")}
+        )
+        near = list_context(leads, period, times, report.incident, is_explained=is_explained)
+        context = [*_drop_told(store, near, links, report)]
 
     def read_line(entry: StoryEntry) -> Evidence | None:
         return None if entry.proof is None else report.read_line(entry.proof)
@@ -110,8 +113,10 @@ def find_period(links: Sequence[StoryEntry], incident: Incident, incidents: Iter
         return None
     ends = (other.ended + LOOK_AHEAD_S for other in incidents if other.ended)
     since = max([faults[0] - LOOK_BACK_S, *(ended for ended in ends if ended < faults[0] - NEAR_S)])
-    until = max(incident.recovered or incident.ended or -inf, *(entry.at or -inf for entry in links)) + LOOK_AHEAD_S
-    return since, until
+    until = max(
+        incident.recovered or incident.ended or -inf, *(one.at or -inf for one in links if one.kind != "repair")
+    )
+    return since, until + LOOK_AHEAD_S
 
 
 def choose_entries(

@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from math import inf
 
+from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.leads.collect import Leads
 from pcmklog.incidents.leads.focus import Span
 from pcmklog.incidents.leads.lead import LastLine, Lead, NewLine, StoppedLine, UnitsChanged
@@ -19,7 +21,9 @@ PER_POINT = 6.0
 NEAR_S = 900.0  # to an entry of the incident; a long incident has room for much that is none of its business
 
 
-def list_context(leads: Leads, period: Span, times: Sequence[float], *, is_explained: bool) -> Iterator[StoryEntry]:
+def list_context(
+    leads: Leads, period: Span, times: Sequence[float], incident: Incident, *, is_explained: bool
+) -> Iterator[StoryEntry]:
     """Yield what else happened in the period, near one of these times.
 
     Of routine, only jobs count that are tied to the failure.  Where its cause is known, all but changes of the CIB
@@ -35,7 +39,14 @@ def list_context(leads: Leads, period: Span, times: Sequence[float], *, is_expla
         is_related = bool(lead.relations) or not is_explained
         if kind == "change" or (is_related and any(abs(at - time) <= NEAR_S for time in times)):
             weight = WEIGHTS[kind] + PER_POINT * lead.score
-            yield StoryEntry(at, lead.node, kind, lead.subject, lead.proof, weight, lead.sort)  # type: ignore[arg-type]
+            is_response = kind == "command" and _is_response(lead, at, incident)
+            yield StoryEntry(at, lead.node, kind, lead.subject, lead.proof, weight, lead.sort, (), is_response)  # type: ignore[arg-type]
+
+
+def _is_response(lead: Lead, at: float, incident: Incident) -> bool:
+    """Return whether a command was about what had failed, and ran on one of its nodes before the recovery."""
+    is_within = (incident.began or inf) < at <= (incident.recovered or inf) and lead.node in incident.nodes
+    return is_within and any(one.kind in ("failed", "error", "needed") for one in lead.relations)
 
 
 def _is_trouble(lead: Lead) -> bool:

@@ -6,6 +6,7 @@ from functools import cache
 from typing import TYPE_CHECKING, Any, Literal, NamedTuple, get_args
 
 from pcmklog import packaged
+from pcmklog.incidents.downtime import MOMENT_S
 
 if TYPE_CHECKING:
     from pcmklog.incidents.claims import AnyClaim
@@ -16,7 +17,7 @@ if TYPE_CHECKING:
     from pcmklog.state.host.changes import HostChange
     from pcmklog.state.host.job_run import JobRun
 
-LinkedKind = Literal["good", "trigger", "cause", "worse", "fault", "consequence", "down", "booted", "up"]
+LinkedKind = Literal["good", "trigger", "cause", "worse", "fault", "consequence", "down", "repair", "booted", "up"]
 """The kinds of entries that belong to the incident."""
 ContextKind = Literal["clue", "command", "change", "job", "unit", "host", "line"]
 """The kinds of entries that are only of the same time."""
@@ -38,6 +39,10 @@ class WentDown(NamedTuple):
     role: str
     earliest: float | None
     latest: float
+
+    @property
+    def is_estimate(self) -> bool:
+        return self.earliest is None or self.latest - self.earliest > MOMENT_S
 
 
 class CameBack(NamedTuple):
@@ -72,6 +77,8 @@ class StoryEntry(NamedTuple):
     weight: float
     sort: str = ""
     findings: tuple[str, ...] = ()
+    is_response: bool = False  # somebody did it to what had failed
+    is_detail: bool = False  # a conclusion, a quoted line, or a minor effect
 
     @property
     def is_linked(self) -> bool:

@@ -6,8 +6,9 @@ from collections.abc import Iterable, Iterator, Sequence
 
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import cite
-from pcmklog.incidents.claims.concluded import NotRuledOut
+from pcmklog.incidents.claims.concluded import NotRuledOut, RecoveryWaited
 from pcmklog.incidents.claims.observed import CommandRun, Found, NodeReturned
+from pcmklog.incidents.grades import ACTS
 from pcmklog.incidents.impact import get_time_of_effect
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.story.entry import (
@@ -20,12 +21,14 @@ from pcmklog.incidents.story.entry import (
     load_story_table,
 )
 from pcmklog.model import Finding
+from pcmklog.rules.engine.causes import is_coincidence
 from pcmklog.state.nodes.returns import read_returns
 from pcmklog.store import Row, Store
 
 # Weights.
 CHAIN, OUTAGE, CLUE, RETURN, CONSEQUENCES, LAST_START = 120, 100, 90, 80, 75, 70
 BY_SEVERITY = {"critical": 90, "error": 80, "warning": 65}
+EVENTS = (*ACTS, NodeReturned, RecoveryWaited)
 SAME_ROW_S = 30.0  # within which consequences share an entry
 LAST_RUN = """
 select since, since_event from resource_run where resource = ? and role = ? and node = ? and since <= ?
@@ -47,17 +50,18 @@ def list_links(store: Store, report: IncidentReport) -> list[StoryEntry]:
         *_find_last_start(store, outages),
         *chains,
         *_list_findings([claim for claim in report.related if claim.finding.id not in told]),
-        *_list_outages(outages),
+        *_list_outages(outages, [one.at for one in chains if one.at and one.kind in ("trigger", "cause")]),
+        *(_cite(repair, "repair", CHAIN) for repair in report.repairs),
         *(_cite_return(store, claim) for claim in report.returns),
     ]
 
 
 def _list_chains(report: IncidentReport) -> Iterator[StoryEntry]:
     parts: dict[Kind, Sequence[AnyClaim]] = {"trigger": report.trigger, "cause": report.cause, "worse": report.worse}
-    failures = report.select_graded("failure")
+    failures, causes = report.select_graded("failure"), report.select_graded("cause")
     for kind, claims in parts.items():
         for claim in (one for one in claims if not isinstance(one, NotRuledOut)):  # a possibility is no event
-            is_link = claim.basis != "same time" and (kind != "cause" or claim.role == "cause")
+            is_link = claim.basis != "same time" and (kind != "cause" or claim.role == "cause" or claim in causes)
             yield _cite(claim, "fault" if claim in failures else kind, CHAIN) if is_link else _cite_unlinked(claim)
     yield from map(_cite_unlinked, report.nearby)
     faults = (cite_finding(one) for one in (report.root, report.prolonging) if one)
@@ -77,7 +81,8 @@ def _cite_unlinked(claim: AnyClaim) -> StoryEntry:
 def _cite(claim: AnyClaim, kind: Kind, weight: int) -> StoryEntry:
     sort, findings = (claim.finding.code, (claim.finding.id,)) if claim.finding else ("", ())
     proofs = claim.evidence or (claim.finding.evidence if claim.finding else ())
-    return StoryEntry(claim.at, claim.node, kind, claim, next(iter(proofs), None), weight, sort, findings)
+    entry = StoryEntry(claim.at, claim.node, kind, claim, next(iter(proofs), None), weight, sort, findings)
+    return entry._replace(is_detail=is_coincidence(claim.finding) if claim.finding else not isinstance(claim, EVENTS))
 
 
 def _drop_repeated(entries: Iterable[StoryEntry]) -> Iterator[StoryEntry]:
@@ -90,12 +95,13 @@ def _drop_repeated(entries: Iterable[StoryEntry]) -> Iterator[StoryEntry]:
 
 
 def _merge_commands(entries: Sequence[StoryEntry]) -> list[StoryEntry]:
-    """Keep one entry of a command and what is concluded from its line: the first, which has the greater part."""
-    commands = {entry.proof for entry in entries if isinstance(entry.subject, CommandRun)} - {None}
+    """Keep one entry of a command and what is concluded from its line: the command, in the part of the first."""
+    commands = {one.proof: one.subject for one in entries if isinstance(one.subject, CommandRun) and one.proof}
     kept: dict[object, StoryEntry] = {}
     for place, entry in enumerate(entries):
         is_shared = entry.proof in commands and not entry.findings
-        kept.setdefault(("line", entry.proof) if is_shared else place, entry)
+        own = entry._replace(subject=commands[entry.proof], is_detail=False) if is_shared and entry.proof else entry
+        kept.setdefault(("line", entry.proof) if is_shared else place, own)
     return [*kept.values()]
 
 
@@ -106,12 +112,18 @@ def _list_findings(claims: Sequence[Found]) -> Iterator[StoryEntry]:
         if claim.finding.code in codes and claim.finding.caused_by and claim.at is not None:
             following[claim.finding.id] = claim
         else:
-            yield _cite(claim, "fault", BY_SEVERITY.get(claim.finding.severity or "", 0))
+            weight = BY_SEVERITY.get(claim.finding.severity or "", 0)
+            yield _cite(claim, "fault", weight)._replace(is_detail=not _is_milestone(claim.finding))
     ordered = sorted(following.values(), key=lambda claim: claim.at or 0.0)
     for group in group_consequences(claim.finding for claim in ordered):
         first = _cite(following[group[0].id], "consequence", CONSEQUENCES)
+        first = first._replace(is_detail=not any(map(_is_milestone, group)))
         names = tuple(one.id for one in group)
         yield first._replace(node=None, subject=Consequences((*group,)), findings=names) if group[1:] else first
+
+
+def _is_milestone(finding: Finding) -> bool:
+    return finding.code.startswith((*load_story_table()["milestones"],))
 
 
 def group_consequences(findings: Iterable[Finding]) -> list[list[Finding]]:
@@ -148,8 +160,11 @@ def _find_last_start(store: Store, outages: Sequence[Row]) -> Iterator[StoryEntr
             )
 
 
-def _list_outages(outages: Sequence[Row]) -> Iterator[StoryEntry]:
-    """Yield the begins and ends; services that went down or came back on a node in the same second share an entry."""
+def _list_outages(outages: Sequence[Row], causes: Sequence[float]) -> Iterator[StoryEntry]:
+    """Yield the begins and ends; services that went down or came back on a node in the same second share an entry.
+
+    An estimated begin is not put before the `causes` that its range allows.
+    """
     begins: dict[object, list[Row]] = {}
     ends: dict[object, list[Row]] = {}
     for row in (one for one in outages if one.sign != "silence"):
@@ -159,7 +174,8 @@ def _list_outages(outages: Sequence[Row]) -> Iterator[StoryEntry]:
     for rows in begins.values():
         row, names = rows[0], tuple(one.resource for one in rows)
         down = WentDown(names, row.role, row.earliest, row.latest)
-        yield StoryEntry(row.began, row.source, "down", down, row.began_event, OUTAGE, "service")
+        began = max([row.began, *(at for at in causes if at <= row.latest)])
+        yield StoryEntry(began, row.source, "down", down, row.began_event, OUTAGE, "service")
     for rows in ends.values():
         row, names = rows[0], tuple(one.resource for one in rows)
         back = CameBack(names, row.role, row.is_end_seen)

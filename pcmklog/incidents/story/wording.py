@@ -12,7 +12,6 @@ from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Claim
 from pcmklog.incidents.claims.concluded import KnownProblem
 from pcmklog.incidents.claims.observed import Found
-from pcmklog.incidents.downtime import MOMENT_S
 from pcmklog.incidents.grades import is_symptom
 from pcmklog.incidents.impact import describe_effect, get_impact
 from pcmklog.incidents.incident_report import IncidentReport
@@ -53,7 +52,7 @@ def _describe_begin(down: WentDown) -> str:
     what = "lost the promoted instance" if down.role == "promoted" else "went down"
     if down.earliest is None:
         when = f" at {clock(down.latest)} or earlier"
-    elif down.latest - down.earliest > MOMENT_S:
+    elif down.is_estimate:
         when = f" between {clock(down.earliest)} and {clock(down.latest)}"
     else:
         when = ""
@@ -89,6 +88,18 @@ def summarize_harm(report: IncidentReport, *repeats: IncidentReport) -> str:
         return down
     fault = _summarize_finding(headline) if repeats else (headline.lead or headline.title).rstrip(".")
     return "; ".join(filter(None, (fault, down)))
+
+
+def name_harm(report: IncidentReport, *repeats: IncidentReport) -> str:
+    """Return the services that were down in the fewest words, or else the fault."""
+    rows = [claim.outage for one in (report, *repeats) for claim in one.outages if not claim.is_earlier]
+    rows = [row for row in rows if row.role == "started"] or rows
+    if not rows:
+        return _summarize_finding(next(one for one in report.findings if one.id == report.incident.headline))
+    names = [*dict.fromkeys(row.resource for row in rows)]
+    state = "down" if rows[0].role == "started" else "not promoted"
+    doubt = "?" if all(row.sign == "silence" or row.is_partial for row in rows) else ""
+    return f"{', '.join(names) if len(names) < MAX_SERVICES else f'{len(names)} services'} {state}{doubt}"
 
 
 def _summarize_outages(outages: Iterable[Row]) -> Iterator[str]:

@@ -34,9 +34,9 @@ from pcmklog.report.data.coverage import build_coverage_keys, describe_releases
 from pcmklog.report.data.file_list import list_sources
 from pcmklog.report.data.impact import describe_impact
 from pcmklog.report.data.incidents import build_incident_row
-from pcmklog.report.data.missing_files import list_missing_inputs
+from pcmklog.report.data.missing_files import list_missing_inputs, select_open_questions
 from pcmklog.report.data.missing_host_data import list_missing_host_data
-from pcmklog.report.data.planned import list_stops
+from pcmklog.report.data.planned import describe_others, describe_planned, find_stops
 from pcmklog.report.data.processes import list_processes
 from pcmklog.report.data.sections import build_activity_keys
 from pcmklog.report.data.sequences import build_sequence_rows
@@ -47,6 +47,7 @@ from pcmklog.report.data.types import Report
 from pcmklog.report.postmortem.build import BuildStory, build_postmortem
 from pcmklog.report.postmortem.lines import list_known_problems, write_line_entries
 from pcmklog.report.postmortem.scope import list_log_limits
+from pcmklog.report.postmortem.span import build_span
 from pcmklog.report.postmortem.types import Entry, Waterfall, make_entry
 from pcmklog.rule import Rule
 from pcmklog.rules.engine.dropped import report_dropped
@@ -71,11 +72,12 @@ def build_report_data(  # noqa: PLR0913 - all that was found
     window: Window | None = None,
     accepted: Sequence[Finding] = (),
     build_story: BuildStory | None = None,
-    has_notes: bool = False,
+    noted: Sequence[str] = (),
 ) -> Section:
     """Build the report dictionary, without the keys that only the HTML page uses.
 
     `parts` are the clusters of the bundle where it has several, `window` is the time range that it was narrowed to.
+    `noted` are the headings under which an author has written.
     """
     missed = _not_checked(store, rules)
     unexplained = find_open_lines(store, [*findings, *accepted, *(window.outside if window else ())], window)
@@ -103,14 +105,20 @@ def build_report_data(  # noqa: PLR0913 - all that was found
         doings["services"] = list_services(store)
     is_answered = bool(incidents) and all(one.is_answered for one in incidents)
     of_hosts = () if parts else list_missing_host_data(store, incidents)
-    lacking = list_missing_inputs(store, findings, doings["questions"], of_hosts, is_answered=is_answered)
+    lacking = list_missing_inputs(
+        store,
+        findings,
+        select_open_questions(doings["questions"], incidents, window),
+        of_hosts,
+        is_answered=is_answered,
+    )
     answers = (answer for case in doings["questions"] for answer in case["answers"])
     asked = expand_requests(store, lacking, answers, [node["name"] for node in nodes])
     result: Section = {
         "schema": "pcmklog.report/1",
         "generator": {"name": "pcmklog", "version": __version__},
         "display_timezone": IN_UTC.name if in_utc() else display_zone().name,
-        "window": _window(window) if window else None,
+        "window": _window(window, findings) if window else None,
         "bundle": _bundle(store, bundle),
         "cluster": _cluster(store, nodes) | ({"name": listing(part.name for part in parts)} if parts else {}),
         "clusters": several,
@@ -141,18 +149,19 @@ def build_report_data(  # noqa: PLR0913 - all that was found
     readable = cast("Report", result)
     with use_report_zone(readable):
         stores = [part.store for part in parts] or [store]
-        stops = [list_stops(own, incidents, window) for own in stores]
-        planned = [entry for entries, _ in stops for entry in entries]
+        stops = [find_stops(own, incidents, window) for own in stores]
+        planned = [entry for own in stops for entry in describe_planned(own)]
         build_waterfall = partial(_build_waterfall, store, readable, parts)
         meanings = [] if parts or window else answer_lines(store, findings, incidents, unexplained[:MAX_LISTED_TEXTS])
         lines = [*write_line_entries(store, meanings, incidents)]
         postmortem = build_postmortem(
-            readable, incidents, planned, build_story, build_waterfall, lines=lines, repeats_steps=has_notes
+            readable, incidents, planned, build_story, build_waterfall, lines=lines, noted=noted
         )
         postmortem["known_problems"] = list_known_problems(meanings, incidents)
         _add_omissions(store, readable, postmortem["not_covered"])
         postmortem["incomplete"] = summarize_omissions(store)
-        postmortem["other_stops"] = [entry for _, entries in stops for entry in entries]
+        postmortem["other_stops"] = [entry for own in stops for entry in describe_others(own)]
+        postmortem["span"] = build_span(stops, incidents, window)
         return result | {"postmortem": postmortem}
 
 
@@ -187,11 +196,17 @@ def _has_logs(store: Store) -> bool:
     return store.has("event")
 
 
-def _window(window: Window) -> Section:
+def _window(window: Window, findings: Sequence[Finding]) -> Section:
     """The key `window`: the time range of the report, and how much lies outside of it."""
+    titles = {one.id: one.lead or one.title for one in (*findings, *window.outside)}
     return {
-        "since": format_iso(window.since),
-        "until": format_iso(window.until),
+        "since": format_iso(window.since) if window.since > -inf else None,
+        "until": format_iso(window.until) if window.until < inf else None,
+        "incident": window.incident,
+        "service": window.service,
+        "nearest": [
+            {"id": one.id, "at": format_iso(one.began), "title": titles.get(one.headline, "")} for one in window.nearest
+        ],
         "causes": sorted(window.causes),
         "outside": {"incidents": window.incidents_outside, "findings": len(window.outside)},
     }

@@ -4,8 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import replace
+from datetime import datetime
 from typing import Literal, NamedTuple
 
+from pcmklog.incidents.incident_report import IncidentReport
+from pcmklog.incidents.window import Window
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.ingest.time.assumptions import is_year_assumed
 from pcmklog.model import GRAVE, Finding, Section
@@ -65,6 +68,30 @@ def list_missing_inputs(
     for lack in (*whole, *gaps, *_clocks(store, findings), *needed, *of_hosts):
         found.setdefault(lack.what, lack)
     return [lack._asdict() for lack in found.values()][:MOST]
+
+
+def select_open_questions(
+    questions: Sequence[Section], reports: Sequence[IncidentReport], window: Window | None
+) -> list[Section]:
+    """Return the questions whose answers could change the report: none of an incident that is over, or left out.
+
+    Logs of such an incident are still wanted while its cause is open.
+    """
+    over = [one for one in reports if one.incident.recovery.fact.is_yes]
+    settled = [*(one.incident for one in over if one.grade == "cause"), *(window.others if window else ())]
+    unsettled = [one.incident for one in reports if one.incident not in settled]
+    kept = []
+    for case in questions:
+        at = datetime.fromisoformat(case["at"]).timestamp() if case["at"] else None
+        is_aside = any(one.covers(at) for one in settled) or bool(window and at and not window.has(at, at))
+        if is_aside and not any(one.covers(at) for one in unsettled):
+            continue
+        is_over = any(one.incident.covers(at) for one in over)
+        kept.append(
+            case
+            | {"answers": [one for one in case["answers"] if isinstance(one["collect"], LogRequest) or not is_over]}
+        )
+    return kept
 
 
 def _use_same_collector(store: Store, lack: MissingInput) -> MissingInput:

@@ -11,6 +11,7 @@ from collections.abc import Iterator, Sequence
 from pcmklog.incidents.claims.observed import CommandRun, Found, HostRecorded, NoPlace
 from pcmklog.incidents.diagnosis.configuration import CONFIGURATION_FILE, has_configuration
 from pcmklog.incidents.diagnosis.ruled_out import lacks_logs
+from pcmklog.incidents.failures.errors import is_killed
 from pcmklog.incidents.failures.reasons import DENIED
 from pcmklog.incidents.failures.subjects import is_operation
 from pcmklog.incidents.incident_report import IncidentReport
@@ -47,7 +48,7 @@ def list_missing_host_data(store: Store, incidents: Sequence[IncidentReport]) ->
         causes = [claim for claim in incident.diagnosis.select("cause") if not isinstance(claim, Found | NoPlace)]
         if not causes and any(finding.severity in GRAVE for finding in incident.findings):
             found += _ask_for_whole_logs(store, fault.node, fault.at) if fault.at else ()
-            found += _ask_for_service(store, fault) if is_operation(fault) else ()
+            found += _ask_for_service(store, fault) if is_operation(fault) and not is_killed(fault.quote) else ()
         elif incident.diagnosis.reason in DENIED and is_operation(fault):
             is_explained = any(isinstance(claim, CommandRun | HostRecorded) for claim in causes)
             found += () if is_explained else _ask_for_user_ids(store, fault)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from math import inf
+from typing import NamedTuple
 
 from pcmklog.database.near import has_time_between
 from pcmklog.incidents.downtime import merge_outages
@@ -29,17 +30,25 @@ FAILBACK_S = 60.0
 SETTLING_S = 10.0  # after a node has rejoined, in which the cluster probes it
 
 
-def list_stops(
-    store: Store, incidents: Sequence[IncidentReport] = (), window: Window | None = None
-) -> tuple[list[Entry], list[Entry]]:
+class Stops(NamedTuple):
+    """The stops of a cluster that are in no incident; nobody has looked for the orders of the `older` ones."""
+
+    store: Store
+    planned: Sequence[Stop]
+    others: Sequence[Stop]
+    older: Sequence[Sequence[Outage]]
+
+
+def find_stops(store: Store, reports: Sequence[IncidentReport] = (), window: Window | None = None) -> Stops:
     """Return the planned interruptions and the other stops: together they have each outage that no incident has.
 
     Work that began an incident is not planned.  Beside incidents, a node that only left is not told.
     """
-    since, until = (window.since, window.until) if window else (-inf, inf)
-    told = {row for report in incidents for row in report.incident.outages}
+    window = window or Window(-inf, inf)
+    since, until, incidents = window.since, window.until, [*(one.incident for one in reports), *window.others]
+    told = {row for incident in incidents for row in incident.outages}
     found = [one for one in find_planned(store, since, until) if told.isdisjoint(one.outages)]
-    begins = sorted(report.incident.began for report in incidents if report.incident.began is not None)
+    begins = sorted(incident.began for incident in incidents if incident.began is not None)
     planned = [*filter(None, (_select_untouched(one, begins) for one in found))]
     told.update(row for one in planned for row in one.outages)
     left = group_by_service(row for row in list_interrupted(store) if row not in told and since <= row.began <= until)
@@ -47,11 +56,23 @@ def list_stops(
     absences = [
         one for one in read_absences(store) if one.is_planned and one not in away and since <= one.left <= until
     ]
-    others = find_other_stops(store, left[-MAX_EXAMINED:], [] if incidents else absences[-MAX_EXAMINED:])
-    return (
-        _write_entries(store, [Stop(one.order.ts, *one) for one in planned]),
-        [*_count_older(left[:-MAX_EXAMINED]), *_write_entries(store, others)],
+    others = find_other_stops(store, left[-MAX_EXAMINED:], [] if reports else absences[-MAX_EXAMINED:])
+    return Stops(
+        store,
+        [Stop(one.order.ts, *one) for one in planned if window.is_about(row.resource for row in one.outages)],
+        [one for one in others if window.is_about(row.resource for row in one.outages)],
+        [rows for rows in left[:-MAX_EXAMINED] if window.is_about(row.resource for row in rows)],
     )
+
+
+def describe_planned(stops: Stops) -> list[Entry]:
+    """Return the key `planned`."""
+    return _write_entries(stops.store, stops.planned)
+
+
+def describe_others(stops: Stops) -> list[Entry]:
+    """Return the key `other_stops`."""
+    return [*_count_older(stops.older), *_write_entries(stops.store, stops.others)]
 
 
 def _count_older(stops: Sequence[Sequence[Outage]]) -> Iterator[Entry]:

@@ -270,11 +270,22 @@ class OutsideCounts(TypedDict):
     findings: int
 
 
+class NearIncident(TypedDict):
+    """The incident before or after a time range that has none."""
+
+    id: str
+    at: str | None
+    title: str
+
+
 class WindowRow(TypedDict, total=False):
     """The requested time range.  `causes` are the ids of earlier findings that are reported as causes."""
 
     since: str | None
     until: str | None
+    incident: str | None
+    service: str | None
+    nearest: list[NearIncident]
     causes: list[str]
     outside: OutsideCounts
 

@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from pcmklog.report import wording
-from pcmklog.report.postmortem.types import Picture
+from pcmklog.report.postmortem.types import Picture, Span
 from pcmklog.report.text.cells import measure_width
 
 MARK_ROW, LANE, BAR, AXIS = 19, 23, 18, 20  # pixels
@@ -80,7 +80,7 @@ def lay_out_picture(picture: Picture) -> Layout:
         names,
         bars,
         marks,
-        [*_place_ticks(picture, y)],
+        [*place_ticks(picture, y)],
         [*_explain(bars)],
     )
 
@@ -94,7 +94,7 @@ def _explain(bars: list[Shape]) -> Iterator[Shape]:
             yield Shape(0, 0, text, state=state, fits="all" if any(bar.fits == "none" for bar in short) else "narrow")
 
 
-def _place_ticks(picture: Picture, y: int) -> Iterator[Shape]:
+def place_ticks(picture: Picture | Span, y: int = 0) -> Iterator[Shape]:
     """Yield round times of the display zone; a telephone shows every other one."""
     start, length = (
         wording.parse_display_time(picture["since"]),
@@ -109,5 +109,5 @@ def _place_ticks(picture: Picture, y: int) -> Iterator[Shape]:
         offset = first + number * step
         if 5 <= (x := 100 * offset / length) <= 95:  # its text stays inside
             stamp = wording.format_timestamp(wording.add_seconds(picture["since"], round(offset, 3)))
-            text = stamp[5:10] if step >= DAY_S else stamp[11:19]
+            text = stamp[5:10] if step >= DAY_S else stamp[5:16] if length > DAY_S else stamp[11:19]
             yield Shape(round(x, 2), y, text, fits="wide" if number % 2 else "all")

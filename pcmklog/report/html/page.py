@@ -21,8 +21,8 @@ from markupsafe import Markup
 from pcmklog.report import actions, config_changes, facts, order, services, status_output, upstream, wording
 from pcmklog.report.excerpts import EVIDENCE, Excerpt, estimate_html_bytes, list_excerpts
 from pcmklog.report.facts import Report, Row
-from pcmklog.report.html import chapters, embedded_lines, node_cards, process_tree, settings, startup_comparison
-from pcmklog.report.html.layout import BAR, lay_out_picture
+from pcmklog.report.html import chapters, embedded_lines, node_cards, process_tree, settings, span, startup_comparison
+from pcmklog.report.html.layout import BAR, lay_out_picture, place_ticks
 from pcmklog.report.html.notes_form import build_notes_form
 from pcmklog.report.html.prose import (
     format_command,
@@ -41,9 +41,19 @@ from pcmklog.report.steps import TimedSequence, list_timed_sequences
 from pcmklog.report.text import commands
 
 SCRIPTS = ("time.js", "address.js", "plotly-basic.min.js", "timeline.js", "report.js", "log.js", "notes.js")
-STYLES = ("report.css", "sections.css", "timeline.css", "log.css", "incidents.css", "postmortem.css", "notes.css")
+STYLES = (
+    "report.css",
+    "sections.css",
+    "timeline.css",
+    "log.css",
+    "incidents.css",
+    "postmortem.css",
+    "span.css",
+    "notes.css",
+)
 WORDS = (
     tables,
+    span,
     chapters,
     commands,
     config_changes,
@@ -91,6 +101,7 @@ class PageLimits(NamedTuple):
     marks: int = 1500
     cases: int = 60
     context: int = 900_000
+    incidents: int = 1000
 
     def divided(self, by: int) -> PageLimits:
         """Give limits that are so many times smaller; lists and marks give way twice as fast as what explains."""
@@ -138,6 +149,9 @@ def _page(report: Report, limits: PageLimits, packed: embedded_lines.PackedLines
     paper = svg.draw(drawing.build_scene(figure, svg.format_title(report), width=PAPER)) if figure else ""
     scripts = [*map(read_asset, SCRIPTS)]
     parts = chapters.group_by_incident(report, shown)
+    others = report["postmortem"].get("other_incidents", [])[: limits.incidents]
+    anchors = {part.incident["id"]: part.anchor for part in parts if part.incident}
+    anchors |= {one["id"]: f"postmortem-{one['number']}" for one in (*report["postmortem"]["incidents"], *others)}
     return (
         make_jinja_environment()
         .get_template("report.html.j2")
@@ -152,6 +166,8 @@ def _page(report: Report, limits: PageLimits, packed: embedded_lines.PackedLines
             stories=told,
             shown=shown,
             parts=parts,
+            others=others,
+            anchors=anchors,
             told_incidents={part.number for part in parts},
             events=facts.get_section(report, "events").get("rows"),
             make_browsable=partial(_browsable, report),
@@ -203,6 +219,7 @@ def make_jinja_environment() -> Environment:
         "name_basis": name_basis,
         "select_entries": select_entries,
         "lay_out_picture": lay_out_picture,
+        "place_ticks": place_ticks,
         "time": format_time,
         "PLACES": PLACES,
         "SENTENCE": SENTENCE,

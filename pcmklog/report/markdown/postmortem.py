@@ -1,12 +1,17 @@
-"""The post-mortem as Markdown for a ticket: `--format postmortem`, and the beginning of `--format md`."""
+"""The post-mortem for the customer, `--format postmortem`: one incident, with only what belongs to it.
+
+It quotes messages without their timestamps, which may be of another time zone.
+"""
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable, Iterator, Sequence
-from textwrap import indent
+from pathlib import PurePosixPath
 
 from pcmklog.report import facts, wording
-from pcmklog.report.facts import Report
+from pcmklog.report.facts import Report, Row
+from pcmklog.report.markdown.account import LONGEST, write_blocks, write_list, write_steps, write_text
 from pcmklog.report.markdown.markup import (
     escape_markdown,
     format_code_block,
@@ -14,188 +19,144 @@ from pcmklog.report.markdown.markup import (
     format_prose,
     format_table,
 )
-from pcmklog.report.markdown.timeline import write_timeline_blocks
-from pcmklog.report.postmortem.tables import describe_overview, format_overview
+from pcmklog.report.postmortem.tables import format_timeline
 from pcmklog.report.postmortem.types import (
-    LABELS,
-    LINES_HEADING,
     NOTES,
     Entry,
     Incident,
-    KnownProblemRow,
-    Note,
     Postmortem,
-    has_code,
-    name_basis,
+    TimelineEntry,
+    is_concluded,
     select_entries,
 )
+from pcmklog.words import full_stop, listing
 
-LONGEST = 30_000
-"""Characters: a field of Jira takes 32,767, a comment on GitHub 65,536."""
-IN_THE_PAGE = "*The HTML report has this incident in full.*"
-TIMELINE_IN_THE_PAGE = "*The HTML report has the timeline of this incident.*"
-OVERVIEW_HEADS = ("No.", "When", "What", "Downtime", "Cause", "State")
+MAX_ROWS = 12
+MAX_OPEN, MAX_RESPONSES = 3, 2
+OWN_TIME = re.compile(r"^\d{4}[/-]\d\d[/-]\d\d[ T][\d:.+Z-]+ ")  # with which some programs begin a message
+KINDS = ("noted", "down", "up", "repair", "cause", "trigger", "fault", "booted", "worse", "command", "consequence")
+"""The rows that may belong to the story, the most important first."""
 
 
 def render(report: Report) -> str:
-    """Render only the post-mortem of a report as Markdown."""
-    return "\n\n".join(write_blocks(report, LONGEST)) + "\n"
+    """Render the incidents that have notes, or else the first; a paste, or logs without any, get a review."""
+    postmortem: Postmortem = report["postmortem"]
+    told = [one for one in postmortem["incidents"] if "attribution" in one] or postmortem["incidents"][:1]
+    if not told or facts.is_excerpt(report):
+        return "\n\n".join(write_blocks(report, LONGEST)) + "\n"
+    told.sort(key=lambda one: one["title"]["at"] or "")
+    blocks = [*(block for one in told for block in _write_story(report, one)), *_write_closing(report, told)]
+    return "\n\n".join(filter(None, blocks)) + "\n"
 
 
-def write_blocks(report: Report, room: int) -> list[str]:
-    """Return the post-mortem's Markdown blocks; beyond `room` characters later timelines go first, then incidents."""
-    postmortem = report["postmortem"]
-    opening, closing = [*_write_opening(report, postmortem)], [*_write_closing(postmortem)]
-    room -= _measure(*opening, *closing)
-    sections = []
-    for incident in postmortem["incidents"]:
-        heading, parts = _write_heading(incident, is_alone=not postmortem["overview"]), [*_write_incident(incident)]
-        if incident["number"] == 1:
-            parts += _write_timeline(incident)
-        elif _measure(heading, *parts) > room and "attribution" not in incident:
-            parts = [IN_THE_PAGE]
-        sections.append([heading, *parts])
-        room -= _measure(heading, *parts)
-    for incident, section in zip(postmortem["incidents"][1:], sections[1:], strict=True):
-        if IN_THE_PAGE not in section and (parts := _write_timeline(incident)):
-            parts = parts if _measure(*parts) <= room else [TIMELINE_IN_THE_PAGE]
-            section.extend(parts)
-            room -= _measure(*parts)
-    return [part for section in (opening, *sections, closing) for part in section if part]
+def _write_story(report: Report, incident: Incident) -> Iterator[str]:
+    subject = ", ".join(filter(None, (incident["cluster"] or facts.format_cluster_name(report), incident["date"])))
+    yield f"# Post-mortem: {escape_markdown(subject)}"
+    yield f"**{escape_markdown(full_stop(_get_text(incident['title'])))}**"
+    yield escape_markdown(f"All times are {wording.get_zone_name()}. {report['postmortem']['assumed']}")
+    yield from _write_part("Impact", [write_text(_get_text(entry)) for entry in incident["impact"]])
+    yield from _write_part("Cause", _write_cause(incident))
+    yield from _write_part("Timeline", _write_timeline(incident))
+    yield from _write_part("When the logs end", [write_text(" ".join(entry["text"] for entry in incident["state"]))])
+    steps = [step for step in incident["actions"] if step not in incident.get("for_engineer", ())]
+    yield from write_steps("## What is left to do", steps)
+    yield from write_steps("## How to prevent it", incident["prevention"])
+    yield from _write_part("Actions", _write_entries(incident.get("done", ())))
+    yield from _write_part("Remarks", _write_entries(incident.get("remarks", ())))
 
 
-def _measure(*blocks: str) -> int:
-    return sum(len(block) + 2 for block in blocks)
+def _get_text(entry: Entry) -> str:
+    return entry.get("for_customer", entry["text"])
 
 
-def _write_opening(report: Report, postmortem: Postmortem) -> Iterator[str]:
-    bundle = facts.get_section(report, "bundle")
-    first, last = bundle.get("span") or (None, None)
-    yield f"# {escape_markdown(postmortem['title'])}"
-    span = f", logs of {wording.format_short_range(first, last)}" if first and last else ""
-    software = f" {facts.format_releases(report)}." if facts.format_releases(report) != "not known" else ""
-    zone = f" All times are {wording.get_zone_name()}." if span else ""
-    yield f"From {format_code_span(bundle.get('name') or 'bundle')}{escape_markdown(f'{span}.{zone}{software}')}"
-    yield escape_markdown(postmortem["assumed"])
-    yield escape_markdown(facts.describe_time_range(report))
-    for statement in postmortem.get("statements", ()):
-        yield from (f"## {_write_text(statement['title'])}", f"*{_write_text(statement['attribution'])}*")
-        yield from (*_write_entries(statement["entries"]), *map(format_prose, statement["steps"]))
-    if not postmortem["incidents"]:
-        yield "## What pcmklog found" * bool(postmortem.get("statements"))
-        yield f"**{escape_markdown(postmortem['result'])}.**"
-        yield from _write_entries(postmortem["summary"])
-    if rows := postmortem["overview"]:
-        count = len(facts.get_rows(report, "incidents"))
-        cells = (
-            (
-                one.numbers,
-                one.when,
-                f"{one.row['severity'].capitalize()}: {one.what}",
-                one.downtime,
-                one.cause,
-                one.state,
-            )
-            for one in format_overview(rows, wording.find_single_date(report))
-        )
-        yield f"## {wording.format_count(count, 'incident')}"
-        yield format_table(OVERVIEW_HEADS, (map(escape_markdown, row) for row in cells))
-        yield describe_overview(rows, count)
+def _write_part(heading: str, blocks: Iterable[str]) -> list[str]:
+    return [f"## {heading}", *own] if (own := [*filter(None, blocks)]) else []
 
 
-def _write_heading(incident: Incident, *, is_alone: bool) -> str:
-    number = "" if is_alone else f"Incident {incident['number']} ({incident['severity']}, {incident['date']}): "
-    cluster = f" (cluster {incident['cluster']})" if incident["cluster"] else ""
-    return f"## {number.replace(', )', ')')}{_write_text(incident['title']['text'].rstrip('.') + cluster)}"
-
-
-def _write_incident(incident: Incident) -> Iterator[str]:
-    if attribution := incident.get("attribution"):
-        yield f"*{_write_text(attribution)}*"
-    for part, label in LABELS.items():
-        if (entries := select_entries(incident, part)) and not (part == "related" and incident["timeline"]):
-            yield f"### {label}{f' ({basis})' if (basis := name_basis(incident, part)) else ''}"
-            is_list = len(entries) > 1 and not any(
-                entry["lines"] or entry.get("test") or has_code(entry) for entry in entries
-            )
-            yield from [_write_list(entry["text"] for entry in entries)] if is_list else _write_entries(entries)
-    yield from _write_steps("### What to do now", incident["now"])
-    yield from _write_steps("### How to fix the cause", incident["fix"])
-    yield from _write_steps("### How to prevent it", incident["prevention"])
-
-
-def _write_timeline(incident: Incident) -> list[str]:
-    table = incident["timeline"], incident["timeline_left_out"], incident["date"]
-    return ["### Timeline", *write_timeline_blocks(*table)] if incident["timeline"] else []
-
-
-def _write_closing(postmortem: Postmortem) -> Iterator[str]:
-    if lines := postmortem.get("lines"):
-        yield from (f"## {LINES_HEADING}", *_write_entries(lines))
-    if problems := postmortem.get("known_problems"):
-        yield from ("## Known problems that fit", "\n".join(map(_write_problem, problems)))
-    if postmortem["planned"]:
-        yield from ("## Planned interruptions", *_write_entries(postmortem["planned"]))
-    if others := postmortem.get("other_stops"):
-        yield from ("## Other stops", *_write_entries(others))
-    notes = [note for note in postmortem["notes"] if note["severity"] != "info"]
-    has_incidents = bool(postmortem["incidents"])
-    yield from _write_notes("## Also noted" if has_incidents else "## Findings", notes)
-    if postmortem["traps"]:
-        yield from ("## Risks in the configuration", _write_list(postmortem["traps"]))
-    yield from _write_steps("## What to do now", postmortem["actions"])
-    if postmortem["needed"]:
-        yield from ("## Still needed", _write_list(map(facts.capitalize_sentence, postmortem["needed"])))
-        yield from (
-            f"{escape_markdown(one['text'])}\n\n{format_code_block(one['commands'], 'sh')}"
-            for one in postmortem["requests"]
-        )
-    yield from ("## What was checked", _write_list(postmortem["checked"]))
-    if postmortem["not_covered"]:
-        yield "## Not covered"
-        yield from _write_entries([entry for entry in postmortem["not_covered"] if entry["lines"]])
-        yield _write_list(entry["text"] for entry in postmortem["not_covered"] if not entry["lines"])
-
-
-def _write_problem(row: KnownProblemRow) -> str:
-    releases = f" ({row['releases']})" if row["releases"] else ""
-    text = _write_text(f"{row['title']}{releases}. {row['what']}")
-    return " ".join((f"- {format_code_span(row['id'])}: {text}", *map(format_code_span, row["sources"])))
+def _write_cause(incident: Incident) -> Iterator[str]:
+    """Yield the cause with its grounds, or what is known without one.  A headline may be the cause itself."""
+    causes = select_entries(incident, "cause")
+    is_traced = any("for_customer" in one for one in causes)  # to an act; the findings between are in the timeline
+    yield from _write_entries(one for one in causes if not (is_traced and one["finding"]))
+    yield from _write_entries(one for one in incident["evidence"] if one["basis"] == NOTES)
+    if is_concluded(incident):
+        return
+    errors = [entry for entry in incident.get("failure", ()) if entry["quote"]]
+    yield from _write_entries([*errors[:1], *select_entries(incident, "grounds")])
+    if worse := incident["worse"]:
+        yield from ("What made it worse:", "\n".join(f"- {text}" for text in _write_entries(worse) if text))
+    if incident["suspects"] and (incident.get("not_established") or not causes):
+        yield "The following may have led to it, but the logs do not prove that."
+        yield from _write_entries(incident["suspects"])
 
 
 def _write_entries(entries: Iterable[Entry]) -> Iterator[str]:
     for entry in entries:
-        yield format_prose(entry["text"]) if entry.get("basis") == NOTES else _write_text(entry["text"])
-        for line in entry["lines"]:
-            yield format_code_block(
-                [facts.format_location(line), wording.format_log_line(entry["quote"] or line.get("text"))]
+        text = format_prose(entry["text"]) if entry.get("basis") == NOTES else write_text(_get_text(entry))
+        message = wording.format_log_line(OWN_TIME.sub("", entry["quote"] or entry.get("message", "")))
+        source = f"({_name_source(entry['lines'][0])})" if entry["lines"] else ""
+        if entry.get("basis") == NOTES and message:
+            yield f"- {format_code_span(message)} {source} {text}".rstrip()
+        else:
+            yield " ".join(filter(None, (text, format_code_span(message), source)))
+        yield format_prose(entry.get("test"))
+
+
+def _name_source(line: Row) -> str:
+    """Return the place of a line as its reader finds it on the node; the page has the path in the bundle."""
+    name = PurePosixPath(line["file"] or "").name
+    return escape_markdown(f"{name}{f' of {node}' if (node := line.get('node')) else ''}, line {line['line']}")
+
+
+def _write_timeline(incident: Incident) -> Iterator[str]:
+    if len(rows := _select_rows(incident)) > 1:
+        cells = (
+            (
+                one.time,
+                one.entry["node"] or "",
+                f"{one.kind}: {one.text}" if one.entry["kind"] == "repair" else one.text,
             )
-        if test := entry.get("test"):
-            yield format_prose(test)
+            for one in format_timeline(rows, incident["date"])
+        )
+        yield format_table(("Time", "Node", "What happened"), (map(escape_markdown, row) for row in cells))
 
 
-def _write_notes(heading: str, notes: Sequence[Note]) -> Iterator[str]:
-    if notes:
-        yield from (heading, _write_list(f"{note['severity'].capitalize()}: {note['text']}" for note in notes))
+def _select_rows(incident: Incident) -> list[TimelineEntry]:
+    own = [row for row in incident["timeline"] if row["at"] and row["kind"] in KINDS]
+    has_repair = any(row["kind"] == "repair" for row in own)
+    responses = [row for row in own if row.get("is_response") and not has_repair][-MAX_RESPONSES:]
+    own = [row for row in own if (row["linked"] and not row.get("is_detail")) or row in responses]
+    kept = sorted(own, key=lambda row: KINDS.index(row["kind"]))[
+        : MAX_ROWS + sum(row["kind"] == "noted" for row in own)
+    ]
+    return [row for row in own if row in kept]
 
 
-def _write_steps(heading: str, steps: Sequence[str]) -> Iterator[str]:
-    if steps:
-        yield heading
-    if len(steps) == 1:
-        yield format_prose(steps[0])
-    else:
-        for at, step in enumerate(steps, 1):
-            margin = " " * len(f"{at}. ")
-            yield f"{at}. " + indent(format_prose(step), margin, lambda line: line != "\n").lstrip()
+def _write_closing(report: Report, told: Sequence[Incident]) -> Iterator[str]:
+    postmortem: Postmortem = report["postmortem"]
+    for statement in postmortem.get("statements", ()):
+        own = (*_write_entries(statement["entries"]), *map(format_prose, statement["steps"]))
+        yield from _write_part(write_text(statement["title"]), own)
+    if postmortem["needed"] and any(one.get("not_established") for one in told):
+        yield from ("## Still needed", write_list(map(facts.capitalize_sentence, postmortem["needed"])))
+        for request in postmortem["requests"]:
+            yield from (escape_markdown(request["text"]), format_code_block(request["commands"], "sh"))
+    ids = [one["id"] for one in told]
+    others = [row for row in facts.get_rows(report, "incidents") if row["id"] not in ids]
+    lasting = [row["title"] for row in others if row.get("open")]
+    yield from _write_part("Other incidents that are still open", [write_list(lasting[:MAX_OPEN])])
+    yield from ("---", f"*{escape_markdown(' '.join(_describe_basis(report, told, len(others))))}*")
 
 
-def _write_list(texts: Iterable[str]) -> str:
-    return "\n".join(f"- {_write_text(text)}" for text in texts)
-
-
-def _write_text(text: str) -> str:
-    """Return a sentence in which nothing is markup; a number at its beginning starts no list."""
-    written = escape_markdown(text)
-    number, dot, rest = written.partition(". ")
-    return f"{number}\\. {rest}" if dot and number.isdigit() else written
+def _describe_basis(report: Report, told: Sequence[Incident], others: int) -> Iterator[str]:
+    """Yield which logs it rests on, and whose conclusions it has."""
+    bundle = facts.get_section(report, "bundle")
+    first, last = bundle.get("span") or (None, None)
+    span = f", with logs of {wording.format_short_range(first, last)}" if first and last else ""
+    yield f"Incident {listing(one['id'] for one in told)} in {bundle.get('name') or 'the bundle'}{span}."
+    if unlogged := [node["name"] for node in facts.get_rows(report, "nodes") if not any(node.get("span") or ())]:
+        yield f"It has no logs of {listing(unlogged)}."
+    if others := others + facts.get_section(facts.get_section(report, "window"), "outside").get("incidents", 0):
+        yield f"This report leaves out {wording.format_count(others, 'other incident')}."
+    if notes := facts.get_section(report, "case_notes"):
+        yield f"With the conclusions of {notes['author'] or 'the case notes'}."

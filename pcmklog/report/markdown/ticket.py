@@ -12,6 +12,7 @@ from pcmklog.report import actions, facts, order, status_output, wording
 from pcmklog.report.excerpts import truncate_line
 from pcmklog.report.facts import Report, Row
 from pcmklog.report.markdown import key_events
+from pcmklog.report.markdown.account import LONGEST, write_blocks
 from pcmklog.report.markdown.markup import (
     escape_and_shorten,
     escape_markdown,
@@ -20,7 +21,6 @@ from pcmklog.report.markdown.markup import (
     format_prose,
     format_table,
 )
-from pcmklog.report.markdown.postmortem import LONGEST, write_blocks
 from pcmklog.report.order import LinkedFinding
 from pcmklog.report.steps import TimedSequence, list_timed_sequences
 from pcmklog.words import IN_UTC, display_zone, in_utc, join_first

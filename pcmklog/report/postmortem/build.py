@@ -2,16 +2,18 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterator, Sequence
 from dataclasses import replace
 
 from pcmklog.incidents.claims.observed import NoPlace
+from pcmklog.incidents.explain import MAX_DIAGNOSED
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.sentences import describe_claim
 from pcmklog.incidents.story.choose import Story
 from pcmklog.model import GRAVE
 from pcmklog.report import facts, order, wording
 from pcmklog.report.facts import Report, Row
+from pcmklog.report.postmortem.anchors import resolve_heading
 from pcmklog.report.postmortem.incident import MAX_STATES, select_known_states, write_incident
 from pcmklog.report.postmortem.overview import build_overview
 from pcmklog.report.postmortem.picture import PictureBuilder
@@ -43,16 +45,20 @@ def build_postmortem(  # noqa: PLR0913 - all but two have a default
     build_waterfall: BuildWaterfall | None = None,
     *,
     lines: Sequence[LineEntry] = (),
-    repeats_steps: bool = False,
+    noted: Sequence[str] = (),
 ) -> Postmortem:
     """Build the post-mortem from the report dictionary, the `reports` of its incidents, and what was planned.
 
     Without `build_story` the incidents get no timeline, and without `build_waterfall` no waterfall.
-    `lines` are the answers for single lines.  With `repeats_steps` each incident has all its steps, so that notes can
-    replace those of another.
+    `lines` are the answers for single lines.  The incidents under whose headings something is `noted` are told in full,
+    and then each has all its states and steps, since it may be read alone.
     """
-    in_full = [one for at, one in enumerate(reports[:MAX_INCIDENTS]) if at == 0 or one.incident.severity in GRAVE]
-    incidents = [*_write_incidents(report, in_full, build_story, repeats_steps=repeats_steps)]
+    ids = {resolve_heading(report, heading) for heading in noted}
+    ids |= {
+        one.incident.id for at, one in enumerate(reports[:MAX_INCIDENTS]) if not at or one.incident.severity in GRAVE
+    }
+    in_full = [one for one in reports if one.incident.id in ids]
+    incidents = [*_write_incidents(report, in_full, build_story, repeats=bool(noted))]
     for incident, one in zip(incidents, in_full, strict=False):
         incident["waterfall"] = build_waterfall(one) if build_waterfall else None
     entries = [entry for incident in incidents for part in LABELS for entry in incident.get(part, ())]
@@ -69,7 +75,8 @@ def build_postmortem(  # noqa: PLR0913 - all but two have a default
         "actions": [] if reports else [*filter(None, [report["verdict"]["next"] or suggest_reading(report)])],
         "overview": build_overview(reports),
         "incidents": incidents,
-        "further_incidents": _list_further(report, reports, len(incidents)),
+        "further_incidents": _list_further(report, reports, {one["id"] for one in incidents}),
+        "other_incidents": [*_write_others(reports, in_full)],
         "planned": [*planned],
         "other_stops": [],
         "lines": [*lines],
@@ -92,14 +99,16 @@ def build_postmortem(  # noqa: PLR0913 - all but two have a default
 
 
 def _write_incidents(
-    report: Report, reports: Sequence[IncidentReport], build_story: BuildStory | None, *, repeats_steps: bool
+    report: Report, reports: Sequence[IncidentReport], build_story: BuildStory | None, *, repeats: bool
 ) -> Iterator[Incident]:
     """Yield the incidents; a state or a further step that an earlier one has named is not repeated."""
     painter = PictureBuilder(report) if reports else None
     local_times = {finding["id"]: finding["local"] for finding in report["findings"]}
     is_alone = len(report["incidents"]) == 1
     said: set[object] = set()
-    for number, (whole, row) in enumerate(zip(reports, report["incidents"], strict=False), 1):
+    rows = {row["id"]: (number, row) for number, row in enumerate(report["incidents"], 1)}
+    for whole in reports:
+        number, row = rows[whole.incident.id]
         new = replace(
             whole,
             state=tuple(claim for claim in whole.state if claim not in said),
@@ -107,8 +116,7 @@ def _write_incidents(
             fix=tuple(step for step in whole.fix if step not in said or step == whole.next_step),
             prevention=tuple(lesson for lesson in whole.prevention if lesson not in said),
         )
-        said.update(select_known_states(new.state)[:MAX_STATES])
-        said.update(() if repeats_steps else (*new.actions, *new.prevention))
+        said.update(() if repeats else (*select_known_states(new.state)[:MAX_STATES], *new.actions, *new.prevention))
         incident = write_incident(new, number, local_times[whole.headline.finding.id], is_alone=is_alone)
         if build_story:
             story = build_story(whole)
@@ -119,6 +127,14 @@ def _write_incidents(
         yield incident
 
 
+def _write_others(reports: Sequence[IncidentReport], in_full: Sequence[IncidentReport]) -> Iterator[Incident]:
+    """Yield the incidents that are not told in full, each complete in itself."""
+    told = {one.incident.id for one in in_full}
+    for number, one in enumerate(reports[:MAX_DIAGNOSED], 1):
+        if one.incident.id not in told:
+            yield write_incident(one, number, None, is_alone=True)
+
+
 def _write_title(report: Report, incidents: Sequence[Incident]) -> str:
     dates = sorted({incident["date"] for incident in incidents} - {""})
     when = f", {' to '.join(dict.fromkeys((dates[0], dates[-1])))}" if dates else ""
@@ -127,6 +143,10 @@ def _write_title(report: Report, incidents: Sequence[Incident]) -> str:
 
 def _summarize(report: Report) -> list[Entry]:
     """Return what there is to say where nothing failed; findings, errors and checks have parts of their own."""
+    if nearest := facts.get_rows(facts.get_section(report, "window"), "nearest"):
+        named = (f"{row['id']} began at {wording.format_timestamp(row['at'])[:19]}: {row['title']}" for row in nearest)
+        texts = (*describe_stopped_services(report), "No incident lies in this time range. The nearest:", *named)
+        return [make_entry(text) for text in texts]
     if facts.has_no_logs(report):
         return [make_entry("The bundle has no logs, only configuration or the output of commands.")]
     if facts.get_rows(report, "nodes") or facts.get_rows(report, "findings"):
@@ -144,6 +164,10 @@ def suggest_reading(report: Report) -> str:
         at = wording.format_timestamp(errors[0]["at"]).split(".")[0]
         command = f"`pcmklog timeline {bundle} --around '{at}'`"
         return f"Read what was logged around the first error that is not explained:\n{command}"
+    if nearest := facts.get_rows(facts.get_section(report, "window"), "nearest"):
+        return (
+            f"If the time was only a guess, read one of them:\n`pcmklog analyze {bundle} --incident {nearest[0]['id']}`"
+        )
     if facts.get_section(facts.get_section(report, "window"), "outside").get("findings"):
         return f"Read what was found outside of this time range:\n`pcmklog analyze {bundle}`"
     if facts.has_no_logs(report):
@@ -152,12 +176,12 @@ def suggest_reading(report: Report) -> str:
     return f"If a service failed all the same, see what changed and what is new at that time:\n{command}"
 
 
-def _list_further(report: Report, reports: Sequence[IncidentReport], in_full: int) -> list[Note]:
+def _list_further(report: Report, reports: Sequence[IncidentReport], in_full: Collection[str]) -> list[Note]:
     """Return the incidents after those that are written in full; where they are many, those of one kind as one."""
     groups: dict[object, list[tuple[int, IncidentReport]]] = {}
-    for number, one in enumerate(reports[in_full:], in_full + 1):
+    for number, one in (pair for pair in enumerate(reports, 1) if pair[1].incident.id not in in_full):
         kind = one.incident.severity, one.headline.finding.code
-        groups.setdefault(kind if len(reports) - in_full > MAX_FURTHER else number, []).append((number, one))
+        groups.setdefault(kind if len(reports) - len(in_full) > MAX_FURTHER else number, []).append((number, one))
     notes: list[Note] = []
     for (number, one), *alike in groups.values():
         headline = one.headline.finding

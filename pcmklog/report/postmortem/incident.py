@@ -3,15 +3,16 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from datetime import datetime
 from itertools import islice
 
 from pcmklog.incidents.claims import AnyClaim
-from pcmklog.incidents.claims.concluded import Conclusion, NotRuledOut
-from pcmklog.incidents.claims.observed import CommandRun, EndState, Found, HostRecorded, ServiceDown, ServiceEndState
+from pcmklog.incidents.claims.concluded import Conclusion, EffectStands, NotRuledOut
+from pcmklog.incidents.claims.observed import EndState, Found, HostRecorded, ServiceDown, ServiceEndState
 from pcmklog.incidents.conclusions import describe_grounds
-from pcmklog.incidents.grades import grade_claims
-from pcmklog.incidents.headline import describe_harm_and_cause
+from pcmklog.incidents.grades import ACTS, grade_claims
+from pcmklog.incidents.headline import describe_harm_and_cause, name_main_cause
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.sentences import (
     Sentence,
@@ -45,7 +46,7 @@ def write_incident(report: IncidentReport, number: int, local_time: str | None, 
 
 def _write_parts(report: IncidentReport, number: int, local_time: str | None, *, is_alone: bool) -> Incident:
     headline = report.headline
-    event = _add_local_time(introduce_claim(headline).text, headline.at, local_time)
+    event = introduce_claim(headline).text
     explained = describe_harm_and_cause(report)
     title = explained or f"{describe_harm(report.outages, report.state)} {event}".lstrip()
     cause = [*_write_causes(report, report.cause, is_nearby=False)]
@@ -56,6 +57,15 @@ def _write_parts(report: IncidentReport, number: int, local_time: str | None, *,
     cause = [entry | {"lines": []} if _only_repeats(entry, proof) else entry for entry in cause]
     cause = [entry | {"grade": grade} for entry, grade in zip(cause, grade_claims(report.cause), strict=True)]
     failure = [_make_entry(report, headline, Sentence(event))] if explained else []
+    heading = _make_entry(report, headline, Sentence(title))
+    if (
+        not explained
+        and any(map(_adds_to_headline, report.select_graded("cause")))
+        and (why := name_main_cause(report))
+    ):
+        heading["for_customer"] = f"{title} The cause: {why}."
+    if there := _format_local_time(headline.at, local_time):
+        (failure[0] if failure else heading)["local_time"] = there
     quoted = (line["text"] for entry in (*evidence, *cause) for line in entry["lines"])
     if not is_diagnosed and (numbers := describe_numbers(quoted)):
         evidence.append(make_entry(numbers))
@@ -66,7 +76,7 @@ def _write_parts(report: IncidentReport, number: int, local_time: str | None, *,
         "severity": report.incident.severity,
         "cluster": report.cluster,
         "date": "" if headline.finding.at is None else day(headline.finding.at),
-        "title": _make_entry(report, headline, Sentence(title)),
+        "title": heading,
         "impact": _write_impact(report),
         "trigger": [_write_claim(report, claim, has_line=True) for claim in report.trigger],
         "grade": report.grade,
@@ -85,6 +95,7 @@ def _write_parts(report: IncidentReport, number: int, local_time: str | None, *,
         "steps_of": (headline.finding if is_about_headline else report.root).id,
         "now": [step.text for step in report.now],
         "fix": [step.text for step in report.fix],
+        "for_engineer": [step.text for step in report.actions if "read-bundle" in step.commands],
         "prevention": [*report.prevention],
         "picture": None,
         "waterfall": None,
@@ -92,6 +103,11 @@ def _write_parts(report: IncidentReport, number: int, local_time: str | None, *,
         "timeline_left_out": 0,
         "leads": {},
     }
+
+
+def _adds_to_headline(claim: AnyClaim) -> bool:
+    """Return whether a cause says more than its effect does; that a killed process was killed does not."""
+    return isinstance(claim, EffectStands) and claim.effect != "killed"
 
 
 def _write_grounds(report: IncidentReport) -> list[Entry]:
@@ -154,8 +170,8 @@ def _write_impact(report: IncidentReport) -> list[Entry]:
     outages = []
     for claim in report.outages:
         parts = describe_parts(claim.outage) if claim in firsts else ""
-        text = f"{EARLIER * claim.is_earlier}{describe_claim(claim)} {parts}".strip()
-        outages.append(make_entry(text, basis=claim.basis))
+        text = f"{EARLIER * claim.is_earlier}{describe_claim(claim)}"
+        outages.append(make_entry(f"{text} {parts}".strip(), basis=claim.basis) | {"for_customer": text})
     others = (claim for claim in report.impact if not isinstance(claim, ServiceDown))
     return [
         *_limit(outages, MAX_OUTAGES, "outage"),
@@ -169,11 +185,14 @@ def _write_causes(report: IncidentReport, claims: Sequence[AnyClaim], *, is_near
     lines = ((claim, report.find_line(claim)) for claim in claims)
     reason = diagnosis.reason if diagnosis else None
     sentences = introduce_causes(lines, reason, is_nearby=is_nearby)
-    commands = {claim.evidence for claim in claims if isinstance(claim, CommandRun)}
+    commands = {claim.evidence for claim in claims if isinstance(claim, ACTS)}
+    concluded = {claim.evidence for claim in claims if isinstance(claim, EffectStands)}
     for claim, sentence in zip(claims, sentences, strict=True):
         is_quoted = isinstance(claim, Conclusion) and claim.evidence in commands  # the command has its line
         has_line = not is_quoted and (shows_root or not isinstance(claim, Found))
         entry = _make_entry(report, claim, sentence, has_line=has_line)
+        if isinstance(claim, ACTS) and claim.evidence in concluded:  # the conclusion has its time and node
+            entry["for_customer"] = introduce_claim(replace(claim, at=None, node=None), report.find_line(claim)).text
         yield entry if sentence.text else entry | {"at": None}
 
 
@@ -201,12 +220,12 @@ def select_known_states(states: Sequence[EndState]) -> list[EndState]:
     return sorted(known, key=lambda claim: claim.is_well)
 
 
-def _add_local_time(sentence: str, at: float | None, local_time: str | None) -> str:
-    """Add the time of a sentence in the zone of `local_time`, if that is not the one that is shown."""
+def _format_local_time(at: float | None, local_time: str | None) -> str:
+    """Return a time in the zone of `local_time`, if that is not the one that is shown."""
     zone = datetime.fromisoformat(local_time).tzinfo if local_time else None
     if at is None or zone is None or (there := datetime.fromtimestamp(at, zone)).utcoffset() == local(at).utcoffset():
-        return sentence
-    return f"{sentence} Local time: {there:%H:%M:%S}."
+        return ""
+    return f"{there:%H:%M:%S}"
 
 
 def _limit(entries: Sequence[Entry], most: int, noun: str) -> list[Entry]:

@@ -26,7 +26,7 @@ def write_line_entries(
     store: Store, answers: Sequence[LineAnswer], reports: Sequence[IncidentReport]
 ) -> Iterator[LineEntry]:
     """Yield an entry for each answer; lines with the same answer share one."""
-    numbers = {report.incident.id: number for number, report in enumerate(reports, 1)}
+    ids = {report.incident.id for report in reports}
     groups: dict[object, list[LineAnswer]] = {}
     for answer in sorted(answers, key=lambda one: ORDER.index(one.verdict)):
         key = answer.verdict, answer.owner, answer.reason, answer.kind, *(one.problem.id for one in answer.matches)
@@ -34,7 +34,7 @@ def write_line_entries(
     for first, *others in groups.values():
         proofs = [record.proof for one in (first, *others) for record in one.records]
         lines = sorted((line for found in store.evidences(proofs, most=1) for line in found), key=_locate)
-        owner = f"incident {numbers[first.owner]}" if len(numbers) > 1 and first.owner in numbers else "the incident"
+        owner = f"incident {first.owner}" if len(ids) > 1 and first.owner in ids else "the incident"
         quoted = [] if first.owner else [line._asdict() for line in _select_quoted(lines, first)]
         is_open = first.verdict in ("unknown", "recognised")
         decoded = describe_numbers(line["text"] for line in quoted) if is_open else ""

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from copy import deepcopy
 from typing import Literal
 
@@ -45,12 +45,31 @@ def lead_with_notes(report: Report, notes: CaseNotes) -> None:
         else:
             postmortem["statements"].append(_write_statement(conclusion, source, events.get(name, "")))
         _correct_overview(postmortem, conclusion, source)
+    _withdraw_from_repeats(postmortem, notes, events)
     _recount_open_errors(report, notes)
     has_cause = any(one["cause"] and one["is_established"] for one in notes["conclusions"])
     if has_cause and postmortem["mood"] == "healthy":
         postmortem["result"], postmortem["mood"], postmortem["actions"] = NOT_FOUND_BY_RULES, "warned", []
     if told and all(incident["title"]["basis"] == NOTES and incident["grade"] == "cause" for incident in told.values()):
         postmortem["known_problems"] = [row for row in postmortem["known_problems"] if row["confirmed"]]
+        postmortem["needed"], postmortem["requests"] = [], []
+
+
+def _withdraw_from_repeats(postmortem: Postmortem, notes: CaseNotes, events: Mapping[str, str]) -> None:
+    """Take a rejected cause from the other incidents that have it too."""
+    rejected = {one["incident"] for one in notes["conclusions"] if one["rejected"]}
+    rows = (row["ids"] for row in postmortem["overview"])
+    twins = {name: noted for ids in rows for noted in rejected.intersection(ids) for name in ids}
+    for one in (*postmortem["incidents"], *postmortem.get("other_incidents", ())):
+        if one["id"] in twins and "automatic" not in one:
+            one["automatic"] = deepcopy({key: value for key, value in one.items() if key in REPLACED})
+            one["title"], one["grade"] = one["title"] | {"text": events[one["id"]]}, "failure"
+            one["title"].pop("for_customer", None)
+            one["not_established"] = f"It is like incident {twins[one['id']]}; see the notes on that."
+            one["timeline"] = [row for row in one["timeline"] if row["kind"] not in ("cause", "repair")]
+            one.update(
+                {"cause": [], "grounds": [], "suspects": [], "actions": [], "now": [], "fix": [], "prevention": []}
+            )
 
 
 def _recount_open_errors(report: Report, notes: CaseNotes) -> None:
@@ -76,13 +95,15 @@ def _conclude(incident: Incident, conclusion: Conclusion, source: str, event: st
             "text": title.replace("`", "") or event,
             "basis": NOTES if title else None,
         }
+        incident["title"].pop("for_customer", None)
     cited = [*map(_write_citation, conclusion["evidence"])]
     if is_overruled:
         _replace_cause(incident, conclusion, cited)
     else:
         incident["evidence"] += cited
+    has_own_steps = is_overruled and (conclusion["now"] or conclusion["fix"])  # ours might work against them
     for key in STEPS:
-        incident[key] = conclusion[key] or ([] if conclusion["rejected"] else incident[key])
+        incident[key] = conclusion[key] or ([] if conclusion["rejected"] or has_own_steps else incident[key])
     incident["actions"] = [*incident["now"], *incident["fix"]]
     incident["done"] = [make_entry(text, basis=NOTES) for text in conclusion["actions"]]
     remarks = [conclusion["summary"]] * (summary != conclusion["summary"]) + conclusion["remarks"]  # with its code
@@ -115,7 +136,7 @@ def _replace_cause(incident: Incident, conclusion: Conclusion, cited: Sequence[E
 def _write_citation(citation: CheckedCitation) -> Entry:
     remark = citation["remark"] and full_stop(citation["remark"])
     if citation["line"]:
-        return make_entry(remark, [citation["line"]], at=citation["at"], basis=NOTES)
+        return make_entry(remark, [citation["line"]], at=citation["at"], basis=NOTES) | {"message": citation["quote"]}
     text = f'Citation not verified: {citation["source"]} "{citation["quote"]}". {citation["problem"]} {remark}'
     return make_entry(text.strip(), basis=NOTES) | {"unverified": True}
 
@@ -131,7 +152,7 @@ def _merge_timeline(incident: Incident, conclusion: Conclusion) -> None:
     """Add the cited lines and the noted events, drop a cause that is rejected, and number all anew."""
     rows = incident["timeline"]
     if conclusion["rejected"] or (conclusion["cause"] and not conclusion["is_established"]):
-        rows = [row for row in rows if row["kind"] != "cause" or row["findings"]]
+        rows = [row for row in rows if row["kind"] not in ("cause", "repair") or row["findings"]]
         rows = [row | {"kind": "fault"} if row["kind"] == "cause" else row for row in rows]
     for new in _list_rows(conclusion):
         same = next((row for row in rows if new["source"] and row["source"] == new["source"]), None)
@@ -186,6 +207,7 @@ def _write_statement(conclusion: Conclusion, source: str, event: str) -> Stateme
 def _correct_overview(postmortem: Postmortem, conclusion: Conclusion, source: str) -> None:
     for row in postmortem["overview"] if conclusion["cause"] or conclusion["rejected"] else ():
         if (name := conclusion["incident"] or "") in row["ids"]:
-            about = f", on incident {row['numbers'][row['ids'].index(name)]}" * (len(row["ids"]) > 1)
+            about = f", on incident {name}" * (len(row["ids"]) > 1)
             brief = omit_code(conclusion["summary"]) or omit_code(conclusion["cause"])
             row["cause"] = f"From {source}{about}: {brief if conclusion['is_established'] else 'not established'}"
+            row["brief_cause"] = brief if conclusion["is_established"] else "not established"

@@ -10,13 +10,16 @@ from math import inf
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Claim
 from pcmklog.incidents.downtime import MOMENT_S, is_lasting, measure_downtime
+from pcmklog.incidents.headline import name_main_cause
 from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.incidents.story.wording import find_main_cause, summarize_cause, summarize_harm
+from pcmklog.incidents.story.wording import find_main_cause, name_harm, summarize_cause, summarize_harm
 from pcmklog.model import SEVERITIES, Finding
-from pcmklog.report.postmortem.types import OverviewRow
+from pcmklog.report.postmortem.tables import select_urgent
+from pcmklog.report.postmortem.types import Downtime, OverviewRow
+from pcmklog.store import Row
 from pcmklog.words import format_iso
 
-MAX_ROWS = 30
+MAX_ROWS = 250
 NUMBER = re.compile(r"(?<![\w.-])\d+(?![\w-]|\.\d)")  # a time, count or pid; no part of a name or an address
 COMMON_FIELDS = frozenset(Claim.__annotations__)
 STATES = {"no": "open", "unknown": "unknown", "yes": "recovered"}  # by the recovery, the worst first
@@ -31,15 +34,26 @@ def build_overview(reports: Sequence[IncidentReport]) -> list[OverviewRow]:
     repeats: dict[object, list[Numbered]] = {}
     for number, report in sorted(enumerate(reports, 1), key=lambda one: one[1].incident.began or -inf):
         repeats.setdefault(_identify(report), []).append((number, report))
-    rows = [*map(_write_row, repeats.values())]
-    kept = sorted(rows, key=lambda row: (row["state"] != "open", min(row["numbers"])))[:MAX_ROWS]
-    return [row for row in rows if row in kept]
+    return select_urgent([*map(_write_row, repeats.values())], MAX_ROWS)
+
+
+def sum_downtime(outages: Sequence[Row]) -> Downtime:
+    """Return the length of some outages; the same time counts once."""
+    length = measure_downtime(outages)
+    return {
+        "outages": len(outages),
+        "downtime_s": length.seconds if length else None,
+        "downtime_min_s": length.least if length else None,
+        "downtime_max_s": length.most if length and all(row.ended or row.is_removed for row in outages) else None,
+        "is_estimate": any(
+            row.earliest is None or row.latest - row.earliest > MOMENT_S or not row.is_end_seen for row in outages
+        ),
+        "is_down": any(is_lasting(row) and not row.unseen_on for row in outages),
+    }
 
 
 def _write_row(repeats: Sequence[Numbered]) -> OverviewRow:
     reports = [report for _, report in repeats]
-    outages = [claim.outage for report in reports for claim in report.outages]
-    length = measure_downtime(outages)
     answers = {report.incident.recovery.fact.answer for report in reports}
     return {
         "ids": [report.incident.id for report in reports],
@@ -49,14 +63,10 @@ def _write_row(repeats: Sequence[Numbered]) -> OverviewRow:
         "at": format_iso(reports[0].incident.began),
         "last_at": format_iso(reports[-1].incident.began),
         "what": summarize_harm(*reports),
-        "downtime_s": length.seconds if length else None,
-        "downtime_min_s": length.least if length else None,
-        "downtime_max_s": length.most if length and all(row.ended or row.is_removed for row in outages) else None,
-        "is_estimate": any(
-            row.earliest is None or row.latest - row.earliest > MOMENT_S or not row.is_end_seen for row in outages
-        ),
-        "is_down": any(is_lasting(row) and not row.unseen_on for row in outages),
+        "harm": name_harm(*reports),
+        **sum_downtime([claim.outage for report in reports for claim in report.outages]),
         "cause": summarize_cause(reports[0]),
+        "brief_cause": name_main_cause(reports[0]) or summarize_cause(reports[0]),
         "state": next(state for answer, state in STATES.items() if answer in answers),
     }
 

@@ -7,11 +7,12 @@ from typing import NamedTuple
 
 from pcmklog.incidents.sentences import format_downtime
 from pcmklog.report import wording
-from pcmklog.report.postmortem.types import OverviewRow, TimelineEntry
+from pcmklog.report.postmortem.types import Downtime, OverviewRow, TimelineEntry
 from pcmklog.words import join_first, times
 
 MAX_TEXT = 300  # characters
 MAX_IDS = 6
+MAX_RECURRING = 5
 KINDS = {
     "good": "Last good",
     "trigger": "Trigger",
@@ -20,6 +21,7 @@ KINDS = {
     "fault": "Fault",
     "consequence": "Consequence",
     "down": "Down",
+    "repair": "Repair",
     "booted": "Booted",
     "up": "Recovered",
     "cited": "Cited in the notes",
@@ -49,7 +51,7 @@ class OverviewCells(NamedTuple):
     """A row of the table of incidents, with its texts for a reader."""
 
     row: OverviewRow
-    numbers: str
+    ids: str
     when: str
     what: str
     downtime: str
@@ -61,6 +63,7 @@ def format_timeline(timeline: Sequence[TimelineEntry], date: str) -> Iterator[Ti
     """Yield the cells of each entry; a time has its date where that is not the one above it, or `date` at first."""
     for entry in timeline:
         day, time = _split_time(entry["at"])
+        time = f"about {time}" if entry.get("is_estimate") else time
         text = wording.shorten(wording.flatten_text(entry["text"]), MAX_TEXT)
         yield TimelineCells(entry, time if day in ("", date) else f"{day} {time}", KINDS[entry["kind"]], text)
         date = day or date
@@ -82,10 +85,10 @@ def format_overview(rows: Sequence[OverviewRow], date: str) -> Iterator[Overview
         what = f"Cluster {row['cluster']}: {row['what']}" if row["cluster"] else row["what"]
         yield OverviewCells(
             row,
-            join_first([*map(str, row["numbers"])], 3),
+            join_first(row["ids"], 3),
             f"{when} ({times(count)})" if count > 1 else when,
             wording.shorten(wording.flatten_text(what), MAX_TEXT),
-            _format_downtime(row),
+            format_length(row) + (" in all" if count > 1 and row["downtime_s"] and not row["is_down"] else ""),
             wording.shorten(wording.flatten_text(row["cause"]), MAX_TEXT),
             STATES[row["state"]],
         )
@@ -97,14 +100,33 @@ def describe_overview(rows: Sequence[OverviewRow], incidents: int) -> str:
     return f"The JSON report has {wording.format_count(left_out, 'more incident')}." if left_out else ""
 
 
-def _format_downtime(row: OverviewRow) -> str:
+def select_urgent(rows: Sequence[OverviewRow], most: int) -> list[OverviewRow]:
+    """Return rows in their order; of too many, those that are open or gravest."""
+    places = sorted(range(len(rows)), key=lambda at: (rows[at]["state"] != "open", min(rows[at]["numbers"])))
+    return [rows[at] for at in sorted(places[:most])]
+
+
+def select_recurring(rows: Sequence[OverviewRow]) -> list[OverviewRow]:
+    """Return the rows with the most repeats."""
+    return sorted((row for row in rows if row["ids"][1:]), key=lambda row: -len(row["ids"]))[:MAX_RECURRING]
+
+
+def format_total(total: Downtime) -> str:
+    """Return how often and how long a service was down."""
+    if not (count := total.get("outages", 0)):
+        return wording.UNKNOWN
+    over = format_length({**total, "is_down": False}) if total["downtime_s"] is not None else ""
+    return ", ".join(filter(None, (times(count), over, "still down" if total["is_down"] else "")))
+
+
+def format_length(row: Downtime) -> str:
+    """Return a downtime, or its bounds."""
     if row["is_down"]:
         return "until the logs end"
     if row["downtime_s"] is None:
         return wording.UNKNOWN
     seconds = row["downtime_s"]  # a report of an earlier release has no bounds
-    length = format_downtime(seconds, row.get("downtime_min_s", seconds) or 0.0, row.get("downtime_max_s", seconds))
-    return f"{length} in all" if len(row["ids"]) > 1 else length
+    return format_downtime(seconds, row.get("downtime_min_s", seconds) or 0.0, row.get("downtime_max_s", seconds))
 
 
 def _split_time(iso: str | None) -> tuple[str, str]:

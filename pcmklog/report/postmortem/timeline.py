@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from pcmklog.incidents.story.choose import Story
+from pcmklog.incidents.story.entry import WentDown
 from pcmklog.incidents.story.wording import describe_entry
 from pcmklog.report import facts
 from pcmklog.report.leads import write_lead_rows
@@ -24,6 +25,9 @@ def write_timeline(story: Story) -> list[TimelineEntry]:
             "text": describe_entry(entry),
             "source": facts.format_location(line._asdict()) if line else None,
             "findings": [*entry.findings],
+            "is_estimate": isinstance(entry.subject, WentDown) and entry.subject.is_estimate,
+            "is_detail": entry.is_detail,
+            "is_response": entry.is_response,
         }
         for number, (entry, line) in enumerate(zip(story.entries, story.lines, strict=True), 1)
     ]

@@ -27,6 +27,7 @@ LABELS: dict[Part, str] = {
     "remarks": "Remarks",
 }
 """The parts of an incident in the order of reading, with their headings."""
+PeriodKind = Literal["gap", "change", "planned", "stop", "outage", "fault"]
 NOTES = "notes"  # the basis of an author's statement
 LINES_HEADING = "What the warnings and errors mean"
 
@@ -43,6 +44,9 @@ class Entry(TypedDict):
     mark: int | None  # the number of its entry in the timeline, and of its mark in the picture
     grade: NotRequired[str | None]  # under `cause`: cause, failure or suspect
     test: NotRequired[str]  # of a suspect: the step that would decide
+    for_customer: NotRequired[str]  # its words in `--format postmortem`, where they differ
+    message: NotRequired[str]  # the words of its line that an author quotes
+    local_time: NotRequired[str]  # of `at` on its node, where that is not the time that is shown
     unverified: NotRequired[bool]  # a citation of the notes that failed its check
 
 
@@ -77,6 +81,9 @@ class TimelineEntry(TypedDict):
     text: str
     source: str | None  # file:line
     findings: list[str]
+    is_estimate: NotRequired[bool]  # of its time
+    is_detail: NotRequired[bool]  # a conclusion, a quoted line, or a minor effect
+    is_response: NotRequired[bool]  # somebody did it to what had failed
 
 
 class LeadRow(TypedDict):
@@ -192,6 +199,7 @@ class Incident(TypedDict):
     steps_of: str | None  # the finding whose advice goes on from the first action
     now: list[str]  # restores the service or the redundancy
     fix: list[str]  # removes the cause, where that is another step
+    for_engineer: NotRequired[list[str]]  # the steps that need the bundle and pcmklog
     prevention: list[str]
     picture: Picture | None
     waterfall: Waterfall | None
@@ -266,7 +274,53 @@ class Statement(TypedDict):
     steps: list[str]
 
 
-class OverviewRow(TypedDict):
+class Downtime(TypedDict):
+    """The sum of some outages, with its bounds."""
+
+    outages: NotRequired[int]
+    downtime_s: float | None  # of those that are over
+    downtime_min_s: NotRequired[float | None]
+    downtime_max_s: NotRequired[float | None]  # null also where the logs give no bound
+    is_estimate: bool
+    is_down: bool  # a service is down when the logs end
+
+
+class ServiceDowntime(TypedDict):
+    """How long a service was down in incidents, for planned work, and in other stops."""
+
+    service: str
+    unplanned: Downtime
+    planned: Downtime
+    other: Downtime
+
+
+class Period(TypedDict):
+    """A time or a moment in a lane."""
+
+    kind: PeriodKind
+    since: str
+    until: str
+    incident: str | None
+
+
+class SpanLane(TypedDict):
+    """What happened to a service, a node, or the cluster as a whole."""
+
+    name: str
+    kind: str
+    periods: list[Period]
+
+
+class Span(TypedDict):
+    """The whole time of a report."""
+
+    since: str
+    until: str
+    lanes: list[SpanLane]
+    downtime: list[ServiceDowntime]
+
+
+class OverviewRow(Downtime):
     """An incident in the table of all, or several with the same cause in order of time."""
 
     ids: list[str]
@@ -276,12 +330,9 @@ class OverviewRow(TypedDict):
     at: str | None
     last_at: str | None
     what: str
-    downtime_s: float | None  # of the outages that are over
-    downtime_min_s: NotRequired[float | None]
-    downtime_max_s: NotRequired[float | None]  # null also where the logs give no bound
-    is_estimate: bool
-    is_down: bool  # a service is down when the logs end
+    harm: NotRequired[str]  # `what` in the fewest words
     cause: str
+    brief_cause: NotRequired[str]
     state: str  # open, recovered or unknown
 
 
@@ -314,6 +365,8 @@ class Postmortem(TypedDict):
     overview: list[OverviewRow]  # of a report with several incidents
     incidents: list[Incident]
     further_incidents: list[Note]
+    other_incidents: NotRequired[list[Incident]]  # those after `incidents`, without pictures and timelines
+    span: NotRequired[Span | None]
     planned: list[Entry]  # interruptions that somebody asked for, and that are over
     other_stops: list[Entry]  # in no incident, and not planned: not back, without a request, or followed by a fault
     lines: list[LineEntry]

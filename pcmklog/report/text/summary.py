@@ -29,10 +29,14 @@ from pcmklog.report.postmortem.types import (
 )
 from pcmklog.report.text.cells import measure_width, pad_to_width, wrap_words
 from pcmklog.report.text.commands import wrap_shell_command
+from pcmklog.report.text.overview import format_overview_lines
 from pcmklog.words import COMMAND, full_stop, join_first
 
 HEIGHT = 39
 """A terminal of 40 lines keeps one for the prompt."""
+
+BESIDE_OVERVIEW, MAX_HEIGHT = 32, 54
+"""A long overview makes the summary longer; with the names of the report files, it stays within 60 lines."""
 
 NARROWEST, WIDTH = 20, 80
 INDENT, LABEL_WIDTH = "   ", 9
@@ -60,7 +64,7 @@ PARTS: tuple[tuple[Part, str, int, int, int | None], ...] = (
 
 QUOTING = ("failure", "cause", "nearby")  # the parts that cite a line
 INFERRED = " (inferred)"  # no line states that a cause led to the harm
-MAX_BARE_TITLES = 2
+MAX_TOLD = 4
 LEFT_OUT = "(The report has more.)"
 REQUEST_LEFT_OUT = f"{LEFT_OUT} It has the command that collects what is still needed."
 ALL_WELL = f"If a service failed all the same, see `pcmklog evidence`. {LEFT_OUT}"
@@ -101,7 +105,7 @@ class LineBlock:
 def render(report: Report, colour: bool = False, width: int = WIDTH) -> str:  # noqa: FBT001, FBT002 - the views' common face
     """Return the summary in lines of `width` cells, but for long commands; ANSI sequences only with `colour`.
 
-    It has at most 39 lines, unless the heading, the first incident's title and the next step alone need more.
+    It has at most 39 lines, or 54 with a long overview, unless the heading, the first title and step alone need more.
     """
     screen = _Screen(report, max(width, NARROWEST))
     chosen = _choose([*screen.write_brief_blocks()], HEIGHT) if _is_planned_work(report) else _choose_full(screen)
@@ -122,33 +126,28 @@ def _is_first_urgent(report: Report) -> bool:
     return bool(rows and rows[0].get("open")) and not has_rival
 
 
+def _select_told(report: Report) -> list[Incident]:
+    """Return the incidents to tell as far as there is room: of many, the first, the open ones and those with notes."""
+    rows = facts.get_rows(report, "incidents")
+    ids = {row["id"] for at, row in enumerate(rows) if not at or row.get("open") or len(rows) <= MAX_TOLD}
+    return [one for one in report["postmortem"]["incidents"] if one["id"] in ids or "attribution" in one]
+
+
 def _choose_full(screen: _Screen) -> list[LineBlock]:
     blocks = [*screen.write_blocks()]
-    chosen = _choose(blocks, HEIGHT)
-    return chosen if len(chosen) == len(blocks) else _keep_critical(screen, blocks)
-
-
-def _keep_critical(screen: _Screen, blocks: Sequence[LineBlock]) -> list[LineBlock]:
-    """Return a full screen, with the bare titles of the critical incidents that have no room, if these are few."""
-    plain = _shorten(screen, blocks)
-    chosen, bare = plain, dict[LineBlock, LineBlock]()
-    while missing := [title for title in screen.critical_titles if title not in chosen and title not in bare]:
-        bare |= {title: LineBlock(ALWAYS, title.lines) for title in missing}
-        if len(bare) > MAX_BARE_TITLES:
-            return plain
-        chosen = _shorten(screen, [bare.get(block, block) for block in blocks])
-    return chosen if sum(len(block.lines) for block in chosen) <= HEIGHT else plain
+    chosen = _choose(blocks, screen.height)
+    return chosen if len(chosen) == len(blocks) else _shorten(screen, blocks)
 
 
 def _shorten(screen: _Screen, blocks: Sequence[LineBlock]) -> list[LineBlock]:
     """Return the blocks of a full screen.  What is still needed has its command, or the last line points to it."""
     request, end = screen.first_request, LineBlock(ALWAYS, screen.wrap(LEFT_OUT, style="quiet"))
-    chosen = _choose([*blocks, end], HEIGHT)
+    chosen = _choose([*blocks, end], screen.height)
     if request is None or request in chosen or request.continues not in chosen:
         return chosen
-    if request in (chosen := _choose([*blocks, end], HEIGHT, steps_first=True)):
+    if request in (chosen := _choose([*blocks, end], screen.height, steps_first=True)):
         return chosen
-    return _choose([*blocks, LineBlock(ALWAYS, screen.wrap(REQUEST_LEFT_OUT, style="quiet"))], HEIGHT)
+    return _choose([*blocks, LineBlock(ALWAYS, screen.wrap(REQUEST_LEFT_OUT, style="quiet"))], screen.height)
 
 
 def _choose(blocks: Sequence[LineBlock], room: int, *, steps_first: bool = False) -> list[LineBlock]:
@@ -182,7 +181,9 @@ class _Screen:
         self.postmortem: Postmortem = report["postmortem"]
         self.by_id = {finding.get("id"): finding for finding in facts.get_rows(report, "findings")}
         self.first_request: LineBlock | None = None
-        self.critical_titles: list[LineBlock] = []
+        self.told = _select_told(report)
+        self.overview = [*self._write_overview()]
+        self.height = min(max(HEIGHT, len(self.overview) + BESIDE_OVERVIEW), MAX_HEIGHT)
         self.is_first_urgent = _is_first_urgent(report)
         self.below_label = INDENT + " " * LABEL_WIDTH * (width >= 2 * NARROWEST)
 
@@ -191,6 +192,7 @@ class _Screen:
         incidents, notes = self.postmortem["incidents"], self.postmortem["notes"]
         yield LineBlock(ALWAYS, [*self._write_head()])
         yield from self._write_statements()
+        yield LineBlock(ALWAYS, self.overview)
         findings = [] if incidents else [note for note in notes if note["severity"] != "info"]
         yield from self._write_incidents()
         yield from _chain(FIRST, map(self._write_note, findings), _heading("Findings"))
@@ -282,39 +284,51 @@ class _Screen:
         for entry in self.postmortem["summary"]:
             yield from self.wrap(entry["text"], indent="")
 
-    def _write_incidents(self) -> Iterator[LineBlock]:
+    def _write_overview(self) -> Iterator[Line]:
+        if not (rows := self.postmortem["overview"]):
+            return
         count = len(facts.get_rows(self.report, "incidents"))
-        heading = "What happened" if count == 1 else f"{count} incidents, the most urgent first"
+        yield from ((), *self.wrap(f"{count} incidents in order of time; --incident ID tells one", style="head"))
+        for row, text in format_overview_lines(rows, self.width, has_dates=not wording.find_single_date(self.report)):
+            name, _, rest = text.partition(" ")
+            count -= len(row["ids"])
+            yield StyledText(name, row["severity"]), StyledText(f" {rest}")
+        if count:
+            yield from self.wrap(f"and {count:,} more; choose with --around TIME or --service NAME", style="quiet")
+
+    def _write_incidents(self) -> Iterator[LineBlock]:
+        rows, window = facts.get_rows(self.report, "incidents"), facts.get_section(self.report, "window")
+        heading = "What happened" if len(rows) == 1 or window else "The most urgent"
         title = None
-        for incident in self.postmortem["incidents"]:
+        for incident in self.told:
             is_first = title is None
             date = (
                 f"{incident['date']}: " if incident["date"] not in ("", wording.find_single_date(self.report)) else ""
             )
-            text = date + self._refer(incident["title"]["text"], incident["title"]["finding"])
-            lines = self._write_title(incident["number"], incident["severity"], text)
+            text = date + self._refer(_add_local_time(incident["title"]), incident["title"]["finding"])
+            lines = self._write_title(incident["id"], incident["severity"], text)
             lines += self._write_attribution(incident.get("attribution", ""))
             title = (
                 LineBlock(ALWAYS, [(), *self.wrap(heading, style="head"), *lines])
                 if is_first
                 else LineBlock(FIRST, lines, title)
             )
-            if incident["severity"] == "critical":
-                self.critical_titles.append(title)
             yield title
-            yield from self._write_parts(_drop_told(incident, self.postmortem["incidents"]), title, is_first=is_first)
-        for note in self.postmortem["further_incidents"]:
+            yield from self._write_parts(_drop_told(incident, self.told), title, is_first=is_first)
+        for note in self.postmortem["further_incidents"] if len(rows) <= MAX_TOLD else ():
             text = self._refer(note["text"], note["finding"])
-            lines = self._write_title(note["incident"], note["severity"], text)
+            lines = self._write_title(
+                rows[note["incident"] - 1]["id"] if note["incident"] else None, note["severity"], text
+            )
             yield (title := LineBlock(FIRST if note["severity"] in ("critical", "error") else SECOND, lines, title))
 
-    def _write_title(self, number: int | None, severity: str, text: str) -> list[Line]:
-        if number is None:
+    def _write_title(self, name: str | None, severity: str, text: str) -> list[Line]:
+        if name is None:
             return self.wrap(text, StyledText(INDENT))
-        return self.wrap(text, StyledText(f"{number}. "), StyledText(f"{severity}: ", severity))
+        return self.wrap(text, StyledText(f"{name} "), StyledText(f"{severity}: ", severity))
 
     def _write_parts(self, incident: Incident, title: LineBlock, *, is_first: bool) -> Iterator[LineBlock]:
-        is_alone = len(self.postmortem["incidents"]) == 1
+        is_alone = len(self.told) == 1
         for part, label, *ranks in PARTS:
             if (rank := ranks[0 if is_alone else 1 if is_first else 2]) is None:
                 continue
@@ -392,7 +406,9 @@ class _Screen:
             line, indent = entry["lines"][0], self.below_label
             place = self.wrap(facts.format_location(line), self._label(label), indent=indent, style="quiet")
             return [*place, *self.wrap(wording.format_log_line(line["text"]), StyledText(indent), indent=indent)]
-        text = f"{entry['text']} {wording.format_log_line(entry['quote'])}" if entry["quote"] else entry["text"]
+        text = (
+            f"{entry['text']} {wording.format_log_line(entry['quote'])}" if entry["quote"] else _add_local_time(entry)
+        )
         text = self._refer(text, entry["finding"]) + remark * (not has_place)
         lines = self.wrap(text, self._label(label), indent=self.below_label)
         return [*lines, *(self._write_place(entry["lines"][0], remark=remark) if has_place else ())]
@@ -414,7 +430,7 @@ class _Screen:
 
     def _write_related(self, entries: Sequence[Entry]) -> Iterator[LineBlock]:
         """Yield the other findings of the first incident in order of time; critical ones get room first."""
-        title = "Related events" + " of incident 1" * (len(facts.get_rows(self.report, "incidents")) > 1)
+        title = f"Related events of {self.postmortem['incidents'][0]['id']}" if self.overview else "Related events"
         first = None
         for entry in entries:
             lines = self.wrap(self._refer(entry["text"], entry["finding"]), StyledText("- "), indent="  ")
@@ -523,11 +539,15 @@ def _drop_told(incident: Incident, incidents: Sequence[Incident]) -> Incident:
     first = next(one for one in incidents if list_quotes(one) == quotes and {*incident["fix"]} <= {*one["fix"]})
     if first is incident or not (quotes and select_entries(incident, "cause")):
         return incident
-    text = f"The same as in incident {first['number']}."
+    text = f"The same as in {first['id']}."
     entry: Entry = {**select_entries(incident, "cause")[0], "text": text, "quote": "", "lines": [], "finding": None}
     failure = [told for told in incident.get("failure", []) if not told["quote"]]
     short: Incident = {**incident, "cause": [entry], "failure": failure, "grounds": [], "suspects": []}
     return {**short, "fix": [], "prevention": []}
+
+
+def _add_local_time(entry: Entry) -> str:
+    return f"{entry['text']} Local time: {entry['local_time']}." if "local_time" in entry else entry["text"]
 
 
 def _heading(text: str) -> list[Line]:

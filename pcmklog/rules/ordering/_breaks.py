@@ -343,6 +343,9 @@ def _vanished(store: Store) -> Iterator[Row]:
     told = TimeIndex(store.events("totem.left_without_leave", "fencing.succeeded", "plugin.member_lost"))
     tokens = TimeIndex(store.events("totem.token_lost"))
     aware = TimeIndex(store.events("totem.token_lost", "totem.left_without_leave", "corosync.unloading"))
+    cut_off = TimeIndex(
+        make_row(id=0, node=row.observer, ts=row.ts) for row in store.table("departure") if not row.heeded
+    )
     running = {(run.node, run.role) for run in read_runs(store) if run.how == "running"}
     ends = {node: own.last() or -inf for node, own in load_event_times(store).items()}
     for node in store.table("node"):
@@ -353,6 +356,7 @@ def _vanished(store: Store) -> Iterator[Row]:
             unaware = (name, "messaging") in running and not aware.has(name, event.ts - 5, event.ts + 5)
             goes_on = ends[event.node] > max(last, event.ts) + 5
             is_logged = not find_coverage(store).list_gaps(name, last, event.ts)
+            unaware = unaware and not cut_off.has(event.node, event.ts - 5, event.ts + 5)
             if goes_on and is_logged and (unaware or event.kind == "fencing.succeeded") and _means(event, node, tokens):
                 yield make_row(node=name, last=last, ts=event.ts, id=event.id)
 

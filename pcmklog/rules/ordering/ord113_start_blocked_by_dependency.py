@@ -24,6 +24,7 @@ otherwise the network, sbd or a file system.
 from __future__ import annotations
 
 from collections.abc import Iterator
+from math import inf
 
 from pcmklog.database.near import index_by_time
 from pcmklog.model import Event, Finding
@@ -31,6 +32,7 @@ from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate
 from pcmklog.rules.forks._failed_units import detect_failed_units
 from pcmklog.state.disruptions import split_episodes
+from pcmklog.state.nodes.run_index import index_starts, list_started_runs
 from pcmklog.state.nodes.units import identify_unit
 from pcmklog.store import Store
 from pcmklog.words import clock, listing, times
@@ -56,6 +58,7 @@ def start_blocked_by_dependency(store: Store) -> Iterator[Finding]:
     """Report starts blocked by a failed dependency; consecutive ones of a daemon on a node are one finding."""
     groups: dict[tuple[str, str], list[list[Event]]] = {}
     said = [*store.events("unit.dependency_failed")]
+    starts = index_starts(list_started_runs(store, "mcp") if said else [])
     whole = {(event.node, _name(event)) for event in said}  # of systemd's two lines an excerpt may have the second only
     jobs = (event for event in store.events("unit.job_failed") if "result 'dependency'" in event.text)
     for event in (*said, *(job for job in jobs if (job.node, _name(job)) not in whole)):
@@ -63,7 +66,8 @@ def start_blocked_by_dependency(store: Store) -> Iterator[Finding]:
         if event.node is None or event.ts is None or name is None:
             continue
         known = groups.setdefault((event.node, name), [])
-        if known and event.ts - (known[-1][-1].ts or 0.0) < EPISODE:
+        last = known[-1][-1].ts or 0.0 if known else -inf
+        if event.ts - last < EPISODE and not starts.has(event.node, last, event.ts):
             known[-1].append(event)
         else:
             known.append([event])

@@ -206,10 +206,13 @@ def list_requests(store: Store) -> list[Request]:
 
 
 def was_withdrawn(store: Store, request: Request, row: FencingLine) -> bool:
-    """Return whether a fencing was only planned, and its target had joined the DC again before a new plan."""
+    """Return whether a fencing was over before a new plan: both its nodes were reset, or its target had joined again."""
     last = request.rows[-1]
-    if row.kind not in PLAN_KINDS or last.kind not in PLAN_KINDS or row.ts is None or last.ts is None:
+    if row.kind not in PLAN_KINDS or row.ts is None or last.ts is None:
         return False
+    if last.kind not in PLAN_KINDS:
+        boots = store.table("boot") if request.outcome == "no result" else ()
+        return {request.target, last.node} <= {one.node for one in boots if one.ts and last.ts < one.ts < row.ts}
     return _index_joins(store).has(request.target, last.ts, row.ts - SAME_RESULT_S) and request.outcome == "not tried"
 
 

@@ -21,6 +21,7 @@ from pcmklog.state.host.commands.logged import changes_cluster
 from pcmklog.store import Store, once
 
 MAX_REPEATS = 5  # of a command of unknown effect; one that is run more often is routine
+TWIN_S = 30.0
 get_time = attrgetter("ts")
 
 
@@ -56,6 +57,11 @@ class ChangeHistory:
     def list_between(self, since: float, until: float) -> Sequence[Change]:
         """Return the dated changes of a time range."""
         return self.dated[bisect_left(self.dated, since, key=get_time) : bisect_right(self.dated, until, key=get_time)]
+
+    def list_twins(self, change: Change) -> list[Change]:
+        """Return the like changes that were made on other nodes at about the same time."""
+        near = () if change.activity.is_undated else self.list_between(change.ts - TWIN_S, change.ts + TWIN_S)
+        return [one for one in near if one.node != change.node and one.is_like(change)]
 
     def has_session(self, node: str | None, since: float, until: float) -> bool:
         """Return whether something may have been typed on a node that no log has with its time."""

@@ -94,10 +94,12 @@ def _list_claims(store: Store, harm: Harm, verdicts: Sequence[Verdict]) -> Itera
     if best.hit is None or change.kind == "ran":
         yield _cite_act(store, change, "candidate")
         return
-    nodes = sorted({one.change.node or "" for one in verdicts}, key=natural)
-    yield replace(
-        _state_change(store, harm, change, best.hit, nodes), role=best.role, grounds=(*_list_grounds(harm, best),)
-    )
+    twins = read_change_history(store).list_twins(change) if harm.kind == "start" else ()
+    nodes = sorted({one.node or "" for one in (*twins, *(verdict.change for verdict in verdicts))}, key=natural)
+    undo = best.end.by if best.role == "cause" else None
+    repair = replace(_cite_act(store, undo, "clue"), at=undo.ts) if undo and not undo.activity.is_undated else None
+    state = _state_change(store, harm, change, best.hit, nodes)
+    yield replace(state, role=best.role, grounds=(*_list_grounds(harm, best),), repair=repair)
     role: Role = "cause" if best.role == "cause" else "before"
     if change.value:
         role = "trigger" if harm.at - change.ts <= REACTION_S and best.role == "cause" else "before"
@@ -160,7 +162,11 @@ def _list_grounds(harm: Harm, verdict: Verdict) -> Iterator[Ground]:
     if change.activity.is_undated:
         yield Ground("typed then" if ties.followed else "undated", node=change.node)
     elif ties.followed:
-        yield Ground("first use", harm.name) if harm.alive is None else Ground("followed", harm.name, at=harm.at)
+        yield (
+            Ground("first use", harm.name)
+            if harm.alive is None
+            else Ground("cut" if harm.kind == "link" else "followed", harm.name, at=harm.at)
+        )
     if ties.peer and verdict.control:
         yield Ground("peer", harm.name, verdict.control.node)
     if ties.repaired:

@@ -245,8 +245,11 @@ def _suspect_lead(case: OpenCase, lead: Lead) -> Suspect | None:
     subject, relations = lead.subject, {relation.kind for relation in lead.relations}
     is_command = isinstance(subject, Activity) and subject.kind in ("command", "package")
     is_in_history = is_command or isinstance(subject, HostChange | Change | kinds.FileWritten)
-    is_needed = relations & {"error", "failed", "topic"} or (
-        "needed" in relations and case.failure and case.failure.name
+    is_near = lead.at is None or (getattr(subject, "ended", None) or lead.at) >= (case.harm.alive or inf) - FOLLOWED_S
+    is_needed = (
+        relations & {"error", "failed"}
+        or ("topic" in relations and is_near)
+        or ("needed" in relations and case.failure and case.failure.name)
     )
     if is_in_history or not is_needed or _is_symptom(lead) or lead.score < LEAST_SCORE:
         return None

@@ -10,7 +10,7 @@ from math import inf
 
 from pcmklog.incidents.diagnosis.catalogue import Remedy, get_entry, get_step, make_remedy
 from pcmklog.incidents.diagnosis.failure import Failure
-from pcmklog.incidents.diagnosis.judge import Verdict
+from pcmklog.incidents.diagnosis.judge import Verdict, restores
 from pcmklog.incidents.diagnosis.questions import Case
 from pcmklog.incidents.diagnosis.reach import Hit, Strength, find_hit
 from pcmklog.incidents.diagnosis.undo.edits import advise_revert
@@ -18,7 +18,10 @@ from pcmklog.incidents.diagnosis.undo.effects import Damage, advise_undo
 from pcmklog.incidents.diagnosis.undo.values import advise_following, advise_restore
 from pcmklog.incidents.failures import footprints
 from pcmklog.incidents.failures.harm import Harm
+from pcmklog.parsers.cib.values import parse_duration_ms
 from pcmklog.rules.advice.guard import PATH_MISSED
+from pcmklog.state.history.change import Change
+from pcmklog.state.history.changes import read_change_history
 from pcmklog.state.host.commands.effects import list_effects
 from pcmklog.state.host.commands.filters import DROPS
 from pcmklog.state.host.commands.substitutions import parse_substitution
@@ -37,11 +40,13 @@ def advise_change(case: Case, harm: Harm, verdicts: Sequence[Verdict], failure: 
     best, hits = verdicts[0], [one.hit for one in verdicts if one.hit]
     change, is_cause, about = best.change, best.role == "cause", failure.finding if failure else harm.name
     values = {"target": change.target, "path": change.target, "user": harm.name, "place": change.node or ""}
-    if is_cause and best.ties.repaired:
-        remedy = make_remedy("was-undone", about, values | {"time": clock(best.end.at)})
+    is_of_network = harm.kind == "link" and hits[0].need.part not in ("process", "pid")
+    if is_cause and not is_of_network and best.end.by and not _stands_elsewhere(case, change):
+        entry = "was-undone" if best.ties.repaired or _is_inverse(best.end.by, change) else "was-changed-again"
+        remedy = make_remedy(entry, about, values | {"time": clock(best.end.at), "place": harm.nodes[0]})
         yield replace(remedy, prevention=get_entry(hits[0].change.kind).get("prevent", ""))
-    elif harm.kind == "link" and hits[0].need.part not in ("process", "pid"):
-        yield _advise_network(harm, verdicts, failure)
+    elif is_of_network:
+        yield _advise_network(case, harm, verdicts, failure)
     elif failure is None:
         yield from [replace(make_remedy(change.kind, change.target, values), restores=False)] * (best.end.at == inf)
     elif change.value and hits[0].need.part == "old value" and failure.resource:
@@ -50,23 +55,42 @@ def advise_change(case: Case, harm: Harm, verdicts: Sequence[Verdict], failure: 
         yield advise_restore(change.value, failure.finding, case.load_cib(), is_sure=is_cause and best.end.at == inf)
     elif is_cause and (change.activity.kind == "job" or change.kind == "swept"):
         yield _mark_missed(_advise_sparing(failure, harm, hits[0]), hits[0])
-    elif is_cause and (best.end.at == inf or get_entry(change.kind).get("is_sudden")):
+    elif is_cause and (best.end.at == inf or best.end.by or get_entry(change.kind).get("is_sudden")):
         yield from (_mark_missed(remedy, hits[0]) for remedy in _advise_undo(failure, harm, hits[0]))
     elif best.end.at == inf and hits[0].strength > Strength.TOUCHES and change.kind != "installed":
         check = make_remedy("check-effect", about, values)
         yield replace(check, step=get_entry(hits[0].change.kind).get("test", check.step))
 
 
+def _stands_elsewhere(case: Case, change: Change) -> bool:
+    """Return whether the same act left a change on another node that nobody has taken back."""
+    history = read_change_history(case.store)
+    return any(history.find_end(one).at == inf for one in history.list_twins(change))
+
+
+def _is_inverse(later: Change, change: Change) -> bool:
+    """Return whether a later change surely removes an earlier one, and does not only give a third value."""
+    if change.kind == "operation":
+        return parse_duration_ms(later.new) >= parse_duration_ms(change.old)
+    return later.kind != change.kind or restores(later, change)
+
+
 def _mark_missed(remedy: Remedy, hit: Hit) -> Remedy:
     return replace(remedy, signs=(PATH_MISSED,)) if hit.strength is Strength.FITS else remedy
 
 
-def _advise_network(harm: Harm, verdicts: Sequence[Verdict], failure: Failure | None) -> Remedy:
+def _advise_network(case: Case, harm: Harm, verdicts: Sequence[Verdict], failure: Failure | None) -> Remedy:
     change, is_cause = verdicts[0].change, verdicts[0].role == "cause"
     act, needs = change.activity, [need for need in harm.needs if need.part == "traffic"]
     ports = ", ".join(filter(None, (need.name.partition("/")[2] for need in needs)))
     values = {"node": listing(sorted({one.change.node or "" for one in verdicts})), "path": change.target}
     values |= {"command": act.text if act.is_equivalent else act.subject, "user": harm.name}
+    ended = max(one.end.at for one in verdicts)
+    if is_cause and ended < inf and case.incident.recovery.fact.is_yes and harm.name == "Corosync":
+        traffic = f"UDP port {ports} between the nodes" if change.kind == "filtered" else "that network"
+        return make_remedy("has-ended", "network", values | {"time": clock(ended), "traffic": traffic})
+    if is_cause and verdicts[0].ties.repaired:
+        return make_remedy("was-undone", "network", {"target": "the network", "time": clock(verdicts[0].end.at)})
     if is_cause and act.kind == "network":  # no command is known that could be undone
         own = {"target": change.target, "interface": change.target, "place": values["node"], "unit": change.detail}
         return make_remedy(change.kind, "network", own)
@@ -108,8 +132,9 @@ def _advise_undo(failure: Failure, harm: Harm, hit: Hit) -> Iterable[Remedy]:
     own = [change, *(one for one in list_effects(change.activity) if find_hit(one, harm))]
     known = footprints.find_account(failure.resource) if failure.resource else ""
     account = next((found[1] for found in map(DENIED_USER.search, harm.errors) if found), known)
+    user = (hit.need.part in ("pid", "process") and hit.need.source) or harm.name
     targets = sorted({one.target for one in own if one.kind == change.kind})
-    remedy = advise_undo(failure.store, finding, Damage(change, hit.need, harm.name, targets, account, failure.mounts))
+    remedy = advise_undo(failure.store, finding, Damage(change, hit.need, user, targets, account, failure.mounts))
     if {one.kind for one in own} >= {"mode", "owner"}:
         return [
             replace(remedy, step=get_step("undo-access").replace("<below>", " and all below" * change.is_recursive))

@@ -95,7 +95,7 @@ def _name_place(store: Store, damage: Damage) -> str:
         return f"the node that has {mount.resource} mounted"
     same = [other for other in read_effects(store) if (other.call, other.target) == (effect.call, effect.target)]
     last = {other.node: other for other in same if effect.kind in (other.kind, "not-executable")}
-    standing = [effect, *(other for other in last.values() if read_change_history(store).find_end(other).at == inf)]
+    standing = [other for other in (effect, *last.values()) if read_change_history(store).find_end(other).at == inf]
     nodes = [row.name for row in store.table("node") if any(is_on(other, row.name) for other in standing)]
     return listing(sorted(nodes)) or effect.node or "the node"
 

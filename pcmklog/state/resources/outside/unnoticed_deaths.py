@@ -9,12 +9,13 @@ from typing import TYPE_CHECKING, Literal, NamedTuple
 
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import group_rows
+from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Event, Line
 from pcmklog.parsers.cib.values import PROMOTED, STOPPED
 from pcmklog.state.host.boots.shutdowns import find_host_shutdown
 from pcmklog.state.host.commands.logged import FOLDER, read_commands
 from pcmklog.state.placement.history import find_input, load_cib, load_placement
-from pcmklog.state.resources.outside.units import AGENTS, MAX_DEATHS, UNIT_CLASSES
+from pcmklog.state.resources.outside.units import AGENTS, MAX_DEATHS, UNIT_CLASSES, find_unmanaged_deaths
 from pcmklog.state.resources.witnesses import read_witnesses
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Row, Store, once
@@ -135,12 +136,13 @@ def list_abandoned_units(store: Store) -> list[tuple[int | Line, Event]]:
 def _list_started_earlier(store: Store) -> Iterator[tuple[Line, Event]]:
     """Yield those of whose resource no operation is logged, so that only the CIB shows where it ran."""
     known = {row.resource for rows in (read_witnesses(store).operations, find_unnoticed_deaths(store)) for row in rows}
+    known |= {death.resource for death in find_unmanaged_deaths(store)}
     for name, (*_, end) in _group_steps(store).items():
         is_open = end.kind == "unit.failed" and not end.is_instance and name not in known
         used = find_input(store, end.ts) if is_open and not find_host_shutdown(store, end.node, end.ts) else None
         if used and (placement := load_placement(store, used.source)) and (state := placement.resources.get(name)):
             failed = store.known([end.id])[end.id]
-            if state.is_managed and end.node in {*state.running_on} - {*state.held_on} and _is_abandoned(store, failed):
+            if end.node in state.running_on and _is_abandoned(store, failed):
                 yield Line(used.source, placement.cib.resources[name].line), failed
 
 
@@ -155,7 +157,7 @@ def _is_abandoned(store: Store, failed: Event) -> bool:
         row.node == node and row.ts >= ts - LATE_S and (row.task == "stop" or row.ts >= ts - SLACK_S)
         for row in read_witnesses(store).operations
     )
-    return not has_reacted and find_coverage(store).covers(ts, UNNOTICED_S, node)
+    return not has_reacted and find_coverage(store).covers(ts, UNNOTICED_S if is_excerpt(store) else 0.0, node)
 
 
 def _list_ends(steps: Sequence[Row], operations: Sequence[Row]) -> Iterator[UnnoticedDeath]:

@@ -203,6 +203,7 @@ def _find_late_network(failure: Failure) -> Suspect | None:
     good = attempts.read_good_attempts(store, phase, attempts.list_good_startups(store, finding.node))
     missing = _select_foreign(store, Subject(finding, began, began, at), needs.list_missing(failed))
     services = [one for one in needs.drop_needless(missing, failed, good) if not one.mount_point]
+    services = [one for one in services if one.done - at >= needs.CLEAR_S] or services  # others just start beside it
     if not services or _misses_address_later(store, phase, max(one.done for one in services)):
         return None
     need = needs.select_by_order(services, failed, good, "network")

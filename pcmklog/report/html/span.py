@@ -1,0 +1,58 @@
+"""Lay out the whole span of a report, in percent of its width."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import NamedTuple, get_args
+
+from pcmklog.report import wording
+from pcmklog.report.postmortem.types import PeriodKind, Span, SpanLane
+
+NAMES: dict[PeriodKind, str] = {
+    "outage": "down",
+    "fault": "begin of an incident",
+    "planned": "planned work",
+    "stop": "other stop",
+    "change": "change",
+    "gap": "no logs",
+}
+MAX_LANES = 24
+
+
+class Box(NamedTuple):
+    """A period at its place."""
+
+    kind: PeriodKind
+    x: float
+    width: float
+    text: str
+    incident: str | None
+
+
+def select_lanes(span: Span) -> list[SpanLane]:
+    """Return the lanes in their order; of too many, those with the most incidents."""
+    lanes = span["lanes"]
+    places = sorted(range(len(lanes)), key=lambda at: -sum(bool(one["incident"]) for one in lanes[at]["periods"]))
+    return [lanes[at] for at in sorted(places[:MAX_LANES])]
+
+
+def place_periods(span: Span, lane: SpanLane) -> Iterator[Box]:
+    """Yield the boxes of a lane, the most important last, so that they lie on top."""
+    length = wording.measure_seconds(span["since"], span["until"]) or 1.0
+    for one in sorted(lane["periods"], key=lambda one: get_args(PeriodKind).index(one["kind"])):
+        x, end = (
+            100 * (wording.measure_seconds(span["since"], at) or 0.0) / length for at in (one["since"], one["until"])
+        )
+        when = (
+            wording.format_short_range(one["since"], one["until"])
+            if end > x
+            else wording.format_timestamp(one["since"])[:19]
+        )
+        text = f"{one['incident'] or ''} {lane['name']}: {NAMES[one['kind']]}, {when}".lstrip()
+        yield Box(one["kind"], round(x, 3), round(end - x, 3), text, one["incident"])
+
+
+def list_legend(span: Span) -> dict[PeriodKind, str]:
+    """Return the kinds of periods that occur, with their names."""
+    used = {one["kind"] for lane in span["lanes"] for one in lane["periods"]}
+    return {kind: name for kind, name in NAMES.items() if kind in used}
