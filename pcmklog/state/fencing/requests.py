@@ -206,7 +206,7 @@ def list_requests(store: Store) -> list[Request]:
 
 
 def was_withdrawn(store: Store, request: Request, row: FencingLine) -> bool:
-    """Return whether a fencing was over before a new plan: both its nodes were reset, or its target had joined again."""
+    """Return whether a fencing was over before a new plan: both nodes were reset, or its target had rejoined."""
     last = request.rows[-1]
     if row.kind not in PLAN_KINDS or row.ts is None or last.ts is None:
         return False
