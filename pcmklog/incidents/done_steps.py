@@ -5,12 +5,15 @@ from __future__ import annotations
 from collections.abc import Collection, Sequence
 from itertools import product
 from math import inf
+from operator import attrgetter
 
 from pcmklog.model import Line
 from pcmklog.state.history.change import Change, is_on
 from pcmklog.state.history.changes import ChangeHistory
 from pcmklog.state.host.activity import Activity
 from pcmklog.state.host.commands.effects import list_effects
+
+get_effect = attrgetter("kind", "target", "detail", "old", "new")
 
 
 def find_done(commands: Sequence[str], nodes: Collection[str], since: float, history: ChangeHistory) -> list[Change]:
@@ -22,7 +25,7 @@ def find_done(commands: Sequence[str], nodes: Collection[str], since: float, his
     later = history.list_between(since, inf)[::-1] if wanted else ()
     done = []
     for node, change in product(nodes, wanted):
-        last = next((one for one in later if is_on(one, node) and one.is_like(change)), None)
+        last = next((one for one in later if is_on(one, node) and get_effect(one) == get_effect(change)), None)
         if last is None or history.find_end(last).at < inf:
             return []
         done.append(last)

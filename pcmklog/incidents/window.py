@@ -10,6 +10,7 @@ from pcmklog.database.rows import coalesce
 from pcmklog.incidents.grouping import Incident
 from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance
+from pcmklog.rules.engine.causes import is_about_bundle
 
 
 class Window(NamedTuple):
@@ -58,6 +59,8 @@ def narrow_to_window(
     told.sort(key=lambda one: (_measure_distance(one, window.around), not (one.is_open or window.has(one.began, None))))
     inside = {name for incident in told for name in incident.findings}
     inside |= {one.id for one in findings if window.has(one.at, one.until) and window.is_about(one.resources)}
+    gaps = (one for one in findings if is_about_bundle(one) and (window.incident or window.service))
+    inside |= {one.id for one in gaps if one.at is None or window.has(one.at, one.until)}
     known, ids = find_with_causes(inside, by_id), {one.id for one in told}
     window = window._replace(
         causes=frozenset(known - inside),

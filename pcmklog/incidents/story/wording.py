@@ -13,6 +13,7 @@ from pcmklog.incidents.claims.base import Claim
 from pcmklog.incidents.claims.concluded import KnownProblem
 from pcmklog.incidents.claims.observed import Found
 from pcmklog.incidents.grades import is_symptom
+from pcmklog.incidents.headline import name_main_cause
 from pcmklog.incidents.impact import describe_effect, get_impact
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.leads.wording import describe_subject
@@ -134,6 +135,14 @@ def summarize_cause(report: IncidentReport) -> str:
             return _summarize_finding(cause.finding)
         case _:
             return describe_claim(cause).rstrip(".")
+
+
+def name_cause_briefly(report: IncidentReport) -> str:
+    """Return the cause in the fewest words; where it is open, with the fault that took the services down."""
+    cause = find_main_cause(report)
+    if cause is None and report.outages and report.grade != "cause":
+        return f"unknown; {_summarize_finding(report.headline.finding)}"
+    return ("" if isinstance(cause, Found) else name_main_cause(report)) or summarize_cause(report)
 
 
 def find_main_cause(report: IncidentReport) -> AnyClaim | None:

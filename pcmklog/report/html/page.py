@@ -101,7 +101,7 @@ class PageLimits(NamedTuple):
     marks: int = 1500
     cases: int = 60
     context: int = 900_000
-    incidents: int = 1000
+    incidents: int = 5000  # so many that the sections of a month stay when the rest is cut
 
     def divided(self, by: int) -> PageLimits:
         """Give limits that are so many times smaller; lists and marks give way twice as fast as what explains."""

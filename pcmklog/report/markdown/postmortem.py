@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator, Sequence
+from itertools import islice
 from pathlib import PurePosixPath
 
 from pcmklog.report import facts, wording
@@ -156,7 +157,17 @@ def _describe_basis(report: Report, told: Sequence[Incident], others: int) -> It
     yield f"Incident {listing(one['id'] for one in told)} in {bundle.get('name') or 'the bundle'}{span}."
     if unlogged := [node["name"] for node in facts.get_rows(report, "nodes") if not any(node.get("span") or ())]:
         yield f"It has no logs of {listing(unlogged)}."
+    yield from islice(_describe_gaps(report, told), MAX_OPEN)
     if others := others + facts.get_section(facts.get_section(report, "window"), "outside").get("incidents", 0):
         yield f"This report leaves out {wording.format_count(others, 'other incident')}."
     if notes := facts.get_section(report, "case_notes"):
         yield f"With the conclusions of {notes['author'] or 'the case notes'}."
+
+
+def _describe_gaps(report: Report, told: Sequence[Incident]) -> Iterator[str]:
+    """Yield what the logs lack of the time of the story."""
+    times = [at for one in told for row in (one["title"], *_select_rows(one)) if (at := row["at"])]
+    for row in facts.get_rows(report, "findings") if times else ():
+        is_gap = row["code"] == "LOG002" and row["at"] and not row["caused_by"]
+        if is_gap and row["at"] <= max(times) and min(times) <= (row["until"] or row["at"]):
+            yield row["title"]

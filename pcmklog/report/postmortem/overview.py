@@ -10,9 +10,14 @@ from math import inf
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Claim
 from pcmklog.incidents.downtime import MOMENT_S, is_lasting, measure_downtime
-from pcmklog.incidents.headline import name_main_cause
 from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.incidents.story.wording import find_main_cause, name_harm, summarize_cause, summarize_harm
+from pcmklog.incidents.story.wording import (
+    find_main_cause,
+    name_cause_briefly,
+    name_harm,
+    summarize_cause,
+    summarize_harm,
+)
 from pcmklog.model import SEVERITIES, Finding
 from pcmklog.report.postmortem.tables import select_urgent
 from pcmklog.report.postmortem.types import Downtime, OverviewRow
@@ -66,7 +71,7 @@ def _write_row(repeats: Sequence[Numbered]) -> OverviewRow:
         "harm": name_harm(*reports),
         **sum_downtime([claim.outage for report in reports for claim in report.outages]),
         "cause": summarize_cause(reports[0]),
-        "brief_cause": name_main_cause(reports[0]) or summarize_cause(reports[0]),
+        "brief_cause": name_cause_briefly(reports[0]),
         "state": next(state for answer, state in STATES.items() if answer in answers),
     }
 

@@ -150,4 +150,4 @@ def test_wait_for_all_does_not_wait_for_a_remote_node(tmp_path):
     files = write_corosync_conf() | {"edge/messages": remote}
     told = tell(tmp_path, *lines, files=files)
     assert any("it has not seen n1 since its start" in text for text in told.said("cause"))
-    assert "Bring n1 back and start the cluster there" in told.steps
+    assert "do not show whether n1 runs" in told.steps

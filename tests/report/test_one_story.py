@@ -1,0 +1,165 @@
+"""From many incidents to one: the overview, the whole span, the choice of an incident, and its post-mortem."""
+
+import re
+from copy import deepcopy
+
+import pytest
+
+from pcmklog.model import PcmklogError
+from pcmklog.pipeline import assemble_report, examine
+from pcmklog.query.choice import choose_window
+from pcmklog.query.notes.parse import parse_notes
+from pcmklog.query.timeline import Wanted
+from pcmklog.report import render
+from tests.support.page import driven
+from tests.support.paths import SAMPLES
+from tests.support.shop import FAILED, examine_shop
+
+MASKED = "02:28:00"  # in the outage of cache, whose unit was masked
+
+
+@pytest.fixture(scope="module")
+def trio():
+    return examine([SAMPLES / "trials/trio/trio-logs.tar.xz"], jobs=1)
+
+
+@pytest.fixture(scope="module")
+def whole(trio):
+    return assemble_report(trio, None)
+
+
+def choose(done, wanted=None, incident=None, service=None, notes=""):
+    chosen = done.keep_window(choose_window(done, wanted, incident, service))
+    return assemble_report(chosen._replace(notes=parse_notes(notes) if notes else ()), None)
+
+
+def find_id(report, cause):
+    return next(row["ids"][0] for row in report["postmortem"]["overview"] if cause in row["cause"])
+
+
+def test_the_terminal_lists_every_incident_by_time_and_then_tells_the_most_urgent(whole):
+    screen = render(whole, "text")
+    rows = re.findall(r"(?m)^(i\d+) +([\d:]{8}) (?:(\d+)x )?", screen)
+    assert [time for _, time, _ in rows] == sorted(time for _, time, _ in rows)
+    assert sum(int(count or 1) for *_, count in rows) == len(whole["incidents"])
+    assert re.search(r"02:27:56 cache down +28 s +redis-server was masked on riga", screen)
+    assert re.findall(r"(?m)^(i\d+) (?:critical|error): ", screen) == ["i1"]
+
+
+def test_beyond_25_lines_the_rest_is_counted_but_an_open_incident_stays(whole):
+    report, row = deepcopy(whole), whole["postmortem"]["overview"][0]
+    report["incidents"] = [whole["incidents"][0] | {"id": f"i{n}"} for n in range(1, 201)]
+    rows = [row | {"ids": [f"i{n}"], "numbers": [n]} for n in range(1, 201)]
+    rows[-1] |= {"state": "open", "is_down": True}
+    report["postmortem"]["overview"] = rows
+    screen = render(report, "text")
+    assert re.search(r"\ni200 .* ongoing .*\nand 175 more;", screen)
+    assert len(screen.splitlines()) <= 54
+
+
+def test_the_span_has_each_incident_and_sums_up_each_service(whole):
+    span = whole["postmortem"]["span"]
+    assert [lane["name"] for lane in span["lanes"]] == ["cache", "portal", "bern", "oslo", "riga", "cluster"]
+    periods = [one for lane in span["lanes"] for one in lane["periods"]]
+    assert {one["incident"] for one in periods} == {None, *(row["id"] for row in whole["incidents"])}
+    cache = span["downtime"][0]
+    own = [row["seconds"] for row in whole["impact"] if row["service"].startswith("cache")]
+    assert cache["unplanned"]["downtime_s"] == pytest.approx(sum(own), abs=0.1)
+    assert cache["planned"]["outages"] == 2
+
+
+@pytest.mark.parametrize("width", [400, 1400])
+def test_a_click_on_an_outage_opens_its_incident(whole, browser, width):
+    script = """
+    const links = [...document.querySelectorAll('.span a')];
+    seen.broken = links.filter((one) => !document.querySelector(one.hash) || one.offsetWidth < 2).length;
+    const first = document.querySelector('.span a[title*="portal: down, 2026-12-29 02:05"]');
+    first.click();
+    await new Promise((done) => setTimeout(done, 200));
+    seen.text = document.querySelector(first.hash).innerText;
+    seen.overflow = document.documentElement.scrollWidth - innerWidth;"""
+    seen = driven(browser, render(whole, "html"), script, size=(width, 900))
+    assert (seen["broken"], seen["overflow"] <= 0) == (0, True)
+    assert "without its execute bit" in seen["text"]
+
+
+def test_any_incident_is_told_alone_with_its_id_and_its_older_cause(trio, whole):
+    report = choose(trio, incident=(name := find_id(whole, "is in standby")))
+    assert [row["id"] for row in report["incidents"]] == [name]
+    assert f"\n{name} error: " in render(report, "text")
+    assert "standby oslo" in render(report, "postmortem")
+    assert not report["postmortem"]["planned"] + report["postmortem"]["other_stops"]
+
+
+def test_a_group_has_the_incidents_of_its_members(trio, whole):
+    wanted = {row["incident"] for row in whole["impact"] if row["service"].startswith("portal")}
+    assert {one.id for one in trio.keep_window(choose_window(trio, None, None, "portal")).incidents} == wanted
+
+
+def test_the_incident_at_a_time_comes_before_graver_ones_near_it(trio, whole):
+    chosen = trio.keep_window(choose_window(trio, Wanted(around=MASKED, within="6min"), None, None))
+    assert chosen.incidents[0].id == find_id(whole, "was masked")
+    assert any(one.severity == "critical" for one in chosen.incidents)
+
+
+def test_a_quiet_time_names_the_incidents_before_and_after_it(trio):
+    report = choose(trio, Wanted(around="02:21:10", within="10s"))
+    before, after = report["window"]["nearest"]
+    assert (before["at"][11:16], after["at"][11:16]) == ("02:18", "02:22")
+    assert f"{after['id']} began at 2026-12-29 02:22" in render(report, "text")
+
+
+@pytest.mark.parametrize(
+    ("choice", "sentence"),
+    [
+        ((None, "i99", None), "There is no incident i99: the bundle has i1 to i2"),
+        ((None, None, "portl"), "The bundle has no service portl, but portal"),
+        ((Wanted(around=MASKED), "i1", None), "leave out the time range"),
+    ],
+)
+def test_a_wrong_choice_gets_one_sentence(trio, choice, sentence):
+    with pytest.raises(PcmklogError, match=sentence):
+        choose_window(trio, *choice)
+
+
+def test_the_files_of_an_incident_include_the_post_mortem_and_have_their_own_name(tmp_path, run):
+    examine_shop(tmp_path / "shop", *FAILED)
+    assert run("analyze", tmp_path / "shop", "--incident", "1", "--output", tmp_path / "out").returncode == 1
+    assert {path.name for path in (tmp_path / "out").iterdir()} == {
+        "shop-i1.html",
+        "shop-i1.json",
+        "shop-i1.postmortem.md",
+    }
+
+
+def test_the_post_mortem_is_one_short_story_in_one_zone_with_its_repair(trio, whole):
+    text = render(choose(trio, incident=find_id(whole, "was masked")), "postmortem")
+    assert len(text.split()) < 500
+    assert {*re.findall(r"\b(\d\d):\d\d:\d\d", text)} == {"02"}  # the nodes log 03
+    assert re.search(r"\| Repair: ops ran: systemctl unmask redis-server", text)
+    assert "Nothing is left to undo" in text
+    assert not re.search(r"portal|```sh|Still needed", text)
+
+
+def test_the_post_mortem_of_a_whole_bundle_counts_what_it_leaves_out(whole):
+    text = render(whole, "postmortem")
+    assert text.count("## Impact") == 1
+    assert f"leaves out {len(whole['incidents']) - 1} other incidents" in text
+
+
+@pytest.mark.parametrize("cause", ["was in maintenance mode", "with its former password"])
+def test_no_command_is_advised_for_what_has_been_corrected(whole, cause):
+    every = whole["postmortem"]["incidents"] + whole["postmortem"]["other_incidents"]
+    (step,) = next(one["actions"] for one in every if one["id"] == find_id(whole, cause))
+    assert step.startswith("Nothing is left to undo")
+
+
+def test_notes_choose_the_story_and_nothing_contradicts_them(trio, whole):
+    name, twin = next(row["ids"] for row in whole["postmortem"]["overview"] if "stopped outside" in row["cause"])
+    notes = f"## {name}\nCause: The licence had expired.\nRejected: Nobody did that.\nFix: Renew it."
+    report = choose(trio, Wanted(until="02:09"), notes=notes)
+    text = render(report, "postmortem")
+    assert "**The licence had expired.**" in text
+    assert "## What is left to do\n\nRenew it.\n\n---" in text
+    assert not re.search(r"Rejected|Nobody did|automatic|which manages it", text)
+    assert next(one for one in report["postmortem"]["incidents"] if one["id"] == twin)["cause"] == []
