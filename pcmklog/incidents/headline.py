@@ -18,6 +18,7 @@ from pcmklog.rules.engine.causes import load_graph
 from pcmklog.words import NOBODY, listing
 
 LISTS = ("nodes", "missing", "targets")  # the fields that a headline enumerates
+OF_ONE_RESOURCE = ("address", "pid")  # needs that no two resources share
 GENERAL = (concluded.NodeUnavailable, RuleStates, NoPlace, Found)
 """The claims that say less than any other on the same cause, the least telling last."""
 
@@ -57,6 +58,8 @@ def _has_several_harms(report: IncidentReport, causes: Sequence[AnyClaim]) -> bo
     """Return whether no one cause explains all: changes hit several things, or one service beside a lost node."""
     users = {claim.user.lower() for claim in causes if isinstance(claim, concluded.EffectStands)}
     failed = {name.lower() for one in report.outages if one.outage.cause == "failed" for name in one.outage.resources}
+    if any(isinstance(claim, concluded.EffectStands) and claim.part in OF_ONE_RESOURCE for claim in causes):
+        users |= {name.lower() for name in report.root.resources if report.root.operation == "monitor"}
     return len(users) > 1 or bool(users & failed and any(one.outage.cause == "node lost" for one in report.outages))
 
 

@@ -18,7 +18,7 @@ from tools.score.trials.views import View
 
 T0 = 1_800_000_000
 SHOP, CACHE = ["shop-web", "shop-ip"], ["cache-kv", "cache-ip"]
-HEADS = ["No.", "When", "What", "Downtime", "Cause", "State"]
+HEADS = ["Incident", "When", "What", "Downtime", "Cause", "State"]
 CAUSE = "ops ran: nginx -s quit"
 
 
@@ -155,8 +155,8 @@ class Trial:
         ]
         cells = "".join(f"<tr><td>{'</td><td>'.join(row)}</td></tr>" for row in [HEADS, *rows])
         return {
-            "screen": f"{self.postmortem['result']}\n\n{len(self.report['incidents'])} incidents, urgent first\n"
-            "1. error: ash was\n   lost.\n   Impact   shop was unavailable for 40 s, until noon.\n"
+            "screen": f"{self.postmortem['result']}\n\n{len(self.report['incidents'])} incidents in order\n"
+            "i1 error: ash was\n   lost.\n   Impact   shop was unavailable for 40 s, until noon.\n"
             "   Cause    Not established.\n",
             "postmortem": "".join(f"| {' | '.join(row)} |\n" for row in [HEADS, ["---"] * 6, *rows]),
             "page": f"<table>{cells}</table>",

@@ -56,7 +56,7 @@ def run_for_all_formats(bundles: Sequence[Path], options: Sequence[str], folder:
     """Return the report, screen, post-mortem and page of one run, which is made unless the folder has it."""
     screen = folder / "screen.txt"
     if not screen.exists():
-        formats = ("--format", "json", "--format", "postmortem", "--format", "html")
+        formats = ("--format", "json", "--format", "md", "--format", "html")
         try:
             done = _run_command(bundles, *options, *formats, "--output", str(folder))
         except (OSError, subprocess.TimeoutExpired) as error:

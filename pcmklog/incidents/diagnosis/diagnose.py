@@ -243,6 +243,7 @@ def _ask_other_harms(
     asked = [one.question.subject.finding for one in (*first, *second) if isinstance(one.question, WhyFailed)]
     faults = [one for one in case.findings if one.severity != "info" and one.at is not None]
     began, seen = min((one.at or inf for one in faults), default=inf), {*map(_name_harm, asked)}
+    faults += [replace(one, resources=(name,)) for one in faults if is_operation(one) for name in one.resources[1:]]
     others = {_name_harm(one): one for one in reversed(faults) if _name_harm(one) not in seen}
     chain, later = [*first], list[Answer]()
     settled = (link for one in (*first, *second) for link in one.links if not link.has_role("candidate"))
@@ -255,9 +256,10 @@ def _ask_other_harms(
         links = [link for link in answer.links if not link.claims or _name_change(link.claims[0]) not in told]
         links = [link for link in links if not link.claims or link.claims[0].evidence not in acts]
         if proven := [link for link in links if link.has_role("cause")]:
-            if is_first:
+            suspected = {_name_change(claim) for claim in _list_claims(chain) if claim.role == "candidate"}
+            if is_first or (is_open and _name_change(proven[0].claims[0]) in suspected):
                 chain.append(answer._replace(links=(*proven,)))
-            elif finding.operation == "monitor" and _has_role(chain, "cause"):
+            elif (finding.operation == "monitor" or _is_other_service(case, finding)) and _has_role(chain, "cause"):
                 later.append(answer._replace(links=(*proven,)))
             else:
                 later.append(answer._replace(links=tuple(map(_make_aggravation, proven))))
@@ -274,6 +276,13 @@ def _ask_other_harms(
 
 def _has_tested_cause(answers: Iterable[Answer]) -> bool:
     return any(claim.grounds and claim.role == "cause" for claim in _list_claims(answers))
+
+
+def _is_other_service(case: Case, finding: Finding) -> bool:
+    """Return whether an operation failed of a service that the first fault has nothing to do with."""
+    root, parents = case.by_id[case.incident.root], {row.resource: row.parent for row in case.incident.outages}
+    services = {parents.get(one.resources[0]) for one in (root, finding) if is_operation(one)}
+    return len(services - {None}) > 1
 
 
 def _is_beside(case: Case, finding: Finding) -> bool:

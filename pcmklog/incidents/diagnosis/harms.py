@@ -10,6 +10,7 @@ from typing import cast
 
 from pcmklog.incidents.diagnosis.failure import Failure
 from pcmklog.incidents.diagnosis.questions import REACTION_S
+from pcmklog.incidents.diagnosis.reach import is_in_any
 from pcmklog.incidents.diagnosis.suspects.installation import find_execution_error
 from pcmklog.incidents.diagnosis.timeouts import find_configured_timeout
 from pcmklog.incidents.failures import footprints
@@ -159,13 +160,14 @@ def _list_new_pids(lines: Sequence[LogLine]) -> range:
 
 
 def _identify_killed(failure: Failure, history: ChangeHistory, new_pids: range) -> set[str]:
-    """Return the pids that were killed as systemd saw a signal end the service, or that date from its start."""
+    """Return the pids that were killed as systemd saw a signal end it, that its error names, or that date from its start."""
     since, unit = failure.subject.since, failure.subject.agent_name
     changes = (*history.undated, *history.list_between(since, failure.at))
     kills = [one for one in changes if (one.kind, one.node) == ("killed", failure.node) and one.target.isdecimal()]
     lines = read_lines(failure.store, failure.node, since, failure.at) if kills else []
     ends = [line.ts for line in lines if line.message.startswith(unit) and SIGNALLED in line.message]
     timely = {one.target for one in kills for at in ends if -1 <= at - one.ts <= AFTER_S}
+    timely |= {one.target for one in kills if is_in_any(one.target, failure.errors)}
     return timely or {one.target for one in kills if parse_int(one.target) in new_pids}
 
 

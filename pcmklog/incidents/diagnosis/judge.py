@@ -152,7 +152,7 @@ class _Trial:
             followed = bool(harm.find_last_good(anywhere=self.is_shared or hit.strength >= Strength.BREAKS))
         else:
             followed = acted >= harm.alive - self.entry.get("delay_s", REACTION_S) * (
-                not is_sudden or (harm.kind, hit.need.part) == ("run", "pid")
+                not is_sudden or "delay_s" in self.entry or (harm.kind, hit.need.part) == ("run", "pid")
             )
         is_overdue = harm.alive is not None and not followed and (is_sudden or hit.strength < Strength.BREAKS)
         if is_overdue or (hit.strength is Strength.TOUCHES and acted < harm.at - DAY_S):

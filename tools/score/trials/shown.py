@@ -6,16 +6,16 @@ from math import inf
 
 from markdown_it import MarkdownIt
 
-OVERVIEW_HEADS = ["No.", "When", "What", "Downtime", "Cause", "State"]
+OVERVIEW_HEADS = ["Incident", "When", "What", "Downtime", "Cause", "State"]
 UNITS_S = {"s": 1, "min": 60, "h": 3600, "days": 86400}
 
 
-def read_summary(screen: str) -> dict[int, dict[str, str]]:
-    """Return the incidents of the terminal summary by number: the `Title`, and the text under each label."""
+def read_summary(screen: str) -> dict[str, dict[str, str]]:
+    """Return the incidents of the terminal summary by id: the `Title`, and the text under each label."""
     incidents = {}
-    for number, text in re.findall(r"(?m)^(\d+)\. ((?:critical|error|warning|info): .*(?:\n .*)*)", screen):
+    for name, text in re.findall(r"(?m)^(i\d+) ((?:critical|error|warning|info): .*(?:\n .*)*)", screen):
         parts = ["Title", *re.split(r"\n {3}([A-Z][a-z]+) {2,}", text)]
-        incidents[int(number)] = dict(zip(parts[::2], parts[1::2], strict=True))
+        incidents[name] = dict(zip(parts[::2], parts[1::2], strict=True))
     return incidents
 
 
@@ -29,7 +29,7 @@ def read_page_overview(page: str) -> list[dict[str, str]]:
 
 
 def read_markdown_overview(postmortem: str) -> list[dict[str, str]]:
-    """Return the same of the post-mortem."""
+    """Return the same of the ticket."""
     return read_page_overview(MarkdownIt().enable("table").render(postmortem))
 
 

@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from functools import cache
+from math import inf
 from typing import Any, NamedTuple
 
 from pcmklog import packaged
@@ -18,6 +19,7 @@ from pcmklog.incidents.claims.concluded import NotRuledOut, ReleasesDiffer, Rele
 from pcmklog.incidents.diagnosis.catalogue import Remedy, make_remedy
 from pcmklog.incidents.diagnosis.questions import SLACK_S, Case, Link, WhyFound
 from pcmklog.incidents.diagnosis.rulings import POSSIBLE, Suspect, link_suspect
+from pcmklog.incidents.failures.successes import list_joins
 from pcmklog.model import Finding
 from pcmklog.rules.engine.causes import list_ancestors
 from pcmklog.state.config import config_files
@@ -66,7 +68,14 @@ def judge_symptom(case: Case, question: WhyFound) -> Link | None:
     cleared: set[str] = {
         product for product, stated in releases.items() if len(stated) > 1 and nodes <= {one.node for one in stated}
     }
+    if not _has_joined_since(case, finding):  # else the files may have been corrected before they were collected
+        cleared |= {name for name, value in finding.extra.items() if value == "equal"}
     return _list_candidates(finding, symptom, cleared, rolling)
+
+
+def _has_joined_since(case: Case, finding: Finding) -> bool:
+    joins = (one.at for node in case.incident.nodes for one in list_joins(case.store, node))
+    return max(joins, default=-inf) > (finding.until or finding.at or inf) - SLACK_S
 
 
 def _explain_refusal(store: Store, refusal: Finding, mismatch: Mismatch | None) -> Link:
@@ -141,7 +150,7 @@ def select_suspects(symptom: Symptom, cleared: set[str]) -> list[UsualReason]:
 
 def _list_candidates(finding: Finding, symptom: Symptom, cleared: set[str], rolling: Mismatch | None) -> Link | None:
     """Return what the bundle does not rule out, with the commands that decide; `rolling` releases differ, but may."""
-    suspects = select_suspects(symptom, cleared | {name for name, value in finding.extra.items() if value == "equal"})
+    suspects = select_suspects(symptom, cleared)
     claims: list[AnyClaim] = [_claim_mismatch(rolling, None)] if rolling and symptom.suspects else []
     suspects = [one for one in suspects if not (rolling and one == rolling.product)]
     claims += (NotRuledOut(suspect=one, **_cite(finding)) for one in suspects)

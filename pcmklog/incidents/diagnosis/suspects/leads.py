@@ -270,7 +270,7 @@ def _is_symptom(lead: Lead) -> bool:
             is_own |= any(map(identify_unit, subject.names))
             return subject.action != "left stopped" and ((is_own and not lead.lines) or subject.action == "stopping")
         case _:
-            return isinstance(subject, kinds.LastLine)
+            return isinstance(subject, kinds.LastLine | kinds.StoppedLine)
 
 
 def _choose_test(case: OpenCase, lead: Lead) -> Remedy:

@@ -31,11 +31,12 @@ def check_formats(case: Comparison) -> Iterator[Result]:
         "page": read_page_overview(case.output.page),
     }
     yield from _check_outlines(case, summary, tables)
-    for number, incident in enumerate(incidents, 1):
+    for incident in incidents:
         if not (episode := case.owners[incident["id"]]) or episode not in case.episodes:
             continue
         section = next((one for one in case.postmortem.get("incidents", ()) if one["id"] == incident["id"]), None)
-        objections = [*_compare_summary(case, incident, section, summary[number])] if number in summary else []
+        shown = summary.get(incident["id"])
+        objections = [*_compare_summary(case, incident, section, shown)] if shown else []
         for place, row in enumerate(overview):
             if row["ids"][0] == incident["id"]:
                 objections += _compare_row(case, row, section)
@@ -45,14 +46,14 @@ def check_formats(case: Comparison) -> Iterator[Result]:
 
 
 def _check_outlines(
-    case: Comparison, summary: dict[int, dict[str, str]], tables: dict[str, list[dict[str, str]]]
+    case: Comparison, summary: dict[str, dict[str, str]], tables: dict[str, list[dict[str, str]]]
 ) -> Iterator[Result]:
     at, screen, count = case.span.since, case.output.screen, len(case.list_rows("incidents"))
     if count and not summary:
         yield Result(Topic.FORMATS, Verdict.MISSING, at, "the summary has no incident")
     if screen and not shows_text(screen, result := case.postmortem.get("result", "")):
         yield Result(Topic.FORMATS, Verdict.FALSE, at, f'the result in the summary is not "{result}"')
-    if (found := re.search(r"(?m)^(\d+) incidents, ", screen)) and int(found[1]) != count:
+    if (found := re.search(r"(?m)^(\d+) incidents in ", screen)) and int(found[1]) != count:
         yield Result(Topic.FORMATS, Verdict.FALSE, at, f"the summary has {found[1]} incidents, the JSON {count}")
     rows = len(case.postmortem.get("overview", ()))
     if count > 1 and not rows:
@@ -71,7 +72,7 @@ def _compare_summary(case: Comparison, incident: Json, section: Json | None, sho
     if not shows_text(shown["Title"], section["title"]["text"]):
         yield "the summary has another title"
     causes = [one["text"] or one["quote"] for one in section["cause"] if one["grade"] == "cause"]
-    causes = [section["not_established"]] if section["not_established"] else [*causes, "The same as in incident"]
+    causes = [section["not_established"]] if section["not_established"] else [*causes, "The same as in i"]
     if "Cause" in shown and not any(shows_text(shown["Cause"], one) for one in causes):
         yield "the summary has another cause"
     for length in re.findall(r"unavailable (for [\w. ]+?),", " ".join(shown.get("Impact", "").split())):
