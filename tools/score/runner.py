@@ -53,7 +53,7 @@ def run_for_output(bundles: Sequence[Path]) -> Output:
 
 
 def run_for_all_formats(bundles: Sequence[Path], options: Sequence[str], folder: Path) -> Output:
-    """Return the report, screen, post-mortem and page of one run, which is made unless the folder has it."""
+    """Return the report, screen, ticket and page of one run, which is made unless the folder has it."""
     screen = folder / "screen.txt"
     if not screen.exists():
         formats = ("--format", "json", "--format", "md", "--format", "html")

@@ -160,7 +160,7 @@ def _list_new_pids(lines: Sequence[LogLine]) -> range:
 
 
 def _identify_killed(failure: Failure, history: ChangeHistory, new_pids: range) -> set[str]:
-    """Return the pids that were killed as systemd saw a signal end it, that its error names, or that date from its start."""
+    """Return the killed pids that its error names or that date from its start, or whose signal systemd saw."""
     since, unit = failure.subject.since, failure.subject.agent_name
     changes = (*history.undated, *history.list_between(since, failure.at))
     kills = [one for one in changes if (one.kind, one.node) == ("killed", failure.node) and one.target.isdecimal()]
