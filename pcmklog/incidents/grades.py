@@ -69,7 +69,11 @@ def grade_claims(claims: Sequence[AnyClaim]) -> list[Grade | None]:
     has_cause = has_root or any(map(gives_reason, claims))
     proofs = {claim.evidence for claim in claims if isinstance(claim, concluded.Concluded)}
 
+    doubted = {claim.evidence for claim in claims if claim.role == "candidate"} - {()}
+
     def grade(claim: AnyClaim) -> Grade | None:
+        if claim.role == "before" and claim.evidence in doubted:
+            return "suspect"
         is_proof = claim.evidence in proofs and not _is_open_error(claim)
         if claim.role == "before" or (claim.role == "cause" and (isinstance(claim, ACTS) or is_proof)):
             return "cause" if has_root or (has_cause and claim.role == "cause") else "suspect"

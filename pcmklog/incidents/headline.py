@@ -18,7 +18,7 @@ from pcmklog.rules.engine.causes import load_graph
 from pcmklog.words import NOBODY, listing
 
 LISTS = ("nodes", "missing", "targets")  # the fields that a headline enumerates
-OF_ONE_RESOURCE = ("address", "pid")  # needs that no two resources share
+OF_ONE_RESOURCE = ("address", "pid", "process")  # needs that no two resources share
 GENERAL = (concluded.NodeUnavailable, RuleStates, NoPlace, Found)
 """The claims that say less than any other on the same cause, the least telling last."""
 

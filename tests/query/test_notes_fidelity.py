@@ -195,7 +195,7 @@ def test_each_word_outside_a_comment_reaches_the_report_or_a_warning(done, ours)
         notes = "\n".join(("## f1\nNow: @", *chance.choices(FORMS, k=12)))
         notes = re.sub("@", lambda _: f"w{next(numbers)}", notes)
         report = add_notes(done, ours, notes)
-        shown = render(report, "postmortem") + str(report["case_notes"]["warnings"])
+        shown = render(report, "md") + str(report["case_notes"]["warnings"])
         assert {*re.findall(r"w\d+", notes)} <= {*re.findall(r"w\d+", shown)}, notes
         assert "hush" not in shown + str(report["case_notes"]), notes
 
@@ -211,7 +211,8 @@ def test_code_arrives_unchanged_in_every_view(done, ours, label, heading):
     report = Redactor(done.store).report(report)
     assert repr(code)[1:-1] in str(report["case_notes"])
     assert f"\n{code}\n" in render(report, "text")
-    assert f"{code}\n" in [token.content for token in MarkdownIt().parse(render(report, "postmortem"))]
+    for view in ["md"] if label == "Rejected" else ["md", "postmortem"]:  # the customer is not shown a dispute
+        assert f"{code}\n" in [token.content for token in MarkdownIt().parse(render(report, view))]
     assert code in map(html.unescape, re.findall("<code>([^<]*)</code>", render(report, "html")))
     assert indent(code, "   | ", bool) in "\n".join(format_conclusions(report["case_notes"], "i1", 80))
 

@@ -1,9 +1,11 @@
 """From many incidents to one: the overview, the whole span, the choice of an incident, and its post-mortem."""
 
+import json
 import re
 from copy import deepcopy
 
 import pytest
+from markdown_it import MarkdownIt
 
 from pcmklog.model import PcmklogError
 from pcmklog.pipeline import assemble_report, examine
@@ -163,3 +165,10 @@ def test_notes_choose_the_story_and_nothing_contradicts_them(trio, whole):
     assert "## What is left to do\n\nRenew it.\n\n---" in text
     assert not re.search(r"Rejected|Nobody did|automatic|which manages it", text)
     assert next(one for one in report["postmortem"]["incidents"] if one["id"] == twin)["cause"] == []
+
+
+def test_foreign_text_stays_text_in_the_post_mortem_and_the_overview(whole):
+    report = json.loads(json.dumps(whole).replace("cache", "<b>x</b> | [a](b) \\u001b[2J"))
+    assert not re.search(r"<b>x|<a ", MarkdownIt().enable("table").render(render(report, "postmortem")))
+    assert "<b>x" not in render(report, "html")
+    assert "\x1b" not in render(report, "text") + render(report, "postmortem")

@@ -75,18 +75,18 @@ def test_what_is_only_of_that_time_is_set_apart_and_the_usual_is_left_out(report
         (1, "command", False), (2, "command", False), (3, "cause", True), (4, "fault", True),
     ]  # fmt: skip
     assert all(one["node"] == "n2" and re.fullmatch(r"n2/messages:\d+", one["source"]) for one in timeline)
-    for fmt in ("html", "postmortem"):
+    for fmt in ("html", "md"):
         assert "not shown to have led to the incident" in render(report, fmt)
 
 
-@pytest.mark.parametrize("fmt", ["html", "postmortem", "json"])
+@pytest.mark.parametrize("fmt", ["html", "md", "json"])
 def test_secrets_are_hidden_and_foreign_text_stays_text(report, fmt):
     shown = render(report, fmt)
     assert "battery" in shown
     assert HIDDEN[:6] not in shown
     assert "\x1b" not in shown
     assert fmt == "json" or "<b>x" not in shown
-    assert fmt != "postmortem" or r"\<b\>x\</b\> \| \[a\](b) \`c\`" in shown
+    assert fmt != "md" or r"\<b\>x\</b\> \| \[a\](b) \`c\`" in shown
 
 
 def test_without_application_lines_only_the_evidence_is_left(done):
@@ -155,7 +155,7 @@ def test_the_table_of_incidents_is_in_order_of_time_with_repeats_in_one_row(repo
     assert repeated["at"] < repeated["last_at"] < other["at"]
     assert "Address already in use" in repeated["cause"]
     assert repeated["state"] != "recovered"
-    assert render(report, "postmortem").split("\n## ")[1].startswith("3 incidents\n")
+    assert render(report, "md").split("\n## ")[1].startswith("3 incidents\n")
     assert sample_report(FENCED)["postmortem"]["overview"] == []
 
 
@@ -191,14 +191,14 @@ def test_only_a_cause_that_was_sought_in_vain_is_said_not_to_be_in_the_logs(done
     assert words == ["not in the logs", "not determined", "not examined"]
 
 
-def test_of_200_incidents_the_table_has_the_gravest_and_counts_the_rest(done):
+def test_of_300_incidents_the_table_has_the_gravest_and_counts_the_rest(done):
     first = done.reports[0]
-    different = [replace(first, cluster=f"c{number}") for number in range(200)]
+    different = [replace(first, cluster=f"c{number}") for number in range(300)]
     rows = build_overview(different)
     assert [row["numbers"] for row in rows] == [[number + 1] for number in range(MAX_ROWS)]
-    assert describe_overview(rows, 200) == f"The JSON report has {200 - MAX_ROWS} more incidents."
+    assert describe_overview(rows, 300) == f"The JSON report has {300 - MAX_ROWS} more incidents."
     (cells,) = format_overview(build_overview([first] * 200), "")
-    assert (cells.numbers, cells.when[-11:]) == ("1, 2, 3 and 197 more", "(200 times)")
+    assert (cells.ids, cells.when[-11:]) == ("i1, i1, i1 and 197 more", "(200 times)")
 
 
 @pytest.mark.slow

@@ -39,8 +39,8 @@ def test_terminal_view_counts_wide_characters_twice() -> None:
 
 def test_terminal_view_has_the_incidents_with_the_proof_of_the_first() -> None:
     said = summary.render(rich())
-    assert "1. critical: pcmk-2 was fenced by pcmk-1 at 06:46:44." in said
-    assert "2. critical: fork failed three times on pcmk-3 at 06:40:20." in said
+    assert "i1 critical: pcmk-2 was fenced by pcmk-1 at 06:46:44." in said
+    assert "i2 critical: fork failed three times on pcmk-3 at 06:40:20." in said
     assert "pcmk-2/corosync.log:101 Nov 22 06:46:41 pcmk-2 crmd: [2147]: Corosync was" in " ".join(said.split())
 
 
@@ -114,8 +114,8 @@ def test_ticket_begins_with_the_incidents_and_has_commands_to_copy() -> None:
     said = ticket.render(report)
     assert re.findall(r"(?m)^## .*", said)[:3] == [
         "## 2 incidents",
-        "## Incident 1 (critical, 2026-11-22): pcmk-2 was fenced by pcmk-1 at 06:46:44",
-        "## Incident 2 (critical, 2026-11-22): fork failed three times on pcmk-3 at 06:40:20",
+        "## Incident i1 (critical, 2026-11-22): pcmk-2 was fenced by pcmk-1 at 06:46:44",
+        "## Incident i2 (critical, 2026-11-22): fork failed three times on pcmk-3 at 06:40:20",
     ]
     assert "This also happened" not in said
     assert '```sh\ncrm_report --nodes "pcmk-4"\n```' in said

@@ -252,14 +252,15 @@ def _ask_other_harms(
         told = {_name_change(claim) for claim in _list_claims([*chain, *second, *later]) if claim.role != "candidate"}
         is_open = not _has_tested_cause(chain)
         is_first = is_open and (finding.at or inf) - began <= SAME_ONSET_S and not _is_beside(case, finding)
+        is_apart = _is_other_service(case, finding) and _has_role(chain, "cause", "candidate")
         answer = ask_about_changes(case, finding)
         links = [link for link in answer.links if not link.claims or _name_change(link.claims[0]) not in told]
         links = [link for link in links if not link.claims or link.claims[0].evidence not in acts]
         if proven := [link for link in links if link.has_role("cause")]:
             suspected = {_name_change(claim) for claim in _list_claims(chain) if claim.role == "candidate"}
-            if is_first or (is_open and _name_change(proven[0].claims[0]) in suspected):
+            if (is_first and not is_apart) or (is_open and _name_change(proven[0].claims[0]) in suspected):
                 chain.append(answer._replace(links=(*proven,)))
-            elif (finding.operation == "monitor" or _is_other_service(case, finding)) and _has_role(chain, "cause"):
+            elif is_apart or (finding.operation == "monitor" and _has_role(chain, "cause")):
                 later.append(answer._replace(links=(*proven,)))
             else:
                 later.append(answer._replace(links=tuple(map(_make_aggravation, proven))))

@@ -6,6 +6,7 @@ import posixpath
 import re
 from collections.abc import Iterable, Iterator, Sequence
 from enum import IntEnum
+from ipaddress import ip_address, ip_network
 from typing import NamedTuple
 
 from pcmklog.incidents.diagnosis.catalogue import contradicts, explains, get_entry
@@ -38,6 +39,7 @@ OLD_FILE = compile_lazily(r"\.(?:log|gz|xz|bz2|old|bak|orig|tmp|pid|lock|\d+)$|\
 PLACE = compile_lazily(r"/.+|.+[.:].*[.:].+|\d{4,5}")
 """The values that another service may have in its files: a path, an address, a host or a port."""
 FOR_FENCER = compile_lazily(r"pcmk_(?!monitor_)")  # parameters of a fence device that its start and monitor do not use
+CONFIGURATION = compile_lazily(r"^/etc/|\.(?:conf|cnf|cfg|ini)$")
 WORD = compile_lazily(r"[\w./-]+")
 
 
@@ -168,9 +170,11 @@ def _rate_unexplained(change: Change, need: Need, harm: Harm) -> Strength:
         return Strength.TOUCHES
     if need.part in entry.get("breaks", ()) and is_whole:
         return Strength.CANNOT if harm.reason not in (None, *entry.get("allows", ())) else Strength.BREAKS
-    if entry.get("is_text") and not is_routine and (is_whole or change.target.startswith("/etc/")):
+    if entry.get("is_text") and not is_routine and (is_whole or CONFIGURATION.search(change.target)):
         is_other_file = harm.reason == "syntax" and "parts" not in entry and list_absolute_paths(harm.errors[:1])
-        return Strength.MAY_BREAK if harm.reason in OF_ANY_CHANGE and not is_other_file else Strength.CANNOT
+        if harm.reason in OF_ANY_CHANGE and not is_other_file:
+            return Strength.MAY_BREAK
+        return Strength.TOUCHES if need.part in (*EXECUTED, "unit file") else Strength.CANNOT  # these can do anything
     return Strength.CANNOT if is_routine or harm.has_spoken or entry.get("needs_error") else Strength.TOUCHES
 
 
@@ -182,6 +186,8 @@ def _judge_value(change: Change, need: Need, harm: Harm, siblings: Sequence[Chan
             protocol, _, port = need.name.partition("/")
             number = int(port) if port.isdecimal() else None
             return change.traffic.covers(protocol, number, need.source.split()) if change.traffic else None
+        case "routed":
+            is_idle = _is_outside(need.source.split(), change.target)
         case "operation":
             old, new = map(parse_duration_ms, (change.old, change.new))
             return change.detail == f"{harm.timed_out} timeout" and 0 < new < old
@@ -198,6 +204,14 @@ def _judge_value(change: Change, need: Need, harm: Harm, siblings: Sequence[Chan
         case _:
             is_idle = change.is_comment
     return False if is_idle else None
+
+
+def _is_outside(addresses: Sequence[str], prefix: str) -> bool:
+    """Return whether some addresses are known, and none can be in a network."""
+    try:
+        return bool(addresses) and not any(ip_address(one) in ip_network(prefix, strict=False) for one in addresses)
+    except ValueError:  # a name
+        return False
 
 
 def _find_repeated_word(change: Change, need: Need, harm: Harm) -> str:

@@ -208,3 +208,17 @@ def test_a_difference_or_a_trap_takes_the_tests_of_time_control_and_repair(condi
 def test_of_several_lines_of_a_history_only_the_last_is_blamed():
     acts = run(None, "service shop stop"), run(None, "systemctl stop shop")
     assert judge(replace(ENDED, errors=["inactive"]), *acts, sessions=SHELL) == [None, "cause"]
+
+
+def test_a_route_or_an_address_counts_only_if_it_is_about_a_peer():
+    routes = (run(995, f"ip route add {prefix} via 10.0.0.1") for prefix in ("192.0.2.0/28", "192.0.2.16/28"))
+    assert judge(LOST_LINK, *routes) == ["cause", "content"]
+    harm = replace(LOST_LINK, needs=[Need("address", "192.0.2.1")])
+    assert judge(harm, *(run(995, f"ip addr add 192.0.2.{n}/32 dev eth1") for n in (1, 9))) == ["cause", "not needed"]
+
+
+def test_a_unit_file_can_give_any_error_and_is_the_cause_once_its_removal_has_helped():
+    path = "/etc/systemd/system/shop.service.d/hardening.conf"
+    error, copy = "cannot write: Read-only file system", run(500, f"cp /tmp/new {path}")
+    assert judge(fail(error), copy) == ["candidate"]
+    assert judge(fail(error, Success(1200, "n2")), copy, run(1100, f"rm {path}"))[0] == "cause"
