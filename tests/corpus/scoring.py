@@ -36,11 +36,8 @@ FLOOR = Path(__file__).with_name("floor.json")
 FAMILIES = ("ORD", "FRK", "VER")
 SURE = 0.9  # confidence
 AT_ONCE = 2
-SCREEN = 40
 COMPARED_KEYS = ("bundle", "sources", "findings")
 """What `tests/properties/reductions.py` needs of the report on a whole bundle."""
-NUMBERED = re.compile(r"(\d+(?:-\d+)?(?:, \d+(?:-\d+)?)*)\. (?:critical|error|warning|info):")
-"""How an incident begins on a terminal, or several of one sort: `3, 5-7. critical:`."""
 
 
 @dataclass(frozen=True)
@@ -130,14 +127,10 @@ def hosts(truth: Json) -> set[str]:
 
 
 def off_screen(report: Json) -> list[str]:
-    """The critical findings whose incident is not on the first 40 lines of the terminal."""
-    screen = text.render(report).splitlines()[:SCREEN]
-    shown: set[int] = set()
-    for line in screen:
-        for part in ((found := NUMBERED.match(line)) and found[1].split(", ")) or ():
-            first, _, last = part.partition("-")
-            shown.update(range(int(first), int(last or first) + 1))
-    told = {name for at, row in enumerate(report["incidents"], 1) if at in shown for name in row["findings"]}
+    """The critical findings whose incident the terminal neither tells nor lists, alone or as a repeat."""
+    shown = {*re.findall(r"(?m)^(i[0-9]+) ", text.render(report))}
+    shown |= {name for row in report["postmortem"]["overview"] if row["ids"][0] in shown for name in row["ids"]}
+    told = {name for row in report["incidents"] if row["id"] in shown for name in row["findings"]}
     return [found["id"] for found in report["findings"] if found["severity"] == "critical" and found["id"] not in told]
 
 

@@ -58,3 +58,16 @@ def test_a_change_is_named_although_the_last_good_start_was_rotated_away(tmp_pat
             path.with_name("auth.log.3").write_bytes(data[:cut].replace(b"2026-12-26", b"2026-12-05"))
     entries = analyze([tmp_path], jobs=1, page=False)["postmortem"]["incidents"][0]["cause"]
     assert any("alter system set" in one["text"] + one["quote"] for one in entries)
+
+
+@pytest.mark.parametrize(
+    ("name", "part", "title"),
+    [
+        ("r9_10_left_in_maintenance", "only-iot2", "mosquitto.service, which the cluster had started, failed"),
+        ("r9_01_firewall_baseline", "early-deneb", "vega"),
+    ],
+)
+def test_logs_that_end_soon_neither_hide_a_failure_nor_make_one_up(tmp_path, name, part, title):
+    incident = analyze_part(name, part, tmp_path)
+    assert title in incident["title"]["text"]
+    assert "deneb went down" not in str(incident)

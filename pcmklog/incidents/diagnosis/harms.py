@@ -26,7 +26,7 @@ from pcmklog.state.history.change import ANY
 from pcmklog.state.history.changes import ChangeHistory, read_change_history
 from pcmklog.state.host.boots.shutdowns import find_host_shutdown
 from pcmklog.state.host.bound_addresses import list_bound_addresses
-from pcmklog.state.host.inventory import find_inventory
+from pcmklog.state.host.inventory import read_interfaces
 from pcmklog.state.host.logs.lines import LogLine, read_lines
 from pcmklog.state.host.logs.programs import is_kind, list_other_names
 from pcmklog.state.membership.link_losses import LinkLoss, find_link_loss
@@ -240,9 +240,7 @@ def _list_link_needs(store: Store, nodes: Sequence[str]) -> Iterator[Need]:
     for port in sorted({one.port for one in bound if one.port} or {COROSYNC_PORT}):
         yield Need("traffic", f"udp/{port}", " ".join(sorted(addresses)))
     yield from (Need("address", address) for address in sorted(addresses))
-    listed = (
-        [one for one in find_inventory(store, node).addresses or () if one.address in addresses] for node in nodes
-    )
+    listed = ([one for one in read_interfaces(store, node)[1] if one.address in addresses] for node in nodes)
     # A bond, a bridge or a VLAN needs further interfaces.
     names = {one.interface for own in listed for one in own}
     is_plain = bool(names) and all(re.fullmatch(r"e\w+", name) for name in names)

@@ -116,11 +116,11 @@ def find_unnoticed_deaths(store: Store) -> list[UnnoticedDeath]:
 def list_abandoned_units(store: Store) -> list[tuple[int | Line, Event]]:
     """Return the failed units to which no reaction is logged, each after the proof that the cluster had started it.
 
-    Without a CIB, only the description of a unit shows that the cluster manages it.
+    Without the status of a CIB, only the description of a unit shows that the cluster manages it.
     """
     if not store.has("unit.failed"):
         return []
-    if find_input(store) is not None:
+    if (newest := find_input(store)) and newest.has_status:
         return [*_list_started_earlier(store)]
     last: dict[str, list[Event]] = {}
     for event in (one for one in store.events("unit.started", "unit.failed") if one.ts is not None):
@@ -129,7 +129,8 @@ def list_abandoned_units(store: Store) -> list[tuple[int | Line, Event]]:
             last[unit] = [event] if unit and "Cluster Controlled" in event.text else []
         elif last.get(unit) and last[unit][0].node == event.node:
             last[unit].append(event)
-    ends = (own for own in last.values() if len(own) > 1 and _is_abandoned(store, own[1]))
+    told = {death.failed.id for death in find_unnoticed_deaths(store)} if newest else set()
+    ends = (own for own in last.values() if len(own) > 1 and own[1].id not in told and _is_abandoned(store, own[1]))
     return [(start.id, end) for start, end, *_ in ends if _is_watched(store, end.node or "", end.ts or 0.0, None)]
 
 
