@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Collection, Sequence
 from itertools import product
 from math import inf
@@ -12,6 +13,7 @@ from pcmklog.state.history.change import Change, is_on
 from pcmklog.state.history.changes import ChangeHistory
 from pcmklog.state.host.activity import Activity
 from pcmklog.state.host.commands.effects import list_effects
+from pcmklog.state.host.commands.kinds import is_command_of_kind
 
 get_effect = attrgetter("kind", "target", "detail", "old", "new")
 
@@ -30,3 +32,15 @@ def find_done(commands: Sequence[str], nodes: Collection[str], since: float, his
             return []
         done.append(last)
     return done
+
+
+def clears_failure(command: str, names: Collection[str]) -> bool:
+    """Return whether a command is a cleanup that is not limited to other resources or nodes than those named.
+
+    >>> [clears_failure(one, {"db", "n1"}) for one in ("crm_resource --cleanup", "pcs resource cleanup db node=n2")]
+    [True, False]
+    """
+    command = re.sub(r"^timeout \S+ ", "", command)
+    words = (word.rpartition("=")[2] for word in command.split()[1:])
+    limits = {word for word in words if not word.startswith("-")} - {"resource", "cleanup", "refresh"}
+    return is_command_of_kind(command, "clears_failures") and limits <= {*names}

@@ -87,9 +87,15 @@ def _list_nodes(store: Store, incidents: Sequence[Incident], by_id: Mapping[str,
             or (_has_cost_quorum(state, losses, incident, by_id) and node not in find_retired_nodes(store))
         )
         if own and state.state != "unknown":
+            has_failed = state.state != "stopped" and _has_failed_to_return(state, by_id.values())
             basis = cite("inferred", None, state.since, node)
             yield NodeEndState(
-                name=node, state=state, incidents=own, is_premature=_ends_too_soon(store, state), **basis
+                name=node,
+                state=state,
+                incidents=own,
+                is_premature=_ends_too_soon(store, state),
+                has_failed=has_failed,
+                **basis,
             )
 
 

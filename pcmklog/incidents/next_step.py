@@ -12,10 +12,10 @@ from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.concluded import NodeUnavailable
 from pcmklog.incidents.claims.observed import NodeEndState, ProgramLogged
 from pcmklog.incidents.diagnosis.catalogue import FENCE_DEVICE, Remedy
-from pcmklog.incidents.diagnosis.citations import cite_activity
+from pcmklog.incidents.diagnosis.citations import cite_activity, read_typed_commands
 from pcmklog.incidents.diagnosis.result import Diagnosis
 from pcmklog.incidents.diagnosis.ruled_out import has_kernel_log, has_system_log
-from pcmklog.incidents.done_steps import find_done
+from pcmklog.incidents.done_steps import clears_failure, find_done
 from pcmklog.incidents.end_states import find_fenced_off
 from pcmklog.incidents.failures.errors import is_killed
 from pcmklog.incidents.failures.obstacles import has_own_log
@@ -79,6 +79,7 @@ START_CLUSTER = "If the cluster does not run on <node>, start it:\n@start-cluste
 CLEAN_UP = "Then clear the failure, so that the cluster tries again:\n@clean-up"
 ALLOW = "Then clear the failure, so that <node> may run it again:\n@clean-up-on-node"
 CLEAR_MOVE = "The move has left the constraint <constraint>; remove it when all is well:\n@clear-moves resource=<moved>"
+CLEAR_MOVE_FIRST = "Remove the constraint <constraint>, or the service moves again:\n@clear-moves resource=<moved>"
 START_IF_AWAY = "Start the cluster on <node>, which has not rejoined in these logs:\n@start-cluster"
 POWER_ON = f"If <node> is off, power it on. {START_IF_AWAY}"
 STILL_OFF = "<node> was fenced (<action>) and has not come back; it has to be powered on for commands there."
@@ -158,8 +159,10 @@ def _drop_done(store: Store, report: IncidentReport, actions: Sequence[Action]) 
             done = find_done(action.step.command_lines, nodes, began, read_change_history(store))
         repairs += (cite_activity(one.activity, "clue", "inferred") for one in done)
         left += [] if done else [action]
-    if actions and not left:
-        left.append(Action(AdviceStep(REPAIRED.format(time=clock(repairs[-1].at))), restores=False))
+    is_only_reading = all(line.startswith("pcmklog ") for one in left for line in one.step.command_lines or [""])
+    if repairs and is_only_reading and _is_over(store, report):
+        last = max(one.at or 0.0 for one in repairs)
+        left.insert(0, Action(AdviceStep(REPAIRED.format(time=clock(last))), restores=False))
     return left, [*dict.fromkeys(repairs)]
 
 
@@ -326,6 +329,7 @@ def _apply_remedy(store: Store, report: IncidentReport, remedy: Remedy) -> Itera
     """
     finding, steps, values = remedy.failure or report.root, [remedy.step], dict(remedy.values)
     restores = remedy.restores and not _is_over(store, report)
+    left = _find_leftover(store, finding) if remedy.failure else None
     if remedy.failure is not None:
         if not remedy.is_specific and not _only_runs(find_first_safe_step(finding.steps), SYSTEM_LOG):
             return  # the rule's advice says more
@@ -340,11 +344,14 @@ def _apply_remedy(store: Store, report: IncidentReport, remedy: Remedy) -> Itera
         elif is_operation(finding):
             steps += _advise_recovery(store, blocked) if remedy.is_proven else ()
             restores |= len(steps) > 1
+            if left and steps[-1] == ALLOW:  # else the cleanup would move the service
+                steps.insert(-1, CLEAR_MOVE_FIRST)
+                values, left = values | {"constraint": left.id, "moved": left.resource}, None
         elif _needs_start(report, finding) and "@restart-pacemaker" not in remedy.step:
             steps.append(START_CLUSTER)
     if step := _render(store, finding, "\n".join(steps), values, (*remedy.signs, *_list_error_signs(report, finding))):
         yield Action(step, (remedy.values.get("node") or finding.node, *finding.nodes * bool(remedy.failure)), restores)
-    if remedy.failure and (left := _find_leftover(store, finding)):
+    if left:
         step = _render(store, finding, CLEAR_MOVE, {"constraint": left.id, "moved": left.resource})
         yield from [Action(step, restores=False)] if step else ()
 
@@ -421,7 +428,13 @@ def _advise_recovery(store: Store, blocked: Sequence[Finding]) -> Iterator[str]:
         span = nextafter(failure.until or failure.at or 0.0, inf), inf
         return judge_restart(read_service_history(store), resource, span, failure.operation, node).fact.is_yes
 
-    if left := [one for one in blocked if not has_run(one, one.node)]:
+    names = {resource, *(row.parent for row in store.table("service") if row.resource == resource and row.parent)}
+
+    def is_cleared(failure: Finding) -> bool:
+        later = read_typed_commands(store, failure.until or failure.at or inf, inf, None) if failure.at else ()
+        return any(clears_failure(one.subject, {*names, failure.node or ""}) for one in later)
+
+    if left := [one for one in blocked if not (has_run(one, one.node) or (has_run(one, None) and is_cleared(one)))]:
         yield ALLOW if len({one.node for one in blocked}) == 1 and has_run(left[-1], None) else CLEAN_UP
 
 

@@ -59,7 +59,7 @@ def narrow_to_window(
     told.sort(key=lambda one: (_measure_distance(one, window.around), not (one.is_open or window.has(one.began, None))))
     inside = {name for incident in told for name in incident.findings}
     inside |= {one.id for one in findings if window.has(one.at, one.until) and window.is_about(one.resources)}
-    gaps = (one for one in findings if is_about_bundle(one) and (window.incident or window.service))
+    gaps = (one for one in findings if is_about_bundle(one))
     inside |= {one.id for one in gaps if one.at is None or window.has(one.at, one.until)}
     known, ids = find_with_causes(inside, by_id), {one.id for one in told}
     window = window._replace(

@@ -139,7 +139,7 @@ def test_the_post_mortem_is_one_short_story_in_one_zone_with_its_repair(trio, wh
     assert len(text.split()) < 500
     assert {*re.findall(r"\b(\d\d):\d\d:\d\d", text)} == {"02"}  # the nodes log 03
     assert re.search(r"\| Repair: ops ran: systemctl unmask redis-server", text)
-    assert "Nothing is left to undo" in text
+    assert "The cause is gone" in text
     assert not re.search(r"portal|```sh|Still needed", text)
 
 

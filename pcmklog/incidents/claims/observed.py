@@ -229,12 +229,13 @@ class NodeEndState(Claim):
     state: NodeState
     incidents: tuple[str, ...]
     is_premature: bool = False
+    has_failed: bool = False  # since it left
 
     @property
     def is_well(self) -> bool:
         """Whether it is a member, or was stopped on purpose."""
         absence = self.state.absence
-        is_stopped = bool(absence and absence.is_planned and absence.rejoined is None)
+        is_stopped = bool(absence and absence.is_planned and absence.rejoined is None and not self.has_failed)
         return self.state.state == "member" or (is_stopped and self.state.state != "separated")
 
 

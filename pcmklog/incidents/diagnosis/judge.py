@@ -150,6 +150,7 @@ class _Trial:
             return verdict._replace(refutation="undone")
         if harm.alive is None:
             followed = bool(harm.find_last_good(anywhere=self.is_shared or hit.strength >= Strength.BREAKS))
+            followed |= hit.change.kind in OF_STOPS and any(one.at < self.made for one in harm.starts)
         else:
             followed = acted >= harm.alive - self.entry.get("delay_s", REACTION_S) * (
                 not is_sudden or "delay_s" in self.entry or (harm.kind, hit.need.part) == ("run", "pid")

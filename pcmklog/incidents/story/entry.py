@@ -17,7 +17,9 @@ if TYPE_CHECKING:
     from pcmklog.state.host.changes import HostChange
     from pcmklog.state.host.job_run import JobRun
 
-LinkedKind = Literal["good", "trigger", "cause", "worse", "fault", "consequence", "down", "repair", "booted", "up"]
+LinkedKind = Literal[
+    "good", "trigger", "left", "cause", "worse", "fault", "consequence", "down", "repair", "booted", "up"
+]
 """The kinds of entries that belong to the incident."""
 ContextKind = Literal["clue", "command", "change", "job", "unit", "host", "line"]
 """The kinds of entries that are only of the same time."""
@@ -53,6 +55,18 @@ class CameBack(NamedTuple):
     is_seen: bool
 
 
+class NodeLeft(NamedTuple):
+    """The stop of the cluster on a node, with the command that asked for it."""
+
+    node: str
+    order: Activity | None
+    is_complete: bool
+
+
+class Recovered(NamedTuple):
+    """The end of an incident in which no service was down and no node was out."""
+
+
 class Consequences(NamedTuple):
     """Findings that any such fault brings with it."""
 
@@ -70,7 +84,7 @@ class StoryEntry(NamedTuple):
     node: str | None
     kind: Kind
     subject: (
-        AnyClaim | LastStart | WentDown | CameBack | Consequences
+        AnyClaim | LastStart | WentDown | CameBack | NodeLeft | Recovered | Consequences
         | Activity | Change | HostChange | JobRun | UnitsChanged | NewLine | StoppedLine | LastLine
     )  # fmt: skip
     proof: int | Line | None

@@ -2,12 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Sequence
+from dataclasses import replace
+from math import inf
 
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import NotRuledOut, RecoveryWaited
 from pcmklog.incidents.claims.observed import CommandRun, Found, NodeReturned
+from pcmklog.incidents.diagnosis.citations import cite_change, read_typed_commands
 from pcmklog.incidents.grades import ACTS
 from pcmklog.incidents.impact import get_time_of_effect
 from pcmklog.incidents.incident_report import IncidentReport
@@ -16,12 +19,18 @@ from pcmklog.incidents.story.entry import (
     Consequences,
     Kind,
     LastStart,
+    NodeLeft,
+    Recovered,
     StoryEntry,
     WentDown,
     load_story_table,
 )
 from pcmklog.model import Finding
 from pcmklog.rules.engine.causes import is_coincidence
+from pcmklog.state.config.changes import read_changes
+from pcmklog.state.config.origins import find_next_change
+from pcmklog.state.host.commands.kinds import is_command_of_kind
+from pcmklog.state.nodes.absences import Absence, read_absences
 from pcmklog.state.nodes.returns import read_returns
 from pcmklog.store import Row, Store
 
@@ -29,6 +38,7 @@ from pcmklog.store import Row, Store
 CHAIN, OUTAGE, CLUE, RETURN, CONSEQUENCES, LAST_START = 120, 100, 90, 80, 75, 70
 BY_SEVERITY = {"critical": 90, "error": 80, "warning": 65}
 EVENTS = (*ACTS, NodeReturned, RecoveryWaited)
+LEAVING_S, RESTART_S, REJOINED_S = 30.0, 180.0, 15.0  # how near the begin of an incident a node leaves and is back
 SAME_ROW_S = 30.0  # within which consequences share an entry
 LAST_RUN = """
 select since, since_event from resource_run where resource = ? and role = ? and node = ? and since <= ?
@@ -51,9 +61,52 @@ def list_links(store: Store, report: IncidentReport) -> list[StoryEntry]:
         *chains,
         *_list_findings([claim for claim in report.related if claim.finding.id not in told]),
         *_list_outages(outages, [one.at for one in chains if one.at and one.kind in ("trigger", "cause")]),
-        *(_cite(repair, "repair", CHAIN) for repair in report.repairs),
-        *(_cite_return(store, claim) for claim in report.returns),
+        *_list_repairs(store, report),
+        *_list_node_events(store, report, {entry.proof for entry in chains}),
     ]
+
+
+def _list_node_events(store: Store, report: IncidentReport, told: Collection[object]) -> Iterator[StoryEntry]:
+    """Yield the orderly stops in or after which the incident began, and the returns of its nodes."""
+    incident = report.incident
+    began, nodes = incident.began or inf, {*incident.nodes, *(row.source for row in incident.outages)}
+    near = (one for one in read_absences(store) if one.node in nodes and -LEAVING_S <= began - one.left <= RESTART_S)
+    own = [one for one in near if (one.rejoined or inf) >= began - REJOINED_S]
+    planned = [one for one in own if one.is_planned]
+    for away in own:
+        typed = read_typed_commands(
+            store, away.left - (RESTART_S if away.is_planned else LEAVING_S), away.left + 1, {away.node}
+        )
+        order = next((one for one in typed if is_command_of_kind(one.subject, "stops_cluster", "reboots")), None)
+        if order.proof not in told if order else away.is_planned:
+            at, proof = (order.ts, order.proof) if order else (_date_stop(report, away), None)
+            yield StoryEntry(at, away.node, "left", NodeLeft(away.node, order, away.is_planned), proof, RETURN)
+    returns = {one.absence: one for one in report.returns}
+    for away in (one for one in planned if one.rejoined and one.rejoined > began and one not in returns):
+        returns[away] = NodeReturned(absence=away, **cite("logged", None, away.rejoined, away.node))
+    for away, claim in returns.items():
+        is_later_start = away.rejoined and (away.booted or inf) <= began  # the start of that boot is what failed
+        yield _cite_return(store, replace(claim, absence=away._replace(booted=None)) if is_later_start else claim)
+    if incident.recovered and incident.recovered > began + 1 and not (returns or incident.outages):
+        yield StoryEntry(incident.recovered, None, "up", Recovered(), None, RETURN)
+
+
+def _date_stop(report: IncidentReport, away: Absence) -> float:
+    """Return when a node began to leave: its services are stopped before its peers miss it."""
+    own = (row.began for row in report.incident.outages if (row.source, row.cause) == (away.node, "stopped"))
+    return min([away.left, *(at for at in own if away.left - at <= LEAVING_S)])
+
+
+def _list_repairs(store: Store, report: IncidentReport) -> Iterator[StoryEntry]:
+    """Yield what removed a cause, and what took back the change of the CIB that had set off an outage."""
+    claims = {one.evidence: one for one in report.repairs}
+    ended = max((row.ended or inf for row in report.incident.outages), default=-inf)
+    for at in (one.at for one in report.trigger if one.at and isinstance(one, ACTS)):
+        for change in [one for one in read_changes(store) if one.by_hand and 0 <= one.ts - at <= REJOINED_S][:1]:
+            if (undo := find_next_change(store, change.ids, change.ts + REJOINED_S)) and undo.ts <= ended < inf:
+                claim = cite_change(store, undo, "clue", "inferred")
+                claims.setdefault(claim.evidence, claim)
+    return (_cite(one, "repair", CHAIN) for one in claims.values())
 
 
 def _list_chains(report: IncidentReport) -> Iterator[StoryEntry]:
@@ -100,7 +153,8 @@ def _merge_commands(entries: Sequence[StoryEntry]) -> list[StoryEntry]:
     kept: dict[object, StoryEntry] = {}
     for place, entry in enumerate(entries):
         is_shared = entry.proof in commands and not entry.findings
-        own = entry._replace(subject=commands[entry.proof], is_detail=False) if is_shared and entry.proof else entry
+        typed = commands[entry.proof] if is_shared and entry.proof else None
+        own = entry._replace(subject=typed, at=typed.at, node=typed.node, is_detail=False) if typed else entry
         kept.setdefault(("line", entry.proof) if is_shared else place, own)
     return [*kept.values()]
 

@@ -18,7 +18,7 @@ from pcmklog.incidents.impact import describe_effect, get_impact
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.leads.wording import describe_subject
 from pcmklog.incidents.sentences import capitalize_clause, describe_claim
-from pcmklog.incidents.story.entry import CameBack, Consequences, LastStart, StoryEntry, WentDown
+from pcmklog.incidents.story.entry import CameBack, Consequences, LastStart, NodeLeft, Recovered, StoryEntry, WentDown
 from pcmklog.incidents.story.links import cite_finding
 from pcmklog.model import Finding
 from pcmklog.rules.engine.causes import load_graph
@@ -37,6 +37,11 @@ def describe_entry(entry: StoryEntry) -> str:  # noqa: PLR0911 - one case for ea
             return _describe_begin(subject)
         case CameBack():
             return _describe_end(subject)
+        case NodeLeft():
+            what = f"The cluster was {'stopped' if subject.is_complete else 'being stopped'} on {subject.node}"
+            return f"{what}; {subject.order.text}" if subject.order else f"{what}."
+        case Recovered():
+            return "The cluster was whole again."
         case Consequences():
             return _describe_consequences(subject.findings)
         case Found(omits_quote=True) if subject.finding.lead:

@@ -2,10 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from difflib import get_close_matches
+from itertools import groupby
+from math import inf
+from operator import itemgetter
 from typing import TYPE_CHECKING, Literal, NamedTuple, TypedDict
 
+from pcmklog.incidents.diagnosis.citations import read_typed_commands
+from pcmklog.incidents.diagnosis.questions import REACTION_S
 from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.leads.collect import FOR_EVIDENCE, Leads, read_lead_lines
 from pcmklog.incidents.leads.focus import Focus, focus_on_incident, focus_on_span
@@ -18,14 +23,20 @@ from pcmklog.query.timeline import Wanted, resolve_time_range
 from pcmklog.report.leads import write_lead_rows
 from pcmklog.report.postmortem.anchors import write_heading
 from pcmklog.report.postmortem.types import LeadRow
+from pcmklog.state.config.changes import read_changes
+from pcmklog.state.history.changes import read_change_history
+from pcmklog.state.host.commands.kinds import is_command_of_kind
+from pcmklog.state.host.commands.logged import changes_cluster
 from pcmklog.state.sequences.coverage import find_coverage
-from pcmklog.words import format_iso, listing, natural, told_on
+from pcmklog.words import clock, format_iso, join_first, listing, natural, told_on
 
 if TYPE_CHECKING:
     from pcmklog.store import Store
 
 ListName = Literal["changed", "differs", "new", "stands"]
 END_S = 60.0  # before the end of the logs, which is the focus where nothing was found
+AFTERWARDS_S = 600.0
+RESTORING = ("clears_failures", "reboots", "starts_or_stops_unit", "fences")  # kinds of commands
 MAX_NAMED = 5
 
 
@@ -48,6 +59,7 @@ class EvidenceLists(TypedDict):
     differs: list[LeadRow]
     new: list[LeadRow]
     stands: list[LeadRow]
+    afterwards: list[str]  # what was done after the failure
     ruled_out: list[str]  # changes near the harm, each with the test that it failed
     left_out: dict[ListName, int]
     limits: list[str]
@@ -97,7 +109,8 @@ def write_evidence(done: Examined, choice: Choice) -> EvidenceLists:
         "question": "",
         "summary": "",
         "other_incidents": [incident.id for incident in done.incidents if incident.id != choice.about],
-        "changed": [], "differs": [], "new": [], "stands": [], "ruled_out": [], "left_out": {}, "limits": [],
+        "changed": [], "differs": [], "new": [], "stands": [], "ruled_out": [], "afterwards": [],
+        "left_out": {}, "limits": [],
     }  # fmt: skip
     leads = Leads(store, focus or focus_on_span(0.0, 0.0, (), own), FOR_EVIDENCE)
     states = [state for report in choice.done.reports or () for state in report.state] if own else []
@@ -113,8 +126,30 @@ def write_evidence(done: Examined, choice: Choice) -> EvidenceLists:
             found[name] = write_lead_rows(ranked, read_lead_lines(store, ranked))
         diagnoses = (report.diagnosis for report in choice.done.reports or () if report.diagnosis and own)
         found["ruled_out"] = [describe_claim(claim) for diagnosis in diagnoses for claim in diagnosis.refuted]
+        found["afterwards"] = [*_list_afterwards(store, choice.incident, done.incidents)] if choice.incident else []
     found["limits"] = [*map(describe_limit, leads.limits)]
     return found
+
+
+def _list_afterwards(store: Store, incident: Incident, incidents: Sequence[Incident]) -> Iterator[str]:
+    """Yield the rare commands that changed something after the failure, and the changes of the CIB without one."""
+    if (since := incident.began) is None:
+        return
+    ended = incident.recovered or incident.ended or since
+    later = (max(one.began - REACTION_S, ended) for one in incidents if one.began and one.began > ended)
+    until = inf if incident.is_open else min([ended + AFTERWARDS_S, *later])
+    changing = {one.activity for one in read_change_history(store).list_between(since, until) if one.kind != "ran"}
+    typed = read_typed_commands(store, since, until, None)[::-1]
+    acts = [
+        (one.ts, one.node, one.text)
+        for one in typed
+        if one in changing or changes_cluster(one.subject) or is_command_of_kind(one.subject, *RESTORING)
+    ]
+    edits = (one for one in read_changes(store) if one.by_hand and not one.command and since < one.ts <= until)
+    acts += ((one.ts, one.node, f"the configuration was changed: {join_first(one.edits, 2, '; ')}") for one in edits)
+    for text, own in groupby(sorted(acts, key=itemgetter(0)), itemgetter(2)):
+        times, nodes, _ = zip(*own, strict=True)
+        yield f"{clock(times[0])} {listing(dict.fromkeys(filter(None, nodes)))} {text}"
 
 
 def _write_heading(findings: Sequence[Finding], incident: Incident) -> str:

@@ -22,6 +22,7 @@ FIRST_ENTRIES = 5  # of each list get room before any other, and are not shorten
 LONGEST, SHORTENED = 2_000, 280  # characters of a line in the first entries, and in the others
 SUMMARY_SHARE = 3  # the summary takes at most a third
 BYTES_PER_RULED_OUT = 2_500  # of the whole text
+BYTES_PER_LATER_ACT = 1100
 MAX_INCIDENTS = 6
 
 
@@ -29,6 +30,7 @@ def fit_evidence(found: EvidenceLists, size: int, bundle: str) -> EvidenceLists:
     """Return the evidence with the entries that `render_evidence` prints in `size` bytes."""
     fitted: EvidenceLists = {**found, "summary": _cut_summary(found["summary"], size // SUMMARY_SHARE)}
     fitted["ruled_out"] = found.get("ruled_out", [])[: size // BYTES_PER_RULED_OUT]
+    fitted["afterwards"] = found.get("afterwards", [])[: size // BYTES_PER_LATER_ACT]
     writer = _Writer(found, bundle)
     empty: EvidenceLists = {**fitted, "changed": [], "differs": [], "new": [], "stands": []}
     empty["left_out"] = {name: len(found[name]) for name in LISTS if found[name]}
@@ -77,6 +79,8 @@ class _Writer:
             if total:
                 yield from ("", f"# {HEADINGS[name]} ({len(found[name])} of {total})")
                 yield from (line for place, row in enumerate(found[name]) for line in self.write_row(place, row))
+        if later := found.get("afterwards"):
+            yield from ("", "# Afterwards: what was done next", *(f"- {_shorten(text, SHORTENED)}" for text in later))
         if ruled_out := found["ruled_out"]:
             yield from ("", "# Ruled out", *(f"- {_shorten(text, SHORTENED)}" for text in ruled_out))
         yield from ("", *self._write_notes(found))

@@ -35,7 +35,20 @@ from pcmklog.words import full_stop, listing
 MAX_ROWS = 12
 MAX_OPEN, MAX_RESPONSES = 3, 2
 OWN_TIME = re.compile(r"^\d{4}[/-]\d\d[/-]\d\d[ T][\d:.+Z-]+ ")  # with which some programs begin a message
-KINDS = ("noted", "down", "up", "repair", "cause", "trigger", "fault", "booted", "worse", "command", "consequence")
+KINDS = (
+    "noted",
+    "down",
+    "up",
+    "repair",
+    "cause",
+    "trigger",
+    "left",
+    "fault",
+    "booted",
+    "worse",
+    "command",
+    "consequence",
+)
 """The rows that may belong to the story, the most important first."""
 
 
@@ -43,8 +56,16 @@ def render(report: Report) -> str:
     """Render the incidents that have notes, or else the first; a paste, or logs without any, get a review."""
     postmortem: Postmortem = report["postmortem"]
     told = [one for one in postmortem["incidents"] if "attribution" in one] or postmortem["incidents"][:1]
-    if not told or facts.is_excerpt(report):
+    if not (told or postmortem.get("statements")) or facts.is_excerpt(report):
         return "\n\n".join(write_blocks(report, LONGEST)) + "\n"
+    if not told:
+        title = escape_markdown(f"Post-mortem: {facts.format_cluster_name(report)}")
+        blocks = [
+            f"# {title}",
+            escape_markdown(f"All times are {wording.get_zone_name()}."),
+            *_write_closing(report, ()),
+        ]
+        return "\n\n".join(filter(None, blocks)) + "\n"
     told.sort(key=lambda one: one["title"]["at"] or "")
     blocks = [*(block for one in told for block in _write_story(report, one)), *_write_closing(report, told)]
     return "\n\n".join(filter(None, blocks)) + "\n"
@@ -77,13 +98,16 @@ def _write_part(heading: str, blocks: Iterable[str]) -> list[str]:
 def _write_cause(incident: Incident) -> Iterator[str]:
     """Yield the cause with its grounds, or what is known without one.  A headline may be the cause itself."""
     causes = select_entries(incident, "cause")
-    is_traced = any("for_customer" in one for one in causes)  # to an act; the findings between are in the timeline
+    is_traced = any("for_customer" in one for one in causes)  # to an act, which then comes before its effect
     yield from _write_entries(one for one in causes if not (is_traced and one["finding"]))
     yield from _write_entries(one for one in incident["evidence"] if one["basis"] == NOTES)
     if is_concluded(incident):
         return
+    if triggers := [*filter(None, _write_entries(incident["trigger"]))]:
+        yield from ("What set it off:", "\n".join(f"- {text}" for text in triggers))
     errors = [entry for entry in incident.get("failure", ()) if entry["quote"]]
-    yield from _write_entries([*errors[:1], *select_entries(incident, "grounds")])
+    effects = [one for one in causes if is_traced and one["finding"]]
+    yield from _write_entries([*(errors or effects)[:1], *select_entries(incident, "grounds")])
     if worse := incident["worse"]:
         yield from ("What made it worse:", "\n".join(f"- {text}" for text in _write_entries(worse) if text))
     if incident["suspects"] and (incident.get("not_established") or not causes):
@@ -138,7 +162,7 @@ def _write_closing(report: Report, told: Sequence[Incident]) -> Iterator[str]:
     for statement in postmortem.get("statements", ()):
         own = (*_write_entries(statement["entries"]), *map(format_prose, statement["steps"]))
         yield from _write_part(write_text(statement["title"]), own)
-    if postmortem["needed"] and any(one.get("not_established") for one in told):
+    if postmortem["needed"] and any(one.get("not_established") and not _has_own_steps(one) for one in told):
         yield from ("## Still needed", write_list(map(facts.capitalize_sentence, postmortem["needed"])))
         for request in postmortem["requests"]:
             yield from (escape_markdown(request["text"]), format_code_block(request["commands"], "sh"))
@@ -149,12 +173,19 @@ def _write_closing(report: Report, told: Sequence[Incident]) -> Iterator[str]:
     yield from ("---", f"*{escape_markdown(' '.join(_describe_basis(report, told, len(others))))}*")
 
 
+def _has_own_steps(incident: Incident) -> bool:
+    """Return whether an author has said what to do, and so also what to send."""
+    ours = incident.get("automatic", incident)
+    return any(step not in (*ours["now"], *ours["fix"]) for step in incident["actions"])
+
+
 def _describe_basis(report: Report, told: Sequence[Incident], others: int) -> Iterator[str]:
     """Yield which logs it rests on, and whose conclusions it has."""
     bundle = facts.get_section(report, "bundle")
     first, last = bundle.get("span") or (None, None)
     span = f", with logs of {wording.format_short_range(first, last)}" if first and last else ""
-    yield f"Incident {listing(one['id'] for one in told)} in {bundle.get('name') or 'the bundle'}{span}."
+    about = f"Incident {listing(one['id'] for one in told)} in" if told else "From"
+    yield f"{about} {bundle.get('name') or 'the bundle'}{span}."
     if unlogged := [node["name"] for node in facts.get_rows(report, "nodes") if not any(node.get("span") or ())]:
         yield f"It has no logs of {listing(unlogged)}."
     yield from islice(_describe_gaps(report, told), MAX_OPEN)

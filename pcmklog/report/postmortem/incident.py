@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from datetime import datetime
-from itertools import islice
 
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.concluded import Conclusion, EffectStands, NotRuledOut
@@ -35,6 +34,7 @@ MAX_OUTAGES = 6
 MAX_RELATED = 6
 MAX_STATES = 8
 MAX_SUSPECTS, SUSPECT_ROLES = 3, ("cause", "candidate", "before", "clue")
+SELF_EVIDENT = ("fits", "condition fits", "named", "followed", "cut")  # grounds that the story itself shows
 EARLIER = "Before this fault, "
 
 
@@ -95,7 +95,9 @@ def _write_parts(report: IncidentReport, number: int, local_time: str | None, *,
         "steps_of": (headline.finding if is_about_headline else report.root).id,
         "now": [step.text for step in report.now],
         "fix": [step.text for step in report.fix],
-        "for_engineer": [step.text for step in report.actions if "read-bundle" in step.commands],
+        "for_engineer": [
+            step.text for step in report.actions if any(line.startswith("pcmklog ") for line in step.command_lines)
+        ],
         "prevention": [*report.prevention],
         "picture": None,
         "waterfall": None,
@@ -113,8 +115,11 @@ def _adds_to_headline(claim: AnyClaim) -> bool:
 def _write_grounds(report: IncidentReport) -> list[Entry]:
     """Return the grounds of the cause that was tested, or else of the first that no line states."""
     causes = sorted(report.select_graded("cause"), key=lambda claim: not claim.grounds)
-    texts = (describe_grounds(claim) for claim in causes if claim.basis == "inferred" and claim.role == "cause")
-    return [make_entry(text) for text in islice(texts, 1) if text]
+    first = next((claim for claim in causes if claim.basis == "inferred" and claim.role == "cause"), None)
+    if first is None or not (text := describe_grounds(first)):
+        return []
+    seen = tuple(one for one in first.grounds if one.kind not in SELF_EVIDENT)
+    return [make_entry(text) | {"for_customer": describe_grounds(replace(first, grounds=seen)) if seen else ""}]
 
 
 def _describe_lack(report: IncidentReport) -> str:
@@ -193,6 +198,8 @@ def _write_causes(report: IncidentReport, claims: Sequence[AnyClaim], *, is_near
         entry = _make_entry(report, claim, sentence, has_line=has_line)
         if isinstance(claim, ACTS) and claim.evidence in concluded:  # the conclusion has its time and node
             entry["for_customer"] = introduce_claim(replace(claim, at=None, node=None), report.find_line(claim)).text
+        elif isinstance(claim, EffectStands) and claim.role == "cause" and claim.part in ("own", "file", "error"):
+            entry["for_customer"] = introduce_claim(replace(claim, part="")).text
         yield entry if sentence.text else entry | {"at": None}
 
 

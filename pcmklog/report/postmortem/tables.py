@@ -16,6 +16,7 @@ MAX_RECURRING = 5
 KINDS = {
     "good": "Last good",
     "trigger": "Trigger",
+    "left": "Left",
     "cause": "Cause",
     "worse": "Made it worse",
     "fault": "Fault",

@@ -163,7 +163,7 @@ def link_down(store: Store) -> Iterator[Finding]:
             groups.append([event])
     split = find_disruptions(store).split_repeats
     exposed = _find_exposures(store, groups)
-    for moments in (part for series in _flapping(groups) for part in split(series, lambda group: group[0].ts)):
+    for moments in (part for series in _flapping(store, groups) for part in split(series, lambda group: group[0].ts)):
         events, is_repeated = [event for group in moments for event in group], len(moments) > 1
         late = _late_network(store, moments)
         finding = late or add_recovery(store, _finding(store, moments, known, logged), events, is_repeated=is_repeated)
@@ -209,13 +209,15 @@ def _late_network(store: Store, moments: list[list[Event]]) -> Finding | None:
     )
 
 
-def _flapping(groups: list[list[Event]]) -> list[list[list[Event]]]:
-    """Moments in which the same links failed, together."""
+def _flapping(store: Store, groups: list[list[Event]]) -> list[list[list[Event]]]:
+    """Moments in which the same links failed, together; a reset of the node that logs them ends a series."""
     found: list[list[list[Event]]] = []
     for group in groups:
         ends = {_ends(event) for event in group}
         same = next((one for one in found if {_ends(event) for event in one[-1]} & ends), None)
-        if same and (group[0].ts or 0.0) - (same[-1][-1].ts or 0.0) <= FLAPPING:
+        last, now = same[-1][-1].ts or 0.0 if same else 0.0, group[0].ts or 0.0
+        was_reset = any(row.node == group[0].node and last < (row.ts or 0.0) < now for row in store.table("boot"))
+        if same and now - last <= FLAPPING and not was_reset:
             same.append(group)
         else:
             found.insert(0, [group])

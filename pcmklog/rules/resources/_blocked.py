@@ -36,7 +36,7 @@ PHRASES = {
     "fail-count": "failures of {subject}", "hard-error": "failures of {subject}",
     "fatal-error": "failures of {subject}", "on-fail": "failures of {subject}",
     "standby": "the standby of {nodes}", "maintenance": "the maintenance of {subject}",
-    "shutdown": "the shutdown of {nodes}", "pending": "the unfinished join of {nodes}",
+    "shutdown": "the shutdown of {nodes}", "pending": "the lack of an active Pacemaker on {nodes}",
     "offline": "the absence of {nodes}", "unclean": "the loss of {nodes}",
 }  # fmt: skip
 """Completes "because of ..." for each kind of root reason, the most telling first."""
@@ -137,12 +137,15 @@ def _name_time(blockage: Blockage) -> dict[str, str]:
 
 def _name_roots(store: Store, blockage: Blockage) -> str:
     groups: dict[str, list[str]] = {}
-    for reason in (reason for reason in rank_roots(blockage) if reason not in blockage.later):
+    roots = [reason for reason in rank_roots(blockage) if reason not in blockage.later]
+    has_bans = len({reason.subject for reason in roots if reason.kind == "ban"}) > 1
+    for reason in roots:
         is_lost = reason.kind == "offline" and was_lost(store, reason.node or "", blockage.at)
         subject = "resources" if reason.subject == "rsc_defaults" else reason.subject or reason.node or reason.resource
         phrase = PHRASES.get("unclean" if is_lost else reason.kind, OTHER).replace("{subject}", subject)
+        phrase = "bans ({nodes})" if has_bans and reason.kind == "ban" else phrase
         groups.setdefault(phrase, []).append(reason.node or "")
-    phrases = [phrase.replace("{nodes}", listing(sorted(nodes))) for phrase, nodes in groups.items()]
+    phrases = [phrase.replace("{nodes}", listing(sorted({*nodes}))) for phrase, nodes in groups.items()]
     return listing([*phrases[:MAX_ROOTS], *(["more"] if len(phrases) > MAX_ROOTS else [])]) or OTHER
 
 

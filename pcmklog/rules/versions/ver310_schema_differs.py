@@ -32,6 +32,7 @@ FAILED = Query(
     sql="""
 select id, ts, kind, text, node as reader,
   case when regexp_matches(text, 'unknown schema|known schema\\)') then fields->>'schema' end as unknown_schema,
+  fields->>'schema' as used_schema,
   case when kind = 'join.request_refused' then coalesce(fields->>'node', node) else node end as node
 from event
 where (kind = 'cib.invalid' and text not like '%NOT contain valid XML%')
@@ -59,6 +60,7 @@ def schema_differs(store: Store) -> Iterator[Finding]:
         groups.setdefault(row.node, []).append(row)
     for node, rows in groups.items():
         first, until = rows[0], rows[-1].ts
+        key = "schema" if first.unknown_schema else "used schema"
         again = f" ({times(len(rows))})" if len(rows) > 1 else ""
         yield Finding(
             node,
@@ -67,7 +69,7 @@ def schema_differs(store: Store) -> Iterator[Finding]:
             until=until if until != first.ts else None,
             evidence=tuple(row.id for row in rows[:12]),
             severity="error" if any(row.kind == "cib.invalid" for row in rows) else None,
-            extra={"schema": first.unknown_schema, "reader": first.reader or ""} if first.unknown_schema else {},
+            extra={key: first.used_schema, "reader": first.reader or ""} if first.used_schema else {},
         )
     if not groups:
         yield from _files_differ(store)

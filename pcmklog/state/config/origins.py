@@ -29,3 +29,12 @@ def _index_changes(store: Store) -> dict[str, list[Change]]:
         for name in change.ids:
             index[name].append(change)
     return dict(index)
+
+
+def find_next_change(store: Store, ids: Collection[str], after: float) -> Change | None:
+    """Return the first later change that somebody made to one of these CIB ids, with only what it did to them."""
+    later = (one for one in read_changes(store) if one.by_hand and one.ts > after)
+    own = (
+        one for one in later if any(name in ids for name in (*one.ids, *(each.element_id for each in one.differences)))
+    )
+    return next((narrow_change(one, ids) for one in own), None)

@@ -88,7 +88,8 @@ def list_departures(store: Store) -> list[Departure]:
     ends = [(row.target, row.notified) for row in read_fencings(store) if row.is_done]
     ends += [(boot.node, boot.last) for boot in store.table("boot")]
     resets = TimeIndex(make_row(id=0, node=node, ts=ts) for node, ts in ends)
-    found = [row for row in found if row.is_planned or not _is_seen_by_loser(row, resets)]
+    returns = TimeIndex(make_row(id=0, node=row.node, ts=row.back) for row in listed if row.back)
+    found = [row for row in found if row.is_planned or not _is_seen_by_loser(row, resets, returns)]
     return sorted([*found, *_list_remote_losses(store)], key=lambda row: (row.ts, row.observer))
 
 
@@ -136,10 +137,11 @@ def _list_remote_losses(store: Store) -> Iterator[Departure]:
             yield Departure(node, event.node or "", event.ts, event.id, back and back.ts, is_reported=True)
 
 
-def _is_seen_by_loser(departure: Departure, resets: TimeIndex) -> bool:
+def _is_seen_by_loser(departure: Departure, resets: TimeIndex, returns: TimeIndex) -> bool:
     """Return whether the loser of a fence race missed the winner, which never left."""
     ts, back = departure.ts, coalesce(departure.back, inf)
-    is_reset = resets.has(departure.node, ts - FENCING_S, min(back, ts + FENCING_S))
+    joined = returns.last(departure.node, ts - SAME_LOSS_S)  # a reset before that is another story
+    is_reset = resets.has(departure.node, max(ts - FENCING_S, joined.ts if joined else -inf), min(back, ts + FENCING_S))
     return resets.has(departure.observer, ts, min(back, ts + REBOOT_S)) and not is_reset
 
 

@@ -21,6 +21,7 @@ from pcmklog.state.fencing.requests import FencingRow, read_fencings
 from pcmklog.state.nodes.absences import Absence, read_absences, select_departures
 from pcmklog.state.nodes.departures import Departure
 from pcmklog.state.nodes.ends.pauses import find_pauses
+from pcmklog.state.nodes.returns import read_returns
 from pcmklog.state.onset import Onset, read_timeout
 from pcmklog.state.sequences.daemon_run import parse_boot_duration, parse_int, read_runs
 from pcmklog.store import Query, Row, Store, once
@@ -33,6 +34,7 @@ REBOOT_S = 30.0  # around a boot, in which peers may still be waiting for the to
 QUIET_S = 600.0  # a log that was quiet for longer gives no useful bound
 FENCING_S = 600.0  # after a planned shutdown, within which a fencing still ends what the node left running
 RACE_S = 30.0  # that a fence device may take
+BOOTING_S = 15.0  # from the first line of a boot to the start of Corosync
 MAX_SEARCHED = 20
 """Of so many losses, the latest, the lines of all programs are read; of the others only the recognised ones."""
 MANAGER_ROLES = ("controller", "executor", "remote")
@@ -210,6 +212,9 @@ class _LossDater:
         silence = self._find_silence(signs, noticed)
         missed = silence.by if silence else noticed  # a later line shows that the node outlived its loss
         last = self._find_last_line(signs, coalesce(silence and silence.began, missed) if search else None)
+        if missed and noticed and off and self._has_risen(node, noticed, off):  # its later lines are of a new boot
+            signs = signs._replace(boot=None, departure=row and row._replace(back=noticed))
+            last = self._find_last_line(signs, coalesce(silence and silence.began, missed) if search else None)
         is_planned = bool(row and row.is_planned)
         is_cut_off = off is not None and self._was_cut_off(node, missed, last)
         if missed is not None and not is_planned and not is_cut_off and not self._has_survived(node, missed, last):
@@ -232,6 +237,11 @@ class _LossDater:
         noticed = noticed if noticed is None or noticed >= since - FENCING_S else None  # it ran on for long
         onset = onset._replace(noticed=noticed, is_coarse=self._precise.isdisjoint(observers))
         return NodeLoss(node, min(since, onset.latest), onset, signs.event, last, missed)
+
+    def _has_risen(self, node: str, noticed: float, off: float) -> bool:
+        """Return whether a lost node was silent until it started Corosync anew, and was fenced only then."""
+        start = read_returns(self._store)[node].find_first(["corosync"], noticed + SLACK_S, off + SLACK_S)
+        return bool(start and (load_event_times(self._store)[node].last(before=start.ts - BOOTING_S) or 0.0) < noticed)
 
     def _find_pause(self, node: str, ended: float) -> float | None:
         """Return since when the whole machine had stood still, if it did shortly before its end."""

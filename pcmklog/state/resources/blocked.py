@@ -15,7 +15,7 @@ from pcmklog.model import Finding
 from pcmklog.parsers.cib.values import PROMOTED, STARTED
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.config.start_states import find_forced_standby
-from pcmklog.state.nodes.absences import list_loss_times
+from pcmklog.state.nodes.absences import list_loss_times, read_absences
 from pcmklog.state.placement.history import CIB_FILE, Input, find_input, list_inputs, load_placement
 from pcmklog.state.resources.failures import find_failures
 from pcmklog.state.resources.operations import Results
@@ -329,6 +329,8 @@ def was_lost(store: Store, node: str, at: float | None) -> bool:
     losses += (row.ended for row in store.table("fencing") if row.target == node and row.ended is not None)
     last = max((ts for ts in losses if ts <= until), default=None)
     lives = (life for life in store.table("life") if life.node == node and life.role == "controller")
+    if last and any(one.node == node and one.is_planned and last < one.left <= until for one in read_absences(store)):
+        return False
     return last is not None and not any(last < (life.began or 0) < (at or inf) for life in lives)
 
 

@@ -5,6 +5,7 @@ Nearness in time alone never makes a trigger or a cause.
 
 from __future__ import annotations
 
+from dataclasses import replace
 from itertools import chain
 
 from pcmklog.incidents.claims import AnyClaim
@@ -22,9 +23,10 @@ from pcmklog.incidents.diagnosis.questions import (
 )
 from pcmklog.model import Line
 from pcmklog.rules.engine import causes
-from pcmklog.state.config.origins import find_origin, narrow_change
+from pcmklog.state.config.origins import find_next_change, find_origin, narrow_change
 from pcmklog.state.host.activities import read_activities, read_effects
 from pcmklog.state.host.commands.kinds import is_command_of_kind
+from pcmklog.state.nodes.shutdowns import find_shutdown
 
 DAY_S = 86400.0  # how long before a failure an activity that touched its cause is still named
 SESSION_S = 120.0  # from the begin of a command to its effect, where that takes a while
@@ -41,8 +43,12 @@ def find_change(case: Case, question: WhoSet) -> Link | None:
     if not (change and change.by_hand):
         return None
     is_trigger = question.began is not None and abs(question.began - change.ts) <= REACTION_S
+    stops = (find_shutdown(case.store, row.source, row.began + SLACK_S) for row in case.incident.outages)
+    is_trigger &= not any(run and (run.stopping or 0.0) > change.ts + SLACK_S for run in stops)  # that set it off
     change = narrow_change(change, question.ids)
-    return Link((cite_change(case.store, change, "trigger" if is_trigger else "before", "inferred"),))
+    claim = cite_change(case.store, change, "trigger" if is_trigger else "before", "inferred")
+    undo = find_next_change(case.store, question.ids, max(change.ts, question.seen)) if question.seen else None
+    return Link((replace(claim, repair=cite_change(case.store, undo, "clue", "inferred") if undo else None),))
 
 
 def find_named_property(case: Case, question: WhyFound) -> Link | None:

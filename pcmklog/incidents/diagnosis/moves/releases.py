@@ -96,17 +96,22 @@ def _explain_refusal(store: Store, refusal: Finding, mismatch: Mismatch | None) 
 
 def _explain_schema(store: Store, finding: Finding) -> Link | None:
     """Return that the node which called a schema unknown is too old for it, unless its release should know it."""
-    schema, node = finding.extra.get("schema", ""), finding.extra.get("reader")
+    schema, node = finding.extra.get("schema") or finding.extra.get("used schema", ""), finding.extra.get("reader")
     since = compatibility.find_first_release("schema", schema) if schema else None
     if not version_key(schema) or compatibility.is_dropped_schema(schema):
         return None
     own = next((one.release for one in list_releases(store, "pacemaker", finding.at) if one.node == node), None)
-    if own and since and version_key(own) >= version_key(since):
+    is_too_old = version_key(own) < version_key(since) if own and since else "schema" in finding.extra
+    if not is_too_old:
         return None
     support = cite("inferred", finding.evidence[0], finding.at, node)
     claim = ReleaseTooOld(role="cause", kind="schema", name=schema, since=since, **support)
     values = {"node": node or "that node", "target": f"{since} or later" if since else "the release of the other nodes"}
-    return Link((claim,), remedies=(make_remedy("upgrade-for-schema", ABOUT, values),))
+    last = (one.release for one in list_releases(store, "pacemaker") if one.node == node)
+    is_done = own and since and any(version_key(one) >= version_key(since) for one in last)
+    return Link(
+        (claim,), remedies=(make_remedy("schema-known-now" if is_done else "upgrade-for-schema", ABOUT, values),)
+    )
 
 
 def _plan_upgrade(store: Store, mismatch: Mismatch) -> Iterator[Remedy]:

@@ -15,7 +15,7 @@ from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Role, cite
 from pcmklog.incidents.claims.concluded import NodeUnavailable
 from pcmklog.incidents.claims.observed import AttributeChanged, Found, NoPlace, ProgramLogged
-from pcmklog.incidents.diagnosis.catalogue import Remedy, make_remedy
+from pcmklog.incidents.diagnosis.catalogue import Remedy, get_step, make_remedy
 from pcmklog.incidents.diagnosis.citations import cite_activity
 from pcmklog.incidents.diagnosis.moves.attributes import find_wiped_value, trace_lacking_attribute
 from pcmklog.incidents.diagnosis.moves.pings import find_silent_targets
@@ -44,6 +44,7 @@ from pcmklog.incidents.failures.ranking import find_agent_complaint, find_tellin
 from pcmklog.incidents.failures.subjects import BLOCKING, LOOK_BACK_S, describe_subject, is_operation
 from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance
+from pcmklog.rules.advice.render import REFERENCE
 from pcmklog.rules.engine.causes import is_seldom_root, list_ancestors, load_graph
 from pcmklog.rules.resources._blocked import find_attribute_change, locate_reason, rank_roots
 from pcmklog.state.config.origins import find_origin
@@ -211,6 +212,9 @@ def _lift_reasons(
     former = {one: found[0].new for one in reasons if (found := find_wiped_value(case.store, cib, one, blockage.at))}
     steps = {step: one for one in reversed(reasons) if (step := lift_step(one, cib, former.get(one, "")))}
     liftable = sorted(steps.items(), key=lambda pair: reasons.index(pair[1]))
+    if len(liftable) > 1 and all(reason.subject.startswith("cli-ban-") for _, reason in liftable):
+        commands = (found for step, _ in liftable for found in REFERENCE.findall(step))
+        liftable = [("\n".join((get_step("clear-bans"), *commands)), liftable[0][1])]
     can_undo = any(reason in triggers for _, reason in liftable)
     for step, reason in liftable:
         is_first = reason == liftable[0][1]

@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
+from math import inf
 
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Ground, Role, Support, cite
-from pcmklog.incidents.claims.concluded import EffectStands, OldValueUsed, ParameterChanged, RuledOut
+from pcmklog.incidents.claims.concluded import Concluded, EffectStands, OldValueUsed, ParameterChanged, RuledOut
 from pcmklog.incidents.claims.observed import FilterDrops
 from pcmklog.incidents.diagnosis.catalogue import FENCE_DEVICE, get_entry, get_step
 from pcmklog.incidents.diagnosis.citations import cite_activity, cite_change
@@ -30,17 +32,19 @@ from pcmklog.state.host.commands.filters import DROPS
 from pcmklog.state.host.peer_files import read_etc_files
 from pcmklog.state.membership.link_losses import LinkLoss
 from pcmklog.store import Store
-from pcmklog.words import natural
+from pcmklog.words import listing, natural
 
 MAX_COMMANDS = 3
 MAX_RULED_OUT = 8
+UNIT_SETTING = re.compile(r"(?:Limit|Timeout|Tasks|Memory|CPU|Protect|Private|Restrict|Kill)\w+=[\w%:-]+")
 
 
 def blame_changes(failure: Failure) -> Iterator[Link]:
     """Yield the change that caused each harm of a failure, or else those that may have, and what was ruled out."""
     for harm in list_harms(failure):
         links = explain_harm(failure.case, harm, failure)
-        yield from (link for link in links if is_symptom(failure.finding) or not link.has_role("candidate"))
+        is_open = is_symptom(failure.finding) or (harm.kind == "stop" and not failure.is_operation)
+        yield from (link for link in links if is_open or not link.has_role("candidate"))
 
 
 def explain_harm(case: Case, harm: Harm, failure: Failure | None = None) -> Iterator[Link]:
@@ -106,6 +110,7 @@ def _list_claims(store: Store, harm: Harm, verdicts: Sequence[Verdict]) -> Itera
     acts = [*{one.change.activity: one.change for one in verdicts}.values()][:MAX_COMMANDS]
     yield from (_cite_act(store, one, role) for one in reversed(acts) if one.activity.kind != "file")
     yield from _cite_dropping_rule(store, best.hit) if best.role == "cause" and change.kind == "filtered" else ()
+    yield from _cite_unit_settings(store, change) if best.role == "cause" and best.hit.need.part == "unit file" else ()
     if best.role == "cause" and (other := best.load or _find_loaded_edit(store, change)):
         yield _cite_act(store, other, "before")
 
@@ -143,6 +148,16 @@ def _cite_dropping_rule(store: Store, hit: Hit) -> Iterator[AnyClaim]:
     lines = read_etc_files(store, hit.change.node, path.__eq__).get(path, ()) if name else ()
     for line in [one for one in lines if DROPS.search(one.text) and names_any(one.text, [name])][:1]:
         yield FilterDrops(role="cause", path=path, rule=line.text, **cite("inferred", line.proof, None, line.node))
+
+
+def _cite_unit_settings(store: Store, change: Change) -> Iterator[AnyClaim]:
+    """Yield the limits and switches of a short drop-in, if the bundle has it as it was written."""
+    is_same = read_change_history(store).find_end(change).at == inf
+    lines = read_etc_files(store, change.node, change.target.__eq__).get(change.target, ()) if is_same else ()
+    own = [one for one in lines if UNIT_SETTING.fullmatch(one.text.strip())]
+    if own and len(lines) <= MAX_COMMANDS + 1:
+        values = (("settings", listing(one.text.strip() for one in own)),)
+        yield Concluded(role="cause", kind="unit-sets", values=values, **cite("inferred", own[0].proof))
 
 
 def _find_loaded_edit(store: Store, load: Change) -> Change | None:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from functools import partial
+from math import inf
 from typing import TYPE_CHECKING, Any
 
 from pcmklog import packaged
@@ -20,6 +21,7 @@ from pcmklog.incidents.diagnosis.stated import list_stated
 from pcmklog.incidents.failures.line_ties import names_any
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Line
+from pcmklog.state.history.changes import read_change_history
 from pcmklog.state.host.boots.unit_jobs import name_mount, select_jobs
 from pcmklog.state.host.boots.unit_states import map_unit_states
 from pcmklog.state.host.boots.units import read_unit_changes
@@ -63,7 +65,10 @@ def _suspect_starter(case: Case, copy: SecondCopy, cib: Cib | None) -> Suspect:
             return Suspect(PROVEN, claims, [make_remedy("start-through-cluster", copy.resource, values)])
     if copy.boot is None:
         return Suspect(POSSIBLE, [outside(is_by_command=False)], [make_remedy("find-starter", copy.resource, values)])
-    proofs = [*_list_boot_settings(case, copy, starter, thing)]
+    history = read_change_history(store)
+    earlier = (one for one in history.list_between(-inf, copy.since) if (one.kind, one.target) == ("enabled", thing))
+    typed = [one.activity for one in earlier if one.node == copy.node and history.find_end(one).at > copy.ts][-1:]
+    proofs = [*_list_boot_settings(case, copy, starter, thing), *(("", one.proof) for one in typed)]
     path = next((path for path, _ in proofs if path), "")
     values["file"] = path or starter.get("file", "")
     at_boot = StartedAtBoot(
@@ -76,7 +81,7 @@ def _suspect_starter(case: Case, copy: SecondCopy, cib: Cib | None) -> Suspect:
         **cite("inferred", proofs[0][1] if proofs else copy.event),
     )
     remedy = Remedy(copy.resource, starter["step"], values, starter["prevent"], restores=False, is_proven=bool(proofs))
-    return Suspect(PROVEN if bool(proofs) else POSSIBLE, [_cite_boot(case, copy), at_boot], [remedy])
+    return Suspect(PROVEN if proofs else POSSIBLE, [_cite_boot(case, copy), at_boot], [remedy], commands=typed)
 
 
 def _load_starters() -> dict[str, Starter]:
