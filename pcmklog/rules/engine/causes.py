@@ -186,7 +186,8 @@ def is_service_end(finding: Finding) -> bool:
 
 def outlasts_recovery(finding: Finding) -> bool:
     """Return whether a fault is still there when the cluster has recovered from what it caused."""
-    return finding.at is None or is_setting(finding) or finding.code in load_graph().lingering
+    is_repeated = finding.code in load_graph().symptoms and not is_coincidence(finding)  # as long as it is there
+    return finding.at is None or (is_setting(finding) and not is_repeated) or finding.code in load_graph().lingering
 
 
 def is_about_bundle(finding: Finding) -> bool:

@@ -1,0 +1,41 @@
+"""A post-mortem and the evidence have what somebody did about a fault, and advise none of it again."""
+
+import pytest
+
+from pcmklog.analyze import collect_evidence
+from pcmklog.pipeline import assemble_report, examine
+from pcmklog.query.choice import choose_window
+from pcmklog.query.timeline import Wanted
+from pcmklog.report import render
+from tests.support.paths import SAMPLES
+
+
+@pytest.fixture(scope="module")
+def pair():
+    return examine([SAMPLES / "trials/pair622/trial622-logs.tar.xz"], jobs=1)
+
+
+def choose(done, at):
+    return done.keep_window(choose_window(done, Wanted(around=at, within="5s"), None, None))
+
+
+@pytest.mark.parametrize(
+    ("at", "rows"),
+    [
+        ("21:14:00", ["pcs resource ban books", "Repair: ops ran: pcs resource clear books"]),
+        ("21:20:25", ["corosync-keygen", "was stopped on prd7b; ops ran: systemctl reboot", "Repair: ", "rejoined"]),
+        ("21:22:50", ["fallocate", "Repair: ops ran: rm -f /srv/pgrun", "Repair: ops ran: pcs node unstandby"]),
+    ],
+)
+def test_the_timeline_has_the_repair_and_no_command_is_left(pair, at, rows):
+    rest = render(assemble_report(choose(pair, at), None), "postmortem").partition("## Timeline")[2]
+    for row in rows:
+        assert row in rest
+        rest = rest.partition(row)[2]
+    assert "```" not in rest
+
+
+def test_the_evidence_lists_what_was_done_afterwards(pair):
+    done = collect_evidence(pair, {}, choose(pair, "21:14:00").incidents[0].id, summary=False)["afterwards"]
+    assert "21:14:29 prd7b ops ran: pcs resource clear books prd7b" in done
+    assert "corosync-cfgtool" not in str(done)  # the next fault
