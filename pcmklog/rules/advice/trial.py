@@ -33,7 +33,8 @@ class Model:
     def forecast(self, edits: tuple[Edit, ...]) -> Forecast:
         """Return what follows from the edits of a step, of which the last is that of the command in question."""
         if edits not in self._forecasts:
-            self._forecasts[edits] = self._compare(edits)._replace(caution=self._warn_of_restarts(edits[-1]))
+            caution = self._warn_of_restarts(edits[-1]) or self._warn_of_move(edits[-1])
+            self._forecasts[edits] = self._compare(edits)._replace(caution=caution)
         return self._forecasts[edits]
 
     @cached_property
@@ -85,6 +86,15 @@ class Model:
             return None
         up[MAX_NAMED:] = ["others"] * (len(up) > MAX_NAMED)
         return Caution(**{key: text.format(resources=listing(up)) for key, text in self._words["dependents"].items()})
+
+    def _warn_of_move(self, edit: Edit) -> Caution | None:
+        """Return the caution for removing the constraint that keeps a running service where it is."""
+        placement = self._setup.placement
+        if placement is None or edit.verb != "clear-moves":
+            return None
+        units = placement.cib.units(edit.arguments[0])
+        is_up = bool(units) and all(state.running_on for name, state in placement.resources.items() if name in units)
+        return Caution(**self._words["moves-back"]) if is_up else None
 
 
 @once

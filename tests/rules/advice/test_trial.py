@@ -148,3 +148,7 @@ def test_an_edit_copes_with_a_rule_that_refers_to_itself_and_with_the_new_names_
     loop = '<rsc_location id="l" rsc="db"><rule id="r" score="1"><rule id-ref="r"/></rule></rsc_location>'
     original = parse_cib(cib(GROUP, loop, {"fencing-enabled": "false"}).encode())
     assert apply_edits(original, [("set-property", "stonith-enabled", "true")]).is_fencing_enabled
+
+
+def test_clearing_the_move_of_a_running_service_has_a_caution(advise):
+    assert "Caution: this can move the service" in advise("@clear-moves resource=db").text
