@@ -240,6 +240,7 @@ def test_notes_on_one_incident_leave_another_all_its_steps(tmp_path):
 def test_a_cause_in_the_notes_has_no_all_clear_beside_it(notes, is_clear):
     done = pipeline.explain(analyze.examine([SAMPLES / "bundles/corosync3-healthy.tar.gz"]))
     report = conclude(done, notes, page=False)
-    for form in ("text", "postmortem"):
+    for form in ("text", "md"):
         shown = render(report, form)
         assert ("No faults found" in shown) == ("all the same" in shown) == is_clear
+    assert "No faults found" not in render(report, "postmortem")

@@ -156,7 +156,7 @@ class Trial:
         cells = "".join(f"<tr><td>{'</td><td>'.join(row)}</td></tr>" for row in [HEADS, *rows])
         return {
             "screen": f"{self.postmortem['result']}\n\n{len(self.report['incidents'])} incidents in order\n"
-            "i1 error: ash was\n   lost.\n   Impact   shop was unavailable for 40 s, until noon.\n"
+            "i2 error: ash was\n   lost.\n   Impact   shop was unavailable for 40 s, until noon.\n"
             "   Cause    Not established.\n",
             "postmortem": "".join(f"| {' | '.join(row)} |\n" for row in [HEADS, ["---"] * 6, *rows]),
             "page": f"<table>{cells}</table>",

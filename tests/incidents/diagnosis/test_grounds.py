@@ -5,7 +5,7 @@ import pytest
 from pcmklog.report import render
 from tests.support.diagnosis import line, report_of, start
 
-SUDO = "sudo:      ops : PWD=/home/ops ; USER=root ; COMMAND=/usr/bin/"
+SUDO = "sudo:      ops : PWD=/srv ; USER=root ; COMMAND=/usr/bin/"
 MISSING = "widgetd[700]: cannot open /srv/shop/data/index: No such file or directory"
 
 

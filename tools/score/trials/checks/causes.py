@@ -42,7 +42,9 @@ def check_first_suspects(case: Comparison) -> Iterator[Result]:
         for incident in () if any(one.is_broken for one in episode.plays) else case.list_incidents(episode):
             rows = [row for row in (incident.get("diagnosis") or {}).get("statements", ()) if row["grade"] == "suspect"]
             own = [row["text"] for row in rows if row.get("evidence") == rows[0].get("evidence")]
-            is_true = any(fault.is_named_in(text) for fault in episode.faults for text in own)
+            said = [one for one in list_statements(case.report, incident) if any(text in one.text for text in own)]
+            is_innocent = any(_find_innocents(case.record, episode, incident, said))
+            is_true = not is_innocent and any(fault.is_named_in(text) for fault in episode.faults for text in own)
             if own:
                 yield Result(Topic.SUSPECT, Verdict.RIGHT if is_true else Verdict.MISLEADING, episode.began, own[0])
 
