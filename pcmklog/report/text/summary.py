@@ -288,7 +288,7 @@ class _Screen:
         if not (rows := self.postmortem["overview"]):
             return
         count = len(facts.get_rows(self.report, "incidents"))
-        yield from ((), *self.wrap(f"{count} incidents in order of time; --incident ID tells one", style="head"))
+        yield from ((), *self.wrap(f"{count} incidents in order of time; --incident ID shows one", style="head"))
         for row, text in format_overview_lines(rows, self.width, has_dates=not wording.find_single_date(self.report)):
             name, _, rest = text.partition(" ")
             count -= len(row["ids"])

@@ -90,7 +90,8 @@ where ts is not null and (
       'controller.resources_active_at_stop', 'node.shutdown_blocked')
     or (kind = 'unit.timed_out' and text not ilike '%start operation%'
       and fields->>'unit' in ('pacemaker.service', 'corosync.service'))
-    or (kind = 'unit.killing' and fields->>'unit' in ('pacemaker.service', 'corosync.service'))
+    or (kind = 'unit.killing' and text not like '%on client request%'
+      and fields->>'unit' in ('pacemaker.service', 'corosync.service'))
     or id in (select event from resource_operation where kind = 'resource.timed_out' and task = 'stop')
 )
 order by ts, id
