@@ -34,7 +34,9 @@ def format_overview_lines(
 def _list_cells(row: OverviewRow, *, has_dates: bool) -> tuple[str, str, str, str, str]:
     """Return the cells of a row; repeats have the id and the time of their first, and the sum of their lengths."""
     at, count = wording.parse_display_time(row["at"]), len(row["ids"])
-    harm = " ".join(filter(None, (f"{count}x" if count > 1 else "", row["cluster"] and f"{row['cluster']}:", row.get("harm"))))
+    harm = " ".join(
+        filter(None, (f"{count}x" if count > 1 else "", row["cluster"] and f"{row['cluster']}:", row.get("harm")))
+    )
     over = "" if row["downtime_s"] is None else format_length(row).replace(" to ", "-")
     return (
         row["ids"][0],

@@ -27,7 +27,7 @@ ON_SHARED_FILES = (
     "removed", "moved", "written", "created", "filled", "mode", "opened", "owner", "immutable", "mutable",
 )  # fmt: skip
 """The effects that go with a file system to the next node."""
-ON_PATHS = (*ON_SHARED_FILES, "swept", "read-only", "writable", "mounted", "unmounted")
+ON_PATHS = (*ON_SHARED_FILES, "swept", "read-only", "writable", "mounted", "unmounted", "entered")
 SHELLS = frozenset({"sh", "bash", "dash", "ksh", "zsh", "su"})
 REMOTE_PATH = re.compile(r"(?:[^@/:]+@)?([\w.-]+):(/(?!/).*)")
 VARIABLE = re.compile(r"\w+=")
@@ -112,6 +112,7 @@ def _read_command(words: Sequence[str], place: _Place) -> Iterator[Change]:
         yield from _read_script(" ".join(rest), inner._replace(node=host.rpartition("@")[2], folder=""))
     elif call.program in _load_table()["wrappers"]:
         yield from _read_command(call.operands, inner)
+        yield from () if place.lists_commands else _apply_entries(call, place)
     elif call.is_inert:
         return
     elif place.lists_commands:
