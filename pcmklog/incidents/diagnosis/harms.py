@@ -288,10 +288,18 @@ def _describe_daemon(failure: Failure, node: str, unit: str, kind: Kind) -> Harm
         successes=list_daemon_successes(store, unit, kind, failure.case.by_id.values())
         if kind in ("start", "stop")
         else (),
-        starts=list_daemon_successes(store, unit, "start", failure.case.by_id.values()) if kind == "stop" else (),
+        starts=_list_good_starts(failure, node, unit, kind),
         has_spoken=bool(errors) and kind == "start",
         is_confirmed=bool(errors) and kind == "start",
     )
+
+
+def _list_good_starts(failure: Failure, node: str, unit: str, kind: Kind) -> Sequence[Success]:
+    """Return when a daemon came up well before it failed to stop, or Corosync joined before it ended."""
+    if kind == "stop":
+        return list_daemon_successes(failure.store, unit, "start", failure.case.by_id.values())
+    joins = list_joins(failure.store, node) if (unit, kind) == ("corosync", "run") else ()
+    return [one for one in joins if one.at < failure.at - LINK_DROP_S]
 
 
 def _list_processes(store: Store, node: str, name: str, span: tuple[float, float]) -> Iterator[Need]:

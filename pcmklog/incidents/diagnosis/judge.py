@@ -111,7 +111,8 @@ class _Trial:
             return Verdict(self.change, "not needed")
         if hit.strength is Strength.CANNOT:
             return Verdict(self.change, "content", hit)
-        starts = () if hit.change.kind in OF_STOPS else self.harm.starts
+        acts_later = not self.entry.get("is_sudden") if self.harm.kind == "run" else hit.change.kind in OF_STOPS
+        starts = () if acts_later else self.harm.starts
         tried = replace(self.harm, successes=(*self.harm.successes, *starts))
         if (good := tried.find_last_good(anywhere=self.is_shared)) and good.at > self.made:
             return Verdict(self.change, "worked here", hit, control=good)

@@ -48,7 +48,7 @@ class Harm:
     needs: Sequence[Need] = ()
     errors: Sequence[str] = ()
     successes: Sequence[Success] = ()
-    starts: Sequence[Success] = ()  # before a stop that failed
+    starts: Sequence[Success] = ()  # before a stop that failed, or a run that ended
     shared: Sequence[SharedRun] = ()
     timed_out: str = ""  # the operation that did
     has_spoken: bool = False

@@ -222,3 +222,10 @@ def test_a_unit_file_can_give_any_error_and_is_the_cause_once_its_removal_has_he
     error, copy = "cannot write: Read-only file system", run(500, f"cp /tmp/new {path}")
     assert judge(fail(error), copy) == ["candidate"]
     assert judge(fail(error, Success(1200, "n2")), copy, run(1100, f"rm {path}"))[0] == "cause"
+
+
+def test_a_good_start_clears_the_stop_before_it_but_no_lasting_change():
+    harm = replace(ENDED, starts=[Success(992, "n2")])
+    stop, removal = run(990, "systemctl stop shop"), run(990, "rm -r /srv/shop/data")
+    assert (judge(ENDED, stop), judge(harm, stop)) == (["cause"], ["worked here"])
+    assert judge(harm, removal) == judge(ENDED, removal) != ["worked here"]
