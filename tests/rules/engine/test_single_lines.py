@@ -41,6 +41,7 @@ SAID = {  # where the samples of the messages do not say what makes a fault of t
     "* Fence (reboot) node2 'vip:1 failed there'": "pengine",
     "A new membership (10.0.0.1:1780) was formed. Members joined: 184549642 left: 184549642": "corosync",
     "Transition failed: terminated": "crmd",
+    "fence_ipmilan_monitor_1of2[481] error output [ KeyError: '--ip' ]": "pacemaker-fenced",
     (
         "Transition 26 (Complete=5, Pending=0, Fired=0, Skipped=0, Incomplete=53, "
         "Source=/var/lib/pacemaker/pengine/pe-input-1710.bz2): Terminated"
