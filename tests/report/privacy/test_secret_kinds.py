@@ -133,7 +133,7 @@ def test_no_output_has_one_of_the_secrets(run, planted, words):
 def test_no_report_has_one_of_them(run, planted, tmp_path):
     for name, view in write_views(run, planted, tmp_path, ("html", "json", "md", "postmortem")).items():
         shown = with_embedded_lines(view)
-        assert HIDDEN in " ".join(shown.split()), name
+        assert name == "postmortem" or HIDDEN in " ".join(shown.split()), name  # that quotes none of these lines
         assert not find_leaks(shown), name
 
 
