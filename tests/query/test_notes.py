@@ -180,8 +180,8 @@ def test_a_rejected_cause_is_ruled_out_and_loses_its_steps(tmp_path):
     report = analyze.analyze([*SAMPLES.glob("lab/r3_09*/webproxy-report.tar*")], notes=tmp_path / "notes.md")
     shown = render(report, "postmortem")
     assert not re.search("unmask|because squid", shown)
-    assert shown.count("The unit squid was masked") == 1
-    assert re.search("### Ruled out\n\n.*The unit squid was masked.*free again", shown)
+    assert "The unit squid was masked" not in shown
+    assert re.search("### Ruled out\n\n.*The unit squid was masked.*free again", render(report, "md"))
     assert "systemctl unmask squid" in render(report, "json")
 
 

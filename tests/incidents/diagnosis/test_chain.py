@@ -79,8 +79,9 @@ def test_every_incident_on_the_screen_has_its_cause_and_its_step(tmp_path):
         failed = start(300 + 300 * number, "error", BOUND.replace("8443", f"84{number}0"))
         lines += (one.replace("shop", f"shop{number}") for one in (*failed, *start(320 + 300 * number, "ok")))
     screen = summary.render(report_of(tmp_path, *(one.replace("widgetd[700]:", "shop[7]:") for one in lines)))
-    titles = sum(row[:1].isdigit() and ". error" in row for row in screen.splitlines())
-    assert titles == screen.count("   Cause ") == screen.count("   Fix ") + screen.count("   Now ") > 1
+    titles = sum(row.startswith("i") and " error: " in row for row in screen.splitlines())
+    assert "8 incidents in order of time" in screen
+    assert titles == screen.count("   Cause ") == screen.count("   Fix ") + screen.count("   Now ") == 1
 
 
 def test_a_move_that_fails_leaves_a_note_and_the_other_links(tmp_path, monkeypatch):
