@@ -38,6 +38,7 @@ def test_a_part_that_has_the_lines_has_the_cause(tmp_path, name, part, cause):
     ("name", "part", "step"),
     [
         ("r3_02_retired_node_votes", "logs", "If birch is off, power it on"),
+        ("r3_02_retired_node_votes", "detail", "If birch is off, power it on"),
         ("r8_01_node_renumbered", "late", "do not show whether hel-web1 runs"),
     ],
 )
@@ -63,7 +64,8 @@ def test_a_change_is_named_although_the_last_good_start_was_rotated_away(tmp_pat
 @pytest.mark.parametrize(
     ("name", "part", "title"),
     [
-        ("r9_10_left_in_maintenance", "only-iot2", "mosquitto.service, which the cluster had started, failed"),
+        ("r9_10_left_in_maintenance", "only-iot2", "mosquitto.service, the unit of a cluster resource, failed"),
+        ("r9_10_left_in_maintenance", "late", "mosquitto.service, the unit of a cluster resource, failed"),
         ("r9_01_firewall_baseline", "early-deneb", "vega"),
     ],
 )
@@ -71,3 +73,18 @@ def test_logs_that_end_soon_neither_hide_a_failure_nor_make_one_up(tmp_path, nam
     incident = analyze_part(name, part, tmp_path)
     assert title in incident["title"]["text"]
     assert "deneb went down" not in str(incident)
+
+
+def test_the_peers_show_what_the_dc_stopped_after_its_own_log_ends(tmp_path):
+    assert "intra-ip runs on" not in str(analyze_part("r4_08_icmp_dropped", "hole-hq-n3", tmp_path))
+
+
+@pytest.mark.parametrize(
+    ("name", "part", "false"),
+    [
+        ("r8_03_order_not_symmetrical", "only-dms-b", "Link 0"),
+        ("r2_10_corosync_crashes", "detail", "pacemakerd on athos went"),
+    ],
+)
+def test_what_ends_with_a_fenced_node_is_no_fault_of_its_own(tmp_path, name, part, false):
+    assert false not in str(analyze_part(name, part, tmp_path))

@@ -2,6 +2,8 @@
 
 from math import inf
 
+from pcmklog.model import Finding
+from pcmklog.rules.engine.causes import link_findings
 from pcmklog.state.dc_activity import DcActivity
 from pcmklog.state.disruptions import MAX_REPEATS, Disruptions, Harm, Recovery, judge_restart
 from pcmklog.state.fact import Fact
@@ -101,3 +103,13 @@ def test_a_service_whose_fate_is_unknown_leaves_the_recovery_unknown():
 def test_a_resource_without_a_logged_start_has_failed_to_recover_only_if_it_is_known_to_be_down():
     histories = (ServiceHistory({}, {}, ends={"db": Place(state)}) for state in ("down", "unknown"))
     assert [judge_restart(one, "db", (100, inf)).fact.answer for one in histories] == ["no", "unknown"]
+
+
+def test_the_number_of_a_transition_does_not_tie_faults_across_a_recovery():
+    ids = frozenset({("transition", "a 5")})
+    faults = [
+        Finding("a", "", at=at, code=code, id=code, severity="error", ids=ids)
+        for code, at in (("ORD109", 100), ("RSC803", 400))
+    ]
+    assert link_findings(faults)[1].caused_by == ("ORD109",)
+    assert link_findings(faults, Disruptions([lasting(100, 130)], working((100, 131))))[1].caused_by == ()

@@ -19,7 +19,7 @@ from typing import NamedTuple
 from pcmklog import packaged
 from pcmklog.model import GRAVE, SEVERITIES, Finding, Link
 from pcmklog.parsers.resource_names import strip_instance
-from pcmklog.rules.engine.identities import BASES, BY_TIME, find_shared_kinds, list_identities
+from pcmklog.rules.engine.identities import BASES, BY_TIME, SHORT_LIVED, find_shared_kinds, list_identities
 from pcmklog.rules.engine.patterns import EventPattern
 from pcmklog.rules.engine.periods import Periods
 from pcmklog.rules.engine.strict_toml import read_section
@@ -343,7 +343,7 @@ class _Linker:
                 if (edge.by and edge.by not in shared) or _descends(other.id, finding.id, self._parents):
                     continue
                 link = Link(BASES[shared[0]], shared[0]) if shared else BY_TIME
-                is_tied = link.basis == "logged" or edge.one_fault
+                is_tied = (link.basis == "logged" and link.by not in SHORT_LIVED) or edge.one_fault
                 if is_tied or not _was_over(other, finding, periods, is_alike=bool(shared)):
                     is_old = periods.was_mended(other.at, finding.at)
                     yield _Cause(not shared, is_old, edge.rank, abs(gap), other.id, link)

@@ -26,6 +26,8 @@ BASES = {
 """The kinds of identity, the strongest first.  An id that both have in their lines makes a link logged."""
 REFERS_TO = {"fencing reason": "failure", "pid": "process"}
 """What a cause must have for these identities of an effect; for the others it is the same kind."""
+SHORT_LIVED = ("call id", "transition")
+"""These end with the recovery at the latest, and a daemon that starts again gives out the same numbers."""
 BY_TIME = Link("inferred", "time window")
 
 

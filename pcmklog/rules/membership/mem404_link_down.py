@@ -331,7 +331,7 @@ def _failed(store: Store, story: _Story, event: Event, peer: str, stops: Planned
     if story.never_up(event) or stops.was_stopping(peer, ts) or story.paused((node, peer), ts):
         return False
     if peer not in logged or find_coverage(store).list_gaps(peer, ts, ts):
-        return not any(
+        return not _was_fenced(store, peer, ts) and not any(
             host in row.hosts and (row.told or not _lost(store).between([node], row.ts - 10, row.ts + 1))
             for row in _left(store).between([node], ts - FALLS, ts + LEAVES)
             if not story.back(event, row.ts - JOINS)
@@ -342,6 +342,12 @@ def _failed(store: Store, story: _Story, event: Event, peer: str, stops: Planned
         for one in list_links_left_down(store)
     )
     return is_left_down or story.went_on(peer, ts)
+
+
+def _was_fenced(store: Store, peer: str, ts: float) -> bool:
+    """Return whether a peer had just been switched off, so that its links had to fall."""
+    done = (row.ended for row in store.table("fencing") if row.target == peer and row.outcome == "succeeded")
+    return any(ended and 0 <= ts - ended <= FALLS for ended in done)
 
 
 def _finding(store: Store, moments: list[list[Event]], known: dict[str, str], logged: set[str]) -> Finding:

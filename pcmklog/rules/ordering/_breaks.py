@@ -245,10 +245,14 @@ def _find_last_before_restart(store: Store, lost: Row) -> float:
 
 
 def _was_reset(store: Store, lost: Row) -> bool:
-    """Return whether a pacemakerd vanished with its machine: a log has the mark of a reset, and no daemon ran on."""
-    mark = find_reset_mark(store, lost.node, lost.moment, lost.back) if lost.how == "lost" else None
+    """Return whether a pacemakerd vanished with its machine: that was reset or fenced, and no daemon ran on."""
+    if lost.how != "lost":
+        return False
+    done = (row.ended for row in store.table("fencing") if (row.target, row.outcome) == (lost.node, "succeeded"))
+    is_fenced = any(ended and lost.moment - 1 <= ended <= lost.back for ended in done)
+    is_reset = is_fenced or find_reset_mark(store, lost.node, lost.moment, lost.back) is not None
     older = (run for run in read_runs(store) if run.node == lost.node and coalesce(run.began, -inf) <= lost.moment)
-    return mark is not None and all(coalesce(run.last, -inf) <= lost.back for run in older)
+    return is_reset and all(coalesce(run.last, -inf) <= lost.back for run in older)
 
 
 def _last_word(store: Store, node: str, before: float = inf) -> float | None:

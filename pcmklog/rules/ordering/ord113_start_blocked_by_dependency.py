@@ -26,7 +26,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from math import inf
 
-from pcmklog.database.near import index_by_time
+from pcmklog.database.near import has_time_between, index_by_time
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate
@@ -40,6 +40,7 @@ from pcmklog.words import clock, listing, times
 REFUSED = ("sbd.start_failed", "cman.start_blocked")
 EPISODE = 300.0  # seconds between refusals of one story
 BEFORE = 120.0  # seconds before it in which the real failure is looked for
+AT_ONCE_S = 1.0  # systemd fails a job together with the one that it requires
 FAILURES = """
 select id, node, ts, kind, fields->>'unit' as unit from event
 where kind in ('unit.start_failed', 'unit.failed', 'unit.timed_out', 'unit.main_exited', 'unit.control_exited',
@@ -101,7 +102,10 @@ def _name(event: Event) -> str | None:
 
 def _finding(store: Store, node: str, name: str, group: list[Event]) -> Finding:
     first, last = group[0], group[-1]
-    failures = _failures(store).between([node], (first.ts or 0.0) - BEFORE, (last.ts or 0.0) + 1)[:20]
+    near = _failures(store).between([node], (first.ts or 0.0) - BEFORE, (last.ts or 0.0) + 1)
+    refusals = sorted(event.ts or 0.0 for event in group)
+    needed = {row.unit for row in near if has_time_between(refusals, row.ts - AT_ONCE_S, row.ts + AT_ONCE_S)}
+    failures = [row for row in near if not row.unit or row.unit in needed or identify_unit(row.unit)][:20]
     units = listing(
         row.unit for row in failures if row.unit and row.kind != "unit.job_failed" and name.lower() not in row.unit
     )

@@ -204,7 +204,7 @@ def report_unnoticed_deaths(store: Store) -> Iterator[Finding]:
     for started, ended in list_abandoned_units(store):
         yield Finding(
             ended.node,
-            f"{ended.fields['unit']}, which the cluster had started, failed on {ended.node} at {clock(ended.ts)}; "
+            f"{ended.fields['unit']}, the unit of a cluster resource, failed on {ended.node} at {clock(ended.ts)}; "
             "these logs have no reaction of the cluster.",
             at=ended.ts,
             evidence=(ended.id, started),

@@ -31,9 +31,20 @@ class RetiredNode(NamedTuple):
 
 def find_node_removals(store: Store) -> dict[str, Activity]:
     """Return the commands that removed a node from Pacemaker after it had left for the last time."""
-    gone = {one.node: inf if one.rejoined else one.left for one in read_absences(store)}
+    gone = _date_last_departures(store)
     typed = ((REMOVAL.search(one.subject), one) for one in read_administration(store))
     return {found[1]: one for found, one in typed if found and one.ts >= gone.get(found[1], inf)}
+
+
+def was_purged(store: Store, node: str) -> bool:
+    """Return whether a controller forgot a node that had left for the last time; other daemons forget any lost one."""
+    left = _date_last_departures(store).get(node, inf)
+    own = (one for one in store.events("node.removed") if one.role == "controller" and one.fields.get("node") == node)
+    return any(one.text.startswith("Purged") and coalesce(one.ts, -inf) > left for one in own)
+
+
+def _date_last_departures(store: Store) -> dict[str, float]:
+    return {one.node: inf if one.rejoined else one.left for one in read_absences(store)}
 
 
 @once

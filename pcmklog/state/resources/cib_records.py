@@ -51,6 +51,7 @@ class StatusDiffs:
     sightings: list[Sighting] = field(default_factory=list)
     watchers: dict[str, float] = field(default_factory=dict)
     _keys: dict[str, str] = field(default_factory=dict)  # the operation of each transition key
+    _hosts: dict[str, str] = field(default_factory=dict)  # and its `on_node`
     _pending: set[str] = field(default_factory=set)
     _seen: set[str] = field(default_factory=set)
     _lags: dict[str, float] = field(default_factory=dict)  # of the times in each node's entries
@@ -61,10 +62,8 @@ class StatusDiffs:
         if not (entry := ENTRY.search(text)):
             return
         values = dict(ATTRIBUTE.findall(entry["added"]) if entry["added"] else SET.findall(entry["changed"] or ""))
-        path, magic = NODE_ID.search(text), MAGIC.fullmatch(values.get("transition-magic", ""))
-        node = values.get("on_node")  # of a remote node, that is the host of its connection
-        if path:
-            node = self.names.setdefault(path[1], node) if node else self.names.get(path[1])
+        magic = MAGIC.fullmatch(values.get("transition-magic", ""))
+        node = self._find_node(text, magic[3], values.get("on_node")) if magic else None
         if not node or not magic or magic[0] in self._seen:
             return
         status, rc, key = magic.groups()
@@ -90,6 +89,15 @@ class StatusDiffs:
             self.sightings.append(Sighting(ended if changed else ts, node, row.resource, ROLES[row.task]))
         elif result == "ok" and row.task == "monitor" and changed:
             self.sightings.append(Sighting(ended + 1, node, row.resource))
+
+    def _find_node(self, text: str, key: str, host: str | None) -> str | None:
+        """Return the node of an entry.  The `host` of a remote node is that of its connection."""
+        if host := host or self._hosts.get(key):
+            self._hosts[key] = host
+        if (path := NODE_ID.search(text)) is None:
+            return host
+        named = self.names.setdefault(path[1], host) if host else self.names.get(path[1])
+        return host if host and path[1].isdecimal() else named  # a node may have started with the id of another
 
 
 def _make_request(ts: float, node: str, observer: str, operation: re.Match[str]) -> ResourceOperation:

@@ -155,7 +155,7 @@ def _list_blanks(coverage: Coverage, node: str, reporting: Collection[str], last
     end = coverage.find_end(node)
     if end is None or node not in reporting:
         yield -inf, inf
-    elif end < last:
+    elif end < max(last, coalesce(coverage.find_end(), end) - 2 * SAME_S):
         yield end, inf
     yield from ((gap.began, gap.until) for gap in coverage.list_gaps(node))
 

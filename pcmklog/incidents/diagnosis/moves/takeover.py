@@ -49,7 +49,7 @@ from pcmklog.rules.engine.causes import is_seldom_root, list_ancestors, load_gra
 from pcmklog.rules.resources._blocked import find_attribute_change, locate_reason, rank_roots
 from pcmklog.state.config.origins import find_origin
 from pcmklog.state.host.boots.boot_spans import BOOT_S
-from pcmklog.state.membership.retired import find_node_removals, find_retired_nodes
+from pcmklog.state.membership.retired import find_node_removals, find_retired_nodes, was_purged
 from pcmklog.state.nodes.absences import read_absences
 from pcmklog.state.nodes.away import Away, find_last_run, list_nodes_away, list_quorum_losses
 from pcmklog.state.placement.history import find_input, load_cib
@@ -463,8 +463,8 @@ def _blame_nodes(
         if one.failure or one.how == "not joined":
             questions += [WhyFound(failure)] if failure and failure.id != case.incident.root else []
             remedies.append(make_remedy("watch-rejoin", "rejoin"))
-        elif removal := find_node_removals(case.store).get(one.node):  # it is not meant to come back
-            claims.append(cite_activity(removal, "before", "inferred"))
+        elif (removal := find_node_removals(case.store).get(one.node)) or was_purged(case.store, one.node):
+            claims += [cite_activity(removal, "before", "inferred")] if removal else []  # it is not meant to come back
             stopped = (other.node for other in recent if other.is_lasting and other.how == "stopped")
             remedies += (make_remedy("start-real-node", node, {"node": node}) for node in stopped)
         elif one.how == "separated":

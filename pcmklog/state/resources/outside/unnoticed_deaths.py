@@ -114,9 +114,9 @@ def find_unnoticed_deaths(store: Store) -> list[UnnoticedDeath]:
 
 
 def list_abandoned_units(store: Store) -> list[tuple[int | Line, Event]]:
-    """Return the failed units to which no reaction is logged, each after the proof that the cluster had started it.
+    """Return the failed units to which no reaction is logged, each after the proof that it is a resource's.
 
-    Without the status of a CIB, only the description of a unit shows that the cluster manages it.
+    Without a CIB, only the description of a unit shows that.
     """
     if not store.has("unit.failed"):
         return []
@@ -131,7 +131,23 @@ def list_abandoned_units(store: Store) -> list[tuple[int | Line, Event]]:
             last[unit].append(event)
     told = {death.failed.id for death in find_unnoticed_deaths(store)} if newest else set()
     ends = (own for own in last.values() if len(own) > 1 and own[1].id not in told and _is_abandoned(store, own[1]))
-    return [(start.id, end) for start, end, *_ in ends if _is_watched(store, end.node or "", end.ts or 0.0, None)]
+    seen = [(start.id, end) for start, end, *_ in ends if _is_watched(store, end.node or "", end.ts or 0.0, None)]
+    return [*seen, *(_list_only_configured(store, newest.source) if newest else ())]
+
+
+def _list_only_configured(store: Store, source: int) -> Iterator[tuple[Line, Event]]:
+    """Yield those whose failure is all that the logs have of a resource, on a node that did not boot in them."""
+    known, booted = (
+        {row.resource for row in read_witnesses(store).operations},
+        {row.node for row in store.table("boot")},
+    )
+    for name, (end, *later) in _group_steps(store).items():
+        if later or end.kind != "unit.failed" or end.is_instance or name in known or end.node in booted:
+            continue
+        cib, failed = load_cib(store, source), store.known([end.id])[end.id]
+        is_ordered = find_host_shutdown(store, end.node, end.ts)
+        if cib and name in cib.resources and not is_ordered and _is_abandoned(store, failed):
+            yield Line(source, cib.resources[name].line), failed
 
 
 def _list_started_earlier(store: Store) -> Iterator[tuple[Line, Event]]:
