@@ -347,7 +347,7 @@ def _apply_remedy(store: Store, report: IncidentReport, remedy: Remedy) -> Itera
             if left and steps[-1] == ALLOW:  # else the cleanup would move the service
                 steps.insert(-1, CLEAR_MOVE_FIRST)
                 values, left = values | {"constraint": left.id, "moved": left.resource}, None
-        elif _needs_start(report, finding) and "@restart-pacemaker" not in remedy.step:
+        elif finding.node and _needs_start(report, finding) and "@restart-" not in remedy.step:
             steps.append(START_CLUSTER)
     if step := _render(store, finding, "\n".join(steps), values, (*remedy.signs, *_list_error_signs(report, finding))):
         yield Action(step, (remedy.values.get("node") or finding.node, *finding.nodes * bool(remedy.failure)), restores)
@@ -367,7 +367,7 @@ def _needs_start(report: IncidentReport, failure: Finding) -> bool:
     """Return whether a node is out; one that left on purpose counts if it was missed afterwards."""
     missed = (claim.node for claim in report.cause if isinstance(claim, NodeUnavailable) and claim.away.is_lasting)
     own = [claim.is_well for claim in report.state if claim.name == failure.node]
-    return failure.node in missed or not (any(own) if own else report.incident.recovery.fact.is_yes)
+    return failure.node in missed or not (any(own) or report.incident.recovery.fact.is_yes)
 
 
 def _find_leftover(store: Store, failure: Finding) -> Location | None:

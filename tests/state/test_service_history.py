@@ -69,7 +69,7 @@ def test_an_entry_that_is_logged_again_is_no_new_start():
 def test_the_result_of_a_node_with_the_id_of_another_is_its_own():
     diffs = StatusDiffs({"1": "a"})
     diffs.add_line(
-        1, "b", '++ <lrm_rsc_op operation_key="db_monitor_0" transition-magic="-1:193;3:0:7:e" on_node="b"/>'
+        1.0, "b", '++ <lrm_rsc_op operation_key="db_monitor_0" transition-magic="-1:193;3:0:7:e" on_node="b"/>'
     )
-    diffs.add_line(2, "b", "+  /cib/status/node_state[@id='1']/lrm_rsc_op[@id='db']:  @transition-magic=0:7;3:0:7:e")
+    diffs.add_line(2.0, "b", "+  /cib/status/node_state[@id='1']/lrm_rsc_op[@id='db']:  @transition-magic=0:7;3:0:7:e")
     assert [(row.node, row.result) for row in diffs.results] == [("b", "not running")]

@@ -39,7 +39,7 @@ from pcmklog.store import Store
 
 LINK_DROP_S = 10.0  # from a change of the network to the loss of a link, beside the token timeout
 DEFAULT_TIMEOUT_S = 20.0
-FIREWALL_FILES = ("/etc/nftables.conf", "/etc/sysconfig/nftables.conf")  # loaded at boot
+REJECTED_PACKETS = ("knet.packet_rejected", "totem.packet_rejected")
 NOTICED_S = {"run": REACTION_S, "hang": 180.0}  # within which it shows that a daemon has ended, or stands still
 QDEVICE_LOSSES = ("qdevice.connect_failed", "qdevice.echo_missed", "qdevice.disconnected")
 COROSYNC_PORT, QNETD_PORT, REMOTE_PORT = 5405, "5403", "3121"
@@ -267,8 +267,9 @@ def _list_lone_nodes(failure: Failure) -> Iterator[Harm]:
         began = run.began if run and run.began and run.began >= failure.at - LOOK_BACK_S else None
         if began and not any(began <= one.at <= max(failure.at, began + LINK_DROP_S) for one in joins):
             harm = _describe_daemon(failure, node, "corosync", "start")
-            needs = [*harm.needs, *(Need("file", path) for path in FIREWALL_FILES)]
-            yield replace(harm, at=began, successes=joins, needs=needs)
+            needs = [*harm.needs, *(Need("firewall", path) for path in footprints.load_footprints()["firewalls"])]
+            rejected = [event.text for event in failure.events if event.kind in REJECTED_PACKETS]  # on either side
+            yield replace(harm, at=began, successes=joins, needs=needs, errors=[*harm.errors, *rejected[:1]])
 
 
 def _describe_daemon(failure: Failure, node: str, unit: str, kind: Kind) -> Harm:

@@ -15,7 +15,7 @@ from pcmklog.report.postmortem.incident import write_incident
 from pcmklog.store import Store
 from pcmklog.words import shown_in
 
-PARTS = ("trigger", "grade", "failure", "cause", "not_established", "suspects")
+PARTS = ("trigger", "grade", "failure", "cause", "grounds", "not_established", "suspects")
 STEPS = ("now", "fix", "prevention")
 
 

@@ -127,7 +127,7 @@ class _Writer:
     def write_incident(self, incident: Json) -> Iterator[str]:
         yield from self.wrap(f"Incident {incident['id']}: {incident['title']}")
         indent = " " * LABEL_WIDTH
-        for part in ("trigger", "failure", "cause", "suspects"):
+        for part in ("trigger", "failure", "cause", "grounds", "suspects"):
             for number, entry in enumerate(select_entries(cast("Incident", incident), part)):
                 label = f"  {part.capitalize()}" * (not number)
                 yield from self.wrap(f"{entry['text']} {entry['quote']}".strip(), label.ljust(LABEL_WIDTH))

@@ -292,6 +292,7 @@ TYPES: Mapping[str, ArgumentType] = {
     "votes": ArgumentType(r"\d+", _find_votes),
     "name": ArgumentType(rf"(?:#(?=health))?{NAME}", is_quoted=True),
     "earlier command": ArgumentType(r"[a-z][\w-]*(?: (?:[\w./:=,@+-]+|'[\w ./:=,{}-]+'))+"),
+    "chain": ArgumentType(r"\w+ \w[\w-]* \w[\w-]*"),  # of nftables, with its family and table
     "package": ArgumentType(r"[\w/][\w./:+-]*"),
     "version": ArgumentType(r"[\w/][\w./:+~-]*"),
     "seconds": ArgumentType(r"\d+"),

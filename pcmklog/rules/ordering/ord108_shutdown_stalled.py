@@ -106,10 +106,9 @@ _steps = index_by_time(STEPS)
 MOST_STEPS = 15
 DROP_IN = compile_lazily(r"/etc/systemd/system/pacemaker\.service\.d/[^/]+\.conf")
 STOP_TIMEOUT = compile_lazily(r"Timeout(?:Stop)?Sec ?= ?\d[\w .]*")
-RAISE_TIMEOUT = """1. Make sure that no resource is left running on <node> outside the cluster. Then, on each
-   node that has <path>, raise the stop timeout in it above the sum of the resources' stop timeouts, or remove that
-   line. Let systemd read it:
-   @reload-units on=each"""
+RAISE_TIMEOUT = """1. Make sure that no resource is left running on <node> outside the cluster. Then take the stop
+   timeout out of <path>, or raise it above the sum of the resources' stop timeouts; also on other nodes that have it:
+   @remove-stop-timeout"""
 
 
 @rule(

@@ -5,9 +5,10 @@ import subprocess
 
 import pytest
 
-from pcmklog.incidents.diagnosis.undo.edits import invert_edit
+from pcmklog.incidents.diagnosis.undo.edits import invert_edit, write_comment_script
 from pcmklog.incidents.diagnosis.undo.effects import INVERTERS, Damage, invert_move
 from pcmklog.incidents.diagnosis.undo.guard import make_undo
+from pcmklog.incidents.diagnosis.undo.network import invert_network_change
 from pcmklog.incidents.failures.footprints import Need
 from pcmklog.rules.advice.environment import Environment
 from pcmklog.rules.advice.render import render_steps
@@ -126,3 +127,41 @@ def test_an_inverse_changes_just_what_the_command_changed(command, inverse):
 )
 def test_a_line_of_fstab_is_built_from_the_command(command, line):
     assert parse_mount(read_script(command)[0].call).write_line() == line
+
+
+NEW_RULE = "nft 'add chain inet t i {{ type filter hook input priority 0; {} }}; add rule inet t i udp dport 5405 drop'"
+
+
+@pytest.mark.parametrize(
+    ("command", "inverse"),
+    [
+        ("iptables -I INPUT 2 -p udp -j DROP", "iptables -D INPUT -p udp -j DROP"),
+        ("firewall-cmd --remove-port=5405/udp", "firewall-cmd --add-port=5405/udp"),
+        ("ip route add 192.0.2.0/28 via 198.51.100.1", "ip route del 192.0.2.0/28 via 198.51.100.1"),
+        ("ip link set eth0 down", "ip link set eth0 up"),
+        (NEW_RULE.format(""), "nft flush chain inet t i"),
+        (NEW_RULE.format("policy drop;"), None),
+        ("nft add rule inet filter input udp dport 5405 drop", None),
+        ("ip route replace 192.0.2.0/28 via 198.51.100.1", None),
+        ("iptables -P INPUT DROP", None),
+        ("iptables -A INPUT -m comment --comment 'a;b' -j DROP", None),
+    ],
+)
+def test_a_change_of_the_network_has_a_command_only_if_nothing_was_replaced(command, inverse):
+    undo = invert_network_change(read_script(command)[-1], "restore-connection")
+    assert list_changing_commands(undo, "") == ([inverse] if inverse else [])
+
+
+@pytest.mark.parametrize(
+    ("name", "text", "after"),
+    [
+        ("a.conf", "port 80;\n  wokers 1.5;\nwokers 105;\n", "port 80;\n#   wokers 1.5;\nwokers 105;\n"),
+        ("a.conf", "wokers 1.5;\nwokers 1.5;\n", None),
+        ("a.conf", "", None),
+        ("a.json", "wokers 1.5;\n", None),
+    ],
+)
+def test_an_added_line_becomes_a_comment_only_where_it_stands_once(tmp_path, name, text, after):
+    (path := tmp_path / name).write_text(text)
+    run_script(f"sed -i '{write_comment_script(name, 'wokers 1.5;', [text.splitlines()])}' {name}", tmp_path)
+    assert path.read_text() == (after or text)

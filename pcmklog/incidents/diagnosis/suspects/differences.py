@@ -266,7 +266,12 @@ def _compare_files(failure: Failure) -> Iterator[Suspect]:
     # A file that the error names may have become wrong without an edit; a later time is that of the collector's copy.
     since = file.modified if not is_named and (file.modified or inf) < failure.at else None
     condition = Condition(Strength.FITS if is_named else Strength.TOUCHES, [node], since, is_named=is_named)
-    yield Suspect(judge_condition(condition, failure.outline), [claim], fix=[make_remedy(entry, finding, values)])
+    remedy = make_remedy(entry, finding, values)
+    if entry == "review-line" and failure.reason == "syntax":  # a value that is only wrong here may be needed
+        from pcmklog.incidents.diagnosis.undo.edits import advise_commenting  # noqa: PLC0415 - seldom needed
+
+        remedy = advise_commenting(store, remedy, file.path, line.text, [node])
+    yield Suspect(judge_condition(condition, failure.outline), [claim], fix=[remedy])
 
 
 def drop_own_differences(file: FileDifference, identify: Callable[[str], Identity]) -> FileDifference:

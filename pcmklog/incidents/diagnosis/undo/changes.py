@@ -13,11 +13,14 @@ from pcmklog.incidents.diagnosis.failure import Failure
 from pcmklog.incidents.diagnosis.judge import Verdict, restores
 from pcmklog.incidents.diagnosis.questions import Case
 from pcmklog.incidents.diagnosis.reach import Hit, Strength, find_hit
-from pcmklog.incidents.diagnosis.undo.edits import advise_revert
+from pcmklog.incidents.diagnosis.undo.edits import advise_commenting, advise_revert
 from pcmklog.incidents.diagnosis.undo.effects import Damage, advise_undo
+from pcmklog.incidents.diagnosis.undo.guard import is_exact, make_undo
+from pcmklog.incidents.diagnosis.undo.network import invert_network_change
 from pcmklog.incidents.diagnosis.undo.values import advise_following, advise_restore
 from pcmklog.incidents.failures import footprints
 from pcmklog.incidents.failures.harm import Harm
+from pcmklog.model import Finding
 from pcmklog.parsers.cib.values import parse_duration_ms
 from pcmklog.rules.advice.guard import PATH_MISSED
 from pcmklog.state.history.change import Change
@@ -26,6 +29,7 @@ from pcmklog.state.host.commands.effects import list_effects
 from pcmklog.state.host.commands.filters import DROPS
 from pcmklog.state.host.commands.substitutions import parse_substitution
 from pcmklog.state.host.job_effects import list_job_effects, list_last_runs
+from pcmklog.state.host.named_values import is_edit_shown
 from pcmklog.words import clock, listing
 
 DENIED_USER = re.compile(r"not (?:writ|read)able by (?:user )?([a-z_][\w-]*)$")
@@ -96,7 +100,8 @@ def _advise_network(case: Case, harm: Harm, verdicts: Sequence[Verdict], failure
         return make_remedy(change.kind, "network", own)
     if harm.name == "Corosync":
         entry = "undo-network-change" if is_cause else "check-network-change"
-        return make_remedy(entry, "network", values | {"ports": f"UDP port {ports}"})
+        values |= {"ports": f"UDP port {ports}", "traffic": f"UDP port {ports} between the nodes"}
+        return _undo_network(entry, "network", verdicts, values)
     peer = f" to {listing(needs[0].source.split())}" if needs[0].source else ""
     values["traffic"] = f"port {ports}{peer}" if ports else f"its connections{peer}"
     if needs[0].name == "icmp":
@@ -108,7 +113,18 @@ def _advise_network(case: Case, harm: Harm, verdicts: Sequence[Verdict], failure
         entry = "allow-traffic-in-file"
     elif change.traffic and DROPS.search(change.target):
         entry = "remove-filter-rule"
-    return make_remedy(entry, failure.finding if failure and failure.is_operation else harm.name, values)
+    return _undo_network(entry, failure.finding if failure and failure.is_operation else harm.name, verdicts, values)
+
+
+def _undo_network(entry: str, about: str | Finding, verdicts: Sequence[Verdict], values: dict[str, str]) -> Remedy:
+    """Return the inverse command if one command is the cause and still in force; else the entry."""
+    standing = [one.change for one in verdicts if one.role == "cause" and one.end.at == inf]
+    if len({one.call for one in standing}) == 1:
+        undo = invert_network_change(standing[0], entry)
+        place = listing(sorted({one.node or "" for one in standing}))
+        if is_exact(undo, values | {"place": place}):
+            return make_undo(undo, about, values | {"place": place})
+    return make_remedy(entry, about, values)
 
 
 def _advise_undo(failure: Failure, harm: Harm, hit: Hit) -> Iterable[Remedy]:
@@ -151,7 +167,11 @@ def _advise_edit(failure: Failure, harm: Harm, hit: Hit, values: dict[str, str])
         has_reason = harm.reason is not None and not hit.word
         return advise_revert(failure.store, failure.finding, change, harm.errors, has_reason=has_reason)
     if hit.word:
-        return [make_remedy("remove-written", failure.finding, values | {"files": change.target})]
+        words = make_remedy("remove-written", failure.finding, values | {"files": change.target})
+        if change.old or not is_edit_shown(failure.store, change.activity.subject):
+            return [words]
+        nodes = {one.node or "" for one in (change, *read_change_history(failure.store).list_twins(change))}
+        return [advise_commenting(failure.store, words, change.target, change.new, sorted(nodes))]
     copied = COPIED_FROM.search(change.activity.subject)
     values |= {"path": beside[0], "source": copied[1] if copied else "the place that it came from"}
     return [make_remedy("complete-edit", failure.finding, values)]

@@ -3,14 +3,15 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 
-from pcmklog.incidents.diagnosis.catalogue import Remedy
-from pcmklog.incidents.diagnosis.undo.guard import Undo, make_undo
+from pcmklog.incidents.diagnosis.catalogue import Remedy, get_step
+from pcmklog.incidents.diagnosis.undo.guard import Undo, is_exact, make_undo
 from pcmklog.incidents.failures.reasons import extract_arguments
 from pcmklog.model import Finding
 from pcmklog.state.history.change import Change
 from pcmklog.state.host.activities import read_effects
-from pcmklog.state.host.commands.substitutions import Substitution, parse_substitution
+from pcmklog.state.host.commands.substitutions import PLAIN, Substitution, parse_substitution
 from pcmklog.state.host.named_values import is_edit_shown
 from pcmklog.state.host.peer_files import read_etc_files
 from pcmklog.store import Store
@@ -55,6 +56,24 @@ def invert_edit(text: Substitution, copies: Sequence[Sequence[str]], number: int
     if number and is_known and found[0].count(number) == 1 and all(lines == copies[0] for lines in copies):
         return Undo(words, "invert-line", values | {"sed script": f"{number}{text.write_inverse()}"})
     return Undo(words, values=values)
+
+
+def advise_commenting(store: Store, words: Remedy, path: str, line: str, nodes: Sequence[str]) -> Remedy:
+    """Return the step that turns an added line into a comment, or else the one in `words`."""
+    script = write_comment_script(path, line.strip(), [_read_copy(store, node, path) for node in nodes])
+    values = {**words.values, "path": path, "place": listing(nodes), "sed script": script}
+    if not is_exact(Undo("", "invert-added-line"), values):
+        return words
+    return replace(words, step=get_step("invert-added-line"), values=values)
+
+
+def write_comment_script(path: str, line: str, copies: Sequence[Sequence[str]]) -> str:
+    """Return the script of sed; empty unless `#` begins a comment there, and each copy has that whole setting once."""
+    is_single = all([*map(str.strip, lines)].count(line) == 1 for lines in copies)
+    is_whole = PLAIN.fullmatch(line) and line.count('"') % 2 == 0 and not line.endswith(",")
+    if not (is_single and is_whole and path.endswith((".conf", ".cnf", ".cfg"))):
+        return ""
+    return rf"s|^\s*{Substitution(new=line).pattern}\s*$|# &|"
 
 
 def _read_copy(store: Store, node: str, path: str) -> list[str]:

@@ -27,6 +27,7 @@ from pcmklog.store import Store
 from pcmklog.words import listing
 
 FSTAB = "/etc/fstab"
+DROP_IN = re.compile(r"/etc/systemd/system/[^/]+\.d/[^/]+\.conf")
 WILDCARD = re.compile(r"[*?\[{]")
 ONE_AT_A_TIME = ("moved", "masked", "uninstalled", "immutable", "unmounted", "link-down")
 """The effects whose step names a single target."""
@@ -94,7 +95,7 @@ def _name_place(store: Store, damage: Damage) -> str:
     if mount and mount.resource != damage.user and effect.kind in ON_SHARED_FILES:
         return f"the node that has {mount.resource} mounted"
     same = [other for other in read_effects(store) if (other.call, other.target) == (effect.call, effect.target)]
-    last = {other.node: other for other in same if effect.kind in (other.kind, "not-executable")}
+    last = {other.node: other for other in same if effect.kind in (other.kind, "not-executable", "unit-written")}
     standing = [other for other in (effect, *last.values()) if read_change_history(store).find_end(other).at == inf]
     nodes = [row.name for row in store.table("node") if any(is_on(other, row.name) for other in standing)]
     return listing(sorted(nodes)) or effect.node or "the node"
@@ -188,6 +189,14 @@ def _invert_umount(store: Store, damage: Damage) -> Undo:
     return Undo("unmounted", "invert-umount" * is_exact)
 
 
+def _invert_drop_in(_store: Store, damage: Damage) -> Undo:
+    """A file that was edited in place has older settings too."""
+    effect = damage.effect
+    is_whole = effect.call.program in ("cp", "install", "mv", "tee") and not effect.call.has("-a", "--append")
+    entry = "invert-drop-in" if is_whole and DROP_IN.fullmatch(effect.target) else ""
+    return Undo("unit-written", entry, {"new path": f"{effect.target}.off"})
+
+
 def _invert_uninstall(store: Store, damage: Damage) -> Undo:
     peers = (row.name for row in store.table("node") if not is_on(damage.effect, row.name))
     versions = {version for peer in peers for version in _read_installed(store, peer, damage.effect.target)}
@@ -228,6 +237,7 @@ INVERTERS: Mapping[str, Callable[[Store, Damage], Undo]] = {
     "read-only": _invert_remount,
     "unmounted": _invert_umount,
     "masked": lambda _, damage: Undo("masked", "invert-runtime-mask" if damage.effect.detail else "invert-mask"),
+    "unit-written": _invert_drop_in,
     "uninstalled": _invert_uninstall,
     "link-down": lambda _, damage: invert_link_down(damage.effect),
 }

@@ -21,11 +21,16 @@ class Undo(NamedTuple):
     values: Mapping[str, str] = {}
 
 
+def is_exact(undo: Undo, values: Mapping[str, str]) -> bool:
+    """Return whether an undo has a command, and all that this needs."""
+    return bool(undo.exact) and not any(_list_unusable(get_step(undo.exact), {**values, **undo.values}))
+
+
 def make_undo(undo: Undo, about: str | Finding, values: Mapping[str, str]) -> Remedy:
     """Return the exact step if all its arguments are known and fit into a command; else the one in words."""
     values = {**values, **undo.values}
     remedy = make_remedy(undo.words, about, values)
-    if undo.exact and not any(_list_unusable(get_step(undo.exact), values)):
+    if is_exact(undo, values):
         return replace(remedy, step=get_step(undo.exact))
     if any(_list_unusable(remedy.step, values)):
         sentences = REFERENCE.sub("", remedy.step).splitlines()
