@@ -66,6 +66,8 @@ def test_a_change_is_named_although_the_last_good_start_was_rotated_away(tmp_pat
     [
         ("r9_10_left_in_maintenance", "only-iot2", "mosquitto.service, the unit of a cluster resource, failed"),
         ("r9_10_left_in_maintenance", "late", "mosquitto.service, the unit of a cluster resource, failed"),
+        ("r7_03_attribute_until_reboot", "only-elm", "asked no node for a start"),
+        ("y09_colocation_reversed", "detail", "bill-db"),
         ("r9_01_firewall_baseline", "early-deneb", "vega"),
     ],
 )

@@ -11,6 +11,8 @@
   take over. Once that is over, it counts if only Corosync, or nothing after a boot, was started there, or if the
   cluster sat idle for 15 seconds after a shutdown although that node was in standby or took over later. The shutdown of
   a whole cluster is not reported.
+- As a warning, where the bundle has no CIB of that time: services that stay down after they had to leave their node,
+  or were stopped together with a disabled resource.
 - Services whose systemd unit failed while they were unmanaged or in maintenance.
 - Managed services whose systemd unit failed or was stopped outside the cluster, and that no monitor found in time.
 - Resources that status output (`pcs status`, `crm_mon`, `clustat`) shows as stopped, failed or blocked on all nodes,
@@ -47,8 +49,10 @@ from pcmklog.rules.resources._blocked import (
     report_unnoticed_deaths,
 )
 from pcmklog.rules.resources._stranded import report_stranding
+from pcmklog.state.config.changes import read_changes
 from pcmklog.state.resources.blocked import find_blockages
 from pcmklog.state.resources.stranded import find_stranded
+from pcmklog.state.resources.unrestarted import REACTION_S, list_unrestarted
 from pcmklog.state.status.status_facts import (
     Stated,
     are_simultaneous,
@@ -78,7 +82,28 @@ def resource_not_running(store: Store) -> Iterator[Finding]:
     told = {name for names in explained for name in names}
     yield from _report_status(store, told)
     yield from report_left_stopped(store, told)
+    yield from _report_unrestarted(store, told)
     yield from _unrecovered(store)
+
+
+def _report_unrestarted(store: Store, told: set[str]) -> Iterator[Finding]:
+    if rows := [row for row in list_unrestarted(store) if row.resource not in told]:
+        names = [*dict.fromkeys(row.parent or row.resource for row in rows)]
+        changes = [one for one in read_changes(store) if 0 <= rows[0].began + 1 - one.ts <= REACTION_S]
+        is_standby = any(
+            (value.owner, value.name) == (rows[0].source, "standby") for one in changes for value in one.values
+        )
+        why = f" for the standby of {rows[0].source}" if is_standby else ""
+        events = (row.began_event for row in rows if row.began_event is not None)
+        yield Finding(
+            None,
+            f"The cluster stopped {listing(names[:NAMED])} at {clock(rows[0].began)}{why}, and asked no node for a start.",
+            at=rows[0].began,
+            evidence=(*events, *(one.proof for one in changes)),
+            severity="warning",
+            extra={"resource": rows[0].resource},
+            resources=tuple(row.resource for row in rows),
+        )
 
 
 def _is_covered(finding: Finding, others: Sequence[Finding]) -> bool:

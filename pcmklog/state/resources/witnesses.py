@@ -114,6 +114,8 @@ def read_witnesses(store: Store) -> Witnesses:
         added += filter(is_unlogged, select_unreported(requests, diffs.requests))
         sightings = sorted(filter(is_unlogged, diffs.sightings))
         watches += [(node, since, inf) for node, since in diffs.watchers.items()]
+        returns = ((one.node, one.rejoined) for one in read_absences(store) if one.rejoined)
+        watches += [(node, since, inf) for node, since in returns if diffs.watchers.get(node, inf) < since]
     own = [row for row in rows if row.stage != "confirmation"]
     operations = sorted([*own, *added], key=attrgetter("ts", "event"))
     sight = Sight(nodes, coverage, group_rows(read_absences(store), "node"), tuple(watches))

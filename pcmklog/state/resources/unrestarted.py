@@ -1,0 +1,48 @@
+"""Services that stay down after a stop which was not meant for them, where no CIB of that time says why."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from math import inf
+
+from pcmklog.database.rows import coalesce
+from pcmklog.ingest.files.excerpts import is_excerpt
+from pcmklog.state.config.changes import read_changes
+from pcmklog.state.nodes.absences import find_absence
+from pcmklog.state.nodes.shutdowns import find_shutdown
+from pcmklog.state.placement.history import find_input
+from pcmklog.state.resources.places import find_requested_stops
+from pcmklog.state.resources.tables import NO_SERVICES, Outage
+from pcmklog.state.sequences.coverage import find_coverage
+from pcmklog.store import Store
+
+REQUEST_S = 4.0  # from the last stop of a move to the request for the first start
+REACTION_S = 10.0  # from a change of the CIB to the first stop
+
+
+def list_unrestarted(store: Store) -> list[Outage]:
+    """Return their outages in order of time, if the logs would show a start on any node."""
+    stops = (row for row in find_requested_stops(store).values() if row.form not in NO_SERVICES)
+    rows = sorted((row for row in stops if not (row.unseen_on or row.is_partial)), key=lambda row: row.began)
+    if not rows or is_excerpt(store) or any(row.requested for row in rows):
+        return []
+    newest, last = find_input(store), max(coalesce(row.stopped, inf) for row in rows)
+    has_status = newest is not None and newest.has_status and coalesce(newest.ts, inf) >= rows[0].began - REQUEST_S
+    if has_status or not find_coverage(store).covers(last, REQUEST_S):
+        return []
+    return _select_unasked(store, rows)
+
+
+def _select_unasked(store: Store, rows: Sequence[Outage]) -> list[Outage]:
+    """Return those that had to leave their node beside another member, or that went with a disabled resource."""
+    first = rows[0]
+    changes = (one for one in read_changes(store) if one.ts >= first.began - REACTION_S)
+    values = [value for change in changes for value in change.values]
+    if disabled := {one.owner for one in values if one.name == "target-role"}:
+        is_known = disabled <= {name for row in rows for name in (row.resource, row.parent)}  # else it may be a group
+        return [row for row in rows if is_known and disabled.isdisjoint((row.resource, row.parent))]
+    resting = {one.owner for one in values if one.name == "standby"}
+    others = (row.name for row in store.table("node") if row.name not in (first.source, *resting))
+    has_spare = any(away is None or away.rejoined for away in (find_absence(store, name, inf) for name in others))
+    had_to_leave = first.source in resting or find_shutdown(store, first.source, first.began) is not None
+    return [row for row in rows if row.source == first.source] if has_spare and had_to_leave else []
