@@ -152,15 +152,16 @@ def _drop_done(store: Store, report: IncidentReport, actions: Sequence[Action]) 
     """Return the actions that are left to do, and the acts that have done the others or ended a cause."""
     repairs = list[AnyClaim](claim.repair for claim in report.list_reasons() if isinstance(claim.repair, ACTS))
     began, left = report.incident.began, []
+    is_settled = _is_over(store, report) or not (report.incident.is_open or report.state)
     for action in actions:
         done: list[Change] = []
-        if began and report.diagnosis and action.step.effect != "reads" and _is_over(store, report):
+        if began and report.diagnosis and action.step.effect != "reads" and is_settled:
             nodes = [*filter(None, action.nodes[:1] or [report.root.node])]
             done = find_done(action.step.command_lines, nodes, began, read_change_history(store))
         repairs += (cite_activity(one.activity, "clue", "inferred") for one in done)
         left += [] if done else [action]
     is_only_reading = all(line.startswith("pcmklog ") for one in left for line in one.step.command_lines or [""])
-    if repairs and is_only_reading and _is_over(store, report):
+    if repairs and is_only_reading and is_settled:
         last = max(one.at or 0.0 for one in repairs)
         left.insert(0, Action(AdviceStep(REPAIRED.format(time=clock(last))), restores=False))
     return left, [*dict.fromkeys(repairs)]

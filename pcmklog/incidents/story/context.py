@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from math import inf
 
+from pcmklog.incidents.diagnosis.catalogue import get_entry
 from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.leads.collect import Leads
 from pcmklog.incidents.leads.focus import Span
@@ -13,6 +14,7 @@ from pcmklog.incidents.story.entry import ContextKind, StoryEntry
 from pcmklog.state.config.changes import Change
 from pcmklog.state.host.activity import Activity
 from pcmklog.state.host.changes import HostChange
+from pcmklog.state.host.commands.effects import list_effects
 from pcmklog.state.host.job_run import JobRun
 
 # A weight is that of the kind, and so much for each point of the lead.
@@ -46,7 +48,9 @@ def list_context(
 def _is_response(lead: Lead, at: float, incident: Incident) -> bool:
     """Return whether a command was about what had failed, and ran on one of its nodes before the recovery."""
     is_within = (incident.began or inf) < at <= (incident.recovered or inf) and lead.node in incident.nodes
-    return is_within and any(one.kind in ("failed", "error", "needed") for one in lead.relations)
+    effects = list_effects(lead.subject) if is_within and isinstance(lead.subject, Activity) else ()
+    is_harmful = any(get_entry(one.kind).get("gives") for one in effects)  # another fault at the same time
+    return is_within and not is_harmful and any(one.kind in ("failed", "error", "needed") for one in lead.relations)
 
 
 def _is_trouble(lead: Lead) -> bool:

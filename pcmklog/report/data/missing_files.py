@@ -13,6 +13,7 @@ from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.ingest.time.assumptions import is_year_assumed
 from pcmklog.model import GRAVE, Finding, Section
 from pcmklog.rules.advice.arguments import is_valid
+from pcmklog.rules.engine.identities import BY_TIME
 from pcmklog.rules.logs.log001_node_missing import MISSING
 from pcmklog.state.host.bound_addresses import list_own_names
 from pcmklog.state.host.collection import map_collectors
@@ -220,7 +221,7 @@ def _spans(findings: Sequence[Finding]) -> Iterator[MissingInput]:
 def _depends_on_clocks(findings: Sequence[Finding]) -> bool:
     """Return whether a fault on one node is taken for the cause of one on another by their times alone."""
     nodes = {finding.id: finding.node for finding in findings}
-    by_time = (one for one in findings if one.node and not (one.link and one.link.by))
+    by_time = (one for one in findings if one.node and one.link == BY_TIME)
     return any(nodes.get(cause) not in (None, one.node) for one in by_time for cause in one.caused_by)
 
 
@@ -229,7 +230,7 @@ def _clocks(store: Store, findings: Sequence[Finding]) -> Iterator[MissingInput]
     logged = {node.name for node in store.table("node") if node.has_logs}
     unproved = (row for row in store.table("clock") if row.anchors == 0 and not row.given)
     adrift = sorted(row.node for row in unproved if row.node in logged and row.reference not in (None, row.node))
-    if adrift and (not is_excerpt(store) or _depends_on_clocks(findings)):
+    if adrift and not is_excerpt(store) and _depends_on_clocks(findings):
         whose = "its clock was" if len(adrift) == 1 else "their clocks were"
         yield MissingInput(
             "clock",

@@ -20,6 +20,7 @@ from pcmklog.model import Event, Finding
 from pcmklog.parsers.resource_names import parse_operation_key
 from pcmklog.state.fencing.agents import is_fence_device
 from pcmklog.state.fencing.sbd_disks import list_sbd_disks
+from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Store, once
 from pcmklog.words import NOBODY
 
@@ -130,9 +131,15 @@ class Arguments:
             if name := event.fields.get("rsc") or parse_operation_key(event.fields.get("op_key", ""))[0]:
                 yield name
 
+    def _choose_time(self, seconds: float) -> float | None:
+        """Return the time of the finding; what the bundle lacks is wanted from its first line to its last."""
+        is_lack = self.finding.at is None and self.finding.code.startswith("LOG")
+        extent = find_coverage(self.store).find_extent() if is_lack else None
+        return extent[seconds > 0] if extent else self.finding.at
+
     def node_time(self, seconds: float) -> datetime | None:
         """Return what the clock of the finding's node showed so many seconds after the finding."""
-        node, at = self.finding.node, self.finding.at
+        node, at = self.finding.node, self._choose_time(seconds)
         if at is None:
             return None
         own = (one.logged - one.ts for one in self.events if one.node == node and one.logged and one.ts)
@@ -147,7 +154,7 @@ class Arguments:
     def format_time(self, seconds: float) -> list[str]:
         """Return such a time as journalctl takes it, to the minute; a year that was guessed stays a placeholder."""
         moment = self.node_time(seconds)
-        guessed = self.finding.at is not None and is_year_assumed(self.store, self.finding.at)
+        guessed = (at := self._choose_time(seconds)) is not None and is_year_assumed(self.store, at)
         return [f"{'<year>' if guessed else moment.year}-{moment:%m-%d %H:%M}:00"] if moment else []
 
 

@@ -196,6 +196,14 @@ def _dumps(store: Store) -> TimeIndex:
     return TimeIndex.with_undated(fill_in_node(store.events("fencing.dump_heard"), ""))
 
 
+def _find_loser(store: Store, target: str, at: float | None) -> str | None:
+    """Return the only other node, if the target of its request fenced it and logged on."""
+    others = [row.name for row in store.table("node") if row.name != target]
+    won = (row.ended for row in store.table("fencing") if [row.target] == others and row.outcome == "succeeded")
+    ends = (ended for ended in won if at and ended and 0 <= ended - at <= RESULT)
+    return others[0] if any(find_coverage(store).covers(ended, FORMING_S, target) for ended in ends) else None
+
+
 def _under_way(store: Store, episode: FencingEpisode) -> Iterator[Finding]:
     """A node whose fencing had begun when the log ends: an excerpt may lack the result."""
     begun, last = episode.select_lines(ATTEMPT_KINDS), episode.rows[-1].ts
@@ -207,6 +215,12 @@ def _under_way(store: Store, episode: FencingEpisode) -> Iterator[Finding]:
         return
     when = "" if begun[0].ts is None else f" at {clock(begun[0].ts)}"
     note = _explain_startup(store, episode)
+    if loser := _find_loser(store, episode.target, begun[0].ts):
+        title = f"{loser} tried to fence {episode.target}{when}, and was fenced by it."
+        yield Finding(
+            episode.target, title, at=begun[0].ts, evidence=(*episode.events[:MAX_COURSE_LINES],), severity="warning"
+        )
+        return
     yield Finding(
         episode.target,
         f"{episode.target} was being fenced{when}{note.title}; the result is not in this log.",

@@ -10,8 +10,8 @@ No resource is started or moved until the new membership has formed. A member th
 fenced, and its resources are recovered on another node.
 
 ## What to do
-1. [reads] Find out why the token timed out on the node that dropped out: a crash (MEM407), a pause of the host
-   (MEM405), or the network (MEM404, MEM402):
+1. [reads] Find out why the token timed out on the node that dropped out: a crash, a pause of the host, or the
+   network:
    @show-links on='the node that dropped out'
    @show-interface-counters on='the node that dropped out'
 2. [changes] If all members came back and the hosts were only busy, raise `totem.token` in corosync.conf on all nodes

@@ -32,6 +32,7 @@ from pcmklog.database.stamps import load_event_times
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_COURSE_LINES
+from pcmklog.state.host.boots.shutdowns import find_host_shutdown
 from pcmklog.state.nodes.failed_starts import find_last_words
 from pcmklog.state.nodes.run_index import list_started_runs
 from pcmklog.store import Query, Row, Store
@@ -77,6 +78,9 @@ group by e.node, floor(coalesce(e.ts, 0) / 60)
 order by ts nulls first, e.node
 """,
 )
+UNORDERED = """1. [changes] The shutdown of <node> did not wait for Pacemaker. Its unit needs After=corosync.service and
+   Requires=corosync.service, as the package has it; see whether a file in /etc/systemd/system takes its place:
+   @show-unit-file unit=pacemaker"""
 
 
 @rule(
@@ -110,6 +114,7 @@ def messaging_stopped_under_pacemaker(store: Store) -> Iterator[Finding]:
             ),
             variant="ended-itself" if words else "stopped" if run.how == "stopped" else "",
             quote=quote,
+            advice=UNORDERED if run.how == "stopped" and not words and _is_by_systemd(store, run.node, moment) else "",
         )
     yield from _only_clients(store)
 
@@ -157,3 +162,8 @@ def _ended(store: Store) -> Iterator[Row]:
         if run.ended is not None and (run.stack, run.how) != ("plugin-v0", "stopped"):
             refused = refusals.between([run.node], coalesce(run.stopping, inf) - 1, run.ended)
             yield add_columns(run, refused=refused[-1].ts if refused else None)
+
+
+def _is_by_systemd(store: Store, node: str, moment: float) -> bool:
+    """Return whether systemd was stopping the units of a machine that shut down."""
+    return store.has("unit.stopping") and find_host_shutdown(store, node, moment) is not None

@@ -97,7 +97,8 @@ def _report_unrestarted(store: Store, told: set[str]) -> Iterator[Finding]:
         events = (row.began_event for row in rows if row.began_event is not None)
         yield Finding(
             None,
-            f"The cluster stopped {listing(names[:NAMED])} at {clock(rows[0].began)}{why}, and asked no node for a start.",
+            f"The cluster stopped {listing(names[:NAMED])} at {clock(rows[0].began)}{why}, "
+            "and asked no node for a start.",
             at=rows[0].began,
             evidence=(*events, *(one.proof for one in changes)),
             severity="warning",

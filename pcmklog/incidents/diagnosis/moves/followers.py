@@ -31,8 +31,8 @@ def find_restarted_followers(case: Case, question: WhyFailed) -> Link | None:
     failed = {strip_instance(resource) for one in case.findings if one.operation for resource in one.resources}
     hit = {row.resource for row in case.incident.outages if not is_lasting(row)} - failed
     cib = case.load_cib(at) if hit else None
-    if cib is None or name not in cib.resources:
-        return None
+    if cib is None or name not in cib.resources or not has_configuration(cib.resources[name]):
+        return None  # what comes after an address or storage needs it
     transitions = list_transitions(case.store, at - SLACK_S, at + REACTION_S)
     recoveries = (one for one in transitions if any((m.action, m.resource) == ("recover", name) for m in one.moves))
     plans = {
