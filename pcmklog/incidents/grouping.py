@@ -36,6 +36,7 @@ from pcmklog.store import Row, Store
 if TYPE_CHECKING:
     from pcmklog.incidents.unrelated import Ties
 
+STANDING = "standing"  # the variant of a ban by a failure from before the logs
 FAR = 600.0  # seconds between a cause and its effect from which on they are two incidents
 NEAR = 30.0  # ... between two faults of the same nodes below which they are one
 BEFORE = 10.0  # seconds within which the same fault on several nodes is one
@@ -248,16 +249,24 @@ def _only_shows_halt(group: Sequence[Finding], other: Sequence[Finding]) -> bool
     return is_halted and all(map(_is_shown_absence, group))
 
 
-def order_incidents(incidents: Iterable[Incident], findings: Iterable[Finding]) -> list[Incident]:
+def order_incidents(incidents: Iterable[Incident], findings: Sequence[Finding]) -> list[Incident]:
     """Sort and number incidents: the open ones before those that are over, then the gravest, then the latest.
 
     One that is only a state without a cause, and took no service down, comes after its equals.
     """
     states = {finding.id for finding in findings if causes.is_seldom_root(finding)}
 
-    def rank(one: Incident) -> tuple[bool, int, bool, float]:
-        is_mere_state = one.root in states and not one.outages
-        return not one.is_open, -SEVERITIES.index(one.severity), is_mere_state, -(one.began or 0.0)
+    bans = {finding.id for finding in findings if finding.variant == STANDING}
+
+    def rank(one: Incident) -> tuple[bool, int, bool, bool, float]:
+        is_mere_state, is_over = one.root in states and not one.outages, bans.isdisjoint(one.findings)
+        return (
+            not one.is_open,
+            -SEVERITIES.index(one.severity),
+            is_mere_state,
+            is_over and bool(bans) and not one.outages,
+            -(one.began or 0.0),
+        )
 
     return [replace(incident, id=f"i{number}") for number, incident in enumerate(sorted(incidents, key=rank), 1)]
 
@@ -392,10 +401,13 @@ def _with_undated_states(groups: list[list[Finding]]) -> list[list[Finding]]:
     """Add what undated status output says of a node to its latest incident; of resources, only to one about them."""
     dated = [group for group in groups if _begin(group) is not None and not _is_remark(group)]
     latest = {node: group for group in sorted(dated, key=lambda one: _end(one) or 0.0) for node in _nodes(group)}
+    failed = {(one.node, name): group for group in dated for one in group if one.operation for name in one.resources}
     kept = []
     for group in groups:
         first = group[0]
         home = latest.get(first.node or "") if len(group) == 1 and _is_undated_state(first) else None
+        if len(group) == 1 and first.at is None and first.resources and first.variant == STANDING:
+            home = failed.get((first.node, first.resources[0]))  # a ban goes with the failure that it counts
         if home is not None and {*first.resources} <= {name for one in home for name in one.resources}:
             home.append(first)
         else:
@@ -445,7 +457,10 @@ def _build_incident(group: Sequence[Finding], outages: tuple[Outage, ...] = ()) 
     """Return an incident with its headline and root, and as yet without times."""
     by_id = {f.id: f for f in group}
     headline = min(
-        sorted(group if outages else _without_last_word(group), key=causes.make_sort_key),
+        sorted(
+            group if outages and not any(map(causes.is_mismatch, group)) else _without_last_word(group),
+            key=causes.make_sort_key,
+        ),
         key=lambda f: (-SEVERITIES.index(f.severity or "info"), get_impact(f.code).rank, f.at or 0.0),
     )
     root = _choose_root(headline, by_id)

@@ -12,9 +12,9 @@ from pcmklog.incidents.failures.reasons import classify_reason, extract_argument
 from pcmklog.incidents.impact import describe_effect, get_impact
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.lessons import find_reason_lesson
-from pcmklog.incidents.sentences import describe_harm
+from pcmklog.incidents.sentences import capitalize_clause, describe_harm
 from pcmklog.rules.advice.render import PLACEHOLDER
-from pcmklog.rules.engine.causes import load_graph
+from pcmklog.rules.engine.causes import is_mismatch, is_setting, load_graph
 from pcmklog.words import NOBODY, listing
 
 LISTS = ("nodes", "missing", "targets")  # the fields that a headline enumerates
@@ -38,6 +38,9 @@ def name_main_cause(report: IncidentReport, subject: str = "") -> str:
         replace(one, user="it") if isinstance(one, concluded.EffectStands) and one.user == subject else one
         for one in causes
     ]
+    mismatches = [one for one in report.findings if is_mismatch(one) and report.root.id in one.caused_by]
+    if mismatches and causes and isinstance(causes[0], Found):  # it says what matters of a difference in a file
+        return describe_effect(mismatches[:1])
     return next(filter(None, map(name_cause, causes)), "")
 
 
@@ -51,7 +54,10 @@ def describe_harm_and_cause(report: IncidentReport) -> str:
         return f"{describe_effect([finding, *report.headline.also_on])} because {because}."
     if _is_fault_in_move(report) and (harm := describe_harm(report.outages, report.state)):
         return f"{harm} During the stop, {describe_effect([finding])} because {because}."
-    return describe_harm(report.outages, report.state, because)
+    harm = describe_harm(report.outages, report.state, because)
+    if not harm and not is_setting(finding) and any(map(is_mismatch, report.findings)) and is_setting(report.root):
+        return f"{capitalize_clause(describe_effect([finding]))}, because {because}."
+    return harm
 
 
 def _has_several_harms(report: IncidentReport, causes: Sequence[AnyClaim]) -> bool:
@@ -78,6 +84,8 @@ def name_cause(claim: AnyClaim) -> str:
             return _name_reason(claim)
         case RuleStates():
             return claim.because
+        case concluded.KnownProblem() if claim.match.problem.packages:
+            return claim.match.problem.title
         case NoPlace():
             return claim.reason.text
         case Found():

@@ -46,7 +46,7 @@ from pcmklog.state.nodes.run_index import has_pacemaker_started
 from pcmklog.state.placement.history import find_input, load_cib
 from pcmklog.state.resources.places import read_service_history
 from pcmklog.store import Store
-from pcmklog.words import clock, listing
+from pcmklog.words import NOBODY, clock, listing
 
 if TYPE_CHECKING:
     from pcmklog.parsers.cib.model import Location
@@ -77,6 +77,7 @@ READ_BUNDLE = "[reads] The bundle has the log of <node>; read what it logged aro
 FENCED = "Fencing has ended this. Before the next stop or move,"
 START_CLUSTER = "If the cluster does not run on <node>, start it:\n@start-cluster"
 CLEAN_UP = "Then clear the failure, so that the cluster tries again:\n@clean-up"
+AFTER_REPAIR = "After the repair, clear the failure; until then <node> may not be tried again:\n@clean-up"
 ALLOW = "Then clear the failure, so that <node> may run it again:\n@clean-up-on-node"
 CLEAR_MOVE = "The move has left the constraint <constraint>; remove it when all is well:\n@clear-moves resource=<moved>"
 CLEAR_MOVE_FIRST = "Remove the constraint <constraint>, or the service moves again:\n@clear-moves resource=<moved>"
@@ -96,6 +97,7 @@ STARTS = frozenset(
 PLAIN_STARTS = ("start-cluster", "start-pacemaker")  # done, once Pacemaker has come up
 AT_BOOT = ("enable-cluster", "enable-service")
 CLEAN_UPS = frozenset({"clean-up", "clean-up-on-node"})
+BESIDE_STACK = ("FEN608", "RSC", "SYS966")  # faults that do not say that the cluster is down on their node
 LACKS_VOTE = ("qnetd-unreachable", "qdevice-ended")  # variants; they are errors if they last
 QDEVICE_STARTS = (("start-qnetd",), ("start-qdevice",))
 MAX_STARTED_NODES = 8
@@ -136,6 +138,7 @@ def add_actions(store: Store, report: IncidentReport) -> IncidentReport:
                 Action(whole, restores=(frees or is_first) and not _is_over(store, report)),
             )
     actions += islice(_advise_separate_faults(report), 1) if report.diagnosis and is_excerpt(store) else ()
+    actions += _advise_way_back(store, report, actions) if report.diagnosis and is_excerpt(store) else ()
     actions += _list_boot_settings(store, report, [one.step for one in actions])
     actions, repairs = _drop_done(store, report, actions)
     report = replace(report, repairs=tuple(repairs))
@@ -165,6 +168,16 @@ def _drop_done(store: Store, report: IncidentReport, actions: Sequence[Action]) 
         last = max(one.at or 0.0 for one in repairs)
         left.insert(0, Action(AdviceStep(REPAIRED.format(time=clock(last))), restores=False))
     return left, [*dict.fromkeys(repairs)]
+
+
+def _advise_way_back(store: Store, report: IncidentReport, chosen: Sequence[Action]) -> list[Action]:
+    """Return the cleanup that a failed start needs after any repair, unless a step has it."""
+    blocked = [one for one in report.findings if is_operation(one) and one.operation in BLOCKING and one.node]
+    blocked = [one for one in blocked if one.severity in GRAVE and one.resources[0] == blocked[0].resources[0]]
+    if any(name.startswith("clean-up") for one in chosen for name in one.step.commands):
+        return []
+    step = _render(store, blocked[0], AFTER_REPAIR, {}) if any(_advise_recovery(store, blocked)) else None
+    return [Action(step)] if step else []
 
 
 def _advise_separate_faults(report: IncidentReport) -> Iterator[Action]:
@@ -368,7 +381,8 @@ def _needs_start(report: IncidentReport, failure: Finding) -> bool:
     """Return whether a node is out; one that left on purpose counts if it was missed afterwards."""
     missed = (claim.node for claim in report.cause if isinstance(claim, NodeUnavailable) and claim.away.is_lasting)
     own = [claim.is_well for claim in report.state if claim.name == failure.node]
-    return failure.node in missed or not (any(own) or report.incident.recovery.fact.is_yes)
+    may_be_out = bool(own) or not (failure.code.startswith(BESIDE_STACK) or failure.node == NOBODY)
+    return failure.node in missed or (may_be_out and not (any(own) or report.incident.recovery.fact.is_yes))
 
 
 def _find_leftover(store: Store, failure: Finding) -> Location | None:

@@ -18,7 +18,6 @@ from pcmklog.cli.app import (
     app,
     build_time_selection,
     prepare_analysis,
-    print_error,
     report_errors,
     save_name_map,
 )
@@ -172,9 +171,6 @@ def analyze(  # noqa: PLR0913 - one parameter an option
 
 def _status(report: Report) -> int:
     """Whether there are faults in the time range; what only led to them does not count."""
-    verdicts = {entry["verdict"] for entry in report["postmortem"]["lines"]}
-    if "unknown" in verdicts and not (report["nodes"] or report["findings"] or report["snapshots"]):
-        return print_error("The errors in this text are not known; send the cluster's log of that time.")
     causes = (report["window"] or {}).get("causes", ())
     found = {finding["severity"] for finding in report["findings"] if finding["id"] not in causes}
     return FAULTS if GRAVE & found else FINE

@@ -12,13 +12,19 @@ from pcmklog.incidents.diagnosis.catalogue import Remedy, name_subject
 from pcmklog.incidents.diagnosis.questions import Case, Link
 from pcmklog.incidents.failures.reasons import classify_reason
 from pcmklog.model import Finding
+from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.advice.guard import PROBLEM_CONFIRMED
 from pcmklog.rules.engine import causes
+from pcmklog.rules.known.errors import find_exception
 from pcmklog.rules.known.lines import is_short_input, match_lines, match_short_input, resolve_proof
 from pcmklog.rules.known.matching import Match, Proof
 from pcmklog.rules.known.words import write_checked_remedy, write_step
+from pcmklog.state.resources.complaints import is_from_success
+from pcmklog.state.resources.operations import select_operations
 
 MAX_CANDIDATES = 4
+MAX_OUTPUT, USUAL_S = 400, 7 * 86400.0
+OUTPUT = "stage = 'output' and list_contains(?, resource) and ts between ? and ?"
 MAX_EVIDENCE = 5  # of each finding, that is searched
 BEFORE_S, AFTER_S = 300.0, 5.0  # around the first fault
 
@@ -32,7 +38,11 @@ def find_known_problems(case: Case, claims: Sequence[AnyClaim]) -> Link:
     root = case.by_id[case.incident.root]
     first = [*_list_open_lines(case, root, claims)]
     later = [proof for one in case.findings for proof in one.evidence[:MAX_EVIDENCE]]
+    output = [*_list_agent_output(case, root)]
     matches = [one for one in match_lines(case.store, [*first, *later]) if not one.is_harmless]
+    misfits = [one for one in match_lines(case.store, output) if one.problem.packages and one.confirmation]
+    matches += (one for one in misfits if all(one.problem != other.problem for other in matches))
+    first += (record.proof for one in misfits for record in one.records)
     places = {proof: place for place, proof in reversed([*enumerate(first)])}
 
     def find_place(match: Match) -> float:
@@ -46,7 +56,30 @@ def find_known_problems(case: Case, claims: Sequence[AnyClaim]) -> Link:
     rivals = [one for one in ranked if not {*one.records}.isdisjoint(ranked[0].records)]
     chosen = rivals[: 1 if rivals and rivals[0].confirmation else MAX_CANDIDATES]
     remedies = (_advise(root, one, has_rivals=len(chosen) > 1) for one in chosen)
-    return Link(tuple(map(_claim, chosen)), remedies=tuple(remedies))
+    return Link((*map(_claim, chosen), *_list_versions(case, chosen)), remedies=tuple(remedies))
+
+
+def _list_agent_output(case: Case, root: Finding) -> Iterator[Proof]:
+    """Yield the last lines that the agent of the first fault wrote to stderr; there it shows that it does not fit.
+
+    What it also wrote in an operation that succeeded does not explain one that failed.
+    """
+    store, names = case.store, sorted({*map(strip_instance, root.resources)})
+    if not (names and root.at is not None and store.has("process.said")):
+        return
+    rows = select_operations(store, OUTPUT, names, root.at - USUAL_S, root.at + AFTER_S)
+    own = [*store.known([row.event for row in rows if root.node in (None, row.node)][-MAX_OUTPUT:]).values()]
+    usual = {one.fields.get("text") for one in own if root.operation and is_from_success(store, one)}
+    since = root.at - (AFTER_S if root.operation else BEFORE_S)
+    yield from sorted(one.id for one in own if (one.ts or 0.0) >= since and one.fields.get("text") not in usual)
+
+
+def _list_versions(case: Case, chosen: Sequence[Match]) -> Iterator[AnyClaim]:
+    for match in (one for one in chosen if one.confirmation and one.problem.packages):
+        from pcmklog.incidents.diagnosis.package_versions import list_package_claims  # noqa: PLC0415 - seldom needed
+
+        if node := match.records[0].node:
+            yield from list_package_claims(case.store, match.problem.packages, node, match.records[0].ts)
 
 
 def _is_proven(claims: Sequence[AnyClaim]) -> bool:
@@ -75,7 +108,7 @@ def _list_loose_lines(case: Case, root: Finding) -> Iterator[Proof]:
     since, until = (-inf, inf) if root.at is None else (root.at - BEFORE_S, (root.until or root.at) + AFTER_S)
     for record in (record for match in match_short_input(case.store) for record in match.records):
         if (
-            record.may_report_trouble
+            (record.may_report_trouble or find_exception(record))
             and record.proof not in taken
             and (record.ts is None or since <= record.ts <= until)
         ):

@@ -11,6 +11,7 @@ from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Line
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.host.boots.units import read_unit_changes
+from pcmklog.state.membership.links import OF_GUESTS
 from pcmklog.state.resources.failures import find_failures
 from pcmklog.state.resources.outside.units import map_units
 from pcmklog.store import Store
@@ -52,10 +53,23 @@ def list_obstacles(store: Store, cib: Cib | None, subject: Subject, errors: Sequ
     """Yield what kept an operation from succeeding, or took the storage of a node away."""
     if subject.is_operation and subject.finding.operation == "start":
         yield from _list_waits(store, cib, subject)
+    if subject.is_operation and subject.since != subject.began:
+        yield from _list_link_changes(store, subject)
     if store.has("block.*", "storage.lost", "iscsi.logged_in") or subject.agent_name.startswith(("Filesystem", "LVM")):
         from pcmklog.incidents.failures.storage import StorageFailure  # noqa: PLC0415 - only with storage
 
         yield from StorageFailure(store, cib, subject, errors).list_obstacles()
+
+
+def _list_link_changes(store: Store, subject: Subject) -> Iterator[Obstacle]:
+    """Yield the last interface whose link went down or came back while an operation hung."""
+    finding, until = subject.finding, subject.until - AFTER_S
+    changes = store.events("kernel.link_up", "kernel.link_down", node=finding.node)
+    during = [one for one in changes if one.ts and subject.began <= one.ts <= until and one.fields.get("interface")]
+    for event in [one for one in during if not one.fields["interface"].startswith(OF_GUESTS)][-1:]:
+        state = "came back" if event.kind == "kernel.link_up" else "went down"
+        values = {"interface": event.fields["interface"], "state": state, "operation": finding.operation}
+        yield Obstacle("link-in-timeout", values, {"same time": True}, event.id, event.ts)
 
 
 def has_own_log(subject: Subject) -> bool:

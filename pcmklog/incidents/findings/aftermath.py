@@ -9,6 +9,7 @@ from pcmklog.database.near import TimeIndex
 from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.engine.causes import Aftermath, load_graph
+from pcmklog.state.nodes.away import find_last_run
 from pcmklog.store import Store
 
 BEFORE_S, AFTER_S = 2.0, 10.0  # around a finding
@@ -30,6 +31,11 @@ def find_aftermath(store: Store, findings: Sequence[Finding]) -> Iterator[int]:
         for fault in faults:
             nodes = {node for node in (fault.node, *fault.nodes) if node}
             since, until = (fault.at or 0.0) - BEFORE_S, (fault.until or fault.at or 0.0) + AFTER_S
+            if entry.at_end_of:
+                run = find_last_run(store, fault.node or "", entry.at_end_of, fault.at or 0.0)
+                if run is None or run.ended is None or run.how != "stopped":
+                    continue
+                since, until = run.ended - BEFORE_S, run.ended + BEFORE_S
             yield from (event.id for event in events.between(nodes, since, until))
 
 

@@ -19,16 +19,18 @@ CLUSTER_THING = compile_lazily(
     r"|/ocf/(?:resource\.d|lib)/|\bocf::?(?:heartbeat|pacemaker|linbit|suse):|\bcfs-lock\b"
 )
 """A command or daemon of a cluster where it is typed or answers, an agent, or a lock of pmxcfs."""
+OF_TOOL = compile_lazily(r"\b(?:pcsd|hawk|crmsh)(?:\[\d+\]:|(?:-\w+)?\.service: )")
+EXCEPTION = compile_lazily(r"(?:^|[\[:>] )\s*((?:\w+\.)*[A-Z]\w*(?:Error|Exception): .*?)(?: \])?\s*$")
 TROUBLE = compile_lazily(rf"(?i)(?<![\w=/-])(?:warning|segmentation fault|core dumped|{ERROR_WORDS})(?![\w=/-])")
 
 
 def reports_trouble(line: str) -> bool:
     """Return whether a line has the words of an error message."""
-    return TROUBLE.search(line) is not None
+    return bool(TROUBLE.search(line) or EXCEPTION.search(line))
 
 
-def is_about_cluster_trouble(lines: Sequence[str]) -> bool:
-    """Return whether lines name a command or an agent of a cluster, report trouble, and are no manual or script."""
+def is_about_cluster_trouble(lines: Sequence[str], *, is_of_tool: bool = False) -> bool:
+    """Return whether lines are from a cluster's tool, or name one and report trouble; a manual or script is neither."""
     text = "\n".join(lines)
     is_report = not (text.startswith("#!") or has_only_examples(text))
-    return is_report and CLUSTER_THING.search(text) is not None and any(map(reports_trouble, lines))
+    return is_report and (is_of_tool or (CLUSTER_THING.search(text) is not None and any(map(reports_trouble, lines))))

@@ -38,7 +38,9 @@ def read(lines: Sequence[TextLine]) -> Snapshot | None:
     if match["code"] == "0" or (task == "monitor" and match["code"] in HEALTHY and not match["reason"]):
         return None
     reasons = [match["reason"]] if match["reason"] else []
-    reasons += [found["why"] or found["error"] for line in lines if (found := REASON.search(line.text))]
+    stated = [*filter(None, (REASON.search(line.text) for line in lines))]
+    # An agent logs errors of the checks before its work too; an exit reason is about the result.
+    reasons += (found[group] for group in ("why", "error") for found in stated if found[group])
     said = match["said"] or match["why"] or f"exit status {match['code']}"
     snapshot = Snapshot(TOOL, lines[0].number)
     snapshot.add(

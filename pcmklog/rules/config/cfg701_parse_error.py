@@ -51,7 +51,7 @@ STATUS = {
 # What other rules report: names, node ids, permissions, the user, `config_version`.
 OTHERS = compile_lazily(
     r"Nodeid \S+ appears twice|Permission denied|is not found in /etc/(?:passwd|group)"
-    r"|node ?name|no nodeid in cluster\.conf|No nodeid specified|resolves to localhost|my config version",
+    r"|node ?name|no nodeid in cluster\.conf|No nodeid specified|resolves to localhost|Received config version",
     re.IGNORECASE,
 )
 ECHOES = """

@@ -73,11 +73,11 @@ limit 6
 """
 SAID = Query(
     requires="totem.config_differs | cman.node_conflict | cman.config_version_differs | "
-    "corosync.config_version_differs | totem.crypto_differs",
+    "corosync.config_version_differs",
     sql="""
 select id, ts, node, text, kind from event
 where node is not null and kind in ('totem.config_differs', 'cman.node_conflict', 'cman.config_version_differs',
-                                    'corosync.config_version_differs', 'totem.crypto_differs')
+                                    'corosync.config_version_differs')
 order by ts nulls first, id
 """,
 )

@@ -72,6 +72,7 @@ class Aftermath(NamedTuple):
     pattern: EventPattern
     node_field: str
     resource_field: str
+    at_end_of: str = ""  # the role of the daemon at whose end they come, if not at once
 
 
 class Graph(NamedTuple):
@@ -107,6 +108,7 @@ class Graph(NamedTuple):
     quorum_losses: tuple[str, ...]
     pauses: tuple[str, ...]
     left_running: tuple[str, ...]
+    splits: tuple[str, ...]
 
 
 @cache
@@ -140,6 +142,7 @@ def load_graph() -> Graph:
                 EventPattern.read(entry),
                 entry.get("node_field", ""),
                 entry.get("resource_field", ""),
+                entry.get("at_end_of", ""),
             )
             for entry in table.entries("aftermath")
         )
@@ -167,6 +170,11 @@ def is_setting(finding: Finding) -> bool:
     Such a fault lasts until it is corrected.
     """
     return finding.code.startswith(load_graph().remarks)
+
+
+def is_mismatch(finding: Finding) -> bool:
+    """Return whether nodes cannot work together because of their plugins, stacks or releases."""
+    return finding.code.startswith("VER") and finding.severity in GRAVE and len(finding.nodes) > 1
 
 
 def is_coincidence(finding: Finding) -> bool:

@@ -108,6 +108,10 @@ where c.node is not null
   and not exists (
     select 1 from life p where p.node = c.node and (p.role = 'mcp' or p.role = 'messaging' and p.stack = 'plugin-v0')
       and p.stopping < c.ts + 2 and coalesce(p.ended, c.ts) > c.ts - 300 and p.how in ('stopped', 'running')
+      and not exists (  -- that stop was no request, but came of the loss of the controller
+        select 1 from life k where k.node = c.node and k.role = 'controller' and k.how = 'killed'
+          and k.ended between c.ts - 5 and p.stopping
+      )
   )
 order by c.ts, c.id
 """

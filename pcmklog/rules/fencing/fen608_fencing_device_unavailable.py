@@ -29,7 +29,7 @@ If a node fails while the device cannot be used, it cannot be fenced, and its se
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Container, Iterator
 from dataclasses import replace
 from itertools import pairwise, takewhile
 from typing import NamedTuple
@@ -37,7 +37,13 @@ from typing import NamedTuple
 from pcmklog.model import ONLY_QUOTED, Finding
 from pcmklog.rule import rule
 from pcmklog.rules.checks.fence_devices import read_devices
+from pcmklog.rules.engine.candidates import Candidate, MergeRule, Origin
 from pcmklog.rules.engine.limit import MAX_COURSE_LINES
+from pcmklog.rules.engine.lines import EPISODE_GAP_S, shorten_quote
+from pcmklog.rules.known.errors import find_exception
+from pcmklog.rules.known.lines import read_short_input
+from pcmklog.rules.known.matching import Proof
+from pcmklog.rules.known.speakers import name_speaker
 from pcmklog.state.fencing.agents import SPECIFIC, list_agent_errors, strip_log_prefix
 from pcmklog.state.fencing.episodes import FencingEpisode, list_fencing_episodes
 from pcmklog.state.placement.history import find_input, load_cib
@@ -317,3 +323,22 @@ def _finding(store: Store, group: list[DeviceError], failed: list[float]) -> Fin
         daemon="sbd" if first.what in (DISK, WATCHDOG) else "",
         variant="unfenceable" if is_lasting and not needed and first.what == DISK else "",
     )
+
+
+def detect_last(store: Store, evidence: Container[Proof]) -> Iterator[Candidate]:
+    """Report the last exception of a fence agent in a paste, at whatever level it was logged."""
+    agents = {one: one.speaker or name_speaker(one.text) for one in read_short_input(store) if find_exception(one)}
+    own = [one for one, agent in agents.items() if agent.startswith("fence_") and one.proof not in evidence]
+    for record in own[-1:]:
+        quote = shorten_quote(find_exception(record))
+        place = f" on {record.node} at {clock(record.ts)}" if record.node else ""
+        finding = Finding(
+            record.node,
+            f"{agents[record]} crashed{place}, so its device may not be able to fence: {quote}.",
+            at=record.ts,
+            evidence=(record.proof,),
+            severity="error",
+            quote=quote,
+            extra={"fence agent": agents[record]},
+        )
+        yield Candidate(finding, Origin.LINE, MergeRule(("FEN60",), "fault", EPISODE_GAP_S, EPISODE_GAP_S))

@@ -41,7 +41,11 @@ SYSTEMD = {
     "200": "its working directory is missing (status 200/CHDIR of systemd)",
     "203": "status 203/EXEC of systemd",
 }
-REASONS = {"missing": ("No such file", SHELL[127]), "not-executable": ("Permission denied", SHELL[126])}
+REASONS = {
+    "missing": ("No such file", SHELL[127]),
+    "not-executable": ("Permission denied", SHELL[126]),
+    "limited": ("Resource temporarily unavailable",),
+}
 SAID = """
 select 1 from event
 where node = ? and pid = ? and ts between ?::double - 60 and ?::double + 1 and daemon not in ('pacemakerd', 'corosync')

@@ -5,12 +5,13 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from math import inf
 
-from pcmklog.ingest.files.cluster_talk import is_about_cluster_trouble
+from pcmklog.ingest.files.cluster_talk import OF_TOOL, is_about_cluster_trouble
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Event, Line
 from pcmklog.parsers.explained import has_only_examples
 from pcmklog.rules.known.matching import Match, NoSetup, Proof, Record, is_harmless, match_problems
 from pcmklog.rules.known.setup import BundleSetup
+from pcmklog.rules.known.speakers import list_speakers
 from pcmklog.rules.known.table import Problem, select_problems
 from pcmklog.rules.known.wording import fold_text
 from pcmklog.state.host.logs.lines import read_lines
@@ -35,7 +36,7 @@ def read_short_input(store: Store) -> list[Record]:
             record = convert_event(event)._replace(text=line.text if event.text in line.text else event.text)
         elif logged := next((dated[place] for place in places if place in dated), None):
             level = "" if logged.continues else logged.level
-            record = Record(line.text, line.proof, logged.program, logged.node, logged.ts, level)
+            record = Record(line.text, line.proof, logged.program, logged.node, logged.ts, level, line.speaker)
         else:
             record = line
         records.setdefault(record.proof, record)
@@ -48,11 +49,13 @@ def _read_text(store: Store) -> list[tuple[Record, list[Line]]]:
     files = [row for row in store.table("source") if row.role in ("log", "text") and row.same_as is None]
     if sum(row.lines or 0 for row in files) > MAX_SHORT_LINES:
         return []
-    return [
-        (Record(one.text, Line(file.id, one.first)), [Line(file.id, at) for at in range(one.first, one.last + 1)])
-        for file in files
-        for one in store.whole_lines(file.id)
-    ]
+    found = []
+    for file in files:
+        lines = [*store.whole_lines(file.id)]
+        for one, speaker in zip(lines, list_speakers(one.text for one in lines), strict=True):
+            places = [Line(file.id, at) for at in range(one.first, one.last + 1)]
+            found.append((Record(one.text, places[0], speaker=speaker), places))
+    return found
 
 
 def is_short_input(store: Store) -> bool:
@@ -70,7 +73,8 @@ def is_worth_answering(store: Store) -> bool:
     lines = [line.text for line, _ in _read_text(store)]
     if has_known_line(store):
         return not has_only_examples("\n".join(lines))
-    return is_excerpt(store) and is_about_cluster_trouble(lines)
+    is_of_tool = any(line.speaker for line, _ in _read_text(store)) or any(map(OF_TOOL.search, lines))
+    return is_excerpt(store) and is_about_cluster_trouble(lines, is_of_tool=is_of_tool)
 
 
 def resolve_proof(store: Store, proof: Proof) -> Proof:

@@ -12,6 +12,8 @@ from functools import cache
 from typing import NamedTuple, Protocol
 
 from pcmklog.model import Line
+from pcmklog.parsers.daemons import get_family
+from pcmklog.rules.known.speakers import ANY_AGENT, FAILED_ACTION, name_speaker
 from pcmklog.rules.known.table import Condition, Problem, Releases, Symptom, select_problems
 from pcmklog.rules.known.wording import fold_text, search_wording
 
@@ -29,6 +31,7 @@ class Record(NamedTuple):
     node: str | None = None
     ts: float | None = None
     level: str = ""
+    speaker: str = ""  # the agent whose output it is, by the lines before it
 
     @property
     def may_report_trouble(self) -> bool:
@@ -121,8 +124,14 @@ def _search(
 
 def _is_from(record: Record, programs: Sequence[str]) -> bool:
     """Return whether one of the programs wrote a line, or is named in it as a daemon that relays it does."""
-    text = f"{record.program} {record.text}"
-    return not programs or any(re.search(rf"(?<![\w-]){re.escape(name)}(?![\w-])", text) for name in programs)
+    if not programs:
+        return True
+    speaker = record.speaker or name_speaker(record.text)
+    if speaker == ANY_AGENT and FAILED_ACTION.search(record.text):  # a failed action does not name its agent
+        return not all(map(get_family, programs))
+    is_agent = speaker or "(" in record.program
+    text = f"{record.program} {speaker} {ANY_AGENT if is_agent else ''} {record.text}"
+    return any(re.search(rf"(?<![\w-]){re.escape(name)}(?![\w-])", text) for name in programs)
 
 
 def _judge(

@@ -85,6 +85,7 @@ class Problem(NamedTuple):
     rule_out: tuple[Condition, ...]
     samples: tuple[str, ...]
     counter_samples: tuple[str, ...]
+    packages: tuple[str, ...] = ()  # whose versions have to fit each other
 
 
 _user_problems: dict[str, Problem] = {}
@@ -149,6 +150,7 @@ def parse_problem(data: Mapping[str, Any], path: Path) -> Problem:
             kind=kind,
             **texts,
             sources=head.strings("sources"),
+            packages=head.strings("packages"),
             rank=head.get("rank", DEFAULT_RANK),
             is_stated=head.flag("is_stated"),
             releases=_read_releases(table),

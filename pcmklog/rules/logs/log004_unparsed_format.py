@@ -38,7 +38,7 @@ NOT_LOGS = compile_lazily(
 )
 CLUSTER_WORD = compile_lazily(r"corosync|pacemaker|heartbeat|crmd|stonith", re.IGNORECASE)
 FILES = """
-select id, path, lines from source
+select id, path, node, lines from source
 where role in ('log', 'text') and format is null and coalesce(parsed, 0) = 0 and lines >= ? and same_as is null
 order by id
 """
@@ -53,7 +53,7 @@ def unparsed_format(store: Store) -> Iterator[Finding]:
             continue
         told.add(row.path)
         yield Finding(
-            None,
+            row.node,
             f"The format of {row.path} was not recognised ({row.lines} lines were not read).",
             evidence=tuple(Line(row.id, line) for line in range(1, 4)),
         )

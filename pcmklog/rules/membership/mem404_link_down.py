@@ -46,7 +46,7 @@ from pcmklog.rules.engine.titles import add_recovery
 from pcmklog.rules.membership._heartbeat_links import find_dead_links, find_isolated_nodes
 from pcmklog.state.disruptions import find_disruptions
 from pcmklog.state.fencing.episodes import list_fencing_episodes
-from pcmklog.state.membership.links import list_dead_links, list_links_left_down
+from pcmklog.state.membership.links import OF_GUESTS, list_dead_links, list_links_left_down
 from pcmklog.state.membership.member_losses import PlannedStops
 from pcmklog.state.membership.members import map_member_names
 from pcmklog.state.sequences.coverage import find_coverage
@@ -83,7 +83,6 @@ select id, node, ts, kind from event where kind in ('corosync.started', 'totem.i
 """)
 BINDS = 5.0  # seconds from the start of Corosync to its first look at the interface
 LATE = 120.0  # seconds within which an interface that comes up was only late
-OF_GUESTS = ("veth", "tap", "fw", "vnet", "docker", "virbr")
 UNPLUGGED = Query(
     requires="kernel.link_down",
     sql="""

@@ -197,6 +197,8 @@ def _describe_wait(row: Row) -> str | None:
         return f"{row.daemon} found no DC for {waited}"
     if row.timeout is not None and row.pending is not None and row.until - row.timeout >= ELECTION:
         return f"no DC was elected within {waited}"
+    if row.welcomes >= TRIES:
+        return f"{row.daemon} kept discarding its own welcome, and did not join in {waited}"
     state, since = ("S_PENDING", row.pending) if row.states else ("S_STARTING", row.delayed)
     if since is not None and row.until - since >= PENDING:
         return f"{row.daemon} stayed in {state} for {duration(row.until - since)}"
@@ -241,7 +243,9 @@ def _is_last_word(store: Store, wait: Event, until: float | None) -> bool:
 
 def _controllers(store: Store) -> Iterator[Row]:
     """The lives of controllers that did not join, up to their end or to the shutdown, with what they said."""
-    told = TimeIndex(event for event in store.events(*JOINING) if daemons.get_role(event.daemon) == "controller")
+    told = TimeIndex(
+        event for event in store.events(*JOINING, "dc.conflict") if daemons.get_role(event.daemon) == "controller"
+    )
     stops = {run.id: run.stopping for run in read_runs(store) if run.stopping is not None}
     ends = {node.name: node.last_ts for node in store.table("node")}
     for run in (run for run in read_runs(store) if run.role == "controller"):
@@ -260,6 +264,7 @@ def _controllers(store: Store) -> Iterator[Row]:
                 timeout=next((event.ts for event in kinds["dc.timeout"]), None),
                 delayed=next((event.ts for event in kinds["controller.start_delayed"]), None),
                 pending=next((event.ts for event in states if get_first_field(event, "to") == "S_PENDING"), None),
+                welcomes=sum("own welcome" in event.text for event in kinds["dc.conflict"]),
                 states=len(states), proofs=[event.id for event in said],
             )  # fmt: skip
 

@@ -31,17 +31,26 @@ only after fencing.
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Container, Iterator, Sequence
+from math import inf
 
 from pcmklog.model import Finding
 from pcmklog.rule import rule
+from pcmklog.rules.known.lines import is_short_input
 from pcmklog.rules.ordering._breaks import UncleanStop, find_node_breaks, find_pacemakerd_breaks
+from pcmklog.state.host.logs.lines import read_lines
+from pcmklog.state.nodes.absences import read_absences
 from pcmklog.store import Store
+from pcmklog.words import clock
 
 ORPHANED = """1. Start Pacemaker again; since 1.1.9 it adopts the daemons that still run, before that stop them first:
    @start-pacemaker
 2. [reads] Find out what killed pacemakerd: the OOM killer, a script or an operator with `kill -9`:
    @search-kernel-log pattern='oom|killed process'"""
+SILENT = """1. [reads] Look for a crash dump on <node>; without one, in the log of its BMC or hypervisor:
+   @list-folder path=/var/crash"""
+FLUSH_S = 35.0  # in which the lines of a node that is only cut off reach its disk
+LAST_LINE_S = 120.0
 MOST_AROUND = 200  # ends whose surroundings are looked up
 # For each end the last lines of each daemon before it and the first ones behind it, and what the peers said.
 AROUND = """
@@ -92,6 +101,26 @@ def unclean_stop(store: Store) -> Iterator[Finding]:
             advice="" if found.what.startswith("Node") else ORPHANED,
             variant="crashed-or-hung" if found.may_have_hung else "",
         )
+    yield from _report_silent(store, {end.node for end in ends})
+
+
+def _report_silent(store: Store, told: Container[str]) -> Iterator[Finding]:
+    """Yield the fenced nodes of an excerpt whose log goes from before their loss straight to their boot."""
+    for away in read_absences(store) if is_short_input(store) else ():
+        if away.node in told or not (away.lost and away.fenced and away.booted) or away.fenced - away.lost < FLUSH_S:
+            continue
+        lines = [one for one in read_lines(store, away.node, -inf, away.booted - 1) if one.node == away.node]
+        if lines and 0 < away.lost - lines[-1].ts <= LAST_LINE_S:
+            yield Finding(
+                away.node,
+                f"Node {away.node} crashed, hung or lost power after {clock(lines[-1].ts)}: its log has nothing, not "
+                f"even the loss of its peer, until its boot at {clock(away.booted)}.",
+                at=lines[-1].ts,
+                until=away.booted,
+                evidence=(lines[-1].proof,),
+                advice=SILENT,
+                confidence=0.7,
+            )
 
 
 def _around(store: Store, ends: Sequence[UncleanStop]) -> dict[int, list[int]]:

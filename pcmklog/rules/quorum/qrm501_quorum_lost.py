@@ -144,6 +144,10 @@ def _under_pacemaker(store: Store) -> Iterator[Row]:
             ran = [one for one in near if one.how != "stopped" or coalesce(one.ended, inf) > run.ended + BLINK]
             if any(one.began != run.ended and coalesce(one.stopping, inf) >= run.ended - 0.5 for one in ran):
                 yield make_row(node=run.node, ts=run.ended)
+            elif run.stopping is not None:  # it may outlast the controller that lost it
+                cut = controllers.list_running(run.node, run.stopping, run.ended)
+                if any(one.how == "exited" and run.stopping <= coalesce(one.ended, inf) <= run.ended for one in cut):
+                    yield make_row(node=run.node, ts=run.stopping)
 
 
 def detect_status(store: Store) -> Iterator[Candidate]:

@@ -8,7 +8,9 @@ The agent was killed in the middle of its work, and the cluster recovers the res
 been slow. If several resources time out at once, the cause is the machine: load, storage or name resolution.
 
 ## What to do
-1. [reads] Check load, storage and name resolution of <node> at that time.
+1. [reads] Find out what <resource> waited for: read the last lines of its agent and its service before the timeout,
+   and those of the kernel:
+   @read-log
 2. [reads] Compare the timeout with the usual run time of the operation (`exec-time` in pacemaker.log).
 3. [changes] If the service is only slow, raise the timeout of that operation to several times its usual run time.
 4. Clean up the failure:
@@ -18,13 +20,23 @@ been slow. If several resources time out at once, the cause is the machine: load
 from __future__ import annotations
 
 from collections.abc import Iterator
+from dataclasses import replace
 
+from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate
+from pcmklog.rules.known.lines import read_short_input
 from pcmklog.rules.resources._operations import READS, group_episodes
 from pcmklog.rules.resources._status import failed_operations, timed_out
 from pcmklog.store import Store
+from pcmklog.words import listing
+
+WAITING = compile_lazily(r"Waiting for (\d{1,4}) resources? to (?:stop|start again):")
+LISTED = compile_lazily(r"(?m)(?:^| )\* ([\w.:-]+)$")
+OTHER_REMAINS = """1. [reads] A restart waits for every resource that was about to stop. If something else restarted
+   <resource> meanwhile, restart them one at a time; else see why that one hangs:
+   @show-status"""
 
 
 @rule("RSC804", "operation-timeout", "error", reads=READS)
@@ -36,4 +48,17 @@ def operation_timeout(store: Store) -> Iterator[Finding]:
 
 def detect_status(store: Store) -> Iterator[Candidate]:
     """Report the operations other than stops that timed out."""
-    return failed_operations(store, timed_out)
+    for candidate in failed_operations(store, timed_out):
+        finding = candidate.finding
+        remaining = _list_remaining(store) if finding.operation == "restart" else []
+        if remaining and {*remaining}.isdisjoint(finding.resources):
+            title = f"{finding.title.rstrip('.')}: the command still waited for {listing(remaining)}."
+            finding = replace(finding, title=title, advice=OTHER_REMAINS, extra={"resource": remaining[0]})
+        yield candidate._replace(finding=finding)
+
+
+def _list_remaining(store: Store) -> list[str]:
+    """Return the resources that `crm_resource --restart` lists at its timeout, behind its first list."""
+    text = "\n".join(one.text for one in read_short_input(store))
+    waits = [*WAITING.finditer(text)]
+    return LISTED.findall(text, waits[-1].end())[int(waits[-1][1]) :] if waits else []

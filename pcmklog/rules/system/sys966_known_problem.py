@@ -2,7 +2,8 @@
 
 ## What it finds
 In a paste, a line that a known problem fits and that no other rule reports, such as the error of a command.
-Beside another fault, the problem is named in the diagnosis of that one.
+Beside another fault, the problem is named in the diagnosis of that one. An error of a tool or an exception of an agent
+is quoted even if no problem fits it.
 
 ## Why it matters
 The line is known to come with a bug or a wrong setup. One line seldom proves which: the report says how to confirm it.
@@ -16,14 +17,17 @@ from __future__ import annotations
 
 from collections.abc import Container, Iterator
 
+from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import KNOWN_LINE, Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate, MergeRule, Origin
-from pcmklog.rules.engine.lines import CONFIDENCE, EPISODE_GAP_S, MAX_QUOTED_CHARS, shorten_quote
+from pcmklog.rules.engine.lines import CONFIDENCE, EPISODE_GAP_S, MAX_QUOTED_CHARS, QUOTE_CONFIDENCE, shorten_quote
 from pcmklog.rules.engine.suppress import explain_harmless
-from pcmklog.rules.known.lines import match_short_input
+from pcmklog.rules.known.errors import choose_error, find_exception, find_level
+from pcmklog.rules.known.lines import match_short_input, read_short_input
 from pcmklog.rules.known.matching import Proof, Record
+from pcmklog.rules.known.speakers import name_speaker
 from pcmklog.rules.known.table import Problem
 from pcmklog.rules.known.wording import locate_wording
 from pcmklog.store import Store
@@ -40,12 +44,41 @@ def known_problem(_store: Store) -> Iterator[Finding]:
 
 
 def detect_last(store: Store, evidence: Container[Proof]) -> Iterator[Candidate]:
-    """Report the lines of a paste that a known problem fits, unless another detector has judged them."""
+    """Report the worst line of a paste that no other detector has judged: a known error, another one, or a warning."""
+    known = []
     for match in (one for one in match_short_input(store) if not one.is_harmless):
-        records = tuple(one for one in match.records if one.may_report_trouble and not _is_excused(store, one))
+        troubled = (one for one in match.records if one.may_report_trouble or find_exception(one))
+        records = tuple(one for one in troubled if not _is_excused(store, one))
         if records and not any(record.proof in evidence for record in match.records):
-            merge = MergeRule(by_any="fault", before_s=EPISODE_GAP_S, after_s=EPISODE_GAP_S)
-            yield Candidate(_build_finding(store, match.problem, records), Origin.LINE, merge)
+            known.append(_build_finding(store, match.problem, records))
+    merge = MergeRule(by_any="fault", before_s=EPISODE_GAP_S, after_s=EPISODE_GAP_S)
+    for finding in sorted([*known, *_quote_unknown(store, evidence)], key=lambda one: one.severity != "error"):
+        yield Candidate(finding, Origin.LINE, merge)
+
+
+def _quote_unknown(store: Store, evidence: Container[Proof]) -> Iterator[Finding]:
+    """Yield an exception of an agent, or the error in the bare output of a tool, if no problem fits it."""
+    if not is_excerpt(store):
+        return
+    matched = {record for match in match_short_input(store) for record in match.records}
+    is_bare = not store.table("snapshot") and all(row.role == "text" for row in store.table("source"))
+    own = (one for one in read_short_input(store) if is_bare or (find_exception(one) and name_speaker(one.text)))
+    error = choose_error([one for one in own if one not in matched and one.proof not in evidence])
+    if error and (find_level(error) == "error" or not matched) and not _is_excused(store, error):
+        quote = shorten_quote(find_exception(error) or " ".join(error.text.split()))
+        lead = "The output ends in an exception" if find_exception(error) else "The output reports"
+        yield Finding(
+            error.node,
+            f"{lead}: {quote}.",
+            at=error.ts,
+            evidence=(error.proof,),
+            severity=find_level(error) or "error",
+            confidence=QUOTE_CONFIDENCE,
+            quote=quote,
+            explanation="No known problem fits this line.",
+            advice="1. [reads] Send the command, its whole output, and the cluster's log of that time.",
+            variant=KNOWN_LINE,
+        )
 
 
 def _is_excused(store: Store, record: Record) -> bool:
@@ -72,7 +105,7 @@ def _build_finding(store: Store, problem: Problem, records: tuple[Record, ...]) 
         f"{lead}: {quote}.",
         at=first.ts,
         evidence=tuple(record.proof for record in records),
-        severity="warning" if first.level == "warning" else "error",
+        severity="warning" if find_level(first) == "warning" else "error",
         confidence=CONFIDENCE,
         quote=quote,
         variant=KNOWN_LINE,

@@ -12,6 +12,7 @@ from pcmklog.state.membership.members import map_member_names
 from pcmklog.state.nodes.absences import read_absences
 from pcmklog.store import Store, once
 
+OF_GUESTS = ("veth", "tap", "fw", "vnet", "docker", "virbr")  # how the names of their interfaces begin
 DOWN = "knet.link_down"
 UP = ("knet.link_up", "knet.mtu_reset")  # a link that joins may log only the second
 CONFIGURED = ("knet.link_configured", "totem.link_configured")

@@ -15,6 +15,7 @@ from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Event
 from pcmklog.parsers.resource_names import strip_instance
+from pcmklog.state.host.logs.lines import read_lines
 from pcmklog.state.resources.agent_output import HARMLESS_WORDS, NOISE, SPECIFIC_WORDS
 from pcmklog.state.resources.operations import ResourceOperation, select_operations
 from pcmklog.store import Query, Row, Store, once
@@ -112,6 +113,7 @@ TASK_WORDS = {
         |\b(?:is|are|went)\ (?:down|dead|gone)\b
         |\bhas\ (?:failed|crashed|died)|\bcrashed\b|\bdaemon\b.*\bdead""",
 }
+HAS_STOPPED = compile_lazily(r"^(?!.*(?:\bnot|n't) )[\w :-]+ stopped\.?$")
 DEFAULT_TASK = "start"
 SAME_MOMENT_S = 1.0  # seconds
 MAX_RUNTIME_S = 120.0  # seconds from what an agent said to the result of that operation
@@ -192,7 +194,7 @@ def is_from_success(store: Store, said: Event) -> bool:
     later = [result for result in results if (result.ts, result.id) > (at, said.id)]
     if task:
         own = [result for result in results[: len(results) - len(later) + 1] if result.task == task]
-        return bool(own) and all(map(_is_good, own))
+        return all(map(_is_good, own)) if own else task == "stop" and _reports_stopped(store, said)
     if not later or not _is_good(later[0]):
         return False
     done = later[0].task
@@ -220,9 +222,27 @@ def _find_operation(store: Store, event: Event) -> tuple[str, str]:
     """Return the resource and the operation that an agent's line belongs to, as far as it names them."""
     if event.kind == "process.said" and (row := _index_output(store).get(event.id)):
         return row.resource, row.task
-    return _get_resource(event), "stop" if event.kind == "agent.signalled" else get_first_field(
-        event, "task", "action"
-    ) or ""
+    task = "stop" if event.kind == "agent.signalled" else get_first_field(event, "task", "action")
+    return _get_resource(event), task or _find_repeating_task(store, event)
+
+
+def _find_repeating_task(store: Store, event: Event) -> str:
+    """Return the operation in whose output the executor repeats a line of an agent."""
+    at, text = event.ts or 0.0, event.fields.get("text") or event.text
+    near = _index_said(store).between([event.node or ""], at, at + SAME_MOMENT_S)
+    rows = (_index_output(store).get(one.id) for one in near if text in one.text)
+    return next((row.task for row in rows if row and row.resource == _get_resource(event)), "")
+
+
+@once
+def _index_said(store: Store) -> TimeIndex:
+    return TimeIndex.with_undated(store.events("process.said"))
+
+
+def _reports_stopped(store: Store, said: Event) -> bool:
+    """Return whether, in an excerpt without the result, the next line of an agent says that the service stopped."""
+    near = read_lines(store, said.node, said.ts, said.ts + SAME_MOMENT_S) if said.ts and is_excerpt(store) else []
+    return bool(near) and near[-1].level == "info" and HAS_STOPPED.search(near[-1].message) is not None
 
 
 @once

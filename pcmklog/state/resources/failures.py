@@ -88,7 +88,7 @@ class Failure(NamedTuple):
     def when(self) -> str:
         """Its time in words, as exactly as it is known."""
         if self.is_before_logs and self.ts is not None:
-            return f"at {clock(self.ts)} on {day(self.ts)}, before the logs of {self.node} begin"
+            return f"at {clock(self.ts)} on {day(self.ts)}, before these logs begin"
         return f"{'at' if self.is_time_read or self.ts is None else 'at or before'} {clock(self.ts)}"
 
 

@@ -10,15 +10,16 @@ from __future__ import annotations
 
 from bisect import bisect_left
 from collections.abc import Mapping
+from itertools import pairwise
 from typing import NamedTuple
 
-from pcmklog.database.rows import coalesce
+from pcmklog.database.rows import coalesce, group_rows, make_row
 from pcmklog.state.fencing.agents import is_fence_device
 from pcmklog.state.fencing.requests import read_fencings
 from pcmklog.state.resources.operations import ResourceOperation, select_operations
 from pcmklog.state.resources.tables import Run, list_runs
 from pcmklog.state.sequences.coverage import Coverage, find_coverage
-from pcmklog.store import Query, Store
+from pcmklog.store import Query, Row, Store
 
 SLACK_S = 2.0  # timestamps of whole seconds, and clocks
 PRECISE_SLACK_S = 0.2  # what clocks differ by where timestamps have fractions, beside their known error
@@ -73,6 +74,7 @@ def find_double_starts(store: Store) -> tuple[list[DoubleStart], int]:
     errors = {row.node: row.error_s or 0.0 for row in store.table("clock")}
     results = {row.event: row for row in select_operations(store, RESULTS) if row.name in single}
     starts = {event for event, row in results.items() if row.ok and row.task != "stop"}
+    probes = _find_survivors(store)
     running: dict[str, dict[str, Run]] = {}
     found: list[DoubleStart] = []
     for run in (run for run in list_runs(store) if run.role == "started" and run.since_event in starts):
@@ -80,6 +82,14 @@ def find_double_starts(store: Store) -> tuple[list[DoubleStart], int]:
         for node, first in places.items() if start.task == "start" else ():  # a migration ends the run at its source
             mark = left.get((run.resource, node))
             stays = mark is not None and first.first_seen <= mark.ts <= start.ts + SLACK_S
+            probe = probes.get(first)
+            if (
+                not stays
+                and probe
+                and probe.ts > start.ts
+                and not _was_lost(down.get(node, []), first.first_seen, probe.ts)
+            ):
+                mark, stays = probe, True
             is_over = first.stopped is not None and first.stopped <= start.ts
             ends = (down if stays else gone).get(node, [])
             if node != run.node and not is_over and not _was_lost(ends, first.first_seen, start.ts):
@@ -90,6 +100,17 @@ def find_double_starts(store: Store) -> tuple[list[DoubleStart], int]:
         places[run.node] = run
     covered = find_coverage(store)
     return [twice for twice in found if _is_certain(twice, covered)], len(starts)
+
+
+def _find_survivors(store: Store) -> dict[Run, Row]:
+    """Return, for each run without a stop, the probe that found it again on its node."""
+    own = group_rows((run for run in list_runs(store) if run.role == "started"), "resource", "node")
+    return {
+        run: make_row(id=later.since_event, ts=later.first_seen)
+        for runs in own.values()
+        for run, later in pairwise(runs)
+        if run.stopped is None and run.ending in ("node lost", "unknown") and later.since is None and later.since_event
+    }
 
 
 def _is_certain(twice: DoubleStart, covered: Coverage) -> bool:

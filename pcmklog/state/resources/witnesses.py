@@ -43,6 +43,7 @@ class Sight:
     coverage: Coverage
     absences: Mapping[str, Sequence[Absence]] = field(default_factory=dict)
     watches: tuple[tuple[str, float, float], ...] = ()
+    resumed: tuple[tuple[str, float, float], ...] = ()  # the same after an absence, of which the node saw nothing
 
     def list_unseen(self, since: float, until: float, asked: Collection[str] = ()) -> list[str]:
         """Return the nodes that may have started a service in a time range without a line in these logs.
@@ -77,7 +78,7 @@ class Sight:
             and until <= ended
             and not self.coverage.list_gaps(node, since, until)
             and not any(began <= one.left <= until + SAME_S for one in self.absences.get(node, ()))
-            for node, began, ended in self.watches
+            for node, began, ended in (*self.watches, *(one for one in self.resumed if one[1] <= since))
         )
 
 
@@ -106,6 +107,7 @@ def read_witnesses(store: Store) -> Witnesses:
     added = [row for row in confirmed if is_unlogged(row) or (row.ok and row.task in CHANGING_TASKS)]
     requests = [row for row in rows if row.stage == "request"]
     watches, sightings = [*_list_dc_terms(store)], list[Sighting]()
+    resumed: list[tuple[str, float, float]] = []
     if rows and (spans := [span for node in nodes for span in _list_blanks(coverage, node, reporting, rows[-1].ts)]):
         from pcmklog.state.resources.cib_records import read_status_diffs  # noqa: PLC0415 - only where logs are missing
 
@@ -115,10 +117,10 @@ def read_witnesses(store: Store) -> Witnesses:
         sightings = sorted(filter(is_unlogged, diffs.sightings))
         watches += [(node, since, inf) for node, since in diffs.watchers.items()]
         returns = ((one.node, one.rejoined) for one in read_absences(store) if one.rejoined)
-        watches += [(node, since, inf) for node, since in returns if diffs.watchers.get(node, inf) < since]
+        resumed += [(node, since, inf) for node, since in returns if diffs.watchers.get(node, inf) < since]
     own = [row for row in rows if row.stage != "confirmation"]
     operations = sorted([*own, *added], key=attrgetter("ts", "event"))
-    sight = Sight(nodes, coverage, group_rows(read_absences(store), "node"), tuple(watches))
+    sight = Sight(nodes, coverage, group_rows(read_absences(store), "node"), tuple(watches), tuple(resumed))
     return Witnesses(operations, sorted([*sightings, *filter(is_unlogged, _infer_starts(operations))]), sight)
 
 

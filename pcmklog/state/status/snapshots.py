@@ -43,15 +43,19 @@ def _convert_times(store: Store) -> None:
     """Fill `ts`.  A time without a zone is in that of the node that ran the command, else of the first node.
 
     Some releases name the zone for a part of their times only.  If nothing tells the zone of the nodes, all times of
-    such output stay as they are printed, like those of the logs.
+    such output stay as they are printed, like those of the logs; without logs, all are in the zone that it names.
     """
     rows = store.rows(TIMES)
     zones = {row.node: row for row in sorted(store.table("node_zone"), key=lambda row: row.node)}
     partly_named = {row.snapshot for row in rows if row.zone is None}
+    has_logs = any(row.role == "log" and row.first_ts is not None for row in store.table("source"))
+    named = {} if has_logs else {row.snapshot: row.zone for row in rows if row.zone is not None}
     times: dict[str, dict[int, float]] = {}
     for row in rows:
         own = zones.get(row.node) or next(iter(zones.values()), None)
-        if own is None:
+        if own is None and row.snapshot in named:
+            east = named[row.snapshot] if row.zone is None else row.zone
+        elif own is None:
             east = 0.0 if row.snapshot in partly_named else row.zone
         elif row.zone is None:
             east = get_utc_offset(own.zone, row.local) if own.zone else own.utc_offset

@@ -9,6 +9,7 @@ from pcmklog.model import Line
 from pcmklog.report.privacy.masking import extract_secrets
 from pcmklog.rules.advice.guard import strip_marks
 from pcmklog.rules.known.matching import NoSetup, Record, ReleaseCheck, match_problems
+from pcmklog.rules.known.speakers import list_speakers
 from pcmklog.rules.known.table import list_problems
 from pcmklog.rules.known.wording import search_wording
 from pcmklog.rules.known.words import write_step
@@ -109,3 +110,27 @@ def test_a_condition_holds_in_the_wording_of_each_release(older, newer):
         }
 
     assert list_deciding(older) == list_deciding(newer) != set()
+
+
+AGENT_LINE = re.compile(r" ([\w-]+)\(\S+\)\[\d+\]: ((ERROR|WARNING|INFO): (.*))")
+
+
+def list_pasted_forms(sample):
+    """Yield a sample of an agent's lines as debug-start prints it and, if it is one error, as a failed action."""
+    said = [*map(AGENT_LINE.search, sample.splitlines())]
+    if all(said) and len({one[1] for one in said}) == 1:
+        heading = f"Operation start for res1 (ocf:heartbeat:{said[0][1]}) returned: 'error' (1)"
+        yield [heading, *(f" >  stderr: Mar 12 10:15:02 {one[2]}" for one in said)]
+        if len(said) == 1 and said[0][3] == "ERROR":
+            yield [f"  * res1_start_0 on alpha 'error' (1): call=9, status='complete', exitreason='{said[0][4]}'"]
+            yield [f"  * res1 start on alpha returned 'error' ({said[0][4]}) at Thu Mar 12 10:15:02 2026 after 40ms"]
+
+
+def test_each_fits_the_words_of_its_agent_in_debug_start_and_in_a_failed_action():
+    def fits_paste(problem, lines):
+        records = zip(list_records("\n".join(lines)), list_speakers(lines), strict=True)
+        return match_problems([one._replace(speaker=name) for one, name in records], AffectedRelease(), None, [problem])
+
+    forms = [(one, lines) for one in PROBLEMS for sample in one.samples for lines in list_pasted_forms(sample)]
+    assert len(forms) > 100
+    assert [(one.id, lines[-1]) for one, lines in forms if not fits_paste(one, lines)] == []

@@ -159,11 +159,12 @@ def find_clock_steps(store: Store, node: str, peer: str, points: list[SyncPoint]
 
 def _find_step(rows: list[Row], a: SyncPoint, b: SyncPoint) -> ClockStep | None:
     jump = b.ahead - a.ahead
-    if jump < 0 and (lines := _find_falls(rows, a.logged, b.logged - jump, -jump)):
+    if lines := _find_falls(rows, a.logged, b.logged - jump, -jump) or _find_excursion(rows, a.logged, b.logged, jump):
         after = [row for row in rows if row.source in lines and row.line >= lines[row.source]]
         before = [row for row in rows if row.source in lines and row.line < lines[row.source]]
+        after = [row for row in after if jump < 0 or row.line == lines[row.source]]
         first, last = min(after, key=lambda row: row.logged), max(before, key=lambda row: row.logged)
-        return ClockStep(first.id, last.id, first.logged, a.ahead, b.ahead, lines, last.logged)
+        return ClockStep(first.id, last.id, first.logged, a.ahead, b.ahead, lines, max(last.logged, first.logged - 1))
     between = sorted((row for row in rows if a.logged <= row.logged <= b.logged), key=lambda row: (row.logged, row.id))
     if not between:
         return None
@@ -196,6 +197,15 @@ def _find_boot(rows: list[Row], start: Row, jump: float) -> Row:
 
 def _has_started(rows: list[Row], begin: float, end: float) -> bool:
     return any(row.kind in STARTS and begin < row.logged <= end for row in rows)
+
+
+def _find_excursion(rows: list[Row], begin: float, end: float, jump: float) -> dict[int, int]:
+    """Return the line of each source at which a clock leapt ahead, if it was set back before that time had come."""
+    if jump < MIN_SILENT_STEP_S or not _find_falls(rows, end, end + jump, jump):
+        return {}
+    steps = ((early, late) for early, late in pairwise(rows) if early.source == late.source and late.logged > begin)
+    leaps = (late for early, late in steps if early.logged < end and late.logged - early.logged >= jump * 0.9)
+    return {row.source: row.line for row in leaps if row.logged <= end + jump}
 
 
 def _find_falls(rows: list[Row], begin: float, end: float, jump: float) -> dict[int, int]:

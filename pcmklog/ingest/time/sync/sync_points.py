@@ -21,7 +21,7 @@ from math import sqrt
 from statistics import median
 from typing import NamedTuple
 
-from pcmklog.store import Row, Store
+from pcmklog.store import Query, Row, Store
 
 PROVING_EVENTS = """
 select node, kind = 'attrd.set' as stop,
@@ -33,9 +33,31 @@ where logged is not null and node is not null and digits >= 0
   and ((kind in ('totem.membership_formed', 'plugin.membership_stable') and fields->>'ring' is not null
         and coalesce(fields->>'count', '2') <> '1' and id not in (select event from lonely_ring))
        or (kind = 'attrd.set' and fields->>'name' = 'shutdown' and length(fields->>'new') > 8))
-group by all having count(*) = 1
+group by 1, 2, 3 having count(*) = 1
+-- Two clusters may count their rings alike.
+qualify stop or count(*) over (partition by occasion) <= (
+  select if(count(distinct node) > 3, max(try_cast(fields->>'count' as integer)), 1000) from event
+  where kind = 'quorum.members'
+)
 order by occasion, node
 """
+# A daemon that was started again joins its process group, which all members log with its pid.
+REJOINS = Query(
+    requires="child.respawned",
+    sql="""
+with joined as (
+  select *, concat_ws(' ', fields->>'group', fields->>'nodeid', fields->>'pid', cluster) as occasion
+  from event left join node_cluster using (node) where kind = 'cpg.joined' and logged is not null and digits > 0
+)
+select node, false as stop, occasion, min(logged) as logged, min(digits) as digits, min(id) as event from joined
+where occasion in (
+  select occasion from joined j join event r on r.kind = 'child.respawned' and r.node = j.node
+    and floor(r.logged) in (floor(j.logged), floor(j.logged) - 1) and j.pid::varchar = (j.fields->>'pid')
+)
+group by all having count(*) = 1
+order by occasion, node
+""",
+)
 # Measured on labelled bundles: nine of ten are within 30 ms on all nodes.
 SHARED_MESSAGES = """
 select role || ' ' || kind || ' ' || text || coalesce(' of ' || cluster, '') as occasion, node, logged, digits,
@@ -164,7 +186,7 @@ def compute_typical_offset(points: list[SyncPoint]) -> float:
 
 
 def _read_proving_events(store: Store) -> SyncPoints:
-    return _pair_nodes(store.rows(PROVING_EVENTS))
+    return _pair_nodes([*store.rows(PROVING_EVENTS), *store.rows(REJOINS)])
 
 
 def _read_shared_messages(store: Store) -> SyncPoints:

@@ -91,7 +91,10 @@ def _collect_points(
     found = [*own]
     for (first, via), points in sync_points.items():
         between, model = sync_points.get((via, reference)), models.get(via)
-        if first == node and between and not isinstance(model, SteppedClock):
+        is_stepped = (
+            isinstance(model, SteppedClock) if model else bool(between and _measure_change(between) >= MIN_STEP_S)
+        )
+        if first == node and between and not is_stepped:
             ahead = compute_typical_offset(select_for_offset(between))
             for point in points:
                 by = model.compute_offset(point.logged - point.ahead) if model else ahead

@@ -1,0 +1,38 @@
+"""Find the most specific error of a paste, whether or not a problem is known for it."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from pcmklog.ingest.files.cluster_talk import EXCEPTION, reports_trouble
+from pcmklog.lazy_regex import compile_lazily
+from pcmklog.rules.engine.patterns import ERROR_LEVELS
+from pcmklog.rules.known.matching import Record
+from pcmklog.rules.known.speakers import PROMPT
+from pcmklog.state.resources.agent_output import SPECIFIC_WORDS
+
+MARK = compile_lazily(r"(?i)(?<![\w'(/-])(?:(warn(?:ing)?)|error|crit(?:ical)?|fatal)[:\]]")
+SPECIFIC = compile_lazily(f"(?i){SPECIFIC_WORDS}")
+
+
+def find_level(record: Record) -> str:
+    """Return `error`, `warning` or nothing: by the words of a line without a level; an exception is always an error."""
+    if find_exception(record) or record.level in ERROR_LEVELS:
+        return "error"
+    if record.level or (mark := MARK.search(record.text)) is None:
+        return "warning" if record.level == "warning" else ""
+    return "warning" if mark[1] else "error"
+
+
+def find_exception(record: Record) -> str:
+    """Return the last line of a traceback, without what a daemon put around it."""
+    return found[1] if (found := EXCEPTION.search(record.text)) else ""
+
+
+def choose_error(records: Sequence[Record]) -> Record | None:
+    """Return the last exception, else the first error that gives a reason, else the first line about any trouble."""
+    if raised := [*filter(find_exception, records)]:
+        return raised[-1]
+    troubled = (one for one in records if reports_trouble(one.text) and not PROMPT.match(one.text))
+    ranks = {"error": 0, "": 1, "warning": 2}
+    return min(troubled, key=lambda one: (ranks[find_level(one)], not SPECIFIC.search(one.text)), default=None)
