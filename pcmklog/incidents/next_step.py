@@ -97,7 +97,6 @@ STARTS = frozenset(
 PLAIN_STARTS = ("start-cluster", "start-pacemaker")  # done, once Pacemaker has come up
 AT_BOOT = ("enable-cluster", "enable-service")
 CLEAN_UPS = frozenset({"clean-up", "clean-up-on-node"})
-BESIDE_STACK = ("FEN608", "RSC", "SYS966")  # faults that do not say that the cluster is down on their node
 LACKS_VOTE = ("qnetd-unreachable", "qdevice-ended")  # variants; they are errors if they last
 QDEVICE_STARTS = (("start-qnetd",), ("start-qdevice",))
 MAX_STARTED_NODES = 8
@@ -381,7 +380,7 @@ def _needs_start(report: IncidentReport, failure: Finding) -> bool:
     """Return whether a node is out; one that left on purpose counts if it was missed afterwards."""
     missed = (claim.node for claim in report.cause if isinstance(claim, NodeUnavailable) and claim.away.is_lasting)
     own = [claim.is_well for claim in report.state if claim.name == failure.node]
-    may_be_out = bool(own) or not (failure.code.startswith(BESIDE_STACK) or failure.node == NOBODY)
+    may_be_out = bool(own) or not (failure.code.startswith(causes.load_graph().beside_stack) or failure.node == NOBODY)
     return failure.node in missed or (may_be_out and not (any(own) or report.incident.recovery.fact.is_yes))
 
 

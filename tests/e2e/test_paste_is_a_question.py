@@ -66,6 +66,17 @@ PASTES = {
         ),
         ["What happened i1 error", "db could not be started on n2", "cannot run on n2"],
     ),
+    "an error in a stop that the agent calls done": (
+        (
+            f"{AT}1 n1 lrmd: [5]: info: RA output: (share:stop:stderr) umount: /srv: device is busy\n"
+            f"{AT}1 n1 share[7]: INFO: Samba stopped"
+        ),
+        ["although a command failed"],
+    ),
+    "lines that say nothing known": (
+        "08:00:01 n1 pacemaker-controld  [5] (muse)  notice: Lovely weather\n" * 3,
+        ["No result"],
+    ),
     "HANA without a role": (
         f"Node Attributes:\n  * Node: n1 (1):\n    * hana_p01_roles : 1:N:master1::worker:\n\n{FAILED_START}",
         ["saphana-replication-not-configured"],

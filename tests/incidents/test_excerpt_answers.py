@@ -66,8 +66,9 @@ def test_a_header_with_commas_is_read():
 
 def test_an_unknown_error_of_a_cluster_command_gets_an_answer(tell):
     postmortem = tell("# crm_ticket --grant -t site\ncannot frobnicate: exited with status 127")["postmortem"]
-    assert postmortem["result"] == "No result: no fault was recognised in these lines"
-    assert postmortem["lines"][0]["text"].startswith("paste.txt:2: not known to pcmklog. 127 (")
+    assert postmortem["result"] == "Faults found: 1 error"
+    assert postmortem["incidents"][0]["title"]["text"].startswith("The output reports: cannot frobnicate")
+    assert "127 (" in str(postmortem["incidents"][0]["evidence"])
 
 
 @pytest.mark.parametrize(

@@ -17,7 +17,8 @@ from pcmklog.rules.advice.guard import PROBLEM_CONFIRMED
 from pcmklog.rules.engine import causes
 from pcmklog.rules.known.errors import find_exception
 from pcmklog.rules.known.lines import is_short_input, match_lines, match_short_input, resolve_proof
-from pcmklog.rules.known.matching import Match, Proof
+from pcmklog.rules.known.matching import Match, Proof, Record
+from pcmklog.rules.known.speakers import name_speaker
 from pcmklog.rules.known.words import write_checked_remedy, write_step
 from pcmklog.state.resources.complaints import is_from_success
 from pcmklog.state.resources.operations import select_operations
@@ -108,11 +109,16 @@ def _list_loose_lines(case: Case, root: Finding) -> Iterator[Proof]:
     since, until = (-inf, inf) if root.at is None else (root.at - BEFORE_S, (root.until or root.at) + AFTER_S)
     for record in (record for match in match_short_input(case.store) for record in match.records):
         if (
-            (record.may_report_trouble or find_exception(record))
+            (record.may_report_trouble or find_exception(record) or _is_own_output(record, root))
             and record.proof not in taken
             and (record.ts is None or since <= record.ts <= until)
         ):
             yield record.proof
+
+
+def _is_own_output(record: Record, root: Finding) -> bool:
+    """Return whether a daemon relays what the agent of a failed resource printed, which it does as a notice."""
+    return bool(name_speaker(record.text)) and any(f"{name}_" in record.text for name in root.resources)
 
 
 def _claim(match: Match) -> KnownProblem:

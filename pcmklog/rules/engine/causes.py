@@ -109,6 +109,7 @@ class Graph(NamedTuple):
     pauses: tuple[str, ...]
     left_running: tuple[str, ...]
     splits: tuple[str, ...]
+    beside_stack: tuple[str, ...]
 
 
 @cache

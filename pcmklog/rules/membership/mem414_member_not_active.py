@@ -104,6 +104,8 @@ def member_not_active(store: Store) -> Iterator[Finding]:
             told.add((fact.host or "", fact.name))
             where = f" on {fact.host}" if fact.host else ""
             what = "The whole cluster was in maintenance mode" if whole else f"The cluster was not running{where}"
+            if not whole and is_excerpt(store) and any(row.role == "log" for row in store.table("source")):
+                what = f"{what}, or could not be reached"  # its daemons log, and may refuse the connection
             found = _finding(None if whole else fact.host, what, fact)
             yield replace(found, severity="error") if unexplained and not whole else found
         elif (

@@ -15,11 +15,12 @@ The line is known to come with a bug or a wrong setup. One line seldom proves wh
 
 from __future__ import annotations
 
+import re
 from collections.abc import Container, Iterator
 
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.lazy_regex import compile_lazily
-from pcmklog.model import KNOWN_LINE, Finding
+from pcmklog.model import KNOWN_LINE, ONLY_QUOTED, Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate, MergeRule, Origin
 from pcmklog.rules.engine.lines import CONFIDENCE, EPISODE_GAP_S, MAX_QUOTED_CHARS, QUOTE_CONFIDENCE, shorten_quote
@@ -30,6 +31,7 @@ from pcmklog.rules.known.matching import Proof, Record
 from pcmklog.rules.known.speakers import name_speaker
 from pcmklog.rules.known.table import Problem
 from pcmklog.rules.known.wording import locate_wording
+from pcmklog.state.resources.complaints import ERROR_WORDS, is_reported_stopped
 from pcmklog.store import Store
 from pcmklog.words import NOBODY, clock
 
@@ -52,7 +54,9 @@ def detect_last(store: Store, evidence: Container[Proof]) -> Iterator[Candidate]
         if records and not any(record.proof in evidence for record in match.records):
             known.append(_build_finding(store, match.problem, records))
     merge = MergeRule(by_any="fault", before_s=EPISODE_GAP_S, after_s=EPISODE_GAP_S)
-    for finding in sorted([*known, *_quote_unknown(store, evidence)], key=lambda one: one.severity != "error"):
+    for finding in sorted(
+        [*known, *_quote_unknown(store, evidence), *_quote_ignored(store)], key=lambda one: one.severity != "error"
+    ):
         yield Candidate(finding, Origin.LINE, merge)
 
 
@@ -79,6 +83,15 @@ def _quote_unknown(store: Store, evidence: Container[Proof]) -> Iterator[Finding
             advice="1. [reads] Send the command, its whole output, and the cluster's log of that time.",
             variant=KNOWN_LINE,
         )
+
+
+def _quote_ignored(store: Store) -> Iterator[Finding]:
+    """Yield the first error of a command in a stop that its agent reported as done: something may be left behind."""
+    errors = (one for one in store.events("process.said") if re.search(ERROR_WORDS, one.text, re.IGNORECASE))
+    if event := next((one for one in errors if is_reported_stopped(store, one)), None):
+        quote = shorten_quote(event.fields.get("text") or event.text)
+        title = f"An agent on {event.node} finished its stop at {clock(event.ts)}, although a command failed: {quote}."
+        yield Finding(event.node, title, at=event.ts, evidence=(event.id,), severity="warning", variant=ONLY_QUOTED)
 
 
 def _is_excused(store: Store, record: Record) -> bool:

@@ -8,6 +8,7 @@ from typing import NamedTuple
 
 from pcmklog.database.rows import coalesce
 from pcmklog.model import Line
+from pcmklog.parsers.daemons import get_role
 from pcmklog.state.config.corosync import CorosyncConfig, read_corosync_configs
 from pcmklog.state.host.activities import Activity, read_administration
 from pcmklog.state.nodes.absences import read_absences
@@ -39,7 +40,11 @@ def find_node_removals(store: Store) -> dict[str, Activity]:
 def was_purged(store: Store, node: str) -> bool:
     """Return whether a controller forgot a node that had left for the last time; other daemons forget any lost one."""
     left = _date_last_departures(store).get(node, inf)
-    own = (one for one in store.events("node.removed") if one.role == "controller" and one.fields.get("node") == node)
+    own = (
+        one
+        for one in store.events("node.removed")
+        if get_role(one.daemon) == "controller" and one.fields.get("node") == node
+    )
     return any(one.text.startswith("Purged") and coalesce(one.ts, -inf) > left for one in own)
 
 

@@ -194,7 +194,7 @@ def is_from_success(store: Store, said: Event) -> bool:
     later = [result for result in results if (result.ts, result.id) > (at, said.id)]
     if task:
         own = [result for result in results[: len(results) - len(later) + 1] if result.task == task]
-        return all(map(_is_good, own)) if own else task == "stop" and _reports_stopped(store, said)
+        return all(map(_is_good, own)) if own else task == "stop" and is_reported_stopped(store, said)
     if not later or not _is_good(later[0]):
         return False
     done = later[0].task
@@ -239,7 +239,7 @@ def _index_said(store: Store) -> TimeIndex:
     return TimeIndex.with_undated(store.events("process.said"))
 
 
-def _reports_stopped(store: Store, said: Event) -> bool:
+def is_reported_stopped(store: Store, said: Event) -> bool:
     """Return whether, in an excerpt without the result, the next line of an agent says that the service stopped."""
     near = read_lines(store, said.node, said.ts, said.ts + SAME_MOMENT_S) if said.ts and is_excerpt(store) else []
     return bool(near) and near[-1].level == "info" and HAS_STOPPED.search(near[-1].message) is not None

@@ -71,6 +71,7 @@ where kind in (
 qualify count(*) over (partition by occasion, node) <= 12
 order by occasion, node, logged, event
 """
+LEAP_S = 30.0  # a joining daemon logs too late for a fine offset, but shows a clock that leapt by so much
 MANY_NODES = 8  # nodes; fewer are compared each with each
 HUB_NODES = 4  # of more, that the others are compared with
 MAX_DRIFT_RATE = 0.05  # seconds gained in one; no clock drifts more
@@ -106,6 +107,7 @@ SyncPoints = dict[tuple[str, str], list[SyncPoint]]
 def find_sync_points(store: Store, trips: SyncPoints) -> SyncPoints:
     """Return the sync points of each pair of nodes, in the order of the first node's timestamps."""
     proved, messages = _read_proving_events(store), _read_shared_messages(store)
+    rejoins = _pair_nodes(store.rows(REJOINS))
     found: SyncPoints = {}
     for pair in sorted(proved.keys() | messages.keys() | trips.keys()):
         points = [*proved.get(pair, ()), *trips.get(pair, ())]
@@ -116,7 +118,8 @@ def find_sync_points(store: Store, trips: SyncPoints) -> SyncPoints:
         elif heard:
             points = [*points, *_select_confirmed([p for p in heard if not p.error], points)]
         if points:
-            found[pair] = sorted(points)
+            leaps = [one for one in rejoins.get(pair, ()) if all(abs(one.ahead - p.ahead) > LEAP_S for p in points)]
+            found[pair] = sorted((*points, *leaps))
     return found
 
 
@@ -186,7 +189,7 @@ def compute_typical_offset(points: list[SyncPoint]) -> float:
 
 
 def _read_proving_events(store: Store) -> SyncPoints:
-    return _pair_nodes([*store.rows(PROVING_EVENTS), *store.rows(REJOINS)])
+    return _pair_nodes(store.rows(PROVING_EVENTS))
 
 
 def _read_shared_messages(store: Store) -> SyncPoints:

@@ -91,10 +91,9 @@ def _collect_points(
     found = [*own]
     for (first, via), points in sync_points.items():
         between, model = sync_points.get((via, reference)), models.get(via)
-        is_stepped = (
-            isinstance(model, SteppedClock) if model else bool(between and _measure_change(between) >= MIN_STEP_S)
-        )
-        if first == node and between and not is_stepped:
+        if first == node and between and not isinstance(model, SteppedClock):
+            if model is None and _measure_change(between) >= MIN_STEP_S:  # no one offset leads through that node
+                continue
             ahead = compute_typical_offset(select_for_offset(between))
             for point in points:
                 by = model.compute_offset(point.logged - point.ahead) if model else ahead
