@@ -86,9 +86,9 @@ def test_other_text_is_not_about_trouble_of_a_cluster(text):
 
 
 @pytest.mark.slow
-def test_an_unknown_error_of_a_command_keeps_the_status_of_what_was_not_analysed(run):
+def test_an_unknown_error_of_a_command_is_a_fault_and_no_refusal(run):
     done = run("analyze", "-", "--output", "-", input="# crm_ticket --grant -t site\ncannot frobnicate the site\n")
-    assert (done.returncode, "not known to pcmklog" in done.stdout) == (2, True)
+    assert (done.returncode, "cannot frobnicate the site" in done.stdout) == (1, True)
 
 
 def test_a_problem_that_is_not_proven_is_no_fact_in_the_timeline_and_its_line_is_quoted_once(tell):

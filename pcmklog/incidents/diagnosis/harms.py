@@ -39,7 +39,7 @@ from pcmklog.store import Store
 
 LINK_DROP_S = 10.0  # from a change of the network to the loss of a link, beside the token timeout
 DEFAULT_TIMEOUT_S = 20.0
-REJECTED_PACKETS = ("knet.packet_rejected", "totem.packet_rejected")
+REJECTED_PACKETS = ("knet.decrypt_failed", "knet.digest_invalid", "totem.digest_invalid")
 NOTICED_S = {"run": REACTION_S, "hang": 180.0}  # within which it shows that a daemon has ended, or stands still
 QDEVICE_LOSSES = ("qdevice.connect_failed", "qdevice.echo_missed", "qdevice.disconnected")
 COROSYNC_PORT, QNETD_PORT, REMOTE_PORT = 5405, "5403", "3121"
