@@ -20,7 +20,11 @@ export PCMKLOG_NO_CACHE := 1
 
 BIN := .venv/bin
 PIP := $(BIN)/python -m pip --disable-pip-version-check --quiet install --retries 5
-PYTEST := $(BIN)/python -m pytest --numprocesses auto --dist loadscope --no-loadscope-reorder -rfEs
+# uv installs in a fifth of pip's time, but does not read pip's settings.
+install = $(BIN)/uv pip install --quiet --python $(BIN)/python $(1) || $(PIP) $(1)
+# DuckDB plans a statement in thousands of small allocations; with jemalloc a small analysis takes a seventh less.
+JEMALLOC := $(firstword $(wildcard /usr/lib/$(shell uname -m)-linux-gnu/libjemalloc.so.2 /usr/lib64/libjemalloc.so.2))
+PYTEST := $(if $(JEMALLOC),LD_PRELOAD=$(JEMALLOC)) $(BIN)/python -m pytest --numprocesses auto --dist loadscope --no-loadscope-reorder -rfEs
 
 LOWEST := .venv-lowest
 # Runs a program as on a processor without AVX2 and SSE4.2, where that can be emulated.
@@ -39,14 +43,13 @@ demo: .venv/.installed  ## analyse a sample bundle and say where the report is
 	@$(BIN)/pcmklog analyze $(BUNDLE) --output $(OUT) || test $$? -eq 1
 	@echo && echo "Open the .html file of $(OUT) in a browser to see the report."
 
-test: lint-code  ## lint, then all tests but the slow ones; those that lack a tool are skipped and listed
+test: .venv/.dev  ## all tests but the slow ones; those that lack a tool are skipped and listed
 	$(PYTEST) -m 'not slow'
 
-test-all: lint-code  ## lint, then all tests, with the slow ones: the corpus, variations, large inputs, the browser
+test-all: .venv/.dev  ## all tests, with the slow ones: the corpus, variations, large inputs, the browser
 	$(PYTEST)
 
 lowest: .venv/.dev  ## the lowest versions of all dependencies, DuckDB 1 among them, give the same reports
-	@$(BIN)/python -m pip --disable-pip-version-check --quiet install uv
 	@$(PYTHON) -m venv --without-pip --clear $(LOWEST)
 	@$(BIN)/uv pip install --quiet --python $(LOWEST)/bin/python --resolution lowest-direct .
 	@for bundle in $(filter-out $(SAMPLE),$(SAMPLES)); do \
@@ -113,15 +116,18 @@ offline: .venv/.installed  ## build dist/pcmklog-*.tar.gz, which runs without Py
 clean:  ## remove what the other targets made
 	rm -rf .venv dist $(LOWEST) $(OUT) .pytest_cache .mypy_cache .ruff_cache .import_linter_cache .hypothesis
 
-# Editable: a change of the code needs no new installation, a change of the dependencies does.
-.venv/.installed: pyproject.toml
+$(BIN)/python:
 	@$(PYTHON) -c 'import sys; sys.exit(sys.version_info < (3, 11))' || { echo "pcmklog needs Python 3.11 or newer; make PYTHON=..." >&2; exit 2; }
-	@echo "Setting up .venv, which takes a minute the first time ..."
-	@test -x $(BIN)/python || $(PYTHON) -m venv .venv
+	@echo "Setting up .venv, which takes up to a minute the first time ..."
+	@$(PYTHON) -m venv .venv
+
+# Editable: a change of the code needs no new installation, a change of the dependencies does.
+.venv/.installed: pyproject.toml | $(BIN)/python
 	@$(PIP) --editable .
 	@touch $@
 
-.venv/.dev: pyproject.toml .venv/.installed
-	@$(PIP) --editable '.[dev]'
-	@$(PIP) --no-deps 'timesketch>=20260101' # a server, of which the tests need what checks an upload
-	@touch $@
+.venv/.dev: pyproject.toml | $(BIN)/python
+	@$(PIP) uv
+	@$(call install,--editable '.[dev]')
+	@$(call install,--no-deps 'timesketch>=20260101') # a server, of which the tests need what checks an upload
+	@touch .venv/.installed $@
