@@ -116,3 +116,9 @@ def test_an_agent_of_another_release_is_the_cause_with_the_installed_versions(na
     incident = sample_report(SAMPLES / f"agents/{name}.tar.bz2")["postmortem"]["incidents"][0]
     assert cause in incident["title"]["text"]
     assert version in str([one["text"] for one in incident["cause"]])
+
+
+def test_a_link_is_no_suspect_for_a_monitor_that_did_not_wait(tmp_path):
+    result = "n1 pacemaker-controld[6]: notice: Result of monitor operation for web on n1: 7 (not running)"
+    (path := tmp_path / "paste.txt").write_text(f"{AT}1 n1 kernel: eth3: link up\n{AT}2 {result}\n")
+    assert "link of eth3" not in summarize(analyze([path], jobs=1, page=False))

@@ -53,7 +53,7 @@ def list_obstacles(store: Store, cib: Cib | None, subject: Subject, errors: Sequ
     """Yield what kept an operation from succeeding, or took the storage of a node away."""
     if subject.is_operation and subject.finding.operation == "start":
         yield from _list_waits(store, cib, subject)
-    if subject.is_operation and subject.since != subject.began:
+    if subject.is_operation and store.has("kernel.link_up", "kernel.link_down"):
         yield from _list_link_changes(store, subject)
     if store.has("block.*", "storage.lost", "iscsi.logged_in") or subject.agent_name.startswith(("Filesystem", "LVM")):
         from pcmklog.incidents.failures.storage import StorageFailure  # noqa: PLC0415 - only with storage
@@ -64,8 +64,12 @@ def list_obstacles(store: Store, cib: Cib | None, subject: Subject, errors: Sequ
 def _list_link_changes(store: Store, subject: Subject) -> Iterator[Obstacle]:
     """Yield the last interface whose link went down or came back while an operation hung."""
     finding, until = subject.finding, subject.until - AFTER_S
+    own = (row for row in find_failures(store) if row.timed_out and not {*row.events}.isdisjoint(finding.evidence))
+    if (result := next(own, None)) is None:
+        return
+    since = until - result.timeout_s if result.timeout_s else subject.since
     changes = store.events("kernel.link_up", "kernel.link_down", node=finding.node)
-    during = [one for one in changes if one.ts and subject.began <= one.ts <= until and one.fields.get("interface")]
+    during = [one for one in changes if one.ts and since <= one.ts <= until and one.fields.get("interface")]
     for event in [one for one in during if not one.fields["interface"].startswith(OF_GUESTS)][-1:]:
         state = "came back" if event.kind == "kernel.link_up" else "went down"
         values = {"interface": event.fields["interface"], "state": state, "operation": finding.operation}
