@@ -30,7 +30,7 @@ from pcmklog.analyze import analyze
 from pcmklog.report import write_reports
 
 SAMPLE = Path(__file__).parent.parent / "sample_logs" / "bundles" / "corosync3-killed-and-fenced.tar.gz"
-SOSREPORT = SAMPLE.parent.parent / "lab" / "r1_04_still_standby" / "sosreport-pollux-2026-12-26-vmkiqfs.tar.xz"
+SOSREPORT = SAMPLE.parent.parent / "lab/placement/still_standby/sosreport-pollux-2026-12-26-vmkiqfs.tar.xz"
 YEAR = 2026
 APART = timedelta(minutes=10)  # from one telling of the story to the next
 STAMP = re.compile(r"^(\w{3} [ \d]\d \d\d:\d\d:\d\d)")

@@ -7,6 +7,7 @@ import pytest
 from tests.support.paths import ROOT
 from tools.score import answers, campaigns
 from tools.score.__main__ import main
+from tools.score.cases import find_cases
 from tools.score.misses import list_misses, load_misses, update_misses
 from tools.score.rounds import load_rounds
 from tools.score.runner import Output
@@ -94,9 +95,9 @@ def test_two_faults_of_a_campaign_need_an_incident_each():
 def test_a_round_is_a_row_that_counts_the_cases_to_which_a_column_applies(tmp_path, capsys):
     write_case(tmp_path / "r10_01_a", true_cause=False, all_clear=True, false_alarm=True)
     write_case(tmp_path / "r2_01_a", true_cause=True, fix_worked=True, deciding_line=False)
-    write_case(tmp_path / "r2_02_b", true_cause=False, wrong_cause=True, false_sentence="It rained.")
+    write_case(tmp_path / "renamed", round=2, true_cause=False, wrong_cause=True, false_sentence="It rained.")
     write_case(tmp_path / "r2_03_c", healthy=True, all_clear=True)
-    write_case(tmp_path / "x01_not_blind")
+    write_case(tmp_path / "not_blind")
     assert main(["rounds", str(tmp_path)]) == 0
     assert capsys.readouterr().out.splitlines()[2:] == [
         "| r2 | 1 of 2 | - | - | 1 of 1 | 0 of 1 | 1 of 2 | 1 of 3 | 0 of 2 | 0 of 1 |",
@@ -111,7 +112,7 @@ def test_a_case_of_a_round_without_a_judgement_is_an_error(tmp_path, capsys):
 
 
 def test_the_readme_has_the_figures_of_the_last_blind_rounds():
-    marks = load_rounds((ROOT / "sample_logs/lab").iterdir())
+    marks = load_rounds(find_cases([ROOT / "sample_logs/lab"]))
     cases = [case for number in sorted(marks)[-4:] for case in marks[number]]
     for column, noun in (("true cause", "faults whose bundle has one"), ("false sentence", "summaries")):
         counted = [case[column] for case in cases if case[column] is not None]

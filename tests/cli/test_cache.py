@@ -21,7 +21,7 @@ from pcmklog.query.cache.session import CacheSession
 from tests.support.paths import ROOT, SAMPLES, unpack_sample
 from tests.support.server import talk
 
-BUNDLE = SAMPLES / "lab/r3_09_unit_left_masked/webproxy-report.tar.gz"
+BUNDLE = SAMPLES / "lab/service_start/unit_left_masked/webproxy-report.tar.gz"
 REPORT = ("analyze", BUNDLE, "--format", "json", "--output", "-")
 
 

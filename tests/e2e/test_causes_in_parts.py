@@ -23,10 +23,10 @@ def analyze_part(name, part, work):
 @pytest.mark.parametrize(
     ("name", "part", "cause"),
     [
-        ("r9_08_manual_shutdown", "syslog", "mariadb-admin"),
-        ("r6_01_tie_breaker", "late", "auto_tie_breaker"),
-        ("r5_03_left_unmanaged", "only-kestrel", "is-managed=false"),
-        ("r8_02_old_primary_locked", "only-pgsyd2", "PGSQL.lock"),
+        ("service_failure/database_shut_down_by_hand", "syslog", "mariadb-admin"),
+        ("quorum/tie_breaker_node_rebooted", "late", "auto_tie_breaker"),
+        ("placement/left_unmanaged", "only-kestrel", "is-managed=false"),
+        ("service_start/old_primary_locked", "only-pgsyd2", "PGSQL.lock"),
     ],
 )
 def test_a_part_that_has_the_lines_has_the_cause(tmp_path, name, part, cause):
@@ -37,9 +37,9 @@ def test_a_part_that_has_the_lines_has_the_cause(tmp_path, name, part, cause):
 @pytest.mark.parametrize(
     ("name", "part", "step"),
     [
-        ("r3_02_retired_node_votes", "logs", "If birch is off, power it on"),
-        ("r3_02_retired_node_votes", "detail", "If birch is off, power it on"),
-        ("r8_01_node_renumbered", "late", "do not show whether hel-web1 runs"),
+        ("quorum/retired_node_votes", "logs", "If birch is off, power it on"),
+        ("quorum/retired_node_votes", "detail", "If birch is off, power it on"),
+        ("network/node_renumbered", "late", "do not show whether hel-web1 runs"),
     ],
 )
 def test_no_node_is_to_be_started_that_was_removed_or_may_run(tmp_path, name, part, step):
@@ -47,7 +47,7 @@ def test_no_node_is_to_be_started_that_was_removed_or_may_run(tmp_path, name, pa
 
 
 def test_a_change_is_named_although_the_last_good_start_was_rotated_away(tmp_path):
-    (archive,) = (SAMPLES / "lab/r5_05_preload_library").glob("*.tar*")
+    (archive,) = (SAMPLES / "lab/service_start/preload_library_missing").glob("*.tar*")
     with tarfile.open(archive) as tar:
         files = {one.name: tar.extractfile(one).read() for one in tar if one.isfile() and "/pengine/" not in one.name}
     for name, data in files.items():
@@ -64,11 +64,11 @@ def test_a_change_is_named_although_the_last_good_start_was_rotated_away(tmp_pat
 @pytest.mark.parametrize(
     ("name", "part", "title"),
     [
-        ("r9_10_left_in_maintenance", "only-iot2", "mosquitto.service, the unit of a cluster resource, failed"),
-        ("r9_10_left_in_maintenance", "late", "mosquitto.service, the unit of a cluster resource, failed"),
-        ("r7_03_attribute_until_reboot", "only-elm", "asked no node for a start"),
-        ("y09_colocation_reversed", "detail", "bill-db"),
-        ("r9_01_firewall_baseline", "early-deneb", "vega"),
+        ("placement/left_in_maintenance", "only-iot2", "mosquitto.service, the unit of a cluster resource, failed"),
+        ("placement/left_in_maintenance", "late", "mosquitto.service, the unit of a cluster resource, failed"),
+        ("placement/attribute_until_reboot", "only-elm", "asked no node for a start"),
+        ("placement/colocation_reversed", "detail", "bill-db"),
+        ("network/firewall_blocks_corosync", "early-deneb", "vega"),
     ],
 )
 def test_logs_that_end_soon_neither_hide_a_failure_nor_make_one_up(tmp_path, name, part, title):
@@ -78,14 +78,14 @@ def test_logs_that_end_soon_neither_hide_a_failure_nor_make_one_up(tmp_path, nam
 
 
 def test_the_peers_show_what_the_dc_stopped_after_its_own_log_ends(tmp_path):
-    assert "intra-ip runs on" not in str(analyze_part("r4_08_icmp_dropped", "hole-hq-n3", tmp_path))
+    assert "intra-ip runs on" not in str(analyze_part("network/icmp_dropped", "hole-hq-n3", tmp_path))
 
 
 @pytest.mark.parametrize(
     ("name", "part", "false"),
     [
-        ("r8_03_order_not_symmetrical", "only-dms-b", "Link 0"),
-        ("r2_10_corosync_crashes", "detail", "pacemakerd on athos went"),
+        ("shutdown/order_not_symmetrical", "only-dms-b", "Link 0"),
+        ("nodes/corosync_crashes", "detail", "pacemakerd on athos went"),
     ],
 )
 def test_what_ends_with_a_fenced_node_is_no_fault_of_its_own(tmp_path, name, part, false):

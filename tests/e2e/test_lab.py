@@ -42,4 +42,9 @@ def test_each_bundle_is_small():
 
 
 def test_each_case_of_a_round_was_judged_at_first_sight():
-    load_rounds(CASES)
+    rounds = load_rounds(CASES)  # a renamed case that lost its judgement would drop out of its round
+    assert [len(rounds[number]) for number in range(1, 13)] == [12] * 10 + [10] * 2
+
+
+def test_no_two_cases_have_the_same_name():
+    assert len({case.name for case in CASES}) == len(CASES)

@@ -12,24 +12,32 @@ pytestmark = [pytest.mark.slow, pytest.mark.needs("journalctl")]
 
 
 def load_report(case):
-    return sample_report(*SAMPLES.glob(f"lab/{case}_*/*-logs.tar.xz"))
+    return sample_report(*SAMPLES.glob(f"lab/{case}/*-logs.tar.xz"))
 
 
 def test_a_file_system_is_not_named_after_its_journal():
-    (title,) = (finding["title"] for finding in load_report("k02")["findings"] if finding["code"] == "SYS959")
+    (title,) = (
+        finding["title"]
+        for finding in load_report("shutdown/iscsi_gone_before_unmount")["findings"]
+        if finding["code"] == "SYS959"
+    )
     assert "file system sda on mail1" in title
 
 
 def test_the_id_by_which_dlm_asks_for_fencing_is_no_further_node():
-    assert "--history 1" not in str(load_report("k05"))
+    assert "--history 1" not in str(load_report("nodes/panic_with_gfs2"))
 
 
 def test_downtime_may_have_begun_with_the_pause_of_the_machine():
-    outages = [outage for service in load_report("k06")["services"] for outage in service["outages"]]
+    outages = [
+        outage for service in load_report("nodes/guest_kernel_paused")["services"] for outage in service["outages"]
+    ]
     assert min(outage["down_earliest"] for outage in outages).startswith("2026-12-28T10:38:3")
 
 
-@pytest.mark.parametrize("case", [f"{day}_{step}" for day in ("k07", "k08") for step in range(1, 6)])
+@pytest.mark.parametrize(
+    "case", [f"healthy/{day}_{step}_*" for day in ("drbd_nfs", "iscsi_lvm_sbd") for step in range(1, 6)]
+)
 def test_a_healthy_reboot_or_switchover_has_no_fault_and_a_short_summary(case):
     lines = render_output(load_report(case)).screen.splitlines()
     assert "No faults found" in lines
@@ -37,42 +45,50 @@ def test_a_healthy_reboot_or_switchover_has_no_fault_and_a_short_summary(case):
 
 
 def test_a_slice_that_counts_a_kill_is_no_further_victim():
-    (title,) = (finding["title"] for finding in load_report("r11_08")["findings"] if finding["code"] == "SYS951")
+    (title,) = (
+        finding["title"]
+        for finding in load_report("service_failure/database_out_of_memory")["findings"]
+        if finding["code"] == "SYS951"
+    )
     assert title.endswith("the kernel killed redis-server (carts-db.service).")
 
 
 def test_a_standalone_device_in_proc_drbd_belongs_to_the_split_brain_of_its_resource():
-    assert len(load_report("r11_05")["incidents"]) == 1
+    assert len(load_report("storage/drbd_split_brain")["incidents"]) == 1
 
 
 def test_a_peer_whose_corosync_starts_slowly_puts_no_blame_on_the_firewall():
-    assert "firewall" not in render_output(load_report("r11_07")).screen
+    assert "firewall" not in render_output(load_report("storage/all_paths_lost")).screen
 
 
 def test_a_group_that_is_stopped_for_its_first_member_is_the_impact_of_that_incident():
-    assert "wiki was down for 25 s" in render_output(load_report("r11_01")).screen
+    assert "wiki was down for 25 s" in render_output(load_report("storage/passive_node_mounts_at_boot")).screen
 
 
 @pytest.mark.parametrize(
     ("case", "said", "unsaid"),
     [
-        ("r11_02", "that module is blacklisted", "Suspects"),
-        ("r11_03", "node.startup = manual", "Suspects"),
-        ("r11_04", "because the volume vgbooks/copy", "namei"),
-        ("r11_06", "iscsiadm -m session --rescan", "ocf-exit-reason"),
-        ("r11_09", "daily-export", "A clue"),
-        ("r12_01", "multipath map mpatha on alder1 holds the disk sda", "Suspects"),
-        ("r12_02", "only if both copies are connected and UpToDate", "not in sync"),
-        ("r12_03", "TimeoutStopSec=15", "stands out"),
-        ("r12_03", "because systemd did not wait for the stop of cedar-app", "root was logged in"),
-        ("r12_04", "because elm2 does not overcommit memory", "Suspects"),
-        ("r12_07", "volume-copy.service", "stands out"),
-        ("r12_07", "because a failed job left /srv/larch frozen", "Check load"),
-        ("r12_08", "sbd -d /dev/ubdb message maple1 clear", "systemctl enable"),
-        ("r12_08", "33 to 90 s", "uncleanly at 13:58:49"),
-        ("r12_06", "Do not run create-md", "Correct what the agent"),
-        ("r12_09", "gfs2_jadd -j 1 /srv/oak", "Suspects"),
-        ("r12_10", "because a reload of the NFS server", "Suspects"),
+        ("startup/watchdog_module_blacklisted", "that module is blacklisted", "Suspects"),
+        ("storage/iscsi_startup_manual", "node.startup = manual", "Suspects"),
+        ("shutdown/volume_mounted_by_hand", "because the volume vgbooks/copy", "namei"),
+        ("storage/lun_scanned_on_one_node", "iscsiadm -m session --rescan", "ocf-exit-reason"),
+        ("storage/export_fills_disk", "daily-export", "A clue"),
+        ("storage/multipath_claims_lun", "multipath map mpatha on alder1 holds the disk sda", "Suspects"),
+        ("storage/drbd_fence_constraint_left", "only if both copies are connected and UpToDate", "not in sync"),
+        ("shutdown/pacemaker_stop_cut_short", "TimeoutStopSec=15", "stands out"),
+        (
+            "shutdown/pacemaker_stop_cut_short",
+            "because systemd did not wait for the stop of cedar-app",
+            "root was logged in",
+        ),
+        ("service_start/strict_overcommit", "because elm2 does not overcommit memory", "Suspects"),
+        ("storage/file_system_left_frozen", "volume-copy.service", "stands out"),
+        ("storage/file_system_left_frozen", "because a failed job left /srv/larch frozen", "Check load"),
+        ("startup/sbd_startmode_clean", "sbd -d /dev/ubdb message maple1 clear", "systemctl enable"),
+        ("startup/sbd_startmode_clean", "33 to 90 s", "uncleanly at 13:58:49"),
+        ("storage/drbd_backing_disk_renamed", "Do not run create-md", "Correct what the agent"),
+        ("storage/gfs2_too_few_journals", "gfs2_jadd -j 1 /srv/oak", "Suspects"),
+        ("storage/nfs_reload_drops_export", "because a reload of the NFS server", "Suspects"),
     ],
 )
 def test_the_first_screen_has_what_the_storage_lacked_and_no_guess_beside_it(case, said, unsaid):
@@ -82,7 +98,11 @@ def test_the_first_screen_has_what_the_storage_lacked_and_no_guess_beside_it(cas
 
 
 def test_the_last_line_of_a_lost_node_is_not_of_its_next_boot():
-    (last,) = (row for row in evidence([*SAMPLES.glob("lab/r12_08*/*.xz")])["new"] if "last line" in row["text"])
+    (last,) = (
+        row
+        for row in evidence([*SAMPLES.glob("lab/startup/sbd_startmode_clean/*.xz")])["new"]
+        if "last line" in row["text"]
+    )
     assert last["at"].startswith("2026-12-28T13:58:03")
 
 
@@ -94,24 +114,26 @@ def test_a_file_that_only_one_node_has_is_quoted_without_its_unknown_values(tmp_
 
 
 def test_a_clone_that_failed_to_start_after_a_reboot_has_not_recovered_with_its_node():
-    assert "recovered" not in {row["state"] for row in load_report("r12_06")["postmortem"]["overview"]}
+    assert "recovered" not in {
+        row["state"] for row in load_report("storage/drbd_backing_disk_renamed")["postmortem"]["overview"]
+    }
 
 
 def test_the_mark_between_two_boots_is_no_last_line():
-    rows = evidence([*SAMPLES.glob("lab/r10_08*/cache-report.tar*")], summary=False)["new"]
+    rows = evidence([*SAMPLES.glob("lab/nodes/sudden_reset/cache-report.tar*")], summary=False)["new"]
     (last,) = (row for row in rows if "last line" in row["text"])
     assert "-- Boot" not in last["text"]
 
 
 def test_a_node_whose_pacemaker_did_not_start_has_not_recovered():
-    (incident,) = load_report("r12_08")["postmortem"]["incidents"]
+    (incident,) = load_report("startup/sbd_startmode_clean")["postmortem"]["incidents"]
     (row,) = (row for row in incident["timeline"] if "maple1 booted" in row["text"])
     assert row["text"].endswith("but Pacemaker did not start.")
     assert row["kind"] == "booted"
 
 
 def test_a_constraint_of_drbd_that_outlasted_the_resync_has_its_command_in_the_report_only():
-    report = load_report("r12_02")
+    report = load_report("storage/drbd_fence_constraint_left")
     (advice,) = (finding["advice"] for finding in report["findings"] if finding["code"] == "RSC810")
     assert "cibadmin --delete" in advice
     assert "lost for good" not in advice

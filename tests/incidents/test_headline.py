@@ -20,16 +20,16 @@ from tests.support.reports import sample_report
 @pytest.mark.parametrize(
     ("case", "harm", "cause"),
     [
-        ("r10_09", "www was down", "nginx was stopped outside the cluster"),
-        ("r10_01", "bill was down", "the whole machine bill-db2 was paused"),
-        ("r1_04", "intra is down", "pollux is in standby"),
-        ("r1_07", "shop is down", "a login is refused (user clustercheck)"),
-        ("r10_04", "mq-c", "/etc/nftables.conf was changed"),
-        ("r10_10", "ftp is down", "ftp-north waits for ftp-south"),
+        ("service_failure/deployment_stops_service", "www was down", "nginx was stopped outside the cluster"),
+        ("nodes/database_machine_paused", "bill was down", "the whole machine bill-db2 was paused"),
+        ("placement/still_standby", "intra is down", "pollux is in standby"),
+        ("service_failure/rotated_password", "shop is down", "a login is refused (user clustercheck)"),
+        ("network/firewall_at_boot", "mq-c", "/etc/nftables.conf was changed"),
+        ("quorum/alone_after_power_work", "ftp is down", "ftp-north waits for ftp-south"),
     ],
 )
 def test_a_known_cause_stands_behind_the_harm(case, harm, cause):
-    (incident,) = sample_report(*SAMPLES.glob(f"lab/{case}_*/*.tar*"))["postmortem"]["incidents"]
+    (incident,) = sample_report(*SAMPLES.glob(f"lab/{case}/*.tar*"))["postmortem"]["incidents"]
     assert incident["title"]["text"].startswith(harm)
     assert f" because {cause}" in incident["title"]["text"]
 
@@ -42,7 +42,7 @@ def test_a_node_that_status_output_lacks_belongs_to_the_lack_of_quorum_of_that_t
 
 @pytest.mark.slow
 def test_the_crash_of_another_program_does_not_take_the_outage_of_a_later_failure(tmp_path):
-    (bundle,) = SAMPLES.glob("lab/r5_09_*/*.tar*")
+    (bundle,) = SAMPLES.glob("lab/storage/local_volume_full/*.tar*")
     subprocess.run(["tar", "-xf", bundle, "-C", tmp_path], check=True)
     crash = "cmdb[2433]: segfault at 18 ip 0000347775aec278 sp 0000aad4e66ef1ad error 6 in cmdb[dad5e900+4000]"
     (tmp_path / "crmdb-logs/sql-b/var/log/kern.log").write_text(f"2026-12-26T10:45:25-07:00 sql-b kernel: {crash}\n")

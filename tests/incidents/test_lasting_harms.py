@@ -6,20 +6,24 @@ from pcmklog.incidents.failures.reasons import extract_arguments
 from pcmklog.report import render
 from tests.support.paths import SAMPLES
 from tests.support.reports import sample_report
-from tools.score.cases import find_cases, list_bundles, load_truth
+from tools.score.cases import list_bundles, load_truth
 
 STEPS = {
-    "r1_01_lost_brace": ["Correct what the error names", "systemctl start corosync pacemaker"],
-    "r1_03_arbiter_gone": ["systemctl enable --now corosync-qnetd"],
-    "r1_06_stopped_by_hand": ["Only if the cluster has not moved", "--cleanup -r proxy-squid -N px-east", "crm_mon"],
-    "r1_08_removed_keyword": ["crm node online lb1", "line 2 of /etc/haproxy/haproxy.cfg", "resource cleanup"],
+    "startup/corosync_conf_lost_brace": ["Correct what the error names", "systemctl start corosync pacemaker"],
+    "quorum/arbiter_gone": ["systemctl enable --now corosync-qnetd"],
+    "service_failure/stopped_by_hand": [
+        "Only if the cluster has not moved",
+        "--cleanup -r proxy-squid -N px-east",
+        "crm_mon",
+    ],
+    "service_start/removed_keyword": ["crm node online lb1", "line 2 of /etc/haproxy/haproxy.cfg", "resource cleanup"],
 }
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("name", STEPS)
 def test_each_step_is_given_once_and_in_order(name):
-    (case,) = (one for one in find_cases([SAMPLES / "lab"]) if one.name == name)
+    case = SAMPLES / "lab" / name
     screen = " ".join(render(sample_report(*list_bundles(case, load_truth(case))), "text").split())
     assert [screen.count(text) for text in STEPS[name]] == [1] * len(STEPS[name]), screen
     assert sorted(STEPS[name], key=screen.index) == STEPS[name]

@@ -56,7 +56,7 @@ def test_stamps_before_the_cut_move_back(was, shifted):
 @pytest.mark.slow
 def test_the_seed_decides_the_bytes(tmp_path):
     first, again, other = (
-        list_contents(make_old(LAB / "r4_09_two_node_missing", tmp_path / name, seed))
+        list_contents(make_old(LAB / "quorum/two_node_missing", tmp_path / name, seed))
         for name, seed in (("first", 1), ("again", 1), ("other", 2))
     )
     assert first == again
@@ -65,7 +65,7 @@ def test_the_seed_decides_the_bytes(tmp_path):
 
 @pytest.mark.slow
 def test_the_cause_is_old_and_the_trigger_is_not(make_old_once):
-    bundle = make_old_once("r2_09_volume_left_read_only")
+    bundle = make_old_once("storage/volume_left_read_only")
     routine = Routine(bundle)
     commands = [
         (name, number, row)
@@ -98,7 +98,12 @@ def test_a_supportconfig_is_filled_log_by_log(tmp_path):
 
 @pytest.mark.slow
 @pytest.mark.parametrize(
-    "name", ["r2_09_volume_left_read_only", *list_optional("r3_09_unit_left_masked"), "x01_one_node_after_blackout"]
+    "name",
+    [
+        "storage/volume_left_read_only",
+        *list_optional("service_start/unit_left_masked"),
+        "quorum/one_node_after_blackout",
+    ],
 )
 def test_an_old_case_spans_three_weeks_and_has_the_same_findings(name, make_old_once):
     report = analyze([make_old_once(name)], jobs=1, page=False)
@@ -109,5 +114,5 @@ def test_an_old_case_spans_three_weeks_and_has_the_same_findings(name, make_old_
 
 @pytest.mark.slow
 def test_a_paused_machine_gets_no_routine(make_old_once):
-    postmortem = analyze([make_old_once("r10_01_paused_machine")], jobs=1, page=False)["postmortem"]
+    postmortem = analyze([make_old_once("nodes/database_machine_paused")], jobs=1, page=False)["postmortem"]
     assert "ran on" not in str(postmortem["incidents"])

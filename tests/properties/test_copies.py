@@ -58,7 +58,10 @@ def analyze_with_copies(bundle, copy):
         *product(
             ["bundles/plugin-v0-child-killed.tar.bz2", "bundles/cman-leave-refused.tar.gz"], [copy_file, copy_lines]
         ),
-        *product(["lab/r1_06_stopped_by_hand", "lab/r2_07_agent_not_executable"], [copy_file, copy_to_syslog]),
+        *product(
+            ["lab/service_failure/stopped_by_hand", "lab/service_start/agent_not_executable"],
+            [copy_file, copy_to_syslog],
+        ),
     ],
 )
 def test_a_second_copy_of_a_log_changes_nothing(name, copy):

@@ -11,12 +11,19 @@ from tests.properties.decoys import add_decoys
 from tests.properties.trial import analyze_files, load_bundle
 from tests.properties.variations import SYSLOG
 from tests.support.paths import SAMPLES
-from tests.support.selection import pick_distinct, thin_out
+from tests.support.selection import WANTS_ALL, pick_distinct
 
 pytestmark = pytest.mark.slow
 
 FOLDERS = (one for one in SAMPLES.glob("rules/*/bad*") if any(SYSLOG.search(str(path)) for path in one.rglob("*")))
-LAB = thin_out(sorted(SAMPLES.glob("lab/*/*.tar*")), 40)  # these have decoys of their own
+LAB_CHOICE = (  # few, since these have decoys of their own
+    "startup/iscsi_after_pacemaker/docs-before.tar.xz",
+    "nodes/panic_without_console/homes-logs.tar.xz",
+    "service_failure/dies_without_monitor/edge-report.tar.bz2",
+    "shutdown/shut_down_from_outside/crm-logs.tar.xz",
+    "service_start/port_taken_in_root_shell/portal-logs.tar.xz",
+)
+LAB = sorted(SAMPLES.glob("lab/*/*/*.tar*")) if WANTS_ALL else [SAMPLES / "lab" / name for name in LAB_CHOICE]
 GROUPS = {
     **{code: [*folders] for code, folders in groupby(sorted(FOLDERS), lambda folder: folder.parent.name)},
     **{bundle.parent.name: [bundle] for bundle in LAB},

@@ -190,12 +190,12 @@ def test_the_command_prints_the_summary_and_then_the_lists(run, database):
 
 
 def test_a_lab_case_that_is_three_weeks_old_keeps_its_proof_and_a_timeline_without_routine(tmp_path):
-    case = ROOT / "sample_logs/lab/r2_01_log_folder_removed"
+    case = ROOT / "sample_logs/lab/startup/log_folder_removed"
     judgement = judge_old(make_old(case, tmp_path, 1), load_truth(case))
     assert judgement.place == 1
     assert judgement.routine <= 2 < judgement.rows
 
 
 def test_a_unit_that_did_not_come_back_with_pacemaker_is_a_change():
-    found = analyze.evidence([*(ROOT / "sample_logs/lab/r8_07_qdevice_left_stopped").glob("*.tar*")], summary=False)
+    found = analyze.evidence([*(ROOT / "sample_logs/lab/quorum/qdevice_left_stopped").glob("*.tar*")], summary=False)
     assert any("corosync-qdevice.service, and did not start it again" in row["text"] for row in found["changed"][:5])

@@ -177,7 +177,9 @@ def test_no_logged_line_can_pass_for_an_instruction():
 @pytest.mark.slow
 def test_a_rejected_cause_is_ruled_out_and_loses_its_steps(tmp_path):
     (tmp_path / "notes.md").write_text("Rejected: The unit was free again by then.")
-    report = analyze.analyze([*SAMPLES.glob("lab/r3_09*/webproxy-report.tar*")], notes=tmp_path / "notes.md")
+    report = analyze.analyze(
+        [*SAMPLES.glob("lab/service_start/unit_left_masked/webproxy-report.tar*")], notes=tmp_path / "notes.md"
+    )
     shown = render(report, "postmortem")
     assert not re.search("unmask|because squid", shown)
     assert "The unit squid was masked" not in shown
@@ -189,7 +191,9 @@ def test_a_rejected_cause_is_ruled_out_and_loses_its_steps(tmp_path):
 @pytest.mark.needs("journalctl")
 def test_an_error_that_the_notes_cite_from_another_file_is_not_called_unexplained(tmp_path):
     (tmp_path / "notes.md").write_text('Cause: One journal.\nEvidence: oak2/kern.log:140 "mount journal"')
-    report = analyze.analyze([*SAMPLES.glob("lab/r12_09*/*.xz")], notes=tmp_path / "notes.md", page=False)
+    report = analyze.analyze(
+        [*SAMPLES.glob("lab/storage/gfs2_too_few_journals/*.xz")], notes=tmp_path / "notes.md", page=False
+    )
     assert "mount journal" in str(report["open_lines"])
     assert "mount journal" not in str(report["postmortem"]["not_covered"])
 
@@ -212,7 +216,9 @@ def test_notes_on_a_redacted_prompt_come_back_with_the_true_names(run, folder, t
 def test_the_example_of_the_manual_is_verified_and_replaces_our_guesses(tmp_path):
     page = (SAMPLES.parent / "docs/use/conclude.md").read_text("utf-8")
     (tmp_path / "notes.md").write_text(re.search("(?s)```markdown.*?```", page)[0])
-    report = analyze.analyze([*SAMPLES.glob("lab/r12_05*/*.xz")], notes=tmp_path / "notes.md", page=False)
+    report = analyze.analyze(
+        [*SAMPLES.glob("lab/storage/lvm_label_wiped/*.xz")], notes=tmp_path / "notes.md", page=False
+    )
     (incident,) = report["postmortem"]["incidents"]
     assert not report["case_notes"]["warnings"]
     assert all(incident["automatic"][key] != incident[key] == [] for key in ("suspects", "prevention"))

@@ -75,6 +75,6 @@ def test_a_daemon_that_starts_before_syslog_does_not_date_the_crash(tmp_path):
 
 @pytest.mark.slow
 def test_a_death_in_maintenance_mode_is_one_incident():
-    report = sample_report(SAMPLES / "lab/r10_11_forgotten_maintenance/sess-report.tar.bz2")
+    report = sample_report(SAMPLES / "lab/placement/forgotten_maintenance/sess-report.tar.bz2")
     assert len(report["incidents"]) == 1
     assert list_titles(report, "MEM414")

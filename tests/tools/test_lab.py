@@ -45,7 +45,7 @@ def tests():
     return {test["name"]: test for test in describe_tests(LOG, STATES, FENCINGS, NOON + 240.5)}
 
 
-@pytest.mark.parametrize("path", sorted(SCENARIOS.glob("*.py")), ids=lambda path: path.stem)
+@pytest.mark.parametrize("path", sorted(SCENARIOS.rglob("*.py")), ids=lambda path: path.stem)
 def test_a_scenario_has_a_complete_truth_and_known_suites(path):
     scenario = load_scenario(path.stem)
     truth = scenario.truth

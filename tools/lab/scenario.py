@@ -31,11 +31,11 @@ class Scenario(NamedTuple):
 
 
 def load_scenario(name_or_path: str) -> Scenario:
-    """Read a file, or the one in scenarios/ whose name begins so."""
+    """Read a file, or the one in any folder of scenarios/ whose name begins so."""
     if Path(name_or_path).is_file():
         path = Path(name_or_path)
     else:
-        matches = [path for path in SCENARIOS.glob("*.py") if path.name.startswith(name_or_path)]
+        matches = [path for path in SCENARIOS.rglob("*.py") if path.name.startswith(name_or_path)]
         if len(matches) != 1:
             raise LabError(f"{name_or_path!r} is no file, and begins {len(matches)} names in {SCENARIOS}.")
         (path,) = matches

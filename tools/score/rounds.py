@@ -1,6 +1,8 @@
 """Print how pcmklog did in the blind rounds, when it first saw each case. Nothing is analysed.
 
-A case of round N is a folder rN_NN_name. Its first-sight.json has a reader's judgement, which is never revised:
+A case of round N is a folder rN_NN_name until it is judged, and is then named for its fault.
+Its first-sight.json has a reader's judgement, which is never revised:
+  "round", "former_name"  N and rN_NN_name, once the case is renamed
   "commit"          of pcmklog
   "true_cause"      the first screen gave it; counted among the faults whose bundle has a cause, like the next
   "cause_or_suspect"  it gave it at least as a suspect; from round 9 on, like the next
@@ -52,12 +54,20 @@ def load_rounds(cases: Iterable[Path]) -> dict[int, list[Marks]]:
     """Return the marks of the cases by round. One without a judgement is an error, lest a round look better."""
     rounds = defaultdict(list)
     for case in cases:
-        if prefix := ROUND_PREFIX.match(case.name):
+        if (prefix := ROUND_PREFIX.match(case.name)) or (case / FIRST_SIGHT_FILE).exists():
             try:
-                rounds[int(prefix[1])].append(mark_case(load_truth(case), load_truth(case, FIRST_SIGHT_FILE)))
+                first_sight = load_truth(case, FIRST_SIGHT_FILE)
+                number = int(prefix[1] if prefix else first_sight["round"])
+                rounds[number].append(mark_case(load_truth(case), first_sight))
             except (OSError, ValueError, KeyError) as error:
                 raise ScoreError(f"{case.name} has no complete {FIRST_SIGHT_FILE}: {error}") from error
     return dict(rounds)
+
+
+def load_original_name(case: Path) -> str:
+    """Return the name under which a case was judged, or else its own: a seed that outlasts the renaming."""
+    first_sight = load_truth(case, FIRST_SIGHT_FILE) if (case / FIRST_SIGHT_FILE).exists() else {}
+    return str(first_sight.get("former_name", case.resolve().name))
 
 
 def format_table(rounds: Mapping[int, Sequence[Marks]]) -> str:

@@ -73,7 +73,7 @@ def test_a_rejected_cause_does_not_count_and_a_cited_line_does(certificate, arch
 
 
 def test_a_masked_unit_is_not_like_a_missing_certificate(archive, run):
-    bundle = ROOT / "sample_logs/lab/r3_09_unit_left_masked/webproxy-report.tar.gz"
+    bundle = ROOT / "sample_logs/lab/service_start/unit_left_masked/webproxy-report.tar.gz"
     text = run("fleet", "like", bundle, "--in", archive.folder).stdout
     assert int(text.partition("% alike")[0].split()[-1]) < 60
     assert "Only here: cause: masked" in text

@@ -72,9 +72,9 @@ def watch_machine(root: Path) -> list[IncidentEvent]:
 @pytest.mark.parametrize(
     ("case", "node", "rotated_after", "named"),
     [
-        ("s01_port_taken_in_root_shell", "web-b", "Started apache2", "apache2.service"),
-        ("r10_04_firewall_at_boot", "mq-c", "name=nftables", "nftables"),
-        ("r8_03_order_not_symmetrical", "dms-a", "", "symmetrical=false"),
+        ("service_start/port_taken_in_root_shell", "web-b", "Started apache2", "apache2.service"),
+        ("network/firewall_at_boot", "mq-c", "name=nftables", "nftables"),
+        ("shutdown/order_not_symmetrical", "dms-a", "", "symmetrical=false"),
     ],
 )
 def test_watch_gives_the_diagnosis_of_analyze(

@@ -12,7 +12,7 @@ pytestmark = pytest.mark.slow
 
 
 def test_two_failures_at_one_limit_are_explained_once():
-    report = sample_report(ROOT / "sample_logs/lab/r2_05_connections_used_up/billing-logs.tar.xz")
+    report = sample_report(ROOT / "sample_logs/lab/service_failure/connections_used_up/billing-logs.tar.xz")
     screen = " ".join(render(report).split())
     assert screen.count("too many clients") == screen.count("Raise max_connections") == 1
     assert "The same as in i1." in screen

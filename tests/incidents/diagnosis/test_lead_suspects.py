@@ -26,7 +26,7 @@ def get_incident(report):
 
 
 def load_case(name):
-    (bundle,) = SAMPLES.glob(f"lab/{name}_*/*.tar*")
+    (bundle,) = SAMPLES.glob(f"lab/{name}/*.tar*")
     return get_incident(sample_report(bundle))
 
 
@@ -84,27 +84,27 @@ def test_the_log_of_a_namesake_does_not_outweigh_the_executor(tmp_path):
 
 
 def test_a_change_by_ansible_is_undone_and_the_playbook_is_named():
-    steps = load_case("r9_06")["actions"]
+    steps = load_case("startup/service_enabled_at_boot")["actions"]
     assert "systemctl disable redis-server" in steps[0]
     assert "correct the playbook" in steps[1]
 
 
 def test_a_proven_lead_takes_the_place_of_the_guesses():
-    incident = load_case("r9_08")
+    incident = load_case("service_failure/database_shut_down_by_hand")
     assert "because crm-db was stopped on sql-jhb-a, outside of the cluster" in incident["title"]["text"]
     assert "mariadb-admin" in str(incident["cause"])
     assert "max_allowed_packet" not in str([incident["cause"], incident["suspects"]])
 
 
 def test_a_wording_that_several_faults_share_asserts_none_of_them():
-    incident = load_case("r9_05")
+    incident = load_case("startup/new_authkey_on_one_node")
     assert incident["grade"] != "cause"
     assert "corosync-keygen" in str(incident["suspects"][0])
     assert "sha256sum" in incident["actions"][0]
 
 
 def test_a_follower_that_stayed_down_is_not_called_restarted():
-    assert "restarted only" not in str(load_case("r10_05"))
+    assert "restarted only" not in str(load_case("storage/wal_archive_closed_by_chown"))
 
 
 @pytest.mark.parametrize(("strict", "is_cause"), [("n2", True), ("n1", False)])

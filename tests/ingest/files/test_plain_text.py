@@ -48,7 +48,7 @@ def test_a_name_with_a_meaning_is_not_plain(path):
 
 def test_the_classifier_agrees_on_a_sosreport_and_on_all_formats():
     scanner, plain = Scanner(Catalog.load(), "ahocorasick"), 0
-    for member in open_bundle([*SAMPLES.glob("lab/r1_04*/*.tar.xz"), SAMPLES / "formats"]):
+    for member in open_bundle([*SAMPLES.glob("lab/placement/still_standby/*.tar.xz"), SAMPLES / "formats"]):
         head = member.stream.read(HEAD_BYTES)
         if is_plain_text(member.path, head):
             source = Source(member, PeekableStream(head, member.stream), scanner)

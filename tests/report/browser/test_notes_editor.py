@@ -5,7 +5,7 @@ import subprocess
 import sys
 from pathlib import Path
 
-BUNDLE = Path(__file__).parents[3] / "sample_logs/lab/k04_sbd_disk_lost"
+BUNDLE = Path(__file__).parents[3] / "sample_logs/lab/fencing/sbd_disk_lost"
 WRITE = r"""
 get("open").click();
 for (const part of [".quoted", ".course", ".leads", "#log-rows"]) document.querySelector(`${part} .cite`)?.click();

@@ -8,6 +8,7 @@ from pathlib import Path
 from tools.score.cases import Json, ScoreError, list_bundles, load_truth, parse_time
 from tools.score.partial.comparison import list_errors
 from tools.score.partial.cutting import Bundle, Part, cut_at_fault, select_files
+from tools.score.rounds import load_original_name
 from tools.score.unpacking import list_files, unpack_once
 
 
@@ -22,7 +23,7 @@ def plan_parts(case: Path, labels: Json, whole: Json, work: Path) -> tuple[Bundl
     bundle = _describe_bundle(unpack_once(list_bundles(case, labels), work / "whole"), whole)
     if not bundle.logs:
         raise ScoreError("its archives have no log that can be cut")
-    turn = zlib.crc32(case.resolve().name.encode())
+    turn = zlib.crc32(load_original_name(case).encode())
     return bundle, [*select_files(bundle), *cut_at_fault(bundle, _find_fault(whole, labels), turn)]
 
 

@@ -32,8 +32,8 @@ def test_only_a_tie_that_does_not_order_the_stops_is_loose(order, gaps):
 @pytest.mark.parametrize(
     ("bundle", "claim", "step"),
     [
-        ("r8_03_order_not_symmetrical/dms", "docs-then-archive has symmetrical=false", 'symmetrical="true"'),
-        ("r8_09_exporter_in_group/orders", "only because it comes after metrics", "to the end of the group orders"),
+        ("shutdown/order_not_symmetrical/dms", "docs-then-archive has symmetrical=false", 'symmetrical="true"'),
+        ("placement/exporter_in_group/orders", "only because it comes after metrics", "to the end of the group orders"),
     ],
 )
 def test_the_structure_is_named_and_changed(bundle, claim, step):

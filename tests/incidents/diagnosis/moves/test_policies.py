@@ -66,7 +66,7 @@ def analyze_case(name):
 
 @pytest.mark.slow
 def test_the_policy_is_the_cause_and_a_change_near_in_time_is_not():
-    report = analyze_case("r5_07_on_fail_block")
+    report = analyze_case("placement/on_fail_block")
     summary = " ".join(report["incidents"][0]["sentences"])
     assert "Cause: The monitor of shop-db has on-fail=block" in summary
     assert "after its configuration was changed by" not in summary
@@ -75,11 +75,11 @@ def test_the_policy_is_the_cause_and_a_change_near_in_time_is_not():
 
 @pytest.mark.slow
 def test_nodes_that_went_down_at_once_are_told_together():
-    assert "hd-n1 and hd-n2 went down together" in said(analyze_case("r5_10_both_reset"), "clue")[0]
+    assert "hd-n1 and hd-n2 went down together" in said(analyze_case("nodes/both_reset"), "clue")[0]
 
 
 @pytest.mark.slow
 def test_a_stop_that_systemd_cut_short_is_no_fencing_and_has_its_drop_in():
-    report = analyze_case("r5_02_unit_stop_timeout")
+    report = analyze_case("shutdown/unit_stop_timeout")
     assert report["impact"][0]["parts_text"] == "Stop 30 s, fencing 2.3 s, restart 4.3 s."
     assert any("TimeoutStopSec=15 in /etc/systemd/" in one["title"] for one in report["findings"])

@@ -9,7 +9,7 @@ from tests.properties.trial import analyze_files, load_bundle
 from tests.support.paths import SAMPLES
 
 pytestmark = pytest.mark.slow
-BUNDLE = next(SAMPLES.glob("lab/r6_09_token_lowered/*.tar*"))
+BUNDLE = next(SAMPLES.glob("lab/network/token_lowered/*.tar*"))
 EDIT = b"token: 15000/token: 1000/"
 
 
