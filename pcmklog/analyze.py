@@ -28,8 +28,8 @@ if TYPE_CHECKING:
     from pcmklog.query.timeline.rawlines import RawLine
     from pcmklog.query.transitions.select import Plan
     from pcmklog.query.whois import Profile
+    from pcmklog.report.privacy.identity.standins import StandIns
     from pcmklog.report.privacy.redactor import Redactor
-    from pcmklog.report.privacy.standins import StandIns
     from pcmklog.store import Store
 
 __all__ = [

@@ -33,8 +33,8 @@ from pcmklog.query.page_data import PageData
 from pcmklog.report.data import assemble
 from pcmklog.report.data.lines.applications import mask_application_lines
 from pcmklog.report.data.types import Report
-from pcmklog.report.privacy.bundle_secrets import clear_unneeded_secret_flags, get_secret_search
 from pcmklog.report.privacy.redactor import Redactor
+from pcmklog.report.privacy.secrets.bundle_secrets import clear_unneeded_secret_flags, get_secret_search
 from pcmklog.rule import Rule, chosen, rules
 from pcmklog.rules.engine import causes
 from pcmklog.rules.engine.detect import RULE, detect_findings
@@ -353,7 +353,7 @@ def _add_notes(done: Examined, report: dict[str, Any], *, secrets: bool) -> dict
 
 def _load_notes(path: Path, options: Options) -> list[Section]:
     from pcmklog.query.notes.parse import parse_notes, read_notes  # noqa: PLC0415 - only with notes
-    from pcmklog.report.privacy.restore import restore_names  # noqa: PLC0415
+    from pcmklog.report.privacy.identity.restore import restore_names  # noqa: PLC0415
 
     text, standins = read_notes(path), options.get("notes_map") or options.get("redact")
     return parse_notes(restore_names(text, standins) if standins else text)

@@ -11,7 +11,7 @@ from operator import attrgetter
 from pcmklog.model import Line
 from pcmklog.state.history.change import Change, is_on
 from pcmklog.state.history.changes import ChangeHistory
-from pcmklog.state.host.activity import Activity
+from pcmklog.state.host.actions.activity import Activity
 from pcmklog.state.host.commands.effects import list_effects
 from pcmklog.state.host.commands.kinds import is_command_of_kind
 

@@ -41,7 +41,7 @@ from pcmklog.state.config.origins import find_origin
 from pcmklog.state.disruptions import judge_restart
 from pcmklog.state.history.change import Change
 from pcmklog.state.history.changes import read_change_history
-from pcmklog.state.host.machine_history import read_machine_history
+from pcmklog.state.host.boots.machine_history import read_machine_history
 from pcmklog.state.nodes.run_index import has_pacemaker_started
 from pcmklog.state.placement.history import find_input, load_cib
 from pcmklog.state.resources.places import read_service_history

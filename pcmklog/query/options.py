@@ -13,7 +13,7 @@ if TYPE_CHECKING:
     from pcmklog.model import Given
     from pcmklog.query.cache.session import CacheSession
     from pcmklog.query.timeline import Wanted
-    from pcmklog.report.privacy.standins import StandIns
+    from pcmklog.report.privacy.identity.standins import StandIns
 
 
 class Options(TypedDict, total=False):

@@ -18,7 +18,7 @@ from pcmklog.database.near import has_time_between
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.state.config.changes import Change, read_changes
 from pcmklog.state.fencing.episodes import list_fencing_episodes
-from pcmklog.state.host.activities import Activity, read_activities
+from pcmklog.state.host.actions.activities import Activity, read_activities
 from pcmklog.state.host.commands.kinds import is_command_of_kind
 from pcmklog.state.host.commands.logged import changes_cluster
 from pcmklog.state.nodes.absences import Absence, read_absences

@@ -12,8 +12,8 @@ from typing import NamedTuple
 from pcmklog.database.near import has_time_between
 from pcmklog.database.rows import group_rows, sort_rows
 from pcmklog.ingest.files.excerpts import is_excerpt
-from pcmklog.state.host.activities import Activity, read_activities
-from pcmklog.state.host.automatisms import Automatism, find_changing_job, find_stack_stopper
+from pcmklog.state.host.actions.activities import Activity, read_activities
+from pcmklog.state.host.actions.automatisms import Automatism, find_changing_job, find_stack_stopper
 from pcmklog.state.host.commands.kinds import is_command_of_kind
 from pcmklog.state.host.commands.logged import changes_cluster, read_commands
 from pcmklog.state.nodes.absences import Absence, read_absences

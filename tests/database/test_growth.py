@@ -6,7 +6,7 @@ import pytest
 
 from benchmarks.month import make_month
 from pcmklog.analyze import analyze
-from pcmklog.state.host import cron
+from pcmklog.state.host.actions import cron
 from tests.support.paths import SAMPLES
 from tests.support.statements import asked
 

@@ -10,7 +10,7 @@ from jsonschema import Draft202012Validator
 from pcmklog.analyze import build_report
 from pcmklog.query.notes.parse import parse_notes
 from pcmklog.report import json_view
-from pcmklog.report.privacy.standins import StandIns
+from pcmklog.report.privacy.identity.standins import StandIns
 from tests.support.paths import ROOT, SAMPLES
 from tests.support.reports import examine_once, sample_report
 from tools.golden import GOLDEN

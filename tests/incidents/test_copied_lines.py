@@ -8,7 +8,7 @@ import pytest
 
 from pcmklog.analyze import analyze
 from pcmklog.report.html import page
-from pcmklog.report.privacy.ordinary import is_ordinary_word
+from pcmklog.report.privacy.identity.ordinary import is_ordinary_word
 
 
 @pytest.fixture

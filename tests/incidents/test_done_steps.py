@@ -5,7 +5,7 @@ import pytest
 from pcmklog.incidents.done_steps import find_done
 from pcmklog.model import Line
 from pcmklog.state.history.changes import ChangeHistory
-from pcmklog.state.host.activity import Activity
+from pcmklog.state.host.actions.activity import Activity
 from pcmklog.state.host.commands.effects import list_effects
 
 STEP = "systemctl disable nginx"

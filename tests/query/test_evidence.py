@@ -13,7 +13,7 @@ from pcmklog.model import PcmklogError
 from pcmklog.query.evidence.text import LISTS, SMALLEST, render_evidence
 from pcmklog.query.timeline import Wanted
 from pcmklog.report import render
-from pcmklog.report.privacy.standins import StandIns
+from pcmklog.report.privacy.identity.standins import StandIns
 from tests.support.aging import make_old
 from tests.support.diagnosis import CIB
 from tests.support.paths import ROOT

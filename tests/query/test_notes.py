@@ -14,8 +14,8 @@ from pcmklog.query.notes.draft import write_draft, write_prompt
 from pcmklog.query.notes.parse import MAX_BYTES, parse_notes, read_notes
 from pcmklog.report import render
 from pcmklog.report.postmortem.anchors import resolve_heading, write_heading
-from pcmklog.report.privacy.restore import restore_names
-from pcmklog.report.privacy.standins import StandIns
+from pcmklog.report.privacy.identity.restore import restore_names
+from pcmklog.report.privacy.identity.standins import StandIns
 from tests.support.logs import bundle, text
 from tests.support.paths import SAMPLES
 

@@ -4,7 +4,7 @@ import pytest
 
 from pcmklog.report.html import page
 from pcmklog.report.html.prose import format_time
-from pcmklog.report.privacy import masking
+from pcmklog.report.privacy.secrets import masking
 from tests.support.paths import SAMPLES
 from tests.support.reports import sample_report
 

@@ -18,7 +18,7 @@ from pcmklog.pipeline import examine
 from pcmklog.report import render
 from pcmklog.report.postmortem.overview import MAX_ROWS, build_overview
 from pcmklog.report.postmortem.tables import KINDS, describe_overview, format_overview, format_timeline
-from pcmklog.report.privacy.standins import StandIns
+from pcmklog.report.privacy.identity.standins import StandIns
 from pcmklog.state.disruptions import Recovery
 from pcmklog.state.fact import UNKNOWN, Fact
 from tests.support.diagnosis import BOUND, CIB, line, start

@@ -4,7 +4,7 @@ import pytest
 
 from pcmklog.analyze import analyze
 from pcmklog.model import Event, Line
-from pcmklog.state.host.job_run import JobRun
+from pcmklog.state.host.actions.job_run import JobRun
 from pcmklog.state.host.logs.records import LogLine
 from pcmklog.state.nodes.ends.consoles import Placement, match_uptime
 from pcmklog.state.nodes.ends.memory import Task, list_holders, parse_tasks, select_driver

@@ -4,7 +4,7 @@ import pytest
 
 from pcmklog.state.history.changes import read_change_history
 from pcmklog.state.history.witnesses import list_logged_changes
-from pcmklog.state.host.logged_activities import read_logged_activities
+from pcmklog.state.host.actions.logged_activities import read_logged_activities
 from pcmklog.state.host.measurements.sar import measure_load
 from tests.incidents.diagnosis.moves.scenes import BEGIN, operate
 from tests.support.diagnosis import line

@@ -18,7 +18,7 @@ from pcmklog.cli.terminal import CLOSED, write_stdout
 from pcmklog.model import PcmklogError
 
 if TYPE_CHECKING:
-    from pcmklog.report.privacy.archive import CopyResult
+    from pcmklog.report.privacy.copy.archive import CopyResult
     from pcmklog.report.privacy.redaction import Redaction
 
 COUNTED_KINDS = ("node", "host", "cluster", "resource", "user", "account", "domain", "address", "id")
@@ -50,7 +50,8 @@ def redact(
     with report_errors(debug=reading.debug):
         from pcmklog.analyze import load
         from pcmklog.database.saved import is_saved_database
-        from pcmklog.report.privacy import archive, standins
+        from pcmklog.report.privacy.copy import archive
+        from pcmklog.report.privacy.identity import standins
         from pcmklog.report.privacy.redaction import Redaction
         from pcmklog.store import Store
 
@@ -95,7 +96,7 @@ def _notify(sentence: str) -> None:
 
 
 def _format_summary(output: Path, result: CopyResult, redaction: Redaction) -> str:
-    from pcmklog.report.privacy.archive import LISTING, format_omissions
+    from pcmklog.report.privacy.copy.archive import LISTING, format_omissions
     from pcmklog.report.wording import flatten_text
 
     known = redaction.standins.known

@@ -149,6 +149,6 @@ class Tools:
         return str(nodes[shown])
 
     def _restore(self, text: str) -> str:
-        from pcmklog.report.privacy.restore import restore_names
+        from pcmklog.report.privacy.identity.restore import restore_names
 
         return restore_names(text, self._names) if self._names else text

@@ -45,7 +45,7 @@ def answer_calls(pipe: Connection, other: Connection, paths: list[Path], options
                     pipe.send(session.answer(*call))
     except Exception as error:  # noqa: BLE001 - it becomes a sentence
         if not interrupted(error):
-            from pcmklog.report.privacy.masking import masked
+            from pcmklog.report.privacy.secrets.masking import masked
             from pcmklog.report.wording import flatten_text
 
             print_error(sentence := str(error) if isinstance(error, PcmklogError) else _describe_bug(error))
@@ -66,7 +66,7 @@ class _Session:
         self._tools: Tools | None = None
 
     def answer(self, name: str, page: int, arguments: Mapping[str, object]) -> Answer:
-        from pcmklog.report.privacy import standins
+        from pcmklog.report.privacy.identity import standins
         from pcmklog.words import shown_in
 
         with standins.lock_map(self._names), shown_in(self._done.store.zone):

@@ -12,7 +12,7 @@ from pcmklog.incidents.failures.reasons import SPEAKER, list_named_things
 from pcmklog.state.history.change import is_within
 from pcmklog.state.host.commands.runtime_changes import names_value
 from pcmklog.state.host.logs.programs import is_kind, list_other_names
-from pcmklog.state.host.peer_files import read_etc_files
+from pcmklog.state.host.peers.peer_files import read_etc_files
 from pcmklog.store import Store
 
 if TYPE_CHECKING:

@@ -48,7 +48,7 @@ from pcmklog.incidents.leads.collect import Leads
 from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.engine import causes
-from pcmklog.state.host.activities import read_activities
+from pcmklog.state.host.actions.activities import read_activities
 from pcmklog.state.host.changes.as_activities import TOOLS
 from pcmklog.state.host.measurements.gather import read_measurements
 from pcmklog.state.nodes.absences import list_loss_times

@@ -25,10 +25,10 @@ from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.history.change import ANY
 from pcmklog.state.history.changes import ChangeHistory, read_change_history
 from pcmklog.state.host.boots.shutdowns import find_host_shutdown
-from pcmklog.state.host.bound_addresses import list_bound_addresses
-from pcmklog.state.host.inventory import read_interfaces
+from pcmklog.state.host.collected.inventory import read_interfaces
 from pcmklog.state.host.logs.lines import LogLine, read_lines
 from pcmklog.state.host.logs.programs import is_kind, list_other_names
+from pcmklog.state.host.network.bound_addresses import list_bound_addresses
 from pcmklog.state.membership.link_losses import LinkLoss, find_link_loss
 from pcmklog.state.nodes.away import find_last_run
 from pcmklog.state.resources.failures import find_failures

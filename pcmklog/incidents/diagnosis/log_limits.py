@@ -9,7 +9,7 @@ from math import inf
 from pcmklog.incidents.failures.line_ties import Ties
 from pcmklog.incidents.failures.ranking import reports_trouble
 from pcmklog.incidents.failures.subjects import Subject
-from pcmklog.state.host.collection import describe_omissions
+from pcmklog.state.host.collected.collection import describe_omissions
 from pcmklog.state.host.logs.service_logs import PAGE_LINES, ServiceLog, find_service_logs, find_undated_logs
 from pcmklog.store import Row, Store
 from pcmklog.words import NOBODY, listing

@@ -10,7 +10,7 @@ from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import Concluded
 from pcmklog.incidents.diagnosis.citations import cite_activity
 from pcmklog.model import Line
-from pcmklog.state.host.packages import Version, read_package_changes, read_versions
+from pcmklog.state.host.actions.packages import Version, read_package_changes, read_versions
 from pcmklog.store import Store
 from pcmklog.words import listing
 

@@ -11,7 +11,7 @@ from pcmklog.incidents.claims.base import Ground, Role
 from pcmklog.incidents.diagnosis.catalogue import Remedy
 from pcmklog.incidents.diagnosis.citations import cite_activity
 from pcmklog.incidents.diagnosis.questions import Link, Question
-from pcmklog.state.host.activity import Activity
+from pcmklog.state.host.actions.activity import Activity
 
 
 class Ruling(NamedTuple):

@@ -13,7 +13,7 @@ from pcmklog.incidents.failures.subjects import RUNNING
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.state.history.change import is_within
 from pcmklog.state.host.logs.programs import is_kind, list_other_names
-from pcmklog.state.host.peer_files import read_etc_files
+from pcmklog.state.host.peers.peer_files import read_etc_files
 from pcmklog.store import Store
 
 if TYPE_CHECKING:

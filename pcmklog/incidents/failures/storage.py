@@ -10,7 +10,7 @@ from pcmklog.incidents.failures.obstacles import Obstacle
 from pcmklog.incidents.failures.subjects import AFTER_S, Subject, load_results
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.parsers.resource_names import strip_instance
-from pcmklog.state.host.activities import read_activities
+from pcmklog.state.host.actions.activities import read_activities
 from pcmklog.state.host.boots.shutdowns import find_host_shutdown
 from pcmklog.state.host.boots.unit_order import PACEMAKER, find_opposite_order
 from pcmklog.state.resources.failures import find_failures

@@ -17,17 +17,17 @@ from pcmklog.incidents.leads.relations import Relations, rate_relations
 from pcmklog.model import Line
 from pcmklog.parsers.timestamps.finder import DAY_S
 from pcmklog.state.config.changes import read_changes
-from pcmklog.state.host.activities import Activity, read_activities, read_administration
+from pcmklog.state.host.actions.activities import Activity, read_activities, read_administration
+from pcmklog.state.host.actions.job_effects import list_unit_commands
+from pcmklog.state.host.actions.jobs import read_job_runs
 from pcmklog.state.host.boots.units import CONTROLLED, UnitChange, read_unit_changes
 from pcmklog.state.host.changes import HostChange, read_host_changes
 from pcmklog.state.host.changes.scripts import parse_script
+from pcmklog.state.host.collected.written_files import list_written_files
 from pcmklog.state.host.commands.effects import list_effects
 from pcmklog.state.host.commands.kinds import is_command_of_kind
 from pcmklog.state.host.commands.logged import FOLDER, changes_cluster
-from pcmklog.state.host.job_effects import list_unit_commands
-from pcmklog.state.host.jobs import read_job_runs
 from pcmklog.state.host.logs.routine import Routine
-from pcmklog.state.host.written_files import list_written_files
 from pcmklog.store import Store
 
 # Points.

@@ -13,11 +13,11 @@ from pcmklog.incidents.leads.lead import ContentDiffers, Lead, Limit, LinesDiffe
 from pcmklog.incidents.leads.relations import Relations, rate_relations
 from pcmklog.model import Line
 from pcmklog.state.config.config_files import read_files
-from pcmklog.state.host.accounts import read_account_ids
-from pcmklog.state.host.node_files import map_node_files
-from pcmklog.state.host.own_values import generalize_line, identify_node
-from pcmklog.state.host.packages import read_versions
-from pcmklog.state.host.peer_files import (
+from pcmklog.state.host.actions.packages import read_versions
+from pcmklog.state.host.collected.accounts import read_account_ids
+from pcmklog.state.host.collected.node_files import map_node_files
+from pcmklog.state.host.peers.own_values import generalize_line, identify_node
+from pcmklog.state.host.peers.peer_files import (
     MAX_FILES,
     OWN_FILE,
     FileDifference,
@@ -27,7 +27,7 @@ from pcmklog.state.host.peer_files import (
     is_compared_by_lines,
     read_file_lines,
 )
-from pcmklog.state.host.peer_listings import compare_listings
+from pcmklog.state.host.peers.peer_listings import compare_listings
 from pcmklog.state.placement.needs import list_provided
 from pcmklog.store import Row, Store
 from pcmklog.words import natural

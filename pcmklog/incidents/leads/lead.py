@@ -15,9 +15,9 @@ if TYPE_CHECKING:
     from pcmklog.model import Finding, Line
     from pcmklog.rules.checks.setup import Trap
     from pcmklog.state.config.changes import Change
-    from pcmklog.state.host.activity import Activity
+    from pcmklog.state.host.actions.activity import Activity
+    from pcmklog.state.host.actions.job_run import JobRun
     from pcmklog.state.host.changes import HostChange
-    from pcmklog.state.host.job_run import JobRun
     from pcmklog.state.host.logs.records import LogLine
 
 RelationKind = Literal["failed", "error", "needed", "topic", "word"]

@@ -15,10 +15,10 @@ from pcmklog.incidents.leads.focus import Focus
 from pcmklog.incidents.leads.lead import LastLine, Lead, NewLine, Relation, StoppedLine, load_lead_pattern, rank_leads
 from pcmklog.incidents.leads.rarity import ON_PEERS
 from pcmklog.incidents.leads.relations import Relations, rate_relations
+from pcmklog.state.host.actions.packages import HISTORY
 from pcmklog.state.host.boots.boot_spans import list_boot_spans
 from pcmklog.state.host.logs.lines import LogLine, read_lines
 from pcmklog.state.host.logs.programs import is_kind
-from pcmklog.state.host.packages import HISTORY
 from pcmklog.state.resources.agent_output import is_noise
 from pcmklog.store import Store
 

@@ -17,10 +17,10 @@ from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.checks.run import run_checks
 from pcmklog.rules.checks.setup import Setup
 from pcmklog.state.config.corosync import read_corosync_configs
-from pcmklog.state.host.activity import Activity
+from pcmklog.state.host.actions.activity import Activity
 from pcmklog.state.host.changes import HostChange
-from pcmklog.state.host.node_files import map_node_files
-from pcmklog.state.host.peer_files import FileLine, is_compared_by_lines, read_file_lines
+from pcmklog.state.host.collected.node_files import map_node_files
+from pcmklog.state.host.peers.peer_files import FileLine, is_compared_by_lines, read_file_lines
 from pcmklog.store import Row, Store
 
 # Points.

@@ -13,11 +13,11 @@ from pcmklog.incidents.leads import lead as leads
 from pcmklog.incidents.sentences import describe_claim
 from pcmklog.model import Finding
 from pcmklog.state.config.changes import Change
-from pcmklog.state.host.activity import Activity
+from pcmklog.state.host.actions.activity import Activity
+from pcmklog.state.host.actions.job_run import JobRun
 from pcmklog.state.host.changes import HostChange
 from pcmklog.state.host.changes.as_activities import TOOLS
 from pcmklog.state.host.commands.logged import FOLDER
-from pcmklog.state.host.job_run import JobRun
 from pcmklog.words import clock, duration, join_first, list_first, listing, times
 
 if TYPE_CHECKING:

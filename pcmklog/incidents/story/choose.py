@@ -25,7 +25,7 @@ from pcmklog.incidents.story.links import list_links
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Evidence, Finding, Line
 from pcmklog.rules.engine.limit import MAX_EVIDENCE
-from pcmklog.state.host.activity import Activity
+from pcmklog.state.host.actions.activity import Activity
 from pcmklog.store import Store
 
 MAX_ENTRIES = 25

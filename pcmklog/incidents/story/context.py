@@ -12,10 +12,10 @@ from pcmklog.incidents.leads.focus import Span
 from pcmklog.incidents.leads.lead import LastLine, Lead, NewLine, StoppedLine, UnitsChanged
 from pcmklog.incidents.story.entry import ContextKind, StoryEntry
 from pcmklog.state.config.changes import Change
-from pcmklog.state.host.activity import Activity
+from pcmklog.state.host.actions.activity import Activity
+from pcmklog.state.host.actions.job_run import JobRun
 from pcmklog.state.host.changes import HostChange
 from pcmklog.state.host.commands.effects import list_effects
-from pcmklog.state.host.job_run import JobRun
 
 # A weight is that of the kind, and so much for each point of the lead.
 WEIGHTS: dict[ContextKind, float] = {"command": 40, "change": 40, "job": 25, "unit": 25, "host": 25, "line": 15}

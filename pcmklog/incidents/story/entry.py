@@ -13,9 +13,9 @@ if TYPE_CHECKING:
     from pcmklog.incidents.leads.lead import LastLine, NewLine, StoppedLine, UnitsChanged
     from pcmklog.model import Finding, Line
     from pcmklog.state.config.changes import Change
-    from pcmklog.state.host.activity import Activity
+    from pcmklog.state.host.actions.activity import Activity
+    from pcmklog.state.host.actions.job_run import JobRun
     from pcmklog.state.host.changes import HostChange
-    from pcmklog.state.host.job_run import JobRun
 
 LinkedKind = Literal[
     "good", "trigger", "left", "cause", "worse", "fault", "consequence", "down", "repair", "booted", "up"

@@ -1,4 +1,4 @@
-"""What the scanner needs of a search for secrets; `report/privacy/search.py` knows what a secret is."""
+"""What the scanner needs of a search for secrets; `report/privacy/secrets/search.py` knows what a secret is."""
 
 from __future__ import annotations
 

@@ -13,9 +13,9 @@ from pcmklog.query.search.candidates import Candidate, CandidateFinder
 from pcmklog.query.search.sieve import Sieve, fold_text
 from pcmklog.query.show.files import list_files
 from pcmklog.query.show.reader import FileReader
-from pcmklog.report.privacy.known_values import fold_case
+from pcmklog.report.privacy.identity.standins import StandIns
 from pcmklog.report.privacy.redactor import Redactor
-from pcmklog.report.privacy.standins import StandIns
+from pcmklog.report.privacy.secrets.known_values import fold_case
 from pcmklog.report.wording import LOG_LINE, flatten_text, shorten
 from pcmklog.store import Store
 

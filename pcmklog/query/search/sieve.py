@@ -9,10 +9,10 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from pcmklog.report.privacy.encodings import decode_audit_fields
-from pcmklog.report.privacy.known_values import fold_case
-from pcmklog.report.privacy.masking import HIDDEN
-from pcmklog.report.privacy.standins import NAMED, StandIns
+from pcmklog.report.privacy.identity.standins import NAMED, StandIns
+from pcmklog.report.privacy.secrets.encodings import decode_audit_fields
+from pcmklog.report.privacy.secrets.known_values import fold_case
+from pcmklog.report.privacy.secrets.masking import HIDDEN
 
 BLANKS = re.compile(r"\s+")
 WORD = re.compile(r"([a-z]+|[^\x00-\x7f]+)\d*")

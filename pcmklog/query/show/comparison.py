@@ -11,9 +11,9 @@ from pcmklog.query.show.alignment import Change, list_changes
 from pcmklog.query.show.files import StoredFile
 from pcmklog.query.show.reader import FileReader, is_log
 from pcmklog.query.show.types import DiffLine, FileComparison, FileVersion, Remark
-from pcmklog.report.privacy.masking import HIDDEN
-from pcmklog.state.host.own_values import generalize_line, identify_node
-from pcmklog.state.host.peer_files import UNDER_ETC
+from pcmklog.report.privacy.secrets.masking import HIDDEN
+from pcmklog.state.host.peers.own_values import generalize_line, identify_node
+from pcmklog.state.host.peers.peer_files import UNDER_ETC
 from pcmklog.store import Store
 from pcmklog.words import NOBODY, natural
 

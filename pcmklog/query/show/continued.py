@@ -9,9 +9,9 @@ from __future__ import annotations
 import re
 from collections.abc import Collection, Iterator, Sequence
 
-from pcmklog.report.privacy.masking import HIDDEN
-from pcmklog.report.privacy.multiline import OPEN_END, OPEN_END_REACH, find_continued_secrets
-from pcmklog.state.host.peer_files import COMMENTS
+from pcmklog.report.privacy.secrets.masking import HIDDEN
+from pcmklog.report.privacy.secrets.multiline import OPEN_END, OPEN_END_REACH, find_continued_secrets
+from pcmklog.state.host.peers.peer_files import COMMENTS
 
 VALUE_BELOW = re.compile(r"\s*(?:\\|(?<=\s)[|>][+-]?|\"\"\"|''')$")
 """The end of a line whose value follows: in a shell, in YAML and in TOML."""

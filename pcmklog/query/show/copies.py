@@ -11,7 +11,7 @@ from pcmklog.model import PcmklogError
 from pcmklog.query.show.citations import raise_ambiguity
 from pcmklog.query.show.files import StoredFile, split_path
 from pcmklog.state.config.config_files import shorten_name
-from pcmklog.state.host.peer_files import UNDER_ETC
+from pcmklog.state.host.peers.peer_files import UNDER_ETC
 from pcmklog.words import natural
 
 ANY_NODE = "\0"

@@ -15,16 +15,16 @@ from pcmklog.ingest.files.classify import LOG_NAME
 from pcmklog.query.show.continued import find_values_below, hide_values_in_line, mark_secret_blocks, measure_indent
 from pcmklog.query.show.files import SECRET_KIND, Clean, StoredFile, split_path
 from pcmklog.query.show.outputs import LISTED_FILE, LISTING, PROCESSES, UNIT_VARIABLES, is_plain_output
-from pcmklog.report.privacy.arguments import drop_names, guess_in_process
-from pcmklog.report.privacy.masking import COVERED, HIDDEN, hide_spans
-from pcmklog.report.privacy.multiline import KEY_BLOCK
 from pcmklog.report.privacy.redactor import Redactor
+from pcmklog.report.privacy.secrets.arguments import drop_names, guess_in_process
+from pcmklog.report.privacy.secrets.masking import COVERED, HIDDEN, hide_spans
+from pcmklog.report.privacy.secrets.multiline import KEY_BLOCK
 from pcmklog.report.wording import format_count, format_size
 from pcmklog.state.host.changes.history import may_be_password
-from pcmklog.state.host.named_values import is_public_value
-from pcmklog.state.host.peer_files import COMMENTS, UNDER_ETC
-from pcmklog.state.host.plain_values import Span, classify_files, list_hidden_spans
-from pcmklog.state.host.quoted_lines import LOG, find_hidden_in_line, name_foreign_file
+from pcmklog.state.host.peers.named_values import is_public_value
+from pcmklog.state.host.peers.peer_files import COMMENTS, UNDER_ETC
+from pcmklog.state.host.peers.plain_values import Span, classify_files, list_hidden_spans
+from pcmklog.state.host.peers.quoted_lines import LOG, find_hidden_in_line, name_foreign_file
 from pcmklog.store import Store
 
 BATCH_LINES = 2000

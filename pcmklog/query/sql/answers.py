@@ -19,8 +19,8 @@ from pcmklog.database import views
 from pcmklog.database.tuning import allow_sparse_arrays
 from pcmklog.query.sql.bounds import infer_time_bounds
 from pcmklog.query.sql.questions import BATCH, SqlSession, escape_sql_path
-from pcmklog.report.privacy.json_values import clean_json
-from pcmklog.report.privacy.masking import HIDDEN, is_secret
+from pcmklog.report.privacy.secrets.json_values import clean_json
+from pcmklog.report.privacy.secrets.masking import HIDDEN, is_secret
 from pcmklog.store import Store
 from pcmklog.words import Zone
 

@@ -11,7 +11,7 @@ from pcmklog.parsers.cib.document import parse_cib
 from pcmklog.parsers.pasted.cib import CibText, begins_in, find_cib
 from pcmklog.query.why.chains import Chains, Json, format_time
 from pcmklog.query.why.present import explain_present, list_names, make_answer, refuse_name, resolve_name
-from pcmklog.report.privacy.cib import hide_secrets
+from pcmklog.report.privacy.secrets.cib import hide_secrets
 from pcmklog.state.placement.explain import explain
 from pcmklog.words import IN_UTC
 

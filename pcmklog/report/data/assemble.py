@@ -51,7 +51,7 @@ from pcmklog.report.postmortem.span import build_span
 from pcmklog.report.postmortem.types import Entry, Waterfall, make_entry
 from pcmklog.rule import Rule
 from pcmklog.rules.engine.dropped import report_dropped
-from pcmklog.state.host.collection import describe_omissions, map_omissions, summarize_omissions
+from pcmklog.state.host.collected.collection import describe_omissions, map_omissions, summarize_omissions
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.state.unexplained import list_left_down
 from pcmklog.store import Query, Row, Store

@@ -7,7 +7,7 @@ from datetime import UTC, datetime
 from functools import lru_cache
 from typing import Any
 
-from pcmklog.state.host.files import find_named_outputs
+from pcmklog.state.host.collected.files import find_named_outputs
 from pcmklog.state.host.logs.service_logs import find_service_logs
 from pcmklog.store import Row, Store
 

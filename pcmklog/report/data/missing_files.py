@@ -15,8 +15,8 @@ from pcmklog.model import GRAVE, Finding, Section
 from pcmklog.rules.advice.arguments import is_valid
 from pcmklog.rules.engine.identities import BY_TIME
 from pcmklog.rules.logs.log001_node_missing import MISSING
-from pcmklog.state.host.bound_addresses import list_own_names
-from pcmklog.state.host.collection import map_collectors
+from pcmklog.state.host.collected.collection import map_collectors
+from pcmklog.state.host.network.bound_addresses import list_own_names
 from pcmklog.state.nodes.remote_hosts import map_remote_hosts
 from pcmklog.state.questions.answers import LEAD_S, TRAIL_S, CommandRequest, LogRequest, Request
 from pcmklog.state.sequences.coverage import find_coverage

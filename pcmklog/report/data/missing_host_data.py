@@ -21,9 +21,9 @@ from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.report.data.missing_files import COLLECTOR_COMMANDS, MissingInput
 from pcmklog.rules.advice.arguments import is_valid
 from pcmklog.rules.advice.environment import detect_environment
-from pcmklog.state.host.accounts import read_account_ids
-from pcmklog.state.host.collection import map_collectors, map_omissions
-from pcmklog.state.host.machine_history import read_journal_boots
+from pcmklog.state.host.boots.machine_history import read_journal_boots
+from pcmklog.state.host.collected.accounts import read_account_ids
+from pcmklog.state.host.collected.collection import map_collectors, map_omissions
 from pcmklog.state.host.measurements.counters import SYSTEM_LOGS
 from pcmklog.state.placement.history import find_input, load_cib
 from pcmklog.state.questions.answers import CommandRequest

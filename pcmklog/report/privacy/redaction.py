@@ -6,13 +6,13 @@ import re
 from ipaddress import IPv4Address, IPv6Address
 from typing import Literal
 
-from pcmklog.report.privacy.bundle_secrets import collect_secrets
-from pcmklog.report.privacy.encodings import decode_audit_fields, rewrite_audit_fields
-from pcmklog.report.privacy.masking import Masker
-from pcmklog.report.privacy.names import collect_names, find_bundle_labels
-from pcmklog.report.privacy.ordinary import is_ordinary_word
-from pcmklog.report.privacy.replace import WordReplacer
-from pcmklog.report.privacy.standins import StandIns
+from pcmklog.report.privacy.identity.names import collect_names, find_bundle_labels
+from pcmklog.report.privacy.identity.ordinary import is_ordinary_word
+from pcmklog.report.privacy.identity.replace import WordReplacer
+from pcmklog.report.privacy.identity.standins import StandIns
+from pcmklog.report.privacy.secrets.bundle_secrets import collect_secrets
+from pcmklog.report.privacy.secrets.encodings import decode_audit_fields, rewrite_audit_fields
+from pcmklog.report.privacy.secrets.masking import Masker
 from pcmklog.store import Store
 
 IPV4 = re.compile(rb"(?<![\d.])(?<!version )(?<!\dv)\d{1,3}(?:\.\d{1,3}){3}(?!\.?\d)(?!-(?!\d+\.\d+\.\d+\.\d)\d)")

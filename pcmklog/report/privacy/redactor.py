@@ -8,8 +8,8 @@ from operator import is_
 from typing import TYPE_CHECKING, Any
 
 from pcmklog.model import Evidence
-from pcmklog.report.privacy.bundle_secrets import collect_secrets
-from pcmklog.report.privacy.masking import HIDDEN, Masker, hide_spans, is_secret
+from pcmklog.report.privacy.secrets.bundle_secrets import collect_secrets
+from pcmklog.report.privacy.secrets.masking import HIDDEN, Masker, hide_spans, is_secret
 from pcmklog.store import Store
 
 if TYPE_CHECKING:
@@ -80,7 +80,7 @@ class Redactor:
         file, text = str(row.get("file")), str(row.get("text"))
         if "etc/" not in file:
             return row
-        from pcmklog.state.host import quoted_lines  # noqa: PLC0415 - few reports quote such a file
+        from pcmklog.state.host.peers import quoted_lines  # noqa: PLC0415 - few reports quote such a file
 
         if (path := quoted_lines.name_foreign_file(self._store, file)) is None:
             return row

@@ -12,7 +12,7 @@ from pcmklog.parsers.inventory.multipath import find_path_retry
 from pcmklog.rules.checks.drop_ins import avoid_cycle, is_ordered
 from pcmklog.rules.checks.setup import Setup, Trap, Traps, UndecidedError
 from pcmklog.state.host.boots.unit_jobs import Phase, read_unit_jobs
-from pcmklog.state.host.outputs import find_outputs
+from pcmklog.state.host.collected.outputs import find_outputs
 from pcmklog.state.storage import listings
 from pcmklog.state.storage.absences import has_iscsi_resource, list_carriers, map_manual_targets
 from pcmklog.state.storage.changes import list_storage_changes

@@ -38,7 +38,7 @@ from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
 from pcmklog.rules.config._ids import find_shared_ids
 from pcmklog.state.config import config_files
-from pcmklog.state.host.bound_addresses import find_own_entry
+from pcmklog.state.host.network.bound_addresses import find_own_entry
 from pcmklog.state.nodes.run_index import list_started_runs
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, listing

@@ -35,7 +35,7 @@ from math import inf
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
 from pcmklog.state.config import config_files
-from pcmklog.state.host.bound_addresses import find_own_entry
+from pcmklog.state.host.network.bound_addresses import find_own_entry
 from pcmklog.state.membership.isolation import find_isolation, find_last_membership
 from pcmklog.state.nodes.failed_starts import find_failed_start, find_last_words
 from pcmklog.state.nodes.stacks import PLUGIN

@@ -20,7 +20,7 @@ from collections.abc import Iterator
 
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
-from pcmklog.state.host.bound_addresses import list_own_names
+from pcmklog.state.host.network.bound_addresses import list_own_names
 from pcmklog.store import Query, Store
 
 MISSING = Query(

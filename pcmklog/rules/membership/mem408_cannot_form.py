@@ -32,7 +32,7 @@ from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import coalesce, make_row, sort_rows
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
-from pcmklog.state.host.bound_addresses import is_loopback, list_bound_addresses
+from pcmklog.state.host.network.bound_addresses import is_loopback, list_bound_addresses
 from pcmklog.state.membership.members import map_node_ids, resolve_node_ids
 from pcmklog.state.nodes.run_index import list_started_runs
 from pcmklog.state.virtual_time import get_real_time, pair_with_times

@@ -30,8 +30,8 @@ from pcmklog.database.near import index_by_time
 from pcmklog.database.rows import add_columns, coalesce, make_row
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
-from pcmklog.state.host.activities import read_effects
-from pcmklog.state.host.inventory import find_inventory
+from pcmklog.state.host.actions.activities import read_effects
+from pcmklog.state.host.collected.inventory import find_inventory
 from pcmklog.state.nodes.left_out import BOOTS
 from pcmklog.state.nodes.run_index import RunIndex, list_started_runs, make_run_lookup
 from pcmklog.state.sequences.coverage import find_coverage

@@ -51,7 +51,7 @@ from pcmklog.rules.ordering._held_stops import (
     is_fenced,
     is_given_up,
 )
-from pcmklog.state.host.peer_files import read_etc_files
+from pcmklog.state.host.peers.peer_files import read_etc_files
 from pcmklog.state.nodes.run_index import has_pacemaker_started
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Query, Row, Store

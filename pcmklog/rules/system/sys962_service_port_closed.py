@@ -29,13 +29,19 @@ from typing import TYPE_CHECKING
 from pcmklog.database.rows import group_rows
 from pcmklog.model import Finding
 from pcmklog.rule import rule
-from pcmklog.state.host.firewalls import DroppedPort, find_closed_port, find_dropped_port, find_load, is_in_force
-from pcmklog.state.host.listeners import OtherListener, find_last_write, find_other_listener
 from pcmklog.state.host.logs.programs import list_other_names
-from pcmklog.state.host.own_values import find_own_values
-from pcmklog.state.host.peer_files import compare_peer_files
-from pcmklog.state.host.peer_lines import word_peer_line
-from pcmklog.state.host.running_firewall import has_listed_rules
+from pcmklog.state.host.network.firewalls import (
+    DroppedPort,
+    find_closed_port,
+    find_dropped_port,
+    find_load,
+    is_in_force,
+)
+from pcmklog.state.host.network.listeners import OtherListener, find_last_write, find_other_listener
+from pcmklog.state.host.network.running_firewall import has_listed_rules
+from pcmklog.state.host.peers.own_values import find_own_values
+from pcmklog.state.host.peers.peer_files import compare_peer_files
+from pcmklog.state.host.peers.peer_lines import word_peer_line
 from pcmklog.state.placement.history import find_input, load_cib
 from pcmklog.state.resources.tables import Run, list_outages, list_runs
 from pcmklog.store import Store

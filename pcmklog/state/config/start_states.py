@@ -38,7 +38,7 @@ def find_forced_standby(store: Store, reason: Reason, before: float) -> Event | 
 
 def list_standby_settings(store: Store) -> dict[str, StandbySetting]:
     """Return by node the last assignment of its file, if that makes it join in standby."""
-    from pcmklog.state.host.peer_files import UNDER_ETC  # noqa: PLC0415 - most bundles have no such standby
+    from pcmklog.state.host.peers.peer_files import UNDER_ETC  # noqa: PLC0415 - most bundles have no such standby
 
     sources = {row.id: row for row in store.table("source")}
     rows = sorted(store.settings("pacemaker.env", VARIABLE), key=lambda row: row.line)

@@ -7,7 +7,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Literal, NamedTuple
 
 from pcmklog.state.config.updates.edit import Edit
-from pcmklog.state.host.plain_values import is_plain_value
+from pcmklog.state.host.peers.plain_values import is_plain_value
 
 Kind = Literal[
     "parameter",

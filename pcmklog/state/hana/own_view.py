@@ -13,7 +13,7 @@ from typing import Literal, NamedTuple
 
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Line
-from pcmklog.state.host.outputs import CommandOutput, NumberedLines, number_lines
+from pcmklog.state.host.collected.outputs import CommandOutput, NumberedLines, number_lines
 from pcmklog.state.status.status_facts import AT_ONCE, group_by_snapshot
 from pcmklog.store import Row, Store, once
 

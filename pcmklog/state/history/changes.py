@@ -13,7 +13,7 @@ from typing import NamedTuple
 
 from pcmklog.state.config.changes import read_changes
 from pcmklog.state.history.change import ANY, Change, is_on, is_within
-from pcmklog.state.host.activities import Activity, read_administration, read_effects, read_undated_effects
+from pcmklog.state.host.actions.activities import Activity, read_administration, read_effects, read_undated_effects
 from pcmklog.state.host.changes.gather import read_host_changes
 from pcmklog.state.host.commands.effects import list_commands, list_undoing_kinds
 from pcmklog.state.host.commands.kinds import is_command_of_kind

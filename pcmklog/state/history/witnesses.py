@@ -10,17 +10,17 @@ from math import inf
 from pcmklog import packaged
 from pcmklog.state.history.change import ANY, Change, is_on, is_within
 from pcmklog.state.history.changes import ChangeHistory, get_time
-from pcmklog.state.host.activity import Activity
+from pcmklog.state.host.actions.activity import Activity
+from pcmklog.state.host.actions.job_effects import list_job_effects, list_last_runs
+from pcmklog.state.host.actions.logged_activities import is_of_boot_or_shutdown, list_denials
 from pcmklog.state.host.boots.shutdowns import find_host_shutdown
 from pcmklog.state.host.boots.units import read_unit_changes
+from pcmklog.state.host.collected.file_times import PRECISION_S
+from pcmklog.state.host.collected.written_files import list_written_files
 from pcmklog.state.host.commands.effects import list_effects
-from pcmklog.state.host.file_times import PRECISION_S
-from pcmklog.state.host.job_effects import list_job_effects, list_last_runs
-from pcmklog.state.host.logged_activities import is_of_boot_or_shutdown, list_denials
 from pcmklog.state.host.logs.lines import read_lines
+from pcmklog.state.host.logs.marked_lines import find_in_system_logs, select_system_chunks
 from pcmklog.state.host.logs.programs import list_other_names
-from pcmklog.state.host.marked_lines import find_in_system_logs, select_system_chunks
-from pcmklog.state.host.written_files import list_written_files
 from pcmklog.state.nodes.away import find_last_run
 from pcmklog.state.sequences.daemon_run import MESSAGING
 from pcmklog.store import Store

@@ -10,7 +10,7 @@ from pcmklog.database.rows import coalesce
 from pcmklog.model import Line
 from pcmklog.parsers.daemons import get_role
 from pcmklog.state.config.corosync import CorosyncConfig, read_corosync_configs
-from pcmklog.state.host.activities import Activity, read_administration
+from pcmklog.state.host.actions.activities import Activity, read_administration
 from pcmklog.state.nodes.absences import read_absences
 from pcmklog.state.placement.history import find_input, load_cib
 from pcmklog.store import Store, once

@@ -11,7 +11,7 @@ from typing import NamedTuple
 from pcmklog.database.near import TimeIndex
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Event, Line
-from pcmklog.state.host.packages import HISTORY, read_package_changes
+from pcmklog.state.host.actions.packages import HISTORY, read_package_changes
 from pcmklog.store import Store, once
 
 PACKAGE = compile_lazily(r"(?:pacemaker|corosync)(?:-remote)?")  # those with a service; libraries restart nothing

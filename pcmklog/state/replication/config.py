@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import NamedTuple
 
-from pcmklog.state.host.outputs import CommandOutput, read_outputs
+from pcmklog.state.host.collected.outputs import CommandOutput, read_outputs
 from pcmklog.store import Store, once
 
 FILES = CommandOutput(re.compile(r"(?:^|[/!])etc/drbd\.(?:conf|d/[^/]+\.(?:res|conf))$"))

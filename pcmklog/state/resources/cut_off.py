@@ -8,7 +8,7 @@ from typing import NamedTuple
 
 from pcmklog.model import Event, Line
 from pcmklog.state.config.config_files import list_nodes, read_files
-from pcmklog.state.host.inventory import Address, Interface, read_interfaces
+from pcmklog.state.host.collected.inventory import Address, Interface, read_interfaces
 from pcmklog.state.membership.links import DeadLink, list_links_left_down
 from pcmklog.state.placement.history import find_input, load_cib
 from pcmklog.state.resources.tables import Run, list_runs

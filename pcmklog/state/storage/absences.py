@@ -11,8 +11,8 @@ from typing import TYPE_CHECKING, NamedTuple
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Line
 from pcmklog.state.host.boots.units import UnitChange, read_unit_changes
-from pcmklog.state.host.outputs import CommandOutput, read_node_outputs
-from pcmklog.state.host.peer_files import compare_peer_files, read_etc_files
+from pcmklog.state.host.collected.outputs import CommandOutput, read_node_outputs
+from pcmklog.state.host.peers.peer_files import compare_peer_files, read_etc_files
 from pcmklog.state.storage.changes import StorageChange, find_uptime, list_storage_changes, load_layers, map_present
 from pcmklog.state.storage.gaps import BOOT_S, FROM_HOST, SAME_LOGIN_S
 from pcmklog.state.storage.providers import SETTLE_S

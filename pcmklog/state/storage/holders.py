@@ -12,7 +12,7 @@ from math import inf
 from typing import TYPE_CHECKING, NamedTuple
 
 from pcmklog.model import Event, Line
-from pcmklog.state.host.activities import read_activities
+from pcmklog.state.host.actions.activities import read_activities
 from pcmklog.state.host.boots.unit_jobs import select_jobs
 from pcmklog.state.host.boots.units import read_unit_changes
 from pcmklog.state.host.logs.lines import read_lines

@@ -14,9 +14,9 @@ from pcmklog.parsers.inventory import multipath, storage
 from pcmklog.parsers.inventory.storage import BlockDevice, MultipathMap, PathUse
 from pcmklog.parsers.inventory.system import Mount, parse_mounts
 from pcmklog.state.host.boots.unit_order import FSTAB
+from pcmklog.state.host.collected.inventory import MOUNTS
+from pcmklog.state.host.collected.outputs import CommandOutput, NumberedLines, read_node_outputs
 from pcmklog.state.host.commands.mounts import MountEntry, parse_fstab_line
-from pcmklog.state.host.inventory import MOUNTS
-from pcmklog.state.host.outputs import CommandOutput, NumberedLines, read_node_outputs
 from pcmklog.store import Store, once
 
 BLOCK_DEVICES = CommandOutput.named("lsblk")

@@ -4,10 +4,10 @@ import pytest
 
 from pcmklog.model import Line
 from pcmklog.parsers.inventory.usage import parse_full_file_systems, parse_interface_errors
-from pcmklog.state.host.accounts import read_account_ids
-from pcmklog.state.host.file_times import read_file_times
-from pcmklog.state.host.machine_history import read_machine_history
-from pcmklog.state.host.packages import read_package_changes, read_versions
+from pcmklog.state.host.actions.packages import read_package_changes, read_versions
+from pcmklog.state.host.boots.machine_history import read_machine_history
+from pcmklog.state.host.collected.accounts import read_account_ids
+from pcmklog.state.host.collected.file_times import read_file_times
 from tests.incidents.diagnosis.moves.scenes import BEGIN, operate, tell
 from tests.rules.checks.cibs import primitive
 from tests.support.diagnosis import line, report_of

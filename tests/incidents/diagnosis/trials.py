@@ -10,7 +10,7 @@ from pcmklog.model import Line
 from pcmklog.state.config.values import ValueChange
 from pcmklog.state.history.change import Change
 from pcmklog.state.history.changes import ChangeHistory
-from pcmklog.state.host.activity import Activity
+from pcmklog.state.host.actions.activity import Activity
 from pcmklog.state.host.commands.effects import list_effects
 
 NEEDS = [

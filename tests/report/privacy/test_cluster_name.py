@@ -3,8 +3,8 @@
 import pytest
 
 from pcmklog.pipeline import examine
+from pcmklog.report.privacy.identity.standins import StandIns
 from pcmklog.report.privacy.redaction import Redaction
-from pcmklog.report.privacy.standins import StandIns
 from tests.support.diagnosis import line, start
 from tests.support.logs import bundle
 

@@ -3,12 +3,12 @@
 import pytest
 
 from pcmklog.pipeline import examine
-from pcmklog.report.privacy.archive import write_redacted_copy
+from pcmklog.report.privacy.copy.archive import write_redacted_copy
+from pcmklog.report.privacy.identity.standins import StandIns
 from pcmklog.report.privacy.redaction import Redaction
-from pcmklog.report.privacy.standins import StandIns
-from pcmklog.state.host.accounts import read_account_ids
 from pcmklog.state.host.boots.unit_order import PACEMAKER, get_unit_order
-from pcmklog.state.host.running_firewall import read_tables, trace_port
+from pcmklog.state.host.collected.accounts import read_account_ids
+from pcmklog.state.host.network.running_firewall import read_tables, trace_port
 from tests.support import diagnosis
 from tests.support.logs import bundle
 

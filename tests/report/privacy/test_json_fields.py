@@ -7,8 +7,8 @@ import json
 import pytest
 
 from pcmklog.analyze import answers
-from pcmklog.report.privacy.masking import HIDDEN
-from pcmklog.report.privacy.standins import StandIns
+from pcmklog.report.privacy.identity.standins import StandIns
+from pcmklog.report.privacy.secrets.masking import HIDDEN
 
 pytestmark = pytest.mark.slow
 

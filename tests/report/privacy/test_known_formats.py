@@ -7,8 +7,8 @@ import pytest
 from pcmklog.pipeline import examine
 from pcmklog.query.show.answer import show_place
 from pcmklog.query.show.reader import FileReader
-from pcmklog.report.privacy.masking import HIDDEN, masked
 from pcmklog.report.privacy.redactor import Redactor
+from pcmklog.report.privacy.secrets.masking import HIDDEN, masked
 from tests.support.diagnosis import start
 from tests.support.logs import bundle
 

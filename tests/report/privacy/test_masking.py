@@ -8,10 +8,10 @@ import tarfile
 import pytest
 
 from pcmklog.pipeline import examine
-from pcmklog.report.privacy.masking import HIDDEN, masked
+from pcmklog.report.privacy.identity.standins import StandIns
 from pcmklog.report.privacy.redaction import Redaction
 from pcmklog.report.privacy.redactor import Redactor
-from pcmklog.report.privacy.standins import StandIns
+from pcmklog.report.privacy.secrets.masking import HIDDEN, masked
 from tests.support.paths import ROOT
 from tests.support.reports import unpack_lines, with_embedded_lines, write_views
 from tests.support.shown_files import find_shown_secrets

@@ -2,7 +2,7 @@
 
 from itertools import product
 
-from pcmklog.report.privacy.multiline import ANNOUNCEMENT, IN_OPEN_ENDS, OPEN_END, OPEN_QUOTE
+from pcmklog.report.privacy.secrets.multiline import ANNOUNCEMENT, IN_OPEN_ENDS, OPEN_END, OPEN_QUOTE
 
 NAMES = (
     "Password", "pass-phrase", "db.secret_1", "bindpw", "authtok", "mot de passe", "dbpass", "csrfXtoken",

@@ -10,9 +10,9 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from pcmklog.parsers import config, status
-from pcmklog.report.privacy.masking import HIDDEN, extract_secrets, masked
-from pcmklog.report.privacy.replace import WordReplacer
-from pcmklog.report.privacy.standins import StandIns
+from pcmklog.report.privacy.identity.replace import WordReplacer
+from pcmklog.report.privacy.identity.standins import StandIns
+from pcmklog.report.privacy.secrets.masking import HIDDEN, extract_secrets, masked
 
 SEEDED = settings(max_examples=60, derandomize=True, deadline=None, database=None)
 LETTERS = string.ascii_letters + string.digits + "+!%^_=.~#?"

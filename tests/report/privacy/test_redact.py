@@ -16,7 +16,8 @@ import pytest
 from pcmklog.analyze import answers, shown, whois
 from pcmklog.bundle import open_bundle
 from pcmklog.pipeline import examine
-from pcmklog.report.privacy import archive, standins
+from pcmklog.report.privacy.copy import archive
+from pcmklog.report.privacy.identity import standins
 from pcmklog.report.privacy.redaction import Redaction
 from tests.support.paths import ROOT, corpus_folder
 from tests.support.reports import with_embedded_lines

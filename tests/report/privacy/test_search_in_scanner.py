@@ -8,9 +8,13 @@ from pcmklog.ingest.files import blocks
 from pcmklog.ingest.files.markers import Marker
 from pcmklog.ingest.files.read import read_bundle
 from pcmklog.ingest.scanner import scan
-from pcmklog.report.privacy.bundle_secrets import clear_unneeded_secret_flags, collect_secrets, get_secret_search
-from pcmklog.report.privacy.masking import ORDINARY, Masker
-from pcmklog.report.privacy.search import MANY_HITS, SecretSearch
+from pcmklog.report.privacy.secrets.bundle_secrets import (
+    clear_unneeded_secret_flags,
+    collect_secrets,
+    get_secret_search,
+)
+from pcmklog.report.privacy.secrets.masking import ORDINARY, Masker
+from pcmklog.report.privacy.secrets.search import MANY_HITS, SecretSearch
 from pcmklog.store import Store
 from tests.support.reading import catalog
 

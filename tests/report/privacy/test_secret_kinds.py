@@ -13,8 +13,8 @@ import pytest
 
 from pcmklog.analyze import analyze, make_redactor
 from pcmklog.pipeline import examine
-from pcmklog.report.privacy.masking import HIDDEN, masked
-from pcmklog.report.privacy.standins import StandIns
+from pcmklog.report.privacy.identity.standins import StandIns
+from pcmklog.report.privacy.secrets.masking import HIDDEN, masked
 from tests.support.diagnosis import BOUND, CIB, line, start
 from tests.support.reports import with_embedded_lines, write_views
 from tests.support.shown_files import find_shown_secrets, make_show, read_each_line

@@ -6,11 +6,11 @@ import pytest
 
 from pcmklog.analyze import build_report
 from pcmklog.pipeline import examine
-from pcmklog.report.privacy.archive import write_redacted_copy
-from pcmklog.report.privacy.masking import HIDDEN, Masker, hide_spans, masked
+from pcmklog.report.privacy.copy.archive import write_redacted_copy
+from pcmklog.report.privacy.identity.standins import StandIns
 from pcmklog.report.privacy.redaction import Redaction
-from pcmklog.report.privacy.standins import StandIns
-from pcmklog.state.host.plain_values import list_hidden_spans
+from pcmklog.report.privacy.secrets.masking import HIDDEN, Masker, hide_spans, masked
+from pcmklog.state.host.peers.plain_values import list_hidden_spans
 from tests.support import diagnosis
 from tests.support.logs import bundle
 from tests.support.shown_files import SETTINGS, find_shown_secrets, show_files

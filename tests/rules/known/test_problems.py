@@ -6,7 +6,7 @@ import shlex
 import pytest
 
 from pcmklog.model import Line
-from pcmklog.report.privacy.masking import extract_secrets
+from pcmklog.report.privacy.secrets.masking import extract_secrets
 from pcmklog.rules.advice.guard import strip_marks
 from pcmklog.rules.known.matching import NoSetup, Record, ReleaseCheck, match_problems
 from pcmklog.rules.known.speakers import list_speakers

@@ -4,7 +4,7 @@ from math import inf
 
 import pytest
 
-from pcmklog.state.host.activities import read_activities
+from pcmklog.state.host.actions.activities import read_activities
 from tests.support.logs import loaded
 from tests.support.surroundings import NODES, NOON
 

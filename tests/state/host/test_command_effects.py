@@ -4,7 +4,7 @@ import pytest
 
 from pcmklog.model import Line
 from pcmklog.state.history.changes import ChangeHistory, undoes
-from pcmklog.state.host.activity import Activity
+from pcmklog.state.host.actions.activity import Activity
 from pcmklog.state.host.commands.effects import list_effects
 
 

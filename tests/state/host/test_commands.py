@@ -3,7 +3,7 @@
 import pytest
 
 from pcmklog.model import Line
-from pcmklog.state.host.activities import read_activities
+from pcmklog.state.host.actions.activities import read_activities
 from pcmklog.state.host.commands.logged import parse_commands, read_commands
 from pcmklog.state.host.logs.search import Hit
 from tests.support.logs import loaded

@@ -3,8 +3,8 @@
 import pytest
 
 from pcmklog.model import Line
-from pcmklog.state.host.firewalls import compare_rules
-from pcmklog.state.host.peer_files import FileLine
+from pcmklog.state.host.network.firewalls import compare_rules
+from pcmklog.state.host.peers.peer_files import FileLine
 
 NFT, NFT_OPEN = "type filter hook input priority 0; policy drop;", "tcp dport { 22, 6379 } accept"
 IPTABLES_OPEN = "-A INPUT -p tcp -m tcp --dport 6379 -j ACCEPT"

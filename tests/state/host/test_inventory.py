@@ -6,9 +6,9 @@ import pytest
 
 from pcmklog.analyze import analyze, load
 from pcmklog.parsers.inventory.network import parse_announcement
-from pcmklog.state.host.bound_addresses import list_bound_addresses
-from pcmklog.state.host.inventory import Inventory, find_inventory
-from pcmklog.state.host.peer_files import compare_peer_files
+from pcmklog.state.host.collected.inventory import Inventory, find_inventory
+from pcmklog.state.host.network.bound_addresses import list_bound_addresses
+from pcmklog.state.host.peers.peer_files import compare_peer_files
 from pcmklog.store import Store
 from tests.support.logs import bundle, loaded
 from tests.support.surroundings import NODES, NOON

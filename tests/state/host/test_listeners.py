@@ -6,8 +6,8 @@ import pytest
 
 from pcmklog.analyze import analyze
 from pcmklog.model import Line
-from pcmklog.state.host.listeners import compare_listeners
-from pcmklog.state.host.peer_files import FileLine
+from pcmklog.state.host.network.listeners import compare_listeners
+from pcmklog.state.host.peers.peer_files import FileLine
 from tests.support.paths import SAMPLES
 
 

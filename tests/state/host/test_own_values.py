@@ -2,7 +2,7 @@
 
 import pytest
 
-from pcmklog.state.host.own_values import Identity, generalize_line, list_own_values
+from pcmklog.state.host.peers.own_values import Identity, generalize_line, list_own_values
 
 FLOATING = frozenset({"192.0.2.50"})
 OAK = Identity("oak", frozenset({"192.0.2.1", "2001:db8::1"}), frozenset({"db-1"}), FLOATING)

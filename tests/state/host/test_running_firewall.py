@@ -4,7 +4,7 @@ import pytest
 
 from pcmklog.model import Line
 from pcmklog.parsers.inventory.packet_filters import parse_iptables, parse_nft, parse_zones
-from pcmklog.state.host.running_firewall import select_closed, trace_port
+from pcmklog.state.host.network.running_firewall import select_closed, trace_port
 
 NFT = """table inet filter { # handle 1
 	set ports {

@@ -24,7 +24,7 @@ from pcmklog.incidents.diagnosis.questions import (
 from pcmklog.model import Line
 from pcmklog.rules.engine import causes
 from pcmklog.state.config.origins import find_next_change, find_origin, narrow_change
-from pcmklog.state.host.activities import read_activities, read_effects
+from pcmklog.state.host.actions.activities import read_activities, read_effects
 from pcmklog.state.host.commands.kinds import is_command_of_kind
 from pcmklog.state.nodes.shutdowns import find_shutdown
 

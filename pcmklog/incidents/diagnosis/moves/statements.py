@@ -44,7 +44,7 @@ from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.advice.arguments import is_valid
 from pcmklog.rules.engine import causes
 from pcmklog.rules.engine.causes import is_service_end
-from pcmklog.state.host.collection import has_original_lines
+from pcmklog.state.host.collected.collection import has_original_lines
 from pcmklog.state.host.logs.lines import LogLine, read_lines
 from pcmklog.state.host.measurements.space import measure_space
 from pcmklog.state.nodes.away import find_last_run

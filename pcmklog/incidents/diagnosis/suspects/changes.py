@@ -29,7 +29,7 @@ from pcmklog.state.history.changes import ChangeHistory, read_change_history
 from pcmklog.state.history.witnesses import list_job_changes, list_logged_changes
 from pcmklog.state.host.changes.change import LOGS_REQUESTS
 from pcmklog.state.host.commands.filters import DROPS
-from pcmklog.state.host.peer_files import read_etc_files
+from pcmklog.state.host.peers.peer_files import read_etc_files
 from pcmklog.state.membership.link_losses import LinkLoss
 from pcmklog.store import Store
 from pcmklog.words import listing, natural

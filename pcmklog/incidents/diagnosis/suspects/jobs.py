@@ -20,9 +20,9 @@ from pcmklog.incidents.diagnosis.rulings import POSSIBLE, PROVEN, Suspect
 from pcmklog.incidents.diagnosis.timeouts import find_interval, find_timeout
 from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance
-from pcmklog.state.host.job_effects import is_job_readable, list_last_runs
-from pcmklog.state.host.job_run import JobRun
-from pcmklog.state.host.jobs import read_job_runs
+from pcmklog.state.host.actions.job_effects import is_job_readable, list_last_runs
+from pcmklog.state.host.actions.job_run import JobRun
+from pcmklog.state.host.actions.jobs import read_job_runs
 from pcmklog.state.resources.failures import find_failures
 from pcmklog.state.resources.tables import Run, list_runs
 

@@ -37,7 +37,7 @@ from pcmklog.rules.checks.run import run_checks
 from pcmklog.rules.checks.setup import Setup
 from pcmklog.rules.engine.causes import is_seldom_root, load_graph
 from pcmklog.state.config.changes import Change
-from pcmklog.state.host.activity import Activity
+from pcmklog.state.host.actions.activity import Activity
 from pcmklog.state.host.changes.change import HostChange
 from pcmklog.state.host.commands.logged import changes_cluster
 from pcmklog.state.nodes.units import identify_unit

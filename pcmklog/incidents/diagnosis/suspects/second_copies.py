@@ -27,7 +27,7 @@ from pcmklog.state.host.boots.unit_states import map_unit_states
 from pcmklog.state.host.boots.units import read_unit_changes
 from pcmklog.state.host.commands.kinds import is_command_of_kind
 from pcmklog.state.host.commands.logged import FOLDER
-from pcmklog.state.host.peer_files import read_etc_files
+from pcmklog.state.host.peers.peer_files import read_etc_files
 from pcmklog.state.invariants import list_breaches
 from pcmklog.state.resources.outside.second_copies import SecondCopy, find_second_copy
 from pcmklog.state.resources.outside.units import map_units

@@ -25,11 +25,11 @@ from pcmklog.parsers.cib.values import parse_duration_ms
 from pcmklog.rules.advice.guard import PATH_MISSED
 from pcmklog.state.history.change import Change
 from pcmklog.state.history.changes import read_change_history
+from pcmklog.state.host.actions.job_effects import list_job_effects, list_last_runs
 from pcmklog.state.host.commands.effects import list_effects
 from pcmklog.state.host.commands.filters import DROPS
 from pcmklog.state.host.commands.substitutions import parse_substitution
-from pcmklog.state.host.job_effects import list_job_effects, list_last_runs
-from pcmklog.state.host.named_values import is_edit_shown
+from pcmklog.state.host.peers.named_values import is_edit_shown
 from pcmklog.words import clock, listing
 
 DENIED_USER = re.compile(r"not (?:writ|read)able by (?:user )?([a-z_][\w-]*)$")

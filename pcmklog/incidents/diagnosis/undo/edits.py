@@ -10,10 +10,10 @@ from pcmklog.incidents.diagnosis.undo.guard import Undo, is_exact, make_undo
 from pcmklog.incidents.failures.reasons import extract_arguments
 from pcmklog.model import Finding
 from pcmklog.state.history.change import Change
-from pcmklog.state.host.activities import read_effects
+from pcmklog.state.host.actions.activities import read_effects
 from pcmklog.state.host.commands.substitutions import PLAIN, Substitution, parse_substitution
-from pcmklog.state.host.named_values import is_edit_shown
-from pcmklog.state.host.peer_files import read_etc_files
+from pcmklog.state.host.peers.named_values import is_edit_shown
+from pcmklog.state.host.peers.peer_files import read_etc_files
 from pcmklog.store import Store
 from pcmklog.words import listing
 

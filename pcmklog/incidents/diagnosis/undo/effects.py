@@ -17,12 +17,12 @@ from pcmklog.model import Finding
 from pcmklog.parsers.config.packages import list_versions
 from pcmklog.state.history.change import Change, is_on, is_within
 from pcmklog.state.history.changes import read_change_history
-from pcmklog.state.host.activities import read_effects
+from pcmklog.state.host.actions.activities import read_effects
+from pcmklog.state.host.actions.packages import read_versions
 from pcmklog.state.host.commands.copies import has_target_folder, is_new_name
 from pcmklog.state.host.commands.effects import ON_SHARED_FILES
 from pcmklog.state.host.commands.mounts import parse_fstab_line, parse_mount
-from pcmklog.state.host.packages import read_versions
-from pcmklog.state.host.peer_files import read_etc_files
+from pcmklog.state.host.peers.peer_files import read_etc_files
 from pcmklog.store import Store
 from pcmklog.words import listing
 

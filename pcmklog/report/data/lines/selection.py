@@ -26,7 +26,7 @@ from pcmklog.report.data.lines.blocks import (
     measure_distances,
     strip_variables,
 )
-from pcmklog.state.host.activities import SAME_ACTIVITY_S, read_activities
+from pcmklog.state.host.actions.activities import SAME_ACTIVITY_S, read_activities
 from pcmklog.state.host.logs.records import LogLine
 from pcmklog.state.host.logs.routine import Routine
 from pcmklog.store import Store

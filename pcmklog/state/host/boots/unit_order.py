@@ -20,7 +20,7 @@ from pcmklog.parsers.inventory.unit_properties import (
     parse_unit_file,
 )
 from pcmklog.state.host.boots.unit_jobs import name_mount
-from pcmklog.state.host.outputs import CommandOutput, find_outputs, number_lines
+from pcmklog.state.host.collected.outputs import CommandOutput, find_outputs, number_lines
 from pcmklog.store import Row, Store, once
 
 COROSYNC, PACEMAKER, AGENT_NEEDS = "corosync.service", "pacemaker.service", "resource-agents-deps.target"

@@ -6,7 +6,7 @@ import shlex
 
 from pcmklog.database.once import once
 from pcmklog.database.store import Store
-from pcmklog.state.host.activity import Activity
+from pcmklog.state.host.actions.activity import Activity
 from pcmklog.state.host.changes.change import HostChange
 from pcmklog.state.host.changes.gather import read_host_changes
 

@@ -23,10 +23,10 @@ from typing import Any
 from pcmklog import packaged
 from pcmklog.ingest.files.markers import AUDIT_WORDS, Marker
 from pcmklog.lazy_regex import compile_lazily
-from pcmklog.state.host.accounts import read_account_ids
 from pcmklog.state.host.changes.change import HostChange
 from pcmklog.state.host.changes.records import find_records
 from pcmklog.state.host.changes.scripts import add_command
+from pcmklog.state.host.collected.accounts import read_account_ids
 from pcmklog.state.host.commands.logged import AUDIT_UNSET, FOLDER, SAME_COMMAND_S, decode_audit_value
 from pcmklog.state.host.logs.search import Hit
 from pcmklog.store import Store

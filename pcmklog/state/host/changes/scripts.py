@@ -11,7 +11,7 @@ from typing import NamedTuple
 
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Line
-from pcmklog.state.host.activity import Activity
+from pcmklog.state.host.actions.activity import Activity
 from pcmklog.state.host.changes.change import HostChange
 from pcmklog.state.host.commands.effects import MAX_DEPTH, SHELLS, VARIABLE, list_script_effects
 from pcmklog.state.host.commands.kinds import is_command_of_kind, list_paths

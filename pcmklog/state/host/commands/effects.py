@@ -15,7 +15,7 @@ from typing import Any, NamedTuple
 
 from pcmklog import packaged
 from pcmklog.state.history.change import ANY, Change
-from pcmklog.state.host.activity import Activity
+from pcmklog.state.host.actions.activity import Activity
 from pcmklog.state.host.commands.copies import list_copies
 from pcmklog.state.host.commands.filters import list_filter_rules
 from pcmklog.state.host.commands.operands import SELECTORS, TESTS

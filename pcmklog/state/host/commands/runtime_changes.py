@@ -14,13 +14,13 @@ from typing import NamedTuple
 
 from pcmklog import packaged
 from pcmklog.state.history.change import Change
-from pcmklog.state.host.activities import Activity, read_administration, read_effects
+from pcmklog.state.host.actions.activities import Activity, read_administration, read_effects
 from pcmklog.state.host.boots.boot_spans import BOOT_S, list_boot_spans
 from pcmklog.state.host.commands.effects import list_commands
 from pcmklog.state.host.commands.mounts import parse_fstab_line, parse_mount
 from pcmklog.state.host.commands.options import Call
-from pcmklog.state.host.own_values import identify_node
-from pcmklog.state.host.peer_files import read_etc_files
+from pcmklog.state.host.peers.own_values import identify_node
+from pcmklog.state.host.peers.peer_files import read_etc_files
 from pcmklog.store import Store, once
 
 FIREWALL_UNIT = re.compile(r"(?i)nftables|ip6?tables|netfilter|firewall|\bufw\b")

@@ -18,7 +18,7 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from pcmklog.lazy_regex import compile_lazily
-from pcmklog.state.host.plain_values import IsPublic, Span, classify_files, list_hidden_spans
+from pcmklog.state.host.peers.plain_values import IsPublic, Span, classify_files, list_hidden_spans
 
 MARKS = (
     *(f"sed{rest}" for rest in (" -", "#040", " s/", " s|", " s#", " '", ' "', " \\", '"', "'")),

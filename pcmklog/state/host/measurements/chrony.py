@@ -8,8 +8,8 @@ from pcmklog import words
 from pcmklog.ingest.time.node_clock import get_clock
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Line
+from pcmklog.state.host.collected.outputs import CommandOutput, read_outputs
 from pcmklog.state.host.measurements.measurement import Measurement
-from pcmklog.state.host.outputs import CommandOutput, read_outputs
 from pcmklog.store import Store, once
 
 TRACKING = CommandOutput(compile_lazily(r"tracking[^/!]*$"), b" of NTP time")

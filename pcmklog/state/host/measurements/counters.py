@@ -14,9 +14,9 @@ from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Line
 from pcmklog.parsers.inventory.usage import parse_interface_errors
 from pcmklog.state.config.token_timeout import find_token_ms
-from pcmklog.state.host.machine_history import read_journal_boots, read_machine_history
+from pcmklog.state.host.boots.machine_history import read_journal_boots, read_machine_history
+from pcmklog.state.host.collected.outputs import SYSSTATS, CommandOutput, read_node_outputs, read_outputs
 from pcmklog.state.host.measurements.measurement import Measurement
-from pcmklog.state.host.outputs import SYSSTATS, CommandOutput, read_node_outputs, read_outputs
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Row, Store
 

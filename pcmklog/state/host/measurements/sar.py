@@ -12,8 +12,8 @@ from pcmklog.ingest.time.node_clock import get_clock
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Line
 from pcmklog.parsers.timestamps.finder import DAY_S
+from pcmklog.state.host.collected.outputs import CommandOutput, read_outputs
 from pcmklog.state.host.measurements.measurement import Measurement
-from pcmklog.state.host.outputs import CommandOutput, read_outputs
 from pcmklog.store import Row, Store, once
 
 REPORT = CommandOutput(compile_lazily(r"(?:^|[/!])sar_?(?:\d{6})?(?P<day>\d\d)[^/!]*$"), b"%iowait")

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from pcmklog.parsers.inventory.usage import parse_full_file_systems
+from pcmklog.state.host.collected.outputs import SYSSTATS, CommandOutput, read_node_outputs
 from pcmklog.state.host.measurements.measurement import Measurement
-from pcmklog.state.host.outputs import SYSSTATS, CommandOutput, read_node_outputs
 from pcmklog.store import Store
 from pcmklog.words import list_first
 

@@ -18,7 +18,7 @@ from typing import NamedTuple
 
 from pcmklog.database.rows import group_rows
 from pcmklog.model import Line
-from pcmklog.state.host.jobs import JobRun, read_job_runs
+from pcmklog.state.host.actions.jobs import JobRun, read_job_runs
 from pcmklog.state.host.logs.lines import read_line_at, read_lines
 from pcmklog.store import Store
 

@@ -6,7 +6,7 @@ from typing import NamedTuple
 from pcmklog.incidents.failures.subjects import Subject
 from pcmklog.model import Finding, Line
 from pcmklog.parsers.cib.document import parse_cib
-from pcmklog.state.host.activity import Activity
+from pcmklog.state.host.actions.activity import Activity
 from pcmklog.state.host.logs.lines import LogLine
 from pcmklog.state.resources.tables import Run
 from tests.rules.checks.cibs import cib, primitive

@@ -8,9 +8,9 @@ from pcmklog.incidents.diagnosis.suspects.differences import (
     select_file,
     select_package,
 )
-from pcmklog.state.host.bound_addresses import BoundAddress
-from pcmklog.state.host.packages import Version
-from pcmklog.state.host.peer_files import FileDifference, FileLine
+from pcmklog.state.host.actions.packages import Version
+from pcmklog.state.host.network.bound_addresses import BoundAddress
+from pcmklog.state.host.peers.peer_files import FileDifference, FileLine
 from tests.incidents.diagnosis.moves.scenes import (
     PROOF,
     form_ring,

@@ -15,7 +15,7 @@ from pcmklog.incidents.diagnosis.suspects.owners.units import select_needed_unit
 from pcmklog.incidents.failures.errors import describe_error
 from pcmklog.incidents.failures.reasons import list_named_things
 from pcmklog.state.host.boots.units import UnitChange
-from pcmklog.state.host.inventory import Interface, Inventory, Listener
+from pcmklog.state.host.collected.inventory import Interface, Inventory, Listener
 from pcmklog.state.placement.needs import are_colocated, is_ordered_after
 from tests.incidents.diagnosis.moves.scenes import (
     FRONT,

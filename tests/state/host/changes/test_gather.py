@@ -2,7 +2,7 @@ import json
 
 import pytest
 
-from pcmklog.report.privacy.masking import masked
+from pcmklog.report.privacy.secrets.masking import masked
 from pcmklog.state.host.changes import records
 from tests.support.host_changes import pick, read_changes, read_messages, write_syslog
 from tests.support.surroundings import NOON

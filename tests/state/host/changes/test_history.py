@@ -1,6 +1,6 @@
 import pytest
 
-from pcmklog.report.privacy.masking import HIDDEN
+from pcmklog.report.privacy.secrets.masking import HIDDEN
 from pcmklog.state.host.changes.scripts import parse_script
 from tests.support.host_changes import pick, read_changes, read_messages
 from tests.support.shown_files import make_show

@@ -18,7 +18,7 @@ from pcmklog.model import Event, Line
 from pcmklog.state.config.config_files import ConfigFile, parse_number, read_files
 from pcmklog.state.config.token_timeout import compute_token_ms
 from pcmklog.state.fencing.requests import read_fencings
-from pcmklog.state.host.activities import read_effects
+from pcmklog.state.host.actions.activities import read_effects
 from pcmklog.state.host.commands.substitutions import parse_substitution
 from pcmklog.state.membership.link_losses import STALLS, find_link_loss
 from pcmklog.state.nodes.absences import read_absences

@@ -26,7 +26,7 @@ from pcmklog.state.host.boots.boot_spans import list_boot_spans
 from pcmklog.state.host.boots.unit_jobs import Phase, UnitJob, find_phase, read_unit_jobs
 from pcmklog.state.host.boots.unit_order import COROSYNC, PACEMAKER, find_opposite_order, get_unit_order
 from pcmklog.state.host.boots.units import read_unit_changes
-from pcmklog.state.host.inventory import find_inventory
+from pcmklog.state.host.collected.inventory import find_inventory
 from pcmklog.state.host.logs.lines import read_lines
 from pcmklog.state.nodes.stacks import SYSV
 from pcmklog.state.resources import failures

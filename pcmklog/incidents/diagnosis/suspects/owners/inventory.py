@@ -13,7 +13,7 @@ from pcmklog.incidents.diagnosis.questions import Case
 from pcmklog.incidents.diagnosis.rulings import PROVEN, Suspect
 from pcmklog.incidents.failures.errors import Error
 from pcmklog.incidents.failures.subjects import find_stems
-from pcmklog.state.host.inventory import Inventory, Listener, find_inventory
+from pcmklog.state.host.collected.inventory import Inventory, Listener, find_inventory
 from pcmklog.state.host.logs.programs import is_kind, list_other_names
 from pcmklog.state.resources.tables import list_runs
 

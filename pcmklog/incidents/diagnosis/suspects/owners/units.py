@@ -10,7 +10,7 @@ from pcmklog.incidents.failures.subjects import Subject, find_stems, load_result
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.parsers import daemons
 from pcmklog.state.host.boots.units import UnitChange
-from pcmklog.state.host.inventory import Inventory
+from pcmklog.state.host.collected.inventory import Inventory
 from pcmklog.store import Store
 
 LOOPBACK = compile_lazily(r"127\.\d+\.\d+\.\d+|localhost(?:\.localdomain)?|::1")

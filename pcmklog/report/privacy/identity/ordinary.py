@@ -1,0 +1,43 @@
+"""Words that stay when names are replaced: those of the messages that we know, of daemons, and common names."""
+
+from __future__ import annotations
+
+import re
+from functools import cache
+
+from pcmklog import packaged
+from pcmklog.ingest.catalog import HOLE, Catalog
+from pcmklog.parsers import daemons
+
+PART, WHOLE = re.compile(r"[A-Za-z0-9]+"), re.compile(r"[\w.-]+")
+
+
+@cache
+def _lists() -> dict[str, frozenset[str]]:
+    data = packaged.table("pcmklog.report.privacy.identity", "ordinary.toml")
+    return {name: frozenset(text.split()) for name, text in data.items()}
+
+
+@cache
+def _of_messages() -> frozenset[str]:
+    texts = [HOLE.sub(" ", template.text) for template in Catalog.load().templates]
+    known = [*texts, *filter(daemons.is_needed, daemons.get_roles())]
+    return frozenset(
+        word.lower().strip("._-") for text in known for form in (PART, WHOLE) for word in form.findall(text)
+    )
+
+
+def is_ordinary_word(name: str) -> bool:
+    """Return whether a name is indistinguishable from the ordinary words of log lines.
+
+    >>> [is_ordinary_word(name) for name in ("cluster", "start", "pacemaker-based", "db1")]
+    [True, True, True, False]
+    """
+    if len(name) == 1:  # as much as any digit of a ring id
+        return True
+    return name.lower() in _lists()["words"] or name.lower() in _of_messages()
+
+
+def is_system_user(name: str) -> bool:
+    """Return whether a user name is a standard system account or an ordinary word."""
+    return name.lower() in _lists()["users"] or is_ordinary_word(name)

@@ -1,0 +1,132 @@
+"""Find the arguments of commands that look like passwords, where no option or name says that they are."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Iterator
+from functools import cache, lru_cache
+
+from pcmklog import packaged
+from pcmklog.bundle.files import SHELL_HISTORY
+from pcmklog.lazy_regex import compile_lazily
+from pcmklog.state.host.commands.splitting import split_script
+from pcmklog.state.host.peers.plain_values import is_plain_value
+from pcmklog.store import Store, once
+
+MAX_COMMAND_CHARS = 4000
+MAX_DEPTH = 3  # of commands within quotes
+MIN_CHARS, MAX_CHARS = 8, 200
+SIGNS = "!#$%^&*+?@~"
+KINDS = (str.islower, str.isupper, str.isdigit, SIGNS.__contains__)
+HINT = compile_lazily(rf"[A-Z{SIGNS}]|[a-z\d]{{20}}")
+"""Part of each word that looks like a password."""
+VARIABLE = compile_lazily(r"\w+=")
+LABEL = compile_lazily(r"^(?:[\w.-]+=(?=[^=]))*(?:[\w.@-]+:(?=[^:]+$))?")
+"""An option, a variable or a user before the value."""
+NO_PASSWORD = compile_lazily(
+    r"^[-+%^*~$.]|[/:,\\|`\[\]{}()<>]|\*$|\$[A-Z_]{3}|\.[a-z][a-z\d_]{0,7}$|^[a-z][\w.-]{2,}@(?:[a-z][a-z\d.-]*|\d\d?)$"
+    r"|^v?\d+\.\d|^0x"
+)
+"""An option, a path, a list, a pattern, a variable, a file or domain, a user at a host, a version or a number."""
+WITHOUT_MIX = compile_lazily(r"[A-Z][a-z]+[_.-]\d{4}\W?|(?=.*[g-z])(?=(?:\d*+[a-z]++\d){4})[a-z\d]{20,}")
+"""A word with a year, and a generated token in lower case."""
+COMMENT = compile_lazily(r"(?<!\S)#+")
+FOLDER = compile_lazily(r"/([\w.-]+)")
+NAMES = """
+select value as name from setting union select path from setting where file = 'hosts'
+union select host from node_alias union select host from foreign_host union select name from node
+union select resource from service union select parent from service union select device from fencing
+union select name from snapshot_fact where subject in ('node', 'resource')
+union select unnest(string_split(path, '/')) from source
+"""
+
+
+def looks_like_password(word: str) -> bool:
+    """Return whether a word is long, and mixes three kinds of characters without a separator between them.
+
+    >>> [*map(looks_like_password, ("Autumn2031", "p@ssw0rd", "Autumn-2031", "rsc_SAP_HA1", "Report2031.pdf"))]
+    [True, True, True, False, False]
+    """
+    if not MIN_CHARS <= len(word) <= MAX_CHARS or not HINT.search(word) or NO_PASSWORD.search(word):
+        return False
+    is_mixed = any(sum(any(map(is_kind, part)) for is_kind in KINDS) > 2 for part in re.split("[_.-]", word))
+    return bool(is_mixed or WITHOUT_MIX.fullmatch(word)) and not is_plain_value(word)
+
+
+@lru_cache(4096)  # cron runs the same commands again and again
+def guess_passwords(command: str) -> frozenset[str]:
+    """Return the words of a command line that look like passwords, and that it does not use in a path too."""
+    command = command[:MAX_COMMAND_CHARS].replace("#040", " ")
+    if not HINT.search(command):
+        return frozenset()
+    values = (LABEL.sub("", word) for word in _list_arguments(COMMENT.sub(";", command), 0))
+    found = {*filter(looks_like_password, values)}.difference(FOLDER.findall(command))
+    return frozenset(found.union(*(_find_spellings(value, command) for value in found)))
+
+
+def guess_in_histories(store: Store) -> set[str]:
+    """Return the words in the history files of shells that look like passwords, and are in none of their paths."""
+    commands: set[str] = set()
+    for source in store.table("source"):
+        if "hist" in source.path and source.role == "text" and SHELL_HISTORY.search(source.path):
+            commands.update(store.raw_lines(source.id, 1, source.lines))
+    found = {word for command in commands for word in guess_passwords(command)}
+    return found.difference(FOLDER.findall("\n".join(commands)))
+
+
+def guess_in_process(line: str) -> frozenset[str]:
+    """Return the words in a line of a process list that look like passwords; its first column is no program."""
+    return guess_passwords(f": {line}")
+
+
+def drop_names(store: Store, guesses: Collection[str]) -> set[str]:
+    """Return the guesses that the bundle does not have as a host, a resource, a file or the value of a setting."""
+    return {word for word in guesses if word.rpartition("@")[2].lower() not in _list_names(store)}
+
+
+@once
+def _list_names(store: Store) -> frozenset[str]:
+    names = (row.name.lower() for row in store.rows(NAMES) if row.name)
+    parts = (part for name in names for part in (name, *re.split(r"[\s/.,;:=]", name), *re.split(r"[\W_]", name)))
+    return frozenset(part for part in parts if part[:1].isalpha())
+
+
+def _find_spellings(value: str, command: str) -> list[str]:
+    """Return a value with the quotes and backslashes that were typed within it."""
+    return [] if value in command else re.findall(r"""[\\'"]{0,3}""".join(map(re.escape, value)), command)
+
+
+def _list_arguments(script: str, depth: int) -> Iterator[str]:
+    for words, outputs in split_script(script):
+        for word in _select_arguments(words, writes=bool(outputs)):
+            if " " not in word:
+                yield word
+            elif depth < MAX_DEPTH:
+                yield from _list_arguments(word, depth + 1)
+
+
+def _select_arguments(words: list[str], *, writes: bool) -> Iterator[str]:
+    """Yield the words of one command that may be passwords; what `echo` writes into a file is judged as an edit."""
+    takes_names, wrappers = _load_programs()
+    rest, wrapper = iter(words), ""
+    for word in rest:
+        program = word.rpartition("/")[2]
+        if VARIABLE.match(word) or " " in word:
+            yield word
+        elif wrapper and word.startswith("-"):
+            if word in wrappers[wrapper]:
+                next(rest, None)
+        elif wrapper == "ssh":  # the host
+            wrapper = ""
+        elif program in wrappers:
+            wrapper = program
+        elif program in takes_names or (writes and program in ("echo", "printf")):
+            return
+        else:
+            yield from (word, *rest)
+
+
+@cache
+def _load_programs() -> tuple[frozenset[str], dict[str, list[str]]]:
+    table = packaged.table("pcmklog.report.privacy.secrets", "arguments.toml")
+    return frozenset(table["takes_names"].split()), {name: text.split() for name, text in table["wrappers"].items()}

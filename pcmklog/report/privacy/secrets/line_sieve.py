@@ -1,0 +1,61 @@
+"""Tell at once which lines have no secret, although they name a program that takes one, as all of snmpd's do."""
+
+from __future__ import annotations
+
+import re
+from functools import cache
+
+import ahocorasick_rs
+import numpy as np
+
+from pcmklog.ingest.files.blocks import find_line_bounds
+from pcmklog.report.privacy.secrets import encodings, multiline, patterns
+from pcmklog.report.privacy.secrets.masking import PLACES
+
+REWRITTEN = ("%", "\\", '"', "'", patterns.HIDDEN, *encodings.MARKS)
+"""A line with one of these is searched in other forms too, which may have words that it lacks."""
+NO_OPTION = re.compile(rb"(?<=[\w-])-")
+"""A hyphen within a word, as in a UUID."""
+
+
+def may_show_secret(line: bytes) -> bool:
+    """Return False if no pattern can find a secret in a line, or one that goes on below it.
+
+    >>> [*map(may_show_secret, (b"snmpd[7]: Received TERM", b"snmpwalk -c public", b"snmpd[7]: request 4e01-c9a3"))]
+    [False, True, False]
+    """
+    return not line.isascii() or bool(_find_needed_words(line))
+
+
+def sieve_places(text: bytes, places: np.ndarray) -> np.ndarray:
+    """Return those offsets of a text whose lines may show a secret, or may continue the line above."""
+    starts, ends = find_line_bounds(text if text.endswith(b"\n") else text + b"\n")
+    owners = ends.searchsorted(places)
+    lines = owners[np.diff(owners, prepend=-1) != 0]
+    starts, ends = np.maximum(starts[lines] - len(b"\\\r\n"), 0), ends[lines] + 1  # a backslash is a needed word
+    joined = b"".join([text[start:end] for start, end in zip(starts.tolist(), ends.tolist(), strict=True)])
+    found = _find_needed_words(joined)
+    found += () if joined.isascii() else np.flatnonzero(np.frombuffer(joined, np.uint8) > 127).tolist()
+    kept = np.zeros(owners[-1] + 1, bool)
+    kept[lines[np.cumsum(ends - starts).searchsorted(found, "right")]] = True
+    return np.asarray(places[kept[owners]])
+
+
+def _find_needed_words(text: bytes) -> list[int]:
+    """Return where the words begin of which each pattern needs one."""
+    finder, first_option = _build_finder()
+    hits = finder.find_matches_as_indexes(text.lower(), overlapping=True)
+    return [begin for number, begin, _ in hits if number < first_option or not NO_OPTION.match(text, begin)]
+
+
+@cache
+def _build_finder() -> tuple[ahocorasick_rs.BytesAhoCorasick, int]:
+    """Return the finder of needed words, and the number of the first that is the option of a program."""
+    options = {option for _, way in PLACES for option in way.options}
+    needed = {word for _, way in PLACES if not way.options for word in way.needs} - {
+        patterns.ANY_NAME,
+        patterns.ANY_WORD,
+    }
+    words = needed.union(patterns.IN_NAMES, patterns.IN_WORDS, multiline.OPEN_END_WORDS, REWRITTEN)
+    literals = [word.encode() for word in (*sorted(words), *sorted(options - words))]
+    return ahocorasick_rs.BytesAhoCorasick(literals, implementation=ahocorasick_rs.Implementation.DFA), len(words)

@@ -1,0 +1,295 @@
+"""Passwords, keys and tokens in configuration and logs, made unreadable.
+
+<fencedevice agent="fence_ipmilan" login="admin" passwd="x"/>             an attribute
+<nvpair id="st1-passwd" name="passwd" value="x"/>                          an attribute beside its name
+nvpair[@id='st1-passwd']:  @value=x                                        a change of the CIB as Pacemaker logs it
+primitive st1 stonith:fence_ipmilan params passwd=x                       a parameter
+Executing: /usr/sbin/fence_ipmilan -l admin -p x                          an option of a command
+passwd: x                                                                 a line of a configuration file
+https://admin:x@192.0.2.9/redfish                                         an address
+Authorization: Bearer x                                                   a header of HTTP
+
+Each place is looked for in the text as it stands and with its encodings taken off, one after the other.
+"""
+
+from __future__ import annotations
+
+import re
+from bisect import bisect_right
+from collections.abc import Iterable, Iterator, Sequence
+from functools import cache, lru_cache, reduce
+from itertools import accumulate, groupby
+from typing import TYPE_CHECKING
+
+import ahocorasick_rs
+
+from pcmklog.report.privacy.secrets import encodings, patterns, unnamed
+from pcmklog.report.privacy.secrets.commands import PROGRAMS
+from pcmklog.report.privacy.secrets.known_values import ValueMatcher, fold_case
+from pcmklog.report.privacy.secrets.patterns import ANY_NAME, ANY_WORD, HIDDEN, WAYS, SecretSpan, compile_pattern
+from pcmklog.report.privacy.secrets.tool_lines import TOOL_LINES
+from pcmklog.report.privacy.secrets.web import COOKIES, WEB
+
+if TYPE_CHECKING:
+    from pcmklog.store import Store
+
+__all__ = ["HIDDEN", "Masker", "extract_secrets", "hide_spans", "is_secret", "masked"]
+
+MAX_LAYERS = 6  # of encodings within each other
+BATCH = 2000  # texts, which together fit into the processor's cache
+COVERED = "*" * len(HIDDEN)
+SETTING_HINT = re.compile("|".join(sorted({*patterns.IN_NAMES, "community", "psk"})))
+CONTINUED = re.compile(r"(?s) ?\\\n(?!```)[ \t]*|(.)")  # a character of a command whose lines are joined
+FENCE = re.compile(r"(?m)\n?^`{3,}$\n?")
+SETTING_PARTS = re.compile(r"[.\[\]]")
+
+
+class Masker:
+    """Masks secrets that are recognised by their context, and the values in `known` wherever they occur.
+
+    The `store` is asked only about a text that has an edit, a line of a file or a change of the CIB.
+    """
+
+    def __init__(self, known: Iterable[str] = (), store: Store | None = None) -> None:
+        self._store = store
+        values = frozenset(known)
+        self._known = ValueMatcher(values) if values else None
+        self.hide = lru_cache(4096)(self._hide)
+        """Return the text without its secrets; what its collector hid by asterisks stays."""
+
+    def hide_all(self, texts: Sequence[str]) -> list[str]:
+        """The same for many texts: most have no word that stands beside a secret, which is found out at once."""
+        cleaned = [*texts]
+        for numbers in _make_batches(texts):
+            for position in self._sift([texts[number] for number in numbers]):
+                text = texts[numbers[position]]
+                if (hidden := self.hide(text)) != text:
+                    cleaned[numbers[position]] = hidden
+        return cleaned
+
+    def _sift(self, texts: Sequence[str]) -> set[int]:
+        """Return the positions of the texts that may have a secret."""
+        low = fold_case("\n".join(texts))
+        ends = [*accumulate([len(text) + 1 for text in texts])]
+        places = [*_find_words(low), *(begin for begin, _ in (self._known.find(low) if self._known else ()))]
+        return {bisect_right(ends, place) for place in places}
+
+    def _hide(self, text: str) -> str:
+        low = fold_case(text)
+        if not (_finder()[2].find_matches_as_indexes(low) or any(sign.search(low) for sign in unnamed.SIGNS)):
+            return hide_spans(text, self._known.find(low)) if self._known else text
+        find = _find_spans_in_code if "```\n" in text else _find_spans
+        return encodings.rewrite_audit_fields(
+            text, lambda plain: hide_spans(plain, find(plain, self._known, self._store))
+        )
+
+
+masked = Masker().hide
+
+
+def extract_secrets(text: str) -> set[str]:
+    """Return the decoded secret values in a text that should be masked in other texts too."""
+    found: set[str] = set()
+
+    def collect(plain: str) -> str:
+        for layer, _ in _peel(plain):
+            for begin, end, is_certain in _match_places(layer):
+                found.update(_list_parts(layer[begin:end], is_certain=is_certain))
+        return plain
+
+    encodings.rewrite_audit_fields(text, collect)
+    return found
+
+
+def is_secret(name: str) -> bool:
+    """Return whether the value of a setting with this name or path is secret."""
+    if not SETTING_HINT.search(name.lower()):
+        return False
+    return name.lower() == "totem.key" or any(map(_is_secret_part, SETTING_PARTS.split(name)))
+
+
+def _is_secret_parameter(name: str) -> bool:
+    """Return whether the value of an nvpair is hidden where this name stands beside it."""
+    return compile_pattern(patterns.NAMED).match(f'name="{name}"') is not None
+
+
+@lru_cache(1 << 14)
+def _is_secret_part(part: str) -> bool:
+    """Paths hardly repeat in a large CIB, but their parts do."""
+    return SETTING_HINT.search(part.lower()) is not None and compile_pattern(patterns.SETTING).search(part) is not None
+
+
+def _list_parts(value: str, *, is_certain: bool) -> list[str]:
+    """Return a value, and the words in it that may be repeated alone."""
+    if not is_certain:
+        return [*filter(patterns.is_random, re.split(r"""[\s;,="']+""", value))]
+    if COVERED in value:
+        return []
+    words = value.split()
+    return [value, *(word for word in words[:1] if not patterns.is_unlike_password(word))]
+
+
+def _peel(text: str) -> Iterator[tuple[str, tuple[encodings.DecodedText, ...]]]:
+    """Yield the text and each decoded form of it, with the layers that lead back to the text, the innermost first."""
+    text = encodings.blank_argument_names(text.replace(HIDDEN, COVERED))
+    layers: tuple[encodings.DecodedText, ...] = ()
+    yield text, layers
+    is_url = False
+    while len(layers) < MAX_LAYERS and (decoded := encodings.decode_layer(text, is_url=is_url)):
+        is_url = is_url or decoded.text.count("%") < text.count("%")
+        text, layers = decoded.text, (decoded, *layers)
+        yield text, layers
+
+
+def _find_spans(text: str, known: ValueMatcher | None, store: Store | None) -> Iterator[tuple[int, int]]:
+    for plain, layers in _peel(text):
+        by_place = ((span.begin, span.end) for span in _match_places(plain))
+        by_default = unnamed.find_unnamed_values(plain, text, store, _is_secret_parameter)
+        for span in (*by_place, *by_default, *(known.find(fold_case(plain)) if known else ())):
+            yield reduce(lambda inner, layer: layer.locate(*inner), layers, span)
+
+
+def _find_spans_in_code(text: str, known: ValueMatcher | None, store: Store | None) -> Iterator[tuple[int, int]]:
+    """The same for a text with fenced code: a backslash continues a command, and a fence is never hidden."""
+    places = [part.start() for part in CONTINUED.finditer(text)] + [len(text)]
+    fences = {place for fence in FENCE.finditer(text) for place in range(*fence.span())}
+    for begin, end in _find_spans(CONTINUED.sub(lambda part: part[1] or " ", text), known, store):
+        for is_fence, group in groupby(range(places[begin], places[end]), fences.__contains__):
+            if not is_fence:
+                hidden = [*group]
+                yield hidden[0], hidden[-1] + 1
+
+
+def hide_spans(text: str, spans: Iterable[tuple[int, int]]) -> str:
+    """Return the text with HIDDEN in place of the spans; those that overlap are one."""
+    parts: list[str] = []
+    done = 0
+    for begin, end in sorted(spans):
+        if begin > done or not parts:
+            parts += [text[done:begin], HIDDEN]
+        done = max(done, end)
+    return "".join([*parts, text[done:]]) if parts else text
+
+
+def _make_batches(texts: Sequence[str]) -> Iterator[list[int]]:
+    """Yield the positions of texts to search together; one that is not ASCII would slow the search of all others."""
+    for is_ascii in (True, False):
+        numbers = [number for number, text in enumerate(texts) if text.isascii() is is_ascii]
+        yield from (numbers[start : start + BATCH] for start in range(0, len(numbers), BATCH))
+
+
+def _find_words(low: str) -> list[int]:
+    """Return where the words and escapes begin of which one stands beside every secret."""
+    data = low.encode() if low.isascii() else low.encode("ascii", "replace")  # each character is one byte
+    if b"op-secure-params" in data:
+        data = re.sub(NAMES_ONLY.pattern.encode(), lambda names: b"." * len(names[0]), data)
+    data = OPERATION_KEY.sub(b" ...=", data)
+    found = [begin for word, begin, _ in _quick_finder().find_matches_as_indexes(data) if word >= len(ORDINARY)]
+    found += (match.start() for sign in unnamed.SIGNS for match in sign.finditer(low))
+    if not low.isascii():
+        foreign = (word for word in _finder()[0] if not word.isascii() and word in low)
+        found += (each.start() for word in foreign for each in re.finditer(word, low))
+    return found
+
+
+# Pacemaker's names of parameters that it hides itself, in each operation that it logs in full.
+NAMES_ONLY = re.compile(r'op-secure-params=\\*"[^"<>\n]*"')
+OPERATION_KEY = re.compile(rb" key=(?<=\d key=)(?=[\w.-]+_(?:monitor|start|stop|promote|demote|notify)_\d+ )")
+"""In the result of each operation: `call=12 key=vip_start_0 rc=0`."""
+ORDINARY = (
+    b"operation_key=", b"transition-key=", b"transition_key=", b"op_key=", b'op_key"', b"ipcs_", b"rc-code=",
+    b": unassigning", b"unassign_resource)", b"_assign)", b"with signal", b"connected[", b"[knet", b"(passive)",
+    b"connected ", b"connected=", b"connected'", b'connected"', b"connected:", b"connection ", b"connect to ",
+    b"connect)", b"connect_", b"' signal", b"_signal", b"_signon)", b"kronosnet", b"totemknet ", b"reaping ", b"_reap_",
+    b"clean-up ", b"no-quorum-policy ", b"stonith-ng", b"stonith-enabled", b"_authentic_process",
+    b":session): session ", b"sshd-session[", b"_connect: ", b".xml.sig)",
+)  # fmt: skip
+"""Names in many lines of Pacemaker and of logins that end, or go on, like those beside secrets, and are none."""
+FEATURE = " cibsecrets "  # of Pacemaker's build, which each start names
+PLACES = (*PROGRAMS, *TOOL_LINES, *((None, way) for way in (COOKIES, *WAYS, *WEB)))
+
+
+@cache
+def _finder() -> tuple[list[str], dict[str, list[int]], ahocorasick_rs.AhoCorasick]:
+    """Finds the words or escapes beside any secret, in lower case; with the places that need each."""
+    others = ("value=", HIDDEN, *patterns.IN_NAMES, *patterns.IN_WORDS, *encodings.MARKS, *unnamed.MARKS)
+    needing: dict[str, list[int]] = {word: [] for word in others}
+    for number, (_, way) in enumerate(PLACES):
+        for word in way.needs:
+            needing.setdefault(word, []).append(number)
+    words = sorted(needing.keys() - {ANY_NAME, ANY_WORD})
+    return words, needing, ahocorasick_rs.AhoCorasick(words)
+
+
+@cache
+def _quick_finder() -> ahocorasick_rs.BytesAhoCorasick:
+    """The same for many texts, where it pays to build a faster one; an ORDINARY name covers the words in it."""
+    words = [word.encode() for word in _finder()[0] if word.isascii()]
+    return ahocorasick_rs.BytesAhoCorasick(
+        [*ORDINARY, *words],
+        matchkind=ahocorasick_rs.MatchKind.LeftmostFirst,
+        implementation=ahocorasick_rs.Implementation.DFA,
+    )
+
+
+def _match_places(text: str) -> list[SecretSpan]:
+    """Return the secrets that show by their place.  Each is covered by asterisks before the next place is tried."""
+    low = fold_case(text).replace(FEATURE, " " * len(FEATURE))
+    if "op-secure-params" in low:
+        low = NAMES_ONLY.sub(lambda names: " " * len(names[0]), low)
+    words, needing, finder = _finder()
+    hits = finder.find_matches_as_indexes(low, overlapping=True)
+    if not hits:
+        return []
+    found = {words[number] for number, _, _ in hits}
+    names = [] if found.isdisjoint(patterns.IN_NAMES) else _names(low, hits)
+    if names:
+        found.add(ANY_NAME)
+    if not found.isdisjoint(patterns.IN_WORDS) and compile_pattern(patterns.WORDS).search(low):
+        found.add(ANY_WORD)
+    spans = [*_find_beside_names(text)] if "value=" in found and not found.isdisjoint((ANY_NAME, ANY_WORD)) else []
+    text = _cover(text, spans)
+    for number in sorted({number for word in found for number in needing[word]}):
+        program, way = PLACES[number]
+        if way.options and not any(option in low for option in way.options):
+            continue
+        if program:
+            new = [span for one in compile_pattern(program).finditer(text) for span in way.find(one[0], one.start())]
+        else:
+            new = [*way.find(text)] if way.stands(text, names) else []
+        text = _cover(text, new)
+        spans += new
+    return spans
+
+
+def _cover(text: str, spans: list[SecretSpan]) -> str:
+    if not spans:
+        return text
+    characters = [*text]
+    for begin, end, _ in spans:
+        characters[begin:end] = "*" * (end - begin)
+    return "".join(characters)
+
+
+def _names(low: str, hits: list[tuple[int, int, int]]) -> list[int]:
+    """Where each of NAMES begins: around the words that were found, of which a long line of XML has few."""
+    words, _, _ = _finder()
+    search = compile_pattern(patterns.NAMES).search
+    found: list[int] = []
+    for number, begin, end in hits:
+        if words[number] in patterns.IN_NAMES:
+            at, stop = max(begin - patterns.REACH, 0), end + patterns.REACH
+            while name := search(low, at, stop):
+                found.append(name.start())
+                at = name.start() + 1
+    return found
+
+
+def _find_beside_names(text: str) -> Iterator[SecretSpan]:
+    """Yield the values that stand beside their name: in elements of a CIB, and in its changes as they are logged."""
+    for element in patterns.ELEMENT.finditer(text):
+        if compile_pattern(patterns.NAMED).search(element[0]):
+            yield from patterns.BESIDE.find(element[0], element.start())
+    for line in re.finditer(r".+", text):
+        if compile_pattern(patterns.CHANGE).search(line[0]):
+            yield from patterns.CHANGED.find(line[0], line.start())

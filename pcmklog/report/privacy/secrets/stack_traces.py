@@ -1,0 +1,51 @@
+"""The texts in a stack trace: arguments of calls, lines of source code and local variables.
+
+    #1 /srv/app/db.php(12): PDO->__construct('mysql:host=db', 'app', 'x')       a frame of PHP or gdb
+    DBI::connect('DBI', 'dbi:Pg:', 'app', 'x') called at app.pl line 3          a frame of Perl
+        link = connect("db", "app", "x")                                        a line of source code
+        phrase = 'x'                                                            a variable, or its assignment
+
+Nothing says which of them is a password, so each is hidden unless it is plainly harmless.
+
+Source: the output of Perl, Node.js and Java on Debian 12, and public traces of PHP.  The other forms are not checked.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from pcmklog.lazy_regex import compile_lazily
+from pcmklog.state.host.peers.plain_values import Span, is_plain_value
+
+MARKS = (" = '", ' = "', " = {", " = [", " = b'", " = 0x", "#<", "{file,", "input string", "    '", '    "', "└")
+CALL = compile_lazily(r"""\([^()\n"']{0,200}["']""")
+"""A text in lower case with such a line has one of the marks, or a quote in brackets."""
+INDENT = r"(?:^|[:\]|] )(?:[ >│|]{2,40}|\t|#011)\s{0,40}"
+FRAME = compile_lazily(
+    r"(?m)(?:(?<!\S)#\d{1,3} +(?:0x|/|\[internal|\w+ \()|PHP +\d+\. |#<[A-Z][\w:]+ |For input string: "
+    rf"|{INDENT}(?:(?:at|return|await|with|if|new|const|let|var) )*(?:[\w.$]+ = |[\w.$:>\\-]+\(|└ )"
+    r"|^(?=.{0,2000}(?:\) called at |\{file,))"
+    r"""|^ {4,40}(?=(?:["'][^\s"']+["'],? ?)+\)?$))(?P<rest>.*)"""
+)
+LATER_ARGUMENTS = compile_lazily(r"""\w\((?:"[^"\n]{0,200}"|'[^'\n]{0,200}'|[\w.$]{1,60}), ?(?P<rest>.*)""")
+"""A log may drop the indentation.  A call with one argument is rather an error: `getpwnam("www") failed`."""
+LITERAL = compile_lazily(
+    r"""(?P<quote>\\?["'])(?P<text>(?:(?!(?P=quote))(?>\\.|.))*)(?:(?P=quote)(?P<key>:| ?=>)?|$)"""
+)
+ARGUMENTS = compile_lazily(r"""(?:"[^"]*"|'[^']*'|[^)"'])*""")
+
+
+def find_trace_values(text: str) -> Iterator[Span]:
+    """Yield the texts in quotes that the lines of a stack trace have."""
+    for frame in FRAME.finditer(text):
+        yield from _find_literals(text, *frame.span("rest"))
+    for call in LATER_ARGUMENTS.finditer(text):
+        begin = call.start("rest")
+        spans = _find_literals(text, begin, begin + len(ARGUMENTS.findall(call["rest"])[0]))
+        yield from (span for span in spans if " " not in text[slice(*span)])  # else the message of an exception
+
+
+def _find_literals(text: str, begin: int, end: int) -> Iterator[Span]:
+    for found in LITERAL.finditer(text, begin, end):
+        if not (found["key"] or is_plain_value(found["text"])):
+            yield found.span("text")

@@ -1,0 +1,1 @@
+"""What people, tools and scheduled jobs did on the nodes."""
