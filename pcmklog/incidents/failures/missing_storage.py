@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
-from pcmklog.incidents.failures.obstacles import Obstacle
+from pcmklog.incidents.failures.obstacle import Obstacle
 from pcmklog.state.resources.tables import list_runs
 from pcmklog.state.storage import absences
 from pcmklog.state.storage.changes import StorageChange

@@ -2,13 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
-from typing import TYPE_CHECKING, NamedTuple
+from collections.abc import Iterator, Sequence
+from typing import TYPE_CHECKING
 
-from pcmklog.incidents.claims.base import Role
+from pcmklog.incidents.failures.obstacle import Obstacle
 from pcmklog.incidents.failures.subjects import AFTER_S, Subject
 from pcmklog.lazy_regex import compile_lazily
-from pcmklog.model import Line
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.host.boots.units import read_unit_changes
 from pcmklog.state.membership.links import OF_GUESTS
@@ -27,26 +26,6 @@ KERNEL_SERVICES = compile_lazily(
 )
 """The agents and units that only set up something in the kernel, which has no log of its own."""
 SETTLED_S = 30.0  # after a result, in which the units that were starting may still fail
-
-
-class Obstacle(NamedTuple):
-    """An `entry` of the catalogue with its values and its line; `signs` say what the model of the host shows.
-
-    `fix` names the entry with the step, if that is another one.
-    """
-
-    entry: str
-    values: Mapping[str, str]
-    signs: Mapping[str, bool]
-    proof: int | Line
-    at: float | None
-    fix: str = ""
-
-    @property
-    def role(self) -> Role:
-        """It is proven by two signs, and possible by one."""
-        count = sum(self.signs.values())
-        return "cause" if count > 1 else "candidate" if count else "clue"
 
 
 def list_obstacles(store: Store, cib: Cib | None, subject: Subject, errors: Sequence[str]) -> Iterator[Obstacle]:

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
 from pcmklog.incidents.failures.missing_storage import list_absences
-from pcmklog.incidents.failures.obstacles import Obstacle
+from pcmklog.incidents.failures.obstacle import Obstacle
 from pcmklog.incidents.failures.subjects import AFTER_S, Subject, load_results
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.parsers.resource_names import strip_instance

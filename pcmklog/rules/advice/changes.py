@@ -1,42 +1,10 @@
-"""What an advised command changes in the configuration, and what would follow from that."""
+"""What would follow from the changes that an advised command makes in the configuration."""
 
 from __future__ import annotations
 
-from typing import NamedTuple
-
+from pcmklog.rules.advice.edits import MAY_UNFENCE, Edit, Forecast
 from pcmklog.state.placement.history import find_input
 from pcmklog.store import Store
-
-SET_COROSYNC = "set-corosync"
-"""The edit of corosync.conf, with a path and a value; those of the CIB are in parsers/cib/edits.py."""
-MAY_UNFENCE = "In a cluster with fence_scsi or fence_mpath, a change of a fence device restarts the services."
-
-
-class Edit(NamedTuple):
-    """One change of the configuration.  Unless it `is_known`, the reader has to fill in some of its arguments."""
-
-    verb: str
-    arguments: tuple[str, ...]
-    is_known: bool = True
-    is_of_fence_device: bool = False
-
-
-class Caution(NamedTuple):
-    """What a command does to this cluster and when it may be run, worded as in the table of commands."""
-
-    consequence: str
-    precondition: str
-
-
-class Forecast(NamedTuple):
-    """What a change would do to this cluster.
-
-    With a `failure` it is not advised.  `additions` are sentences on what has to be done with it.
-    """
-
-    failure: str = ""
-    additions: tuple[str, ...] = ()
-    caution: Caution | None = None
 
 
 def forecast_edits(store: Store, edits: tuple[Edit, ...]) -> Forecast:

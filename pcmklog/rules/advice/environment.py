@@ -10,8 +10,9 @@ from functools import partial
 from pcmklog.ingest.files.records import list_records
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Finding
-from pcmklog.rules.advice.changes import Edit, Forecast, forecast_edits
+from pcmklog.rules.advice.changes import forecast_edits
 from pcmklog.rules.advice.companions import has_clustered_lvm, list_companion_units
+from pcmklog.rules.advice.edits import Edit, Forecast
 from pcmklog.state.config.commands import list_changing_commands
 from pcmklog.state.nodes.stacks import CMAN, PLUGIN, SYSV, find_stack, has_pacemaker
 from pcmklog.store import Query, Store, once

@@ -30,7 +30,7 @@ from typing import NamedTuple
 
 from pcmklog.model import AdviceStep, PcmklogError
 from pcmklog.rules.advice.arguments import SHARED_MEMORY, Arguments, is_valid, quote_argument
-from pcmklog.rules.advice.changes import SET_COROSYNC, Edit, Forecast
+from pcmklog.rules.advice.edits import SET_COROSYNC, Edit, Forecast
 from pcmklog.rules.advice.environment import Environment, detect_environment
 from pcmklog.rules.advice.guard import Signs, choose_gravest, guard_step, list_marks, strip_marks
 from pcmklog.rules.advice.signs import list_signs

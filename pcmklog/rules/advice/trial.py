@@ -8,7 +8,7 @@ from itertools import islice
 
 from pcmklog import packaged
 from pcmklog.parsers.cib.edits import apply_edits
-from pcmklog.rules.advice.changes import MAY_UNFENCE, SET_COROSYNC, Caution, Edit, Forecast
+from pcmklog.rules.advice.edits import MAY_UNFENCE, SET_COROSYNC, Caution, Edit, Forecast
 from pcmklog.rules.checks.fence_devices import uses_unfencing
 from pcmklog.rules.checks.regressions import Defects, list_defects
 from pcmklog.rules.checks.setup import Setup

@@ -1,0 +1,29 @@
+"""The record of something that the host had in the way of an operation."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import NamedTuple
+
+from pcmklog.incidents.claims.base import Role
+from pcmklog.model import Line
+
+
+class Obstacle(NamedTuple):
+    """An `entry` of the catalogue with its values and its line; `signs` say what the model of the host shows.
+
+    `fix` names the entry with the step, if that is another one.
+    """
+
+    entry: str
+    values: Mapping[str, str]
+    signs: Mapping[str, bool]
+    proof: int | Line
+    at: float | None
+    fix: str = ""
+
+    @property
+    def role(self) -> Role:
+        """It is proven by two signs, and possible by one."""
+        count = sum(self.signs.values())
+        return "cause" if count > 1 else "candidate" if count else "clue"
