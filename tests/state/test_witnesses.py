@@ -6,7 +6,7 @@ from pcmklog.state.history.changes import read_change_history
 from pcmklog.state.history.witnesses import list_logged_changes
 from pcmklog.state.host.actions.logged_activities import read_logged_activities
 from pcmklog.state.host.measurements.sar import measure_load
-from tests.incidents.diagnosis.moves.scenes import BEGIN, operate
+from tests.incidents.diagnosis.scenes import BEGIN, operate
 from tests.support.diagnosis import line
 from tests.support.logs import loaded
 

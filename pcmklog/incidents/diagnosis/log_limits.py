@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 from itertools import product
 from math import inf
 
-from pcmklog.incidents.failures.line_ties import Ties
+from pcmklog.incidents.failures.line_ties import TieFinder
 from pcmklog.incidents.failures.ranking import reports_trouble
 from pcmklog.incidents.failures.subjects import Subject
 from pcmklog.state.host.collected.collection import describe_omissions
@@ -64,7 +64,7 @@ def _name_operation(subject: Subject) -> str:
 
 
 def _is_of_service(source: Row, subject: Subject) -> bool:
-    return source.node in (subject.finding.node, None) and Ties(subject).owns_log(source.path)
+    return source.node in (subject.finding.node, None) and TieFinder(subject).owns_log(source.path)
 
 
 def _name_files(paths: Sequence[str]) -> str:

@@ -45,7 +45,7 @@ class Tie(Enum):
     MACHINE = auto()  # the kernel or the hardware of the node that was lost wrote the line
 
 
-class Ties:
+class TieFinder:
     """Finds the tie of a line to one subject.
 
     The unwrapped `lines` of its run show the agent where no configuration does, and the processes of its unit.
@@ -175,13 +175,13 @@ class Ties:
 def read_tied_range(store: Store, subject: Subject, node: str | None, since: float, until: float) -> list[LogLine]:
     """Return the unwrapped lines of a time range; however busy a log is, those tied to the subject are there."""
     lines = read_lines(store, node, since, until)
-    ties = Ties(subject, lines)
+    ties = TieFinder(subject, lines)
     return [*map(unwrap, add_earlier_lines(store, lines, (node, since, until), ties.list_marks(), ties.owns_log))]
 
 
-def find_ties(store: Store, subject: Subject, lines: Sequence[LogLine]) -> Ties:
+def find_ties(store: Store, subject: Subject, lines: Sequence[LogLine]) -> TieFinder:
     """Return the ties to a subject, given the unwrapped lines of its time range."""
-    return Ties(subject, lines, is_lost=not subject.is_operation and _is_node_lost(store, subject))
+    return TieFinder(subject, lines, is_lost=not subject.is_operation and _is_node_lost(store, subject))
 
 
 def find_boot_end(store: Store, subject: Subject) -> float:

@@ -16,7 +16,7 @@ from typing import NamedTuple
 from pcmklog.incidents.failures.line_ties import (
     AGENT,
     Tie,
-    Ties,
+    TieFinder,
     find_boot_end,
     find_ties,
     is_of_cluster,
@@ -214,7 +214,7 @@ def _choose_new(own: Iterable[LogLine], subject: Subject, usual: Routine) -> lis
     return [*{_shape(line): line for line in ends}.values()]
 
 
-def _read_tied_lines(store: Store, subject: Subject) -> tuple[Ties, list[tuple[LogLine, Tie]]]:
+def _read_tied_lines(store: Store, subject: Subject) -> tuple[TieFinder, list[tuple[LogLine, Tie]]]:
     """Return the ties to a subject, and the lines that have one; of the cluster's, only errors and reasons."""
     lines = _read_range(store, subject)
     ties = find_ties(store, subject, lines)
@@ -293,7 +293,7 @@ def _is_warning(line: LogLine) -> bool:
     return line.level == "warning" or "warning:" in line.message[:40].lower()
 
 
-def _read_usual(store: Store, subject: Subject, ties: Ties, troubled: Sequence[float]) -> Routine:
+def _read_usual(store: Store, subject: Subject, ties: TieFinder, troubled: Sequence[float]) -> Routine:
     if is_excerpt(store):
         return Routine()
     node, since = subject.finding.node, subject.since - QUIET_S

@@ -37,8 +37,8 @@ from pcmklog.report.order import CausalChain
 from pcmklog.report.picture import drawing, svg, timeline
 from pcmklog.report.postmortem import tables
 from pcmklog.report.postmortem.types import LABELS, name_basis, select_entries
-from pcmklog.report.steps import TimedSequence, list_timed_sequences
 from pcmklog.report.text import commands
+from pcmklog.report.timed_sequences import TimedSequence, list_timed_sequences
 
 SCRIPTS = ("time.js", "address.js", "plotly-basic.min.js", "timeline.js", "report.js", "log.js", "notes.js")
 STYLES = (

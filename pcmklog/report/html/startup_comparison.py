@@ -12,7 +12,7 @@ from typing import NamedTuple
 from pcmklog.report import facts, wording
 from pcmklog.report.facts import Report, Row
 from pcmklog.report.postmortem.types import Waterfall, WaterfallSequence
-from pcmklog.report.steps import TimedSequence, build_timed_sequence
+from pcmklog.report.timed_sequences import TimedSequence, build_timed_sequence
 from pcmklog.words import natural
 
 Hole = tuple[float, float]

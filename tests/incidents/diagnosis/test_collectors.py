@@ -8,7 +8,7 @@ from pcmklog.state.host.actions.packages import read_package_changes, read_versi
 from pcmklog.state.host.boots.machine_history import read_machine_history
 from pcmklog.state.host.collected.accounts import read_account_ids
 from pcmklog.state.host.collected.file_times import read_file_times
-from tests.incidents.diagnosis.moves.scenes import BEGIN, operate, tell
+from tests.incidents.diagnosis.scenes import BEGIN, operate, tell
 from tests.rules.checks.cibs import primitive
 from tests.support.diagnosis import line, report_of
 from tests.support.logs import loaded

@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.incidents.diagnosis.moves.scenes import BEGIN, fail_monitor, operate, ran, tell
+from tests.incidents.diagnosis.scenes import BEGIN, fail_monitor, operate, ran, tell
 from tests.rules.checks.cibs import primitive
 from tests.support.diagnosis import line
 

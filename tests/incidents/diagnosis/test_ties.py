@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from pcmklog.incidents.failures import ranking
-from pcmklog.incidents.failures.line_ties import Tie, Ties
+from pcmklog.incidents.failures.line_ties import Tie, TieFinder
 from pcmklog.incidents.failures.subjects import Subject, describe_subject
 from pcmklog.model import Finding, Line
 from pcmklog.state.host.logs.lines import LogLine
@@ -68,18 +68,18 @@ def subject_of(agent="", resource="shop", **fields):
     ],
 )
 def test_what_ties_a_line_to_an_operation(subject, said_by, tie):
-    assert Ties(subject).find(said_by) is tie
+    assert TieFinder(subject).find(said_by) is tie
 
 
 @pytest.mark.parametrize("hint", [logged("mysql(shop)"), logged("systemd", "Starting Cluster Controlled mariadb...")])
 def test_without_a_configuration_the_log_names_the_agent(hint):
-    assert Ties(subject_of()).find(logged("mysqld")) is None
-    assert Ties(subject_of(), [hint]).find(logged("mysqld")) is Tie.WRITER
+    assert TieFinder(subject_of()).find(logged("mysqld")) is None
+    assert TieFinder(subject_of(), [hint]).find(logged("mysqld")) is Tie.WRITER
 
 
 @pytest.mark.parametrize(("is_lost", "tie"), [(True, Tie.MACHINE), (False, None)])
 def test_the_kernel_is_tied_only_to_the_loss_of_its_node(is_lost, tie):
-    ties = Ties(Subject(Finding("n2", "", code="MEM407", at=AT), AT - 120, AT - 30, AT), is_lost=is_lost)
+    ties = TieFinder(Subject(Finding("n2", "", code="MEM407", at=AT), AT - 120, AT - 30, AT), is_lost=is_lost)
     assert (ties.find(logged("kernel")), ties.find(logged("backup"))) == (tie, None)
 
 

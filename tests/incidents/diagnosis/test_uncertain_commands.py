@@ -4,7 +4,7 @@ import os
 
 import pytest
 
-from tests.incidents.diagnosis.moves.scenes import BEGIN, operate, ran, tell
+from tests.incidents.diagnosis.scenes import BEGIN, operate, ran, tell
 from tests.rules.checks.cibs import primitive
 from tests.support.diagnosis import line
 

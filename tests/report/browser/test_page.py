@@ -17,7 +17,7 @@ from pcmklog.report.html import process_tree, repeats, settings, startup_compari
 from pcmklog.report.markdown import ticket as markdown
 from pcmklog.report.picture import timeline
 from pcmklog.report.postmortem.build import suggest_reading
-from pcmklog.report.steps import list_timed_sequences
+from pcmklog.report.timed_sequences import list_timed_sequences
 from tests.support.page import ASKED, driven
 from tests.support.paths import ROOT
 from tests.support.report_large import many, vast

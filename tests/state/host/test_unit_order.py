@@ -6,7 +6,7 @@ from pcmklog.model import Line
 from pcmklog.parsers.inventory.unit_properties import parse_dumped_units, parse_shown_units, parse_unit_file
 from pcmklog.rules.advice.table import load_commands
 from pcmklog.state.host.boots.unit_order import COROSYNC, PACEMAKER, UnitOrder
-from tests.incidents.diagnosis.moves.scenes import operate, tell
+from tests.incidents.diagnosis.scenes import operate, tell
 from tests.support.diagnosis import line
 
 

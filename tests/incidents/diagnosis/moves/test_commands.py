@@ -3,7 +3,7 @@
 import pytest
 
 from pcmklog.state.host.commands.kinds import is_command_of_kind
-from tests.incidents.diagnosis.moves.scenes import (
+from tests.incidents.diagnosis.scenes import (
     WORKED,
     operate,
     ran,

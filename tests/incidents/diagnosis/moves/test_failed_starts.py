@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.incidents.diagnosis.moves.scenes import start_corosync
+from tests.incidents.diagnosis.scenes import start_corosync
 from tests.support.diagnosis import line
 from tests.support.logs import bundle
 from tests.support.reports import analyze_briefly

@@ -3,7 +3,7 @@
 import pytest
 
 from pcmklog.incidents.diagnosis.moves.fencing.sides import Side, select_race
-from tests.incidents.diagnosis.moves.scenes import (
+from tests.incidents.diagnosis.scenes import (
     ask_for_fencing,
     form_ring,
     start_corosync,

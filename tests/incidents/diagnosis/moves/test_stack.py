@@ -9,7 +9,7 @@ from pcmklog.incidents.diagnosis.suspects.reboots import find_new_address
 from pcmklog.incidents.failures.reasons import classify_reason, extract_arguments
 from pcmklog.report import render
 from pcmklog.state.host.boots.units import UnitChange
-from tests.incidents.diagnosis.moves.scenes import PROOF
+from tests.incidents.diagnosis.scenes import PROOF
 from tests.support.paths import RULE_SAMPLES
 from tests.support.reports import sample_report
 

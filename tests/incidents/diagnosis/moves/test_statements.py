@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.incidents.diagnosis.moves.scenes import operate, tell
+from tests.incidents.diagnosis.scenes import operate, tell
 from tests.rules.checks.cibs import primitive
 
 

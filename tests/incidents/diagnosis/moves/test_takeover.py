@@ -3,7 +3,7 @@
 import pytest
 
 from pcmklog.incidents.diagnosis.moves.takeover import Blocker, split_blockers
-from tests.incidents.diagnosis.moves.scenes import (
+from tests.incidents.diagnosis.scenes import (
     BEGIN,
     CONTROLLER,
     SHOP,

@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.incidents.diagnosis.moves.scenes import (
+from tests.incidents.diagnosis.scenes import (
     SHOP,
     ask_for_fencing,
     end_fencing,

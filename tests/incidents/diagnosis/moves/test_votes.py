@@ -8,7 +8,7 @@ from pcmklog.incidents.diagnosis.moves.votes import blame_pair, explain_votes
 from pcmklog.state.config.config_files import ConfigFile
 from pcmklog.state.config.corosync import CorosyncConfig
 from pcmklog.state.nodes.away import Away
-from tests.incidents.diagnosis.moves.scenes import write_corosync_conf
+from tests.incidents.diagnosis.scenes import write_corosync_conf
 from tests.support.logs import loaded
 
 

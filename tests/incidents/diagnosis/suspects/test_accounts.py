@@ -3,7 +3,7 @@
 import pytest
 
 from pcmklog.incidents.diagnosis.suspects.owners.parameters import select_login
-from tests.incidents.diagnosis.moves.scenes import SHOP, VOLUME, operate, read_cib, tell
+from tests.incidents.diagnosis.scenes import SHOP, VOLUME, operate, read_cib, tell
 from tests.rules.checks.cibs import primitive
 
 GOOD_ON_PEER = operate(100, "start", "ok", node="n1")

@@ -3,7 +3,7 @@
 import pytest
 
 from pcmklog.report.text.summary import render
-from tests.incidents.diagnosis.moves.scenes import VOLUME, operate, tell
+from tests.incidents.diagnosis.scenes import VOLUME, operate, tell
 from tests.support.diagnosis import line
 from tests.support.paths import ROOT
 from tests.support.reports import sample_report

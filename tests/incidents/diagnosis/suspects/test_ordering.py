@@ -14,7 +14,7 @@ from pcmklog.incidents.diagnosis.suspects.ordering.needs import (
 )
 from pcmklog.state.host.boots.unit_jobs import UnitJob, name_mount, select_jobs
 from pcmklog.state.host.boots.units import UnitChange
-from tests.incidents.diagnosis.moves.scenes import PROOF, SHOP, fail_monitor, make_line, operate, start_corosync, tell
+from tests.incidents.diagnosis.scenes import PROOF, SHOP, fail_monitor, make_line, operate, start_corosync, tell
 from tests.rules.checks.cibs import primitive
 from tests.support.diagnosis import line
 

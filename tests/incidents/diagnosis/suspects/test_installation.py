@@ -5,7 +5,7 @@ from types import SimpleNamespace
 import pytest
 
 from pcmklog.incidents.diagnosis.suspects.installation import name_missing
-from tests.incidents.diagnosis.moves.scenes import BEGIN, SHOP, operate, tell
+from tests.incidents.diagnosis.scenes import BEGIN, SHOP, operate, tell
 from tests.rules.checks.cibs import cib, history, online, primitive
 
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.incidents.diagnosis.moves.scenes import (
+from tests.incidents.diagnosis.scenes import (
     form_ring,
     ran,
     start_corosync,

@@ -3,7 +3,7 @@
 import pytest
 
 from pcmklog.incidents.diagnosis.suspects.progress import select_progress
-from tests.incidents.diagnosis.moves.scenes import (
+from tests.incidents.diagnosis.scenes import (
     make_line,
     operate,
     tell,

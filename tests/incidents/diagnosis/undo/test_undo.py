@@ -15,7 +15,7 @@ from pcmklog.rules.advice.render import render_steps
 from pcmklog.state.host.commands.effects import list_script_effects
 from pcmklog.state.host.commands.mounts import parse_mount
 from pcmklog.state.host.commands.substitutions import parse_substitution
-from tests.incidents.diagnosis.moves.scenes import make_activity
+from tests.incidents.diagnosis.scenes import make_activity
 
 
 def read_script(script, folder="/"):

@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.incidents.diagnosis.moves.scenes import SHOP, VOLUME, operate, ran, tell
+from tests.incidents.diagnosis.scenes import SHOP, VOLUME, operate, ran, tell
 from tests.support.diagnosis import line
 
 pytestmark = pytest.mark.slow

@@ -4,7 +4,7 @@ import pytest
 
 from pcmklog.incidents.diagnosis.suspects.jobs import FailedRun, intersect_jobs
 from pcmklog.state.host.actions.job_run import JobRun
-from tests.incidents.diagnosis.moves.scenes import (
+from tests.incidents.diagnosis.scenes import (
     PROOF,
     fail_monitor,
     operate,

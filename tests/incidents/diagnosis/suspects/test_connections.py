@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.incidents.diagnosis.moves.scenes import fail_monitor, operate, ran, tell, write_corosync_conf
+from tests.incidents.diagnosis.scenes import fail_monitor, operate, ran, tell, write_corosync_conf
 from tests.rules.checks.cibs import primitive
 from tests.support.diagnosis import line
 

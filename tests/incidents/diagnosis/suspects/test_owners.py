@@ -17,7 +17,7 @@ from pcmklog.incidents.failures.reasons import list_named_things
 from pcmklog.state.host.boots.units import UnitChange
 from pcmklog.state.host.collected.inventory import Interface, Inventory, Listener
 from pcmklog.state.placement.needs import are_colocated, is_ordered_after
-from tests.incidents.diagnosis.moves.scenes import (
+from tests.incidents.diagnosis.scenes import (
     FRONT,
     PROOF,
     SCHEDULER,

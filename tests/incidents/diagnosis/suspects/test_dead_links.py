@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.incidents.diagnosis.moves.scenes import form_ring, ran, start_corosync, tell, write_corosync_conf
+from tests.incidents.diagnosis.scenes import form_ring, ran, start_corosync, tell, write_corosync_conf
 from tests.support.diagnosis import line
 
 pytestmark = pytest.mark.slow

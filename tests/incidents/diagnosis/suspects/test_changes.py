@@ -3,7 +3,7 @@
 import pytest
 
 from pcmklog.state.host.commands.substitutions import parse_substitution
-from tests.incidents.diagnosis.moves.scenes import SHOP, WORKED, fail_monitor, operate, ran, set_pool, tell
+from tests.incidents.diagnosis.scenes import SHOP, WORKED, fail_monitor, operate, ran, set_pool, tell
 from tests.rules.checks.cibs import primitive
 from tests.support.diagnosis import line
 

@@ -4,7 +4,7 @@ import pytest
 
 from pcmklog.incidents.diagnosis.suspects.ordering.constraints import list_loose_ties
 from pcmklog.report.text.summary import render
-from tests.incidents.diagnosis.moves.scenes import FRONT, SHOP, VOLUME, read_cib
+from tests.incidents.diagnosis.scenes import FRONT, SHOP, VOLUME, read_cib
 from tests.support.paths import ROOT
 from tests.support.reports import sample_report
 

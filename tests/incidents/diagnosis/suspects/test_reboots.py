@@ -4,7 +4,7 @@ import pytest
 
 from pcmklog.incidents.diagnosis.suspects.reboots import rate_loss
 from pcmklog.state.host.commands.runtime_changes import LostChange, match_setting
-from tests.incidents.diagnosis.moves.scenes import (
+from tests.incidents.diagnosis.scenes import (
     CONTROLLER,
     form_ring,
     make_activity,

@@ -11,7 +11,7 @@ from pcmklog.incidents.diagnosis.suspects.differences import (
 from pcmklog.state.host.actions.packages import Version
 from pcmklog.state.host.network.bound_addresses import BoundAddress
 from pcmklog.state.host.peers.peer_files import FileDifference, FileLine
-from tests.incidents.diagnosis.moves.scenes import (
+from tests.incidents.diagnosis.scenes import (
     PROOF,
     form_ring,
     make_line,
