@@ -4,7 +4,7 @@ PYTHON ?= python3
 # The bundle that `make demo` analyses; any other is given as `make demo BUNDLE=/path/to/bundle.tar.bz2`.
 SAMPLES := $(sort $(wildcard sample_logs/bundles/*))
 SAMPLE := sample_logs/bundles/corosync3-killed-and-fenced.tar.gz
-DEMO := sample_logs/lab/r3_09_unit_left_masked/webproxy-report.tar.gz
+DEMO := sample_logs/lab/service_start/unit_left_masked/webproxy-report.tar.gz
 # The other inputs of the examples in reports/.
 ORDERING := sample_logs/ordering/mount-gone.tar.xz
 EXCERPT := sample_logs/excerpts/address-after-update.log

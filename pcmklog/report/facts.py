@@ -106,6 +106,7 @@ def format_headline(report: Report, *, counts_info: bool = True) -> str:
     if not (get_rows(report, "nodes") or number or get_rows(report, "snapshots") or is_configured):
         return f"No result: {'no fault was recognised in these lines' if is_bare_excerpt(report) else NO_NODE}"
     is_unread = all(row.get("classified") == 0 for row in get_rows(report, "sources")) and is_excerpt(report)
+    is_unread &= not any(row.get("unexplained") for row in get_rows(report, "sources"))  # these have been judged
     if is_unread and classify_health(report) == "healthy" and not (get_rows(report, "snapshots") or is_configured):
         return "No result: none of these lines was recognised"
     told = {"faulty": "Faults found", "warned": NOT_SERIOUS, "healthy": "No faults found"}[classify_health(report)]

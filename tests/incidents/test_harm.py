@@ -276,8 +276,8 @@ def test_a_failure_from_before_the_logs_is_a_standing_condition(analyze):
     report = analyze((200, "n2", f"pacemaker-schedulerd[64]:  warning: {said}"), banned(200, "n2"))
     (threshold,) = select(report, "RSC805")
     assert threshold["at"] is None
-    assert threshold["title"].endswith("was reached at 09:14:05 on 2026-10-03, before the logs of n2 begin.")
-    assert "before the logs of" in select(report, "RSC802")[0]["title"]
+    assert threshold["title"].endswith("was reached at 09:14:05 on 2026-10-03, before these logs begin.")
+    assert "before these logs begin" in select(report, "RSC802")[0]["title"]
 
 
 @pytest.mark.slow

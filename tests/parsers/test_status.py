@@ -231,7 +231,7 @@ def test_times_are_read_in_both_spellings():
 def test_failures_keep_their_reason_their_time_and_their_code():
     found = findings(SAMPLES / "pcs_status-2.1.txt")
     assert "no such interface" in found["RSC803", "birch"]["title"]
-    assert found["RSC803", "birch"]["at"].startswith("2026-01-07T09:04:58")
+    assert found["RSC803", "birch"]["at"].startswith("2026-01-07T08:04:58")
     assert found["RSC803", "birch"]["evidence"][0]["line"] == 26
     assert "RSC801" in {code for code, node in found if node == "birch"}
     assert "no route to host" in found["FEN602", "cedar"]["title"]

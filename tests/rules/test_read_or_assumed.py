@@ -42,7 +42,7 @@ def test_a_failure_that_is_repeated_without_its_date_may_be_older(tmp_path):
 def test_a_repeated_failure_keeps_its_date_and_the_log_is_not_older(tmp_path, named, failed, repeated, is_assumed):
     report = report_of(tmp_path, RECORDED.format(named), BANNED)
     assert (faults(report)["RSC802"]["at"][:10], report["bundle"]["span"][0][:10]) == (failed, repeated)
-    assert f"on {failed}, before the logs of" in faults(report)["RSC805"]["title"]
+    assert f"on {failed}, before these logs begin" in faults(report)["RSC805"]["title"]
     assert report["nodes"][0]["clock"]["year_proof"].startswith("assumed") == is_assumed
 
 

@@ -12,6 +12,7 @@ from pcmklog.rules.known.speakers import PROMPT
 from pcmklog.state.resources.agent_output import SPECIFIC_WORDS
 
 MARK = compile_lazily(r"(?i)(?<![\w'(/-])(?:(warn(?:ing)?)|error|crit(?:ical)?|fatal)[:\]]")
+ONLY_WARNINGS = "(with warnings)"  # how crm_verify ends for a configuration that works
 SPECIFIC = compile_lazily(f"(?i){SPECIFIC_WORDS}")
 
 
@@ -34,5 +35,6 @@ def choose_error(records: Sequence[Record]) -> Record | None:
     if raised := [*filter(find_exception, records)]:
         return raised[-1]
     troubled = (one for one in records if reports_trouble(one.text) and not PROMPT.match(one.text))
+    troubled = (one for one in troubled if ONLY_WARNINGS not in one.text)
     ranks = {"error": 0, "": 1, "warning": 2}
     return min(troubled, key=lambda one: (ranks[find_level(one)], not SPECIFIC.search(one.text)), default=None)

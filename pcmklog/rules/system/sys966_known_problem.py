@@ -21,6 +21,7 @@ from collections.abc import Container, Iterator
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import KNOWN_LINE, ONLY_QUOTED, Finding
+from pcmklog.parsers.status import debug_start
 from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate, MergeRule, Origin
 from pcmklog.rules.engine.lines import CONFIDENCE, EPISODE_GAP_S, MAX_QUOTED_CHARS, QUOTE_CONFIDENCE, shorten_quote
@@ -66,6 +67,7 @@ def _quote_unknown(store: Store, evidence: Container[Proof]) -> Iterator[Finding
         return
     matched = {record for match in match_short_input(store) for record in match.records}
     is_bare = not store.table("snapshot") and all(row.role == "text" for row in store.table("source"))
+    is_bare &= not any(debug_start.BEGINS.match(one.text) for one in read_short_input(store))  # then it succeeded
     own = (one for one in read_short_input(store) if is_bare or (find_exception(one) and name_speaker(one.text)))
     error = choose_error([one for one in own if one not in matched and one.proof not in evidence])
     if error and (find_level(error) == "error" or not matched) and not _is_excused(store, error):
