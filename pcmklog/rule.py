@@ -129,7 +129,7 @@ class Rule:
             found = replace(found, extra={"program": found.daemon or "the cluster", **found.extra})
         explanation, template = self._choose_texts(store, found)
         proofs = proofs or EvidenceEvents(store, [found])
-        steps = render_for_finding(template, Arguments(proofs, found))
+        steps = render_for_finding(template, Arguments(proofs, replace(found, code=self.code)))
         return replace(
             complete_title(found, proofs),
             code=self.code,

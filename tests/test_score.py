@@ -111,9 +111,9 @@ def test_a_case_of_a_round_without_a_judgement_is_an_error(tmp_path, capsys):
     assert "r1_01_a has no complete first-sight.json" in capsys.readouterr().err
 
 
-def test_the_readme_has_the_figures_of_the_last_blind_rounds():
+def test_the_manual_has_the_figures_of_the_last_blind_rounds():
     marks = load_rounds(find_cases([ROOT / "sample_logs/lab"]))
     cases = [case for number in sorted(marks)[-4:] for case in marks[number]]
     for column, noun in (("true cause", "faults whose bundle has one"), ("false sentence", "summaries")):
         counted = [case[column] for case in cases if case[column] is not None]
-        assert f"{sum(counted)} of {len(counted)} {noun}" in (ROOT / "README.md").read_text()
+        assert f"{sum(counted)} of {len(counted)} {noun}" in (ROOT / "docs/reference/accuracy.md").read_text()

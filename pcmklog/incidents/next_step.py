@@ -173,7 +173,8 @@ def _advise_way_back(store: Store, report: IncidentReport, chosen: Sequence[Acti
     """Return the cleanup that a failed start needs after any repair, unless a step has it."""
     blocked = [one for one in report.findings if is_operation(one) and one.operation in BLOCKING and one.node]
     blocked = [one for one in blocked if one.severity in GRAVE and one.resources[0] == blocked[0].resources[0]]
-    if any(name.startswith("clean-up") for one in chosen for name in one.step.commands):
+    has_counts = (newest := find_input(store)) is not None and newest.has_status  # then its barriers are lifted
+    if has_counts or any(name.startswith("clean-up") for one in chosen for name in one.step.commands):
         return []
     step = _render(store, blocked[0], AFTER_REPAIR, {}) if any(_advise_recovery(store, blocked)) else None
     return [Action(step)] if step else []

@@ -43,6 +43,7 @@ from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Store, once
 from pcmklog.words import clock, duration, listing
 
+SURVIVED_S = 4.0  # for which a node logs on after it has fenced its rival, unless that hit it too
 RESULT = 30.0  # seconds of log behind the last word on a fencing in which its result would stand
 CONFIRMED = """
 1. [reads] Make sure that <node> was really off when its fencing was confirmed.
@@ -201,7 +202,7 @@ def _find_loser(store: Store, target: str, at: float | None) -> str | None:
     others = [row.name for row in store.table("node") if row.name != target]
     won = (row.ended for row in store.table("fencing") if [row.target] == others and row.outcome == "succeeded")
     ends = (ended for ended in won if at and ended and 0 <= ended - at <= RESULT)
-    return others[0] if any(find_coverage(store).covers(ended, FORMING_S, target) for ended in ends) else None
+    return others[0] if any(find_coverage(store).covers(ended, SURVIVED_S, target) for ended in ends) else None
 
 
 def _under_way(store: Store, episode: FencingEpisode) -> Iterator[Finding]:

@@ -52,7 +52,6 @@ SAID = {  # where the samples of the messages do not say what makes a fault of t
     "Action 7 (db_monitor_0) on node2 failed (target: 7 vs. rc: 5): Error": "crmd",
 }
 SAID |= {
-    "Could not connect to System DBus: Did not receive a reply.": "lrmd",
     "web_monitor_9000:9:stderr [ ocf-exit-reason:the engine is gone ]": "lrmd",
     "Diff 0.9.1 -> 0.9.2 not applied to 0.9.1: Failed application of an update diff": "cib",
     "Could not commit transaction for client crmd: Update does not conform to the configured schema": "cib",
@@ -85,6 +84,7 @@ SAID |= {
 }
 UNKNOWN = {  # errors in wordings that no message has
     "User hacluster not found for subdaemon pacemaker-based": "pacemakerd",
+    "Could not connect to System DBus: Did not receive a reply.": "lrmd",
     "Cannot frob the authentication file": "pacemaker-controld",
     "Remote lrmd server disconnected while waiting for reply with id 3": "crmd",
     "Could not compress message into less than the configured ipc limit. Set PCMK_ipc_buffer to a higher value": "cib",

@@ -1,0 +1,23 @@
+"""A finding names only what had a part in it, and its commands have their values."""
+
+from tests.support.shop import analyze_shop, controller, fence
+
+
+def list_titles(report, code):
+    return [one["title"] for one in report["findings"] if one["code"] == code]
+
+
+def test_the_winner_of_a_fence_race_was_not_being_fenced(tmp_path):
+    request = controller(100, "n1", "Requesting fencing (reboot) of node n2")
+    report = analyze_shop(
+        tmp_path, request, *fence(100), controller(110, "n2", "State transition S_POLICY_ENGINE -> S_IDLE")
+    )
+    assert "n1 tried to fence n2 at 10:01:40, and was fenced by it." in list_titles(report, "FEN601")
+
+
+def test_the_request_for_the_logs_of_a_node_has_the_times_of_the_bundle(tmp_path):
+    report = analyze_shop(
+        tmp_path, *(controller(at, "n1", "Node n2 state is now member") for at in range(20, 90)), nodes=("n1",)
+    )
+    (advice,) = (str(one["advice"]) for one in report["findings"] if one["code"] == "LOG001")
+    assert "2026-11-02 09:55:00" in advice
