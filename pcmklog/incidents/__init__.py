@@ -8,7 +8,7 @@ incident_report.py   puts each claim (`claims/`) into one part, by its grade (`g
 end_states.py        the state of services and nodes when the logs end
 lasting_harms.py     what keeps the cluster from being whole when the logs end
 next_step.py         what to do
-sentences.py         claims -> words, with `conclusions.py` and `headline.py`
+sentences.py         claims -> words, with `conclusions.py`, `outage_sentences.py` and `headline.py`
 story/               the timeline of an incident
 verdict.py           the paragraph on a whole cluster
 """

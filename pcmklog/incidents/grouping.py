@@ -37,6 +37,7 @@ if TYPE_CHECKING:
     from pcmklog.incidents.unrelated import Ties
 
 STANDING = "standing"  # the variant of a ban by a failure from before the logs
+PEER_STOPPED = "peer-stopped"  # the variant of a loss of quorum by a clean shutdown
 FAR = 600.0  # seconds between a cause and its effect from which on they are two incidents
 NEAR = 30.0  # ... between two faults of the same nodes below which they are one
 BEFORE = 10.0  # seconds within which the same fault on several nodes is one
@@ -252,7 +253,8 @@ def _only_shows_halt(group: Sequence[Finding], other: Sequence[Finding]) -> bool
 def order_incidents(incidents: Iterable[Incident], findings: Sequence[Finding]) -> list[Incident]:
     """Sort and number incidents: the open ones before those that are over, then the gravest, then the latest.
 
-    One that is only a state without a cause, and took no service down, comes after its equals.
+    One that is only a state without a cause, and took no service down, comes after its equals.  A fault comes before
+    the loss of quorum with which its cluster was shut down.
     """
     states = {finding.id for finding in findings if causes.is_seldom_root(finding)}
 
@@ -268,7 +270,20 @@ def order_incidents(incidents: Iterable[Incident], findings: Sequence[Finding]) 
             -(one.began or 0.0),
         )
 
-    return [replace(incident, id=f"i{number}") for number, incident in enumerate(sorted(incidents, key=rank), 1)]
+    ordered = sorted(incidents, key=rank)
+    if ordered and (fault := _find_fault_before_shutdown(ordered, findings)):
+        ordered.insert(0, ordered.pop(ordered.index(fault)))
+    return [replace(incident, id=f"i{number}") for number, incident in enumerate(ordered, 1)]
+
+
+def _find_fault_before_shutdown(ordered: Sequence[Incident], findings: Sequence[Finding]) -> Incident | None:
+    """Return the fault that shortly precedes the first incident, if that is only a loss of quorum at a shutdown."""
+    first, *others = ordered
+    own = (one for one in findings if one.id in first.findings and one.severity != "info")
+    if first.outages or first.began is None or any(one.variant != PEER_STOPPED for one in own):
+        return None
+    faults = (one for one in others if one.severity in ("error", "critical") and one.recovered is None)
+    return next((one for one in faults if one.ended is not None and 0 <= first.began - one.ended <= FAR), None)
 
 
 def list_root_causes(findings: Sequence[Finding], incidents: Sequence[Incident]) -> list[Finding]:

@@ -12,7 +12,7 @@ from pcmklog.incidents.failures.reasons import classify_reason, extract_argument
 from pcmklog.incidents.impact import describe_effect, get_impact
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.lessons import find_reason_lesson
-from pcmklog.incidents.sentences import capitalize_clause, describe_harm
+from pcmklog.incidents.outage_sentences import describe_harm
 from pcmklog.rules.advice.render import PLACEHOLDER
 from pcmklog.rules.engine.causes import is_mismatch, is_setting, load_graph
 from pcmklog.words import NOBODY, listing
@@ -56,7 +56,7 @@ def describe_harm_and_cause(report: IncidentReport) -> str:
         return f"{harm} During the stop, {describe_effect([finding])} because {because}."
     harm = describe_harm(report.outages, report.state, because)
     if not harm and not is_setting(finding) and any(map(is_mismatch, report.findings)) and is_setting(report.root):
-        return f"{capitalize_clause(describe_effect([finding]))}, because {because}."
+        return f"{describe_effect([finding], is_opening=True)}, because {because}."
     return harm
 
 

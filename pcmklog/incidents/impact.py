@@ -2,12 +2,15 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Sequence
 
 from pcmklog.incidents.lessons import find_lesson
 from pcmklog.model import Finding
 from pcmklog.rules.engine.tables import Impact, find_table
 from pcmklog.words import clock, dated, listing
+
+PLAIN_WORD = re.compile(r"(?!systemd)[a-z]+ ")  # the name of a program, file or option keeps its spelling
 
 
 def get_impact(code: str) -> Impact:
@@ -20,10 +23,10 @@ def get_time_of_effect(finding: Finding) -> float | None:
     return finding.until if get_impact(finding.code).at_end and finding.until is not None else finding.at
 
 
-def describe_effect(group: Sequence[Finding], names: str = "") -> str:
+def describe_effect(group: Sequence[Finding], names: str = "", *, is_opening: bool = False) -> str:
     """Return one phrase for findings of one code, with `names` in place of their nodes.
 
-    A rule without an impact is called by its name.
+    A rule without an impact is called by its name.  A phrase that `is_opening` begins a sentence.
     """
     first, impact = group[0], get_impact(group[0].code)
     own = list(dict.fromkeys(finding.node for finding in group if finding.node))
@@ -34,6 +37,8 @@ def describe_effect(group: Sequence[Finding], names: str = "") -> str:
     template = text if own else impact.without_node or text
     if not template:
         return f"{first.name.replace('-', ' ') or first.code} on {names}"
+    if is_opening and PLAIN_WORD.match(template):
+        template = template[0].upper() + template[1:]
     return dated(
         template.format(nodes=names, at=clock(get_time_of_effect(first)), was="was" if len(nodes) < 2 else "were")
     )

@@ -12,7 +12,8 @@ from pcmklog.incidents.grouping import list_root_causes
 from pcmklog.incidents.impact import describe_effect, get_impact, get_time_of_effect
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.open_lines import OpenLine
-from pcmklog.incidents.sentences import describe_claim, describe_outages, describe_returns, state_claim
+from pcmklog.incidents.outage_sentences import describe_outages
+from pcmklog.incidents.sentences import describe_claim, describe_returns, state_claim
 from pcmklog.model import UNREAD_CIB, Finding
 from pcmklog.rules.advice.next_step import find_first_safe_step
 from pcmklog.rules.engine import causes

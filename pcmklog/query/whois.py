@@ -10,7 +10,7 @@ from itertools import chain
 from typing import Any, NamedTuple
 
 from pcmklog.incidents.downtime import measure_downtime
-from pcmklog.incidents.sentences import describe_length, format_downtime
+from pcmklog.incidents.outage_sentences import describe_length, format_downtime
 from pcmklog.ingest.time.raw_lines import RawLine, find_first_and_last
 from pcmklog.model import Finding, Line, PcmklogError
 from pcmklog.state.fencing.requests import DONE_OUTCOMES

@@ -14,7 +14,7 @@ from tests.support.rule_samples import examine_sample
 from tests.support.selection import WANTS_ALL
 from tests.support.shared import shared
 
-WITHOUT_PAGE = (SAMPLES / "lab", SAMPLES / "ordering", RULE_SAMPLES)
+WITHOUT_PAGE = (SAMPLES / "lab", SAMPLES / "ordering", SAMPLES / "old_stacks", RULE_SAMPLES)
 
 
 def sample_report(*paths):

@@ -100,7 +100,8 @@ def _list_open_lines(case: Case, root: Finding, claims: Sequence[AnyClaim]) -> I
         return
     yield from (resolve_proof(store, one.evidence[0]) for one in telling)
     yield from root.evidence[:MAX_EVIDENCE]
-    yield from _list_loose_lines(case, root)
+    if not (causes.is_setting(root) and root.at is None):  # no line leads up to what is wrong in a file
+        yield from _list_loose_lines(case, root)
 
 
 def _list_loose_lines(case: Case, root: Finding) -> Iterator[Proof]:

@@ -117,13 +117,14 @@ where (file = 'corosync.conf' and regexp_matches(path, '^nodelist\\.node\\[\\d+\
    or (file = 'cib.xml' and regexp_matches(path, '^node\\[\\d+\\]\\.uname$'))
 """
 # Members that a status output names; guests and remote nodes are the host's and have no logs of a member.
+# A member that it knows only by its id may be any of the others.
 STATUS_NODES = Query(
     requires="snapshot",
     sql="""
 select distinct name from (
   select name from snapshot_fact where subject = 'node' and action = '' union all select dc from snapshot
   union all select node from snapshot_fact where subject = 'attribute'
-) where name <> '' order by name
+) where name <> '' and not regexp_full_match(name, 'node [0-9]+') order by name
 """,
 )
 STATUS_HOSTS = Query("select source, host from snapshot where host is not null order by id", requires="snapshot")

@@ -7,7 +7,8 @@ from collections.abc import Sequence
 from pcmklog.incidents.claims.observed import NodeEndState, ServiceEndState
 from pcmklog.incidents.end_states import sort_end_states
 from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.incidents.sentences import describe_claim, describe_end_states, describe_parts
+from pcmklog.incidents.outage_sentences import describe_parts
+from pcmklog.incidents.sentences import describe_claim, describe_end_states
 from pcmklog.model import Section
 from pcmklog.report.data.services import serialize_outage
 from pcmklog.state.sequences.coverage import find_coverage

@@ -10,7 +10,7 @@ from pcmklog.database.near import has_time_between
 from pcmklog.incidents.downtime import merge_outages
 from pcmklog.incidents.findings.evidence import build_evidence_row
 from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.incidents.sentences import describe_outage
+from pcmklog.incidents.outage_sentences import describe_outage
 from pcmklog.incidents.window import Window
 from pcmklog.report.postmortem.types import Entry, make_entry
 from pcmklog.state.config.changes import Change

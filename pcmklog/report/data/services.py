@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from pcmklog.database.rows import group_rows
 from pcmklog.incidents.downtime import measure_downtime, merge_outages, split_into_parts
 from pcmklog.incidents.findings.evidence import build_evidence_row
-from pcmklog.incidents.sentences import describe_length
+from pcmklog.incidents.outage_sentences import describe_length
 from pcmklog.model import Section
 from pcmklog.state.resources import tables
 from pcmklog.state.resources.places import Place, find_places

@@ -13,12 +13,11 @@ from pcmklog.incidents.conclusions import describe_grounds
 from pcmklog.incidents.grades import ACTS, grade_claims
 from pcmklog.incidents.headline import describe_harm_and_cause, name_main_cause
 from pcmklog.incidents.incident_report import IncidentReport
+from pcmklog.incidents.outage_sentences import describe_harm, describe_parts
 from pcmklog.incidents.sentences import (
     Sentence,
     describe_claim,
     describe_end_states,
-    describe_harm,
-    describe_parts,
     introduce_causes,
     introduce_claim,
     introduce_suspect,

@@ -97,6 +97,8 @@ class PictureBuilder:
                 yield begin, end, *(("unknown", "no log lines") if self.views.get(name) else ("well", "member"))
             elif others:
                 yield begin, end, "down", "out of the cluster"
+            elif name in self.views and not peers:
+                yield begin, end, "unknown", "not seen as a member"
 
 
 def _describe(look: str, *, has_pacemaker: bool) -> tuple[str, str]:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
-from pcmklog.incidents.sentences import format_downtime
+from pcmklog.incidents.outage_sentences import format_downtime
 from pcmklog.report import wording
 from pcmklog.report.postmortem.types import Downtime, OverviewRow, TimelineEntry
 from pcmklog.words import join_first, times
@@ -116,7 +116,8 @@ def format_total(total: Downtime) -> str:
     """Return how often and how long a service was down."""
     if not (count := total.get("outages", 0)):
         return wording.UNKNOWN
-    over = format_length({**total, "is_down": False}) if total["downtime_s"] is not None else ""
+    has_length = (total.get("downtime_min_s") or 0.0) >= 1 if total["is_down"] else total["downtime_s"] is not None
+    over = format_length({**total, "is_down": False}) if has_length else ""
     return ", ".join(filter(None, (times(count), over, "still down" if total["is_down"] else "")))
 
 

@@ -313,6 +313,7 @@ class _Dated:
         """What may be the cause by its time: what lasted long or has no time, and what began shortly before."""
         yield from self._always
         if effect.at is None:
+            yield from self._dated if edge.by == "line" else ()
             return
         last = max(
             effect.at - edge.after, effect.until or effect.at if effect.code in load_graph().lasting else effect.at
@@ -345,7 +346,7 @@ class _Linker:
             if edge.cause not in self._by_code or (is_from_outside(finding) and not edge.forces):
                 continue
             for other in self._by_code[edge.cause].near(finding, edge):
-                gap = _gap(other, finding, edge.after) if other.id != finding.id and edge.allows(other) else None
+                gap = _gap(other, finding, edge) if other.id != finding.id and edge.allows(other) else None
                 if gap is None or gap > edge.within or not _is_in_reach(edge, other, finding):
                     continue
                 shared = find_shared_kinds(self._identities[other.id], self._identities[finding.id])
@@ -399,18 +400,19 @@ def _same_place(a: Finding, b: Finding) -> bool:
     return not places_a or not places_b or bool(places_a & places_b)
 
 
-def _gap(cause: Finding, effect: Finding, after: float) -> float | None:
+def _gap(cause: Finding, effect: Finding, edge: Edge) -> float | None:
     """Seconds from the cause to the effect, None if it came too early.
 
     0 while the cause lasts or where it comes into what hangs; a cause without a time (a configuration) fits always.
+    So does one that cites the line of a file which its effect is about.
     """
     if cause.at is None:
         return 0.0
     if effect.at is None:
-        return None
+        return 0.0 if edge.by == "line" else None
     if effect.code in load_graph().lasting and effect.until is not None and effect.at <= cause.at <= effect.until:
         return 0.0
-    if effect.at - cause.at < after:
+    if effect.at - cause.at < edge.after:
         return None
     if cause.until is not None and cause.at <= effect.at <= cause.until:
         return 0.0

@@ -125,6 +125,7 @@ def _finding(store: Store, node: str | None, lost: list[Event], back: Event | No
         until=end,
         evidence=tuple(dict.fromkeys((*(event.id for event in lost[:8]), *more))),
         explanation="" if end is not None else f"{STOPPED} This log does not show whether it regained quorum.",
+        variant="peer-stopped" if stopped and not grown else "",
     )
 
 

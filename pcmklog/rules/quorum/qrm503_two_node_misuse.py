@@ -76,10 +76,15 @@ def _finding(
     nodes = tuple(dict.fromkeys(config.file.node for config in configs if config.file.node is not None))
     lines = filter(None, (config.locate_option("two_node") for config in configs))
     where = f" on {listing(nodes)}" if nodes else ""
+    has_wrong_votes = all(
+        config.is_cman and len(config.nodes) == 2 and config.read_option("expected_votes") not in (None, 1)
+        for config in configs
+    )
     return Finding(
         None,
         f"two_node is set{where} although {reason}.",
         evidence=tuple(dict.fromkeys([*lines, *more])),
         nodes=nodes,
         severity=severity,
+        variant="cman-votes" if configs and has_wrong_votes else "",
     )

@@ -106,6 +106,8 @@ def _find_startups(node: str, runs: Sequence[DaemonRun], stack: str, end_of_log:
         assert run.began is not None
         place = _get_layer_role(run, stack)
         sequence = found[-1] if found else None
+        if sequence is not None and (stack, run.role, run.how) == ("plugin-v0", MCP, "refused"):
+            continue  # the plugin starts Pacemaker all the same
         if sequence is not None and run.role == MCP and _is_same_startup(sequence, run):
             sequence.runs.append(run)
             sequence.layers = (MESSAGING, "pacemaker")

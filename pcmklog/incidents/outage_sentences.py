@@ -1,0 +1,230 @@
+"""Put outages into words: what was down and for how long, no more precisely than it is known."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+
+from pcmklog.incidents.claims import observed
+from pcmklog.incidents.claims.observed import EndState
+from pcmklog.incidents.downtime import MOMENT_S, split_into_parts
+from pcmklog.store import Row
+from pcmklog.words import (
+    MINUTES_FROM_S,
+    clock,
+    duration,
+    list_first,
+    listing,
+    times,
+)
+
+MAX_NODES = 3  # that are named in a headline
+MAX_OUTAGE_SENTENCES = 4
+MAX_MEMBERS = 4  # of a group, that are named
+SHORTEST_S = 0.1
+OCCASIONS = {"no response": "stopped responding", "fencing": "was fenced"}
+
+
+def describe_harm(outages: Iterable[observed.ServiceDown], states: Iterable[EndState], because: str = "") -> str:
+    """Return in a few words which services are still down, or else which were; nothing if the logs do not tell."""
+    end = f" because {because}." if because else "."
+    rows = [claim.outage for claim in outages if not claim.is_earlier and not claim.outage.is_partial]
+    rows = [row for row in rows if row.sign != "silence"]
+    ends = [one for one in states if isinstance(one, observed.ServiceEndState)]
+    down = {name for one in ends if one.place.state in ("down", "unpromoted") for name in one.resources}
+    still = [row for row in rows if row.ended is None and down.intersection(row.resources)]
+    if not (names := [*dict.fromkeys(row.resource for row in still or rows)]):
+        return ""
+    who, is_plural = list_first(names, MAX_NODES), len(names) > 1
+    if still:
+        is_promotion = all(row.role == "promoted" for row in still)
+        return f"{who} {'are' if is_plural else 'is'} {'without a promoted instance' if is_promotion else 'down'}{end}"
+    if any(None in (row.seconds, row.earliest) or not row.is_end_seen or row.role == "promoted" for row in rows):
+        return ""
+    if len(rows) > len(names):
+        return f"{who} {'were' if is_plural else 'was'} down {'repeatedly' if is_plural else times(len(rows))}{end}"
+    longest = max(rows, key=lambda row: row.seconds)
+    if longest.seconds < MOMENT_S:
+        return ""
+    if longest.latest - longest.earliest > MOMENT_S:
+        length = _format_bounds(longest)
+    else:
+        length = _format_length(longest.seconds, is_rough=longest.is_coarse or longest.basis != "seen")
+    harm = f"were down, the longest for {length}{',' * bool(because)}" if is_plural else f"was down for {length}"
+    return f"{who} {harm}{end}"
+
+
+def describe_outages(outages: Iterable[observed.ServiceDown]) -> Iterator[str]:
+    """Yield a sentence for each service that was down; those of which the same is said share one."""
+    alike: dict[tuple[str, bool], list[Row]] = {}
+    for claim in outages:
+        row = claim.outage
+        said = f"{row.is_partial} {row.role} {describe_length(row)} {row.target} {row.unseen_on}"
+        alike.setdefault((said, claim.is_only_started), []).append(row)
+    groups = [*alike.values()]
+    for (_, is_only_started), rows in [*alike.items()][:MAX_OUTAGE_SENTENCES]:
+        yield describe_outage(*rows, is_only_started=is_only_started)
+    if more := sum(map(len, groups[MAX_OUTAGE_SENTENCES:])):
+        yield f"There {'was 1 more outage' if more == 1 else f'were {more} more outages'} of services."
+
+
+def describe_outage(*rows: Row, is_only_started: bool = False) -> str:
+    """Return the sentence for a row of `merge_outages`, or for several that differ only in their names."""
+    row, is_one = rows[0], len(rows) == 1
+    names = listing(map(_name_service, rows))
+    if row.cause == "paused":
+        return f"{names} {_describe_pause(row, is_one=is_one)}."
+    if row.unseen_on and row.ended is None and not (row.is_removed or row.is_partial):
+        return f"{names} {_describe_unseen(row)}."
+    verb = (
+        ("was" if is_one else "were")
+        if row.ended is not None or row.is_removed
+        else ("has been" if is_one else "have been")
+    )
+    what = "without a promoted instance" if row.role == "promoted" else "unavailable"
+    if row.is_partial:
+        what = f"down on {row.source}"
+    if row.is_removed:
+        outcomes = [f"{'' if row.cause == 'removed' else 'later '}removed from the configuration"]
+    elif row.ended is None:
+        outcomes = [f"no later {'promotion' if row.role == 'promoted' else 'start'} in this log"]
+    elif is_only_started:
+        outcomes = [f"started on {row.target}, where clients may not reach it"]
+    else:
+        outcomes = [] if row.is_partial and row.target == row.source else [f"recovered on {row.target}"]
+    outcomes += ["other instances may have been running"] if row.is_partial else []
+    return f"{names} {verb} {what} {describe_length(row)}; {'; '.join(outcomes)}."
+
+
+def _describe_pause(outage: Row, *, is_one: bool) -> str:
+    length, node = describe_length(outage), outage.source
+    if outage.sign == "silence":
+        return f"may have been unavailable {length}, while Corosync on {node} was paused and no program logged there"
+    return f"{'was' if is_one else 'were'} unavailable {length}, while {node} was paused"
+
+
+def _describe_unseen(outage: Row) -> str:
+    what = "lost the promoted instance" if outage.role == "promoted" else "went down"
+    nodes = outage.unseen_on.split()
+    who = " or ".join(nodes) if len(nodes) <= MAX_NODES else "another node"
+    return f"{what} at {_describe_begin(outage)}; whether {who} took over is not in these logs"
+
+
+def _name_service(outage: Row) -> str:
+    """Return the name of a resource, or of a group with the members that were down."""
+    if len(outage.resources) == 1:
+        return str(outage.resource)
+    if outage.resource in outage.resources:  # the name of the group is unknown
+        others = [one for one in outage.resources if one != outage.resource]
+        return f"{outage.resource} (with {list_first(others, MAX_MEMBERS)})"
+    members = (
+        ", ".join(outage.resources) if len(outage.resources) <= MAX_MEMBERS else f"{len(outage.resources)} resources"
+    )
+    return f"{outage.resource} ({members})"
+
+
+def describe_length(outage: Row) -> str:
+    """Return for how long and when, no more precisely than it is known: `for 12 s, from 07:00:07 to 07:00:19`."""
+    if outage.ended is None:
+        return f"{'from' if outage.is_removed or outage.unseen_on else 'since'} {_describe_begin(outage)}"
+    begin, end = _describe_begin(outage), clock(outage.ended)
+    span = f"from {begin}{',' if ', ' in begin else ''} to {end}"
+    if not outage.is_end_seen:
+        is_open = outage.earliest is not None and outage.ended - outage.latest < 1 < outage.latest - outage.earliest
+        return (
+            f"from {clock(outage.earliest)} at the earliest to {end} at the latest"
+            if is_open
+            else f"{span} at the latest"
+        )
+    if outage.earliest is not None and outage.latest - outage.earliest <= MOMENT_S:
+        length = _format_length(outage.seconds, is_rough=outage.is_coarse or outage.basis != "seen")
+        return f"for {length} at {clock(outage.began)}" if outage.seconds < MOMENT_S else f"for {length}, {span}"
+    return _describe_range(outage, span)
+
+
+def _describe_range(outage: Row, span: str) -> str:
+    """Return the length of an outage whose begin is known only within bounds."""
+    shortest, end = _format_whole(outage.ended - outage.latest), clock(outage.ended)
+    is_brief = outage.ended - outage.latest < 1
+    if outage.earliest is None:
+        return f"for an unknown time, until {end}" if is_brief else f"for at least {shortest}, {span}"
+    if outage.sign == "no response":
+        longest = _format_whole(outage.ended - outage.earliest)
+        if outage.fenced is None and outage.latest == outage.noticed:  # neither a fencing nor a boot bounds it
+            return f"for about {longest}, {span} (perhaps not at all if {outage.source} ran on)"
+        return f"for about {longest}, {span} ({'under 1 s' if is_brief else shortest} if only Corosync hung)"
+    if outage.cause == "paused":
+        return f"for {_format_bounds(outage)}, until {end}"
+    begin = f"it went down between {clock(outage.earliest)} and {clock(outage.latest)}"
+    if _was_cut_off(outage):
+        begin = f"{_name_end(outage)} at {clock(outage.began)}; {_describe_cut(outage)}"
+    return f"for {_format_bounds(outage)}, until {end} ({begin})"
+
+
+def _format_bounds(outage: Row) -> str:
+    return format_range(outage.ended - outage.latest, outage.ended - outage.earliest)
+
+
+def format_downtime(seconds: float, least: float, most: float | None) -> str:
+    """Return a length, or its bounds if they are more than a moment apart."""
+    return duration(seconds) if most is not None and most - least <= MOMENT_S else format_range(least, most)
+
+
+def format_range(least: float, most: float | None) -> str:
+    """Return the shortest and the longest that something may have lasted.
+
+    >>> format_range(7.8, 53), format_range(0, 20), format_range(12, None)
+    ('8 to 53 s', 'up to 20 s', 'at least 12 s')
+    """
+    if most is None:
+        return "an unknown time" if least < 1 else f"at least {_format_whole(least)}"
+    if least < 1:
+        return f"up to {_format_whole(most)}"
+    return f"{round(least) if round(most) < MINUTES_FROM_S else _format_whole(least)} to {_format_whole(most)}"
+
+
+def _was_cut_off(outage: Row) -> bool:
+    """Return whether a service ran on, on a node that had lost its peers, until it was stopped or the node fenced."""
+    is_dated = outage.latest - outage.began <= MOMENT_S < outage.began - outage.earliest
+    return bool(outage.sign in ("operation", "fencing") and is_dated)
+
+
+def _name_end(outage: Row) -> str:
+    return "the cluster stopped it" if outage.sign == "operation" else f"{outage.source} {OCCASIONS['fencing']}"
+
+
+def _describe_cut(outage: Row) -> str:
+    return f"it may have been unreachable since {clock(outage.earliest)}, when {outage.source} was cut off"
+
+
+def _describe_begin(outage: Row) -> str:
+    if outage.earliest is None:
+        return f"{clock(outage.latest)} or earlier"
+    if _was_cut_off(outage):
+        return f"{clock(outage.began)}, when {_name_end(outage)} ({_describe_cut(outage)})"
+    if outage.sign != "no response" and outage.latest - outage.earliest > MOMENT_S:
+        return f"some time between {clock(outage.earliest)} and {clock(outage.latest)}"
+    occasion = f", when {outage.source} {OCCASIONS[outage.sign]}" if outage.sign in OCCASIONS else ""
+    return f"{'' if outage.basis == 'seen' else 'about '}{clock(outage.began)}{occasion}"
+
+
+def describe_parts(outage: Row) -> str:
+    """Return `Detection 22 s, fencing 0.8 s, restart 3.4 s.`; nothing where there is only one part."""
+    parts = [part for part in split_into_parts(outage) if part.seconds >= SHORTEST_S]
+    if len(parts) < 2 or sum(part.seconds for part in parts) < MOMENT_S or outage.earliest is None:
+        return ""
+    words = [
+        f"{part.name} {_format_whole(part.seconds) if outage.is_coarse else duration(part.seconds)}" for part in parts
+    ]
+    if outage.basis != "seen" and not _was_cut_off(outage):
+        words[0] = f"{parts[0].name} about {_format_whole(max(parts[0].seconds, 1))}"
+    return f"{', '.join(words).capitalize()}."
+
+
+def _format_length(seconds: float, *, is_rough: bool) -> str:
+    if is_rough:
+        return "about a second or less" if round(seconds) <= 1 else f"about {_format_whole(seconds)}"
+    return duration(seconds) if seconds >= SHORTEST_S else f"less than {duration(SHORTEST_S)}"
+
+
+def _format_whole(seconds: float) -> str:
+    return f"{round(seconds)} s" if seconds < 10 else duration(seconds)

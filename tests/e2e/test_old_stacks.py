@@ -1,0 +1,57 @@
+"""Faults of the plugin and of CMAN read as well as those of today's stack."""
+
+from pcmklog.report.postmortem.tables import format_total
+from tests.support.paths import SAMPLES
+from tests.support.reports import sample_report
+
+
+def load_report(name):
+    return sample_report(next((SAMPLES / "old_stacks").glob(f"{name}.tar.*")))
+
+
+def list_incidents(name):
+    return load_report(name)["postmortem"]["incidents"]
+
+
+def test_a_ver_that_does_not_exist_and_the_difference_that_it_makes_are_one_incident():
+    (incident,) = list_incidents("unknown-ver")
+    assert "ver: 2, which does not exist" in incident["title"]["text"]
+    assert "fence device" not in str(incident["cause"])
+
+
+def test_a_node_id_in_status_output_is_no_further_node():
+    assert [node["name"] for node in load_report("pacemaker-not-started")["nodes"]] == ["node1", "node2"]
+
+
+def test_the_fault_of_a_node_comes_before_the_loss_of_quorum_when_it_is_shut_down():
+    fault, loss = list_incidents("pacemaker-not-started")
+    assert fault["title"]["text"].startswith("Pacemaker was not started on node1")
+    assert loss["title"]["text"].endswith("when node1 was shut down.")
+
+
+def test_a_headline_with_a_mismatch_is_a_sentence_that_names_it():
+    assert list_incidents("beside-cman")[0]["title"]["text"].startswith("Fencing of beta failed")
+    assert "Pacemaker's plugin" in list_incidents("no-service-block")[0]["title"]["text"]
+
+
+def test_a_refused_pacemakerd_does_not_undo_the_startup_by_the_plugin():
+    report = load_report("pacemakerd-beside-v0")
+    assert [one["outcome"] for one in report["sequences"]] == ["complete", "complete"]
+    assert "ORD110" in {one["code"] for one in report["findings"]}
+
+
+def test_a_node_that_failed_before_it_joined_has_a_lane():
+    assert [lane["name"] for lane in list_incidents("fork-failed")[0]["picture"]["lanes"]] == ["node1", "node2"]
+
+
+def test_daemons_that_find_no_plugin_are_part_of_that_fault():
+    assert "Cannot sign in" not in str(load_report("not-installed")["postmortem"]["not_covered"])
+
+
+def test_two_nodes_with_the_wrong_votes_are_told_to_correct_the_votes():
+    assert 'expected_votes="1"' in list_incidents("cman-two-votes")[0]["actions"][0]
+
+
+def test_brief_outages_before_a_lasting_one_are_not_of_unknown_length():
+    span = sample_report(SAMPLES / "bundles/corosync3-healthy.tar.gz")["postmortem"]["span"]
+    assert format_total(span["downtime"][0]["other"]) == "3 times, still down"
