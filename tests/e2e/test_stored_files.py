@@ -16,7 +16,9 @@ STORED = ROOT / "sample_logs/stored"
 BUNDLE = ROOT / "sample_logs/rules/FEN601/bad"
 
 
-@pytest.mark.parametrize("name", ["0.1.0/baseline.toml", "0.1.0/baseline.json.gz", "0.4.0/baseline.json.gz"])
+@pytest.mark.parametrize(
+    "name", ["0.1.0/baseline.toml", "0.1.0/baseline.json.gz", "0.4.0/baseline.json.gz", "0.5.0/baseline.json.gz"]
+)
 def test_a_baseline_still_accepts_its_finding(tmp_path, name):
     content, path = (STORED / name).read_bytes(), tmp_path / Path(name).name.removesuffix(".gz")
     path.write_bytes(gzip.decompress(content) if name.endswith(".gz") else content)
@@ -25,7 +27,7 @@ def test_a_baseline_still_accepts_its_finding(tmp_path, name):
     assert "FEN601" not in [finding["code"] for finding in report["findings"]]
 
 
-@pytest.mark.parametrize("release", ["0.1.0", "0.4.0"])
+@pytest.mark.parametrize("release", ["0.1.0", "0.4.0", "0.5.0"])
 def test_settings_still_apply(run, release):
     settings = os.environ | {"PCMKLOG_CONFIG": str(STORED / release / "config.toml")}
     assert json.loads(run("analyze", BUNDLE, env=settings).stdout)["display_timezone"] == "Asia/Tokyo"
@@ -61,8 +63,9 @@ def test_notes_still_open_whole(run):
     check_notes(json.loads(run("analyze", BUNDLE, *options).stdout)["case_notes"])
 
 
-def test_a_fleet_archive_still_has_its_notes(run, tmp_path):
-    unpack_sample(STORED / "0.4.0/fleet.tar.gz", tmp_path)
+@pytest.mark.parametrize("release", ["0.4.0", "0.5.0"])
+def test_a_fleet_archive_still_has_its_notes(run, tmp_path, release):
+    unpack_sample(STORED / release / "fleet.tar.gz", tmp_path)
     question = "select case_notes from bundles where case_notes is not null"
     (row,) = json.loads(run("sql", tmp_path / "fleet", question, "--format", "json").stdout)
     check_notes(json.loads(row["case_notes"]))
