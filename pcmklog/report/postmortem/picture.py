@@ -98,7 +98,7 @@ class PictureBuilder:
             elif others:
                 yield begin, end, "down", "out of the cluster"
             elif name in self.views and not peers:
-                yield begin, end, "unknown", "not seen as a member"
+                yield begin, end, "unknown", "not known"
 
 
 def _describe(look: str, *, has_pacemaker: bool) -> tuple[str, str]:
