@@ -62,10 +62,19 @@ def compare_peer_files(store: Store, node: str | None) -> list[FileDifference]:
     return known[node]
 
 
+@once
+def _map_etc_files(store: Store) -> dict[str | None, dict[str, Row]]:
+    """Return the small files below /etc, by node and path."""
+    files: dict[str | None, dict[str, Row]] = {}
+    for row in store.table("source"):
+        if row.role in ("text", "config") and row.bytes <= MAX_FILE_BYTES and (at := UNDER_ETC.search(row.path)):
+            files.setdefault(row.node, {})[f"/{at[1]}"] = row
+    return files
+
+
 def read_etc_files(store: Store, node: str | None, is_wanted: Callable[[str], bool]) -> dict[str, list[FileLine]]:
     """Return the lines of the wanted files of a node by path, without comments, and without files of secrets."""
-    small = (row for row in store.table("source") if row.node == node and row.bytes <= MAX_FILE_BYTES)
-    files = {f"/{at[1]}": row for row in small if row.role in ("text", "config") and (at := UNDER_ETC.search(row.path))}
+    files = _map_etc_files(store).get(node, {})
     wanted = [
         path for path in files if is_wanted(path) and not (SECRET_PATH.search(path) or MAY_BE_SECRET.search(path))
     ]
