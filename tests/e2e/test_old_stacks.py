@@ -2,7 +2,7 @@
 
 from pcmklog.report.postmortem.tables import format_total
 from tests.support.paths import SAMPLES
-from tests.support.reports import sample_report
+from tests.support.reports import analyze_briefly, sample_report
 
 
 def load_report(name):
@@ -16,6 +16,11 @@ def list_incidents(name):
 def test_a_ver_that_does_not_exist_and_the_difference_that_it_makes_are_one_incident():
     (incident,) = list_incidents("unknown-ver")
     assert "ver: 2, which does not exist" in incident["title"]["text"]
+
+
+def test_a_difference_of_files_gets_no_cause_from_an_unrelated_line():
+    report = analyze_briefly([SAMPLES / "old_stacks/unknown-ver.tar.bz2"], select=["CFG704"], jobs=1)
+    (incident,) = report["postmortem"]["incidents"]
     assert "fence device" not in str(incident["cause"])
 
 
