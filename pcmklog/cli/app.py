@@ -42,11 +42,19 @@ HELP = {"help_option_names": ["-h", "--help"]}
 app = BriefTyper(name="pcmklog", cls=BriefGroup, context_settings=HELP, **COMPLETED)
 
 
+class HandledKeyboardInterrupt(KeyboardInterrupt):
+    """SIGINT or SIGTERM has arrived.
+
+    After a plain KeyboardInterrupt in `exec`, even a caught one, `python -m` ends by SIGINT whatever the exit status
+    (CPython 3.11, `run_eval_code_obj`).  Where DuckDB wraps the error, `interrupted` knows it by the end of this name.
+    """
+
+
 def handle_stop_signal(number: int, _frame: object) -> None:
     """Handle a signal by raising KeyboardInterrupt, so that half-written files are cleaned up."""
     global _stopped  # noqa: PLW0603 - signals come to the process
     _stopped = 128 + number
-    raise KeyboardInterrupt
+    raise HandledKeyboardInterrupt
 
 
 def get_signal_exit_status() -> int:

@@ -79,16 +79,16 @@ class CacheSession:
     def __enter__(self) -> Self:
         return self
 
-    def __exit__(self, kind: type[BaseException] | None, *_details: object) -> None:
+    def __exit__(self, _kind: object, error: BaseException | None, _traceback: object) -> None:
         """Complete the entries, also after a mistyped name or time; but not after a signal."""
         bundles, self._bundles = self._bundles, []
         for bundle in bundles:
-            if kind is KeyboardInterrupt:
+            if isinstance(error, KeyboardInterrupt):
                 bundle.abandon()
             elif bundle.finish():
                 self.has_kept = True
                 prune_entries(bundle.path.parent)
-                if kind is None:  # an error stays one sentence
+                if error is None:  # an error stays one sentence
                     self._give_notice(bundle.path.parent)
 
     def locate(self, paths: Sequence[Path], options: Options) -> CachedBundle | None:
