@@ -10,12 +10,12 @@ birch: Cluster name: shop
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.parsers.chain import clean_block
 from pcmklog.parsers.registry import get_transform
-from pcmklog.parsers.sampling import PAGE
+from pcmklog.parsers.sampling import PAGE, find_line_starts
 
 BREAK = compile_lazily(rb"<br ?/?>|</span>|&nbsp;", re.IGNORECASE)
 # A converter to Markdown sets a backslash before marks that could mean something there.
@@ -49,7 +49,8 @@ def strip_carrier(text: bytes, first: Sequence[Beginning]) -> bytes:
     text = clean_block(text)
     begins = [(here, begin()) for marks, begin in first if (here := [mark for mark in marks if mark in text])]
     lines = text.split(b"\n") if begins else []
-    for number, line in enumerate(lines):
+    for number in _find_marked_lines(text, {mark for marks, _ in begins for mark in marks}):
+        line = lines[number]
         marked = (one for marks, one in begins if any(mark in line for mark in marks))
         if found := next((match for one in marked if (match := one.search(line)) and match.start()), None):
             before = line[: found.start()]
@@ -58,6 +59,14 @@ def strip_carrier(text: bytes, first: Sequence[Beginning]) -> bytes:
             if is_page:  # the paragraph before it stood on the same line
                 lines[number] = line[len(before) :]
     return b"\n".join(lines) or text
+
+
+def _find_marked_lines(text: bytes, marks: Iterable[bytes]) -> Iterator[int]:
+    """Yield the numbers, from 0, of the lines that have a mark."""
+    number = counted = 0
+    for start in sorted(find_line_starts(text, marks)):
+        number, counted = number + text.count(b"\n", counted, start), start
+        yield number
 
 
 def compile_prefix(before: bytes) -> re.Pattern[bytes]:

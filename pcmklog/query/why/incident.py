@@ -6,6 +6,7 @@ from collections.abc import Collection, Mapping, Sequence
 from math import inf
 
 from pcmklog.incidents.explain import explain_incident
+from pcmklog.incidents.findings.saved import FINDINGS, INCIDENTS
 from pcmklog.incidents.grouping import Incident, find_incidents
 from pcmklog.ingest.identity.cluster_stores import list_clusters
 from pcmklog.model import Finding
@@ -28,7 +29,9 @@ def describe_last_incident(
     """
     if not findings or list_clusters(store):
         return None
-    incidents, by_id = find_incidents(store, findings), {finding.id: finding for finding in findings}
+    is_kept = FINDINGS in store.results and findings is store.results[FINDINGS]
+    incidents = store.results[INCIDENTS] if is_kept else find_incidents(store, findings)
+    by_id = {finding.id: finding for finding in findings}
     begun = (one for one in incidents if until is None or (one.began or inf) <= until)
     own = [one for one in begun if _concerns(one, by_id, resources, node)]
     if not own:

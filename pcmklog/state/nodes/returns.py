@@ -12,11 +12,12 @@ from math import inf, nextafter
 from operator import attrgetter
 from typing import Literal, NamedTuple
 
+from pcmklog.database.once import once_per_bundle
 from pcmklog.database.stamps import load_event_times
 from pcmklog.model import Event
 from pcmklog.state.membership.members import NAMELESS, map_member_names, resolve_node_ids
 from pcmklog.state.sequences.daemon_run import MCP, MESSAGING, parse_boot_duration, read_runs
-from pcmklog.store import Store, once
+from pcmklog.store import Store
 
 Kind = Literal["boot", "corosync", "pacemaker", "joined", "reported"]
 """A node `joined` a membership of a peer; it is `reported` as a member by a line that does not say since when."""
@@ -92,7 +93,7 @@ class Returns:
                 yield own, low, high
 
 
-@once
+@once_per_bundle
 def read_returns(store: Store) -> defaultdict[str, Returns]:
     """Return the signs of each node."""
     signs: dict[str, list[Sign]] = defaultdict(list)

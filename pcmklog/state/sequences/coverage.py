@@ -11,10 +11,11 @@ from dataclasses import dataclass, field
 from math import inf
 from typing import NamedTuple
 
+from pcmklog.database.once import once_per_bundle
 from pcmklog.database.stamps import load_event_times
 from pcmklog.state.fact import UNKNOWN, Fact
 from pcmklog.state.sequences.gaps import Gap, read_gaps
-from pcmklog.store import Store, once
+from pcmklog.store import Store
 
 SLACK_S = 1.0  # seconds: timestamps of whole seconds
 
@@ -90,7 +91,7 @@ class Coverage:
                 yield from spans
 
 
-@once
+@once_per_bundle
 def find_coverage(store: Store) -> Coverage:
     """Return the time ranges that the logs of each node cover."""
     gaps = read_gaps(store)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Collection, Mapping
-from functools import cache
+from functools import cache, lru_cache
 from typing import Any, Literal
 
 from pcmklog import packaged
@@ -13,6 +13,7 @@ from pcmklog.lazy_regex import compile_lazily
 GENERIC_NAME = compile_lazily(r"(?i)(?:pg_)?logs?|err(?:or)?(?:_?log)?|access|trace|data|main|current|var|out|")
 
 
+@lru_cache(1024)  # it is asked for each line of a file
 def name_program(path: str) -> str:
     """Return the program that a log's path names: its folder in /var/log, else the last part that says something.
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections import OrderedDict
 from collections.abc import Iterator, Sequence
 from functools import cached_property
 
@@ -18,7 +19,7 @@ from pcmklog.state.host.logs.records import LogLine
 from pcmklog.state.host.logs.sieve import Sieve
 from pcmklog.store import Row, Store, once
 
-CACHED_CHUNKS = 16  # of about a megabyte, and their lines as far as they were split
+CACHED_BYTES = 16 << 20  # of text; its lines are kept as far as they were split
 MAX_CONTINUED = 200  # lines above the first one of a range in which its record is sought
 
 MAX_CHUNKS, MAX_DETAIL_CHUNKS = 16, 2  # that are read of a file, from the end of the time range
@@ -38,7 +39,7 @@ class SplitChunk:
     """The lines of a chunk, each split when it is first asked for."""
 
     def __init__(self, lines: ChunkLines) -> None:
-        self._lines = lines
+        self._lines, self.size = lines, len(lines.text)
         is_same = lines.readable is lines.text
         self._ends = lines.ends if is_same else np.flatnonzero(np.frombuffer(lines.readable, np.uint8) == ord("\n"))
         self._split: dict[int, LogLine] = {}
@@ -167,14 +168,26 @@ def _group_chunks(store: Store, node: str | None, since: float, until: float) ->
 
 
 def _load_chunk(store: Store, chunk: Row) -> SplitChunk:
-    cache = _get_cache(store)
-    cache[chunk.place] = cache.pop(chunk.place) if chunk.place in cache else SplitChunk(unpack_records(store, chunk))
-    if len(cache) > CACHED_CHUNKS:
-        del cache[next(iter(cache))]
-    return cache[chunk.place]
+    return _get_cache(store).load(store, chunk)
+
+
+class _ChunkCache:
+    """The chunks that were used last.  Their size is limited, not their number: a time range spans many small logs."""
+
+    def __init__(self) -> None:
+        self._chunks: OrderedDict[int, SplitChunk] = OrderedDict()
+        self._size = 0
+
+    def load(self, store: Store, chunk: Row) -> SplitChunk:
+        if (split := self._chunks.get(chunk.place)) is None:
+            split = self._chunks[chunk.place] = SplitChunk(unpack_records(store, chunk))
+            self._size += split.size
+        self._chunks.move_to_end(chunk.place)
+        while self._size > CACHED_BYTES and len(self._chunks) > 1:
+            self._size -= self._chunks.popitem(last=False)[1].size
+        return split
 
 
 @once
-def _get_cache(_store: Store) -> dict[int, SplitChunk]:
-    """Return the chunks by their place, the one that was used last at the end."""
-    return {}
+def _get_cache(_store: Store) -> _ChunkCache:
+    return _ChunkCache()
