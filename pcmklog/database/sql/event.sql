@@ -3,7 +3,10 @@
 -- Of several witnesses the most precise stamp leads, then the fullest file: so that events of one second keep the order
 -- that they have in that file.  The longest has all words: syslog cuts the detail behind ` | `.
 -- A stamp that lags never leads.  The journal goes before syslog: it has the time at which a program sent its line.
-create table fact_leader as
+create temp table ranked_fact (id bigint, rank bigint, leader bigint, longest bigint, pid integer);
+
+-- needs same_fact
+insert into ranked_fact
 with many as (
   select w.leader, list_sort(list((
       w.is_late is true, -f.digits, r.format <> 'syslog-rfc5424' or f.role = 'kernel',
@@ -14,12 +17,13 @@ with many as (
     min(f.pid) filter (f.role = 'messaging' and (r.format like 'syslog%' or r.format like 'journal%')) as pid
   from same_fact w join fact f on f.id = w.fact join source r on r.id = f.source
   group by w.leader having count(*) > 1
-), ranked as (
-  select unnest(ranks)[8] as id, unnest(range(1, len(ranks) + 1)) as rank, leader, longest, pid from many
 )
+select unnest(ranks)[8], unnest(range(1, len(ranks) + 1)), leader, longest, pid from many;
+
+create table fact_leader as
 select f.id as fact, coalesce(k.leader, f.id) as leader, coalesce(k.rank, 1) as rank,
   nullif(k.longest, f.id) as longest, k.pid
-from fact f left join ranked k using (id);
+from fact f left join ranked_fact k using (id);
 
 -- A line of a file of whole seconds that another file leads: what only the first one has stands beside it.
 create temp table beside (source integer, logged double, line bigint, lead_source integer, lead_line bigint);
@@ -93,6 +97,7 @@ update source set classified = c.n
 from (select source, count(*) as n from raw_event where kind <> 'log.unexplained' group by source) c
 where c.source = source.id;
 
+drop table ranked_fact;
 drop table beside;
 drop table placed;
 drop table fact_leader;

@@ -147,6 +147,7 @@ where daemon in ('crmd', 'pacemaker-controld') and coalesce(fields->>'node', '')
 group by name order by count(*) desc, name limit 1
 """
 # Where timestamps with and without a year stand in one source: the last of these and the first of those.
+HAS_BOTH_FORMS = f"select 1 from raw_event having min(year) < {YEARLESS} and max(year) >= {YEARLESS}"
 MIXED = f"""
 with mixed as (
   select source, min(line) filter (year >= {YEARLESS}) as dated, max(line) filter (year < {YEARLESS}) as bare
@@ -192,10 +193,13 @@ def attribute_sources(store: Store) -> None:
     owners |= _name_unnamed_logs(store, sources, owners)
     _note_foreign(store, {*by_folder})
     _update_sources(store, "node", {**owners, **_attribute_by_neighbours(sources, owners)})
-    _update_sources(store, "base_year", estimate_base_years(sources) | infer_years_from_neighbours(store.rows(MIXED)))
+    mixed = store.rows(MIXED) if store.one(HAS_BOTH_FORMS) else []
+    _update_sources(store, "base_year", estimate_base_years(sources) | infer_years_from_neighbours(mixed))
     found = find_rotations(sources)
     store.insert("rotation", {name: [getattr(pair, name) for pair in found] for name in Rotation._fields})
-    store.execute("update setting set node = source.node from source where source.id = setting.source")
+    store.execute(
+        Query("update setting set node = source.node from source where source.id = setting.source", "setting")
+    )
     set_outranked_files_aside(store, config_files)
     store.execute(
         Query(
@@ -221,6 +225,8 @@ def _name_unnamed_logs(store: Store, sources: list[Row], owners: Mapping[int, st
 
 def _update_sources(store: Store, column: str, values: Mapping[int, object]) -> None:
     known = {key: value for key, value in values.items() if value is not None}
+    if not known:
+        return
     kind = "integer" if column == "base_year" else "varchar"
     store.execute(
         f"update source set {column} = k.value "
@@ -259,7 +265,7 @@ def _collect_names(store: Store, sources: list[Row], ran: Iterable[str]) -> Node
     if hosts and any(row.host not in counted for row in named):
         hosts += [row.host for row in store.rows(CONCERNED) if row.host.lower() not in EMPTY_HOSTS]
     hosts += [host for host in ran if host.lower() not in EMPTY_HOSTS]
-    configured = [row.name for row in store.rows(MEMBER_SETTINGS)]
+    configured = [row.name for row in store.rows(Query(MEMBER_SETTINGS, requires="setting"))]
     members = configured + [row.name for row in store.rows(STATUS_NODES) if not _is_address(row.name)]
     folders = _list_node_folders(sources, {_shorten(name) for name in (*hosts, *members)})
     preferred: dict[str, str] = {}

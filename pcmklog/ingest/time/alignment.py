@@ -81,7 +81,7 @@ def align_clocks(store: Store, given: Mapping[str, float] = MappingProxyType({})
     """
     store.script("clock")
     nodes = [row.node for row in store.rows("select distinct node from event where node is not null order by node")]
-    bounds = causal_bounds.find_causal_bounds(store)
+    bounds = causal_bounds.find_causal_bounds(store) if len(nodes) > 1 else []
     shared = find_sync_points(store, causal_bounds.find_round_trips(bounds)) if len(nodes) > 1 else {}
     sync_points = drop_coincidences(store, shared)
     caveats = {node: count_unsteady_peers(sync_points, node, nodes) for node in nodes}

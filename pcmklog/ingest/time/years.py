@@ -166,6 +166,8 @@ def _note_impossible_dates(store: Store) -> None:
 
 
 def _save_years(store: Store, found: dict[int, tuple[int, str, int]]) -> None:
+    if not found:
+        return
     nodes = {source.id: source.node for source in store.table("source")}
     store.insert(
         "year_proof",

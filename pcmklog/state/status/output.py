@@ -7,7 +7,7 @@ Where no command has shown the resources, the status section of the CIB takes it
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from itertools import groupby, islice
+from itertools import filterfalse, groupby, islice
 from typing import TYPE_CHECKING
 
 from pcmklog.bundle.limits import format_size
@@ -16,6 +16,7 @@ from pcmklog.ingest.files.markers import Marker
 from pcmklog.ingest.recovery.skipped import describe_skipped
 from pcmklog.model import STATUS_FORMAT, UNREAD_CIB
 from pcmklog.parsers.cleanup.terminal import strip_terminal_codes
+from pcmklog.parsers.headers import formats
 from pcmklog.parsers.sorting import STAMPED
 from pcmklog.store import Row, Store
 
@@ -30,7 +31,7 @@ TOO_MANY = (
 Values = tuple[object, ...]
 # A log in which every line has a header has no room for anything else.
 SOURCES = """
-select s.id, s.path, s.role = 'log' and s.bytes > ? as large from source s
+select s.id, s.path, s.format, s.role = 'log' and s.bytes > ? as large from source s
 where s.same_as is null and (s.format = ? or (s.role = 'log' and s.continued + s.unknown > 0))
 order by s.id
 """
@@ -87,6 +88,8 @@ def _find_snapshots(store: Store, source: Row) -> Iterator[Snapshot]:
         text = strip_terminal_codes(
             b"".join(decompress_frame(store.frames.read(chunk.place, chunk.size)) for chunk in run)
         )
+        if not source.large and len(text) > status.SMALL and _has_only_records(text, source.format):
+            continue
         if status.is_status(text):
             yield from status.find_snapshots(
                 status.unwrap_output(text).decode("utf-8", "replace").split("\n"), run[0].first_line
@@ -94,6 +97,16 @@ def _find_snapshots(store: Store, source: Row) -> Iterator[Snapshot]:
         if not source.large and len(text) > status.SMALL and (line := _find_unrepaired_status(text)):
             what = "seems to have status output that was wrapped or quoted"
             store.execute(NOTE, "", source.path, describe_skipped(line, what, format_size(status.SMALL)))
+
+
+def _has_only_records(text: bytes, format_name: str | None) -> bool:
+    """Return whether the few lines of a log that lack its header are no status, such as the title of a blackbox."""
+    from pcmklog.parsers import status  # noqa: PLC0415 - an ordinary log does not need it
+
+    if (header := next((form.HEADER for form in formats() if format_name == form.NAME), None)) is None:
+        return False
+    rest = b"\n".join(filterfalse(header.match, text.split(b"\n")))
+    return len(rest) <= status.SMALL and not status.is_status(rest)
 
 
 def _find_unrepaired_status(text: bytes) -> int:
