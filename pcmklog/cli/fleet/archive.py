@@ -125,13 +125,17 @@ class Archive:
         for table in list_column_types(database):
             read = f"select * from memory.main.{table}"
             if self.parts:
-                named = ", ".join(_quoted(self.file(table, part)) for part in self.parts)
-                read += f""" union all by name select * from read_parquet([{named}], union_by_name = true)
+                read += f""" union all by name select * from {self.read_parts(table)}
                     where bundle not in (select bundle from memory.main.bundles)"""
             with self.reporting_damage():
                 database.execute(f"create view archive.{table} as {read}")
         database.execute("use archive")
         return database
+
+    def read_parts(self, table: str) -> str:
+        """Return the SQL function that reads a table from all parts, of which there must be one."""
+        named = ", ".join(_quoted(self.file(table, part)) for part in self.parts)
+        return f"read_parquet([{named}], union_by_name = true)"
 
     @contextmanager
     def reporting_damage(self) -> Iterator[None]:

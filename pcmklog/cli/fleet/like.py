@@ -17,6 +17,13 @@ from pcmklog.report.postmortem.types import CaseNotes
 from pcmklog.report.wording import flatten_text
 
 SAID = 6  # traits that are told of each kind
+# The given bundle takes the rejections from its own notes, if the archive has those.  Older parts lack the columns.
+MARK_REJECTED = """
+update memory.main.incidents given set cause_rejected = true
+from ((from memory.main.incidents limit 0) union all by name from {}) kept
+where kept.cause_rejected and given.cause_rejected is null
+  and kept.bundle = given.bundle and kept.id = given.id and kept.headline is not distinct from given.headline
+"""
 
 
 class SimilarIncident(NamedTuple):
@@ -55,20 +62,12 @@ def find_similar_incidents(
     question = files("pcmklog.cli.fleet").joinpath("like.sql").read_text("utf-8")
     lines = lines or {}
     recurring = [{"bundle": key[0], "incident": key[1]} for key, own in lines.items() for _ in own]
-    given = _mark_rejected_causes(archive, given, bundle)
     with archive.reporting_damage(), archive.connect(given) as database:
+        if archive.parts:
+            database.execute(MARK_REJECTED.format(archive.read_parts("incidents")))
         database.execute("set variable recurring = ?::struct(bundle text, incident text)[]", [recurring])
         found = fetch_rows(database, question, {"bundle": bundle, "incident": incident, "most": most})
     return [_alike(row, lines) for row in found]
-
-
-def _mark_rejected_causes(archive: Archive, given: Tables, bundle: str) -> Tables:
-    """Return the rows of a bundle with the rejections from its own notes, if the archive has those."""
-    question = "select id, headline from incidents where bundle = ? and cause_rejected"
-    with archive.reporting_damage(), archive.connect() as database:
-        rejected = database.execute(question, [bundle]).fetchall()
-    rows = [{"cause_rejected": (row["id"], row["headline"]) in rejected} | row for row in given["incidents"]]
-    return given | {"incidents": rows}
 
 
 def _alike(row: Mapping[str, Any], lines: SimilarLines) -> SimilarIncident:
