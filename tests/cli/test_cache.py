@@ -14,15 +14,17 @@ from pathlib import Path
 import pytest
 
 from pcmklog import analyze, pipeline
+from pcmklog.database.wrapped_lines import MAX_PASTE_LINES
 from pcmklog.model import Given
 from pcmklog.query.cache import keys
 from pcmklog.query.cache.folder import MAX_UNUSED_S, list_entries, prune_entries
 from pcmklog.query.cache.session import CacheSession
 from tests.support.paths import ROOT, SAMPLES, unpack_sample
 from tests.support.server import talk
+from tests.support.shop import FAILED, write_shop
 
 BUNDLE = SAMPLES / "lab/service_start/unit_left_masked/webproxy-report.tar.gz"
-REPORT = ("analyze", BUNDLE, "--format", "json", "--output", "-")
+REPORT = ("analyze", "--format", "json", "--output", "-")
 
 
 @pytest.fixture
@@ -35,18 +37,38 @@ def folder(tmp_path, monkeypatch):
 
 
 @pytest.fixture(scope="module")
-def first_run(run, tmp_path_factory):
-    """The first analysis in a new home, and the cache that it left."""
-    home = tmp_path_factory.mktemp("home")
+def case(tmp_path_factory):
+    """An archive with a fault, just too long for a paste: enough for all that happens to an entry as a whole."""
+    orders = [(400 + n / 10, "n1", f"shopd[7]: order {n} paid") for n in range(MAX_PASTE_LINES)]
+    work = tmp_path_factory.mktemp("case")
+    return Path(shutil.make_archive(work / "shop", "gztar", write_shop(work / "logs", *FAILED, *orders)))
+
+
+def run_in_new_home(run, bundle, home):
+    """Return the first analysis of a bundle, and the cache that it left."""
     own = {name: value for name, value in os.environ.items() if name not in ("PCMKLOG_NO_CACHE", "XDG_CACHE_HOME")}
-    return run(*REPORT, env=own | {"HOME": str(home)}), home / ".cache"
+    return run(*REPORT, bundle, env=own | {"HOME": str(home)}), home / ".cache"
+
+
+@pytest.fixture(scope="module")
+def first_run(run, case, tmp_path_factory):
+    return run_in_new_home(run, case, tmp_path_factory.mktemp("home"))
+
+
+@pytest.fixture(scope="module")
+def real_cache(run, tmp_path_factory):
+    return run_in_new_home(run, BUNDLE, tmp_path_factory.mktemp("home"))[1]
+
+
+def copy_entry(cache, folder):
+    shutil.copytree(cache, folder.parents[1])
+    (found,) = list_entries(folder)
+    return found.path
 
 
 @pytest.fixture
 def entry(first_run, folder):
-    shutil.copytree(first_run[1], folder.parents[1])
-    (found,) = list_entries(folder)
-    return found.path
+    return copy_entry(first_run[1], folder)
 
 
 def answer(done):
@@ -82,7 +104,8 @@ def examine(paths, **options):
         "sql 'from causes'",
     ],
 )
-def test_the_answer_is_the_same_with_and_without_it(run, entry, words):
+def test_the_answer_is_the_same_with_and_without_it(run, real_cache, folder, words):
+    entry = copy_entry(real_cache, folder)
     command, *rest = shlex.split(words)
     os.utime(entry, (before := time.time() - 100, before))
     expected = answer(run(command, BUNDLE, *rest, "--no-cache"))
@@ -92,11 +115,11 @@ def test_the_answer_is_the_same_with_and_without_it(run, entry, words):
     assert count_entries(entry.parent) == 1
 
 
-def test_the_first_use_says_so_in_one_line_and_only_the_user_can_read_it(run, first_run, entry):
+def test_the_first_use_says_so_in_one_line_and_only_the_user_can_read_it(case, run, first_run, entry):
     done, cache = first_run
     assert done.stderr.count("\n") == 1
     assert str(cache) in done.stderr
-    assert run("show", BUNDLE).stderr == ""
+    assert run("show", case).stderr == ""
     own = cache / "pcmklog/analyses"
     assert [path for path in (own, *own.rglob("*")) if path.stat().st_mode & 0o077] == []
     assert entry.exists()
@@ -113,14 +136,14 @@ def test_nothing_is_read_or_diagnosed_a_second_time(folder):
     assert any(second.reports[0].diagnosis.root is finding for finding in second.findings)
 
 
-def test_other_content_of_the_same_size_and_date_is_read_anew(folder, tmp_path):
-    unpack_sample(BUNDLE, case := tmp_path / "case")
-    examine([case])
-    log = next(case.rglob("px-south/journal.log"))
+def test_other_content_of_the_same_size_and_date_is_read_anew(case, folder, tmp_path):
+    unpack_sample(case, logs := tmp_path / "logs")
+    examine([logs])
+    log = logs / "n1/messages"
     state = log.stat()
-    log.write_bytes(log.read_bytes().replace(b"mask squid", b"mask squad"))
+    log.write_bytes(log.read_bytes().replace(b"order 7 paid", b"order 7 lost"))
     os.utime(log, ns=(state.st_atime_ns, state.st_mtime_ns))
-    assert examine([case])[1]
+    assert examine([logs])[1]
     assert count_entries(folder) == 2
 
 
@@ -150,40 +173,40 @@ def test_changed_code_has_another_key(tmp_path):
     assert compute_key() != before
 
 
-def test_the_rules_of_a_user_run_each_time(run, entry, tmp_path):
+def test_the_rules_of_a_user_run_each_time(case, run, entry, tmp_path):
     (rules := tmp_path / "rules").mkdir()
     (rules / "own.py").write_text(
         "import os\nfrom pcmklog.model import Finding\nfrom pcmklog.rule import rule\n"
         "@rule('OWN001', 'own', 'info')\ndef own(store):\n    yield Finding(None, os.environ['TITLE'], evidence=(1,))\n"
     )
     for title in ("First title.", "Second title."):
-        assert title in run(*REPORT, "--rules", rules, env=os.environ | {"TITLE": title}).stdout
+        assert title in run(*REPORT, case, "--rules", rules, env=os.environ | {"TITLE": title}).stdout
     assert count_entries(entry.parent) == 1
 
 
-def test_pipes_pastes_machines_and_python_keep_nothing(run, folder):
-    with BUNDLE.open("rb") as stream:
+def test_pipes_pastes_machines_and_python_keep_nothing(case, run, folder):
+    with case.open("rb") as stream:
         answer(run("show", "-", stdin=stream))
     answer(run("show", SAMPLES / "excerpts/address-after-update.log"))
-    analyze.show([BUNDLE])
+    analyze.show([case])
     assert keys.compute_bundle_key([Path("/")], {}) is None
     assert count_entries(folder) == 0
 
 
 @pytest.mark.parametrize("variable", ["PCMKLOG_NO_CACHE", "PCMKLOG_CONFIG"])
-def test_a_variable_or_a_setting_turns_it_off(run, folder, tmp_path, variable):
+def test_a_variable_or_a_setting_turns_it_off(case, run, folder, tmp_path, variable):
     (settings := tmp_path / "config.toml").write_text("no-cache = true")
-    answer(run("show", BUNDLE, env=os.environ | {variable: str(settings) if "CONFIG" in variable else "1"}))
+    answer(run("show", case, env=os.environ | {variable: str(settings) if "CONFIG" in variable else "1"}))
     assert not folder.exists()
 
 
-def test_the_server_keeps_its_analysis(folder):
-    assert not talk(lambda client: client.call_tool("show", {}), BUNDLE).is_error
+def test_the_server_keeps_its_analysis(case, folder):
+    assert not talk(lambda client: client.call_tool("show", {}), case).is_error
     assert count_entries(folder) == 1
 
 
-def test_it_is_listed_and_cleared(run, entry):
-    assert str(BUNDLE) in run("cache").stdout
+def test_it_is_listed_and_cleared(case, run, entry):
+    assert str(case) in run("cache").stdout
     assert run("cache", "clear").stdout.startswith("Deleted 1 bundle")
     assert not entry.exists()
     assert run("cache").stdout == "No bundle is cached.\n"
@@ -206,42 +229,43 @@ def test_beyond_the_limit_the_least_recently_used_go(tmp_path):
 
 
 @pytest.mark.parametrize("name", ["tables.duckdb", "text.zst", "entry.json", "results-*"])
-def test_a_damaged_entry_is_replaced(run, first_run, entry, name):
+def test_a_damaged_entry_is_replaced(case, run, first_run, entry, name):
     file = next(entry.glob(name))
     damaged = bytearray(file.read_bytes())
     damaged[len(damaged) // 2] ^= 1
     file.write_bytes(damaged)
-    done = run(*REPORT)
+    done = run(*REPORT, case)
     assert (answer(done), done.stderr) == (answer(first_run[0]), "")
     assert file.read_bytes() != damaged
 
 
-@pytest.mark.parametrize("room", [5_000, 100_000, 900_000])
-def test_a_full_disk_costs_only_time(run, first_run, folder, room):
-    done = run(*REPORT, preexec_fn=lambda: resource.setrlimit(resource.RLIMIT_FSIZE, (room, room)))
+@pytest.mark.parametrize("room", [1_000, 100_000, 500_000])
+def test_a_full_disk_costs_only_time(case, run, first_run, folder, room, monkeypatch):
+    monkeypatch.setenv("PYTHONDONTWRITEBYTECODE", "1")  # the limit must not cut a file of the repository
+    done = run(*REPORT, case, preexec_fn=lambda: resource.setrlimit(resource.RLIMIT_FSIZE, (room, room)))
     assert (answer(done), done.stderr) == (answer(first_run[0]), "")
     assert [*folder.iterdir()] == []
 
 
-def test_a_home_without_write_access_costs_only_time(run, first_run, folder):
+def test_a_home_without_write_access_costs_only_time(case, run, first_run, folder):
     folder.parents[1].write_text("not even root can make a folder here")
-    done = run(*REPORT)
+    done = run(*REPORT, case)
     assert (answer(done), done.stderr) == (answer(first_run[0]), "")
 
 
 @pytest.mark.parametrize("number", [signal.SIGKILL, signal.SIGTERM])
-def test_a_killed_run_costs_only_time(run, first_run, folder, number):
-    with subprocess.Popen([sys.executable, "-m", "pcmklog", *map(str, REPORT)], stdout=subprocess.DEVNULL) as process:
+def test_a_killed_run_costs_only_time(case, run, first_run, folder, number):
+    with subprocess.Popen([sys.executable, "-m", "pcmklog", *REPORT, case], stdout=subprocess.DEVNULL) as process:
         while process.poll() is None and not (folder.exists() and any(folder.iterdir())):
             time.sleep(0.005)
         process.send_signal(number)
     assert process.returncode in (-number, 128 + number)
-    assert answer(run(*REPORT)) == answer(first_run[0])
+    assert answer(run(*REPORT, case)) == answer(first_run[0])
     assert (count_entries(folder), [*folder.glob(".*")]) == (1, [])
 
 
-def test_two_runs_at_once_cost_only_time(run, first_run, folder):
+def test_two_runs_at_once_cost_only_time(case, run, first_run, folder):
     with ThreadPoolExecutor(2) as pool:
-        answers = [*pool.map(lambda _: answer(run(*REPORT, fresh=True)), range(2))]
+        answers = [*pool.map(lambda _: answer(run(*REPORT, case, fresh=True)), range(2))]
     assert answers == [answer(first_run[0])] * 2
     assert (count_entries(folder), [*folder.glob(".*")]) == (1, [])

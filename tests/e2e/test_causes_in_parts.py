@@ -9,14 +9,26 @@ from pcmklog.analyze import analyze
 from tests.support.paths import SAMPLES
 from tests.support.reports import sample_report
 from tools.score.cases import list_bundles
-from tools.score.partial.cutting import write_part
-from tools.score.partial.lab_case import load_labels, plan_parts
+from tools.score.partial.cutting import Bundle, Part, select_files, write_part
+from tools.score.partial.lab_case import load_labels, plan_parts, select_node_files
+from tools.score.unpacking import list_files, unpack_once
+
+
+def plan_part(case, name, work):
+    """Return the unpacked case and a part of it.  The whole is analysed only if the names of files do not tell."""
+    archives = list_bundles(case, labels := load_labels(case))
+    root = unpack_once(archives, work / "whole")
+    bundle = Bundle(root, frozenset(list_files(root)), logs={}, nodes={})
+    if name.startswith("only-"):
+        return bundle, Part(name, select_node_files(bundle.files, name.removeprefix("only-")))
+    parts = select_files(bundle)
+    if all(one.name != name for one in parts):
+        bundle, parts = plan_parts(case, labels, sample_report(*archives), work)
+    return bundle, next(one for one in parts if one.name == name)
 
 
 def analyze_part(name, part, work):
-    labels = load_labels(case := SAMPLES / "lab" / name)
-    bundle, parts = plan_parts(case, labels, sample_report(*list_bundles(case, labels)), work)
-    folder = write_part(bundle, next(one for one in parts if one.name == part), work / part)
+    folder = write_part(*plan_part(SAMPLES / "lab" / name, part, work), work / part)
     return analyze([folder], jobs=1, page=False)["postmortem"]["incidents"][0]
 
 

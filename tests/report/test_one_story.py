@@ -15,7 +15,7 @@ from pcmklog.query.timeline import Wanted
 from pcmklog.report import render
 from tests.support.page import driven
 from tests.support.paths import SAMPLES
-from tests.support.shop import FAILED, examine_shop
+from tests.support.shop import FAILED, write_shop
 
 MASKED = "02:28:00"  # in the outage of cache, whose unit was masked
 
@@ -125,7 +125,7 @@ def test_a_wrong_choice_gets_one_sentence(trio, choice, sentence):
 
 
 def test_the_files_of_an_incident_include_the_post_mortem_and_have_their_own_name(tmp_path, run):
-    examine_shop(tmp_path / "shop", *FAILED)
+    write_shop(tmp_path / "shop", *FAILED)
     assert run("analyze", tmp_path / "shop", "--incident", "1", "--output", tmp_path / "out").returncode == 1
     assert {path.name for path in (tmp_path / "out").iterdir()} == {
         "shop-i1.html",

@@ -48,7 +48,7 @@ def write_logs(folder, lines):
 
 
 def make_report(folder, lines):
-    return analyze([write_logs(folder, lines)])
+    return analyze([write_logs(folder, lines)], page=False)
 
 
 def select_stale(report):

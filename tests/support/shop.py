@@ -88,13 +88,17 @@ FAILED = [
 END = (500, "n2", "CRON[9]: (root) CMD (true)")
 
 
-def examine_shop(folder, *lines, digits=3, nodes=("n1", "n2"), more=None, start=RUNNING, **options):
+def write_shop(folder, *lines, digits=3, nodes=("n1", "n2"), more=None, start=RUNNING):
     files = {"n2/cib.xml": CIB, **(more or {})}
     for at, node, text in sorted([*start, *lines, END], key=lambda line: line[0]):
         if node in nodes:
             stamp = f"2026-11-02T10:{int(at // 60):02d}:{at % 60:06.3f}"[: 20 + digits].rstrip(".")
             files[f"{node}/messages"] = files.get(f"{node}/messages", "") + f"{stamp}+00:00 {node} {text}\n"
-    return examine([bundle(folder, files)], **options)
+    return bundle(folder, files)
+
+
+def examine_shop(folder, *lines, digits=3, nodes=("n1", "n2"), more=None, start=RUNNING, **options):
+    return examine([write_shop(folder, *lines, digits=digits, nodes=nodes, more=more, start=start)], **options)
 
 
 def analyze_shop(folder, *lines, **options):

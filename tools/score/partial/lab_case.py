@@ -27,6 +27,11 @@ def plan_parts(case: Path, labels: Json, whole: Json, work: Path) -> tuple[Bundl
     return bundle, [*select_files(bundle), *cut_at_fault(bundle, _find_fault(whole, labels), turn)]
 
 
+def select_node_files(files: frozenset[str], node: str) -> frozenset[str]:
+    """Return the files that were collected on a node."""
+    return frozenset(name for name in files if re.match(rf"([^/]*/|sosreport-){re.escape(node)}[/.-]", name))
+
+
 def _describe_bundle(root: Path, whole: Json) -> Bundle:
     files = frozenset(list_files(root))
     sources = {name: one for one in whole["sources"] if (name := _find_file(one["path"], files))}
@@ -34,7 +39,7 @@ def _describe_bundle(root: Path, whole: Json) -> Bundle:
     nodes = {
         node: own
         for node in sorted({sources[name]["node"] for name in logs} - {None})
-        if (own := frozenset(name for name in files if re.match(rf"([^/]*/|sosreport-){re.escape(node)}[/.-]", name)))
+        if (own := select_node_files(files, node))
     }
     for link in (name for name, one in sources.items() if one["role"] == "link" and not (root / name).is_symlink()):
         # A report does not say what a hard link in an archive is, and crmsh packs pacemaker.log as one.
