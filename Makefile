@@ -43,10 +43,11 @@ demo: .venv/.installed  ## analyse a sample bundle and say where the report is
 	@$(BIN)/pcmklog analyze $(BUNDLE) --output $(OUT) || test $$? -eq 1
 	@echo && echo "Open the .html file of $(OUT) in a browser to see the report."
 
-test: .venv/.dev  ## all tests but the slow ones; those that lack a tool are skipped and listed
-	$(PYTEST) -m 'not slow'
+# The plugin of Hypothesis, which only slow tests use, parses every module of the project.
+test: .venv/.dev  ## all tests but the slow ones and those of `make lint`; those that lack a tool are skipped and listed
+	$(PYTEST) -m 'not slow' --ignore tests/lint -p no:hypothesispytest
 
-test-all: .venv/.dev  ## all tests, with the slow ones: the corpus, variations, large inputs, the browser
+test-all: .venv/.all  ## all tests, with the slow ones: the corpus, variations, large inputs, the browser
 	$(PYTEST)
 
 lowest: .venv/.dev  ## the lowest versions of all dependencies, DuckDB 1 among them, give the same reports
@@ -129,5 +130,8 @@ $(BIN)/python:
 .venv/.dev: pyproject.toml | $(BIN)/python
 	@$(PIP) uv
 	@$(call install,--editable '.[dev]')
-	@$(call install,--no-deps 'timesketch>=20260101') # a server, of which the tests need what checks an upload
 	@touch .venv/.installed $@
+
+.venv/.all: .venv/.dev
+	@$(call install,--no-deps 'timesketch>=20260101') # a server, of which a slow test needs what checks an upload
+	@touch $@

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import gc
 import os
+import re
 import subprocess
 import sys
 from collections import Counter
@@ -29,6 +30,7 @@ MARKERS = (
     "needs(*tools): needs these programs or libraries, such as lnav, journalctl or libarchive",
     "slow: left to `make test-all`: the corpus, variations, large inputs, and what takes longer than a small analysis",
 )
+ALL_SLOW = re.compile(r"^pytestmark = .*\bpytest\.mark\.slow\b", re.MULTILINE)
 PRELOAD = {name: os.environ[name] for name in ["LD_PRELOAD"] if name in os.environ}
 """The faster allocator of `.ci/run`: for workers and the fork server, while new processes run as they do for users."""
 
@@ -53,6 +55,22 @@ def is_worker(config: pytest.Config) -> bool:
     return hasattr(config, "workerinput")
 
 
+def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool | None:
+    """Spare `make test` the files that have only slow tests, and the large libraries that those import."""
+    if config.getoption("markexpr") != "not slow" or not collection_path.match("test_*.py"):
+        return None
+    return True if ALL_SLOW.search(collection_path.read_text("utf-8")) else None
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_make_collect_report(collector: pytest.Collector):
+    """Let every second worker begin with the last file: in a fresh clone, each finds half of them compiled."""
+    report = yield
+    if isinstance(collector, pytest.Directory) and int(os.environ.get("PYTEST_XDIST_WORKER", "gw0")[2:]) % 2:
+        report.result.reverse()
+    return report
+
+
 def pytest_itemcollected(item: pytest.Item) -> None:
     fixtures = getattr(item, "fixturenames", ())
     if "browser" in fixtures:
@@ -68,6 +86,7 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
     if is_worker(config):
         tests = Counter(item.path for item in items)
         slow = Counter(item.path for item in items if item.get_closest_marker("slow"))
+        items.sort(key=lambda item: item.path)
         items.sort(key=lambda item: (not item.get_closest_marker("corpus"), -slow[item.path], -tests[item.path]))
 
 
