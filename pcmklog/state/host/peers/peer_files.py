@@ -63,12 +63,18 @@ def compare_peer_files(store: Store, node: str | None) -> list[FileDifference]:
 
 
 @once
+def list_etc_files(store: Store) -> list[tuple[str, Row]]:
+    """Return the small files below /etc, each with its path on the node."""
+    small = (row for row in store.table("source") if row.role in ("text", "config") and row.bytes <= MAX_FILE_BYTES)
+    return [(f"/{at[1]}", row) for row in small if (at := UNDER_ETC.search(row.path))]
+
+
+@once
 def _map_etc_files(store: Store) -> dict[str | None, dict[str, Row]]:
-    """Return the small files below /etc, by node and path."""
+    """Return those files by node and path."""
     files: dict[str | None, dict[str, Row]] = {}
-    for row in store.table("source"):
-        if row.role in ("text", "config") and row.bytes <= MAX_FILE_BYTES and (at := UNDER_ETC.search(row.path)):
-            files.setdefault(row.node, {})[f"/{at[1]}"] = row
+    for path, row in list_etc_files(store):
+        files.setdefault(row.node, {})[path] = row
     return files
 
 

@@ -8,7 +8,7 @@ from functools import lru_cache, partial
 
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.state.host.peers.named_values import is_public_value
-from pcmklog.state.host.peers.peer_files import COMMENTS, MAX_FILE_BYTES, UNDER_ETC, read_file_lines
+from pcmklog.state.host.peers.peer_files import COMMENTS, UNDER_ETC, list_etc_files, read_file_lines
 from pcmklog.state.host.peers.plain_values import Span, classify_files, list_hidden_spans
 from pcmklog.store import Row, Store, once
 
@@ -60,10 +60,9 @@ def _is_foreign(store: Store, path: str) -> bool:
 def _map_files(store: Store) -> dict[str, list[Row]]:
     """Return the copies of each file by its path on the nodes."""
     files = defaultdict(list)
-    for row in store.table("source"):
-        found = UNDER_ETC.search(row.path) if row.role in ("text", "config") and row.bytes <= MAX_FILE_BYTES else None
-        if found and not LOG.search(found[1]):
-            files[f"/{found[1]}"].append(row)
+    for path, row in list_etc_files(store):
+        if not LOG.search(path):
+            files[path].append(row)
     return dict(files)
 
 
