@@ -15,6 +15,7 @@ import pytest
 
 from pcmklog import analyze, pipeline
 from pcmklog.database.wrapped_lines import MAX_PASTE_LINES
+from pcmklog.incidents.diagnosis.kept import Diagnoses
 from pcmklog.model import Given
 from pcmklog.query.cache import keys
 from pcmklog.query.cache.folder import MAX_UNUSED_S, list_entries, prune_entries
@@ -24,6 +25,8 @@ from tests.support.server import talk
 from tests.support.shop import FAILED, write_shop
 
 BUNDLE = SAMPLES / "lab/service_start/unit_left_masked/webproxy-report.tar.gz"
+ORDERS = [(400 + n / 10, "n1", f"shopd[7]: order {n} paid") for n in range(MAX_PASTE_LINES)]
+STOPPED_BY_HAND = "sudo[7]:      ops : PWD=/ ; USER=root ; COMMAND=/usr/bin/mysqladmin shutdown"
 REPORT = ("analyze", "--format", "json", "--output", "-")
 
 
@@ -39,9 +42,8 @@ def folder(tmp_path, monkeypatch):
 @pytest.fixture(scope="module")
 def case(tmp_path_factory):
     """An archive with a fault, just too long for a paste: enough for all that happens to an entry as a whole."""
-    orders = [(400 + n / 10, "n1", f"shopd[7]: order {n} paid") for n in range(MAX_PASTE_LINES)]
     work = tmp_path_factory.mktemp("case")
-    return Path(shutil.make_archive(work / "shop", "gztar", write_shop(work / "logs", *FAILED, *orders)))
+    return Path(shutil.make_archive(work / "shop", "gztar", write_shop(work / "logs", *FAILED, *ORDERS)))
 
 
 def run_in_new_home(run, bundle, home):
@@ -134,6 +136,15 @@ def test_nothing_is_read_or_diagnosed_a_second_time(folder):
     assert second.store.results.list_names() == results.list_names()
     assert second.reports[0].diagnosis == first.reports[0].diagnosis
     assert any(second.reports[0].diagnosis.root is finding for finding in second.findings)
+
+
+@pytest.mark.parametrize(("lines", "count"), [([(85, "n1", STOPPED_BY_HAND)], 1), ([], 2)])
+@pytest.mark.usefixtures("folder")
+def test_a_diagnosis_without_leads_is_made_again_only_if_it_needed_them(tmp_path, lines, count):
+    done, _ = examine([write_shop(tmp_path / "logs", *FAILED, *ORDERS, *lines)])
+    by_id = {finding.id: finding for finding in done.findings}
+    Diagnoses(done.store, done.incidents, done.findings).find(done.incidents[0], by_id, has_leads=False)
+    assert sum(name.startswith("diagnosis i1") for name in done.store.results.list_names()) == count
 
 
 def test_other_content_of_the_same_size_and_date_is_read_anew(case, folder, tmp_path):

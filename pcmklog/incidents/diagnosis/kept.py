@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from functools import partial
 from hashlib import sha256
 
 from pcmklog.database.results import pickle_value, unpickle_value
@@ -25,17 +24,22 @@ class Diagnoses:
         self._shared = {finding.id: finding for finding in findings}  # the steps compare findings by identity
 
     def find(self, incident: Incident, by_id: Mapping[str, Finding], *, has_leads: bool) -> Diagnosis:
-        """Return the diagnosis that the store has kept, or else make it."""
-        results, name = self._store.results, f"diagnosis {incident.id} {has_leads} {self._context}"
-        if name in results:
-            kept: Diagnosis = unpickle_value(results[name], self._shared)
+        """Return the diagnosis that the store has kept, or else make it; one that needed no leads holds either way."""
+        results, name = self._store.results, f"diagnosis {incident.id} {self._context}"
+        by_leads = f"{name} {has_leads}"
+        if known := next((one for one in (name, by_leads) if one in results), None):
+            kept: Diagnosis = unpickle_value(results[known], self._shared)
             return kept
         from pcmklog.incidents.diagnosis.diagnose import diagnose_incident  # noqa: PLC0415 - it loads all moves
-        from pcmklog.incidents.leads.collect import find_leads  # noqa: PLC0415
+        from pcmklog.incidents.leads.collect import Leads, find_leads  # noqa: PLC0415
 
-        leads = partial(find_leads, self._store, incident, self._findings, self._incidents) if has_leads else None
+        def ask_for_leads() -> Leads | None:
+            nonlocal name
+            name = by_leads
+            return find_leads(self._store, incident, self._findings, self._incidents) if has_leads else None
+
         notes = len(self._store.table("note"))
-        diagnosis = diagnose_incident(self._store, incident, by_id, leads)
+        diagnosis = diagnose_incident(self._store, incident, by_id, ask_for_leads)
         has_failed = len(self._store.table("note")) > notes
         if FINDINGS in results and not has_failed and (pickled := pickle_value(diagnosis, self._ids)):
             results[name] = pickled
