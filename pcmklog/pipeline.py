@@ -317,7 +317,7 @@ def assemble_in_steps(
     """
     done = explain(done) if done.whole else done  # that may add findings
     page = PageData(done, clean, application_lines=application_lines, with_helpers=with_helpers)
-    with shown_in(done.store.zone), page.prepare_events():
+    with shown_in(done.store.zone), page.prepare_masks():
         reports = explain(done).reports or ()
     with shown_in(done.store.zone), page.prepare_lines(reports):
         result = assemble.build_report_data(

@@ -34,28 +34,29 @@ class PageData:
         self._is_helped &= sum(row.lines or 0 for row in done.store.table("source")) >= MIN_HELPED_LINES
         self._prepared: dict[str, Any] = {}
 
-    def prepare_events(self) -> AbstractContextManager[None]:
-        """Let a helper do what does not depend on the diagnoses, while the block runs."""
+    def prepare_masks(self) -> AbstractContextManager[None]:
+        """Let a helper mask the raw lines, which does not depend on the diagnoses, while the block runs."""
 
         def prepare() -> Section:
-            done, events = self._done, self._collect_events()
+            done = self._done
             summarize_checks([done.store])  # the store keeps what these two find, for the report
             build_activity_keys(done.store, done.findings)
             if not self._clean:
-                return {"events": events}
+                return {}
             raw = self._collect_lines([])  # what the report cites changes their order, and adds few
             texts = [*dict.fromkeys(raw["texts"])] if raw else []
-            return {"events": self._clean(events), "masked": dict(zip(texts, self._clean.texts(texts), strict=True))}
+            return {"masked": dict(zip(texts, self._clean.texts(texts), strict=True))}
 
         return self._prepare_beside(prepare)
 
     def prepare_lines(self, reports: Sequence[IncidentReport]) -> AbstractContextManager[None]:
-        """Let a helper choose the raw lines, while the block runs."""
+        """Let a helper choose the raw lines and the events, while the block runs."""
 
         def prepare() -> Section:
             findings = build_finding_rows(self._done.store, self._done.findings, [])
             cited = _list_cited({"findings": findings, "incidents": [*map(build_incident_row, reports)]})
-            return {"cited": cited, "raw_lines": self._collect_lines(cited)}
+            events = self._clean(self._collect_events()) if self._clean else self._collect_events()
+            return {"cited": cited, "raw_lines": self._collect_lines(cited), "events": events}
 
         return self._prepare_beside(prepare)
 

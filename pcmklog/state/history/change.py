@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from fnmatch import fnmatchcase
+from functools import lru_cache
 from typing import TYPE_CHECKING, NamedTuple
 
 from pcmklog.state.host.actions.activity import Activity
@@ -60,6 +61,7 @@ def is_on(change: Change, node: str | None) -> bool:
     return bool(change.node and node) and (change.node or "").partition(".")[0] == (node or "").partition(".")[0]
 
 
+@lru_cache(1 << 12)  # each incident compares the same changes with the same paths
 def is_within(path: str, folder: str) -> bool:
     """Return whether a path is a folder or lies in it; the folder may have the wildcards of a shell.
 

@@ -17,6 +17,7 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
+from functools import lru_cache
 from typing import NamedTuple
 
 from pcmklog.lazy_regex import compile_lazily
@@ -69,6 +70,7 @@ def parse_cron_runs(node: str, hits: Iterable[Hit]) -> list[JobRun]:
     return runs
 
 
+@lru_cache(1 << 12)  # the ranges of neighbouring incidents overlap
 def _parse_step(hit: Hit) -> _Step | None:
     for topic, pattern in PATTERNS.items():
         if found := pattern.search(hit.text):

@@ -6,7 +6,7 @@ import re
 from collections.abc import Callable, Collection, Iterable, Iterator
 from operator import attrgetter
 
-from pcmklog.ingest.shapes.records import split_cut_header, split_known_header
+from pcmklog.ingest.shapes.records import Record, split_cut_header, split_known_header
 from pcmklog.model import Line
 from pcmklog.parsers import tidy
 from pcmklog.state.host.logs.records import LogLine
@@ -72,13 +72,23 @@ def add_earlier_lines(
 
 def read_line_at(store: Store, proof: Line, ts: float, node: str | None) -> LogLine | None:
     """Return the line of a log at a place, whose time and node are known; None if it has no header."""
+    if proof not in (known := _get_records(store)):
+        known[proof] = _read_record(store, proof)
+    return LogLine(ts, node, _map_paths(store)[proof.source], proof, *record) if (record := known[proof]) else None
+
+
+@once
+def _get_records(_store: Store) -> dict[Line, Record | None]:
+    """Return the single lines that were read: each incident asks for the same rare ones."""
+    return {}
+
+
+def _read_record(store: Store, proof: Line) -> Record | None:
     text = next(iter(store.raw_lines(proof.source, proof.line, proof.line)), "")
     if log := _map_service_logs(store).get(proof.source):
-        record = stamped[1] if (stamped := log.split(text)) else None
-    else:
-        raw = text.encode(errors="replace")
-        record = split_known_header(raw) or split_known_header(tidy(raw + b"\n")[:-1]) or split_cut_header(raw)
-    return LogLine(ts, node, _map_paths(store)[proof.source], proof, *record) if record else None
+        return stamped[1] if (stamped := log.split(text)) else None
+    raw = text.encode(errors="replace")
+    return split_known_header(raw) or split_known_header(tidy(raw + b"\n")[:-1]) or split_cut_header(raw)
 
 
 @once
