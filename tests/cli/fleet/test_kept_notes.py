@@ -72,6 +72,11 @@ def test_a_rejected_cause_does_not_count_and_a_cited_line_does(certificate, arch
     assert "hunter2secret" not in json.dumps(certificate[2])
 
 
+def test_a_cause_that_the_archived_notes_of_the_given_bundle_reject_does_not_count(certificate, archive):
+    (plain,) = find_similar_incidents(archive, add_bundle_id("noted", certificate[1]), "noted")
+    assert "cause: missing file" in plain.only_there
+
+
 def test_a_masked_unit_is_not_like_a_missing_certificate(archive, run):
     bundle = ROOT / "sample_logs/lab/service_start/unit_left_masked/webproxy-report.tar.gz"
     text = run("fleet", "like", bundle, "--in", archive.folder).stdout
