@@ -78,8 +78,17 @@ def write_file(path: Path, content: bytes, mode: int | None = None) -> None:
 def staging_folder(parent: Path) -> Iterator[Path]:
     """Create a private temporary folder in `parent`, from which finished files can be renamed into place."""
     remove_leftovers(parent)
-    with tempfile.TemporaryDirectory(prefix=f".{make_temporary_prefix()}", dir=parent) as folder:
-        yield Path(folder)
+    # TemporaryDirectory leaves its folder behind if a signal arrives while that is made or removed.
+    folder = parent / f".{make_temporary_prefix()}{os.urandom(8).hex()}"
+    try:
+        try:
+            folder.mkdir(0o700)
+            yield folder
+        finally:
+            shutil.rmtree(folder, ignore_errors=True)
+    except KeyboardInterrupt:
+        shutil.rmtree(folder, ignore_errors=True)
+        raise
 
 
 @contextmanager
