@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator
 from functools import cache, lru_cache
 from itertools import islice
 from typing import Any
@@ -56,21 +56,6 @@ def has_cluster_hint(text: bytes) -> bool:
     if len(text) < SHORT_BYTES:
         return HINT.search(text) is not None
     return any(hint.search(text) for hint in EACH_HINT)
-
-
-def find_line_starts(text: bytes, marks: Iterable[bytes]) -> set[int]:
-    r"""Return the offsets of the lines that have any of the marks.
-
-    >>> sorted(find_line_starts(b"a a\nc\nb a", [b"a", b"b"]))
-    [0, 6]
-    """
-    starts = set()
-    for mark in marks:
-        end = 0
-        while end >= 0 and (at := text.find(mark, end)) >= 0:
-            starts.add(text.rfind(b"\n", 0, at) + 1)
-            end = text.find(b"\n", at + 1)
-    return starts
 
 
 def sample_beginning(text: bytes) -> bytes:

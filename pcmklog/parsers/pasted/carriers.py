@@ -10,12 +10,12 @@ birch: Cluster name: shop
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Sequence
 
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.parsers.chain import clean_block
 from pcmklog.parsers.registry import get_transform
-from pcmklog.parsers.sampling import PAGE, find_line_starts
+from pcmklog.parsers.sampling import PAGE
 
 BREAK = compile_lazily(rb"<br ?/?>|</span>|&nbsp;", re.IGNORECASE)
 # A converter to Markdown sets a backslash before marks that could mean something there.
@@ -61,12 +61,20 @@ def strip_carrier(text: bytes, first: Sequence[Beginning]) -> bytes:
     return b"\n".join(lines) or text
 
 
-def _find_marked_lines(text: bytes, marks: Iterable[bytes]) -> Iterator[int]:
-    """Yield the numbers, from 0, of the lines that have a mark."""
-    number = counted = 0
-    for start in sorted(find_line_starts(text, marks)):
-        number, counted = number + text.count(b"\n", counted, start), start
-        yield number
+def _find_marked_lines(text: bytes, marks: Iterable[bytes]) -> list[int]:
+    r"""Return the numbers, from 0, of the lines that have a mark.
+
+    >>> _find_marked_lines(b"a a\nc\nb a", [b"a", b"b"])
+    [0, 2]
+    """
+    numbers = set()
+    for mark in marks:
+        number = end = 0
+        while end >= 0 and (at := text.find(mark, end)) >= 0:
+            number += text.count(b"\n", end, at)
+            numbers.add(number)
+            end = text.find(b"\n", at + 1)
+    return sorted(numbers)
 
 
 def compile_prefix(before: bytes) -> re.Pattern[bytes]:
