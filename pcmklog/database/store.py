@@ -74,7 +74,7 @@ class Store:
 
     @cached_property
     def connection(self) -> duckdb.DuckDBPyConnection:
-        """The database, opened on first use: it has threads from then on, so the process must not fork any more."""
+        """The database, opened on first use; that of a large bundle has threads, so the process must not fork then."""
         folder = atomic_write.make_temporary_folder()
         weakref.finalize(self, shutil.rmtree, folder, ignore_errors=True)
         self.connection = tuning.connect(folder)  # set here already, because creating the tables uses it
@@ -129,7 +129,7 @@ class Store:
         other.connection = self.connection.cursor()
         other.execute(f"create schema {schema}")
         other.execute(f"set schema = '{schema}'")
-        other.frames, other.zone = self.frames, self.zone
+        other.frames, other.zone, other._memory = self.frames, self.zone, self._memory
         other._create_tables()
         other.tune_for_queries()
         return other
@@ -211,7 +211,7 @@ class Store:
             for name in COLUMNS:
                 self._raw_events[name].extend(block.columns[name])
         if len(self._chunks) >= CHUNK_BATCH or len(self._raw_events["line"]) >= EVENT_BATCH:
-            self.flush()
+            self._flush_full_batch()
 
     def use(self, frames: FrameSource | None) -> None:
         """Read the raw text from other frames, or with None from those of `add_block` again."""
@@ -227,13 +227,17 @@ class Store:
             for values in columns.values():
                 values.clear()
 
+    def _flush_full_batch(self) -> None:
+        self._memory.apply(self.connection, tuning.LOADING_MEMORY)
+        self.flush()
+
     def add_settings(self, source: int, settings: Sequence[Setting]) -> None:
         """Store the settings of one configuration file; like blocks, they are in the table after `flush`."""
         for place, name in enumerate(Setting._fields):
             self._settings[name].extend(map(itemgetter(place), settings))
         self._settings["source"].extend([source] * len(settings))
         if len(self._settings["source"]) >= EVENT_BATCH:
-            self.flush()
+            self._flush_full_batch()
 
     def add_notes(self, notes: Iterable[Note]) -> None:
         """Store notes on what could not be read."""

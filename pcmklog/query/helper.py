@@ -41,7 +41,7 @@ def _start_helper(store: Store, compute: Callable[[], object]) -> tuple[int, int
     if count_processors() < 2 or not tuning.is_single_threaded(store.connection):
         return None
     store.join_background()
-    if not tuning.prepare_fork(store.connection) or count_threads() > 1:
+    if tuning.has_spilled(store.connection) or count_threads() > 1:
         return None
     reading, writing = os.pipe()
     try:

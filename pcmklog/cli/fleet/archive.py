@@ -23,6 +23,7 @@ import duckdb
 
 from pcmklog.cli.fleet.rows import Tables
 from pcmklog.database import atomic_write
+from pcmklog.database.tuning import open_database
 from pcmklog.model import PcmklogError
 
 FORMAT = 1
@@ -153,7 +154,7 @@ class Archive:
         for part in self.parts:
             for file in (self.file(table, part) for table in names):
                 try:
-                    with duckdb.connect() as database:
+                    with open_database() as database:
                         database.execute(f"select max(hash(columns(*))) from read_parquet({_quoted(file)})").fetchall()
                 except (duckdb.Error, UnicodeDecodeError):
                     raise PcmklogError(
@@ -172,7 +173,7 @@ class Archive:
     def replace(self, found: Tables) -> None:
         """Replace all rows of bundles that the archive has; a killed run leaves a bundle's old rows or its new ones."""
         wanted = {row["bundle"] for row in found["bundles"]}
-        with self.reporting_damage(), duckdb.connect() as reader:
+        with self.reporting_damage(), open_database() as reader:
             for part in self.parts:
                 question = (
                     f"select bundle from read_parquet({_quoted(self.file('bundles', part))}) where failure is null"
@@ -185,7 +186,7 @@ class Archive:
         """Remove the records of failed bundles, each given by its `bundle` and `path`; they have no other rows."""
         values = [[row["bundle"], row["path"]] for row in failures]
         is_named = "failure is not null and list_contains(?::text[][], [bundle, path])"
-        with self.reporting_damage(), duckdb.connect() as reader:
+        with self.reporting_damage(), open_database() as reader:
             for part in self.parts:
                 file = _quoted(self.file("bundles", part))
                 if found := reader.execute(f"select 1 from read_parquet({file}) where {is_named}", [values]).fetchall():
@@ -241,7 +242,7 @@ def list_column_types(database: duckdb.DuckDBPyConnection) -> Mapping[str, dict[
 
 def _new(found: Tables) -> duckdb.DuckDBPyConnection:
     """The tables of an archive in memory, with some rows."""
-    database = duckdb.connect()
+    database = open_database()
     database.execute(load_schema())
     with TemporaryDirectory(prefix=atomic_write.make_temporary_prefix()) as folder:
         for table, columns in list_column_types(database).items():

@@ -16,7 +16,7 @@ import duckdb
 import numpy as np
 
 from pcmklog.database import views
-from pcmklog.database.tuning import allow_sparse_arrays
+from pcmklog.database.tuning import allow_sparse_arrays, open_database
 from pcmklog.query.sql.bounds import infer_time_bounds
 from pcmklog.query.sql.questions import BATCH, SqlSession, escape_sql_path
 from pcmklog.report.privacy.secrets.json_values import clean_json
@@ -213,7 +213,7 @@ def _texts(values: Sequence[str | None]) -> np.ndarray:
 
 def _open_database(zone: Zone) -> duckdb.DuckDBPyConnection:
     """Open a database in memory that shows its times in `zone`."""
-    opened = duckdb.connect(":memory:", config={"memory_limit": "400MB", "threads": 2})
+    opened = open_database(memory_limit="400MB", threads=2)
     allow_sparse_arrays(opened)
     east, name = zone.rules.utcoffset(None), zone.name
     if zone.is_utc:
