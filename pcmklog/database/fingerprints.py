@@ -5,6 +5,7 @@ from __future__ import annotations
 import hashlib
 import re
 from collections.abc import Iterator, Sequence
+from functools import cache
 from importlib.resources import files
 from importlib.resources.abc import Traversable
 from pathlib import Path
@@ -71,7 +72,7 @@ COMMENT = re.compile(r"--[^\n]*|\s+")
 
 def compute_fingerprints(messages: Sequence[Path] = ()) -> dict[str, str]:
     """Return a hash of the code and message files behind each stage; `code` is that of the package alone."""
-    parts = {name: _content(entry) for name, entry in _parts().items()}
+    parts = _hash_parts()
     deriving = [entry for name, entry in parts.items() if name not in AFTERWARDS]
     reading = [entry for name, entry in parts.items() if name not in AFTERWARDS | DERIVING]
     judging = [entry for name, entry in parts.items() if name not in AFTERWARDS - JUDGING]
@@ -91,11 +92,12 @@ def hash_schema() -> str:
     return hashlib.sha256(f"{PAGE} {COMMENT.sub(' ', text)}".encode()).hexdigest()[:16]
 
 
-def _parts() -> dict[str, Traversable]:
-    """List the top-level modules and folders; of those that serve several stages, what they contain."""
+@cache
+def _hash_parts() -> dict[str, bytes]:
+    """Hash the top-level modules and folders; of those that serve several stages, what they contain."""
     top = {entry.name: entry for entry in files("pcmklog").iterdir()}
     own = {f"{name}/{entry.name}": entry for name in MIXED for entry in top.pop(name).iterdir()}
-    return dict(sorted((top | own).items()))
+    return {name: _content(entry) for name, entry in sorted((top | own).items())}
 
 
 def _digest(entries: Sequence[bytes]) -> str:

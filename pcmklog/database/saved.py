@@ -26,7 +26,8 @@ from pcmklog.database.layout import DISPLACED, MAIN, Relation, quote_name, quote
 from pcmklog.database.rawtext import PAGES, FrameSource, SavedFrames, decompress_original, split_into_pages
 from pcmklog.database.statements import IS_DUCKDB_1
 from pcmklog.database.store import Row, Store
-from pcmklog.database.upgrade import BACKUP, TableAdditions
+from pcmklog.database.tuning import NO_READ_AHEAD
+from pcmklog.database.upgrade import BACKUP, TableAdditions, read_definitions
 from pcmklog.model import Bundle, Given, Member, Note, PcmklogError
 
 HEADERS = 3 * 4096  # bytes before the first block of a DuckDB file
@@ -193,7 +194,8 @@ def _write_upgraded(store: Store, part: Path, meta: Mapping[str, str], source: P
     has_new_text = not isinstance(store.frames, SavedFrames)
     replaced = {*_tables_to_save(store), "meta", *(["page"] if has_new_text else [])}
     tables = [table for table in own.values() if not table.is_view and table.name in replaced]
-    additions = {table.name: TableAdditions(store, table, present[table.key]) for table in tables}
+    definitions = read_definitions(store, PART)
+    additions = {table.name: TableAdditions(store, table, present[table.key], definitions) for table in tables}
     for table in tables:
         store.execute(f"drop table {table.sql}")
     store.execute(f"checkpoint {PART}")  # so that their space is reused
@@ -261,7 +263,7 @@ def _write_text(store: Store, part: Path, options: str = "") -> None:
 
 def _pad(part: Path) -> None:
     """Extend the file to all its blocks: the first releases take it for truncated if free ones are cut off."""
-    with duckdb.connect(str(part), read_only=True) as opened:
+    with duckdb.connect(str(part), read_only=True, config=NO_READ_AHEAD) as opened:
         size = opened.execute("select total_blocks * block_size from pragma_database_size()").fetchall()[0][0]
     if part.stat().st_size < HEADERS + size:
         os.truncate(part, HEADERS + size)
@@ -339,6 +341,7 @@ def attach_database(
         found.use = ReuseLevel.ALL
         stale = {"meta", "page"} | (JUDGED if meta.get("findings") != today["findings"] else frozenset())
         _expose(store, [table for name, table in tables.items() if name not in stale])
+        store.tune_for_queries()
     return found
 
 

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from itertools import count
+from typing import Any
 
 from pcmklog.database.layout import Relation, list_relations, quote_name, quote_names, quote_text
 from pcmklog.database.store import Store
@@ -26,30 +27,35 @@ ROW_KEYS = {
 }
 """The columns that identify a row across releases; rows of other tables have to agree in all columns."""
 COMMENTS = """
-select null as column_name, comment from duckdb_tables()
-where (database_name, schema_name, table_name) = ($1, $2, $3) and comment is not null
+select schema_name, table_name, null, comment from duckdb_tables() where database_name = $1 and comment is not null
 union all
-select column_name, comment from duckdb_columns()
-where (database_name, schema_name, table_name) = ($1, $2, $3) and comment is not null
+select schema_name, table_name, column_name, comment from duckdb_columns()
+where database_name = $1 and comment is not null
 """
 DEFAULTS = """
-select column_name, column_default from duckdb_columns()
-where (database_name, schema_name, table_name) = ($1, $2, $3) and column_default is not null
+select schema_name, table_name, column_name, column_default from duckdb_columns()
+where database_name = $1 and column_default is not null
 """
 INDEXES = r"""
-select index_name, is_unique, regexp_extract(sql, ' ON .*?(\(.*\))', 1, 's') from duckdb_indexes()
-where (database_name, schema_name, table_name) = ($1, $2, $3)
+select schema_name, table_name, index_name, is_unique, regexp_extract(sql, ' ON .*?(\(.*\))', 1, 's')
+from duckdb_indexes() where database_name = $1
 """
+Definitions = list[list[tuple[Any, ...]]]
+
+
+def read_definitions(store: Store, database: str) -> Definitions:
+    """Return the comments, the defaults and the indexes of all tables: DuckDB lists them all for each question."""
+    return [store.connection.execute(query, [database]).fetchall() for query in (COMMENTS, DEFAULTS, INDEXES)]
 
 
 class TableAdditions:
     """What the user added to one of our tables; create it before the table is replaced, then call `restore`."""
 
-    def __init__(self, store: Store, own: Relation, present: Relation) -> None:
+    def __init__(self, store: Store, own: Relation, present: Relation, definitions: Definitions) -> None:
         self._store, self._own = store, own
         self._columns = {name: kind for name, kind in present.columns.items() if name not in own.columns}
         self._comments, self._defaults, self._indexes = (
-            store.connection.execute(query, own[:3]).fetchall() for query in (COMMENTS, DEFAULTS, INDEXES)
+            [row[2:] for row in rows if row[:2] == (own.schema, own.name)] for rows in definitions
         )
         self._backup = self._back_up() if self._columns else None
 

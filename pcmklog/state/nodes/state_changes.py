@@ -22,7 +22,9 @@ ASPECTS_BY_ROLE = {"messaging": VIEW_ASPECTS, "controller": ("dc",)}
 TICK_S = 0.001  # of changes with one timestamp only the last counts
 MEMBER_LIST_DELAY_S = 2.0  # seconds from the event of the plugin to its list of members
 # Quorum is taken from Corosync, else from the controller, else from any daemon.
-LOGGED_CHANGES = """
+LOGGED_CHANGES = Query(
+    requires="quorum.* | dc.* | totem.membership_formed | plugin.membership_stable | attrd.set",
+    sql="""
 insert into state_change
 with quorum as (
   select *, case role when 'messaging' then 0 when 'controller' then 1 else 2 end as trust from event
@@ -48,7 +50,8 @@ with quorum as (
   where kind = 'attrd.set' and fields->>'name' = 'shutdown' and fields->>'new' <> fields->>'old'
 )
 select node, aspect, value, ts, id, id from logged where ts is not null and node is not null and value is not null
-"""
+""",
+)
 # A logger that dropped lines may have dropped a change: unknown until the next, unless another file has the aspect too.
 DROPPED_LINES = Query(
     requires="syslog.rate_limited | journal.suppressed | log.dropped | corosync.log_lost",

@@ -23,14 +23,17 @@ from pcmklog.state.resources.witnesses import Sight, read_witnesses
 from pcmklog.state.status.status_facts import list_status_facts
 from pcmklog.store import Query, Store
 
-FORMS = """
+FORMS = Query(
+    requires="fencing.device_added | snapshot_fact | controller.remote_lost | remote.announced | resource.*",
+    sql="""
 select fields->>'device' as name, 'fencing' as form, 1 as rank from event where kind = 'fencing.device_added'
 union select name, 'fencing', 1 from snapshot_fact where subject = 'resource' and starts_with(action, 'stonith:')
 union select fields->>'node', 'connection', 1 from event where kind in ('controller.remote_lost', 'remote.announced')
 union select split_part(fields->>'rsc', ':', 1), 'clone', 0 from event
   where kind like 'resource.%!_planned' escape '!' and contains(fields->>'rsc', ':')
 order by rank
-"""
+""",
+)
 PRIMITIVES = Query(
     requires="setting:cib.xml",
     sql="""

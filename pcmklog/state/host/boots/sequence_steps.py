@@ -175,7 +175,8 @@ def _index_events(store: Store) -> TimeIndex:
     models = [*_load_model("startup"), *_load_model("shutdown")]
     kinds = sorted({kind for model in models for kind in model.kinds})
     units = "|".join(dict.fromkeys(model.unit for model in models if model.unit))
-    return TimeIndex(store.rows(EVENTS, kinds, [*UNIT_KINDS["startup"], *UNIT_KINDS["shutdown"]], units))
+    unit_kinds = [*UNIT_KINDS["startup"], *UNIT_KINDS["shutdown"]]
+    return TimeIndex(store.rows(EVENTS, kinds, unit_kinds, units) if store.has(*kinds, *unit_kinds) else [])
 
 
 @cache

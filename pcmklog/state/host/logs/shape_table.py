@@ -20,16 +20,19 @@ from pcmklog.parsers import clean_block
 from pcmklog.parsers.timestamps.finder import DAY_S, Timestamp
 from pcmklog.state.host.logs.search import get_chunks
 from pcmklog.state.host.logs.service_logs import ServiceLog, find_service_logs
-from pcmklog.store import Row, Store, once
+from pcmklog.store import Query, Row, Store, once
 
 AHEAD_S = 335 * DAY_S  # by which a line may follow the first of its chunk; a later date is of the year before
-COUNTED = """
+COUNTED = Query(
+    requires="raw_shape",
+    sql="""
 select c.place
 from chunk c asof join (
   select source, line, max(last_line) over (partition by source order by line) as reached from written_shape
 ) w on w.source = c.source and w.line < c.first_line + c.lines
 where w.reached >= c.first_line
-"""
+""",
+)
 # The name of a zone counts only without an offset.
 STAMPS = """
 select line, last_line, first_local, last_local,
