@@ -17,6 +17,7 @@ import pytest
 
 from pcmklog.__main__ import GC_THRESHOLD
 from tests.support.browser import Browser
+from tests.support.duckdb_pool import reuse_instances
 from tests.support.forkserver import ForkServer
 from tests.support.paths import ROOT, corpus_folder
 from tests.support.requirements import find_tool
@@ -110,6 +111,12 @@ def share_results(pytestconfig: pytest.Config, tmp_path_factory: pytest.TempPath
     """Give `tests.support.shared` a folder of this run; those of the workers lie side by side."""
     own = tmp_path_factory.getbasetemp()
     with share_in((own.parent if is_worker(pytestconfig) else own) / "shared-results"):
+        yield
+
+
+@pytest.fixture(scope="session", autouse=True)
+def reuse_duckdb() -> Iterator[None]:
+    with reuse_instances():
         yield
 
 
