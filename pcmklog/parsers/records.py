@@ -16,6 +16,7 @@ Nov  8 xx:xx:xx alpha corosync[2112]: text           a time that somebody hid co
 from __future__ import annotations
 
 import re
+from functools import lru_cache
 from typing import NamedTuple
 
 from pcmklog.parsers import daemons
@@ -28,6 +29,7 @@ from pcmklog.parsers.timestamps.times import DAY_FIRST, Time, parse_time
 DAEMON = 3 << 3
 NOBODY = b"localhost"
 ANY_DAY = (2000, 1, 1)  # for who only wants to know where a record begins
+MAX_REMEMBERED_BYTES = 500
 FARTHEST = 400  # bytes of a line before its record begins
 LEVELS = {name.encode(): number for number, name in enumerate(PRIORITIES)} | {b"err": 3, b"warn": 4, b"panic": 0}
 FACILITY = (
@@ -108,6 +110,11 @@ class Header(NamedTuple):
     level: int | None
 
 
+@lru_cache(4096)  # each transform asks about the same first lines of a file
+def _lacks_header(text: bytes) -> bool:
+    return not any(form.HEADER.match(text) for form in formats())
+
+
 class Finder:
     """Finds the log records in the lines of one file, trying the formats that matched last first."""
 
@@ -125,6 +132,8 @@ class Finder:
                 if position:
                     self._formats.insert(0, self._formats.pop(position))
                 return found
+            if not position and len(text) <= MAX_REMEMBERED_BYTES and _lacks_header(text):
+                break
         return None
 
     def find(self, text: bytes) -> FoundRecord | None:
