@@ -16,6 +16,8 @@ from unittest.mock import patch
 import pytest
 
 from pcmklog.__main__ import GC_THRESHOLD
+from pcmklog.query.cache.folder import open_folder
+from pcmklog.query.cache.session import NOTICE_GIVEN, CacheSession
 from tests.support.browser import Browser
 from tests.support.duckdb_pool import reuse_instances
 from tests.support.forkserver import ForkServer
@@ -106,12 +108,31 @@ def pytest_runtest_setup(item: pytest.Item) -> None:
         give_up(f"needs {' and '.join(missing)}")
 
 
-@pytest.fixture(scope="session", autouse=True)
-def share_results(pytestconfig: pytest.Config, tmp_path_factory: pytest.TempPathFactory) -> Iterator[None]:
-    """Give `tests.support.shared` a folder of this run; those of the workers lie side by side."""
+@pytest.fixture(scope="session")
+def run_folder(pytestconfig: pytest.Config, tmp_path_factory: pytest.TempPathFactory) -> Path:
+    """The temporary folder of this run, in which those of the workers lie side by side."""
     own = tmp_path_factory.getbasetemp()
-    with share_in((own.parent if is_worker(pytestconfig) else own) / "shared-results"):
+    return own.parent if is_worker(pytestconfig) else own
+
+
+@pytest.fixture(scope="session", autouse=True)
+def share_results(run_folder: Path) -> Iterator[None]:
+    with share_in(run_folder / "shared-results"):
         yield
+
+
+@pytest.fixture
+def read_once(run_folder: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[CacheSession]:
+    """Turn on a cache of analyses that the whole run shares; commands find it, and functions take it as `cache`.
+
+    Not for tests that patch, or that are about reading.
+    """
+    monkeypatch.delenv("PCMKLOG_NO_CACHE")
+    monkeypatch.delenv("XDG_CACHE_HOME", raising=False)
+    monkeypatch.setenv("HOME", str(run_folder))
+    (open_folder(create=True) / NOTICE_GIVEN).touch()
+    with CacheSession() as session:
+        yield session
 
 
 @pytest.fixture(scope="session", autouse=True)

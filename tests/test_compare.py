@@ -51,8 +51,8 @@ def test_numbers_and_nothing_that_is_alike(compared):
 
 
 @pytest.mark.slow
-def test_a_bundle_does_not_differ_from_itself():
-    same = compare([HEALTHY, HEALTHY])
+def test_a_bundle_does_not_differ_from_itself(read_once):
+    same = compare([HEALTHY, HEALTHY], cache=read_once)
     assert "No differences." in render(same, "text")
     assert {row["code"] for row in same["both"]} == {"SYS956"}
 
@@ -68,23 +68,24 @@ def test_releases_settings_and_slow_steps_are_told(tmp_path):
 
 
 @pytest.mark.slow
-def test_two_starts_of_one_bundle_stand_beside_each_other():
+def test_two_starts_of_one_bundle_stand_beside_each_other(read_once):
     report = sample_report(HEALTHY)
     first, second = [row for row in report["sequences"] if row["kind"] == "startup"][:2]
-    found = compare([HEALTHY], (first["id"], second["id"]))
+    found = compare([HEALTHY], (first["id"], second["id"]), cache=read_once)
     (pair,) = found["sequences"]
     assert [row["step"] for row in pair["steps"]][: len({s["step"] for s in first["steps"]})] == list(
         dict.fromkeys(step["step"] for step in first["steps"])
     )
     stop = next(row for row in report["sequences"] if row["kind"] == "shutdown")
     with pytest.raises(PcmklogError, match="is a startup and"):
-        compare([HEALTHY], (first["id"], stop["id"]))
+        compare([HEALTHY], (first["id"], stop["id"]), cache=read_once)
     with pytest.raises(PcmklogError, match="no startup or shutdown s99"):
-        compare([HEALTHY], ("s99", "s1"))
+        compare([HEALTHY], ("s99", "s1"), cache=read_once)
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("fmt", ["text", "md", "json"])
+@pytest.mark.usefixtures("read_once")
 def test_the_command_writes_it_and_says_by_its_status_whether_there_are_faults(run, fmt):
     done = run("compare", HEALTHY, FAILED, "--format", fmt)
     assert (done.returncode, done.stderr) == (1, "")
@@ -96,6 +97,7 @@ def test_the_command_writes_it_and_says_by_its_status_whether_there_are_faults(r
 
 
 @pytest.mark.slow
+@pytest.mark.usefixtures("read_once")
 def test_bundles_without_faults_have_the_status_0(run):
     assert run("compare", HEALTHY, HEALTHY).returncode == 0
 

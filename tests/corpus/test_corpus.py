@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from pcmklog.cli.fleet.archive import Archive
-from pcmklog.cli.fleet.like import find_similar_incidents
+from pcmklog.cli.fleet.like import rank_incidents
 from pcmklog.cli.fleet.rows import add_bundle_id
 from tests.corpus import scoring
 from tests.support.paths import corpus_folder
@@ -92,12 +92,13 @@ def test_what_went_alike_on_another_cluster_is_found_again(tmp_path, left_out, m
         for table, rows in found[case].items():
             whole.setdefault(table, []).extend(rows)
     archive.add(whole, "2026-12")
+    database = archive.connect()
     missed, asked = [], 0
     for scenario in tomllib.loads(Path(__file__).with_name("scenarios.toml").read_text("utf-8")).values():
         here = [case for case in scenario if case in found]
         for case in here if len(here) > 1 else ():
             asked += 1
-            first = [one.bundle for one in find_similar_incidents(archive, found[case], case, most=3)]
+            first = [one.bundle for one in rank_incidents(database, case, "i1", 3, {})]
             missed += [(case, first)] if not set(first) & set(here) else []
     assert asked >= 10, "the scenarios name too few cases of this corpus"
     assert len(missed) / asked <= most_missed, missed

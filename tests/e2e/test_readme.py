@@ -58,11 +58,12 @@ def test_every_command_has_an_example():
 
 @pytest.mark.slow
 @pytest.mark.parametrize("words", EXAMPLES, ids=lambda words: words[0])
+@pytest.mark.usefixtures("read_once")
 def test_an_example_works(run, folder, words):
     follows = words == ["watch"]  # the logs of this machine; here it gets some that end
     more = {"input": (ROOT / "sample_logs/rules/ORD101/bad/node2/pacemaker.log").read_text("utf-8")} if follows else {}
     more = {"input": ""} if words[0] == "serve" else more
-    own = {"PYTHONPATH": str(ROOT), "HOME": str(folder)}
+    own = {"PYTHONPATH": str(ROOT)}
     # A new interpreter for each: a command that forgets an import would work in a preloaded one.
     done = run(
         *words,

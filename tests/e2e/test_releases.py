@@ -6,6 +6,7 @@ A new release adds its files to `sample_logs/stored/` and a row to `RELEASES`.
 import json
 import re
 import shutil
+from functools import cache
 from itertools import product
 from pathlib import Path
 from typing import NamedTuple
@@ -15,6 +16,7 @@ import pytest
 
 from pcmklog import analyze
 from pcmklog.database import views
+from pcmklog.database.tuning import open_database
 from pcmklog.model import PcmklogError
 from pcmklog.notebook import Analysis
 from pcmklog.privacy import standins
@@ -57,9 +59,14 @@ def list_documented_tables(page, heading):
     return re.findall(r"`(\w+)`", " ".join(re.findall(r"(?m)^\| (`.*?) \|", section)))
 
 
+@cache
+def open_answers(path):
+    return analyze.answers([path])
+
+
 def ask_all(paths):
     """Return the rows of the manual's questions and of each view, in any order."""
-    answers, questions = analyze.answers(paths), [*QUERIES, *(f"from {view}" for view in views.load_view_scripts())]
+    answers, questions = open_answers(*paths), [*QUERIES, *(f"from {view}" for view in views.load_view_scripts())]
     return {
         question: sorted(repr(row) for answer in answers.ask(question) for batch in answer.batches for row in batch)
         for question in questions
@@ -101,9 +108,8 @@ TRIALS = {
 
 @pytest.fixture(scope="module")
 def databases(tmp_path_factory):
-    return {
-        release: unpack_database(f"certificate-{release}", tmp_path_factory.mktemp(release)) for release in RELEASES
-    }
+    yield {release: unpack_database(f"certificate-{release}", tmp_path_factory.mktemp(release)) for release in RELEASES}
+    open_answers.cache_clear()
 
 
 @pytest.fixture(scope="module")
@@ -132,7 +138,7 @@ def test_the_documented_tables_answer_with_every_column_that_the_release_had(dat
     with duckdb.connect(databases[release], read_only=True) as shell:
         had = shell.execute("select schema_name, table_name, column_name from duckdb_columns() where not internal")
         columns = had.fetchall()
-    case, answers = Analysis(databases[release]), analyze.answers([databases[release]])
+    case, answers = Analysis(databases[release]), open_answers(databases[release])
     assert {"event", "finding", "incident"} <= {*TABLES}
     for table in TABLES:
         frame = case.frame(f"from {table} order by all")
@@ -164,7 +170,7 @@ def test_a_fleet_archive_answers_with_all_its_rows(run, tmp_path, release):
     tables = list_documented_tables("reference/fleet-archive.md", "Tables")
     assert "findings" in tables
     for table in tables:
-        with duckdb.connect() as reader:
+        with open_database() as reader:
             stored = reader.read_parquet(f"{tmp_path}/fleet/{table}/*/*.parquet")
             names, count = ", ".join(f'"{column}"' for column in stored.columns), len(stored)
         done = run("sql", tmp_path / "fleet", f"from {table} select {names}", "--format", "json")
@@ -173,11 +179,15 @@ def test_a_fleet_archive_answers_with_all_its_rows(run, tmp_path, release):
     assert run("fleet", "report", tmp_path / "fleet").returncode == 0
 
 
+def test_a_watch_without_a_state_reports_the_incident(run, tmp_path):
+    log = (STORED / "0.1.0/watched.log").read_text()
+    assert "node3 was fenced" in run("watch", "-", "--state", tmp_path / "new.json", input=log).stdout
+
+
 @pytest.mark.parametrize("release", WITH_FILES)
 def test_a_watch_does_not_report_again_what_its_state_has(run, tmp_path, release):
     log = (STORED / "0.1.0/watched.log").read_text()
     state = shutil.copy(RELEASES[release].files / "watch.json", tmp_path)
-    assert "node3 was fenced" in run("watch", "-", "--state", tmp_path / "new.json", input=log).stdout
     (key,) = json.loads(Path(state).read_text())["repeats"]
     done = run("watch", "-", "--state", state, input=log)
     assert (done.returncode, done.stdout) == (0, "")

@@ -7,6 +7,7 @@ import pytest
 from pcmklog.analyze import analyze
 from pcmklog.model import PcmklogError
 from tests.support.paths import ROOT
+from tests.support.reports import sample_report
 
 BUNDLE = [ROOT / "sample_logs/bundles/corosync3-killed-and-fenced.tar.gz"]
 LOAD = '[[accepted]]\ncode = "SYS956"\nreason = "a test"\n'
@@ -16,9 +17,9 @@ def codes(report):
     return {(finding["code"], finding["node"]) for finding in report["findings"]}
 
 
-def report(tmp_path, text):
+def report(tmp_path, text, cache=None):
     (tmp_path / "known").write_text(text)
-    return analyze(BUNDLE, baseline=tmp_path / "known")
+    return analyze(BUNDLE, baseline=tmp_path / "known", cache=cache)
 
 
 @pytest.mark.slow
@@ -31,8 +32,8 @@ def report(tmp_path, text):
         ("until = 2026-11-21", {"pcmk-1", "pcmk-2", "pcmk-3"}),
     ],
 )
-def test_a_finding_is_accepted_by_code_node_and_day(tmp_path, more, left):
-    found = report(tmp_path, LOAD + more)
+def test_a_finding_is_accepted_by_code_node_and_day(tmp_path, more, left, read_once):
+    found = report(tmp_path, LOAD + more, read_once)
     assert {node for code, node in codes(found) if code == "SYS956"} == left
     assert len(found["accepted"]) == 3 - len(left)
     assert all(row["reason"] == "a test" for row in found["accepted"])
@@ -46,9 +47,9 @@ def test_an_incident_with_anything_new_stays_whole(tmp_path):
 
 
 @pytest.mark.slow
-def test_nothing_is_new_beside_the_report_on_the_same_bundle(tmp_path):
-    before = analyze(BUNDLE)
-    found = report(tmp_path, json.dumps(before))
+def test_nothing_is_new_beside_the_report_on_the_same_bundle(tmp_path, read_once):
+    before = sample_report(*BUNDLE)
+    found = report(tmp_path, json.dumps(before), read_once)
     assert (found["findings"], found["incidents"]) == ([], [])
     assert len(found["accepted"]) == 10
     assert found["open_lines"] == before["open_lines"]

@@ -38,6 +38,7 @@ def test_findings_keep_their_numbers_and_their_causes(root, whole):
     assert whole["window"] is None
 
 
+@pytest.mark.usefixtures("read_once")
 def test_a_quiet_time_range_has_no_faults_and_exit_status_0(root, run):
     range_ = ("--since", "06:59:22", "--until", "06:59:50")
     done = run("analyze", root / FENCED, "--format", "json", "--output", "-", *range_)
@@ -57,6 +58,7 @@ def test_a_quiet_time_range_has_no_faults_and_exit_status_0(root, run):
         (["--around", "noon"], "yesterday 14:00"),
     ],
 )
+@pytest.mark.usefixtures("read_once")
 def test_a_time_range_without_logs_is_told_with_theirs(root, run, wish, word):
     done = run("analyze", root / FENCED, "--output", "-", *wish)
     assert (done.returncode, done.stdout) == (2, "")

@@ -61,7 +61,7 @@ BANNED = {
     r"spells?": "periods",
     r"for ever|kin|slip of the pen|in vain|anew|again and again": "the word of today",
 }
-WORDS = re.compile(r"\b(?:{})\b".format("|".join(f"(?P<w{n}>{word})" for n, word in enumerate(BANNED))), re.IGNORECASE)
+WORDS = re.compile(r"\b(?:{})\b".format("|".join(BANNED)), re.IGNORECASE)
 CODE = re.compile(r"(?ms)^```.*?^```|^(?: {4}|\t).*?$|``.+?``|`[^`]*`")
 FOREIGN = re.compile(r"(?i)\bselect\b.+\bfrom\b|\bpartition by\b|\\[sdwbS(.\[]|\(\?|[%$]\{|^<|</")
 """SQL, regular expressions and markup among the texts of the program."""
@@ -90,7 +90,7 @@ def misplaced(said: Iterable[Said], foreign: str = "") -> list[str]:
 
 
 def _word(hit: re.Match[str]) -> str:
-    return [*BANNED][int((hit.lastgroup or "w0")[1:])]
+    return next(word for word in BANNED if re.match(rf"(?i:{word})\b", hit.string[hit.start() :]))
 
 
 # ---------------------------------------------------------------------- what the project says
@@ -140,8 +140,10 @@ def sentences_of_the_program() -> Iterator[Said]:
     """Titles, errors and headings in the code, those that no sample shows too."""
     for path in sorted((ROOT / "pcmklog").rglob("*.py")):
         tree = ast.parse(path.read_text("utf-8"))
-        aside = {id(node.value) for node in ast.walk(tree) if isinstance(node, ast.Expr)}
-        for node in ast.walk(tree):
+        aside = set()
+        for node in ast.walk(tree):  # parents come first
+            if isinstance(node, ast.Expr):
+                aside.add(id(node.value))
             if isinstance(node, ast.JoinedStr):
                 aside |= {id(part) for part in node.values}
                 words = "".join(str(part.value) if isinstance(part, ast.Constant) else "{}" for part in node.values)

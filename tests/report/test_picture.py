@@ -100,6 +100,7 @@ def test_png_needs_no_font_of_the_system(monkeypatch: pytest.MonkeyPatch) -> Non
 
 
 @pytest.mark.slow
+@pytest.mark.usefixtures("read_once")
 def test_commands_write_pictures(run, tmp_path: Path) -> None:
     target = tmp_path / "two.svg"
     done = run("timeline", BUNDLE, "-f", "svg", "--node", "pcmk-1", "--around", "f1", "--within", "5s", "-o", target)

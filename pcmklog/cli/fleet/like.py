@@ -8,6 +8,8 @@ from importlib.resources import files
 from textwrap import wrap
 from typing import Any, NamedTuple
 
+from duckdb import DuckDBPyConnection
+
 from pcmklog.cli.fleet.archive import Archive, fetch_rows
 from pcmklog.cli.fleet.cited_lines import SimilarLines
 from pcmklog.cli.fleet.conclusions import format_conclusions
@@ -59,14 +61,20 @@ def find_similar_incidents(
     if incident not in known:
         said = f"It has {', '.join(sorted(known))}." if known else "It has none."
         raise PcmklogError(f"The bundle has no incident {incident}. {said}")
-    question = files("pcmklog.cli.fleet").joinpath("like.sql").read_text("utf-8")
-    lines = lines or {}
-    recurring = [{"bundle": key[0], "incident": key[1]} for key, own in lines.items() for _ in own]
     with archive.reporting_damage(), archive.connect(given) as database:
         if archive.parts:
             database.execute(MARK_REJECTED.format(archive.read_parts("incidents")))
-        database.execute("set variable recurring = ?::struct(bundle text, incident text)[]", [recurring])
-        found = fetch_rows(database, question, {"bundle": bundle, "incident": incident, "most": most})
+        return rank_incidents(database, bundle, incident, most, lines or {})
+
+
+def rank_incidents(
+    database: DuckDBPyConnection, bundle: str, incident: str, most: int, lines: SimilarLines
+) -> list[SimilarIncident]:
+    """Return the incidents of an open archive that are most like one of its own."""
+    question = files("pcmklog.cli.fleet").joinpath("like.sql").read_text("utf-8")
+    recurring = [{"bundle": key[0], "incident": key[1]} for key, own in lines.items() for _ in own]
+    database.execute("set variable recurring = ?::struct(bundle text, incident text)[]", [recurring])
+    found = fetch_rows(database, question, {"bundle": bundle, "incident": incident, "most": most})
     return [_alike(row, lines) for row in found]
 
 

@@ -5,6 +5,9 @@ import subprocess
 import sys
 from pathlib import Path
 
+import pytest
+
+pytestmark = pytest.mark.usefixtures("read_once")
 BUNDLE = Path(__file__).parents[3] / "sample_logs/lab/fencing/sbd_disk_lost"
 WRITE = r"""
 get("open").click();
