@@ -341,7 +341,8 @@ def attach_database(
         found.use = ReuseLevel.ALL
         stale = {"meta", "page"} | (JUDGED if meta.get("findings") != today["findings"] else frozenset())
         _expose(store, [table for name, table in tables.items() if name not in stale])
-        store.tune_for_queries()
+        if "raw_event" in tables:  # the user may have dropped it to save space
+            store.tune_for_queries()
     return found
 
 

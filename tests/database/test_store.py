@@ -52,6 +52,15 @@ def test_memory_grows_with_the_events():
     assert limits[0] <= 400e6 < limits[1] <= 601e6
 
 
+def test_a_large_bundle_is_read_with_less_memory_than_it_is_queried(monkeypatch):
+    monkeypatch.setattr("pcmklog.database.store.EVENT_BATCH", 0)
+    store, limit = Store(), "select parse_formatted_bytes(current_setting('memory_limit')) as n"
+    store.add_settings(1, [])
+    assert store.one(limit).n <= 160e6
+    store.tune_for_queries()
+    assert store.one(limit).n > 399e6
+
+
 def test_a_small_table_is_read_again_once_it_has_changed():
     store = Store()
     store.insert("note", {"text": ["first"]})  # opens the database, whose tables begin empty
