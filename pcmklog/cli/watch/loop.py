@@ -76,10 +76,10 @@ class Watcher:
                 self._reporter.announce_start(self.names, [])
             else:
                 self._begin()
-            while self._has_listener and (self._config.folders or not all(source.over for source in self._sources)):
+            while self._has_listener and self._expects_more():
                 self._reporter.tick()
                 self._find_logs(history=False)
-                if not self._read():
+                if not self._read() and self._expects_more():
                     sleep(POLL_INTERVAL_S)
                 if self._is_due():
                     self._report(self._history.enter(self._analyze()))
@@ -96,6 +96,9 @@ class Watcher:
     def names(self) -> list[str]:
         """The names of the logs."""
         return [source.name for source in self._sources]
+
+    def _expects_more(self) -> bool:
+        return bool(self._config.folders) or not all(source.over for source in self._sources)
 
     def _begin(self) -> None:
         """Learns what was there before now, and reports what an earlier watch has not seen."""
