@@ -43,9 +43,8 @@ demo: .venv/.installed  ## analyse a sample bundle and say where the report is
 	@$(BIN)/pcmklog analyze $(BUNDLE) --output $(OUT) || test $$? -eq 1
 	@echo && echo "Open the .html file of $(OUT) in a browser to see the report."
 
-# The plugin of Hypothesis makes each worker parse all modules; without it, only the one that runs such a test does.
 test: .venv/.dev  ## all tests but the slow ones and those of `make lint`; those that lack a tool are skipped and listed
-	$(PYTEST) -m 'not slow' --ignore tests/lint -p no:hypothesispytest
+	$(PYTEST) -m 'not slow' --ignore tests/lint
 
 test-all: .venv/.all  ## all tests, with the slow ones: the corpus, variations, large inputs, the browser
 	$(PYTEST)

@@ -101,6 +101,7 @@ def pytest_collection_finish() -> None:
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_runtest_setup(item: pytest.Item) -> None:
+    gc.collect(1)  # frees the DuckDB of the last test: a store that was not closed is in a cycle with its results
     if item.get_closest_marker("corpus") and corpus_folder() is None:
         pytest.skip("needs the labelled bundles: set PCMKLOG_CORPUS")
     if missing := [tool for marker in item.iter_markers("needs") for tool in marker.args if not find_tool(tool)]:

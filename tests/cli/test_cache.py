@@ -1,7 +1,6 @@
 """A bundle is read once; the answers are the same, never stale, and trouble with the cache costs only time."""
 
 import os
-import resource
 import shlex
 import shutil
 import signal
@@ -251,9 +250,8 @@ def test_a_damaged_entry_is_replaced(case, run, first_run, entry, name):
 
 
 @pytest.mark.parametrize("room", [1_000, 100_000, 500_000])
-def test_a_full_disk_costs_only_time(case, run, first_run, folder, room, monkeypatch):
-    monkeypatch.setenv("PYTHONDONTWRITEBYTECODE", "1")  # the limit must not cut a file of the repository
-    done = run(*REPORT, case, preexec_fn=lambda: resource.setrlimit(resource.RLIMIT_FSIZE, (room, room)))
+def test_a_full_disk_costs_only_time(case, fork_server, first_run, folder, room):
+    done = fork_server.run([*REPORT, str(case)], timeout=120, max_file_bytes=room)
     assert (answer(done), done.stderr) == (answer(first_run[0]), "")
     assert [*folder.iterdir()] == []
 

@@ -189,6 +189,7 @@ def result(case: Path) -> Result:
             tuple(list_contradictions(report)),
             {key: report[key] for key in COMPARED_KEYS},
         )
+        examined.store.close()
     except Exception as error:  # noqa: BLE001 - the other cases go on
         done = Result(no_report(truth, f"{type(error).__name__}: {error}"), {})
     return done._replace(score=replace(done.score, truth=hashlib.sha256(raw).hexdigest()[:12]))

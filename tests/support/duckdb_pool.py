@@ -11,7 +11,7 @@ import duckdb
 
 from pcmklog.database import saved, tuning
 
-MAX_INSTANCES = 8  # a store lives on until the garbage collector finds it
+MAX_INSTANCES = 4  # those of long-lived stores drop out
 STATE = "select count, current_setting('threads'), current_setting('memory_limit') from duckdb_connection_count()"
 CLEAR = """
 attach ':memory:' as other; use other; detach memory; attach ':memory:' as memory; use memory; detach other;

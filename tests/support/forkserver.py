@@ -11,6 +11,7 @@ import gc
 import json
 import os
 import pty
+import resource
 import runpy
 import signal
 import socket
@@ -55,13 +56,13 @@ class ForkServer:
         same_start = _startup_variables(os.environ if env is None else env) == self._variables
         return same_start and options.keys() <= {"cwd", "input"}
 
-    def run(self, arguments, *, timeout, env=None, cwd=".", input=None):  # noqa: A002 - as in subprocess.run
+    def run(self, arguments, *, timeout, env=None, cwd=".", input=None, max_file_bytes=None):  # noqa: A002
         """Run the command line like `subprocess.run(..., capture_output=True, encoding="utf-8")`."""
         (stdin, feed), (out, stdout), (err, stderr) = os.pipe(), os.pipe(), os.pipe()
         if input is None:  # what a child of pytest inherits
             os.close(stdin)
             stdin = os.open(os.devnull, os.O_RDONLY)
-        pid = self._start(arguments, [stdin, stdout, stderr], env, cwd)
+        pid = self._start(arguments, [stdin, stdout, stderr], env, cwd, max_file_bytes)
         with ThreadPoolExecutor(4) as pool:
             pool.submit(_write, feed, input or "")
             results = [pool.submit(self._reply), pool.submit(_read, out), pool.submit(_read, err)]
@@ -88,10 +89,10 @@ class ForkServer:
         self._reply()
         return shown.decode()
 
-    def _start(self, arguments, streams, env, cwd):
+    def _start(self, arguments, streams, env, cwd, max_file_bytes=None):
         """Hand the standard streams over to a new process, and return its id."""
         environment = {name: os.fspath(value) for name, value in (os.environ if env is None else env).items()}
-        request = json.dumps([arguments, environment, os.path.abspath(cwd)])  # noqa: PTH100
+        request = json.dumps([arguments, environment, os.path.abspath(cwd), max_file_bytes])  # noqa: PTH100
         socket.send_fds(self._socket, [b"\0"], streams)
         self._socket.sendall(f"{request}\n".encode())
         for number in streams:
@@ -175,7 +176,7 @@ def _serve(connection):
     return None
 
 
-def _become_command(streams, arguments, environment, cwd):
+def _become_command(streams, arguments, environment, cwd, max_file_bytes):
     for target, name in enumerate(("stdin", "stdout", "stderr")):
         os.dup2(streams[target], target)
         os.close(streams[target])
@@ -187,6 +188,9 @@ def _become_command(streams, arguments, environment, cwd):
     os.environ.clear()
     os.environ.update(environment)
     os.chdir(cwd)
+    if max_file_bytes:
+        sys.dont_write_bytecode = True  # the limit must not cut a file of the repository
+        resource.setrlimit(resource.RLIMIT_FSIZE, (max_file_bytes, max_file_bytes))
     sys.argv[1:] = arguments
     try:
         runpy.run_module("pcmklog", run_name="__main__", alter_sys=True)

@@ -4,12 +4,12 @@ import asyncio
 import os
 import sys
 
-from mcp import Client, StdioServerParameters
-
 from tests.support.paths import ROOT
 
 
 def talk(conversation, *arguments):
+    from mcp import Client, StdioServerParameters  # noqa: PLC0415 - a second that only one worker needs to spend
+
     async def connect():
         words = ["-m", "pcmklog", "serve", *map(str, arguments)]
         server = StdioServerParameters(command=sys.executable, args=words, cwd=ROOT, env={**os.environ})

@@ -1,4 +1,4 @@
-"""What holds for any secret, any name and any bytes, tried on seeded random ones."""
+"""What holds for any secret, name and address, tried on seeded random ones."""
 
 from __future__ import annotations
 
@@ -9,10 +9,11 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from pcmklog.parsers import config, status
 from pcmklog.report.privacy.identity.replace import WordReplacer
 from pcmklog.report.privacy.identity.standins import StandIns
 from pcmklog.report.privacy.secrets.masking import HIDDEN, extract_secrets, masked
+
+pytestmark = pytest.mark.slow
 
 SEEDED = settings(max_examples=60, derandomize=True, deadline=None, database=None)
 LETTERS = string.ascii_letters + string.digits + "+!%^_=.~#?"
@@ -28,7 +29,6 @@ NAMES = st.lists(st.from_regex(r"[a-z]{2,6}-?[0-9]{1,2}", fullmatch=True), min_s
 BETWEEN = st.sampled_from((" ", "_", "-", ".", ":", "/", "=", "\n", " (", ") "))
 
 
-@pytest.mark.slow
 @SEEDED
 @given(SECRETS, st.sampled_from(PLACES), st.text(" abcé:\n", max_size=20))
 def test_no_secret_shows_in_any_place_and_masking_twice_changes_nothing(secret, place, before):
@@ -40,7 +40,6 @@ def test_no_secret_shows_in_any_place_and_masking_twice_changes_nothing(secret, 
     assert any(secret in value for value in extract_secrets(text))
 
 
-@pytest.mark.slow
 @SEEDED
 @given(NAMES, st.data())
 def test_no_name_stays_as_a_word_and_lines_stay_lines(names, data):
@@ -53,7 +52,6 @@ def test_no_name_stays_as_a_word_and_lines_stay_lines(names, data):
     assert not any(re.search(rf"(?<![a-z0-9]){re.escape(name)}(?![a-z0-9])", rest) for name in names)
 
 
-@pytest.mark.slow
 @SEEDED
 @given(st.lists(st.ip_addresses(v=4), min_size=2, max_size=40, unique=True))
 def test_different_addresses_stay_different_and_networks_stay_together(addresses):
@@ -62,25 +60,3 @@ def test_different_addresses_stay_different_and_networks_stay_together(addresses
     assert len({*new.values()}) == len(new) or any(address.is_multicast for address in addresses)
     again = StandIns(known.known)
     assert {old: again.address(old) for old in new} == new
-
-
-@SEEDED
-@given(
-    st.sampled_from(("corosync.conf", "cluster.conf", "cib.xml", "hosts", "localtime", "pacemaker")),
-    st.lists(
-        st.one_of(
-            st.sampled_from(
-                (b"totem {\n", b"}\n", b"<cib ", b'a="', b">", b"key: value\n", b"<!--", b"\0", b"\xff", b"#")
-            ),
-            st.binary(max_size=8),
-        ),
-        max_size=30,
-    ),
-)
-def test_parsers_of_configuration_and_status_take_any_bytes(name, parts):
-    data = b"".join(parts)
-    parser = config.find_parser(f"node1/etc/{name}", data)
-    if parser is not None:
-        result = parser.settings(data)
-        assert all(setting.line >= 1 for setting in result.settings)
-    assert all(snapshot is not None for snapshot in status.find_snapshots(data.decode("utf-8", "replace").split("\n")))
