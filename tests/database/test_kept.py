@@ -11,9 +11,8 @@ import sys
 import duckdb
 import pytest
 
-from pcmklog.analyze import analyze, timeline
+from pcmklog.analyze import analyze, show
 from pcmklog.model import Given, PcmklogError
-from pcmklog.timeline import Wanted
 from tests.support.paths import ROOT
 from tests.support.reports import analyze_briefly, sample_report
 from tests.support.selection import name_stack, pick_distinct
@@ -240,7 +239,7 @@ def test_an_interrupted_run_leaves_the_whole_file_or_none(tmp_path, number, seco
         assert analyze([tmp_path / "kept"])["bundle"]["name"] == BUNDLES[0].name
 
 
-def test_a_timeline_needs_no_raw_events(kept, tmp_path):
+def test_the_files_are_listed_without_the_raw_events(kept, tmp_path):
     with duckdb.connect(copy := remark(kept, tmp_path)) as connection:
         connection.execute("drop table raw_event")
-    assert timeline([copy], Wanted()) == timeline([kept[1]], Wanted())
+    assert show([copy]) == show([kept[1]])
