@@ -343,6 +343,7 @@ def attach_database(
         _expose(store, [table for name, table in tables.items() if name not in stale])
         if "raw_event" in tables:  # the user may have dropped it to save space
             store.tune_for_queries()
+    store.limit_memory()  # DuckDB would fill any limit with the pages of text that it has read
     return found
 
 

@@ -141,6 +141,10 @@ class Store:
 
     roomy = tune_for_queries  # its name in the first release
 
+    def limit_memory(self) -> None:
+        """Lower the limit on memory to that for loading, until `tune_for_queries`."""
+        self._memory.apply(self.connection, tuning.LOADING_MEMORY)
+
     def _run(self, sql: str | duckdb.Statement, values: Sequence[object] = ()) -> duckdb.DuckDBPyConnection:
         return self._memory.execute(self.connection, parse_if_single(self.connection, sql), values)
 
@@ -228,7 +232,7 @@ class Store:
                 values.clear()
 
     def _flush_full_batch(self) -> None:
-        self._memory.apply(self.connection, tuning.LOADING_MEMORY)
+        self.limit_memory()
         self.flush()
 
     def add_settings(self, source: int, settings: Sequence[Setting]) -> None:

@@ -15,7 +15,7 @@ import duckdb
 from pcmklog.database.statements import IS_DUCKDB_1
 
 LOADING_MEMORY = "160MB"
-"""The limit while a large bundle is read, which may be of any size."""
+"""The limit while a large bundle or a saved database is read, which may be of any size."""
 QUERY_MEMORY_BYTES = 400_000_000
 """The least limit otherwise: the tables of a million events fit, so that not every query reads them from disk."""
 QUERY_MEMORY = f"{QUERY_MEMORY_BYTES}B"

@@ -7,11 +7,12 @@ import shutil
 import signal
 import subprocess
 import sys
+from contextlib import closing
 
 import duckdb
 import pytest
 
-from pcmklog.analyze import analyze, show
+from pcmklog.analyze import analyze, examine, show
 from pcmklog.model import Given, PcmklogError
 from tests.support.paths import ROOT
 from tests.support.reports import analyze_briefly, sample_report
@@ -243,3 +244,8 @@ def test_the_files_are_listed_without_the_raw_events(kept, tmp_path):
     with duckdb.connect(copy := remark(kept, tmp_path)) as connection:
         connection.execute("drop table raw_event")
     assert show([copy]) == show([kept[1]])
+
+
+def test_the_pages_of_its_file_take_no_more_memory_than_loading(kept):
+    with closing(examine([kept[1]]).store) as store:
+        assert store.one("select parse_formatted_bytes(current_setting('memory_limit')) as n").n <= 160e6
