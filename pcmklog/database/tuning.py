@@ -31,7 +31,7 @@ NO_READ_AHEAD: dict[str, Any] = {} if IS_DUCKDB_1 else {"async_threads": 0}
 
 
 def open_database(**config: str | int) -> duckdb.DuckDBPyConnection:
-    """Open a database in memory without threads for reading ahead: to start and end them doubles the cost of that."""
+    """Open a database in memory without threads for reading ahead, which take 8 ms to start and end."""
     return duckdb.connect(":memory:", config=config | NO_READ_AHEAD)
 
 

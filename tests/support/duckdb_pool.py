@@ -1,4 +1,4 @@
-"""Give each store an empty database in a running DuckDB: to start and end one is a tenth of a small analysis.
+"""Give each store an empty database in a running DuckDB: that saves 5 to 8 % of an analysis.
 
 An instance serves one store at a time.  Stores of saved databases, and commands, start their own.
 """

@@ -155,7 +155,7 @@ def _preload():
     for view in ("html", "json", "md", "postmortem", "text"):
         import_module("pcmklog.report").render(report, view)
     _preload_queries()
-    gc.collect()  # closes the database and ends its threads, which a fork would not have
+    gc.collect()  # closes the databases, whose temporary folders all forks would share
     gc.freeze()
     tempfile.tempdir = None  # each command looks at its own TMPDIR
 
