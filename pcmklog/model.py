@@ -225,6 +225,8 @@ class AdviceStep(NamedTuple):
     `command_lines` the commands as they are typed.
     A step is not safe if it forces an operation, resets a node or discards data.
     Its `effect` is the gravest of its marks and commands: reads, changes, interrupts or loses-data; else it is empty.
+    `changes` are those that do more than read: each with its command line, its `on` as in the table, and the nodes
+    that it names.  A sentence that asks for a change has no command line.
     """
 
     text: str
@@ -233,6 +235,7 @@ class AdviceStep(NamedTuple):
     is_numbered: bool = True
     command_lines: tuple[str, ...] = ()
     effect: str = ""
+    changes: tuple[tuple[str, str, str], ...] = ()
 
 
 KNOWN_LINE = "known-line"

@@ -4,34 +4,28 @@ from __future__ import annotations
 
 import re
 from collections.abc import Collection, Sequence
-from itertools import product
-from math import inf
-from operator import attrgetter
 
-from pcmklog.model import Line
-from pcmklog.state.history.change import Change, is_on
+from pcmklog.model import AdviceStep
+from pcmklog.state.history.change import Change
 from pcmklog.state.history.changes import ChangeHistory
-from pcmklog.state.host.actions.activity import Activity
-from pcmklog.state.host.commands.effects import list_effects
+from pcmklog.state.history.repairs import find_done
 from pcmklog.state.host.commands.kinds import is_command_of_kind
 
-get_effect = attrgetter("kind", "target", "detail", "old", "new")
 
+def find_step_done(
+    step: AdviceStep, own: Sequence[str], everyone: Sequence[str], since: float, history: ChangeHistory
+) -> list[Change]:
+    """Return the changes that did each changing command of a step on each of its nodes; else none.
 
-def find_done(commands: Sequence[str], nodes: Collection[str], since: float, history: ChangeHistory) -> list[Change]:
-    """Return the changes after a time that did on some nodes all that the commands would do; else none.
-
-    A change counts only while it is the last of its thing.
+    A command that names no node is for the `own` nodes of the step.
     """
-    wanted = [one for text in commands for one in list_effects(Activity(since, None, "command", "", text, Line(0, 0)))]
-    later = history.list_between(since, inf)[::-1] if wanted else ()
-    done = []
-    for node, change in product(nodes, wanted):
-        last = next((one for one in later if is_on(one, node) and get_effect(one) == get_effect(change)), None)
-        if last is None or history.find_end(last).at < inf:
+    commands: list[tuple[str, str]] = []
+    for line, on, named in step.changes:
+        nodes = everyone if on == "each" else re.split(", | and ", named) if named else own
+        if on not in ("each", "node", "any") or not nodes:
             return []
-        done.append(last)
-    return done
+        commands += ((line, node) for node in (nodes[:1] if on == "any" else nodes))
+    return find_done(commands, since, history)
 
 
 def clears_failure(command: str, names: Collection[str]) -> bool:

@@ -15,7 +15,7 @@ from pcmklog.incidents.diagnosis.catalogue import FENCE_DEVICE, Remedy
 from pcmklog.incidents.diagnosis.citations import cite_activity, read_typed_commands
 from pcmklog.incidents.diagnosis.result import Diagnosis
 from pcmklog.incidents.diagnosis.ruled_out import has_kernel_log, has_system_log
-from pcmklog.incidents.done_steps import clears_failure, find_done
+from pcmklog.incidents.done_steps import clears_failure, find_step_done
 from pcmklog.incidents.end_states import find_fenced_off
 from pcmklog.incidents.failures.errors import is_killed
 from pcmklog.incidents.failures.obstacles import has_own_log
@@ -158,8 +158,11 @@ def _drop_done(store: Store, report: IncidentReport, actions: Sequence[Action]) 
     for action in actions:
         done: list[Change] = []
         if began and report.diagnosis and action.step.effect != "reads" and is_settled:
-            nodes = [*filter(None, action.nodes[:1] or [report.root.node])]
-            done = find_done(action.step.command_lines, nodes, began, read_change_history(store))
+            nodes, everyone = (
+                [*filter(None, action.nodes or [report.root.node])],
+                [row.name for row in store.table("node")],
+            )
+            done = find_step_done(action.step, nodes, everyone, began, read_change_history(store))
         repairs += (cite_activity(one.activity, "clue", "inferred") for one in done)
         left += [] if done else [action]
     is_only_reading = all(line.startswith("pcmklog ") for one in left for line in one.step.command_lines or [""])

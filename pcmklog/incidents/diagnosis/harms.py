@@ -15,13 +15,14 @@ from pcmklog.incidents.diagnosis.suspects.installation import find_execution_err
 from pcmklog.incidents.diagnosis.timeouts import find_configured_timeout
 from pcmklog.incidents.failures import footprints
 from pcmklog.incidents.failures.footprints import Need
-from pcmklog.incidents.failures.harm import Harm, Kind, SharedRun, Success
+from pcmklog.incidents.failures.harm import Endpoint, Harm, Kind, SharedRun, Success
 from pcmklog.incidents.failures.reasons import classify_reason, extract_arguments
 from pcmklog.incidents.failures.subjects import AFTER_S, LOOK_BACK_S
 from pcmklog.incidents.failures.successes import list_daemon_successes, list_joins, list_operation_successes
 from pcmklog.incidents.grades import is_symptom
 from pcmklog.parsers import daemons
 from pcmklog.parsers.resource_names import strip_instance
+from pcmklog.state.config.config_files import list_nodes, read_files
 from pcmklog.state.history.change import ANY
 from pcmklog.state.history.changes import ChangeHistory, read_change_history
 from pcmklog.state.host.boots.shutdowns import find_host_shutdown
@@ -29,7 +30,7 @@ from pcmklog.state.host.collected.inventory import read_interfaces
 from pcmklog.state.host.logs.lines import LogLine, read_lines
 from pcmklog.state.host.logs.programs import is_kind, list_other_names
 from pcmklog.state.host.network.bound_addresses import list_bound_addresses
-from pcmklog.state.membership.link_losses import LinkLoss, find_link_loss
+from pcmklog.state.membership.link_losses import LinkLoss, find_link_loss, find_link_return
 from pcmklog.state.nodes.away import find_last_run
 from pcmklog.state.resources.failures import find_failures
 from pcmklog.state.resources.tables import list_runs
@@ -140,7 +141,7 @@ def _list_running_needs(failure: Failure, at: float) -> Iterator[Need]:
     yield from footprints.list_runtime_needs(resource) if resource else ()
     kinds = {one.kind for one in (*history.undated, *history.list_between(at - LOOK_BACK_S, at))}
     started = max(failure.list_starts(failure.node), default=-inf)
-    is_wanted = started > -inf and kinds & {"killed", "frozen", "network-restarted", "link-down"}
+    is_wanted = started > -inf and kinds & {"killed", "frozen", "network-restarted", "network-reloaded", "link-down"}
     lines = read_lines(failure.store, failure.node, started - REACTION_S, started + AFTER_S) if is_wanted else []
     if resource and failure.subject.agent_name.startswith(ADDRESS_AGENTS):
         address = resource.parameters.text("ip") or resource.parameters.text("ipv6addr")
@@ -222,7 +223,9 @@ def describe_link_loss(store: Store, loss: LinkLoss) -> Harm:
     """Return that nodes stopped hearing each other; the network is not asked if a node stood still or shut down."""
     nodes, alive = tuple(dict.fromkeys((*loss.nodes, *loss.lost))), loss.ts - loss.delay_s - LINK_DROP_S
     needs = [need for node in loss.lost for need in _list_processes(store, node, "corosync", (alive, loss.ts))]
+    endpoints = [] if loss.is_explained else [one for node in nodes for one in _list_endpoints(store, node)]
     needs += () if loss.is_explained else _list_link_needs(store, nodes)
+    back = find_link_return(store, loss)
     return Harm(
         kind="link",
         name="Corosync",
@@ -230,8 +233,19 @@ def describe_link_loss(store: Store, loss: LinkLoss) -> Harm:
         at=loss.ts,
         alive=alive,
         needs=needs,
+        endpoints=endpoints,
+        successes=[Success(back, node) for node in nodes if back],
         is_confirmed=loss.are_both_alive,
     )
+
+
+def _list_endpoints(store: Store, node: str) -> Iterator[Endpoint]:
+    """Yield the addresses to which Corosync was bound on a node, and those that a corosync.conf has for it."""
+    entries = (one for file in read_files(store, "corosync.conf") for one in list_nodes(file))
+    own = {one.address for one in list_bound_addresses(store, node) if not one.is_loopback}
+    own |= {address for one in entries if one.name == node or own & {*one.addresses} for address in one.addresses}
+    interfaces = {one.address: one.interface for one in read_interfaces(store, node)[1]}
+    return (Endpoint(node, address, interfaces.get(address, "")) for address in sorted(own))
 
 
 def _list_link_needs(store: Store, nodes: Sequence[str]) -> Iterator[Need]:

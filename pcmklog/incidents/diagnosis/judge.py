@@ -6,12 +6,12 @@ answer is not in the logs gives no tie, and rules nothing out.
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 from itertools import groupby
 from math import inf
 from operator import attrgetter
-from typing import Literal, NamedTuple
+from typing import TYPE_CHECKING, Literal, NamedTuple
 
 from pcmklog.incidents.claims.base import Ground, Role
 from pcmklog.incidents.diagnosis.catalogue import get_entry
@@ -20,12 +20,15 @@ from pcmklog.incidents.diagnosis.reach import EXECUTED, Hit, Strength, find_hit
 from pcmklog.incidents.diagnosis.rulings import Ruling
 from pcmklog.incidents.failures.harm import Harm, Success
 from pcmklog.parsers.timestamps.finder import DAY_S
-from pcmklog.state.config.values import HIDDEN
 from pcmklog.state.history.change import ANY, Change, is_on, is_within
 from pcmklog.state.history.changes import ChangeHistory, End, undoes
+from pcmklog.state.history.repairs import Repair, is_attempt, judge_repair, restores
 from pcmklog.state.host.changes.change import LOGS_REQUESTS
 from pcmklog.state.host.commands.access import denies_access
 from pcmklog.state.host.commands.effects import ON_SHARED_FILES
+
+if TYPE_CHECKING:
+    from pcmklog.incidents.diagnosis.filtering import Cut
 
 MAX_SUSPECTS = 3
 LOCAL = ("/etc/", "/usr/", "/lib/", "/run/", "/var/")
@@ -65,6 +68,7 @@ class Verdict(NamedTuple):
     role: Role | None = None
     ties: Ties = Ties()
     end: End = End()
+    repair: Repair = Repair()
     control: Success | None = None
     load: Change | None = None
     is_witnessed: bool = True  # else it may not have been made, or not then
@@ -76,7 +80,12 @@ def judge_changes(harm: Harm, history: ChangeHistory) -> list[Verdict]:
     since = max(harm.at - OLDEST_S, min(harm.at - NEAR_S, good.at if good else -inf))
     changes = (*history.undated, *history.list_between(since, harm.at + SLACK_S))
     acts = ([*own] for _, own in groupby(changes, attrgetter("activity")))
-    verdicts = [_Trial(change, act, harm, history).judge() for act in acts for change in act]
+    cuts: Mapping[Change, Cut] = {}
+    if harm.kind == "link" and any(one.kind == "filtered" for one in changes):
+        from pcmklog.incidents.diagnosis.filtering import find_cuts  # noqa: PLC0415 - seldom needed
+
+        cuts = find_cuts(harm, history)
+    verdicts = [_Trial(change, act, harm, history).judge(cuts) for act in acts for change in act]
     survivors = sorted((one for one in reversed(verdicts) if not one.refutation), key=_rank, reverse=True)
     return [*_compare_rivals(survivors, harm), *(one for one in reversed(verdicts) if one.refutation)]
 
@@ -103,11 +112,12 @@ class _Trial:
         self.is_shared = is_mounted or change.node is None or self.entry.get("is_shared", False)
         self.is_there = self.is_shared or (not runs and any(is_on(change, node) for node in harm.nodes))
 
-    def judge(self) -> Verdict:
+    def judge(self, cuts: Mapping[Change, Cut]) -> Verdict:
         """Return the first refutation, or the ties that do not depend on rivals."""
         if not self.is_there:
             return self._judge_elsewhere()
-        if (hit := find_hit(self.change, self.harm, self.act)) is None:
+        cut = cuts.get(self.change) if self.change.kind == "filtered" else None
+        if (hit := cut.hit if cut else find_hit(self.change, self.harm, self.act)) is None:
             return Verdict(self.change, "not needed")
         if hit.strength is Strength.CANNOT:
             return Verdict(self.change, "content", hit)
@@ -118,12 +128,30 @@ class _Trial:
             return Verdict(self.change, "worked here", hit, control=good)
         if not good and self.change.kind in ("parameter", "meta") and not self.change.old:
             return Verdict(self.change, "first value", hit)
-        end = self.history.find_end(self.change, self.made, is_shared=self.is_shared)
+        ends = self._find_end(hit), cut.end if cut and not self.is_undated else End()
+        return self._apply_tests(hit, min(ends, key=attrgetter("at")))
+
+    def _apply_tests(self, hit: Hit, end: End) -> Verdict:
         verdict = Verdict(self.change, hit=hit, end=end, load=self._find_load())
         for test in (self._test_time, self._test_control, self._test_repair, self._test_witnesses):
             if (verdict := test(verdict, hit)).refutation:
-                break
-        return verdict
+                return verdict
+        return verdict._replace(repair=judge_repair(self.change, end, self.history, self._find_success))
+
+    def _find_success(self, node: str | None, since: float) -> float:
+        """Return when what failed first worked on a node after the harm and a time; a shared change is on all."""
+        later = (one for one in self.harm.successes if one.at > self.harm.at and one.at >= since)
+        there = self.change._replace(node=node)
+        return min((one.at for one in later if self.is_shared or is_on(there, one.node)), default=inf)
+
+    def _find_end(self, hit: Hit) -> End:
+        """Return its end; an error that fits shows that it has outlasted the mere attempts at a repair before it."""
+
+        def counts(later: Change) -> bool:
+            is_earlier = later.activity.is_undated or later.ts <= self.harm.at
+            return not (hit.is_explained and is_earlier and is_attempt(later, self.change))
+
+        return self.history.find_end(self.change, self.made, is_shared=self.is_shared, counts=counts)
 
     def _judge_elsewhere(self) -> Verdict:
         """A change of data on another node stays a suspect if the error fits: a mount of the host may share them."""
@@ -202,11 +230,15 @@ class _Trial:
         if harm.ended == inf:
             return verdict
         if end.at <= harm.ended:
-            return verdict._replace(ties=verdict.ties._replace(repaired=end.by is not None))
+            is_prompt = harm.kind != "link" or harm.ended - end.at <= REACTION_S  # else a boot may have done it
+            return verdict._replace(ties=verdict.ties._replace(repaired=end.by is not None and is_prompt))
         is_explained = hit.strength is Strength.FITS or self.history.has_session(self.change.node, harm.at, harm.ended)
         is_renewed = harm.kind == "run" and hit.need.part in ("runtime", "package")  # by the start that followed
-        if is_explained or is_renewed or self.entry.get("is_sudden") or self.change.kind == "ran":
-            return verdict._replace(is_witnessed=hit.strength >= Strength.BREAKS)
+        if self.entry.get("may_repair") and hit.strength < Strength.FITS:
+            if is_explained:
+                return verdict._replace(is_witnessed=False)
+        elif is_explained or is_renewed or self.entry.get("is_sudden") or self.change.kind == "ran":
+            return verdict._replace(is_witnessed=hit.strength >= Strength.BREAKS or harm.kind == "link")
         return verdict._replace(refutation="not repaired", control=Success(harm.ended, harm.nodes[0]))
 
     def _test_witnesses(self, verdict: Verdict, hit: Hit) -> Verdict:
@@ -243,17 +275,6 @@ class _Trial:
         until = max(harm.at + REPAIR_S, harm.ended if harm.ended < inf else 0.0)
         undos = (one for one in self.history.list_between(harm.at, until) if one.node == change.node)
         return any(undoes(one, change) and (one.kind != "written" or restores(one, change)) for one in undos)
-
-
-def restores(later: Change, first: Change) -> bool:
-    """Return whether a change that ends another brings back the state before that."""
-    if first.value:
-        return first.value.is_added if not later.new else later.new == first.old != HIDDEN
-    if first.kind != "written":
-        return False
-    if later.kind == "removed":  # only a file that overrides another has a former state without it
-        return later.target.startswith("/etc/systemd/") or ".d/" in later.target
-    return ANY not in (first.new, later.old) and later.new in (first.old, "")
 
 
 def _get_strength(verdict: Verdict) -> Strength:

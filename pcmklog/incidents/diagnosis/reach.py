@@ -17,9 +17,10 @@ from pcmklog.incidents.failures.reasons import classify_reason, list_named_thing
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.parsers.cib.values import parse_duration_ms
 from pcmklog.state.config.values import HIDDEN
-from pcmklog.state.history.change import ANY, Change, is_within
+from pcmklog.state.history.change import ANY, Change, is_on, is_within
 from pcmklog.state.host.commands.access import denies_access
 from pcmklog.state.host.commands.sweeps import may_sweep
+from pcmklog.state.host.filters.rules import is_in_network
 
 EXECUTED = ("agent", "program")
 OF_OPERATIONS = ("start", "stop", "run")  # the harms that a change `hits`, unless its entry names others
@@ -40,6 +41,7 @@ PLACE = compile_lazily(r"/.+|.+[.:].*[.:].+|\d{4,5}")
 """The values that another service may have in its files: a path, an address, a host or a port."""
 FOR_FENCER = compile_lazily(r"pcmk_(?!monitor_)")  # parameters of a fence device that its start and monitor do not use
 CONFIGURATION = compile_lazily(r"^/etc/|\.(?:conf|cnf|cfg|ini)$")
+LEADS_NOWHERE = frozenset({"blackhole", "unreachable", "prohibit"})  # types of routes
 WORD = compile_lazily(r"[\w./-]+")
 
 
@@ -64,7 +66,10 @@ class Hit(NamedTuple):
 
 
 def find_hit(change: Change, harm: Harm, siblings: Sequence[Change] = ()) -> Hit | None:
-    """Return the strongest hit of a change; None if its thing is not needed.  `siblings` are those of the same act."""
+    """Return the strongest hit of a change; None if its thing is not needed.  `siblings` are those of the same act.
+
+    The rules of a firewall depend on each other, so `filtering.py` rates those.
+    """
     hits = (_rate(_refine(change, need, harm), need, harm, siblings) for need in _list_reached(change, harm))
     return max(hits, key=lambda hit: hit.strength, default=None)
 
@@ -166,7 +171,8 @@ def _rate_unexplained(change: Change, need: Need, harm: Harm) -> Strength:
     entry = get_entry(change.kind)
     is_whole = "parts" in entry or change.kind == "swept" or _covers(change, need)
     is_routine = "parts" not in entry and (OLD_FILE.search(change.target) or "/log/" in change.target)
-    if change.kind == "ran":
+    is_anyones = change.kind == "address-added" and all(one.address != need.name for one in harm.endpoints)
+    if change.kind == "ran" or is_anyones:
         return Strength.TOUCHES
     if need.part in entry.get("breaks", ()) and is_whole:
         return Strength.CANNOT if harm.reason not in (None, *entry.get("allows", ())) else Strength.BREAKS
@@ -179,15 +185,15 @@ def _rate_unexplained(change: Change, need: Need, harm: Harm) -> Strength:
 
 
 def _judge_value(change: Change, need: Need, harm: Harm, siblings: Sequence[Change]) -> bool | None:
-    """Return whether the rule, mode, owner or value that a change gave leads to the harm; None if that is open."""
+    """Return whether the route, mode, owner or value that a change gave leads to the harm; None if that is open."""
     accounts = {one.name for one in harm.needs if one.part == "account"}
     match change.kind:
-        case "filtered":
-            protocol, _, port = need.name.partition("/")
-            number = int(port) if port.isdecimal() else None
-            return change.traffic.covers(protocol, number, need.source.split()) if change.traffic else None
         case "routed":
             is_idle = _is_outside(need.source.split(), change.target)
+            if need.source and not is_idle and not LEADS_NOWHERE.isdisjoint(change.call.operands):
+                return any(is_in_network(address, change.target) for address in need.source.split()) or None
+        case "address-added":  # it harms if it is a peer's
+            is_idle = any(is_on(change, one.node) and one.address == change.target for one in harm.endpoints)
         case "operation":
             old, new = map(parse_duration_ms, (change.old, change.new))
             return change.detail == f"{harm.timed_out} timeout" and 0 < new < old
@@ -199,7 +205,8 @@ def _judge_value(change: Change, need: Need, harm: Harm, siblings: Sequence[Chan
             is_idle = not NOT_EXECUTABLE.fullmatch(change.detail)
         case "mode" | "owner":
             alike = [one for one in siblings if one.target == change.target]
-            is_idle = harm.reason != "owner or mode" and denies_access(alike, accounts) is False
+            is_folder = need.part == "folder" or need.name.count("/") > change.target.count("/")
+            is_idle = harm.reason != "owner or mode" and denies_access(alike, accounts, is_folder=is_folder) is False
             is_idle |= change.kind == "owner" and re.split("[:.]", change.detail)[0] in accounts
         case _:
             is_idle = change.is_comment

@@ -31,6 +31,14 @@ class SharedRun(NamedTuple):
     until: float
 
 
+class Endpoint(NamedTuple):
+    """An address of Corosync on a node, with its interface if that is known."""
+
+    node: str
+    address: str
+    interface: str = ""
+
+
 @dataclass(frozen=True, kw_only=True)
 class Harm:
     """The failure of a resource, a daemon or a link on some `nodes`, which showed `at` a time.
@@ -50,6 +58,7 @@ class Harm:
     successes: Sequence[Success] = ()
     starts: Sequence[Success] = ()  # before a stop that failed, or a run that ended
     shared: Sequence[SharedRun] = ()
+    endpoints: Sequence[Endpoint] = ()  # of a link
     timed_out: str = ""  # the operation that did
     has_spoken: bool = False
     is_confirmed: bool = False

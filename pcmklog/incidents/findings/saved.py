@@ -22,7 +22,8 @@ def load_saved_findings(store: Store) -> list[Finding] | None:
 def _load_step(values: list[Any]) -> AdviceStep:
     """Convert a step of the column `steps`; in an older database it lacks the last fields."""
     step = AdviceStep(*values)
-    return step._replace(commands=tuple(step.commands), command_lines=tuple(step.command_lines))
+    changes = tuple((line, on, nodes) for line, on, nodes in step.changes)
+    return step._replace(commands=tuple(step.commands), command_lines=tuple(step.command_lines), changes=changes)
 
 
 def _of(row: Row) -> Finding:

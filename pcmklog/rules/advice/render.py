@@ -73,6 +73,7 @@ class _Step:
     commands: list[str] = field(default_factory=list)
     command_lines: list[str] = field(default_factory=list)
     effects: list[str] = field(default_factory=list)
+    changes: list[tuple[str, str, str]] = field(default_factory=list)
     is_safe: bool = True
     edits: list[Edit] = field(default_factory=list)
     refusal: str = ""  # why the last command is not advised
@@ -252,7 +253,9 @@ class _Renderer:
             return None
         text = "\n".join((*step.lines, *dict.fromkeys(step.additions)))
         typed, effect = tuple(step.command_lines), choose_gravest(step.effects)
-        return AdviceStep(text, tuple(step.commands), step.is_safe, command_lines=typed, effect=effect)
+        return AdviceStep(
+            text, tuple(step.commands), step.is_safe, command_lines=typed, effect=effect, changes=(*step.changes,)
+        )
 
     def _add_line(self, step: _Step, line: str) -> None:
         code = line.strip()[1:-1] if COMMAND.fullmatch(line.strip()) else ""
@@ -262,6 +265,7 @@ class _Renderer:
             self._add_literal(step, code, line[: line.index("`")])
         else:
             step.effects += (mark.effect for mark in list_marks(line))
+            step.changes += (("", "", "") for mark in list_marks(line) if mark.effect != "reads")
             step.place, line = None, strip_marks(line)
             step.is_safe &= not line.lstrip().startswith(f"{DANGER} ")  # as the author of a rule may write
             step.lines.append(self._fill_text(line, self.lookup))
@@ -302,6 +306,8 @@ class _Renderer:
         step.commands.append(reference.name)
         step.effects.append(spelling.effect)
         step.command_lines += (fill_command(run, lookup) for one in (spelling, *choice.alternatives) for run in one.run)
+        if spelling.effect != "reads":
+            step.changes += ((fill_command(run, lookup), on, lookup("node") or "") for run in spelling.run)
         step.is_safe &= not spelling.is_drastic
         step.place = "" if choice.alternatives else place  # what follows an alternative must not seem part of it
         if spelling.note and spelling.note not in self.notes and reference.arguments.get("note") != "no":
@@ -320,6 +326,7 @@ class _Renderer:
         step.commands.append(command.name if command else "")
         if command is None or choice is None:
             step.command_lines.append(fill_command(code, self.lookup))
+            step.changes.append((step.command_lines[-1], "node", ""))
             step.lines.append(f"{indent}`{step.command_lines[-1]}`")
             return
         step.effects.append(choice.spelling.effect)
@@ -328,6 +335,7 @@ class _Renderer:
         warning = [self._render_warning(choice.spelling, self.lookup)] if choice.spelling.is_drastic else []
         commands = [fill_command(one, self._bind({})) for one in run]
         step.command_lines += commands
+        step.changes += ((one, choice.spelling.on, "") for one in commands if choice.spelling.effect != "reads")
         step.lines += (f"{indent}{line}" for line in (*warning, *(f"`{one}`" for one in commands)))
 
     def _bind(self, arguments: Mapping[str, str]) -> Lookup:

@@ -9,10 +9,10 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from pcmklog.state.host.actions.activity import Activity
 from pcmklog.state.host.commands.options import Call
+from pcmklog.state.host.filters.rules import Edit, Statement
 
 if TYPE_CHECKING:
     from pcmklog.state.config.values import ValueChange
-    from pcmklog.state.host.commands.filters import Traffic
 
 ANY = "*"
 """Stands for a name or a text that is not known, or for all."""
@@ -35,7 +35,7 @@ class Change(NamedTuple):
     call: Call = Call()
     old: str = ANY
     new: str = ANY
-    traffic: Traffic | None = None  # that a rule of a packet filter is for, if that is known
+    statement: Statement | None = None  # of a firewall's own command
     value: ValueChange | None = None  # of the CIB
 
     @property
@@ -46,6 +46,13 @@ class Change(NamedTuple):
     def is_comment(self) -> bool:
         """Whether it only added comments to a file."""
         return self.kind == "written" and not self.old and COMMENTS.fullmatch(self.new) is not None
+
+    @property
+    def edits(self) -> tuple[Edit, ...]:
+        """What it did to the rules of a firewall; the start or stop of one replaces them by unknown ones."""
+        if self.statement:
+            return self.statement.edits
+        return (Edit("load"),) if self.kind in ("filtered", "unfiltered") else ()
 
     @property
     def ts(self) -> float:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from bisect import bisect_left, bisect_right
 from collections import Counter
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from itertools import dropwhile
 from math import inf
@@ -18,6 +18,7 @@ from pcmklog.state.host.changes.gather import read_host_changes
 from pcmklog.state.host.commands.effects import list_commands, list_undoing_kinds
 from pcmklog.state.host.commands.kinds import is_command_of_kind
 from pcmklog.state.host.commands.logged import changes_cluster
+from pcmklog.state.host.filters.rules import Edit
 from pcmklog.store import Store, once
 
 MAX_REPEATS = 5  # of a command of unknown effect; one that is run more often is routine
@@ -67,14 +68,32 @@ class ChangeHistory:
         """Return whether something may have been typed on a node that no log has with its time."""
         return any(one.node == node and one.since <= until and since <= one.until for one in self.sessions)
 
-    def find_end(self, change: Change, made: float | None = None, *, is_shared: bool = False) -> End:
-        """Return the end of a change; an undated one is taken to be `made` then.  Any node can undo a shared one."""
+    def list_undos(self, change: Change, made: float | None = None, *, is_shared: bool = False) -> Iterator[Change]:
+        """Yield the later changes that may end one; an undated one is taken to be `made` then.
+
+        Any node can undo a shared one.
+        """
         made = change.ts if made is None else made
         own = self.undated if change.activity.is_undated else self.list_between(made, inf)
         later = [*dropwhile(lambda other: other.activity != change.activity, own)]
         later += self.list_between(made, inf) if change.activity.is_undated else ()
         near = (one for one in later if is_shared or change.node is None or is_on(one, change.node))
-        undo = next((one for one in near if undoes(one, change)), None)
+        return (one for one in near if undoes(one, change))
+
+    def find_end(
+        self,
+        change: Change,
+        made: float | None = None,
+        *,
+        is_shared: bool = False,
+        counts: Callable[[Change], bool] = bool,
+    ) -> End:
+        """Return the boot that ended a change, or the first of `list_undos` that `counts`.
+
+        Whether that has repaired anything is a question for `repairs.py`.
+        """
+        made = change.ts if made is None else made
+        undo = next(filter(counts, self.list_undos(change, made, is_shared=is_shared)), None)
         at = inf if undo is None else made if undo.activity.is_undated else undo.ts
         boots = (ts for node, ts in self.boots if ts > made and is_on(change, node))
         booted = min(boots, default=inf) if _is_transient(change) else inf
@@ -88,8 +107,8 @@ def undoes(later: Change, change: Change) -> bool:
     if change.kind in ("removed", "moved"):  # whatever is put there needs the folder, and a copied folder may have it
         is_copied = later.kind == "written" and is_within(change.target, later.target)
         return is_copied or is_within(later.target, change.target)
-    if change.kind == "filtered":  # the target of a rule begins with its table
-        return later.target == ANY or f"{change.target} ".startswith(f"{later.target} ")
+    if change.kind == "filtered":
+        return _ends_filter(later, change)
     if (change.value or change.kind in ("masked", "account-locked")) and later.detail != change.detail:
         return False
     is_other_text = later.old != ANY and not (later.old and (change.new == ANY or later.old in change.new))
@@ -97,6 +116,21 @@ def undoes(later: Change, change: Change) -> bool:
         return False
     is_wide = later.is_recursive or later.kind in ("removed", "mounted")
     return later.target == change.target or (is_wide and is_within(change.target, later.target))
+
+
+def _ends_filter(later: Change, change: Change) -> bool:
+    edits = [edit for edit in change.edits if edit.may_shut_out]
+    if later.statement is None:  # the stop of a unit, whose name begins with that of its tool
+        tools = tuple(edit.table.tool for edit in edits if edit.table)
+        return later.kind == "unfiltered" and later.target.startswith((change.target, *tools))
+    if edits == [Edit("load")]:
+        return any(edit.action in ("flush", "remove") and not edit.chain for edit in later.edits)
+    return takes_rules_back(later, change)
+
+
+def takes_rules_back(later: Change, change: Change) -> bool:
+    """Return whether nothing is left of what a command did to a firewall that may shut packets out."""
+    return all(any(edit.takes_back(one) for edit in later.edits) for one in change.edits if one.may_shut_out)
 
 
 def _is_transient(change: Change) -> bool:

@@ -61,7 +61,7 @@ def list_logged_changes(
 
 
 def _list_network_changes(store: Store, known: ChangeHistory, node: str, since: float, until: float) -> list[Change]:
-    """Return the changes of `witnesses.toml`; nmcli names a connection, so a line adds the interface to its act."""
+    """Return the changes of `witnesses.toml`; a line adds the interface to an nmcli or a reload just before it."""
     changes: list[Change] = []
     states: dict[tuple[int, str, str], str] = {}
     hits = find_in_system_logs(store, select_system_chunks(store, since - AROUND_S, until, [node]), MARKS)
@@ -81,6 +81,7 @@ def _list_network_changes(store: Store, known: ChangeHistory, node: str, since: 
             text = row["text"].format(target)
             act = Activity(hit.ts, node, "network", text, text, hit.proof, is_equivalent=True)
             typed = [one for one in acts if one.call.program == "nmcli" and one.kind == kind]
+            typed += (one for one in near if is_on(one, node) and one.kind == "network-reloaded" and kind != "link-up")
             is_typed = typed and hit.ts - typed[-1].ts <= SAME_SECOND_S
             changes.append(Change(kind, target, node, typed[-1].activity if is_typed else act))
     return changes

@@ -8,6 +8,7 @@ from typing import NamedTuple
 
 from pcmklog.model import Event
 from pcmklog.state.config.token_timeout import find_token_ms
+from pcmklog.state.membership.links import find_return
 from pcmklog.state.nodes.absences import find_absence, read_absences
 from pcmklog.state.sequences.daemon_run import parse_int
 from pcmklog.store import Store, once
@@ -57,6 +58,16 @@ def find_link_loss(store: Store, evidence: Collection[object]) -> LinkLoss | Non
     is_explained = has_stalled or any(one.is_planned and one.left <= began for one in absences)
     lost = tuple(sorted({one.node for one in absences}))
     return LinkLoss(began, signs[place].id, delay_s, tuple(sorted(nodes)), lost, is_explained)
+
+
+def find_link_return(store: Store, loss: LinkLoss) -> float | None:
+    """Return when all lost nodes were members again; if none was lost, when the link that fell came up."""
+    if not loss.lost:
+        fall = store.known({loss.event}).get(loss.event)
+        return find_return(store, fall) if fall else None
+    absences = (one for one in read_absences(store) if one.node in loss.lost and one.left <= loss.ts + LEAVE_S)
+    returns = {one.node: one.rejoined for one in sorted(absences, key=lambda one: one.left)}.values()
+    return max(filter(None, returns)) if all(returns) else None
 
 
 def find_cut_off(store: Store, node: str, at: float) -> float | None:

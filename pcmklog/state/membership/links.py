@@ -63,6 +63,13 @@ def list_links_left_down(store: Store) -> list[DeadLink]:
     return found
 
 
+def find_return(store: Store, fall: Event) -> float | None:
+    """Return when a fallen link came up again, by what either end logged."""
+    pair, link = _name_ends(store, fall), fall.fields.get("link", "")
+    outage = find_outage(link, pair, _read_histories(store).get(pair, {}).get(link, ()), None, _at(fall))
+    return outage.back if outage and fall.kind == DOWN else None
+
+
 def find_outage(link: str, pair: Pair, history: Sequence[Event], setup: Event | None, at: float) -> DeadLink | None:
     """Return the outage in which a link was at a time, by what either end logged; `setup` is its configuration."""
     back = next((one.ts for one in history if one.kind != DOWN and _at(one) > at), None)

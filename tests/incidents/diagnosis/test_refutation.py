@@ -77,8 +77,8 @@ FAULTS = {
     "link": (
         LOST_LINK,
         [
-            DROP, "iptables -D INPUT -p udp -j ACCEPT", "iptables -A INPUT -s 192.0.2.0/24 -j REJECT", "ufw enable",
-            "nft 'add table inet t; add rule inet t i udp dport { 53, 5000-5999 } drop'", "nft -f /etc/rules.nft",
+            DROP, "iptables -P INPUT DROP", "iptables -A INPUT -s 192.0.2.0/24 -j REJECT", "ufw enable",
+            "nft 'add table inet t; add rule inet t input udp dport { 53, 5000-5999 } drop'", "nft -f /etc/rules.nft",
             "firewall-cmd --remove-port=5405/udp", "firewall-cmd --reload", "systemctl restart firewalld",
             "ip -4 addr flush dev bond0", "ip link set bond0 down", "nmcli con down bond0", "service iptables restart",
             "tc qdisc add dev bond0 root netem loss 100%", "systemctl enable nftables; systemctl restart nftables",
@@ -213,8 +213,10 @@ def test_of_several_lines_of_a_history_only_the_last_is_blamed():
 def test_a_route_or_an_address_counts_only_if_it_is_about_a_peer():
     routes = (run(995, f"ip route add {prefix} via 10.0.0.1") for prefix in ("192.0.2.0/28", "192.0.2.16/28"))
     assert judge(LOST_LINK, *routes) == ["cause", "content"]
-    harm = replace(LOST_LINK, needs=[Need("address", "192.0.2.1")])
-    assert judge(harm, *(run(995, f"ip addr add 192.0.2.{n}/32 dev eth1") for n in (1, 9))) == ["cause", "not needed"]
+    harm = replace(LOST_LINK, needs=[Need("address", f"192.0.2.{n}") for n in (1, 2)])
+    added = [run(995, f"ip addr add 192.0.2.{n}/32 dev eth1") for n in (1, 2, 9)]
+    assert judge(harm, *added) == ["cause", "content", "not needed"]
+    assert judge(replace(harm, endpoints=()), added[1]) == ["candidate"]
 
 
 def test_a_unit_file_can_give_any_error_and_is_the_cause_once_its_removal_has_helped():

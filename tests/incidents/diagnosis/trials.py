@@ -5,7 +5,7 @@ from math import inf
 
 from pcmklog.incidents.diagnosis.judge import judge_changes
 from pcmklog.incidents.failures.footprints import Need, list_error_needs
-from pcmklog.incidents.failures.harm import Harm, Success
+from pcmklog.incidents.failures.harm import Endpoint, Harm, Success
 from pcmklog.model import Line
 from pcmklog.state.config.values import ValueChange
 from pcmklog.state.history.change import Change
@@ -25,7 +25,14 @@ NEEDS = [
 WORKED = Success(100, "n2")
 LINK_NEEDS = Need("traffic", "udp/5405", "192.0.2.1 192.0.2.2"), Need("interface", "bond0")
 LOST_LINK = Harm(
-    kind="link", name="Corosync", nodes=("n1", "n2"), at=1000, alive=987, needs=LINK_NEEDS, is_confirmed=True
+    kind="link",
+    name="Corosync",
+    nodes=("n1", "n2"),
+    at=1000,
+    alive=987,
+    needs=LINK_NEEDS,
+    is_confirmed=True,
+    endpoints=[Endpoint("n1", "192.0.2.1"), Endpoint("n2", "192.0.2.2")],
 )
 
 

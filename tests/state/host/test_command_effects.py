@@ -20,7 +20,7 @@ def read(command):
         ("install -m 644 new /opt/x", ["written /opt/x", "mode /opt/x 644"]),
         ("cp -t /srv /etc/x", ["written /srv/x"]),
         ("chmod -x /opt/x", ["mode /opt/x -x"]),
-        ("chmod +x /opt/x", ["opened /opt/x"]),
+        ("chmod +x /opt/x", ["opened /opt/x +x"]),
         ("chown -R root: /srv/x", ["owner /srv/x root:"]),
         ("sed s/a/b/ /etc/x", []),
         ("sed -i 's/a b/c/' /etc/x", ["written /etc/x"]),

@@ -28,7 +28,7 @@ from pcmklog.state.history.change import Change
 from pcmklog.state.history.changes import ChangeHistory, read_change_history
 from pcmklog.state.history.witnesses import list_job_changes, list_logged_changes
 from pcmklog.state.host.changes.change import LOGS_REQUESTS
-from pcmklog.state.host.commands.filters import DROPS
+from pcmklog.state.host.filters.rules import DROPS, Edit
 from pcmklog.state.host.peers.peer_files import read_etc_files
 from pcmklog.state.membership.link_losses import LinkLoss
 from pcmklog.store import Store
@@ -100,7 +100,7 @@ def _list_claims(store: Store, harm: Harm, verdicts: Sequence[Verdict]) -> Itera
         return
     twins = read_change_history(store).list_twins(change) if harm.kind == "start" else ()
     nodes = sorted({one.node or "" for one in (*twins, *(verdict.change for verdict in verdicts))}, key=natural)
-    undo = best.end.by if best.role == "cause" else None
+    undo = best.repair.by if best.role == "cause" and best.repair.state == "gone" else None
     repair = replace(_cite_act(store, undo, "clue"), at=undo.ts) if undo and not undo.activity.is_undated else None
     state = _state_change(store, harm, change, best.hit, nodes)
     yield replace(state, role=best.role, grounds=(*_list_grounds(harm, best),), repair=repair)
@@ -162,7 +162,7 @@ def _cite_unit_settings(store: Store, change: Change) -> Iterator[AnyClaim]:
 
 def _find_loaded_edit(store: Store, load: Change) -> Change | None:
     """Return the last edit of a file of the unit or tool that loaded unknown settings of the network."""
-    if load.kind not in ("filtered", "network-restarted") or load.traffic:
+    if load.kind != "network-restarted" and load.edits != (Edit("load"),):
         return None
     stems = find_stems(" ".join(load.call.operands[1:]) if load.call.program == "systemctl" else load.call.program)
     earlier = reversed(read_change_history(store).list_between(load.ts - DAY_S, load.ts))

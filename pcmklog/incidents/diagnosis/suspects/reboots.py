@@ -35,7 +35,6 @@ from pcmklog.state.config.config_files import list_nodes, read_files
 from pcmklog.state.host.boots.boot_spans import BOOT_S
 from pcmklog.state.host.boots.units import read_unit_changes
 from pcmklog.state.host.collected.inventory import HostsEntry, find_inventory
-from pcmklog.state.host.commands.filters import DROPS, is_in_network
 from pcmklog.state.host.commands.runtime_changes import (
     FIREWALL_UNIT,
     LostChange,
@@ -47,6 +46,7 @@ from pcmklog.state.host.commands.runtime_changes import (
     load_settings,
     names_value,
 )
+from pcmklog.state.host.filters.rules import DROPS, is_in_network
 from pcmklog.state.host.network.bound_addresses import is_loopback, list_bound_addresses
 from pcmklog.state.host.peers.peer_files import FileLine, compare_peer_files, read_etc_files
 from pcmklog.state.membership.isolation import Isolation, find_isolation, find_last_membership

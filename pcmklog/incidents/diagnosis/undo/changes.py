@@ -10,7 +10,7 @@ from math import inf
 
 from pcmklog.incidents.diagnosis.catalogue import Remedy, get_entry, get_step, make_remedy
 from pcmklog.incidents.diagnosis.failure import Failure
-from pcmklog.incidents.diagnosis.judge import Verdict, restores
+from pcmklog.incidents.diagnosis.judge import Verdict
 from pcmklog.incidents.diagnosis.questions import Case
 from pcmklog.incidents.diagnosis.reach import Hit, Strength, find_hit
 from pcmklog.incidents.diagnosis.undo.edits import advise_commenting, advise_revert
@@ -21,14 +21,12 @@ from pcmklog.incidents.diagnosis.undo.values import advise_following, advise_res
 from pcmklog.incidents.failures import footprints
 from pcmklog.incidents.failures.harm import Harm
 from pcmklog.model import Finding
-from pcmklog.parsers.cib.values import parse_duration_ms
-from pcmklog.rules.advice.guard import PATH_MISSED
-from pcmklog.state.history.change import Change
+from pcmklog.rules.advice.guard import PATH_MISSED, continue_sentence
 from pcmklog.state.history.changes import read_change_history
 from pcmklog.state.host.actions.job_effects import list_job_effects, list_last_runs
 from pcmklog.state.host.commands.effects import list_effects
-from pcmklog.state.host.commands.filters import DROPS
 from pcmklog.state.host.commands.substitutions import parse_substitution
+from pcmklog.state.host.filters.rules import ADDITIONS
 from pcmklog.state.host.peers.named_values import is_edit_shown
 from pcmklog.words import clock, listing
 
@@ -45,9 +43,11 @@ def advise_change(case: Case, harm: Harm, verdicts: Sequence[Verdict], failure: 
     change, is_cause, about = best.change, best.role == "cause", failure.finding if failure else harm.name
     values = {"target": change.target, "path": change.target, "user": harm.name, "place": change.node or ""}
     is_of_network = harm.kind == "link" and hits[0].need.part not in ("process", "pid")
-    if is_cause and not is_of_network and best.end.by and not _stands_elsewhere(case, change):
-        entry = "was-undone" if best.ties.repaired or _is_inverse(best.end.by, change) else "was-changed-again"
-        remedy = make_remedy(entry, about, values | {"time": clock(best.end.at), "place": harm.nodes[0]})
+    is_gone = all(one.repair.state == "gone" and one.repair.by for one in verdicts)
+    if is_cause and not is_of_network and (is_gone or (change.value and best.repair.by)):
+        at = max(one.repair.at for one in verdicts if one.repair.by)
+        entry = "was-undone" if is_gone else "was-changed-again"
+        remedy = make_remedy(entry, about, values | {"time": clock(at), "place": harm.nodes[0]})
         yield replace(remedy, prevention=get_entry(hits[0].change.kind).get("prevent", ""))
     elif is_of_network:
         yield _advise_network(case, harm, verdicts, failure)
@@ -60,23 +60,27 @@ def advise_change(case: Case, harm: Harm, verdicts: Sequence[Verdict], failure: 
     elif is_cause and (change.activity.kind == "job" or change.kind == "swept"):
         yield _mark_missed(_advise_sparing(failure, harm, hits[0]), hits[0])
     elif is_cause and (best.end.at == inf or best.end.by or get_entry(change.kind).get("is_sudden")):
-        yield from (_mark_missed(remedy, hits[0]) for remedy in _advise_undo(failure, harm, hits[0]))
+        left = next((one for one in verdicts if one.repair.state != "gone"), best)
+        hit = left.hit or hits[0]
+        yield from (_mention_repair(_mark_missed(one, hit), left, harm) for one in _advise_undo(failure, harm, hit))
     elif best.end.at == inf and hits[0].strength > Strength.TOUCHES and change.kind != "installed":
         check = make_remedy("check-effect", about, values)
         yield replace(check, step=get_entry(hits[0].change.kind).get("test", check.step))
 
 
-def _stands_elsewhere(case: Case, change: Change) -> bool:
-    """Return whether the same act left a change on another node that nobody has taken back."""
-    history = read_change_history(case.store)
-    return any(history.find_end(one).at == inf for one in history.list_twins(change))
-
-
-def _is_inverse(later: Change, change: Change) -> bool:
-    """Return whether a later change surely removes an earlier one, and does not only give a third value."""
-    if change.kind == "operation":
-        return parse_duration_ms(later.new) >= parse_duration_ms(change.old)
-    return later.kind != change.kind or restores(later, change)
+def _mention_repair(remedy: Remedy, verdict: Verdict, harm: Harm) -> Remedy:
+    """Return a step behind the sign that it may not be needed any more."""
+    repair, change = verdict.repair, verdict.change
+    is_outlived = repair.state == "outlived" and harm.kind != "run"  # a start may work under what ends a run
+    if not (repair.state == "tried" or is_outlived) or get_entry(change.kind).get("is_sudden"):
+        return remedy
+    act = (repair.by or change).activity
+    values = {"later command": act.subject, "there": act.node or "", "user": harm.name}
+    values["when"] = "later" if repair.by and act.is_undated else f"at {clock(repair.at)}"
+    opening = make_remedy(f"was-{repair.state}", remedy.about, values)
+    return replace(
+        remedy, step=continue_sentence(opening.step, remedy.step), values={**opening.values, **remedy.values}
+    )
 
 
 def _mark_missed(remedy: Remedy, hit: Hit) -> Remedy:
@@ -89,19 +93,31 @@ def _advise_network(case: Case, harm: Harm, verdicts: Sequence[Verdict], failure
     ports = ", ".join(filter(None, (need.name.partition("/")[2] for need in needs)))
     values = {"node": listing(sorted({one.change.node or "" for one in verdicts})), "path": change.target}
     values |= {"command": act.text if act.is_equivalent else act.subject, "user": harm.name}
-    ended = max(one.end.at for one in verdicts)
+    ended = max(one.repair.at if one.repair.state == "gone" else inf for one in verdicts)
     if is_cause and ended < inf and case.incident.recovery.fact.is_yes and harm.name == "Corosync":
         traffic = f"UDP port {ports} between the nodes" if change.kind == "filtered" else "that network"
         return make_remedy("has-ended", "network", values | {"time": clock(ended), "traffic": traffic})
-    if is_cause and verdicts[0].ties.repaired:
-        return make_remedy("was-undone", "network", {"target": "the network", "time": clock(verdicts[0].end.at)})
+    if is_cause and ended < inf and verdicts[0].ties.repaired:
+        return make_remedy("was-undone", "network", {"target": "the network", "time": clock(ended)})
     if is_cause and act.kind == "network":  # no command is known that could be undone
         own = {"target": change.target, "interface": change.target, "place": values["node"], "unit": change.detail}
         return make_remedy(change.kind, "network", own)
     if harm.name == "Corosync":
         entry = "undo-network-change" if is_cause else "check-network-change"
         values |= {"ports": f"UDP port {ports}", "traffic": f"UDP port {ports} between the nodes"}
+        if is_cause and ended == inf and harm.ended < inf:
+            entry = "filter-outlived" if change.kind == "filtered" else "link-came-back"
+            return make_remedy(entry, "network", values | {"time": clock(harm.ended)})
         return _undo_network(entry, "network", verdicts, values)
+    return _advise_connection(harm, verdicts, failure, values, ports)
+
+
+def _advise_connection(
+    harm: Harm, verdicts: Sequence[Verdict], failure: Failure | None, values: dict[str, str], ports: str
+) -> Remedy:
+    """Return the step for a connection of a resource or of the quorum device."""
+    change, is_cause = verdicts[0].change, verdicts[0].role == "cause"
+    needs = [need for need in harm.needs if need.part == "traffic"]
     peer = f" to {listing(needs[0].source.split())}" if needs[0].source else ""
     values["traffic"] = f"port {ports}{peer}" if ports else f"its connections{peer}"
     if needs[0].name == "icmp":
@@ -111,7 +127,7 @@ def _advise_network(case: Case, harm: Harm, verdicts: Sequence[Verdict], failure
     entry = "allow-traffic" if change.kind == "filtered" else "restore-connection"
     if change.target.startswith("/"):
         entry = "allow-traffic-in-file"
-    elif change.traffic and DROPS.search(change.target):
+    elif change.edits and all(edit.action in ADDITIONS for edit in change.edits):
         entry = "remove-filter-rule"
     return _undo_network(entry, failure.finding if failure and failure.is_operation else harm.name, verdicts, values)
 

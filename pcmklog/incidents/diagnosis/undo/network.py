@@ -27,6 +27,8 @@ def invert_network_change(change: Change, words: str) -> Undo:
     if change.kind == "link-down" and change.call.program:
         return invert_link_down(change)._replace(words=words, values={"interface": change.target})
     command = change.call.text
+    if change.statement and change.statement.is_garbled:
+        return Undo(words)
     if change.call.program == "nft":  # a single rule can be deleted only by its handle
         own = [chain for chain in NEW_CHAIN.findall(command) if change.target.startswith(f"{chain} ")]
         return Undo(words, "invert-new-chain", {"chain": own[0]}) if own else Undo(words)

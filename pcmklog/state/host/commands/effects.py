@@ -17,7 +17,6 @@ from pcmklog import packaged
 from pcmklog.state.history.change import ANY, Change
 from pcmklog.state.host.actions.activity import Activity
 from pcmklog.state.host.commands.copies import list_copies
-from pcmklog.state.host.commands.filters import list_filter_rules
 from pcmklog.state.host.commands.operands import SELECTORS, TESTS
 from pcmklog.state.host.commands.options import Call, parse_call
 from pcmklog.state.host.commands.splitting import decode_logged, split_logged, split_script
@@ -66,6 +65,11 @@ def list_commands(activity: Activity) -> list[Change]:
 def list_undoing_kinds(kind: str) -> Sequence[str]:
     """Return the kinds of changes that end one of this kind; `boot` is among them if it is not stored."""
     return tuple(_load_table()["undone_by"].get(kind, ()))
+
+
+def is_opposite(later: str, kind: str) -> bool:
+    """Return whether a change of one kind leaves nothing of an earlier one on the same target."""
+    return bool(_load_table()["opposite"].get(kind) == later)
 
 
 class _Place(NamedTuple):
@@ -118,8 +122,11 @@ def _read_command(words: Sequence[str], place: _Place) -> Iterator[Change]:
     elif place.lists_commands:
         yield Change("ran", call.program, place.node, place.activity, call.text, call)
     elif re.fullmatch(_load_table()["firewalls"], call.program):
-        for kind, rule, traffic in list_filter_rules(call):
-            yield Change(kind, rule, place.node, place.activity, call=call, traffic=traffic)
+        from pcmklog.state.host.filters.commands import list_statements  # noqa: PLC0415 - seldom needed
+
+        for statement in list_statements(call):
+            kind = "filtered" if any(edit.may_shut_out for edit in statement.edits) else "unfiltered"
+            yield Change(kind, statement.text, place.node, place.activity, call=call, statement=statement)
     else:
         yield from _apply_entries(call, place)
 

@@ -1,0 +1,72 @@
+"""Read a command of ufw.
+
+Source: ufw(8) 0.36.2.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from pcmklog.lazy_regex import compile_lazily
+from pcmklog.state.host.filters import rules
+from pcmklog.state.host.filters.rules import ACCEPT, DROP, Action, Edit, Field, Match, Rule, Statement, Table
+
+TABLE = Table("ufw")
+ENDS: tuple[tuple[Field, Field], ...] = ("saddr", "sport"), ("daddr", "dport")
+COMMAND = compile_lazily(
+    r"(?:rule )?(?P<place>delete |prepend |insert \d+ )?(?P<text>(?P<verb>allow|limit|deny|reject)"
+    r"(?: (?P<direction>in|out))?(?: on (?P<interface>\S+))?(?: log(?:-all)?)?"
+    r"(?P<rest>.*?)(?: comment (?P<comment>.*))?)"
+)
+SIMPLE = compile_lazily(r" (?P<dport>\d[\d,:]*)(?:/(?P<protocol>\w+))?")
+FULL = compile_lazily(
+    r"(?: proto (?P<protocol>\w+))?(?: from (?P<saddr>\S+)(?: port (?P<sport>\S+))?)?"
+    r"(?: to (?P<daddr>\S+)(?: port (?P<dport>\S+))?)?(?: proto (?P<last_protocol>\w+))?"
+)
+
+
+def read_ufw(arguments: Sequence[str]) -> Iterator[Statement]:
+    """Yield what a command changes."""
+    words = [word for word in arguments if not word.startswith("--")]
+    if "--dry-run" in arguments or not words:
+        return
+    if found := COMMAND.fullmatch(" ".join(words)):
+        is_out, place = found["direction"] == "out", found["place"] or ""
+        matches = {*_list_matches(found["rest"])}
+        matches |= {Match("oif" if is_out else "iif", (found["interface"],))} if found["interface"] else set()
+        matches |= {rules.match_unknown("limit")} if found["verb"] == "limit" else set()
+        rule = Rule(DROP if found["verb"] in ("deny", "reject") else ACCEPT, frozenset(matches))
+        edits = _list_edits(place.strip(), "output" if is_out else "input", rule)
+        yield Statement(found["text"], (*edits,), is_garbled=bool(found["comment"]) and found["comment"] != words[-1])
+    elif words[0] in ("disable", "reset"):
+        yield Statement("ufw", (Edit("remove", TABLE),))
+    elif words[0] in ("enable", "reload") or words[:2] in (["default", "deny"], ["default", "reject"]):
+        yield Statement("ufw", (Edit("load"),))
+    elif words[0] == "delete":
+        yield Statement("ufw", (Edit("doubt", TABLE, "input"),))
+
+
+def _list_edits(place: str, chain: str, rule: Rule) -> Iterator[Edit]:
+    """Yield the edits; by default ufw denies what comes in, and a rule replaces one for the same packets."""
+    closed = Rule(DROP, rule.matches, rank=1)
+    if place == "delete":
+        yield Edit("delete", TABLE, chain, rule)
+        yield from [Edit("append", TABLE, chain, closed)] if (chain, rule.verdict) == ("input", ACCEPT) else ()
+        return
+    action: Action = "prepend" if place in ("prepend", "insert 1") else "insert" if place else "append"
+    yield Edit("delete", TABLE, chain, rule._replace(verdict=DROP if rule.verdict == ACCEPT else ACCEPT))
+    yield Edit(action, TABLE, chain, rule)
+
+
+def _list_matches(text: str) -> Iterator[Match]:
+    if not text or not (found := SIMPLE.fullmatch(text) or FULL.fullmatch(text)):
+        yield rules.match_unknown(text)
+        return
+    values = {name: value for name, value in found.groupdict().items() if value and value != "any"}
+    if protocol := values.get("protocol") or values.get("last_protocol"):
+        yield rules.match_protocols([protocol])
+    elif values.keys() & {"sport", "dport"}:
+        yield rules.match_protocols(["tcp", "udp"])
+    for address, port in ENDS:
+        yield from rules.match_addresses(address, [values[address]]) if address in values else ()
+        yield from [rules.match_ports(port, values[port].split(","))] if port in values else ()
