@@ -4,12 +4,13 @@ from __future__ import annotations
 
 from bisect import bisect_left, bisect_right
 from collections.abc import Collection
+from math import inf
 from typing import NamedTuple
 
 from pcmklog.model import Event
 from pcmklog.state.config.token_timeout import find_token_ms
 from pcmklog.state.membership.links import find_return
-from pcmklog.state.nodes.absences import find_absence, read_absences
+from pcmklog.state.nodes.absences import Absence, find_absence, read_absences
 from pcmklog.state.sequences.daemon_run import parse_int
 from pcmklog.store import Store, once
 
@@ -52,8 +53,7 @@ def find_link_loss(store: Store, evidence: Collection[object]) -> LinkLoss | Non
     place = bisect_left(times, times[min(places)] - delay_s)
     began = times[place]
     nodes = {one.node or "" for one in signs[place : bisect_right(times, began + SAME_LOSS_S)]}
-    near = (one for one in read_absences(store) if began - SAME_LOSS_S <= one.left <= began + LEAVE_S)
-    absences = [one for one in near if one.rejoined is None or one.rejoined > began]
+    absences = _list_absences(store, began)
     has_stalled = any(abs((one.ts or 0.0) - began) <= SAME_LOSS_S for one in store.events(*STALLS))
     is_explained = has_stalled or any(one.is_planned and one.left <= began for one in absences)
     lost = tuple(sorted({one.node for one in absences}))
@@ -61,13 +61,19 @@ def find_link_loss(store: Store, evidence: Collection[object]) -> LinkLoss | Non
 
 
 def find_link_return(store: Store, loss: LinkLoss) -> float | None:
-    """Return when all lost nodes were members again; if none was lost, when the link that fell came up."""
-    if not loss.lost:
-        fall = store.known({loss.event}).get(loss.event)
-        return find_return(store, fall) if fall else None
-    absences = (one for one in read_absences(store) if one.node in loss.lost and one.left <= loss.ts + LEAVE_S)
-    returns = {one.node: one.rejoined for one in sorted(absences, key=lambda one: one.left)}.values()
-    return max(filter(None, returns)) if all(returns) else None
+    """Return when the nodes that were lost first were members again; if none was, when the fallen link came up."""
+    fall = store.known({loss.event}).get(loss.event)
+    link_up = find_return(store, fall) if fall else None
+    lost = sorted((one for one in _list_absences(store, loss.ts) if not one.is_planned), key=lambda one: one.left)
+    if not lost or (link_up or inf) < lost[0].left - SLACK_S:
+        return link_up
+    returns = [one.rejoined for one in lost if one.left < (lost[0].rejoined or inf)]
+    return max(filter(None, returns), default=None) if all(returns) else None
+
+
+def _list_absences(store: Store, began: float) -> list[Absence]:
+    near = (one for one in read_absences(store) if began - SAME_LOSS_S <= one.left <= began + LEAVE_S)
+    return [one for one in near if one.rejoined is None or one.rejoined > began]
 
 
 def find_cut_off(store: Store, node: str, at: float) -> float | None:

@@ -97,7 +97,11 @@ def lose_link(*commands, is_back=True):
     ],
 )
 def test_nothing_is_undone_once_the_link_is_up_again_under_the_change(tmp_path, commands):
-    told = tell(tmp_path, *lose_link(*commands), files=write_corosync_conf())
+    shutdown = [
+        line(2090, "corosync[87]:   [MAIN  ] Node was shut down by a signal"),
+        *form_ring(2091, "n1", "1", " left: 2"),
+    ]
+    told = tell(tmp_path, *lose_link(*commands), *shutdown, files=write_corosync_conf())
     assert f"ops ran: {commands[0]}" in told.said("cause")
     assert "The link was up again at 10:33:4" in told.steps
     assert not any(text in told.steps for text in ("`ip addr del", "`ip route del", "`iptables -D", "Undo on"))
