@@ -278,3 +278,13 @@ def test_two_runs_at_once_cost_only_time(case, run, first_run, folder):
         answers = [*pool.map(lambda _: answer(run(*REPORT, case, fresh=True)), range(2))]
     assert answers == [answer(first_run[0])] * 2
     assert (count_entries(folder), [*folder.glob(".*")]) == (1, [])
+
+
+@pytest.mark.parametrize("has_entry", [False, True])
+def test_clearing_deletes_what_a_run_on_another_host_left(run, entry, folder, has_entry):
+    left = folder / ".pcmklog-elsewhere-12-00ff00ff00ff00ff"
+    (shutil.copytree if has_entry else os.renames)(entry, left / "entry")
+    assert "the logs of 1 unfinished run" in run("cache").stdout
+    assert run("cache", "clear").returncode == 0
+    assert not [*folder.rglob("text.zst")]
+    assert run("cache").stdout == "No bundle is cached.\n"

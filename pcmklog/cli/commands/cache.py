@@ -36,23 +36,28 @@ def cache(
     Exit status: 0 done, 2 something cannot be deleted.
     """
     with report_errors(debug=debug):
-        from pcmklog.query.cache.folder import list_entries, open_folder, remove_entry
-        from pcmklog.report.wording import flatten_text
+        from pcmklog.query.cache.folder import list_entries, list_remains, open_folder, remove_entry
+        from pcmklog.report.wording import flatten_text, format_count
 
         folder = open_folder()
-        if not (folder and (entries := list_entries(folder))):
+        entries, remains = (list_entries(folder), list_remains(folder)) if folder else ([], [])
+        if not (entries or remains):
             write_stdout("No bundle is cached.\n")
             return FINE
         megabytes = sum(entry.size for entry in entries) / 1e6
-        total = f"{len(entries)} bundle{'s' * (len(entries) > 1)}, {megabytes:.1f} MB, in {folder}"
+        parts = [f"{format_count(len(entries), 'bundle')}, {megabytes:.1f} MB,"] if entries else []
+        parts += [f"the logs of {format_count(len(remains), 'unfinished run')}"] if remains else []
+        total = f"{' and '.join(parts)} in {folder}"
         if action is Action.CLEAR:
-            for entry in entries:
-                remove_entry(entry.path)
-            if left := next((entry.path for entry in entries if entry.path.exists()), None):
+            paths = [*(entry.path for entry in entries), *remains]
+            for path in paths:
+                remove_entry(path)
+            if left := next((path for path in paths if path.exists()), None):
                 raise PcmklogError(f"{left} cannot be deleted.")
             write_stdout(f"Deleted {total}\n")
             return FINE
-        write_stdout(f"{'last used':16}  {'MB':>7}  bundle\n")
+        if entries:
+            write_stdout(f"{'last used':16}  {'MB':>7}  bundle\n")
         for entry in entries:
             used, inputs = time.strftime("%Y-%m-%d %H:%M", time.localtime(entry.used)), ", ".join(entry.read_inputs())
             write_stdout(f"{used}  {entry.size / 1e6:7.1f}  {flatten_text(inputs) or '(damaged)'}\n")

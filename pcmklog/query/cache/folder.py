@@ -60,6 +60,13 @@ def list_entries(folder: Path) -> list[ListedEntry]:
     return sorted(entries, key=lambda entry: -entry.used)
 
 
+def list_remains(folder: Path) -> list[Path]:
+    """Return all else that may hold logs: what runs on any host are writing or have left, and unreadable entries."""
+    listed = {entry.path for entry in list_entries(folder)}
+    names = ENTRY_NAME, atomic_write.TEMPORARY_NAME
+    return sorted(path for path in {*folder.iterdir()} - listed if any(name.fullmatch(path.name) for name in names))
+
+
 def prune_entries(folder: Path, max_bytes: int = MAX_BYTES) -> None:
     """Delete what killed runs left, the entries that have expired, and the least recently used beyond `max_bytes`."""
     atomic_write.remove_leftovers(folder)
@@ -77,6 +84,8 @@ def prune_entries(folder: Path, max_bytes: int = MAX_BYTES) -> None:
 def remove_entry(path: Path) -> None:
     """Delete an entry; a run that has it open goes on with its open files."""
     shutil.rmtree(path, ignore_errors=True)
+    with suppress(OSError):  # it is a file or a link
+        path.unlink()
 
 
 def _has_expired(used: float) -> bool:
