@@ -47,10 +47,15 @@ likeness as (
   select bundle, incident, 1 - (1 - coalesce(o.likeness, 0)) * (1 - coalesce(r.share, 0) / 2) as likeness
   from overlap o full join recurring r using (bundle, incident)
 ),
+-- Of equally like incidents, one with notes comes first.  Equal sums may differ in their last digits.
+ranked as (
+  select l.*, round(l.likeness, 9) as score, i.cause_rejected is not null as has_notes
+  from likeness l join incidents i on i.bundle = l.bundle and i.id = l.incident
+),
 most_alike as materialized (
-  select b.*, l.incident, l.likeness from likeness l join bundles b using (bundle)
-  qualify row_number() over (partition by bundle order by likeness desc, incident) = 1
-  order by likeness desc, added, name limit $most
+  select b.*, l.incident, l.likeness, l.score, l.has_notes from ranked l join bundles b using (bundle)
+  qualify row_number() over (partition by bundle order by score desc, has_notes desc, incident) = 1
+  order by score desc, has_notes desc, added, name limit $most
 ),
 compared as (
   select m.bundle, t.trait, t.worth, t.trait in (select trait from wanted) as common
@@ -64,4 +69,4 @@ select b.name, b.path, b.customer, b.cluster, b.stack, b.corosync, b.pacemaker, 
   (select list(t.trait order by t.worth desc, t.trait) from wanted t
    where t.trait not in (select trait from compared c where c.bundle = b.bundle)) as only_here
 from most_alike b join incidents i on i.bundle = b.bundle and i.id = b.incident
-order by b.likeness desc, b.added, b.name
+order by b.score desc, b.has_notes desc, b.added, b.name

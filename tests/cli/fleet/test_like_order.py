@@ -1,0 +1,37 @@
+"""Of equally like incidents, `fleet like` shows the one with notes."""
+
+from contextlib import closing
+from copy import deepcopy
+
+import pytest
+
+from pcmklog.cli.fleet.archive import Archive
+from pcmklog.cli.fleet.causes import build_tables
+from pcmklog.cli.fleet.like import find_similar_incidents, format_similar_incidents
+from pcmklog.cli.fleet.rows import add_bundle_id
+from pcmklog.pipeline import examine
+from pcmklog.query.notes.parse import parse_notes
+from tests.support.shop import FAILED, write_shop
+
+
+@pytest.fixture(scope="module")
+def twice(tmp_path_factory):
+    again = [(at + 1500, node, text) for at, node, text in FAILED]
+    done = examine([write_shop(tmp_path_factory.mktemp("twice"), *FAILED, *again)])
+    with closing(done.store):
+        assert len(done.incidents) == 2
+        yield done
+
+
+@pytest.mark.parametrize("noted", ["i1", "i2"])
+def test_of_equally_like_incidents_the_one_with_notes_is_shown(twice, noted, tmp_path):
+    plain = build_tables(twice)
+    archive = Archive.made(tmp_path)
+    with_notes = build_tables(twice._replace(notes=parse_notes(f"## {noted}\nCause: The disk was full.\n")))
+    for name, tables in (("a", deepcopy(plain)), ("b", with_notes)):
+        tables["bundles"][0]["name"] = name
+        archive.add(add_bundle_id(name, tables), "2026-12")
+    given = add_bundle_id("given", plain)
+    found = find_similar_incidents(archive, given, "given")
+    assert [(one.bundle, one.incident) for one in found] == [("b", noted), ("a", "i1")]
+    assert "The disk was full." in format_similar_incidents(given, "i1", found, 100)
