@@ -45,8 +45,15 @@ class Member:
     file: IO[bytes] | None = None
 
 
+IPMI_KEY = "hexadecimal[_-]kg"
+FENCE_SECRET = (
+    rf"(?:(?:snmp[_-]priv[_-])?passw(?:or)?d|community|{IPMI_KEY}|(?:access|secret|api)[_-]?key|(?:api[_-])?token)"
+)
+"""A pattern for the secret parameters of all fence agents, as names and as long options."""
 UNREAD_CIB, INCOMPLETE_CIB = "cib-unread", "cib-incomplete"
 """The codes of notes on a CIB that cannot be used, and on one of which something was left out."""
+READ_ERROR, UNREAD_FILE = "read-error", "file-unread"
+"""The codes of notes on an error of the system, and on a file that a password, a missing tool or a limit kept shut."""
 
 
 class Note(NamedTuple):
@@ -73,6 +80,7 @@ class Bundle:
     links: dict[str, str] = field(default_factory=dict)
     members: Iterator[Member] = field(default=iter(()), repr=False)
     inputs: int = 1  # the files and folders that the user named
+    has_system_error: bool = False  # a read, open, stat or listing failed, so another try may give more
 
     def __iter__(self) -> Iterator[Member]:
         return self.members

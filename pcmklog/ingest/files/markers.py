@@ -56,7 +56,7 @@ BESIDE_SECRETS = (
     "logon ", "login with", "login as", "identified ", "kennwort", "contrase", "akia", "glpat-", "eyj", "bearer ",
     "psk", "authtok", ":::", ":*:", "snmp", "zip -", "7z", "pk12", "stonith -", "stonith_host", "trapsess", "kadmin",
     "ipa-", "suseconnect", "lftp", "vault ", "db2 ", "sapcontrol", "saphostctrl", "hdbuserstore", "etcdctl",
-    "sapgenpse", "dbmcli", "repmcli",
+    "sapgenpse", "dbmcli", "repmcli", "hexadecimal_kg", "hexadecimal-kg", "fence_aws -", "fence_aliyun -", "vpc_net -",
     "sqlplus", "rman ", "expdp", "impdp", "dgmgrl", "brconnect", "net ads", "net rpc", "net use", "smbclient",
     "rpcclient", "wbinfo", "rdp ", "cmdkey", "radtest", "clustercheck", "check_http", "ssh-keygen", "<<<", "assword:",
     "-setcookie", "preventiontoken", "session-id", "jsession", "phpsess", "wep_key", "presharedkey", "activation-key",

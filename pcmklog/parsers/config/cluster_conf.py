@@ -14,7 +14,7 @@ from __future__ import annotations
 import re
 from collections import Counter
 
-from pcmklog.model import ConfigResult, Setting
+from pcmklog.model import FENCE_SECRET, ConfigResult, Setting
 from pcmklog.parsers.config import _xml
 from pcmklog.parsers.config._text import COPY, get_file_name
 
@@ -25,7 +25,7 @@ SINGLE = frozenset({
 })  # fmt: skip
 NAME = re.compile(r"(?:^|[-_.])cluster\.conf(?:\.txt|\.xml)?$")
 # The passwords of fence devices are nobody's business in a report.
-SECRET = re.compile(r"pass(?:w|phrase)|secret|community|auth_?key", re.IGNORECASE)
+SECRET = re.compile(rf"pass(?:w|phrase)|secret|auth_?key|(?!token$){FENCE_SECRET}", re.IGNORECASE)
 HIDDEN = "(hidden)"
 
 

@@ -6,6 +6,7 @@ import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Literal, NamedTuple
 
+from pcmklog.model import FENCE_SECRET
 from pcmklog.state.config.updates.edit import Edit
 from pcmklog.state.host.peers.plain_values import is_plain_value
 
@@ -35,7 +36,7 @@ KINDS: Mapping[str, Kind] = {
 }
 REFERENCES = ("rsc", "with-rsc", "first", "then", "node")
 """Attributes of constraints that name a resource or a node."""
-SECRET = re.compile(r"pass|pwd|secret|community|token|credential|key", re.IGNORECASE)
+SECRET = re.compile(rf"pass|pwd|secret|credential|key|{FENCE_SECRET}", re.IGNORECASE)
 """Names of attributes whose values are never shown."""
 HIDDEN = "(hidden)"
 

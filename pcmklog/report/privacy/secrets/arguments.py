@@ -5,10 +5,12 @@ from __future__ import annotations
 import re
 from collections.abc import Collection, Iterator
 from functools import cache, lru_cache
+from itertools import pairwise
 
 from pcmklog import packaged
 from pcmklog.bundle.files import SHELL_HISTORY
 from pcmklog.lazy_regex import compile_lazily
+from pcmklog.report.privacy.secrets.named_arguments import is_mixed_value, is_password_name
 from pcmklog.state.host.commands.splitting import split_script
 from pcmklog.state.host.peers.plain_values import is_plain_value
 from pcmklog.store import Store, once
@@ -20,6 +22,7 @@ SIGNS = "!#$%^&*+?@~"
 KINDS = (str.islower, str.isupper, str.isdigit, SIGNS.__contains__)
 HINT = compile_lazily(rf"[A-Z{SIGNS}]|[a-z\d]{{20}}")
 """Part of each word that looks like a password."""
+NAME_HINT = compile_lazily("pass|pw|secret|key|token")
 VARIABLE = compile_lazily(r"\w+=")
 LABEL = compile_lazily(r"^(?:[\w.-]+=(?=[^=]))*(?:[\w.@-]+:(?=[^:]+$))?")
 """An option, a variable or a user before the value."""
@@ -55,12 +58,14 @@ def looks_like_password(word: str) -> bool:
 
 @lru_cache(4096)  # cron runs the same commands again and again
 def guess_passwords(command: str) -> frozenset[str]:
-    """Return the words of a command line that look like passwords, and that it does not use in a path too."""
+    """Return the words of a command that look like passwords or follow the name of one, unless its paths have them."""
     command = command[:MAX_COMMAND_CHARS].replace("#040", " ")
-    if not HINT.search(command):
+    if not (HINT.search(command) or NAME_HINT.search(command)):
         return frozenset()
-    values = (LABEL.sub("", word) for word in _list_arguments(COMMENT.sub(";", command), 0))
-    found = {*filter(looks_like_password, values)}.difference(FOLDER.findall(command))
+    words = [*_list_arguments(COMMENT.sub(";", command), 0)]
+    found = {*filter(looks_like_password, (LABEL.sub("", word) for word in words))}
+    found.update(word for name, word in pairwise(words) if _is_named_value(name, word, command))
+    found.difference_update(FOLDER.findall(command))
     return frozenset(found.union(*(_find_spellings(value, command) for value in found)))
 
 
@@ -89,6 +94,13 @@ def _list_names(store: Store) -> frozenset[str]:
     names = (row.name.lower() for row in store.rows(NAMES) if row.name)
     parts = (part for name in names for part in (name, *re.split(r"[\s/.,;:=]", name), *re.split(r"[\W_]", name)))
     return frozenset(part for part in parts if part[:1].isalpha())
+
+
+def _is_named_value(name: str, word: str, command: str) -> bool:
+    """Return whether a word of letters and digits stands right behind an argument that names a password."""
+    if not (is_password_name(name) and is_mixed_value(word)):
+        return False
+    return re.search(rf"""\s["']?{re.escape(name)}["']?\s+["']?{re.escape(word)}""", command) is not None
 
 
 def _find_spellings(value: str, command: str) -> list[str]:

@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+import re
 from functools import cache
 from typing import Any
 
+from pcmklog.model import FENCE_SECRET
 from pcmklog.parsers.cib.model import Cib
 from pcmklog.report.privacy.secrets.masking import Masker, extract_secrets, is_secret
+from pcmklog.report.privacy.secrets.patterns import names_file
 
 
 def hide_secrets(document: dict[str, Any], cib: Cib) -> dict[str, Any]:
@@ -26,8 +29,8 @@ def hide_secrets(document: dict[str, Any], cib: Cib) -> dict[str, Any]:
 def _collect_secrets(cib: Cib) -> set[str]:
     pairs = {(each.get("name"), each.get("value")) for each in cib.elements.values() if each.tag == "nvpair"}
     pairs |= {(name, each.value) for node in cib.nodes.values() for name, each in node.attributes.items()}
-    secret_names = {name for name in {name for name, _ in pairs} if is_secret(name)}
-    found = {value for name, value in pairs if name in secret_names}
+    secret_names = {name for name in {name for name, _ in pairs} if is_secret(name) or re.fullmatch(FENCE_SECRET, name)}
+    found = {value for name, value in pairs if name in secret_names and not names_file(name, value)}
     found.update(secret for value in {value for _, value in pairs} for secret in extract_secrets(value))
     if not found:
         return found

@@ -32,7 +32,6 @@ PROGRAMS = (
     (_program(r"stonith\s+-\w"), make_secret_pattern("stonith", r"\s-p\s+")),
     (_program(r"snmp\w+|fence_\w+|trapsess"), _letters("snmp fence_ trapsess", "cAX")),
     (_program(r"fence_aws|fence_\w*cloud\w*"), _letters("fence_aws cloud", "sk")),
-    (_program(r"ipmitool"), _letters("ipmitool", "ky")),
     (_program(r"ldap\w+|kadmin\S*|ipa-\S+"), _letters("ldap kadmin ipa-", "w")),
     (_program(r"pk12util"), _letters("pk12util", "WK")),
     (_program(r"check_snmp\w*|proxy\s+-v"), _letters("check_snmp proxy", "cCAX")),

@@ -25,7 +25,9 @@ import ahocorasick_rs
 
 from pcmklog.report.privacy.secrets import encodings, patterns, unnamed
 from pcmklog.report.privacy.secrets.commands import PROGRAMS
+from pcmklog.report.privacy.secrets.fence_agents import FENCE_COMMANDS
 from pcmklog.report.privacy.secrets.known_values import ValueMatcher, fold_case
+from pcmklog.report.privacy.secrets.named_arguments import NAMED_ARGUMENTS
 from pcmklog.report.privacy.secrets.patterns import ANY_NAME, ANY_WORD, HIDDEN, WAYS, SecretSpan, compile_pattern
 from pcmklog.report.privacy.secrets.tool_lines import TOOL_LINES
 from pcmklog.report.privacy.secrets.web import COOKIES, WEB
@@ -41,6 +43,7 @@ COVERED = "*" * len(HIDDEN)
 SETTING_HINT = re.compile("|".join(sorted({*patterns.IN_NAMES, "community", "psk"})))
 CONTINUED = re.compile(r"(?s) ?\\\n(?!```)[ \t]*|(.)")  # a character of a command whose lines are joined
 FENCE = re.compile(r"(?m)\n?^`{3,}$\n?")
+ELEMENT_NAME = re.compile(r"""\sname=\\*["']([\w.-]+)""")
 SETTING_PARTS = re.compile(r"[.\[\]]")
 
 
@@ -206,7 +209,7 @@ ORDINARY = (
 )  # fmt: skip
 """Names in many lines of Pacemaker and of logins that end, or go on, like those beside secrets, and are none."""
 FEATURE = " cibsecrets "  # of Pacemaker's build, which each start names
-PLACES = (*PROGRAMS, *TOOL_LINES, *((None, way) for way in (COOKIES, *WAYS, *WEB)))
+PLACES = (*PROGRAMS, *TOOL_LINES, *((None, way) for way in (COOKIES, *WAYS, *WEB)), *FENCE_COMMANDS, *NAMED_ARGUMENTS)
 
 
 @cache
@@ -289,7 +292,9 @@ def _find_beside_names(text: str) -> Iterator[SecretSpan]:
     """Yield the values that stand beside their name: in elements of a CIB, and in its changes as they are logged."""
     for element in patterns.ELEMENT.finditer(text):
         if compile_pattern(patterns.NAMED).search(element[0]):
-            yield from patterns.BESIDE.find(element[0], element.start())
+            name = "".join(ELEMENT_NAME.findall(element[0]))
+            spans = patterns.BESIDE.find(element[0], element.start())
+            yield from (span for span in spans if not patterns.names_file(name, text[span.begin : span.end]))
     for line in re.finditer(r".+", text):
         if compile_pattern(patterns.CHANGE).search(line[0]):
             yield from patterns.CHANGED.find(line[0], line.start())

@@ -10,6 +10,8 @@ from collections.abc import Callable, Iterator, Sequence
 from functools import cache
 from typing import NamedTuple
 
+from pcmklog.model import IPMI_KEY
+
 HIDDEN = "[hidden by pcmklog]"
 
 IN_OTHER_LANGUAGES = (
@@ -20,7 +22,7 @@ IN_OTHER_LANGUAGES = (
 # Parts of names whose value is secret, whatever stands around them, and whole words that also mean other things.
 NAMES = (
     r"(?:passw|pass-?phrase|pass_phrase|passcode|secret|(?<!load)(?<!import)(?<!condition)credential|bindpw|rootpw|authtok(?!_type)"
-    rf"|{'|'.join(IN_OTHER_LANGUAGES)}"
+    rf"|{'|'.join(IN_OTHER_LANGUAGES)}|{IPMI_KEY}"
     r"|(?:store|key)pass(?![a-z])|(?<=[a-z])(?<!by)(?<!com)pass(?=[\"']?=)|csrf\w{0,12}token|token[_-]?value"
     r"|(?:api-session-|jsession|phpsess)id|wep[_-]?key"
     r"|(?:auth|api|access|private|account|encrypt(?:ion)?|enc|signing|shared|pre-?shared|master|session|client|hmac"
@@ -29,7 +31,9 @@ NAMES = (
 )
 WORDS = r"(?:(?<![a-z0-9])(?:pass|pwd|pw|token|community|psk|sig|signature|otp|cookie)(?![a-z0-9]))"
 REACH = 24  # letters around one of IN_NAMES within which the whole name stands, and what may not follow it
-IN_NAMES = frozenset(("pass", "secret", "key", "token", "pw", "credential", "authtok", "sess", *IN_OTHER_LANGUAGES))
+IN_NAMES = frozenset(
+    ("pass", "secret", "key", "token", "pw", "credential", "authtok", "sess", "hexadecimal", *IN_OTHER_LANGUAGES)
+)
 IN_WORDS = frozenset(("pass", "pw", "token", "community", "psk", "sig", "otp", "cookie"))
 # A quote is doubled where the text around it is quoted too: in SQL and CSV.  Within a value it is doubled or escaped;
 # a value whose quote is not closed, because its line was cut, goes on to the end.
@@ -70,6 +74,8 @@ PLAIN_ARGUMENT = re.compile(
 VERSION = re.compile(r"\(|/|https?:|\d[\w:]*[.-]\d", re.IGNORECASE)
 COVERED_VALUE = re.compile(r"\**|[@\w.-]+[=:]\*+")
 KEY_FILE = re.compile(r"~?/(?:etc|var|usr|opt|home|root|srv|run|tmp|mnt|\.ssh)/[\w./@-]*")
+FILE_NAME = re.compile(r"(?i)[_-](?:script|file)(?![\w-])")
+"""The end of a name whose value is a file, such as `passwd_script`."""
 RANDOM = re.compile(r"(?<![A-Za-z0-9])(?=[A-Za-z0-9]{10})(?=\d*[A-Za-z]+\d+[A-Za-z]|[A-Za-z0-9]{24})[A-Za-z0-9]+")
 """A word as generated keys have them, and names do not: long, with digits between its letters."""
 MIXED = re.compile(r"(?![A-Za-z]+\d*$)[^_./:-]+")
@@ -114,7 +120,22 @@ def is_unlike_password(value: str) -> bool:
 
 def is_harmless_argument(value: str) -> bool:
     """Return whether a value is a number, a path or a log level, as in the options of other programs."""
-    return is_harmless_value(value) or value.lower().rpartition(".")[2] in LEVELS
+    return is_harmless_value(value) or is_level_or_nothing(value)
+
+
+def is_level_or_nothing(value: str) -> bool:
+    """Return whether a value is a log level, or a word that means "no value"."""
+    return _nothing(value) or value.lower().rpartition(".")[2] in LEVELS
+
+
+def names_file(name: str, value: str) -> bool:
+    """Return whether a parameter only names the file or script that has a secret; a script's arguments may be one.
+
+    >>> names_file("passwd_script", "/usr/local/bin/bmc"), names_file("passwd_script", "/usr/bin/echo tulip")
+    (True, False)
+    """
+    is_path = KEY_FILE.fullmatch(value.removeprefix("@")) is not None
+    return is_path and (value.startswith("@") or FILE_NAME.search(name) is not None)
 
 
 def _is_no_key(value: str) -> bool:
@@ -177,7 +198,7 @@ class SecretPattern(NamedTuple):
         for found in compile_pattern(self.expression).finditer(text):
             group = "quoted" if found["quoted"] else "bare"
             value = found[group] or ""
-            is_file = KEY_FILE.fullmatch(value) and "key" in found["head"].lower()
+            is_file = (KEY_FILE.fullmatch(value) and "key" in found["head"].lower()) or names_file(found["head"], value)
             if not COVERED_VALUE.fullmatch(value) and not is_file and not self.exempt(value):
                 yield SecretSpan(found.start(group) + offset, found.end(group) + offset, self.is_certain)
 

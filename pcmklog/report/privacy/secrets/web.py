@@ -62,7 +62,7 @@ WEB = (
     ),
     make_secret_pattern(
         "proxy",
-        r"""proxy\w{0,9}["']?(?:\s*=\s*|:?\s+)["']?[\w.-]{1,64}:(?!//)""",
+        r"""proxy\w{0,9}["']?(?:\s*=\s*|:?\s+(?:value=)?)["']?[\w.-]{1,64}:(?!//)""",
         NO_QUOTES + r"(?P<bare>\S{1,200})(?=@\w)",
     ),
     # A connection string of Oracle, which the message of an exception may repeat.

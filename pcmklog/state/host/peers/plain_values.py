@@ -14,6 +14,7 @@ from typing import Literal
 from pcmklog import packaged
 from pcmklog.bundle.files import SECRET_PATH
 from pcmklog.lazy_regex import compile_lazily
+from pcmklog.model import IPMI_KEY
 from pcmklog.state.host.peers.known_formats import blank_known_parts
 
 Span = tuple[int, int]
@@ -29,7 +30,7 @@ OPEN_FILE = compile_lazily(
 SECRET_FILE = compile_lazily(r"(?i)passw|secret|credential|(?:pass|pwd?|key|token|psk|creds?|\bpin)(?![a-z])")
 SECRET_NAME = compile_lazily(
     r"(?i)(?:pass(?:w(?:or)?d|phrase|code)?|pwd?|secret|key|community|credentials?|psk|auth|login|(?<!totem).token"
-    r"|(?<![a-z])pin)$"
+    rf"|(?<![a-z])pin|{IPMI_KEY})$"
 )
 WORD = compile_lazily(
     r"(?:[#\\]0(?:40|1[12])|\\+[nt]|\\+s[*+]?|\\ )|(?P<word>(?:(?![#\\]0(?:40|1[12])|\\{1,4}[nst ])\S)+)"
