@@ -13,7 +13,7 @@ from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Unpack
 
-from pcmklog.model import PcmklogError
+from pcmklog.model import READ_ERROR, PcmklogError
 from pcmklog.query.options import Options, warn_of_unknown_options
 from pcmklog.report.data.types import Report
 
@@ -335,7 +335,10 @@ def _open_or_examine(
     from pcmklog.query.quick_open import open_if_cached, open_if_current
 
     opened = open_if_current(paths, options, shows_findings=shows_findings) or open_if_cached(paths, options)
-    return opened or _run_pipeline(paths, **options)
+    done = opened or _run_pipeline(paths, **options)
+    if (say := options.get("say")) and any(note.code == READ_ERROR for note in done.bundle.notes):
+        say("Not all files could be read, so the answer may be incomplete; `pcmklog analyze` lists them.")
+    return done
 
 
 @contextmanager

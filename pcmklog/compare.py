@@ -123,6 +123,7 @@ def _head(report: Report) -> dict[str, Any]:
         "span": bundle.get("span"),
         "nodes": sorted(_names(report)),
         "verdict": facts.format_headline(report),
+        "unread": facts.describe_unread_logs(report),
         "findings": facts.count_by_severity(report),
     }
 
@@ -334,6 +335,8 @@ def _heads(compared: Row) -> Iterator[str]:
         head = compared[letter]
         stretch = wording.format_short_range(*(head.get("span") or (None, None)))
         yield f"{letter.upper()}: {head['name']}, {stretch} UTC; {', '.join(head['nodes'])}; {head['verdict']}"
+        if unread := head.get("unread"):
+            yield f"{letter.upper()}: {unread}"
 
 
 def _text(compared: Row, width: int) -> Iterator[str]:

@@ -31,7 +31,7 @@ from pcmklog.bundle.parts import (
 )
 from pcmklog.bundle.streams import CountingFile, Stream
 from pcmklog.bundle.walk import BundleReader, FileLocation
-from pcmklog.model import Bundle, Member, Note, PcmklogError
+from pcmklog.model import READ_ERROR, Bundle, Member, Note, PcmklogError
 
 __all__ = ["DENIED", "LEFT_OUT", "Bundle", "Limits", "name_special_input", "open_bundle"]
 DENIED = "Not everything could be read"
@@ -62,13 +62,17 @@ def open_bundle(paths: Sequence[Path], limits: Limits = DEFAULT) -> Bundle:
     """
     if not paths:
         raise PcmklogError("No bundle was named.")
-    total = sum(_size(path, limits) for path in paths)
-    given = _given(paths)
+    errors: list[OSError] = []
+    total = sum(_size(path, limits, lambda _path, error: errors.append(error)) for path in paths)
+    try:
+        given = _given(paths)
+        alone = [each for each in given if _is_lone_part(each)]
+    except OSError as error:
+        raise _unreadable(Path(error.filename or paths[0]), error) from error
     labels = [each.label for each in given]
     bundle = Bundle(_together(labels) if len(labels) > 1 else labels[0], total, inputs=len(labels))
-    for each in given:
-        if len(each.paths) == 1 and each.path.is_file() and is_first_part(each.path.name, _head(str(each.path))):
-            bundle.notes.append(Note("LOG003", each.label, f"{ALONE}."))
+    bundle.has_system_error = bool(errors)
+    bundle.notes += (Note("LOG003", each.label, f"{ALONE}.") for each in alone)
     members = _members(bundle, limits, given)
     # The first member is looked for at once, so that a bundle without any is an error here and not later.
     first = next(members, None)
@@ -76,6 +80,10 @@ def open_bundle(paths: Sequence[Path], limits: Limits = DEFAULT) -> Bundle:
         raise PcmklogError(_nothing(bundle, labels))
     bundle.members = chain([first], members)
     return bundle
+
+
+def _is_lone_part(given: InputPath) -> bool:
+    return len(given.paths) == 1 and given.path.is_file() and is_first_part(given.path.name, _head(str(given.path)))
 
 
 def _members(bundle: Bundle, limits: Limits, given: Sequence[InputPath]) -> Iterator[Member]:
@@ -104,7 +112,7 @@ def _members(bundle: Bundle, limits: Limits, given: Sequence[InputPath]) -> Iter
     walk.finish()
 
 
-def _size(path: Path, limits: Limits) -> int:
+def _size(path: Path, limits: Limits, unreadable: folder.Unreadable) -> int:
     """The bytes of what was named; raises PcmklogError unless it can be opened."""
     try:
         if pipes.is_terminal(path):
@@ -114,7 +122,7 @@ def _size(path: Path, limits: Limits) -> int:
         info = path.stat()
         if stat.S_ISDIR(info.st_mode):
             os.scandir(path).close()
-            return 0 if is_machine_root(path) else folder.measure_folder(path, limits.members)
+            return 0 if is_machine_root(path) else folder.measure_folder(path, limits.members, unreadable)
         if stat.S_ISREG(info.st_mode):
             CountingFile(path, lambda _count: None).close()
             return info.st_size
@@ -151,8 +159,11 @@ def _opened(path: Path, count: Callable[[int], None]) -> Stream:
 
 
 def _head(name: str) -> bytes:
-    with Path(name).open("rb") as file:
-        return file.read(LOOKED_AT)
+    try:
+        with Path(name).open("rb") as file:
+            return file.read(LOOKED_AT)
+    except OSError as error:
+        raise _unreadable(Path(name), error) from error
 
 
 def _shown(path: Path) -> str:
@@ -189,7 +200,7 @@ def _labels(paths: Sequence[Path]) -> list[str]:
 def _nothing(bundle: Bundle, labels: Sequence[str]) -> str:
     named = ", ".join(labels)
     # What was damaged says more than what was left out.
-    reasons = sorted(bundle.notes, key=lambda note: note.code != "LOG003")
+    reasons = sorted(bundle.notes, key=lambda note: (note.code != READ_ERROR, note.code != "LOG003"))
     if reasons:
         return f"Nothing could be read from {named}. {reasons[0].text}"
     return f"There is no file in {named}."

@@ -158,6 +158,7 @@ class DecompressingReader:
             self._taken += len(data)
             self._budget.count_packed(len(data))
             if not data:
+                self._source.raise_read_error()
                 raise BrokenError(f"The {self._codec.name} data are cut off.")
         try:
             return self._decoder.decompress(data, CHUNK)

@@ -24,6 +24,7 @@ NAMES = (
     (re.compile(r"(?:^|[/!])sa/sa\d+$"), "sar data"),
 )
 SYSTEM_PATH = re.compile(r"(?:^|[/!])(?:usr/(?:share|lib\w*|src)|(?<!var/)lib(?:64)?|s?bin|alternatives|proc|sys|dev)/")
+KERNEL_PATH = re.compile(r"(?:^|[/!])(?:proc|sys)/")
 DOCUMENT = re.compile(r"(?:^|[/!])(?:README|LICENSE|COPYING)[^/!]*$|\.(?:md|html|pdf|pid|sock|lock)$")
 LOG_OR_CONFIG = re.compile(r"(?:(?:^|[/!.-])(?:logs?|messages|syslog|journal)|\.(?:conf|cfg|xml|res))(?:[.-]\d+)?$")
 JOURNAL = b"LPKSHHRH"
@@ -48,6 +49,16 @@ def is_archived_cib(path: str, head: bytes) -> bool:
 def may_link_evidence(path: str, target: str) -> bool:
     """Return whether a link may stand for a log, configuration or a folder of them, so that its target is missed."""
     return bool(LOG_OR_CONFIG.search(path)) or not (DOCUMENT.search(path) or SYSTEM_PATH.search(target))
+
+
+def may_hold_log(path: str) -> bool:
+    """Return whether a file or folder of unknown content may be or contain a log, judging by its name.
+
+    >>> [*map(may_hold_log, ("n1/var", "n1.tar.gz", "n1/proc/kcore", "n1/etc/corosync/authkey"))]
+    [True, True, False, False]
+    """
+    is_other = DOCUMENT.search(path) or SECRET_PATH.search(path) or KERNEL_PATH.search(path)
+    return bool(LOG_OR_CONFIG.search(path)) or not is_other
 
 
 def describe_file_type(path: str, head: bytes) -> str:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import errno
 import os
 import stat
 from collections.abc import Callable, Iterator
@@ -11,7 +12,7 @@ from pathlib import Path
 from pcmklog.bundle.entries import Entry, is_timezone_link, open_empty_stream
 from pcmklog.bundle.names import escape_unprintable
 from pcmklog.bundle.parts import LOOKED_AT, JoinedStream, group_split_archives
-from pcmklog.bundle.streams import CountingFile, Stream
+from pcmklog.bundle.streams import CountingFile, ReadError, Stream
 from pcmklog.model import PcmklogError
 
 Count = Callable[[int], None]
@@ -31,9 +32,9 @@ def read_folder(root: Path, count: Count, unreadable: Unreadable) -> Iterator[En
         except OSError as error:
             unreadable(prefix.removesuffix("/") or ".", error)
             continue
-        below = sorted((name for name, one in found.items() if _is_folder(one)), reverse=True)
+        below = sorted((name for name, one in found.items() if _is_folder(one, prefix, unreadable)), reverse=True)
         pending += [(found.pop(name).path, f"{prefix}{name}/") for name in below]
-        whole = group_split_archives(found, partial(_head, at))
+        whole = group_split_archives(found, partial(_head, at, prefix, unreadable))
         parts = {part: stem for stem, names in whole.items() for part in names}
         for name in sorted(found):
             stem = parts.get(name, "")
@@ -46,17 +47,18 @@ def read_folder(root: Path, count: Count, unreadable: Unreadable) -> Iterator[En
                 unreadable(prefix + name, error)
 
 
-def _is_folder(found: os.DirEntry[str]) -> bool:
+def _is_folder(found: os.DirEntry[str], prefix: str, unreadable: Unreadable) -> bool:
     try:
         return found.is_dir(follow_symlinks=False)
-    except OSError:  # which is noted when it is inspected as a file
+    except OSError as error:
+        unreadable(prefix + found.name, error)
         return False
 
 
-def measure_folder(root: Path, most: int) -> int:
+def measure_folder(root: Path, most: int, unreadable: Unreadable) -> int:
     """Return the total bytes of the files below a folder; raise PcmklogError for more than `most` files."""
     total = 0
-    entries = read_folder(root, lambda _count: None, lambda _path, _error: None)
+    entries = read_folder(root, lambda _count: None, unreadable)
     for number, found in enumerate(entries):
         if number >= most:
             raise PcmklogError(
@@ -80,13 +82,17 @@ def _inspect(root: Path, path: str | Path, name: str, count: Count) -> Entry:
     return _link(root, Path(path), name, count)
 
 
-def _head(folder: str, name: str) -> bytes:
-    """The first bytes of a file; none of what cannot be read, which is noted when its turn comes."""
+def _head(folder: str, prefix: str, unreadable: Unreadable, name: str) -> bytes:
+    """The first bytes of a regular file; none of what cannot be read."""
     try:
         with CountingFile(Path(folder, name), lambda _count: None, follow=False) as file:
             return file.read(LOOKED_AT) if stat.S_ISREG(os.fstat(file.fileno()).st_mode) else b""
-    except OSError:
-        return b""
+    except ReadError as failure:
+        unreadable(prefix + name, failure.error)
+    except OSError as error:
+        if error.errno not in (errno.ELOOP, errno.ENXIO):  # a link, a socket
+            unreadable(prefix + name, error)
+    return b""
 
 
 def _joined(root: Path, path: Path, parts: list[Path], count: Count) -> Entry:
@@ -104,11 +110,21 @@ def _link(root: Path, path: Path, name: str, count: Count) -> Entry:
     if not target.is_relative_to(root):
         return Entry(name, "symlink", open_empty_stream, 0, None, str(target))
     inside = target.relative_to(root).as_posix()
-    if not target.is_file():
+    info = _stat_target(target)
+    if info is None or not stat.S_ISREG(info.st_mode):
         # Relative to the link, as in an archive.
         return Entry(name, "symlink", open_empty_stream, 0, None, os.path.relpath(target, path.parent))
-    info = target.stat()
     return Entry(name, "file", partial(_open, target, count), info.st_size, info.st_mtime, inside)
+
+
+def _stat_target(target: Path) -> os.stat_result | None:
+    """Return the state of what a link leads to; None if it leads nowhere."""
+    try:
+        return target.stat()
+    except OSError as error:
+        if error.errno in (errno.ENOENT, errno.ENOTDIR, errno.ELOOP):
+            return None
+        raise
 
 
 def _open(path: str | Path, count: Count) -> Stream:

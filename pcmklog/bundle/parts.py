@@ -17,7 +17,7 @@ from pcmklog.bundle import decode
 from pcmklog.bundle.containers.foreign import detect_libarchive_format
 from pcmklog.bundle.containers.tars import is_tar
 from pcmklog.bundle.containers.zips import is_zip
-from pcmklog.bundle.streams import Stream
+from pcmklog.bundle.streams import ReadError, Stream
 from pcmklog.bundle.text import is_text
 
 PART = re.compile(
@@ -106,7 +106,7 @@ def list_sibling_parts(path: Path) -> list[Path]:
     stems = {path.name, *(found[:1] if (found := parse_part_name(path.name)) else ())}
     try:
         return [other for other in path.parent.iterdir() if stems & {other.name, _stem(other.name)}]
-    except OSError:
+    except PermissionError:  # a folder may allow to open its files, but not to list them
         return [path]
 
 
@@ -138,7 +138,10 @@ class JoinedStream(Stream):
                 opens = next(self._waiting, None)
                 if opens is None:
                     return b""
-                self._now = opens()
+                try:
+                    self._now = opens()
+                except OSError as error:
+                    raise ReadError(error) from error
             if data := self._now.read(size):
                 return data
             with closing(self._now) as ended:

@@ -8,7 +8,7 @@ import stat
 from collections.abc import Callable
 from pathlib import Path
 
-from pcmklog.bundle.streams import BrokenError, Stream
+from pcmklog.bundle.streams import ReadError, Stream
 
 STANDARD = {"-", "/dev/stdin", "/dev/fd/0", "/proc/self/fd/0"}
 OPENED = re.compile(r"/(?:dev|proc/self)/fd/(\d+)$")
@@ -51,7 +51,7 @@ def open_pipe(path: Path, count: Callable[[int], None]) -> Stream:
         try:
             data = os.read(descriptor, size)
         except OSError as error:
-            raise BrokenError(f"Reading stopped: {error.strerror}.", "") from error
+            raise ReadError(error) from error
         count(len(data))
         return data
 

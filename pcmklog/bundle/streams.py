@@ -2,13 +2,18 @@
 
 from __future__ import annotations
 
+import errno
 import io
 import os
 from collections.abc import Callable
 from pathlib import Path
 
+from pcmklog.bundle.unread import STOPPED
+from pcmklog.model import READ_ERROR, UNREAD_FILE
+
 CHUNK = 1 << 18
 LOCKED = "It is encrypted: unpack it with `{}` and its password, and name the folder with the result."
+BAD_PLACE = (errno.EINVAL, errno.ENXIO, errno.EOVERFLOW)  # of a seek: damaged data have led to where no file is
 
 
 class BrokenError(Exception):
@@ -23,7 +28,15 @@ class LimitError(BrokenError):
     """A stream was cut off by a limit, which the message names."""
 
     def __init__(self, text: str) -> None:
-        super().__init__(text, "")
+        super().__init__(text, UNREAD_FILE)
+
+
+class ReadError(BrokenError):
+    """The system failed to give a stream's bytes.  It is no OSError, which libraries would take for damaged data."""
+
+    def __init__(self, error: OSError) -> None:
+        super().__init__(f"{STOPPED}{error.strerror}.", READ_ERROR)
+        self.error = error
 
 
 class Stream(io.RawIOBase):
@@ -65,6 +78,11 @@ class Stream(io.RawIOBase):
         buffer[: len(part)] = part
         return len(part)
 
+    def raise_read_error(self) -> None:
+        """Raise the error of the system that ended this stream, if one did."""
+        if isinstance(self.failure, ReadError):
+            raise self.failure
+
     def skip_hole(self) -> int:
         """Goes on where a file on the disk has data again, as a log does that was truncated while it was written."""
         return self.file.skip_hole() if self.file is not None and not self._ahead else 0
@@ -101,7 +119,7 @@ class Stream(io.RawIOBase):
 
 
 class CountingFile(io.FileIO):
-    """A file on disk that reports how many of its bytes were read.
+    """A file on disk that reports how many of its bytes were read, and raises ReadError for an error of the system.
 
     Opened so that neither a pipe without a writer nor a tape holds us up; only a regular file is read.
     """
@@ -112,14 +130,28 @@ class CountingFile(io.FileIO):
         self._count = count
 
     def readinto(self, buffer: bytearray | memoryview, /) -> int:  # type: ignore[override]
-        count = super().readinto(buffer) or 0
+        try:
+            count = super().readinto(buffer) or 0
+        except OSError as error:
+            raise ReadError(error) from error
         self._count(count)
         return count
 
     def read(self, size: int | None = -1, /) -> bytes:
-        data = super().read(size) or b""
+        try:
+            data = super().read(size) or b""
+        except OSError as error:
+            raise ReadError(error) from error
         self._count(len(data))
         return data
+
+    def seek(self, place: int, whence: int = os.SEEK_SET, /) -> int:
+        try:
+            return super().seek(place, whence)
+        except OSError as error:
+            if error.errno in BAD_PLACE:
+                raise
+            raise ReadError(error) from error
 
     def skip_hole(self) -> int:
         """Leaves out what was never written; gives how many bytes that are."""
@@ -131,10 +163,4 @@ class CountingFile(io.FileIO):
 
     def stream(self) -> Stream:
         """The file as a stream; an error of the disk ends it."""
-        return Stream(self._pull, self)
-
-    def _pull(self, size: int) -> bytes:
-        try:
-            return self.read(size)
-        except OSError as error:
-            raise BrokenError(f"Reading stopped: {error.strerror}.", "") from error
+        return Stream(self.read, self)

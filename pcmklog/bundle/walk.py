@@ -15,6 +15,7 @@ from pcmklog.bundle import decode, kinds, names
 from pcmklog.bundle.containers import office
 from pcmklog.bundle.containers.foreign import (
     KINDS,
+    LibarchiveError,
     LibarchiveFormat,
     detect_libarchive_format,
     explain_missing_libarchive,
@@ -30,6 +31,7 @@ from pcmklog.bundle.containers.mail import (
 from pcmklog.bundle.containers.sections import has_sections, split_sections
 from pcmklog.bundle.containers.tars import is_tar, read_tar
 from pcmklog.bundle.containers.zips import is_zip, read_zip
+from pcmklog.bundle.copies import copy_aside
 from pcmklog.bundle.documents import explain_unreadable_document
 from pcmklog.bundle.encodings import convert_to_utf8
 from pcmklog.bundle.entries import Entry, convert_link_to_file, is_timezone_link
@@ -40,9 +42,10 @@ from pcmklog.bundle.limits import LimitNote, Limits, UnpackBudget, format_size
 from pcmklog.bundle.machine import read_machine_files
 from pcmklog.bundle.parts import is_part_name
 from pcmklog.bundle.repetition import RepetitionGuard
-from pcmklog.bundle.streams import CHUNK, BrokenError, CountingFile, LimitError, Stream
+from pcmklog.bundle.streams import BrokenError, CountingFile, LimitError, ReadError, Stream
 from pcmklog.bundle.text import is_text
-from pcmklog.model import Bundle, Member, Note, PcmklogError
+from pcmklog.bundle.unread import CANNOT_OPEN, select_unread_logs
+from pcmklog.model import READ_ERROR, UNREAD_FILE, Bundle, Member, Note, PcmklogError
 
 HEAD = 1 << 16
 SHORT_BYTES = 1 << 14  # a shorter text needs no stream; a sosreport has tens of thousands
@@ -95,6 +98,8 @@ class BundleReader:
         self._paths: dict[str, int] = {}
         self._marks: set[str] = set()
         self._entries = 0
+        self._failed: set[str] = set()  # paths with an error of the system
+        self._has_unread_log = False
         self.denied = 0  # files and folders that this user may not read
 
     def folder(self, root: Path, place: FileLocation, *, machine: bool = False) -> Iterator[Member]:
@@ -120,12 +125,18 @@ class BundleReader:
         self._ended(stream, place.label)
 
     def note(self, code: str, path: str, text: str, *, limit: bool = False) -> None:
-        """Note what was left out, because of a `limit` or not; of very many notes the first ones are kept."""
+        """Note what was left out, because of a `limit` or not; of very many notes the first ones are kept.
+
+        So is the first on a log that could not be read, without which the verdict could be an all-clear.
+        """
+        note = LimitNote(UNREAD_FILE, path, text) if limit else Note(code, path, text)
+        is_first_unread = not self._has_unread_log and bool(select_unread_logs([note]))
+        self._has_unread_log |= is_first_unread
         room = self._limits.notes - len(self._bundle.notes)
-        if room > 0:
-            self._bundle.notes.append((LimitNote if limit else Note)(code, path, text))
-        elif room == 0:
+        if room == 0:
             self._bundle.notes.append(Note("", self._bundle.name, "Further notes were left out (limit `notes`)."))
+        if room > 0 or is_first_unread:
+            self._bundle.notes.append(note)
 
     def mark(self, path: str) -> None:
         """Looks whether a name tells which tool made the bundle; a sosreport stays one, whatever it holds."""
@@ -146,13 +157,21 @@ class BundleReader:
         """Whether a limit of the bundle was reached."""
         return self._budget.spent or self._entries > self._limits.members
 
-    def reject(self, label: str, text: str) -> None:
+    def reject(self, label: str, text: str, code: str = "") -> None:
         """What cannot be read at all ends the run, unless there is more than that."""
         if self._alone:
             raise PcmklogError(f"{label} {text}")
-        self.note("", label, f"It {text}")
+        self.note(code, label, f"It {text}")
 
     def _open(
+        self, stream: Stream, place: FileLocation, size: int | None, mtime: float | None, layer: int
+    ) -> Iterator[Member]:
+        try:
+            yield from self._unpack(stream, place, size, mtime, layer)
+        except ReadError as error:  # of a reader that uses the file, and not its stream
+            self._damaged(place.label, error)
+
+    def _unpack(
         self, stream: Stream, place: FileLocation, size: int | None, mtime: float | None, layer: int
     ) -> Iterator[Member]:
         head = stream.head(HEAD)
@@ -255,9 +274,9 @@ class BundleReader:
         self, kind: LibarchiveFormat, stream: Stream, place: FileLocation, mtime: float | None, layer: int
     ) -> Iterator[Member]:
         if said := explain_missing_libarchive(kind):
-            self._without(place, said)
+            self._without(place, said, UNREAD_FILE)
             return
-        with self._seekable(stream, place) as file:
+        with self._seekable(stream, place, on_disk=True) as file:
             entries = read_with_libarchive(file, kind, self._budget, partial(self._damaged, place.label))
             if kind.is_archive:
                 yield from self._all(entries, place, layer)
@@ -268,20 +287,22 @@ class BundleReader:
                     yield from self._open(content, place._replace(path=path or place.path), None, mtime, layer)
                 self._ended(content, place.label)
 
-    def _without(self, place: FileLocation, said: str) -> None:
+    def _without(self, place: FileLocation, said: str, code: str = "") -> None:
         """What this machine cannot unpack."""
         if place.given:
-            self.reject(place.label, said)
+            self.reject(place.label, said, code)
         else:
-            self.note("", place.label, f"It {said}")
+            self.note(code, place.label, f"It {said}")
 
-    def _seekable(self, stream: Stream, place: FileLocation) -> AbstractContextManager[IO[bytes]]:
+    def _seekable(
+        self, stream: Stream, place: FileLocation, *, on_disk: bool = False
+    ) -> AbstractContextManager[IO[bytes]]:
         """The zip itself when it stands on the disk, or a copy that has no name."""
         if stream.file is not None:
             return nullcontext(stream.file)
-        copy = tempfile.SpooledTemporaryFile(SPOOLED_IN_MEMORY)  # noqa: SIM115 - the caller closes it
-        while copy.tell() < self._limits.spooled and (part := stream.read(CHUNK)):
-            copy.write(part)
+        # A reader that needs a descriptor would move the copy to the disk later, where an error has no explanation.
+        create = tempfile.TemporaryFile if on_disk else partial(tempfile.SpooledTemporaryFile, SPOOLED_IN_MEMORY)
+        copy = copy_aside(stream.read, create, self._limits.spooled, place.label)
         if stream.read(1):
             self.note("", place.label, f"Only its first {copy.tell():,} bytes were read (limit `spooled`).", limit=True)
         return copy
@@ -410,14 +431,22 @@ class BundleReader:
             self.note("", place.label, text)
 
     def _unreadable(self, path: str, error: OSError) -> None:
-        self.denied += isinstance(error, PermissionError)
-        self.note("", path, f"It cannot be read: {error.strerror}.")
+        self.denied += isinstance(error, PermissionError) and path not in self._failed
+        self._note_system_error(path, f"{CANNOT_OPEN}{error.strerror}.")
+
+    def _note_system_error(self, path: str, text: str) -> None:
+        self._bundle.has_system_error = True
+        if path not in self._failed:
+            self._failed.add(path)
+            self.note(READ_ERROR, path, text)
 
     def _ended(self, stream: Stream, label: str) -> None:
         if stream.failure:
             self._damaged(label, stream.failure)
 
     def _damaged(self, label: str, error: BrokenError) -> None:
-        # Behind a limit everything looks cut.
-        if not self._budget.spent:
+        self._bundle.has_system_error |= isinstance(error, LibarchiveError)
+        if isinstance(error, ReadError):
+            self._note_system_error(label, str(error))
+        elif not self._budget.spent:  # behind a limit everything looks cut
             self.note(error.code, label, str(error), limit=isinstance(error, LimitError))

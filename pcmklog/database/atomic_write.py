@@ -16,8 +16,8 @@ from pathlib import Path
 from typing import IO
 
 from pcmklog.model import PcmklogError
+from pcmklog.write_errors import NO_TEMPORARY, describe_error, describe_temporary_error
 
-NO_TEMPORARY = "no temporary folder can be written; set TMPDIR to one that can"
 PRIVATE = 0o600
 """The mode of files that may contain passwords."""
 TEMPORARY_NAME = re.compile(r"\.?pcmklog-([\w.-]+)-(\d+)-\w+")
@@ -119,19 +119,6 @@ def open_folder(path: Path, check: Callable[[Path], None] | None = None) -> Iter
                 shutil.move(new / name, os.path.realpath(target / name))
     except OSError as error:
         raise PcmklogError(f"{path} cannot be written: {describe_error(error, target.parent)}.") from error
-
-
-def describe_error(error: OSError, folder: Path) -> str:
-    """Describe why a write failed, and in which folder."""
-    return f"{error.strerror or error} (folder {folder})"
-
-
-def describe_temporary_error(error: OSError) -> str:
-    """Describe why a write to the system's temporary folder failed, and how to choose another."""
-    try:
-        return f"{describe_error(error, Path(tempfile.gettempdir()))}; set TMPDIR to another folder"
-    except FileNotFoundError:
-        return NO_TEMPORARY
 
 
 def make_temporary_folder() -> str:

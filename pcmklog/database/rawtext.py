@@ -17,9 +17,9 @@ from typing import Any, Protocol
 import duckdb
 import zstandard
 
-from pcmklog.database import atomic_write
 from pcmklog.model import PcmklogError
 from pcmklog.parsers.cleanup import nul_bytes
+from pcmklog.write_errors import describe_temporary_error
 
 PAGE = 1 << 13
 """Bytes of a page; those of a row group are written, and read, together, and make up 16 MB."""
@@ -56,7 +56,7 @@ class FrameSpool:
             self._file.flush()
         except OSError as error:
             raise PcmklogError(
-                f"The text of the bundle cannot be stored: {atomic_write.describe_temporary_error(error)}."
+                f"The text of the bundle cannot be stored: {describe_temporary_error(error)}."
             ) from error
         return place
 

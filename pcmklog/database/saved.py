@@ -29,6 +29,7 @@ from pcmklog.database.store import Row, Store
 from pcmklog.database.tuning import NO_READ_AHEAD
 from pcmklog.database.upgrade import BACKUP, TableAdditions, read_definitions
 from pcmklog.model import Bundle, Given, Member, Note, PcmklogError
+from pcmklog.write_errors import describe_error
 
 HEADERS = 3 * 4096  # bytes before the first block of a DuckDB file
 SMALL_BLOCK, LARGE_BLOCK = 1 << 14, 1 << 18
@@ -142,7 +143,7 @@ def save_database(
     except FileExistsError as error:
         raise _already_exists(path) from error
     except (OSError, duckdb.Error) as error:
-        why = atomic_write.describe_error(error, target.parent) if isinstance(error, OSError) else str(error)
+        why = describe_error(error, target.parent) if isinstance(error, OSError) else str(error)
         raise PcmklogError(f"The database {path} cannot be written: {why.splitlines()[0]}.") from error
     return remarks
 

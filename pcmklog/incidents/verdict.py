@@ -49,23 +49,29 @@ def write_verdict(
 ) -> Verdict:
     """Return the verdict on a cluster; `sections` has `invariants`, `questions`, `unread` and `left_down`.
 
+    Its `unread_logs` is the sentence on logs that could not be read, with which the verdict then begins.
     `unexplained` are errors that no finding has: beside them nobody is told that there are no faults.
     `has_logs` is whether there are log lines beside status output and configuration.
     """
     roots = list_root_causes(findings, [report.incident for report in reports])
     unknown = tuple(_list_unknown(findings, sections))
+    unread = [*filter(None, [sections.get("unread_logs")])]
     if not roots:
         nothing = "No faults found." if has_nodes or not has_logs else "There are no cluster logs in it."
+        if unread:
+            nothing = "What was read shows no fault."
         if left := sections.get("left_down"):
             nothing = f"No fault is logged, but {list_first(left, MAX_EFFECTS)} stopped, and no later start is seen."
         remarks = [] if has_logs else [finding.title for finding in findings[:MAX_REMARKS]]  # what a command answered
         words = [*_describe_open_lines(unexplained)] or remarks or [nothing, *_describe_invariants(sections)]
+        words = [*unread, *words]
         return Verdict(" ".join([*words, *_describe_unknown(unknown)]), (), "", unknown, tuple(words))
     if reports:
         words, step = [*narrate_incident(reports[0]), *_name_other_incidents(reports[1:])], reports[0].next_step
     else:
         words = [f"{_format_date(roots[0])}{full_stop(roots[0].title)}"]
         step = find_first_safe_step(step for root in roots for step in root.steps)
+    words = [*unread, *words]
     advice = [f"Next: {' '.join(step.text.split())}"] if step else []
     summary = " ".join([*words, *advice, *_describe_unknown(unknown)])
     return Verdict(summary, tuple(root.id for root in roots), step.text if step else "", unknown, tuple(words))

@@ -19,6 +19,7 @@ from pcmklog.rules.checks.failover import Failover, simulate_losses
 from pcmklog.rules.checks.run import Result, run_checks
 from pcmklog.rules.checks.setup import Setup, Trap
 from pcmklog.state.config.origins import find_origin
+from pcmklog.state.host.collected.unread import describe_unread_logs
 from pcmklog.state.placement.history import describe_omissions
 from pcmklog.state.placement.reasons import drop_made_up
 from pcmklog.store import Store
@@ -44,6 +45,7 @@ def check_clusters(done: Examined) -> Section:
         "schema": "pcmklog.check/1",
         "bundle": done.bundle.name,
         "display_timezone": done.store.zone.name,
+        "unread": describe_unread_logs(done.store),
         "clusters": clusters,
     }
     if not count_status(answer, "failed"):
@@ -172,7 +174,9 @@ def render_json(answer: Mapping[str, Any]) -> str:
 def render_text(answer: Mapping[str, Any], width: int) -> str:
     """Render the checks as text: problems, the effect of losing each node, then passed and skipped checks."""
     lines, wrapper = [], textwrap.TextWrapper(width, break_long_words=False, break_on_hyphens=False)
-    for indent, text in (row for cluster in answer["clusters"] for row in _list_rows(answer, cluster)):
+    rows = [(0, unread)] if (unread := answer.get("unread")) else []
+    rows += (row for cluster in answer["clusters"] for row in _list_rows(answer, cluster))
+    for indent, text in rows:
         plain = wording.flatten_text(text)
         if COMMAND.fullmatch(plain):
             lines.append(" " * (indent + 4) + plain[1:-1])

@@ -7,6 +7,7 @@ from collections import Counter
 from collections.abc import Collection, Iterable, Mapping
 from typing import Any, NamedTuple
 
+from pcmklog.bundle.unread import summarize_unread_logs
 from pcmklog.ingest.files.excerpts import MAX_EXCERPT_LINES
 from pcmklog.model import ONLY_QUOTED, SEVERITIES, UNREAD_CIB
 from pcmklog.report import wording
@@ -89,7 +90,18 @@ def is_only_quoted(finding: Row) -> bool:
 
 
 def classify_health(report: Row) -> str:
-    """Return the overall status of a report: `faulty`, `warned` or `healthy`."""
+    """Return the overall status of a report: `faulty`, `warned` or `healthy`; the last only if all logs were read."""
+    health = _rate_findings(report)
+    return "warned" if health == "healthy" and describe_unread_logs(report) else health
+
+
+def describe_unread_logs(report: Row) -> str:
+    """Return one sentence on the logs that could not be read; nothing if there are none."""
+    notes = get_rows(report, "unread")
+    return summarize_unread_logs((row.get("code") or "", row.get("path") or "", row.get("text") or "") for row in notes)
+
+
+def _rate_findings(report: Row) -> str:
     found = count_by_severity(report)
     if "critical" in found or "error" in found:
         return "faulty"
@@ -98,35 +110,42 @@ def classify_health(report: Row) -> str:
 
 def format_headline(report: Report, *, counts_info: bool = True) -> str:
     """Return the overall result of a report as one short sentence."""
-    number = len(get_rows(report, "findings"))
+    number, health = len(get_rows(report, "findings")), _rate_findings(report)
     is_configured = any(row.get("file") in CLUSTER_FILES for row in get_rows(report, "settings"))
     lacks_cib = any(row.get("code") == UNREAD_CIB for row in get_rows(report, "unread"))
-    if lacks_cib and classify_health(report) == "healthy" and has_no_logs(report):
+    if lacks_cib and health == "healthy" and has_no_logs(report):
         return "No result: a CIB could not be read"
     if not (get_rows(report, "nodes") or number or get_rows(report, "snapshots") or is_configured):
         return f"No result: {'no fault was recognised in these lines' if is_bare_excerpt(report) else NO_NODE}"
     is_unread = all(row.get("classified") == 0 for row in get_rows(report, "sources")) and is_excerpt(report)
     is_unread &= not any(row.get("unexplained") for row in get_rows(report, "sources"))  # these have been judged
-    if is_unread and classify_health(report) == "healthy" and not (get_rows(report, "snapshots") or is_configured):
+    if is_unread and health == "healthy" and not (get_rows(report, "snapshots") or is_configured):
         return "No result: none of these lines was recognised"
-    told = {"faulty": "Faults found", "warned": NOT_SERIOUS, "healthy": "No faults found"}[classify_health(report)]
+    told = {"faulty": "Faults found", "warned": NOT_SERIOUS, "healthy": "No faults found"}[health]
     services = get_rows(get_section(report, "present"), "services")
-    if classify_health(report) != "faulty" and get_section(report, "present").get("left_down"):
+    if health != "faulty" and get_section(report, "present").get("left_down"):
         told = "A service stopped and is not seen running again"
-    if classify_health(report) != "faulty" and any(row.get("state") in ("down", "unpromoted") for row in services):
+    if health != "faulty" and any(row.get("state") in ("down", "unpromoted") for row in services):
         told = "A service is down"
-    found = [format_severity_counts(report)] if number and (counts_info or classify_health(report) != "healthy") else []
+    found = [format_severity_counts(report)] if number and (counts_info or health != "healthy") else []
     errors = sum(int(row.get("count") or 0) for row in get_rows(report, "open_lines"))
-    if classify_health(report) == "warned" and any(map(is_only_quoted, get_rows(report, "findings"))):
+    if health == "warned" and any(map(is_only_quoted, get_rows(report, "findings"))):
         told = "Warnings found" if "warning" in count_by_severity(report) else told  # how serious is not known
-    if errors and classify_health(report) == "warned":
+    if errors and health == "warned":
         told = "Warnings found" if "warning" in count_by_severity(report) else "No known fault found"
         found.append(f"{wording.format_count(errors, 'error')} not recognised")
     if told == NOT_SERIOUS and is_excerpt(report):
         told = "Found in this excerpt"  # a few lines do not show how serious it is
-    if lacks_cib and classify_health(report) != "faulty":
-        told += ", but a CIB could not be read"
+    if health != "faulty":
+        told = _qualify_result(report, told, lacks_cib=lacks_cib)
     return f"{told}: {', '.join(found)}" if found else told
+
+
+def _qualify_result(report: Report, result: str, *, lacks_cib: bool) -> str:
+    """Add to a result without faults what could not be read."""
+    if describe_unread_logs(report):
+        result = f"Not all logs could be read; in the rest, {result[0].lower()}{result[1:]}"
+    return f"{result}, but a CIB could not be read" if lacks_cib else result
 
 
 def is_bare_excerpt(report: Report) -> bool:

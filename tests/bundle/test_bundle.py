@@ -122,7 +122,7 @@ def test_archives_and_compressions_are_followed_to_a_depth_only(written):
         data = tar((f"{depth}.tar", data), (f"{depth}.log", LOG))
     bundle, found = read(written("deep.tar", data), limits=Limits(layers=3))
     assert set(found) == {"5.log", "5.tar!4.log", "5.tar!4.tar!3.log"}
-    assert codes(bundle) == [("", "5.tar!4.tar!3.tar")]
+    assert codes(bundle) == [("file-unread", "5.tar!4.tar!3.tar")]
 
 
 # What passes

@@ -146,7 +146,7 @@ def test_what_comes_out_of_archives_is_limited(written):
     bundle, found = read(written("bomb.tgz", bomb), limits=Limits(unpacked=50_000))
     assert list(found) == ["a"]
     assert len(found["a"]) < 50_000
-    assert codes(bundle) == [("", "bomb.tgz")]
+    assert codes(bundle) == [("file-unread", "bomb.tgz")]
 
 
 @pytest.mark.slow
@@ -156,7 +156,7 @@ def test_a_file_that_expands_too_much_is_cut_and_hides_no_other(written, pack):
     bundle, found = read(written("a.tar", data), limits=Limits(expansion_from=1_000_000))
     assert len(found["bomb"]) < 10_000_000
     assert found["log"] == LOG
-    assert codes(bundle) == [("", "bomb")]
+    assert codes(bundle) == [("file-unread", "bomb")]
 
 
 def test_a_hole_of_a_terabyte_is_limited(written):
@@ -167,7 +167,7 @@ def test_a_hole_of_a_terabyte_is_limited(written):
     bundle = open_bundle([path], Limits(unpacked=5_000_000))
     given = {member.path: sum(map(len, iter(lambda: member.stream.read(1 << 16), b""))) for member in bundle}  # noqa: B023
     assert given["hole"] <= 5_000_000
-    assert codes(bundle) == [("", "a.tar")]
+    assert codes(bundle) == [("file-unread", "a.tar")]
 
 
 def test_a_header_may_not_fill_the_memory(written):
@@ -181,7 +181,7 @@ def test_a_header_may_not_fill_the_memory(written):
 def test_the_number_of_members_is_limited(written):
     bundle, found = read(written("a.tar", tar(*((f"{n}", LOG) for n in range(20)))), limits=Limits(members=5))
     assert list(found) == ["0", "1", "2", "3", "4"]
-    assert codes(bundle) == [("", "a.tar")]
+    assert codes(bundle) == [("file-unread", "a.tar")]
 
 
 def test_the_number_of_notes_is_limited(written):
@@ -193,7 +193,7 @@ def test_a_large_zip_in_an_archive_is_limited(written):
     data = tar(("a.zip", zipped(("x", LOG), ("y", NOISE), method=zipfile.ZIP_STORED)), ("log", LOG))
     bundle, found = read(written("a.tar", data), limits=Limits(spooled=1000))
     assert (found["a.zip!x"], found["log"]) == (LOG, LOG)
-    assert ("", "a.zip") in codes(bundle)
+    assert ("file-unread", "a.zip") in codes(bundle)
 
 
 # Folders
@@ -261,8 +261,8 @@ def test_a_file_of_a_folder_that_may_not_be_read_is_noted(written, tmp_path, as_
     written("case/b.log", LOG).chmod(0)
     written("case/private/c.log", LOG).parent.chmod(0)
     assert as_nobody(tmp_path / "case") == (
-        "['a.log'] [('', 'b.log', 'It cannot be read: Permission denied.'), "
-        "('', 'private', 'It cannot be read: Permission denied.')]\n"
+        "['a.log'] [('read-error', 'b.log', 'It cannot be read: Permission denied.'), "
+        "('read-error', 'private', 'It cannot be read: Permission denied.')]\n"
     )
     (tmp_path / "case" / "private").chmod(0o755)
 

@@ -135,7 +135,7 @@ def test_sections_count_as_files(written):
     data = b"".join(section("Command", f"c{n}").encode() for n in range(50))
     bundle, found = read(written("a.tar", tar(("a.txt", data), ("b.txt", data))), limits=Limits(members=20))
     assert len(found) < 20
-    assert codes(bundle) == [("", "a.txt")]
+    assert codes(bundle) == [("file-unread", "a.txt")]
 
 
 @pytest.mark.slow

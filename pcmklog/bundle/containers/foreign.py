@@ -19,6 +19,11 @@ from typing import IO, Any
 from pcmklog.bundle.entries import Entry, open_empty_stream
 from pcmklog.bundle.limits import UnpackBudget
 from pcmklog.bundle.streams import CHUNK, LOCKED, BrokenError, Stream
+from pcmklog.model import UNREAD_FILE
+
+
+class LibarchiveError(BrokenError):
+    """The data are damaged, or the system failed to read them: libarchive reports both alike."""
 
 
 @cache
@@ -152,5 +157,5 @@ def _broken(error: Any, kind: LibarchiveFormat) -> BrokenError:
         error.msg.decode("utf-8", "replace") if isinstance(error.msg, bytes) else error.msg or "no reason given"
     ).strip(" .")
     if "ncrypt" in said or "assphrase" in said:
-        return BrokenError(LOCKED.format(kind.command), "")
-    return BrokenError(f"The {kind.name} data cannot be unpacked ({said}); try `{kind.command}`.")
+        return BrokenError(LOCKED.format(kind.command), UNREAD_FILE)
+    return LibarchiveError(f"The {kind.name} data cannot be unpacked ({said}); try `{kind.command}`.")

@@ -73,6 +73,7 @@ def _pieces(file: IO[bytes], budget: UnpackBudget, report: Report) -> Iterator[b
                 yield PROLOGUE.sub(b"", stream.read(CHUNK))
                 while part := stream.read(CHUNK):
                     yield part
+                stream.raise_read_error()
     yield b"</text>\n"
     if pictures:
         report(PICTURED)

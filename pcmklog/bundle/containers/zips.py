@@ -14,7 +14,8 @@ from typing import IO
 from pcmklog.bundle.entries import Entry, Report, open_empty_stream
 from pcmklog.bundle.leftovers import has_backslashes
 from pcmklog.bundle.limits import UnpackBudget
-from pcmklog.bundle.streams import CHUNK, LOCKED, BrokenError, Stream
+from pcmklog.bundle.streams import CHUNK, LOCKED, BrokenError, ReadError, Stream
+from pcmklog.model import UNREAD_FILE
 
 STARTS = (b"PK\x03\x04", b"PK\x05\x06")
 SPLIT = (b"PK\x07\x08PK\x03\x04", b"PK00PK\x03\x04")  # a mark before the first member (appnote.txt, 8.5)
@@ -59,7 +60,7 @@ def read_zip(file: IO[bytes], budget: UnpackBudget, report: Report) -> Iterator[
 def _entry(archive: zipfile.ZipFile, info: zipfile.ZipInfo, budget: UnpackBudget) -> Entry:
     def content() -> Stream:
         if info.flag_bits & ENCRYPTED:
-            raise BrokenError(LOCKED.format("7z x"), "")
+            raise BrokenError(LOCKED.format("7z x"), UNREAD_FILE)
         try:
             return Stream(_limited(archive.open(info), budget, info.compress_size / max(info.file_size, 1)))
         except ERRORS as error:
@@ -76,10 +77,14 @@ def _entry(archive: zipfile.ZipFile, info: zipfile.ZipInfo, budget: UnpackBudget
 
 def _target(content: Callable[[], Stream]) -> str:
     try:
-        return content().read(LONGEST_TARGET).decode("utf-8", "surrogateescape")
+        target = (stream := content()).read(LONGEST_TARGET)
+    except ReadError:
+        raise
     except BrokenError:
         # Leads nowhere inside the bundle, and so gets its note.
         return "/"
+    stream.raise_read_error()
+    return target.decode("utf-8", "surrogateescape")
 
 
 def _limited(file: IO[bytes], budget: UnpackBudget, packed_share: float) -> Callable[[int], bytes]:
@@ -173,6 +178,7 @@ class _Salvage:
         if not self._readable:
             return None
         self._stream.drain()
+        self._stream.raise_read_error()
         return self._behind_sizes(self._at) if self._inflate.eof else None
 
     def _pull(self, size: int) -> bytes:

@@ -67,6 +67,8 @@ def redact(
                 arguments = options["progress"], options["messages"], options["given"], options["jobs"]
                 redaction = Redaction(store, known, load(bundles, store, *arguments).name)
                 result = archive.write_redacted_copy(bundles, output, redaction, reading.names)
+        if result.unread:
+            _notify(f"warning: {result.unread}")
         if not reading.quiet and not CLOSED:
             write_stdout(_format_summary(output, result, redaction))
         return FINE

@@ -12,12 +12,13 @@ from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any, Self
 
+from pcmklog.bundle.unread import STOPPED, summarize_unread_logs
 from pcmklog.cli.fleet import cluster
 from pcmklog.cli.fleet.archive import Archive, fetch_rows
 from pcmklog.cli.fleet.digest import EMPTY, hash_bundle
 from pcmklog.cli.fleet.rows import Row, Tables, add_bundle_id
 from pcmklog.cli.fleet.sources import BundleSource, check_visible, fetch_bundle
-from pcmklog.model import PcmklogError, interrupted
+from pcmklog.model import READ_ERROR, PcmklogError, interrupted
 
 BATCH_SIZE, BATCH_AGE_S = 200, 60.0  # bundles, and seconds, after which what was found is written
 Known = defaultdict[int, set[str]]  # by the size of bundles, the digests of their contents
@@ -25,7 +26,16 @@ ORIGIN = ("name", "path", "size", "modified", "customer", "added")  # columns th
 ENDED = "its process ended each time, as happens when memory is short"
 # Archives store only the text of a failure, so that has to tell whether another try can give anything else.
 NO_CONTENT = ("There is no cluster log in it", "There is no file in", "Nothing could be read from")
-ENVIRONMENT = ("libarchive", "no journalctl", "could be read: ", "cannot be read", "Permission denied", "TMPDIR")
+ENVIRONMENT = (
+    "libarchive",
+    "no journalctl",
+    "could be read: ",
+    "cannot be read",
+    "Permission denied",
+    "TMPDIR",
+    STOPPED,
+    "could not be read",
+)
 
 
 @dataclass(frozen=True)
@@ -80,6 +90,8 @@ def analyze_source(source: BundleSource, known: Collection[str], options: AddOpt
                 return BundleResult(number)
             done = examine(paths, jobs=1, rules=options.rules, messages=options.messages, page=False, stories=False)
             with closing(done.store):
+                if unread := summarize_unread_logs(note for note in done.bundle.notes if note.code == READ_ERROR):
+                    return BundleResult(number, None, unread)  # the archive would never read it again
                 return BundleResult(
                     number, build_tables(done._replace(notes=source.notes.sections) if source.notes else done)
                 )

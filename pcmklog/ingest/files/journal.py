@@ -5,14 +5,16 @@
 
 from __future__ import annotations
 
+import errno
 import os
 import re
 import subprocess
 import tempfile
-from collections.abc import Iterator
+from collections.abc import Generator, Iterator
 from contextlib import contextmanager
 from typing import IO, Protocol, cast
 
+from pcmklog.bundle.copies import copy_aside
 from pcmklog.bundle.files import JOURNAL
 from pcmklog.parsers.journal import export
 from pcmklog.parsers.journal.fields import OPTIONAL_FIELDS
@@ -26,6 +28,11 @@ MISSING = (
 )
 TOO_LARGE = f"Only its first {MAX_JOURNAL_BYTES >> 30} GiB were read, the limit for a binary journal in an archive."
 FAILED = "It is a binary journal that journalctl cannot read ({}): send what `journalctl -o export` prints on its node."
+SYSTEM_ERRORS = (
+    errno.EIO, errno.ESTALE, errno.EACCES, errno.EPERM, errno.ENOMEM, errno.EMFILE, errno.ENFILE, errno.ETIMEDOUT,
+    errno.ENOTCONN, errno.ENOSPC, errno.ENODEV,
+)  # fmt: skip
+"""With other codes, such as EBADMSG and ENODATA, journalctl reports damage within the file."""
 
 
 class Readable(Protocol):
@@ -35,10 +42,15 @@ class Readable(Protocol):
 
 
 class JournalStream:
-    """The lines of a binary journal as a stream; `failure` says in the end why there are none, or no more."""
+    """The lines of a binary journal as a stream; `failure` says in the end why there are none, or no more.
 
-    def __init__(self, stream: Readable, file: IO[bytes] | None) -> None:
+    `has_system_error` means that the failure does not lie in the file.
+    """
+
+    def __init__(self, stream: Readable, file: IO[bytes] | None, label: str = "A binary journal") -> None:
         self.failure = ""
+        self.has_system_error = False
+        self._label = label
         self._lines = self._read(stream, file)
         self._ready = b""
 
@@ -55,10 +67,10 @@ class JournalStream:
         return data[:cut]
 
     def _read(self, stream: Readable, file: IO[bytes] | None) -> Iterator[bytes]:
-        with _open_on_disk(stream, file) as journal, tempfile.TemporaryFile() as errors:
+        with _open_on_disk(stream, file, self._label) as journal, tempfile.TemporaryFile() as errors:
             for fields in ([f"--output-fields={','.join(OPTIONAL_FIELDS)}"], []):
                 try:
-                    yield from _read_records(journal, fields, errors)
+                    status = yield from _read_records(journal, fields, errors)
                 except FileNotFoundError:
                     self.failure = MISSING
                     return
@@ -67,7 +79,10 @@ class JournalStream:
                 # systemd before 236 has no such option.
                 if "unrecognized option" not in output:
                     break
-            if output:
+            self.has_system_error = status < 0 or any(os.strerror(code) in output for code in SYSTEM_ERRORS)
+            if status < 0:
+                self.failure = FAILED.format(f"it was killed by signal {-status}")
+            elif output:
                 self.failure = FAILED.format(output.splitlines()[-1].rstrip("."))
             if file is None and stream.read(1):
                 self.failure = TOO_LARGE
@@ -79,20 +94,21 @@ def is_journal(head: bytes) -> bool:
 
 
 @contextmanager
-def _open_on_disk(stream: Readable, file: IO[bytes] | None) -> Iterator[IO[bytes]]:
+def _open_on_disk(stream: Readable, file: IO[bytes] | None, label: str) -> Iterator[IO[bytes]]:
     """Yield the journal as a file, which journalctl wants; what comes out of an archive is copied aside."""
     if file is not None:
         yield file
         return
-    with tempfile.NamedTemporaryFile() as copy:  # journalctl refuses what has no name any more
-        while copy.tell() < MAX_JOURNAL_BYTES and (part := stream.read(CHUNK_BYTES)):
-            copy.write(part)
-        copy.flush()
+    # journalctl refuses what has no name any more.
+    with copy_aside(stream.read, tempfile.NamedTemporaryFile, MAX_JOURNAL_BYTES, label) as copy:
         yield copy
 
 
-def _read_records(journal: IO[bytes], fields: list[str], errors: IO[bytes]) -> Iterator[bytes]:
-    """Yield blocks of lines.  The journal is named by its descriptor: journalctl takes a path for a pattern."""
+def _read_records(journal: IO[bytes], fields: list[str], errors: IO[bytes]) -> Generator[bytes, None, int]:
+    """Yield blocks of lines, and return the exit status.
+
+    The journal is named by its descriptor: journalctl takes a path for a pattern.
+    """
     descriptor = journal.fileno()
     errors.seek(0)
     errors.truncate()
@@ -106,5 +122,6 @@ def _read_records(journal: IO[bytes], fields: list[str], errors: IO[bytes]) -> I
             for block in export.apply(iter(lambda: output.read(CHUNK_BYTES), b""), Context()):
                 if text := EMPTY_LINES.sub(b"\n", block).lstrip(b"\n"):
                     yield text
+            return process.wait()
         finally:
             process.kill()

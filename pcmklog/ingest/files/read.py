@@ -18,6 +18,7 @@ from zstandard import frame_content_size
 from pcmklog.bundle import LEFT_OUT, Bundle
 from pcmklog.bundle.files import is_archived_cib
 from pcmklog.bundle.limits import LimitNote, format_size
+from pcmklog.bundle.unread import summarize_unread_logs
 from pcmklog.database.store import Clock
 from pcmklog.ingest.catalog import Catalog
 from pcmklog.ingest.files.cibs import CibCollector
@@ -28,7 +29,17 @@ from pcmklog.ingest.files.plain_text import is_plain_text
 from pcmklog.ingest.files.source import HEAD_BYTES, MAX_CONFIG_BYTES, MAX_TEXT_BYTES, PeekableStream, Source
 from pcmklog.ingest.scanner.scan import LARGE_BUNDLE_BYTES, Scanner, SourceSummary
 from pcmklog.ingest.shapes.rows import ShapeWriter
-from pcmklog.model import STATUS_FORMAT, Block, ConfigResult, Member, Note, PcmklogError, Setting
+from pcmklog.model import (
+    READ_ERROR,
+    STATUS_FORMAT,
+    UNREAD_FILE,
+    Block,
+    ConfigResult,
+    Member,
+    Note,
+    PcmklogError,
+    Setting,
+)
 from pcmklog.parsers.chain import extract_records
 from pcmklog.parsers.pasted import cib
 from pcmklog.store import Store
@@ -176,12 +187,14 @@ class _Reader:
     def _read_journal(self, member: Member, head: bytes) -> None:
         """Read a binary journal through journalctl, or list it as a binary file if that gives nothing."""
         binary = PeekableStream(head, member.stream)
-        journal = JournalStream(binary, member.file)
+        journal = JournalStream(binary, member.file, member.path)
         first = journal.read(HEAD_BYTES)
         self._read_source(Source(member, PeekableStream(first or head, journal), self.scanner))
         if journal.failure:
             self.scanner.wait()
-            self.notes.append(Note("", member.path, journal.failure))
+            self.notes.append(
+                Note(READ_ERROR if journal.has_system_error else UNREAD_FILE, member.path, journal.failure)
+            )
             self.reason = self.reason or f"Nothing could be read from {member.path}. {journal.failure}"
 
     def _store_plain_texts(self, members: Sequence[Member], contents: Sequence[bytes]) -> None:
@@ -359,6 +372,7 @@ class _Reader:
                 self.rows["role"][number - 1], self.rows["format"][number - 1] = "config", f"listing of {shell}"
         self.store.flush()
         self.store.insert("source", self.rows)
+        bundle.has_system_error |= any(note.code == READ_ERROR for note in self.notes)
         self.store.add_notes([*bundle.notes, *self.notes, *self.cibs.notes])
         rows = zip(self.rows.get("role", ()), self.rows.get("format", ()), strict=True)
         if not any(role in ("log", "config") or form in (STATUS_FORMAT, "scheduler input") for role, form in rows):
@@ -372,6 +386,7 @@ class _Reader:
         if bundle.kind == "logs" and (limit := next(limits, None)):
             return f"There is no cluster log in it, as far as {limit.path} was read. {limit.text}"
         reasons = [note.text for note in bundle.notes if isinstance(note, LimitNote) or note.text.startswith(LEFT_OUT)]
+        reasons += filter(None, [summarize_unread_logs(note for note in bundle.notes if note.code == READ_ERROR)])
         if self.rows.get("path") == [bundle.name] and cast("int", self.rows["bytes"][0]) > HEAD_BYTES:
             reasons.append(f"Messages quoted in sentences are looked for in its first {format_size(HEAD_BYTES)} only.")
         return " ".join([NO_LOG, *reasons[:1]])

@@ -42,8 +42,8 @@ class CachedBundle:
         return found
 
     def keep(self, store: Store, bundle: Bundle) -> None:
-        """Begin to write a store whose tables were just derived, unless it is only a paste."""
-        if sum(row.lines or 0 for row in store.table("source")) > MAX_PASTE_LINES:
+        """Begin to write a store whose tables were just derived, unless it is only a paste or a read failed."""
+        if not bundle.has_system_error and sum(row.lines or 0 for row in store.table("source")) > MAX_PASTE_LINES:
             self._store = store
             with suppress(OSError):
                 entry.start_writing(self.path, store, bundle, self._inputs, self._is_current)

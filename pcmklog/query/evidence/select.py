@@ -25,6 +25,7 @@ from pcmklog.report.postmortem.anchors import write_heading
 from pcmklog.report.postmortem.types import LeadRow
 from pcmklog.state.config.changes import read_changes
 from pcmklog.state.history.changes import read_change_history
+from pcmklog.state.host.collected.unread import describe_unread_logs
 from pcmklog.state.host.commands.kinds import is_command_of_kind
 from pcmklog.state.host.commands.logged import changes_cluster
 from pcmklog.state.sequences.coverage import find_coverage
@@ -54,6 +55,7 @@ class EvidenceLists(TypedDict):
     zone: str
     question: str  # the user's, masked and redacted like the rest
     summary: str
+    unread: str  # which logs could not be read
     other_incidents: list[str]
     changed: list[LeadRow]
     differs: list[LeadRow]
@@ -108,6 +110,7 @@ def write_evidence(done: Examined, choice: Choice) -> EvidenceLists:
         "zone": done.store.zone.name,
         "question": "",
         "summary": "",
+        "unread": describe_unread_logs(done.store),
         "other_incidents": [incident.id for incident in done.incidents if incident.id != choice.about],
         "changed": [], "differs": [], "new": [], "stands": [], "ruled_out": [], "afterwards": [],
         "left_out": {}, "limits": [],

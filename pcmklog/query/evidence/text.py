@@ -72,7 +72,8 @@ class _Writer:
 
     def write_all(self, found: EvidenceLists) -> Iterator[str]:
         """Yield the whole text."""
-        yield from (found["summary"].rstrip(), "") if found["summary"] else ()
+        opening = found["summary"].rstrip() or flatten_text(found.get("unread", ""))  # a summary begins with that
+        yield from (opening, "") if opening else ()
         yield _write_title(found)
         for name in LISTS:
             total = len(found[name]) + found["left_out"].get(name, 0)

@@ -31,7 +31,8 @@ NODE_STATES = {"standby": "in standby", "maintenance": "in maintenance", "pendin
 def make_answer(subject: str | None, zone: str) -> Json:
     """Return an answer that says nothing yet."""
     lists = ("explanations", "events", "findings", "notes", "nodes", "resources")
-    return {"subject": subject, "input": None, "incident": None, "zone": zone, **{name: [] for name in lists}}
+    empty: Json = {"subject": subject, "input": None, "incident": None, "zone": zone, "unread": ""}
+    return empty | {name: [] for name in lists}
 
 
 def resolve_name(name: str, known: Collection[str]) -> str | None:

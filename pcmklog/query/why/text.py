@@ -35,7 +35,8 @@ def render_json(answer: Json) -> str:
 def render_text(answer: Json, width: int) -> str:
     """Return the answer as text: the present state, its incident, what happened, and what is not known."""
     writer = _Writer(max(width, MIN_WIDTH))
-    blocks = [[*writer.write_explanation(each)] for each in answer["explanations"]]
+    blocks = [writer.wrap(unread)] if (unread := answer.get("unread")) else []
+    blocks += ([*writer.write_explanation(each)] for each in answer["explanations"])
     if answer["subject"] is None and answer["input"]:
         blocks.append(writer.wrap(_count(answer)))
     if answer["incident"]:

@@ -52,6 +52,7 @@ from pcmklog.report.postmortem.types import Entry, Waterfall, make_entry
 from pcmklog.rule import Rule
 from pcmklog.rules.engine.dropped import report_dropped
 from pcmklog.state.host.collected.collection import describe_omissions, map_omissions, summarize_omissions
+from pcmklog.state.host.collected.unread import describe_unread_logs
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.state.unexplained import list_left_down
 from pcmklog.store import Query, Row, Store
@@ -83,10 +84,11 @@ def build_report_data(  # noqa: PLR0913 - all that was found
     unexplained = find_open_lines(store, [*findings, *accepted, *(window.outside if window else ())], window)
     told = evidence.build_finding_rows(store, findings, missed)
     covered = build_coverage_keys(store)
+    unread_logs = describe_unread_logs(store)
     until = window.until if window else inf
     left_down = [name for own in [part.store for part in parts] or [store] for name in list_left_down(own, until)]
     if parts:
-        doings, several, judged = merge_cluster_sections(parts, incidents)
+        doings, several, judged = merge_cluster_sections(parts, incidents, unread_logs)
         nodes = sorted((node for part in parts for node in _nodes(part.store)), key=lambda node: natural(node["name"]))
         doings["settings"] = [row for part in parts for row in list_settings(part.store)]
         doings["services"] = [row for part in parts for row in list_services(part.store)]
@@ -96,7 +98,7 @@ def build_report_data(  # noqa: PLR0913 - all that was found
         judged = write_verdict(
             findings,
             incidents,
-            doings | covered | {"left_down": left_down},
+            doings | covered | {"left_down": left_down, "unread_logs": unread_logs},
             unexplained,
             has_nodes=bool(nodes),
             has_logs=_has_logs(store),

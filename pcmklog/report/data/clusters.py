@@ -26,7 +26,7 @@ def serialize_verdict(judged: Verdict) -> Section:
 
 
 def merge_cluster_sections(
-    clusters: Sequence[Cluster], reports: Sequence[IncidentReport]
+    clusters: Sequence[Cluster], reports: Sequence[IncidentReport], unread_logs: str = ""
 ) -> tuple[Section, list[Section], Verdict]:
     """Return the merged sections of several clusters, the key `clusters`, and the overall verdict."""
     whole: Section = {"memberships": []}
@@ -35,7 +35,8 @@ def merge_cluster_sections(
         doings = build_activity_keys(cluster.store, cluster.findings)
         ids = {one.id for one in cluster.findings}
         own = [report for report in reports if report.root.id in ids]
-        judged = write_verdict(cluster.findings, own, doings | {"left_down": list_left_down(cluster.store)})
+        caveats = {"left_down": list_left_down(cluster.store), "unread_logs": unread_logs}
+        judged = write_verdict(cluster.findings, own, doings | caveats)
         doings["services"] = [row | {"cluster": cluster.name} for row in doings.get("services", ())]
         _add(whole, _renumbered(doings, whole))
         whole["memberships"] += list_memberships(cluster.store)

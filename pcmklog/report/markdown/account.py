@@ -64,6 +64,11 @@ def _measure(*blocks: str) -> int:
     return sum(len(block) + 2 for block in blocks)
 
 
+def write_unread(postmortem: Postmortem) -> str:
+    """Return the paragraph on logs that could not be read; nothing if there are none."""
+    return f"**{escape_markdown(unread)}**" if (unread := postmortem.get("unread")) else ""
+
+
 def _write_opening(report: Report, postmortem: Postmortem) -> Iterator[str]:
     bundle = facts.get_section(report, "bundle")
     first, last = bundle.get("span") or (None, None)
@@ -72,6 +77,7 @@ def _write_opening(report: Report, postmortem: Postmortem) -> Iterator[str]:
     software = f" {facts.format_releases(report)}." if facts.format_releases(report) != "not known" else ""
     zone = f" All times are {wording.get_zone_name()}." if span else ""
     yield f"From {format_code_span(bundle.get('name') or 'bundle')}{escape_markdown(f'{span}.{zone}{software}')}"
+    yield write_unread(postmortem)
     yield escape_markdown(postmortem["assumed"])
     yield escape_markdown(facts.describe_time_range(report))
     for statement in postmortem.get("statements", ()):

@@ -12,7 +12,7 @@ from pathlib import PurePosixPath
 
 from pcmklog.report import facts, wording
 from pcmklog.report.facts import Report, Row
-from pcmklog.report.markdown.account import LONGEST, write_blocks, write_list, write_steps, write_text
+from pcmklog.report.markdown.account import LONGEST, write_blocks, write_list, write_steps, write_text, write_unread
 from pcmklog.report.markdown.markup import (
     escape_markdown,
     format_code_block,
@@ -62,6 +62,7 @@ def render(report: Report) -> str:
         title = escape_markdown(f"Post-mortem: {facts.format_cluster_name(report)}")
         blocks = [
             f"# {title}",
+            write_unread(postmortem),
             escape_markdown(f"All times are {wording.get_zone_name()}."),
             *_write_closing(report, ()),
         ]
@@ -75,6 +76,7 @@ def _write_story(report: Report, incident: Incident) -> Iterator[str]:
     subject = ", ".join(filter(None, (incident["cluster"] or facts.format_cluster_name(report), incident["date"])))
     yield f"# Post-mortem: {escape_markdown(subject)}"
     yield f"**{escape_markdown(full_stop(_get_text(incident['title'])))}**"
+    yield write_unread(report["postmortem"])
     yield escape_markdown(f"All times are {wording.get_zone_name()}. {report['postmortem']['assumed']}")
     yield from _write_part("Impact", [write_text(_get_text(entry)) for entry in incident["impact"]])
     yield from _write_part("Cause", _write_cause(incident))

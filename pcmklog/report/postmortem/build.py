@@ -71,6 +71,7 @@ def build_postmortem(  # noqa: PLR0913 - all but two have a default
         "mood": facts.classify_health(report),
         "assumed": describe_assumed_year(report),
         "incomplete": "",
+        "unread": facts.describe_unread_logs(report),
         "summary": [] if reports else _summarize(report),
         "actions": [] if reports else [*filter(None, [report["verdict"]["next"] or suggest_reading(report)])],
         "overview": build_overview(reports),

@@ -360,6 +360,7 @@ class Postmortem(TypedDict):
     mood: str
     assumed: str  # what all times rest on and the logs do not show
     incomplete: str  # whose collector cut a log or timed out; `not_covered` has the details
+    unread: NotRequired[str]  # which logs could not be read; empty if all could
     summary: list[Entry]  # of a report without incidents
     actions: list[str]  # likewise
     overview: list[OverviewRow]  # of a report with several incidents

@@ -266,6 +266,8 @@ class _Screen:
         span = f", {wording.format_short_range(first, last)} {wording.get_zone_name()}" if first and last else ""
         span = span or (f", {date}" if (date := wording.find_single_date(self.report)) else "")
         yield from self.wrap(f"{bundle.get('name') or 'bundle'}{span}", indent="", style="head")
+        if unread := self.postmortem.get("unread"):
+            yield from self.wrap(unread, indent="", style="warning")
         alike = _list_releases(self.report)
         runs = f"{alike.pop()}; " if len(alike) == 1 else ""
         yield from self.wrap(f"{runs}{facts.format_cluster_stack(self.report)}", style="quiet")

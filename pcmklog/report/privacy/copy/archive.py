@@ -20,6 +20,7 @@ import zstandard
 
 from pcmklog.bundle import open_bundle
 from pcmklog.bundle.text import is_text_file
+from pcmklog.bundle.unread import summarize_unread_logs
 from pcmklog.database import atomic_write
 from pcmklog.ingest.files.journal import JournalStream, Readable, is_journal
 from pcmklog.model import Member, PcmklogError
@@ -50,12 +51,13 @@ generated placeholder that keeps the findings the same. So is {PADDING}, if it e
 class CopyResult(NamedTuple):
     """The number of files that were copied, and the reason and redacted name of each that was left out.
 
-    `foreign` are the redacted names of the copied logs of other programs.
+    `foreign` are the redacted names of the copied logs of other programs; `unread` tells of logs that it lacks.
     """
 
     copied: int
     left_out: list[tuple[OmissionReason, str]]
     foreign: tuple[str, ...] = ()
+    unread: str = ""
 
 
 def choose_tar_mode(output: Path) -> str:
@@ -111,7 +113,8 @@ def write_redacted_copy(
                 _add_file(tar, PADDING, None, [selection.padding])
         if map_path:
             redaction.standins.save(map_path)
-    return CopyResult(copied, left_out, tuple(foreign))
+    notes = [*((note.code, note.path, note.text) for note in redaction.store.table("note")), *bundle.notes]
+    return CopyResult(copied, left_out, tuple(foreign), summarize_unread_logs(notes))
 
 
 def format_omissions(left_out: Iterable[tuple[OmissionReason, str]]) -> list[str]:

@@ -17,6 +17,7 @@ from pathlib import Path
 
 from pcmklog.database import atomic_write
 from pcmklog.model import PcmklogError
+from pcmklog.write_errors import describe_error
 
 FORMAT = 1
 NAMED = {
@@ -147,7 +148,7 @@ def lock_map(path: Path | None, notify: Callable[[str], object] | None = None) -
     try:
         descriptor = _acquire_lock(lock, lambda: notify and notify(f"Waiting for another run that uses {path}."))
     except OSError as error:
-        raise PcmklogError(f"{path} cannot be written: {atomic_write.describe_error(error, target.parent)}.") from error
+        raise PcmklogError(f"{path} cannot be written: {describe_error(error, target.parent)}.") from error
     try:
         yield
     finally:

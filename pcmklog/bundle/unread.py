@@ -1,0 +1,34 @@
+"""Which logs could not be read, according to the notes of a bundle; beside them no verdict is an all-clear."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+
+from pcmklog.bundle.files import may_hold_log
+from pcmklog.model import READ_ERROR, UNREAD_FILE
+from pcmklog.words import list_first
+
+CANNOT_OPEN, STOPPED = "It cannot be read: ", "Reading stopped: "
+"""How the notes on errors of the system begin.  In databases of 0.5.0 and earlier they have no code."""
+MAX_NAMED = 2
+NoteFields = tuple[str, str, str]
+
+
+def select_unread_logs(notes: Iterable[NoteFields]) -> dict[str, str]:
+    """Return by path what may hold a log and was not read to its end, with the system's error if there was one."""
+    found: dict[str, str] = {}
+    for code, path, text in notes:
+        is_error = code in (READ_ERROR, "") and text.startswith((CANNOT_OPEN, STOPPED))
+        if (is_error or code in (READ_ERROR, UNREAD_FILE, "LOG003")) and may_hold_log(path):
+            found[path] = found.get(path) or (text.partition(": ")[2].rstrip(".") if is_error else "")
+    return dict(sorted(found.items()))
+
+
+def summarize_unread_logs(notes: Iterable[NoteFields]) -> str:
+    """Return one sentence on the logs that could not be read; nothing if there are none.
+
+    >>> summarize_unread_logs([("read-error", "n1/messages", "Reading stopped: Input/output error.")])
+    'Faults may be missing: n1/messages (Input/output error) could not be read completely.'
+    """
+    names = [f"{path} ({error})" if error else path for path, error in select_unread_logs(notes).items()]
+    return f"Faults may be missing: {list_first(names, MAX_NAMED)} could not be read completely." if names else ""
