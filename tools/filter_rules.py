@@ -43,12 +43,16 @@ SERVICES = (
 
 
 class Connection(NamedTuple):
-    """Datagrams between the same port of a host and its peers, or the TCP connection of the host to one."""
+    """The TCP connection of a host to a peer, or datagrams between it and its peers.
+
+    Unless it `is_answered`, as with knet, they only come in, and from another port, as with udpu.
+    """
 
     protocol: str
     port: int
     own: str
     peers: Sequence[str]
+    is_answered: bool = True
 
     @property
     def family(self) -> int:
@@ -60,7 +64,9 @@ def draw_connection(random: Random, tool: str) -> Connection:
     own, *peers = ADDRESSES[6 if random.random() < 0.15 else 4]
     if tool != "firewalld" and random.random() < 0.25:
         return Connection("tcp", random.choice([5403, 3121]), own, peers[:1])
-    return Connection("udp", random.choice([5405, 5405, 5406, 5415]), own, peers)
+    return Connection(
+        "udp", random.choice([5405, 5405, 5406, 5415]), own, peers, tool != "firewalld" or _happens(random, 0.15)
+    )
 
 
 def _happens(random: Random, share: float) -> bool:

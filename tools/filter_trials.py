@@ -5,7 +5,7 @@
 It needs root, iproute2, iptables and nftables; unless `--tools` leaves it out, also firewalld and dbus-daemon.  All of
 them run in network and mount namespaces that end with this process.  A line of the output is one trial:
 
-    connection   protocol, port, own address and peers
+    connection   protocol, port, own address, peers, and whether it is answered
     commands     as they were run; one that failed is left out
     blocked      after each command, the numbers of the packets that did not arrive
     listing      for TCP, the rules in force at the end, and in `serves` whether a client could then connect to the port
@@ -86,7 +86,7 @@ def is_delivered(connection: Connection, peer: str, *, is_inward: bool) -> bool:
     kind = socket.SOCK_DGRAM if is_udp else socket.SOCK_STREAM
     with (
         open_socket(target, port, kind, is_peer=not is_inward) as receiver,
-        open_socket(source, port if is_udp else 0, kind, is_peer=is_inward) as sender,
+        open_socket(source, port if is_udp and connection.is_answered else 0, kind, is_peer=is_inward) as sender,
     ):
         if is_udp:
             with suppress(PermissionError):  # a rule for outgoing packets
@@ -97,9 +97,9 @@ def is_delivered(connection: Connection, peer: str, *, is_inward: bool) -> bool:
         return bool(select.select([receiver], [], [], WAIT_S)[0])
 
 
-def list_blocked(connection: Connection, tool: str) -> list[int]:
-    """Return the packets that do not arrive.  firewalld lets all answers in, so there this host sends nothing."""
-    directions = [False] if connection.protocol == "tcp" else [True] if tool == "firewalld" else [True, False]
+def list_blocked(connection: Connection) -> list[int]:
+    """Return the packets that do not arrive."""
+    directions = [False] if connection.protocol == "tcp" else [False, True] if connection.is_answered else [True]
     ways = [(peer, is_inward) for peer in connection.peers for is_inward in directions]
     return [at for at, (peer, is_inward) in enumerate(ways) if not is_delivered(connection, peer, is_inward=is_inward)]
 
@@ -135,7 +135,7 @@ def play_trial(tool: str, seed: str) -> dict[str, Any]:
         done = run(command)
         if done.returncode == 0 and "Warning: NOT_ENABLED" not in done.stderr:
             trial["commands"].append(command)
-            trial["blocked"].append(list_blocked(connection, tool))
+            trial["blocked"].append(list_blocked(connection))
     if connection.protocol == "tcp" and ":" not in connection.own:
         lines = run(LISTINGS[tool]).stdout.splitlines()
         trial["listing"] = [line.strip() for line in lines if line.strip() and not line.startswith("#")]

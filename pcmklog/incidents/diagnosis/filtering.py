@@ -129,6 +129,7 @@ def _list_between_nodes(harm: Harm, node: str, addresses: Sequence[Address], por
         for family in families or {one.version for one in addresses} or {4, 6}:
             interface = interfaces.get(own, "") if own else ""
             packet = Packet(IN, family, "udp", _get_span(peer, family), _get_span(own, family), port, port, interface)
+            packet = packet._replace(is_new=not harm.is_answered)
             yield from (_Flow(one, bool(addresses) or family == 4) for one in (packet, _reply_to(packet)))
 
 
@@ -141,6 +142,7 @@ def _reply_to(packet: Packet) -> Packet:
         daddr=packet.saddr,
         sport=packet.dport,
         dport=packet.sport,
+        is_new=packet.is_new and packet.sport == packet.dport,
     )
 
 

@@ -41,6 +41,7 @@ from pcmklog.store import Store
 LINK_DROP_S = 10.0  # from a change of the network to the loss of a link, beside the token timeout
 DEFAULT_TIMEOUT_S = 20.0
 REJECTED_PACKETS = ("knet.decrypt_failed", "knet.digest_invalid", "totem.digest_invalid")
+KNET_LINES = ("knet.link_down", "knet.link_up", "knet.mtu_reset", "totem.link_configured")
 NOTICED_S = {"run": REACTION_S, "hang": 180.0}  # within which it shows that a daemon has ended, or stands still
 QDEVICE_LOSSES = ("qdevice.connect_failed", "qdevice.echo_missed", "qdevice.disconnected")
 COROSYNC_PORT, QNETD_PORT, REMOTE_PORT = 5405, "5403", "3121"
@@ -234,6 +235,7 @@ def describe_link_loss(store: Store, loss: LinkLoss) -> Harm:
         alive=alive,
         needs=needs,
         endpoints=endpoints,
+        is_answered=store.has(*KNET_LINES),
         successes=[Success(back, node) for node in nodes if back],
         is_confirmed=loss.are_both_alive,
     )

@@ -60,6 +60,7 @@ class Harm:
     shared: Sequence[SharedRun] = ()
     endpoints: Sequence[Endpoint] = ()  # of a link
     timed_out: str = ""  # the operation that did
+    is_answered: bool = False  # both directions of a link use the same ports, as with knet
     has_spoken: bool = False
     is_confirmed: bool = False
     has_gap: bool = False

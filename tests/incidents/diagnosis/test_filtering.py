@@ -59,6 +59,11 @@ def test_the_first_rule_that_matches_decides_until_the_next_boot():
     assert judge(LOST_LINK, run(100, OPEN), run(200, "iptables -F"), run(997, DROP_ALL))[2] == "cause"
 
 
+@pytest.mark.parametrize("command", ["firewall-cmd --remove-service=high-availability", "ufw deny 5405"])
+def test_a_closed_port_is_only_a_suspect_for_a_link_of_knet_which_counts_as_established(command):
+    assert judge(replace(LOST_LINK, is_answered=True), run(997, command)) == ["candidate"]
+
+
 def test_a_rule_that_no_log_shows_removed_does_not_hide_its_repetition():
     assert judge(LOST_LINK, run(100, DROP_ALL), run(997, DROP_ALL)) == ["too early", "cause"]
 

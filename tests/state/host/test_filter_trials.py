@@ -29,14 +29,20 @@ def log_command(command):
     return " ".join(f"'{word}'" if " " in word else word for word in shlex.split(command))
 
 
-def describe_harm(protocol, port, own, peers):
+def describe_harm(protocol, port, own, peers, is_answered):
     if protocol == "tcp":
         return Harm(
             kind="link", name="qdevice", nodes=("n2",), at=1e4, needs=[Need("traffic", f"tcp/{port}", peers[0])]
         )
     needs = [Need("traffic", f"udp/{port}", " ".join((own, *peers)))]
     return Harm(
-        kind="link", name="Corosync", nodes=("n2",), at=1e4, needs=needs, endpoints=[Endpoint("n2", own, "eth0")]
+        kind="link",
+        name="Corosync",
+        nodes=("n2",),
+        at=1e4,
+        needs=needs,
+        endpoints=[Endpoint("n2", own, "eth0")],
+        is_answered=is_answered,
     )
 
 

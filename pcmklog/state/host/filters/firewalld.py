@@ -74,10 +74,11 @@ def _read_direct(found: re.Match[str], rule: Sequence[str]) -> Iterator[Statemen
 
 def _list_edits(rule: Rule, *, is_added: bool) -> Iterator[Edit]:
     """Yield the edits for one rule; a zone has each only once."""
+    dropping = rule._replace(verdict=DROP, matches=rule.matches | {rules.NOT_ESTABLISHED})
     if rule.verdict == DROP:
-        yield Edit("append" if is_added else "delete", ZONE, CHAIN, rule)
+        yield Edit("append" if is_added else "delete", ZONE, CHAIN, dropping)
         return
-    closed = Rule(DROP, rule.matches, remarks=rule.remarks, rank=CLOSED)
+    closed = dropping._replace(rank=CLOSED)
     yield Edit("delete", ZONE, CHAIN, closed if is_added else rule)
     yield Edit("append", ZONE, CHAIN, rule if is_added else closed)
 

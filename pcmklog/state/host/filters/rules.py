@@ -27,7 +27,7 @@ DROPS = compile_lazily(r"(?i)\b(?:drop|reject|deny)\b")
 
 Span = tuple[int, int]
 """The lowest and the highest number of a range."""
-Field = Literal["family", "protocol", "sport", "dport", "saddr", "daddr", "iif", "oif", "icmp", "unknown"]
+Field = Literal["family", "protocol", "sport", "dport", "saddr", "daddr", "iif", "oif", "icmp", "new", "unknown"]
 
 
 class Packet(NamedTuple):
@@ -45,6 +45,7 @@ class Packet(NamedTuple):
     dport: Span = ANY_PORT
     interface: str = ""
     icmp: str = ""  # its type
+    is_new: bool = True  # else the kernel may count it to an established connection
 
 
 class Match(NamedTuple):
@@ -70,8 +71,8 @@ class Match(NamedTuple):
             case "iif" | "oif":
                 is_known = (self.field == "iif") == (packet.direction == IN)
                 return self._test_interface(packet.interface) if is_known else None
-            case "unknown":
-                return None
+            case "new" | "unknown":
+                return True if self.field == "new" and packet.is_new else None
         low, high = getattr(packet, self.field)
         if any(first <= low and high <= last for first, last in self.spans):
             return True
@@ -81,6 +82,10 @@ class Match(NamedTuple):
         if not name:
             return False if set(self.names) == {LOOPBACK} else None
         return any(name.startswith(one[:-1]) if one.endswith(("+", "*")) else name == one for one in self.names)
+
+
+NOT_ESTABLISHED = Match("new")
+"""firewalld and ufw accept the packets of established connections ahead of the user's rules."""
 
 
 class Rule(NamedTuple):

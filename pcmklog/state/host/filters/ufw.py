@@ -48,14 +48,17 @@ def read_ufw(arguments: Sequence[str]) -> Iterator[Statement]:
 
 def _list_edits(place: str, chain: str, rule: Rule) -> Iterator[Edit]:
     """Yield the edits; by default ufw denies what comes in, and a rule replaces one for the same packets."""
-    closed = Rule(DROP, rule.matches, rank=1)
+    allowing, denying = Rule(ACCEPT, rule.matches), Rule(DROP, rule.matches | {rules.NOT_ESTABLISHED})
+    own, other = (allowing, denying) if rule.verdict == ACCEPT else (denying, allowing)
     if place == "delete":
-        yield Edit("delete", TABLE, chain, rule)
-        yield from [Edit("append", TABLE, chain, closed)] if (chain, rule.verdict) == ("input", ACCEPT) else ()
+        yield Edit("delete", TABLE, chain, own)
+        yield from (
+            [Edit("append", TABLE, chain, denying._replace(rank=1))] if (chain, own) == ("input", allowing) else ()
+        )
         return
     action: Action = "prepend" if place in ("prepend", "insert 1") else "insert" if place else "append"
-    yield Edit("delete", TABLE, chain, rule._replace(verdict=DROP if rule.verdict == ACCEPT else ACCEPT))
-    yield Edit(action, TABLE, chain, rule)
+    yield Edit("delete", TABLE, chain, other)
+    yield Edit(action, TABLE, chain, own)
 
 
 def _list_matches(text: str) -> Iterator[Match]:
