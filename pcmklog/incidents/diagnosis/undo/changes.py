@@ -75,12 +75,10 @@ def _mention_repair(remedy: Remedy, verdict: Verdict, harm: Harm) -> Remedy:
     if not (repair.state == "tried" or is_outlived) or get_entry(change.kind).get("is_sudden"):
         return remedy
     act = (repair.by or change).activity
-    values = {"later command": act.subject, "there": act.node or "", "user": harm.name}
+    values = {"later command": act.subject.replace("`", "'"), "there": act.node or "", "user": harm.name}
     values["when"] = "later" if repair.by and act.is_undated else f"at {clock(repair.at)}"
-    opening = make_remedy(f"was-{repair.state}", remedy.about, values)
-    return replace(
-        remedy, step=continue_sentence(opening.step, remedy.step), values={**opening.values, **remedy.values}
-    )
+    step = continue_sentence(get_entry(f"was-{repair.state}")["opening"], remedy.step)
+    return replace(remedy, step=step, values={**values, **remedy.values})
 
 
 def _mark_missed(remedy: Remedy, hit: Hit) -> Remedy:
