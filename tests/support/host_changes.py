@@ -1,6 +1,8 @@
 """Bundles with the lines of tools on one node, and the changes that are read from them."""
 
-from pcmklog.state.host.changes import read_host_changes
+from math import inf
+
+from pcmklog.state.host.changes.gather import read_host_changes, read_sessions, sort_changes
 from tests.support.logs import loaded
 from tests.support.surroundings import NODES
 
@@ -14,7 +16,8 @@ def write_syslog(*messages):
 
 
 def read_changes(folder, files):
-    return read_host_changes(loaded(folder, NODES | {f"n1/{name}": text for name, text in files.items()}))
+    store = loaded(folder, NODES | {f"n1/{name}": text for name, text in files.items()})
+    return sort_changes([*read_host_changes(store), *read_sessions(store, -inf, inf)])
 
 
 def read_messages(folder, *messages):

@@ -20,8 +20,9 @@ from pcmklog.state.config.changes import read_changes
 from pcmklog.state.host.actions.activities import Activity, read_activities, read_administration
 from pcmklog.state.host.actions.job_effects import list_unit_commands
 from pcmklog.state.host.actions.jobs import read_job_runs
-from pcmklog.state.host.boots.units import CONTROLLED, UnitChange, read_unit_changes
+from pcmklog.state.host.boots.units import CONTROLLED, UnitChange, read_last_unit_changes, read_unit_changes
 from pcmklog.state.host.changes import HostChange, read_host_changes
+from pcmklog.state.host.changes.gather import read_sessions, sort_changes
 from pcmklog.state.host.changes.scripts import parse_script
 from pcmklog.state.host.collected.written_files import list_written_files
 from pcmklog.state.host.commands.effects import list_effects
@@ -51,7 +52,10 @@ SAME_STEP_S = 3.0  # within which units share an entry
 def list_changed(store: Store, focus: Focus, relations: Relations, candidates: Candidates) -> list[Lead]:
     """Return the list, the best first."""
     rater = _Rater(store, focus, relations)
-    host = [change for change in read_host_changes(store) if (change.ts or -inf) <= focus.until]
+    sessions = read_sessions(store, focus.onset - LOOK_BACK_S, focus.until)
+    host = [
+        change for change in sort_changes((*read_host_changes(store), *sessions)) if (change.ts or -inf) <= focus.until
+    ]
     done = [*_list_administration(store, rater), *_list_host_changes(host, rater)]
     logins = {change.proof for change in host}
     regular = [*_list_jobs(store, rater, candidates), *_list_recent(store, rater, candidates, logins)]
@@ -188,7 +192,7 @@ def _list_left_stopped(store: Store, rater: _Rater, relations: Relations) -> Ite
     """Yield the units that were stopped at any time, and not started again although Pacemaker was."""
     resources = relations.cib.resources.values() if relations.cib else ()
     managed = {resource.agent.rpartition(":")[2].removesuffix(".service") for resource in resources}
-    last = {(step.node, step.name): step for step in read_unit_changes(store, None, -inf, rater.focus.onset)}
+    last = read_last_unit_changes(store, rater.focus.onset)
     starts = {node: step.ts for (node, name), step in last.items() if step.action == "started" and "acemaker" in name}
     for (node, name), step in last.items():
         is_own = name.removesuffix(".service") in managed or CONTROLLED.search(step.description)

@@ -5,7 +5,8 @@ from __future__ import annotations
 from bisect import bisect_left, bisect_right
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
+from functools import partial
 from itertools import dropwhile
 from math import inf
 from operator import attrgetter
@@ -14,7 +15,7 @@ from typing import NamedTuple
 from pcmklog.state.config.changes import read_changes
 from pcmklog.state.history.change import ANY, Change, is_on, is_within
 from pcmklog.state.host.actions.activities import Activity, read_administration, read_effects, read_undated_effects
-from pcmklog.state.host.changes.gather import read_host_changes
+from pcmklog.state.host.changes.gather import read_sessions
 from pcmklog.state.host.commands.effects import list_commands, list_undoing_kinds
 from pcmklog.state.host.commands.kinds import is_command_of_kind
 from pcmklog.state.host.commands.logged import changes_cluster
@@ -48,7 +49,7 @@ class ChangeHistory:
     dated: Sequence[Change] = ()
     undated: Sequence[Change] = ()
     boots: Sequence[tuple[str, float]] = ()
-    sessions: Sequence[Session] = ()
+    list_sessions: Callable[[float, float], Iterable[Session]] = field(default=lambda _since, _until: ())
 
     def add(self, changes: Iterable[Change]) -> ChangeHistory:
         """Return the history with further changes, which are read only near a harm."""
@@ -66,7 +67,9 @@ class ChangeHistory:
 
     def has_session(self, node: str | None, since: float, until: float) -> bool:
         """Return whether something may have been typed on a node that no log has with its time."""
-        return any(one.node == node and one.since <= until and since <= one.until for one in self.sessions)
+        return any(
+            one.node == node and one.since <= until and since <= one.until for one in self.list_sessions(since, until)
+        )
 
     def list_undos(self, change: Change, made: float | None = None, *, is_shared: bool = False) -> Iterator[Change]:
         """Yield the later changes that may end one; an undated one is taken to be `made` then.
@@ -141,13 +144,17 @@ def _is_transient(change: Change) -> bool:
 @once
 def read_change_history(store: Store) -> ChangeHistory:
     """Return what commands, tools and package managers did to the nodes, and the values that were set in the CIB."""
-    logins = (one for one in read_host_changes(store) if one.is_session)
     return ChangeHistory(
         sorted((*read_effects(store), *_list_other_commands(store), *_list_values(store)), key=get_time),
         read_undated_effects(store),
         [(row.node, row.ts) for row in store.table("boot")],
-        [Session(one.node, one.ts, one.until or one.ts) for one in logins if one.ts is not None],
+        partial(_list_sessions, store),
     )
+
+
+def _list_sessions(store: Store, since: float, until: float) -> Iterator[Session]:
+    logins = read_sessions(store, since, until)
+    return (Session(one.node, one.ts, one.until or one.ts) for one in logins if one.ts is not None)
 
 
 def _list_other_commands(store: Store) -> Iterator[Change]:

@@ -57,10 +57,12 @@ def set_value(at, name, old, new, owner="shop"):
     return [Change("parameter", owner, None, act, name, old=old or "", new=new or "", value=value)]
 
 
-def make_history(*acts, **fields):
+def make_history(*acts, sessions=(), **fields):
     changes = [change for act in acts for change in act]
     dated = sorted((one for one in changes if not one.activity.is_undated), key=lambda one: one.ts)
-    return ChangeHistory(dated, [one for one in changes if one.activity.is_undated], **fields)
+    return ChangeHistory(
+        dated, [one for one in changes if one.activity.is_undated], list_sessions=lambda *_: sessions, **fields
+    )
 
 
 def judge(harm, *acts, **fields):

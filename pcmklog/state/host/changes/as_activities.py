@@ -20,7 +20,7 @@ def list_tool_activities(store: Store) -> list[Activity]:
     """Return the changes that ran a command or did the same; those without a time come first."""
     activities: list[Activity] = []
     asked: set[tuple[str | None, str]] = set()
-    for change in (change for change in read_host_changes(store) if not change.is_session):
+    for change in read_host_changes(store):
         paths = [target for target in change.targets if target.startswith("/") and change.tool != "ansible"]
         line = change.command or change.equivalent or (f"tee {shlex.join(paths)}" if paths else "")
         is_idle = bool(change.equivalent) and change.action not in ACTS_EACH_TIME and (change.node, line) in asked

@@ -16,7 +16,7 @@ from __future__ import annotations
 
 import re
 from bisect import bisect_right
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from itertools import chain
 from math import inf
@@ -27,13 +27,15 @@ from pcmklog.ingest.shapes.rows import DAEMON_FORMATS
 from pcmklog.ingest.time.raw_lines import find_chunks
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.state.host.changes.change import HostChange
-from pcmklog.state.host.changes.records import find_records, search_logs
+from pcmklog.state.host.changes.records import Place, get_place, list_marked_places, read_records, search_logs
 from pcmklog.state.host.commands.logged import read_commands
 from pcmklog.state.host.logs.search import Hit
-from pcmklog.store import Row, Store
+from pcmklog.store import Row, Store, once
 
 ENDING_WORDS = (b"(su:session): session closed", b"(su-l:session): session closed", b"Removed session ")
 """They end the sessions of all users and agents too, so no chunk is marked for them."""
+MAX_CHUNKS, MARGIN_CHUNKS = 3, 1  # of one file: inside a time range, and on either side of it
+MARGIN_S = 86400.0
 SAME_SESSION_S = 2.0  # within which the lines of one begin are logged
 PID = r"(?:\[(?P<pid>\d+)\])?: "
 PAM = r"pam_unix\([\w-]+:session\): session "
@@ -70,19 +72,48 @@ class _Session:
     end: float | None = None
 
 
-def read_logins(store: Store) -> Iterator[HostChange]:
-    """Yield the sessions.  One that was open when its node went down ends there."""
+def select_login_chunks(store: Store, since: float, until: float) -> tuple[frozenset[Place], float]:
+    """Return the chunks to read for the sessions of a time range, and up to when they show the ends of sessions.
+
+    A file with few logins is read whole.  Of one that a script fills with them, only the end of the range is.
+    """
+    places, busy = _find_busy_files(store)
+    chosen, seen_until = set(places), inf
+    for chunks in busy:
+        earlier = [one for one in chunks if since - MARGIN_S <= one.until < since][-MARGIN_CHUNKS:]
+        inside = [one for one in chunks if one.until >= since and one.since <= until][-MAX_CHUNKS:]
+        later = [one for one in chunks if until < one.since <= until + MARGIN_S][:MARGIN_CHUNKS]
+        chosen.update(map(get_place, (*earlier, *inside, *later)))
+        seen_until = min([seen_until, *(one.until for one in (inside + later)[-1:] if one is not chunks[-1])])
+    return frozenset(chosen), max(seen_until, until)
+
+
+@once
+def _find_busy_files(store: Store) -> tuple[frozenset[Place], list[list[Row]]]:
+    """Return the chunks of the files with few logins, and for each other file its chunks with logins."""
+    places = list_marked_places(store, Marker.LOGIN)
+    marked = (chunk for chunk in (find_chunks(store, -inf, inf) if places else ()) if get_place(chunk) in places)
+    files = group_rows(sorted(marked, key=get_place), "source").values()
+    busy = [chunks for chunks in files if len(chunks) > MAX_CHUNKS]
+    return frozenset(places.difference(get_place(chunk) for chunks in busy for chunk in chunks)), busy
+
+
+def read_logins(store: Store, places: Collection[Place], seen_until: float) -> Iterator[HostChange]:
+    """Yield the sessions in some chunks, and those of sudo.  One that was open when its node went down ends there."""
     boots = group_rows(sorted(store.table("boot"), key=lambda boot: boot.ts), "node")
-    hits = [*find_records(store, Marker.LOGIN, (*LOGIN_WORDS, *ENDING_WORDS))]
+    hits = [*read_records(store, places, (*LOGIN_WORDS, *ENDING_WORDS))]
     sessions = _pair(hits)
     if unended := [session for session in sessions if _may_end_unmarked(session)]:
         spans = [
             (session.begin, _find_boot_end(boots.get(session.change.node, ()), session.begin)) for session in unended
         ]
-        since, until = min(begin for begin, _ in spans), max(end for _, end in spans)
+        since, until = min(begin for begin, _ in spans), min(max(end for _, end in spans), seen_until)
         chunks = find_chunks(store, since, until, [*{session.change.node or "" for session in unended}])
-        rest = (chunk for chunk in chunks if not (chunk.format or "").startswith(DAEMON_FORMATS))
-        sessions = _pair([*hits, *search_logs(store, rest, ENDING_WORDS)])
+        rest = (
+            one for one in chunks if get_place(one) not in places and not (one.format or "").startswith(DAEMON_FORMATS)
+        )
+        if ends := [*search_logs(store, rest, ENDING_WORDS)]:
+            sessions = _pair([*hits, *ends])
     for change in chain((replace(session.change, until=session.end) for session in sessions), _read_sudo_shells(store)):
         until = min(coalesce(change.until, inf), _find_boot_end(boots.get(change.node, ()), change.ts or 0.0))
         yield replace(change, until=None if until == inf else until)

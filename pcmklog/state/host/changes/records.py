@@ -5,7 +5,7 @@ Only the chunks that the scanner marked are unpacked, one at a time.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from math import inf
 
 import numpy as np
@@ -29,6 +29,10 @@ ESCAPED_CONTROL = compile_lazily(r"#0(?:11|12|15|35)")  # as rsyslog writes them
 INDENTED_LINES = compile_lazily(rb"(?:\n {16}.*)*")  # journalctl aligns the further lines of a message with its first
 
 
+Place = tuple[int, int]
+"""A chunk, by its source and its first line."""
+
+
 def find_records(
     store: Store, marker: Marker, words: Sequence[bytes], is_wanted: Callable[[str], bool] = bool
 ) -> Iterator[Hit]:
@@ -36,14 +40,25 @@ def find_records(
 
     They are those of the chunks with a marker, and of the next chunk, in which what one of them began may end.
     """
-    marked = [chunk for chunk in store.table("chunk") if chunk.signs & marker]
-    places = {(chunk.source, chunk.first_line + step) for chunk in marked for step in (0, chunk.lines)}
+    return read_records(store, list_marked_places(store, marker), words, is_wanted)
+
+
+def list_marked_places(store: Store, marker: Marker) -> set[Place]:
+    """Return the chunks with a marker, and the next of each."""
+    marked = (chunk for chunk in store.table("chunk") if chunk.signs & marker)
+    return {(chunk.source, chunk.first_line + step) for chunk in marked for step in (0, chunk.lines)}
+
+
+def read_records(
+    store: Store, places: Collection[Place], words: Sequence[bytes], is_wanted: Callable[[str], bool] = bool
+) -> Iterator[Hit]:
+    """Yield the records of some chunks that have one of the words."""
     if not places:
         return
-    logs = (chunk for chunk in find_chunks(store, -inf, inf) if _get_place(chunk) in places)
+    logs = (chunk for chunk in find_chunks(store, -inf, inf) if get_place(chunk) in places)
     yield from search_logs(store, logs, words, is_wanted)
     texts = {source.id: source for source in store.table("source") if source.role == "text"}
-    for chunk in sorted((chunk for chunk in store.table("chunk") if _get_place(chunk) in places), key=_get_place):
+    for chunk in sorted((chunk for chunk in store.table("chunk") if get_place(chunk) in places), key=get_place):
         if (source := texts.get(chunk.source)) and not NO_SERVICE_LOG.search(source.path):
             records = _cut_records(_unpack(store, chunk), words, is_wanted)
             yield from _add_times(store, source, chunk, records)
@@ -53,7 +68,7 @@ def search_logs(
     store: Store, chunks: Iterable[Row], words: Sequence[bytes], is_wanted: Callable[[str], bool] = bool
 ) -> Iterator[Hit]:
     """Yield the records that have one of the words, from chunks as `find_chunks` returns them."""
-    for chunk in sorted(chunks, key=_get_place):
+    for chunk in sorted(chunks, key=get_place):
         text = _unpack(store, chunk)
         if not any(word in text for word in words):
             continue
@@ -99,7 +114,8 @@ def _respell_header(record: str) -> str:
     return (b"%s%s: %s" % (line[: header.start("prog")], tag, line[header.end() :].lstrip())).decode(errors="replace")
 
 
-def _get_place(chunk: Row) -> tuple[int, int]:
+def get_place(chunk: Row) -> Place:
+    """Return what a chunk is known by."""
     return chunk.source, chunk.first_line
 
 

@@ -1,8 +1,13 @@
+from datetime import UTC, datetime
+
+from pcmklog.state.host.changes.gather import read_sessions
 from tests.support.host_changes import pick, read_changes, read_messages, write_syslog
-from tests.support.surroundings import NOON
+from tests.support.logs import loaded
+from tests.support.surroundings import NODES, NOON
 
 ACCEPTED = "sshd[5]: Accepted publickey for root from 192.0.2.7 port 50000 ssh2: ED25519 x"
 CLOSED = "{0}[{1}]: pam_unix({0}:session): session closed for user {2}"
+BEGIN = 1798200000
 
 
 def test_sessions_with_their_spans(tmp_path):
@@ -52,3 +57,21 @@ def test_a_session_ends_with_its_node(tmp_path):
         tmp_path, ACCEPTED, *["app[3]: x"] * 20, "kernel: Linux version 6.1.0-18-amd64 (x@y) #1 SMP"
     )
     assert NOON + 10 <= login.until <= NOON + 220
+
+
+def test_of_a_log_full_of_logins_only_the_asked_time_is_read_and_a_quiet_one_whole(tmp_path):
+    def stamp(minute):
+        return f"{datetime.fromtimestamp(BEGIN + 60 * minute, UTC).isoformat()} n1"
+
+    def log_in(minute):
+        return (
+            f"{stamp(minute)} systemd-logind[9]: New session {minute} of user root.\n"
+            f"{stamp(minute)} app[7]: {'x' * 2000}\n{stamp(minute)} systemd-logind[9]: Removed session {minute}.\n"
+        )
+
+    rare = f"{stamp(7.5)} sshd[812]: Accepted publickey for root from 192.0.2.7 port 50000 ssh2\n"
+    files = {"n1/var/log/messages": "".join(map(log_in, range(6000))), "n1/var/log/secure": rare}
+    sessions = read_sessions(loaded(tmp_path, NODES | files), BEGIN + 60 * 5000, BEGIN + 60 * 5010)
+    minutes = {(one.ts - BEGIN) / 60 for one in sessions}
+    assert {7.5, *range(5000, 5011)} <= minutes
+    assert minutes.isdisjoint(range(2000))
