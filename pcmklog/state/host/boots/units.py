@@ -61,13 +61,16 @@ select s.last.ts as ts, s.node, s.last.kind as kind, s.unit, s.description, s.la
 from (
   select max(struct_pack(ts, id, kind)) as last, min(struct_pack(ts, id)) as first, node,
     coalesce(fields->>'unit', '') as unit, coalesce(fields->>'description', '') as description
-  from event where ts <= ? and list_contains(?, kind) and coalesce(pid, 1) = 1 and node is not null group by all
+  from event where ts <= ? and list_contains(?, kind) and coalesce(pid, 1) = 1 and node is not null
+    and not regexp_matches(text, ?)
+  group by all
 ) s join witness w on w.event = s.last.id and w.rank = 1
 order by s.first
 """,
 )
 UNIT_NAME = compile_lazily(r"\S+\.(?:service|socket|timer|path|mount|automount|swap|scope|slice|target|device)")
 CONTROLLED = compile_lazily(r"Cluster Controlled (\S+)")  # the description that Pacemaker gives to a resource's unit
+OF_SESSION = r"\bsession-\w+\.scope|\bSession \w+ of [Uu]ser "
 SAME_FAILURE_S = 1.0
 
 
@@ -120,11 +123,14 @@ def read_unit_changes(
 
 
 def read_last_unit_changes(store: Store, until: float) -> dict[tuple[str, str], UnitChange]:
-    """Return the last step of each unit up to a time, by its node and name, in the order of their first steps."""
+    """Return the last step of each unit up to a time, by its node and name, in the order of their first steps.
+
+    Among very many steps, those of login sessions are left out: each is a unit of its own.
+    """
     if _load_if_few(store) is not None:
         return {(step.node, step.name): step for step in read_unit_changes(store, None, -inf, until)}
     last: dict[tuple[str, str], tuple[float, int, UnitChange]] = {}
-    for row in store.rows(LAST_CHANGES, until, [*ACTIONS]):  # several spellings may have one name
+    for row in store.rows(LAST_CHANGES, until, [*ACTIONS], OF_SESSION):  # several spellings may have one name
         step = _make_change(row)
         key, found = (step.node, step.name), (row.ts, row.id, step)
         last[key] = max(last.get(key, found), found)
