@@ -6,10 +6,11 @@ that is hidden elsewhere.  The rows of a view are put there when it is asked for
 
 from __future__ import annotations
 
+import json
 import re
 from collections.abc import Callable, Iterator, Sequence
 from functools import cache, partial
-from itertools import count, islice
+from itertools import count, islice, repeat
 from pathlib import Path
 
 import duckdb
@@ -17,8 +18,10 @@ import numpy as np
 
 from pcmklog.database import views
 from pcmklog.database.tuning import allow_sparse_arrays, open_database
-from pcmklog.query.sql.bounds import infer_time_bounds
+from pcmklog.query.sql.bounds import ALL, infer_time_bounds
 from pcmklog.query.sql.questions import BATCH, SqlSession, escape_sql_path
+from pcmklog.query.sql.syntax import parse_select
+from pcmklog.query.sql.text_use import may_see_text
 from pcmklog.report.privacy.secrets.json_values import clean_json
 from pcmklog.report.privacy.secrets.masking import HIDDEN, is_secret
 from pcmklog.store import Store
@@ -35,9 +38,14 @@ WORDED = frozenset({"findings", "incidents"})
 SHAPES = "shapes"
 CATALOG = re.compile(r"\b(?:duckdb_|pg_|pragma|information_schema|show\b)", re.IGNORECASE)
 """In questions about the views themselves."""
+NAMES_LOG = re.compile(r"\b(?:log|query|query_table|json_execute_serialized_sql)\b", re.IGNORECASE)
+"""In questions that may read the log although DuckDB does not list it among their tables."""
 MANY = 200_000  # lines
 SLACK = 0.001  # seconds, for times that are rounded
 SHAPE_BATCH = 20_000
+CREATE_LINES = "create or replace table filled.log (time timestamptz, origin integer, line bigint, text varchar)"
+"""Node and file have one number: to write their names in each row takes longer than to read the lines."""
+INSERT_LINES = "insert into filled.log select to_timestamp(ts), origin, line, {text} from batch"
 INSERT_SHAPES = """
 insert into filled.log_shapes
 select to_timestamp(first_ts), to_timestamp(last_ts), node, program, level, shape, lines, earlier,
@@ -65,6 +73,9 @@ class BundleSession(SqlSession):
         self._sources: dict[str, str] = {}  # which of our files has the rows of a view
         self._listed = False
         self._lines = np.inf, -np.inf
+        self._log_columns = "*"
+        self._lacks_text = False  # whether the rows of the log have NULL in its place
+        self._is_altered = False  # whether the user may have made views or macros
         self._numbers = count(1)
         self.lines_read = 0
 
@@ -85,8 +96,13 @@ class BundleSession(SqlSession):
             self._list()
         for name in known - {views.LOG}:
             self._fill(name)
+        tree = parse_select(self._open, query)
+        self._is_altered |= tree is None
+        with_text = tree is None or self._is_altered or may_see_text(tree)
         if views.LOG in known:
-            self._fill_log(*infer_time_bounds(self._open, query))
+            self._fill_log(*(infer_time_bounds(self._open, tree) if tree else ALL), with_text=with_text)
+        elif with_text and self._lacks_text and (self._is_altered or NAMES_LOG.search(query)):
+            self._fill_log(*self._lines, with_text=True)
 
     # ------------------------------------------------------------------ rows
 
@@ -106,7 +122,8 @@ class BundleSession(SqlSession):
         """Gives the view the rows of one of our files."""
         self._sources[name] = source
         self._open.execute(f"attach if not exists '{escape_sql_path(self._path(source))}' as {source}_rows (read_only)")
-        self._open.execute(f"create or replace view main.{name} as from {source}_rows.{name}")
+        columns = self._log_columns if name == views.LOG and source != SHAPES else "*"
+        self._open.execute(f"create or replace view main.{name} as select {columns} from {source}_rows.{name}")
         if self._listed:
             views.add_view_comments(self._open, name)
 
@@ -127,36 +144,42 @@ class BundleSession(SqlSession):
             self._tables.execute("detach filled")
         self._show(name, name)
 
-    def _fill_log(self, first: float, last: float) -> None:
+    def _fill_log(self, first: float, last: float, *, with_text: bool) -> None:
         """Puts the lines of a time range into the log, if they are not there."""
-        if self._lines[0] <= first and last <= self._lines[1]:
+        if self._lines[0] <= first and last <= self._lines[1] and not (with_text and self._lacks_text):
             return
-        self._lines = first, last
         source = f"{views.LOG}{next(self._numbers)}"
         self._tables.execute(f"attach '{escape_sql_path(self._path(source))}' as filled")
         try:
-            self._tables.execute(f"create or replace table filled.log as {views.get_view_query(views.LOG)}")
-            self._unpack(first - SLACK, last + SLACK)
+            self._tables.execute(CREATE_LINES)
+            self._log_columns = self._insert_lines(first - SLACK, last + SLACK, with_text=with_text)
         finally:
-            # To compress few lines takes longer than to write them.
-            self._tables.execute(f"set force_compression = '{'auto' if self.lines_read > MANY else 'uncompressed'}'")
+            # To compress few lines, or only numbers, takes longer than to write them.
+            self._tables.execute(
+                f"set force_compression = '{'auto' if with_text and self.lines_read > MANY else 'uncompressed'}'"
+            )
             self._tables.execute("detach filled")
             self._tables.execute("reset force_compression")
         self._show(views.LOG, source)
+        self._lines, self._lacks_text = (first, last), not with_text
 
-    def _unpack(self, first: float, last: float) -> None:
-        """The lines of all logs between two times."""
-        from pcmklog.state.host.logs.all_lines import read_all_lines  # noqa: PLC0415 - few questions are about lines
+    def _insert_lines(self, first: float, last: float, *, with_text: bool) -> str:
+        """Insert the lines between two times, their text masked or left out; return the columns of the view on them."""
+        from pcmklog.query.sql.log_rows import LogRows  # noqa: PLC0415 - few questions are about lines
 
-        clean = self._clean or list
-        name = cache(lambda text: text and clean([text])[0])  # of nodes and files, of which there are few
-        for some in read_all_lines(self._store, first, last):
+        clean, rows = self._clean or list, LogRows(self._store, first, last)
+        name = cache(lambda text: text and clean([text])[0])
+        nodes: list[str | None] = []
+        files: list[str | None] = []
+        for some, texts in rows.read_with_text() if with_text else zip(rows.read_places(), repeat(None)):
             self.lines_read += len(some.ts)
-            node, file = ([*map(name, column.tolist())] for column in (some.node, some.file))
-            columns = {"node": _texts(node), "file": _texts(file), "text": _texts(clean(some.text.tolist()))}
-            self._tables.register("batch", columns | {"ts": some.ts, "line": some.line})
-            self._tables.execute("insert into filled.log select to_timestamp(ts), node, file, line, text from batch")
+            new = [*rows.origins][len(nodes) :]  # before the texts, since stand-ins are numbered as they are used
+            nodes += (name(node) for node, _ in new)
+            files += (name(file) for _, file in new)
+            self._tables.register("batch", some._asdict() | ({} if texts is None else {"text": _texts(clean(texts))}))
+            self._tables.execute(INSERT_LINES.format(text="text" if with_text else "null"))
             self._tables.unregister("batch")
+        return f"time, {_write_list(nodes)}[origin] as node, {_write_list(files)}[origin] as file, line, text"
 
     def _insert_shapes(self) -> None:
         """Fill `log_shapes`; its lines are cleaned whole, like those of `log`."""
@@ -209,6 +232,12 @@ def _texts(values: Sequence[str | None]) -> np.ndarray:
     array = np.empty(len(values), object)
     array[:] = values
     return array
+
+
+def _write_list(texts: Sequence[str | None]) -> str:
+    """Return an SQL constant with these texts; a view takes no parameters."""
+    escaped = json.dumps(texts).replace("'", "''")
+    return f"""from_json('{escaped}', '["VARCHAR"]')"""
 
 
 def _open_database(zone: Zone) -> duckdb.DuckDBPyConnection:

@@ -8,22 +8,21 @@ from __future__ import annotations
 import json
 from collections.abc import Iterator
 from math import inf
-from typing import Any
 
 import duckdb
 
-Node = dict[str, Any]
+from pcmklog.query.sql.syntax import Node, list_nodes
+
 LATER = frozenset({"COMPARE_GREATERTHAN", "COMPARE_GREATERTHANOREQUALTO"})
 EARLIER = frozenset({"COMPARE_LESSTHAN", "COMPARE_LESSTHANOREQUALTO"})
 ALL = (-inf, inf)
 
 
-def infer_time_bounds(opened: duckdb.DuckDBPyConnection, query: str, table: str = "log") -> tuple[float, float]:
+def infer_time_bounds(opened: duckdb.DuckDBPyConnection, tree: Node, table: str = "log") -> tuple[float, float]:
     """Return the time range, in seconds since 1970, to which a query's conditions restrict the rows of `table`."""
     try:
-        tree = json.loads(opened.execute("select json_serialize_sql(?::varchar)", [query]).fetchall()[0][0])
-        if query and sum(node.get("table_name") == table for node in _nodes(tree)) == 1:
-            for node in _nodes(tree):
+        if sum(node.get("table_name") == table for node in list_nodes(tree)) == 1:
+            for node in list_nodes(tree):
                 if node.get("type") == "SELECT_NODE" and node["where_clause"] and (found := _sides(node, table)):
                     return _evaluated(opened, tree, node, *found)
     except (duckdb.Error, KeyError, TypeError):  # a condition that only the whole question can judge
@@ -78,11 +77,3 @@ def _limits(where: Node, times: set[tuple[str, ...]]) -> Iterator[tuple[bool, No
 
 def _is_time(node: Node, times: set[tuple[str, ...]]) -> bool:
     return node["class"] == "COLUMN_REF" and tuple(name.lower() for name in node["column_names"]) in times
-
-
-def _nodes(tree: Any) -> Iterator[Node]:
-    """Every object of the tree."""
-    if isinstance(tree, dict):
-        yield tree
-    for each in tree.values() if isinstance(tree, dict) else tree if isinstance(tree, list) else ():
-        yield from _nodes(each)
