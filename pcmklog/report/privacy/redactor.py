@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import fields, is_dataclass, replace
+from itertools import chain
 from operator import is_
 from typing import TYPE_CHECKING, Any
 
@@ -17,6 +18,8 @@ if TYPE_CHECKING:
 
 VALUES = ("value", "values", "a", "b")
 NO_TEXT = frozenset({int, float, bool, type(None)})
+TELLING_KEYS = frozenset({"file", "text", "marked"})
+"""In a row with one of these, what is hidden of a value depends on the others."""
 MANY = 200  # values of a list, from which on it pays to treat them as a column
 
 
@@ -96,8 +99,20 @@ class Redactor:
         kinds = {*map(type, told)} if len(told) > MANY else {object}
         if kinds <= NO_TEXT:
             return told
-        cleaned = self.texts(told) if kinds == {str} else [self(value) for value in told]
+        if kinds == {dict} and (changed := self._find_changed_values(told)) is not None:
+            cleaned = [row if changed.isdisjoint(row.values()) else self(row) for row in told] if changed else told
+        else:
+            cleaned = self.texts(told) if kinds == {str} else [self(value) for value in told]
         return told if all(map(is_, cleaned, told)) else cleaned
+
+    def _find_changed_values(self, rows: list[dict[Any, Any]]) -> set[str] | None:
+        """Return the values with a secret in flat rows, such as those of the files; None if each row needs a look."""
+        if self._redaction or not TELLING_KEYS.isdisjoint(chain.from_iterable(rows)):
+            return None
+        values = [*chain.from_iterable(map(dict.values, rows))]
+        if not {*map(type, values)} <= NO_TEXT | {str}:
+            return None
+        return self._masker.find_changed([value for value in {*values} if isinstance(value, str)])
 
     def _keys(self, told: dict[Any, Any]) -> dict[Any, Any]:
         """The same under other keys where these are names of nodes, and not those of the report itself."""

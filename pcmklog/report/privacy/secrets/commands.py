@@ -63,9 +63,14 @@ PROGRAMS = (
     (_program(r"virsh\s+secret-set-value"), make_secret_pattern("virsh", r"(?:\s--base64|-value\s+[\da-f-]+)\s+(?!-)")),
     (
         _program(r"net\s+(?:ads|rpc)|smb\w+|rpcclient|wbinfo"),
-        make_secret_pattern("net smb rpcclient wbinfo", r"""\s-[aU]\s*["']?[\w.@\\-]+%"""),
+        make_secret_pattern("net smb rpcclient wbinfo", r"""\s-[aU]\s*["']?[\w.@\\-]+%""")._replace(
+            hints=("net ", "smb", "rpcclient", "wbinfo")
+        ),
     ),
-    (_program(r"net\s+use"), make_secret_pattern("net", r"\buse\s+(?>(?:\w:\s+)?)\S+\s+(?!/)")),
+    (
+        _program(r"net\s+use"),
+        make_secret_pattern("net", r"\buse\s+(?>(?:\w:\s+)?)\S+\s+(?!/)")._replace(hints=("net ",)),
+    ),
     (_program(r"lftp"), make_secret_pattern("lftp", r"""\s-u\s*["']?[^\s,"']+,""")),
     (r"[\"']tokens[\"']\s*:\s*\{[^{}]{0,9999}\}", make_secret_pattern("tokens", r"""["']\s*:\s*(?!\{)""")),
     (_program(r"vault"), make_secret_pattern("vault", r"\s(?:login|unseal)\s+(?!-|\w+=)")),

@@ -36,6 +36,7 @@ WORD_LIST = compile_lazily(
     rf"""(?=["'][\w/.][^\s:"']{{0,200}}["'])(?<![^\s\[(=])(?>(?:{WORD}(?:, ?| +|(?=[\])])|$)){{2,}})"""
 )
 """Two or more words in quotes, of which the first may be a program."""
+GAPS = ('" ', '",', "',", "' '")  # between such words
 # The kernel and libaudit write a text in capital hexadecimal digits if it has a blank, a quote or a control character.
 HEXADECIMAL = r"((?:[0-9A-F]{2}){3,})(?=[\s'\"\\,]|$)"
 AUDIT_FIELD = compile_lazily(rf'(\b(?:cmd|proctitle|data)=|(?i:proctitle)" ?: ?"){HEXADECIMAL}')  # the last in JSON
@@ -89,7 +90,7 @@ def decode_layer(text: str, *, is_url: bool = False) -> DecodedText | None:
     changes = [(*found.span(), _unescape(found[0])) for found in ESCAPE.finditer(text)]
     if not changes and (is_url or "%20" in text):
         changes = [(*found.span(), " ") for found in ENCODED_BLANK.finditer(text)]
-    if not changes and any(gap in text for gap in ('" ', '",', "',", "' '")):
+    if not changes and any(gap in text for gap in GAPS):
         changes = [change for found in WORD_LIST.finditer(text) for change in _join_words(text, *found.span())]
     return DecodedText(text, changes) if changes else None
 

@@ -1,30 +1,48 @@
-"""Tell at once which lines have no secret, although they name a program that takes one, as all of snmpd's do."""
+"""Tell at once which lines have no secret, although they have a word that stands beside some.
+
+All lines of snmpd and haproxy name a program that takes one, and each login has a session.
+"""
 
 from __future__ import annotations
 
 import re
+from collections.abc import Sequence
 from functools import cache
 
 import ahocorasick_rs
 import numpy as np
 
 from pcmklog.ingest.files.blocks import find_line_bounds
-from pcmklog.report.privacy.secrets import encodings, multiline, patterns
-from pcmklog.report.privacy.secrets.masking import PLACES
+from pcmklog.report.privacy.secrets import encodings, patterns, unnamed
+from pcmklog.report.privacy.secrets.places import PLACES
 
-REWRITTEN = ("%", "\\", '"', "'", patterns.HIDDEN, *encodings.MARKS)
+REWRITTEN = ("%", "\\", "`", patterns.HIDDEN, *encodings.GAPS, *encodings.MARKS)
 """A line with one of these is searched in other forms too, which may have words that it lacks."""
 NO_OPTION = re.compile(rb"(?<=[\w-])-")
 """A hyphen within a word, as in a UUID."""
+BLANKS = bytes(byte for byte in range(128) if chr(byte).isspace()).replace(b"\n", b"")
+FOLDED = bytes.maketrans(BLANKS, b" " * len(BLANKS)).lower()
+"""A table that gives lower case, and a space for any blank within a line."""
 
 
 def may_show_secret(line: bytes) -> bool:
     """Return False if no pattern can find a secret in a line, or one that goes on below it.
 
+    Known values and `unnamed.SIGNS` are not looked for.
+
     >>> [*map(may_show_secret, (b"snmpd[7]: Received TERM", b"snmpwalk -c public", b"snmpd[7]: request 4e01-c9a3"))]
     [False, True, False]
     """
     return not line.isascii() or bool(_find_needed_words(line))
+
+
+def sieve_texts(texts: Sequence[str]) -> list[int]:
+    """Return the positions of the texts that may show a secret."""
+    joined = "\0".join(texts)  # a line break would end a word, as a blank does
+    if not (texts and joined.isascii()):
+        return [*range(len(texts))]
+    ends = np.cumsum([len(text) + 1 for text in texts])
+    return [*{*ends.searchsorted(_find_needed_words(joined.encode()), "right").tolist()}]
 
 
 def sieve_places(text: bytes, places: np.ndarray) -> np.ndarray:
@@ -44,7 +62,7 @@ def sieve_places(text: bytes, places: np.ndarray) -> np.ndarray:
 def _find_needed_words(text: bytes) -> list[int]:
     """Return where the words begin of which each pattern needs one."""
     finder, first_option = _build_finder()
-    hits = finder.find_matches_as_indexes(text.lower(), overlapping=True)
+    hits = finder.find_matches_as_indexes(text.translate(FOLDED), overlapping=True)
     return [begin for number, begin, _ in hits if number < first_option or not NO_OPTION.match(text, begin)]
 
 
@@ -52,10 +70,10 @@ def _find_needed_words(text: bytes) -> list[int]:
 def _build_finder() -> tuple[ahocorasick_rs.BytesAhoCorasick, int]:
     """Return the finder of needed words, and the number of the first that is the option of a program."""
     options = {option for _, way in PLACES for option in way.options}
-    needed = {word for _, way in PLACES if not way.options for word in way.needs} - {
-        patterns.ANY_NAME,
-        patterns.ANY_WORD,
-    }
-    words = needed.union(patterns.IN_NAMES, patterns.IN_WORDS, multiline.OPEN_END_WORDS, REWRITTEN)
-    literals = [word.encode() for word in (*sorted(words), *sorted(options - words))]
+    needed = {word for _, way in PLACES if not way.options for word in way.hints or way.needs}
+    needed |= {hint.replace(" ", "\n") for _, way in PLACES for hint in way.hints}
+    needed -= {patterns.ANY_NAME, patterns.ANY_WORD}
+    names = (patterns.IN_NAMES - {"sess"}).union(patterns.SESSION_IDS, patterns.IN_WORDS)
+    words = needed.union(names, ("identified", "value="), unnamed.MARKS, REWRITTEN)
+    literals = [word.encode().translate(FOLDED) for word in (*sorted(words), *sorted(options - words))]
     return ahocorasick_rs.BytesAhoCorasick(literals, implementation=ahocorasick_rs.Implementation.DFA), len(words)

@@ -24,13 +24,10 @@ from typing import TYPE_CHECKING
 import ahocorasick_rs
 
 from pcmklog.report.privacy.secrets import encodings, patterns, unnamed
-from pcmklog.report.privacy.secrets.commands import PROGRAMS
-from pcmklog.report.privacy.secrets.fence_agents import FENCE_COMMANDS
 from pcmklog.report.privacy.secrets.known_values import ValueMatcher, fold_case
-from pcmklog.report.privacy.secrets.named_arguments import NAMED_ARGUMENTS
-from pcmklog.report.privacy.secrets.patterns import ANY_NAME, ANY_WORD, HIDDEN, WAYS, SecretSpan, compile_pattern
-from pcmklog.report.privacy.secrets.tool_lines import TOOL_LINES
-from pcmklog.report.privacy.secrets.web import COOKIES, WEB
+from pcmklog.report.privacy.secrets.line_sieve import may_show_secret, sieve_texts
+from pcmklog.report.privacy.secrets.patterns import ANY_NAME, ANY_WORD, HIDDEN, SecretSpan, compile_pattern
+from pcmklog.report.privacy.secrets.places import PLACES
 
 if TYPE_CHECKING:
     from pcmklog.store import Store
@@ -70,16 +67,28 @@ class Masker:
                     cleaned[numbers[position]] = hidden
         return cleaned
 
-    def _sift(self, texts: Sequence[str]) -> set[int]:
-        """Return the positions of the texts that may have a secret."""
+    def find_changed(self, texts: Sequence[str]) -> set[str]:
+        """Return those of many texts that `hide` changes; they need not be lines of logs."""
+        batches = ([texts[number] for number in numbers] for numbers in _make_batches(texts))
+        suspects = (batch[position] for batch in batches for position in self._sift(batch, are_lines=False))
+        return {text for text in suspects if self.hide(text) != text}
+
+    def _sift(self, texts: Sequence[str], *, are_lines: bool = True) -> set[int]:
+        """Return the positions of the texts that may have a secret; in lines, the ORDINARY names are no sign of one."""
         low = fold_case("\n".join(texts))
         ends = [*accumulate([len(text) + 1 for text in texts])]
-        places = [*_find_words(low), *(begin for begin, _ in (self._known.find(low) if self._known else ()))]
-        return {bisect_right(ends, place) for place in places}
+        places = [match.start() for sign in unnamed.SIGNS for match in sign.finditer(low)]
+        places += (begin for begin, _ in (self._known.find(low) if self._known else ()))
+        certain = {bisect_right(ends, place) for place in places}
+        if not are_lines:
+            return certain.union(sieve_texts(texts))
+        worded = [*{bisect_right(ends, place) for place in _find_words(low)} - certain]
+        return certain.union(worded[number] for number in sieve_texts([texts[position] for position in worded]))
 
     def _hide(self, text: str) -> str:
         low = fold_case(text)
-        if not (_finder()[2].find_matches_as_indexes(low) or any(sign.search(low) for sign in unnamed.SIGNS)):
+        has_words = _finder()[2].find_matches_as_indexes(low) and may_show_secret(low.encode())
+        if not (has_words or any(sign.search(low) for sign in unnamed.SIGNS)):
             return hide_spans(text, self._known.find(low)) if self._known else text
         find = _find_spans_in_code if "```\n" in text else _find_spans
         return encodings.rewrite_audit_fields(
@@ -188,7 +197,6 @@ def _find_words(low: str) -> list[int]:
         data = re.sub(NAMES_ONLY.pattern.encode(), lambda names: b"." * len(names[0]), data)
     data = OPERATION_KEY.sub(b" ...=", data)
     found = [begin for word, begin, _ in _quick_finder().find_matches_as_indexes(data) if word >= len(ORDINARY)]
-    found += (match.start() for sign in unnamed.SIGNS for match in sign.finditer(low))
     if not low.isascii():
         foreign = (word for word in _finder()[0] if not word.isascii() and word in low)
         found += (each.start() for word in foreign for each in re.finditer(word, low))
@@ -209,7 +217,6 @@ ORDINARY = (
 )  # fmt: skip
 """Names in many lines of Pacemaker and of logins that end, or go on, like those beside secrets, and are none."""
 FEATURE = " cibsecrets "  # of Pacemaker's build, which each start names
-PLACES = (*PROGRAMS, *TOOL_LINES, *((None, way) for way in (COOKIES, *WAYS, *WEB)), *FENCE_COMMANDS, *NAMED_ARGUMENTS)
 
 
 @cache

@@ -34,6 +34,8 @@ REACH = 24  # letters around one of IN_NAMES within which the whole name stands,
 IN_NAMES = frozenset(
     ("pass", "secret", "key", "token", "pw", "credential", "authtok", "sess", "hexadecimal", *IN_OTHER_LANGUAGES)
 )
+SESSION_IDS = ("sessid", "sessionid", "session-id")
+"""One is in each of NAMES that has no other of IN_NAMES than "sess", which each login has too."""
 IN_WORDS = frozenset(("pass", "pw", "token", "community", "psk", "sig", "otp", "cookie"))
 # A quote is doubled where the text around it is quoted too: in SQL and CSV.  Within a value it is doubled or escaped;
 # a value whose quote is not closed, because its line was cut, goes on to the end.
@@ -186,6 +188,8 @@ class SecretPattern(NamedTuple):
     is_certain: bool = True
     head: str = ""
     """The expression without the value, which takes most of the time to compile."""
+    hints: tuple[str, ...] = ()
+    """For `line_sieve`, where `needs` are in routine lines: each match has one of these; its one space is any blank."""
 
     def stands(self, text: str, names: Sequence[int]) -> bool:
         """Whether there may be something to replace; `names` is where each of NAMES begins in the text."""
@@ -301,12 +305,12 @@ WAYS = (
     make_secret_pattern("_pw -pw", rf"[_-]pw\s+(?:-v|-U|--update|--value|--parameter-value){OPTION}"),
     make_secret_pattern(
         "-p", rf"""\s["']?{USER}\s*\S+\s(?:[^|\n]{{0,300}}\s)?["']?-p{FOLLOWS}(?!-)""", exempt=is_harmless_argument
-    ),
+    )._replace(hints=(" -p", '"-p', "'-p")),
     make_secret_pattern(
         "-u",
         r"\b(?:curl|wget|https?|\w+client|etcdctl)\b[^|\n]{0,300}?"
         r"""\s(?:-u|--user|--proxy-user|-U)(?:\s*|=)["']?[\w.@\\-]+[:%](?!//)""",
-    ),
+    )._replace(hints=(" -u", "--user", "--proxy-user")),
     make_secret_pattern(
         "echo yes printf",
         r"""\b(?:echo|yes|printf)\s+(?>(?:-\w+\s+|["']?%s\S*\s+)*)""",
@@ -319,8 +323,10 @@ WAYS = (
         "sqlplus rman dp dgmgrl brconnect thin:",
         r"\b(?:sqlplus|rman(?:\s+target)?|expdp|impdp|dgmgrl|brconnect|thin:)\s*(?:-\w+\s+)*\w+/",
         VALUE + r"(?=@|\s|$)",
+    )._replace(hints=("sqlplus", "rman", "expdp", "impdp", "dgmgrl", "brconnect", "thin:")),
+    make_secret_pattern("connect", r"\bconnect\s+\w+/", VALUE + r"(?=@|\s|$)", is_unlike_password)._replace(
+        hints=("connect ",)
     ),
-    make_secret_pattern("connect", r"\bconnect\s+\w+/", VALUE + r"(?=@|\s|$)", is_unlike_password),
     # Commands of Redis, as they are typed and as its MONITOR shows them.
     make_secret_pattern("auth", r"(?<![\w-])(?-i:AUTH) (?:\w+ )?", VALUE + r"(?=\s*$)", is_unlike_password),
     make_secret_pattern('"auth-pass"', r'"auth-pass" ', QUOTED + "(?P<bare>)"),
@@ -365,7 +371,7 @@ WAYS = (
         "login logon credential",
         r"\b(?:login|logon|credentials?)\s+(?:with|as|using)\s+[\w.-]+[/:]",
         exempt=is_unlike_password,
-    ),
+    )._replace(hints=("login ", "logon ", "credential")),
     make_secret_pattern(
         "auth_pass auth-pass <name> requirepass masterauth pw",
         r"\b(?:auth_pass|auth-pass\s+\S+|shared-secret|requirepass|masterauth|bindpw|bindpassword|insecure-password"
@@ -405,7 +411,7 @@ WAYS = (
     ),
     make_secret_pattern(".auth(", r"""\.auth\(\s*["'][^"'\n]{1,99}["']\s*,\s*""", QUOTED + "(?P<bare>)"),
     make_secret_pattern("password(", r"\bpassword\(\s*", QUOTED + "(?P<bare>)"),
-    make_secret_pattern("stats", r"\bstats\s+auth\s+[^\s:]+:"),
+    make_secret_pattern("stats", r"\bstats\s+auth\s+[^\s:]+:")._replace(hints=("stats ",)),
     make_secret_pattern("ommysql ompgsql", r":om(?:my|pg)sql:(?:[^\s,]+,){3}"),
     make_secret_pattern("$user", r"^\$user\d+\$=", exempt=is_harmless_value),
     make_secret_pattern("sst_auth", r"""sst_auth["']?\s*:\s*["']?[\w.@-]+:"""),

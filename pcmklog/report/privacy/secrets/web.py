@@ -56,15 +56,15 @@ WEB = (
         "://",
         rf"{SCHEME}(?:[^\s/:@\[]{{0,100}}|[\w.+-]{{1,64}}@[\w.-]{{1,100}}):",
         NO_QUOTES + r"""(?P<bare>[^\s/]{1,200}(?=@)|(?!\d{1,5}/|[${%])[^\s@"',]{1,200}(?=@))""",
-    ),
+    )._replace(hints=("@",)),
     make_secret_pattern(
         "://", r"\bhttps?://", NO_QUOTES + r"(?P<bare>[^\s/:@]{6,300})(?=(?::(?:x-oauth-basic)?)?@)", _is_user
-    ),
+    )._replace(hints=("@",)),
     make_secret_pattern(
         "proxy",
         r"""proxy\w{0,9}["']?(?:\s*=\s*|:?\s+(?:value=)?)["']?[\w.-]{1,64}:(?!//)""",
         NO_QUOTES + r"(?P<bare>\S{1,200})(?=@\w)",
-    ),
+    )._replace(hints=("@",)),
     # A connection string of Oracle, which the message of an exception may repeat.
     make_secret_pattern(
         "@// :1521", r"(?<![\w./:-])\w{1,64}/", NO_QUOTES + r"(?P<bare>[^\s@]{1,200})(?=@(?://|[\w.-]{1,99}:1521))"
