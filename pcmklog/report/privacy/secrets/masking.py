@@ -25,7 +25,7 @@ import ahocorasick_rs
 
 from pcmklog.report.privacy.secrets import encodings, patterns, unnamed
 from pcmklog.report.privacy.secrets.known_values import ValueMatcher, fold_case
-from pcmklog.report.privacy.secrets.line_sieve import may_show_secret, sieve_texts
+from pcmklog.report.privacy.secrets.line_sieve import sieve_texts
 from pcmklog.report.privacy.secrets.patterns import ANY_NAME, ANY_WORD, HIDDEN, SecretSpan, compile_pattern
 from pcmklog.report.privacy.secrets.places import PLACES
 
@@ -87,8 +87,7 @@ class Masker:
 
     def _hide(self, text: str) -> str:
         low = fold_case(text)
-        has_words = _finder()[2].find_matches_as_indexes(low) and may_show_secret(low.encode())
-        if not (has_words or any(sign.search(low) for sign in unnamed.SIGNS)):
+        if not (_finder()[2].find_matches_as_indexes(low) or any(sign.search(low) for sign in unnamed.SIGNS)):
             return hide_spans(text, self._known.find(low)) if self._known else text
         find = _find_spans_in_code if "```\n" in text else _find_spans
         return encodings.rewrite_audit_fields(
