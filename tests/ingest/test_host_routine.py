@@ -85,3 +85,12 @@ def test_a_large_log_has_few_events_of_logins_and_counts_them_all(tmp_path):
     ]
     assert len(store.rows("from raw_event")) == 4 * BESIDE_EVENT + 1
     assert store.one("select sum(lines) as lines from raw_shape").lines == len(logins)
+
+
+def test_no_logins_stay_beside_other_routine_but_beside_a_rare_start(tmp_path):
+    logins = [f"systemd[1]: Started session-{number}.scope - Session {number} of User root." for number in range(9000)]
+    lines = ["systemd[1]: Starting Health check..." if at % 20 == 10 else line for at, line in enumerate(logins)]
+    lines[5000] = "systemd[1]: Starting Shop..."
+    store = read_file(tmp_path, "".join(f"Nov  2 10:00:01 n1 {line}\n" for line in lines), "messages")
+    assert len(store.rows("from raw_event where kind = 'unit.starting'")) == 451
+    assert len(store.rows("from raw_event where kind = 'unit.started'")) == 4 * BESIDE_EVENT

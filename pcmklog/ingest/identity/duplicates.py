@@ -18,6 +18,7 @@ from functools import cache
 from itertools import groupby
 from operator import attrgetter, itemgetter
 
+from pcmklog.ingest.identity.routine import skip_quiet_routine
 from pcmklog.store import Row, Store
 
 WINDOW_S = 2.0  # seconds: a host that is busy with a fault passes a line on to syslog that late
@@ -48,6 +49,7 @@ where (s.format like 'syslog%' or s.format like 'journal%') and f.logged is not 
 def merge_duplicate_lines(store: Store) -> None:
     """Make the tables `fact`, `event` and `witness` from the raw events."""
     store.script("derive")
+    skip_quiet_routine(store)
     store.execute("create table same_fact (fact bigint, leader bigint, is_late boolean)")
     if store.one("select 1 from fact where logged is not null group by key having min(source) < max(source) limit 1"):
         _match_facts(store)

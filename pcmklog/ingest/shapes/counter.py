@@ -63,6 +63,12 @@ class SortedLines(NamedTuple):
         """Return for each line whether it is one of those that `logins.py` describes."""
         return np.asarray(np.array([*(kind.is_login for kind in self.kinds), False])[self.numbers])
 
+    def find_frequent(self, repeats: int) -> np.ndarray:
+        """Return for each line whether its shape is known, and the block has so many lines of its kind."""
+        counts = np.bincount(self.numbers[self.numbers != NOT_COUNTED], minlength=len(self.kinds) + 1)
+        is_known = np.array([*(kind.shape != UNSORTED for kind in self.kinds), False])
+        return np.asarray((is_known & (counts >= repeats))[self.numbers])
+
     def number_programs(self) -> tuple[list[str], np.ndarray]:
         """Return the programs, and for each line the number of its own; that of the cluster's lines is empty."""
         numbers: dict[str, int] = defaultdict(count().__next__)

@@ -19,6 +19,11 @@ SESSION = compile_lazily(
 )
 MANY_LOGINS = 100  # lines in a block, up to which all become events
 BESIDE_EVENT = 4  # lines that are kept on each side of another event
+ROUTINE_KINDS = frozenset(
+    {"unit.starting", "unit.started", "unit.finished", "unit.deactivated", "unit.consumed", "clock.synchronised"}
+)
+"""The kinds of events that only tell that something of the host went as it should."""
+MANY_REPEATS = 16  # of such a line in a block, from which no logins are kept beside it
 TIMESTAMP_BYTES = {BSD: (9, 15), ISO: (13, 19)}  # up to the hour, and up to the second
 
 
@@ -28,7 +33,7 @@ def is_login(program: str, message: str) -> bool:
 
 
 def choose_logins(data: np.ndarray, starts: np.ndarray, logins: np.ndarray, events: Sequence[int]) -> np.ndarray:
-    """Return those of the lines `logins` that become events; `events` are the other lines of the block that may.
+    """Return those of the lines `logins` that become events; `events` are the block's other events that are no routine.
 
     They are those beside another event or an end of the block, a change of the hour, or a step back in time.
     """

@@ -17,6 +17,7 @@ from statistics import median
 from types import MappingProxyType
 from typing import NamedTuple
 
+from pcmklog.ingest.identity.routine import forget_skipped_times
 from pcmklog.ingest.time.sync import causal_bounds
 from pcmklog.ingest.time.sync.causal_order import enforce_causal_order
 from pcmklog.ingest.time.sync.clock_models import EventOffset, LinearDrift, SteppedClock
@@ -97,6 +98,7 @@ def align_clocks(store: Store, given: Mapping[str, float] = MappingProxyType({})
             zoned,
             given,
         )
+    forget_skipped_times(store)
     clocks, reference, models = solution.clocks, solution.reference, solution.shapes
     if reference is not None:
         save_unsteady_clocks(

@@ -14,6 +14,9 @@ from math import inf
 from statistics import median
 from typing import NamedTuple
 
+import numpy as np
+
+from pcmklog.ingest.identity.routine import read_skipped_times
 from pcmklog.ingest.time.sync.sync_points import MAX_DRIFT_RATE, SyncPoint, count_distinct_times, group_by_time
 from pcmklog.store import Row, Store
 
@@ -150,14 +153,17 @@ def find_clock_steps(store: Store, node: str, peer: str, points: list[SyncPoint]
         if jump > 0 and _find_falls(others, begin, end, jump):
             return None
         restarted = _has_started(others, begin, end) and not _has_started(rows, a.logged, b.logged)
-        step = None if restarted and not _find_falls(rows, a.logged, b.logged - jump, -jump) else _find_step(rows, a, b)
+        if restarted and not _find_falls(rows, a.logged, b.logged - jump, -jump):
+            return None
+        step = _find_step(rows, a, b, read_skipped_times(store, node))
         if step is None:
             return None
         found.append(step)
     return found
 
 
-def _find_step(rows: list[Row], a: SyncPoint, b: SyncPoint) -> ClockStep | None:
+def _find_step(rows: list[Row], a: SyncPoint, b: SyncPoint, skipped: np.ndarray) -> ClockStep | None:
+    """Return the step between two points; at the times `skipped` the node logged routine that is not in `rows`."""
     jump = b.ahead - a.ahead
     if lines := _find_falls(rows, a.logged, b.logged - jump, -jump) or _find_excursion(rows, a.logged, b.logged, jump):
         after = [row for row in rows if row.source in lines and row.line >= lines[row.source]]
@@ -171,7 +177,11 @@ def _find_step(rows: list[Row], a: SyncPoint, b: SyncPoint) -> ClockStep | None:
     starts = [row for row in between if row.kind in STARTS and row.logged > a.logged]
     first = _find_boot(between, starts[-1], jump) if starts else None
     if first is None and jump >= MIN_SILENT_STEP_S:
-        silences = [(late.logged - early.logged, late.id, late) for early, late in pairwise(between)]
+        silences = [
+            (late.logged - early.logged, late.id, late)
+            for early, late in pairwise(between)
+            if skipped.searchsorted(early.logged, "right") >= skipped.searchsorted(late.logged)
+        ]
         longest = max(silences, default=(0.0, 0, None))
         first = longest[2] if longest[0] >= jump * 0.9 else None
     if first is None:
