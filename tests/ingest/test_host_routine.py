@@ -94,3 +94,20 @@ def test_no_logins_stay_beside_other_routine_but_beside_a_rare_start(tmp_path):
     store = read_file(tmp_path, "".join(f"Nov  2 10:00:01 n1 {line}\n" for line in lines), "messages")
     assert len(store.rows("from raw_event where kind = 'unit.starting'")) == 451
     assert len(store.rows("from raw_event where kind = 'unit.started'")) == 4 * BESIDE_EVENT
+
+
+@pytest.mark.parametrize("time", ["Nov  2 10:00:01", "2026-11-02T10:00:01.250000+01:00"])
+def test_the_orderly_steps_of_a_user_manager_are_logins_and_those_of_the_system_are_not(time):
+    expected = {
+        "n1 systemd[1]: Reached target Shutdown.": False,
+        "n1 systemd[12]: Reached target Shutdown.": True,
+        "node-2 systemd[1]: Startup finished in 9ms.": False,
+        "node-2 systemd[7]: Startup finished in 9ms.": True,
+        "n1 systemd: Stopped Shop.": False,
+        "n1 systemd[12]: Failed to start Shop.": False,
+        "n1 systemd[12]: Stopping Corosync Cluster Engine...": False,
+        "n1 shop[12]: Started Shop.": False,
+    }
+    block = "".join(f"{time} {line}\n" for line in expected).encode()
+    kinds = make_counter(is_system_log=True).sort(block, *find_line_bounds(block))
+    assert kinds.find_logins().tolist() == [*expected.values()]

@@ -44,7 +44,7 @@ from pcmklog.ingest.scanner.headers import (
 from pcmklog.ingest.scanner.matcher import NO_HITS, Hits, Matcher, build_matcher
 from pcmklog.ingest.scanner.rows import MAX_MESSAGE_BYTES, BlockRows, LineBounds, Row, decode_message, fill_columns
 from pcmklog.ingest.scanner.template_matches import PlacedMatch, TemplateMatch, TemplatesByLiteral, rank_match
-from pcmklog.ingest.shapes.logins import MANY_REPEATS, ROUTINE_KINDS, choose_logins
+from pcmklog.ingest.shapes.logins import MANY_REPEATS, STEP_KINDS, choose_logins
 from pcmklog.parsers import clean_block, daemons, formats
 from pcmklog.parsers.chain import list_cleaning_marks
 
@@ -297,7 +297,7 @@ class _BlockReader:
         events = [
             line
             for line, matches in candidates.items()
-            if not (is_frequent[line] and all(match.template.kind in ROUTINE_KINDS for match, _ in matches))
+            if not (is_frequent[line] and all(match.template.kind in STEP_KINDS for match, _ in matches))
         ]
         kept = np.isin(lines, choose_logins(self.data, self.starts, np.flatnonzero(is_login), events))
         return candidates | self._match_literals(literals[kept], begins[kept])

@@ -19,7 +19,7 @@ import numpy as np
 from pcmklog.ingest.files.blocks import find_line_bounds
 from pcmklog.ingest.shapes.days import WrittenTime
 from pcmklog.ingest.shapes.headers import Headers, ServiceHeaders, SystemHeaders
-from pcmklog.ingest.shapes.logins import is_login
+from pcmklog.ingest.shapes.logins import find_user_managers, is_login, is_step
 from pcmklog.ingest.shapes.variables import identify_shape, mask_block, mask_tokens
 from pcmklog.model import ShapeRow
 from pcmklog.parsers import daemons
@@ -44,6 +44,7 @@ class Kind(NamedTuple):
     level: str
     shape: int
     is_login: bool = False
+    is_step: bool = False
 
 
 OF_CLUSTER = Kind("", "", "", NOT_COUNTED)
@@ -61,7 +62,12 @@ class SortedLines(NamedTuple):
 
     def find_logins(self) -> np.ndarray:
         """Return for each line whether it is one of those that `logins.py` describes."""
-        return np.asarray(np.array([*(kind.is_login for kind in self.kinds), False])[self.numbers])
+        found: np.ndarray = np.array([*(kind.is_login for kind in self.kinds), False])[self.numbers]
+        host_bytes = np.array([*(len(kind.host.encode()) * kind.is_step for kind in self.kinds), 0])[self.numbers]
+        if len(steps := np.flatnonzero((host_bytes > 0) & ~found)):
+            data = np.frombuffer(self.block, np.uint8)
+            found[steps] = find_user_managers(data, self.starts[steps], host_bytes[steps])
+        return found
 
     def find_frequent(self, repeats: int) -> np.ndarray:
         """Return for each line whether its shape is known, and the block has so many lines of its kind."""
@@ -108,7 +114,7 @@ class ShapeCounter:
         rows: list[ShapeRow] = []
         for first, last, lines in groups:
             if began := times[first] or times[last]:
-                host, program, level, shape, _ = kinds[numbers.item(first)]
+                host, program, level, shape, *_ = kinds[numbers.item(first)]
                 ended: WrittenTime = times[last] or began
                 rows.append((first, last, lines, host, program, level, shape, *began, *ended))
         return rows
@@ -136,8 +142,8 @@ class ShapeCounter:
         host, record = split
         kind = OF_CLUSTER
         if not _is_of_cluster(record.program):
-            shape = identify_shape(record.message)
-            kind = Kind(host, record.program, record.level, shape, is_login(record.program, record.message))
+            shape, said = identify_shape(record.message), (record.program, record.message)
+            kind = Kind(host, record.program, record.level, shape, is_login(*said), is_step(*said))
         if host.encode() in spelling and record.program.encode() in spelling:  # else it does not tell db1 from db2
             if self._cached_bytes > MAX_CACHED_BYTES:
                 self._kinds, self._cached_bytes = {}, 0

@@ -2,6 +2,7 @@
 
 A monitoring job that logs in every few seconds makes them most of the events of a month.  They are counted by shape
 like all routine.  As events they only tell that the node was up and how its clock went, and a few show that as well.
+The same holds for the manager of a user, which logs a small boot and shutdown of its own at each login.
 """
 
 from __future__ import annotations
@@ -10,26 +11,44 @@ from collections.abc import Sequence
 
 import numpy as np
 
-from pcmklog.ingest.scanner.headers import BSD, ISO, classify_timestamps
+from pcmklog.ingest.scanner.headers import BSD, ISO, classify_timestamps, find_timestamp_ends
 from pcmklog.lazy_regex import compile_lazily
 
 SESSION = compile_lazily(
     r"Start(?:ed|ing) (?:session-\w+\.scope|Session \w+ of [Uu]ser)"
     r"|session-\w+\.scope: (?:Deactivated successfully|Succeeded|Consumed)"
 )
+STEP = compile_lazily(
+    r"(?:Start(?:ed|ing)|Stopp(?:ed|ing)|Finished|Reached target|Startup finished) "
+    r"(?i:(?!.*(?:cluster|corosync|pacemaker|sbd)))"
+)
+MANAGER = b"systemd["
 MANY_LOGINS = 100  # lines in a block, up to which all become events
 BESIDE_EVENT = 4  # lines that are kept on each side of another event
 ROUTINE_KINDS = frozenset(
     {"unit.starting", "unit.started", "unit.finished", "unit.deactivated", "unit.consumed", "clock.synchronised"}
 )
 """The kinds of events that only tell that something of the host went as it should."""
-MANY_REPEATS = 16  # of such a line in a block, from which no logins are kept beside it
+STEP_KINDS = ROUTINE_KINDS | {"unit.stopping", "unit.stopped"}
+MANY_REPEATS = 16  # of a line of these kinds in a block, from which no logins are kept beside it
 TIMESTAMP_BYTES = {BSD: (9, 15), ISO: (13, 19)}  # up to the hour, and up to the second
 
 
 def is_login(program: str, message: str) -> bool:
     """Return whether systemd reports the start or the orderly end of a session."""
     return program == "systemd" and SESSION.match(message) is not None
+
+
+def is_step(program: str, message: str) -> bool:
+    """Return whether systemd reports an orderly step, which belongs to a login if the manager of a user took it."""
+    return program == "systemd" and STEP.match(message) is not None
+
+
+def find_user_managers(data: np.ndarray, starts: np.ndarray, host_bytes: np.ndarray) -> np.ndarray:
+    """Return for each line whether its timestamp and a host of so many bytes are followed by a systemd but pid 1."""
+    programs = find_timestamp_ends(data, starts, classify_timestamps(data, starts)) + host_bytes + 2
+    names, pids = _cut_texts(data, programs, len(MANAGER)), _cut_texts(data, programs + len(MANAGER), 2)
+    return np.asarray((names == MANAGER) & (pids >= b"1") & (pids < b":") & (pids != b"1]"))
 
 
 def choose_logins(data: np.ndarray, starts: np.ndarray, logins: np.ndarray, events: Sequence[int]) -> np.ndarray:
@@ -40,7 +59,7 @@ def choose_logins(data: np.ndarray, starts: np.ndarray, logins: np.ndarray, even
     styles = classify_timestamps(data, starts[logins])
     if len(logins) <= MANY_LOGINS or styles[0] not in TIMESTAMP_BYTES or (styles != styles[0]).any():
         return logins
-    hours, seconds = (_cut_timestamps(data, starts[logins], size) for size in TIMESTAMP_BYTES[styles[0]])
+    hours, seconds = (_cut_texts(data, starts[logins], size) for size in TIMESTAMP_BYTES[styles[0]])
     steps = np.flatnonzero((hours[1:] != hours[:-1]) | (seconds[1:] < seconds[:-1]))
     places = np.concatenate(([0], logins.searchsorted(events), [len(logins)]))
     beside = (places[:, None] + np.arange(-BESIDE_EVENT, BESIDE_EVENT)).clip(0, len(logins) - 1)
@@ -49,5 +68,5 @@ def choose_logins(data: np.ndarray, starts: np.ndarray, logins: np.ndarray, even
     return np.asarray(logins[kept])
 
 
-def _cut_timestamps(data: np.ndarray, starts: np.ndarray, size: int) -> np.ndarray:
+def _cut_texts(data: np.ndarray, starts: np.ndarray, size: int) -> np.ndarray:
     return np.ravel(data.take(starts[:, None] + np.arange(size), mode="clip").view(f"S{size}"))
