@@ -16,7 +16,8 @@ import typer
 from pcmklog import __version__
 from pcmklog.cli.arguments import BriefGroup, BriefTyper
 from pcmklog.cli.options import FilterOptions, ReadOptions, TimeRangeOptions
-from pcmklog.cli.terminal import show_progress, write_stdout
+from pcmklog.cli.progress import show_progress
+from pcmklog.cli.terminal import write_stdout
 from pcmklog.model import Given, PcmklogError, interrupted
 
 if TYPE_CHECKING:
@@ -111,8 +112,8 @@ def prepare_analysis(reading: ReadOptions, unsaved: Sequence[Path] = ()) -> Iter
         from pcmklog.query.cache.session import CacheSession
 
         cache = _until_command_ends.enter_context(CacheSession(say))
-    with show_progress(quiet=reading.quiet) as bars:
-        progress, steps = bars or (None, None)
+    with show_progress(quiet=reading.quiet) as bar:
+        progress, steps = (bar.show_bytes, bar.show_steps) if bar else (None, None)
         yield {
             "rules": reading.rules,
             "messages": reading.messages,

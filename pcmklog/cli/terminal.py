@@ -1,4 +1,4 @@
-"""What the terminal gets: text, colours where it shows them, and a bar while something takes long."""
+"""What the terminal gets: text, colours where it shows them, and a pager."""
 
 from __future__ import annotations
 
@@ -6,17 +6,10 @@ import os
 import shutil
 import signal
 import sys
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from contextlib import contextmanager
-from functools import partial
-from time import monotonic
 
 from pcmklog.model import PcmklogError
-
-Progress = Callable[[int, int], None]
-PATIENCE = 1.0
-"""Seconds without a progress bar."""
-
 
 CLOSED = sys.stdout is None
 """Whether the caller has closed standard output (`>&-`)."""
@@ -58,11 +51,6 @@ def write_stdout(text: str | bytes) -> bool:
     return True
 
 
-def _err(text: str) -> None:
-    sys.stderr.write(text)
-    sys.stderr.flush()
-
-
 @contextmanager
 def use_pager() -> Iterator[None]:
     """Send standard output through the user's pager (PAGER, or else less) while the block runs, as git does.
@@ -90,30 +78,3 @@ def use_pager() -> Iterator[None]:
         os.close(terminal)
         pager.wait()
         signal.signal(signal.SIGINT, before)
-
-
-@contextmanager
-def show_progress(*, quiet: bool) -> Iterator[tuple[Progress, Progress] | None]:
-    """Provide callbacks that draw the progress of reading and analysis; None if quiet or without a terminal.
-
-    They are shown for what takes longer than a second.
-    """
-    if quiet or not sys.stderr.isatty():
-        yield None
-        return
-    began = monotonic()
-    shown = False
-
-    def show(what: str, done: int, total: int) -> None:
-        nonlocal shown
-        if monotonic() - began < PATIENCE:
-            return
-        shown = True
-        part = min(1.0, done / total) if total else 0.0
-        _err(f"\r{what:9} [{'#' * round(30 * part):30}] {part:4.0%}")
-
-    try:
-        yield partial(show, "reading"), partial(show, "analysing")
-    finally:
-        if shown:
-            _err("\r\x1b[K")

@@ -15,7 +15,8 @@ from pcmklog.cli.app import FAULTS, FINE, PLAIN, app, report_errors
 from pcmklog.cli.arguments import BriefTyper
 from pcmklog.cli.options import BundleArgument, DebugOption, RulesOption, expand_option_groups
 from pcmklog.cli.outputs import protect_inputs
-from pcmklog.cli.terminal import get_terminal_width, show_progress, write_stdout
+from pcmklog.cli.progress import show_progress
+from pcmklog.cli.terminal import get_terminal_width, write_stdout
 from pcmklog.model import PcmklogError
 
 fleet = BriefTyper(help="Keep the findings of many bundles; find similar ones.", **PLAIN)
@@ -99,8 +100,8 @@ def add(
         options = AddOptions(
             adding.customer, adding.scheduler, adding.jobs, tuple(adding.rules), timeout=adding.timeout
         )
-        with show_progress(quiet=adding.quiet) as bars:
-            done = added(Archive.made(into), found, options, bars and bars[0])
+        with show_progress(quiet=adding.quiet) as bar:
+            done = added(Archive.made(into), found, options, bar.show_bundles if bar else None)
         for warning in (*problems, *done.warnings):
             print(f"pcmklog: warning: {flatten_text(warning)}", file=sys.stderr)
         if not adding.quiet:
