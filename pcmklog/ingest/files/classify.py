@@ -6,7 +6,7 @@ import re
 from enum import Enum, auto
 
 from pcmklog.bundle.files import SCHEDULER_INPUT, SHELL_HISTORY
-from pcmklog.ingest.files.other_logs import has_only_weak_headers, is_log_of_other_program
+from pcmklog.ingest.files.other_logs import has_only_weak_headers, is_generated_table, is_log_of_other_program
 from pcmklog.ingest.files.source import Source
 
 # Collectors repeat lines of all nodes in these; the lines themselves stand in the logs beside them.
@@ -51,6 +51,8 @@ def classify_source(source: Source) -> SourceKind:
     """Return the kind of a file: the first one whose test it passes."""
     if source.is_archived_cib:
         return SourceKind.SCHEDULER_INPUT if SCHEDULER_INPUT.search(source.path) else SourceKind.TEXT
+    if not source.by_hand and is_generated_table(source.path, source.head) and source.is_text:
+        return SourceKind.OTHER_PROGRAM_LOG if is_log_of_other_program(source.path, source.head) else SourceKind.TEXT
     tests = (
         (SourceKind.TEXT, lambda: SHELL_HISTORY.search(source.path) and source.is_text),  # whatever was pasted there
         (SourceKind.CONFIG, lambda: _is_only_config(source)),

@@ -16,7 +16,8 @@ CLUSTER_LOG = compile_lazily(
 )
 # dnf writes `<time> <level> <message>`, and the level stands where syslog has the host.
 LEVEL_FOR_HOST = compile_lazily(rb"(?:\S+|\w{3} +\d+ \S+) (?:(?:SUB|D)?DEBUG|INFO|WARNING|ERROR|CRITICAL) ")
-LOG_PATH = compile_lazily(r"(?i)(?:^|[/!])(?:logs?|pg_log|trace)/|(?:log|\.trc|\.err)(?![a-z])[^/]*$")
+# Each command asks this of all paths; tried once from their beginning, it takes a third of the time.
+LOG_PATH = compile_lazily(r"(?is)\A(?:(?:.*[/!])?(?:logs?|pg_log|trace)/|(?:.*/)?+[^/]*(?:log|\.trc|\.err)(?![a-z]))")
 KERNEL_LOG = compile_lazily(r"dmesg|kern")
 SAMPLED_LINES = 200
 LEVEL = rb"(?i:emerg|alert|crit(?:ical)?|fatal|panic|severe|err(?:or)?|warn(?:ing)?|notice|note|log|info|debug|trace)"
@@ -27,12 +28,27 @@ CONSOLE_MARK = compile_lazily(
 )
 PROGRAM = compile_lazily(rb"(?<!\S)([A-Za-z][\w./()-]{0,60})(\[\d+\])?: ")
 HEADER_BYTES = 120
+SOS_INDEX = compile_lazily(r"(?:^|[/!])sos_reports/(?:manifest\.json|sos\.(?:json|html|txt))$")
+SAR_REPORT = compile_lazily(r"(?:^|[/!])var/log/(?:sa|sysstat)/sar\d+$")
+SAR_TITLE = compile_lazily(rb"Linux \S+ \(\S+\) .*\(\d+ CPU\)\n")
 
 
 def is_log_of_other_program(path: str, head: bytes) -> bool:
     """Return whether a file lies in /var/log, and neither its name nor its first lines are those of a cluster."""
     place = SYSTEM_LOG_FOLDER.search(path)
     return place is not None and not CLUSTER_LOG.search(place["path"]) and not has_daemon_header(head)
+
+
+def is_generated_table(path: str, head: bytes) -> bool:
+    r"""Return whether a file is an index of sos or a daily report of sar: full of times, and never a log or status.
+
+    >>> is_generated_table("n1/var/log/sa/sar07", b"Linux 5.14.0 (n1) \t2026-12-07 \t_x86_64_\t(4 CPU)\n")
+    True
+    >>> is_generated_table("n1/var/log/sa/sar07", b"Dec  7 06:58:41 n1 corosync[7]: [TOTEM ] Token lost\n")
+    False
+    """
+    is_named = SOS_INDEX.search(path) or (SAR_TITLE.match(head) and SAR_REPORT.search(path))
+    return bool(is_named) and not has_daemon_header(head)
 
 
 def only_resembles_syslog(line: bytes) -> bool:

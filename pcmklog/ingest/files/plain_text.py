@@ -1,30 +1,90 @@
 """Tell quickly that a short file of a collector is mere text, as tens of thousands in a sosreport are.
 
-The content decides, not the folder: whatever may be more is left to `classify_source`.
+The content decides, not the folder: whatever may be more is left to `classify_source`.  Most of these files hold a
+number or a word that many others hold too, so each content is judged and scanned once.
 """
 
 from __future__ import annotations
 
 import re
+from collections.abc import Sequence
+from functools import lru_cache
+from typing import NamedTuple
 
+from pcmklog.bundle.files import CIB_HISTORY, describe_file_type
 from pcmklog.bundle.text import is_text_file
+from pcmklog.ingest.files.classify import EXTRACTS, LOG_NAME
+from pcmklog.ingest.files.source import LISTING_NAME
+from pcmklog.ingest.scanner.scan import Scanner, SourceSummary
+from pcmklog.model import Block
 from pcmklog.parsers import config
 from pcmklog.parsers.headers import may_have_records
 
-TELLING_PATH = re.compile(
-    r"log|messages|journal|cib|pe-|\.txt|pcs[_-]config|crm[_-]configure|fdata|blackbox|wtmp|btmp|sa/sa"
-)
-"""In the lower-case path of each file that the classifier knows by its name."""
+TELLING_NAME = re.compile(r"log|messages|journal|cib|pe-|\.txt|fdata|wtmp|btmp")
+"""In the lower-case name of each file that the classifier knows by its name alone."""
+TELLING_PATH = re.compile(r"var/log/|blackbox/|sa/sa|pcs[_-]config|crm[_-]configure|ha\.txt")
+"""In the path of each other file that it knows without its content."""
 DOCUMENT_MARK = re.compile(rb"<cib|<configuration>|=> \{|Current DC: |: \[ |Quorate: |\0")
 DOCUMENT_START = re.compile(rb"\s*(?:[<{]|\[(?![\w .-]+\]\n))")
 """A text without times and words of a cluster has nothing to extract, unless one of these two is found."""
+MAX_KEPT_BYTES = 8 << 20  # of the contents that are remembered, with ENTRY_BYTES for each
+ENTRY_BYTES = 512
 
 
-def is_plain_text(path: str, content: bytes) -> bool:
-    """Return whether a whole file surely has no log lines, configuration or status, and no name with a meaning."""
-    if TELLING_PATH.search(path.lower()) or DOCUMENT_START.match(content) or DOCUMENT_MARK.search(content):
+class ScannedText(NamedTuple):
+    """A plain text as it is stored."""
+
+    blocks: Sequence[Block]
+    bytes: int
+    lines: int
+    digest: str
+
+
+class PlainTexts:
+    """Scans the short files of one bundle that are mere text."""
+
+    def __init__(self, scanner: Scanner) -> None:
+        self._scanner = scanner
+        self._known: dict[bytes, ScannedText] = {}
+        self._kept_bytes = 0
+        self._judge = lru_cache(64)(_is_plain_content)  # equal neighbours are judged before the first is scanned
+
+    def is_plain(self, path: str, content: bytes) -> bool:
+        """Return whether a whole file surely has no log lines, configuration or status, and no name with a meaning."""
+        is_plain = not _has_telling_path(path) and (content in self._known or self._judge(content))
+        return is_plain and not config.find_parser(path, content)
+
+    def scan(self, content: bytes) -> ScannedText:
+        """Return the blocks of a plain file; one with a marker or a word of secrets is scanned each time."""
+        if known := self._known.get(content):
+            return known
+        summary = SourceSummary()
+        blocks = [*self._scanner.scan_short_text(content, summary)]
+        scanned = ScannedText(blocks, summary.bytes, summary.lines, summary.digest)
+        if not any(block.signs or (block.secrets and block.secrets.has_words) for block in blocks):
+            if self._kept_bytes > MAX_KEPT_BYTES:
+                self._known, self._kept_bytes = {}, 0
+            self._known[content] = scanned
+            self._kept_bytes += len(content) + ENTRY_BYTES
+        return scanned
+
+
+def _has_telling_path(path: str) -> bool:
+    return _is_telling_name(path.rpartition("/")[2]) or TELLING_PATH.search(path) is not None
+
+
+@lru_cache(1024)
+def _is_telling_name(name: str) -> bool:
+    if not TELLING_NAME.search(name.lower()):
         return False
-    if not is_text_file(content) or may_have_records(content) or config.find_parser(path, content):
+    is_listed = any(pattern.search(name) for pattern in (LOG_NAME, EXTRACTS, LISTING_NAME, CIB_HISTORY))
+    return is_listed or name.endswith("cib.xml") or bool(describe_file_type(name, b""))
+
+
+def _is_plain_content(content: bytes) -> bool:
+    if DOCUMENT_START.match(content) or DOCUMENT_MARK.search(content):
+        return False
+    if not is_text_file(content) or may_have_records(content):
         return False
     from pcmklog.parsers import status  # noqa: PLC0415 - an ordinary log does not need it
 

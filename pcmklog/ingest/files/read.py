@@ -5,12 +5,12 @@ from __future__ import annotations
 import gc
 import re
 from collections import defaultdict
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import closing, contextmanager
 from dataclasses import replace
 from functools import partial
 from io import BytesIO
-from itertools import groupby, islice
+from itertools import groupby, islice, repeat
 from typing import IO, TYPE_CHECKING, cast
 
 from zstandard import frame_content_size
@@ -25,7 +25,7 @@ from pcmklog.ingest.files.cibs import CibCollector
 from pcmklog.ingest.files.classify import SourceKind, classify_source
 from pcmklog.ingest.files.journal import JournalStream, is_journal
 from pcmklog.ingest.files.markers import Marker
-from pcmklog.ingest.files.plain_text import is_plain_text
+from pcmklog.ingest.files.plain_text import PlainTexts
 from pcmklog.ingest.files.source import HEAD_BYTES, MAX_CONFIG_BYTES, MAX_TEXT_BYTES, PeekableStream, Source
 from pcmklog.ingest.scanner.scan import LARGE_BUNDLE_BYTES, Scanner, SourceSummary
 from pcmklog.ingest.shapes.rows import ShapeWriter
@@ -73,6 +73,13 @@ NOTES = {
     SourceKind.OTHER_PROGRAM_LOG: "not read",
     SourceKind.UNKNOWN_LOG: "format not known",
 }
+# The columns of the table `source`, with the values that they have for any plain text.
+TEXT_ROW: dict[str, object] = {
+    "id": None, "path": None, "role": "text", "format": None, "host": None, "bytes": 0, "lines": 0, "first_line": 1,
+    "parsed": 0, "continued": 0, "unknown": 0, "classified": 0, "cut_lines": 0, "mtime": None, "digest": "",
+    "same_as": None, "note": None, "first_year": None, "first_local": None, "first_zone": None,
+    "last_year": None, "last_local": None, "last_zone": None,
+}  # fmt: skip
 Progress = Callable[[int, int], None]
 
 
@@ -134,6 +141,7 @@ class _Reader:
         self.scanner = scanner
         self.notes: list[Note] = []
         self.cibs = CibCollector(store)
+        self.plain_texts = PlainTexts(scanner)
         self.rows: dict[str, list[object]] = defaultdict(list)
         self.shapes = ShapeWriter(store)
         self.config_texts: dict[str, bytes] = {}  # to which a link may lead, by path
@@ -161,7 +169,7 @@ class _Reader:
 
     def _read_short_files(self) -> None:
         files, self.short_files = self.short_files, []
-        for is_plain, run in groupby(files, lambda file: is_plain_text(file[0].path, file[1])):
+        for is_plain, run in groupby(files, lambda file: self.plain_texts.is_plain(file[0].path, file[1])):
             if is_plain:
                 self._store_plain_texts(*zip(*run, strict=True))
             else:
@@ -199,13 +207,25 @@ class _Reader:
 
     def _store_plain_texts(self, members: Sequence[Member], contents: Sequence[bytes]) -> None:
         self.scanner.wait()
-        summaries = [SourceSummary() for _ in members]
-        scanned = [*map(self.scanner.scan_short_text, contents, summaries)]
-        for member, blocks, summary in zip(members, scanned, summaries, strict=True):
-            self.count += 1
-            for block in blocks:
-                self._store_block(self.count, block)
-            self._add_row(self.count, member, "text", summary, "")
+        texts = [*map(self.plain_texts.scan, contents)]
+        numbers = range(self.count + 1, self.count + 1 + len(texts))
+        self.count += len(texts)
+        for number, text in zip(numbers, texts, strict=True):
+            for block in text.blocks:
+                self._store_block(number, block)
+        _, sizes, lines, digests = zip(*texts, strict=True)
+        columns: dict[str, Iterable[object]] = {
+            "id": numbers, "path": (member.path for member in members), "bytes": sizes, "lines": lines,
+            "first_line": (member.first_line for member in members), "mtime": (member.mtime for member in members),
+            "digest": digests, "same_as": map(self._find_original, numbers, digests, sizes),
+        }  # fmt: skip
+        for name, value in TEXT_ROW.items():
+            self.rows[name].extend(columns.get(name) or repeat(value, len(texts)))
+
+    def _find_original(self, source: int, digest: str, size: int) -> int | None:
+        """Return the earlier source with the same content, if there is one."""
+        first = self.digests.setdefault(digest, source) if digest and size else source
+        return None if first == source else first
 
     def _extract(self, member: Member, head: bytes) -> tuple[PeekableStream, str]:
         """Return the text with each record on a line of its own, and a sentence on what was done for that."""
@@ -347,7 +367,6 @@ class _Reader:
     def _add_row(self, source: int, member: Member, role: str, summary: SourceSummary, note: str) -> None:
         """Add the row of the table `source`."""
         note = " ".join(filter(None, (note, *summary.remarks))).rstrip(".")
-        same_as = self.digests.setdefault(summary.digest, source) if summary.digest and summary.bytes else source
         first, last = summary.first or (None, None, None), summary.last or (None, None, None)
         row = {
             "id": source, "path": member.path, "role": role,
@@ -356,7 +375,7 @@ class _Reader:
             "bytes": summary.bytes, "lines": summary.lines, "first_line": member.first_line,
             "parsed": summary.parsed, "continued": summary.continued, "unknown": summary.unknown, "classified": 0,
             "cut_lines": summary.cut_lines, "mtime": member.mtime, "digest": summary.digest,
-            "same_as": None if same_as == source else same_as, "note": note or None,
+            "same_as": self._find_original(source, summary.digest, summary.bytes), "note": note or None,
             "first_year": first[0], "first_local": first[1], "first_zone": first[2],
             "last_year": last[0], "last_local": last[1], "last_zone": last[2],
         }  # fmt: skip
