@@ -59,7 +59,7 @@ def list_sources(store: Store, links: Mapping[str, str]) -> list[dict[str, Any]]
     around = dict.fromkeys(find_named_outputs(store), NEAR_INCIDENTS)
     for log in find_service_logs(store):
         around[log.source.id] = "; ".join(filter(None, (NEAR_INCIDENTS, log.clock.order_note, log.clock.zone_note)))
-    found = [_listed(_note_reading(row, around), parts.get(row.id)) for row in store.rows(SOURCES)]
+    found = [_make_entry(row, around.get(row.id), parts.get(row.id)) for row in store.rows(SOURCES)]
     known = {row["path"] for row in found}
     blank: dict[str, Any] = dict.fromkeys(found[0]) if found else {}
     found.extend(
@@ -70,21 +70,21 @@ def list_sources(store: Store, links: Mapping[str, str]) -> list[dict[str, Any]]
     return found
 
 
-def _note_reading(row: Row, around: Mapping[int, str]) -> Row:
-    """Return the row of a text with the note that it is read near incidents, if it is one of `around`."""
-    if row.id not in around or row.role != "text":
-        return row
-    is_outdated = row.note in (None, "not read", "format not known")
-    return row._replace(note=around[row.id] if is_outdated else f"{row.note}; {around[row.id]}")
-
-
-def _listed(row: Row, whole: str | None) -> dict[str, Any]:
-    listed: dict[str, Any] = row._asdict()
-    del listed["id"], listed["same_as"]
-    said = [row.note, f"same as {row.same_as}" if row.same_as else None, f"extract of {whole}" if whole else None]
-    note = "; ".join(filter(None, said)) or None
-    listed.update(note=note, at=_time(row.at), began=_time(row.began), ended=_time(row.ended))
-    return listed
+def _make_entry(row: Row, reading: str | None, whole: str | None) -> dict[str, Any]:
+    """Return what is listed of a file; `reading` says that it is read near incidents, and `whole` has it as a part."""
+    note = row.note
+    if reading and row.role == "text":
+        note = reading if note in (None, "not read", "format not known") else f"{note}; {reading}"
+    if row.same_as:
+        note = f"{note}; same as {row.same_as}" if note else f"same as {row.same_as}"
+    if whole:
+        note = f"{note}; extract of {whole}" if note else f"extract of {whole}"
+    return {
+        "path": row.path, "node": row.node, "role": row.role, "format": row.format, "lines": row.lines,
+        "parsed": row.parsed, "continued": row.continued, "unknown": row.unknown, "classified": row.classified,
+        "unexplained": row.unexplained, "note": note or None,
+        "at": _time(row.at), "began": _time(row.began), "ended": _time(row.ended),
+    }  # fmt: skip
 
 
 @lru_cache(256)  # a collector writes thousands of files in a second
