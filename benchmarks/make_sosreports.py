@@ -96,7 +96,7 @@ SMALL_FILES = (
     (6, "proc/irq/{n}", "smp_affinity smp_affinity_list node spurious", "{small}\n"),
     (14, "proc/{pid}", "status limits cgroup cpuset oom_score stack",
      "Name:\tworker{n}\nState:\tS (sleeping)\nPid:\t{pid}\nPPid:\t1\nUid:\t0\t0\t0\t0\nVmRSS:\t{large} kB\n"
-     "Threads:\t{small}\n" * 6),
+     "Threads:\t{small}\nSigBlk:\t0000000000{pid}0\n" * 6),
     (4, "usr/lib/systemd/system", "tool-{word}.service",
      ("[Unit]\nDescription=Tool {n}\nAfter=network.target\n\n[Service]\nExecStart=/usr/libexec/tool-{word}\n\n"
      "[Install]\nWantedBy=multi-user.target\n")),

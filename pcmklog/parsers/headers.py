@@ -40,8 +40,11 @@ def may_have_records(text: bytes) -> bool:
     >>> may_have_records(b"[TOTEM ] A processor failed\n"), may_have_records(b"[Unit]\nDescription=Shop\n")
     (True, False)
     """
-    if ANY_TIME.search(text):
-        return True
+    return ANY_TIME.search(text) is not None or may_have_untimed_records(text)
+
+
+def may_have_untimed_records(text: bytes) -> bool:
+    """Return whether a text has a word of a cluster's logs, or a header that needs no time."""
     lines = b"\n" + text
     return has_cluster_hint(INI_SECTION.sub(b"", lines)) or any(
         header.search(lines) for header in _compile_untimed_headers()

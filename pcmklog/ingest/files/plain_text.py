@@ -18,7 +18,12 @@ from pcmklog.ingest.files.source import LISTING_NAME
 from pcmklog.ingest.scanner.scan import Scanner, SourceSummary
 from pcmklog.model import Block
 from pcmklog.parsers import config
-from pcmklog.parsers.headers import may_have_records
+from pcmklog.parsers.chain import clean_block
+from pcmklog.parsers.headers import may_have_untimed_records
+from pcmklog.parsers.plugins import load_plugins
+from pcmklog.parsers.registry import list_transforms
+from pcmklog.parsers.sampling import ANY_TIME
+from pcmklog.parsers.transform import Stage
 
 TELLING_NAME = re.compile(r"log|messages|journal|cib|pe-|\.txt|fdata|wtmp|btmp")
 """In the lower-case name of each file that the classifier knows by its name alone."""
@@ -27,6 +32,12 @@ TELLING_PATH = re.compile(r"var/log/|blackbox/|sa/sa|pcs[_-]config|crm[_-]config
 DOCUMENT_MARK = re.compile(rb"<cib|<configuration>|=> \{|Current DC: |: \[ |Quorate: |\0")
 DOCUMENT_START = re.compile(rb"\s*(?:[<{]|\[(?![\w .-]+\]\n))")
 """A text without times and words of a cluster has nothing to extract, unless one of these two is found."""
+CLOCK = re.compile(rb":\d\d:\d\d|\.\d{6}\]")
+EPOCH = re.compile(rb"(?<![\dx])[1-9]\d{8,9}(?:\.\d{1,6})? \S+ [^\s:]+:")
+"""The header of each built-in format with a time has one of these two."""
+ADDRESS = re.compile(rb"\b(?:[\da-f]{2}(?::[\da-f]{2}){5,}|[\da-f]{4}:[\da-f]{2}:[\da-f]{2}\.[0-7])\b")
+"""That of a network card or a PCI device, which resembles a time of the day."""
+PRINTABLE = b"\t\n" + bytes(range(32, 127))
 MAX_KEPT_BYTES = 8 << 20  # of the contents that are remembered, with ENTRY_BYTES for each
 ENTRY_BYTES = 512
 
@@ -82,10 +93,26 @@ def _is_telling_name(name: str) -> bool:
 
 
 def _is_plain_content(content: bytes) -> bool:
-    if DOCUMENT_START.match(content) or DOCUMENT_MARK.search(content):
+    if DOCUMENT_MARK.search(content) or not is_text_file(content) or may_have_untimed_records(content):
         return False
-    if not is_text_file(content) or may_have_records(content):
+    if ANY_TIME.search(content) and not _has_only_numbers(content):
+        return False
+    if DOCUMENT_START.match(content) and _has_transform(content, Stage.EXTRACT):
         return False
     from pcmklog.parsers import status  # noqa: PLC0415 - an ordinary log does not need it
 
     return not status.is_status(content, by_hand=False)
+
+
+def _has_only_numbers(content: bytes) -> bool:
+    """Return whether all that resembles a time in a text is a counter, a mask or an address, as in sys/ and proc/."""
+    if content.translate(None, PRINTABLE) or load_plugins().formats or EPOCH.search(content):
+        return False
+    if CLOCK.search(content) and CLOCK.search(ADDRESS.sub(b"", content)):
+        return False
+    lines = content.removesuffix(b"\n") + b"\n"
+    return clean_block(lines) == lines and not _has_transform(lines, Stage.UNWRAP)
+
+
+def _has_transform(content: bytes, stage: Stage) -> bool:
+    return any(transform.detect(content) for transform in list_transforms(stage))

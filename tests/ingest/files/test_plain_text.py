@@ -36,6 +36,26 @@ def test_usual_small_files_are_plain(is_plain_text, content):
 @pytest.mark.parametrize(
     "content",
     [
+        b"Name:\tshopd\nSigQ:\t0/63\nSigPnd:\t0000000000000000\n",
+        b"00:50:56:10:20:30\n",
+        b"DRIVER=shop\nPCI_SLOT_NAME=0000:00:15.0\n",
+        b"0x0000000000000000 0x0000000000001000\n",
+        b"1798432000\n",
+        b"8:16\n",
+        b"[<0>] do_select+0x6a/0x80\n",
+    ],
+)
+def test_counters_and_addresses_are_no_times(is_plain_text, content):
+    assert is_plain_text("sys/block/x", content)
+
+
+@pytest.mark.parametrize(
+    "content",
+    [
+        b"1798432000.123456 alpha sshd: session opened\n",
+        b"[   12.345678] usb 1-1: new device\n",
+        b"Nov 22 07:00:00 alpha dhcpd: lease for 00:50:56:10:20:30\n",
+        b"__CURSOR=s=1\n__REALTIME_TIMESTAMP=1798432000000000\nMESSAGE=up\n",
         b"Nov 22 07:00:00 alpha sshd: session opened\n",
         b"[main]\n[TOTEM ] A processor failed, forming new configuration.\n",
         b"[FAILED] Failed to start Shop.\n",
@@ -70,6 +90,14 @@ def test_the_classifier_agrees_on_a_sosreport_and_on_all_formats(scanner, is_pla
             assert extract_records(head, io.BytesIO()) is None, member.path
             plain += 1
     assert plain > 50
+
+
+def test_no_line_of_any_format_is_plain_if_it_begins_a_log(scanner, is_plain_text):
+    for member in open_bundle([SAMPLES / "formats"]):
+        for line in member.stream.read(HEAD_BYTES).splitlines(keepends=True)[:20]:
+            if is_plain_text("sys/x", line):
+                source = Source(Member("sys/x", None, None, io.BytesIO()), PeekableStream(line, io.BytesIO()), scanner)
+                assert classify_source(source) is SourceKind.TEXT, line
 
 
 @pytest.mark.parametrize(
