@@ -17,7 +17,7 @@ CLUSTER_LOG = compile_lazily(
 # dnf writes `<time> <level> <message>`, and the level stands where syslog has the host.
 LEVEL_FOR_HOST = compile_lazily(rb"(?:\S+|\w{3} +\d+ \S+) (?:(?:SUB|D)?DEBUG|INFO|WARNING|ERROR|CRITICAL) ")
 # Each command asks this of all paths; tried once from their beginning, it takes a third of the time.
-LOG_PATH = compile_lazily(r"(?is)\A(?:(?:.*[/!])?(?:logs?|pg_log|trace)/|(?:.*/)?+[^/]*(?:log|\.trc|\.err)(?![a-z]))")
+LOG_PATH = compile_lazily(r"(?is)\A(?:(?:.*[/!])?(?:logs?|pg_log|trace)/|(?>.*/|)[^/]*(?:log|\.trc|\.err)(?![a-z]))")
 KERNEL_LOG = compile_lazily(r"dmesg|kern")
 SAMPLED_LINES = 200
 LEVEL = rb"(?i:emerg|alert|crit(?:ical)?|fatal|panic|severe|err(?:or)?|warn(?:ing)?|notice|note|log|info|debug|trace)"
