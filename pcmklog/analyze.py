@@ -150,7 +150,8 @@ def collect_evidence(
         found: EvidenceLists = clean(write_evidence(done, choice)) if clean else write_evidence(done, choice)
         found["question"] = clean.text(question) if clean else question
         if summary:
-            found["summary"] = render(pipeline.assemble_report(choice.done, clean, stories=False), width=SUMMARY_WIDTH)
+            report, _ = pipeline.assemble_in_steps(choice.done, clean, stories=False, every_file=False)
+            found["summary"] = render(report, width=SUMMARY_WIDTH)
         return found
 
 

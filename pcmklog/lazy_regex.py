@@ -53,7 +53,7 @@ def may_match(expression: str, text: str) -> bool:
     >>> may_match("disk (?:is )?full|ENOSPC", "Disk full"), may_match("disk (?:is )?full|ENOSPC", "no route")
     (True, False)
     """
-    return not text.isascii() or any(map(text.lower().__contains__, _list_anchors(expression)))
+    return not text.isascii() or any(map(text.lower().__contains__, list_anchors(expression)))
 
 
 class WordIndex:
@@ -66,7 +66,7 @@ class WordIndex:
     def __init__(self, expressions: Iterable[str]) -> None:
         self._places: dict[str, list[int]] = {}
         for place, expression in enumerate(expressions):
-            for anchor in _list_anchors(expression):
+            for anchor in list_anchors(expression):
                 self._places.setdefault(anchor, []).append(place)
 
     def list_possible(self, text: str) -> list[int]:
@@ -76,10 +76,10 @@ class WordIndex:
 
 
 @cache
-def _list_anchors(expression: str) -> list[str]:
+def list_anchors(expression: str) -> list[str]:
     """Return texts in lower case of which each match of an expression has one; they are as long as possible.
 
-    >>> _list_anchors("(?:bad|wrong) (?:owner|mode)|too open")
+    >>> list_anchors("(?:bad|wrong) (?:owner|mode)|too open")
     ['owner', 'mode', 'too open']
     """
     if expression.startswith("(?x)") and "#" not in expression:

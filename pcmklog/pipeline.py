@@ -310,10 +310,11 @@ def assemble_in_steps(
     application_lines: bool = True,
     stories: bool = True,
     with_helpers: bool = False,
+    every_file: bool = True,
 ) -> tuple[Report, Callable[[], Report]]:
     """Return the report without what only the page needs, and a function that returns it with that.
 
-    `with_helpers` lets other processes begin on the page meanwhile.
+    `with_helpers` lets other processes begin on the page meanwhile.  A summary does not need `every_file` listed.
     """
     done = explain(done) if done.whole else done  # that may add findings
     page = PageData(done, clean, application_lines=application_lines, with_helpers=with_helpers)
@@ -324,7 +325,7 @@ def assemble_in_steps(
             done.store, done.bundle, done.checks, done.findings, done.parts, reports,
             window=done.window, accepted=[finding for finding, _ in done.accepted],
             build_story=partial(done.build_story, application_lines=application_lines) if stories else None,
-            noted=[one.heading for one in done.notes if any(field.text for field in one.fields)],
+            noted=[one.heading for one in done.notes if any(field.text for field in one.fields)], every_file=every_file,
         )  # fmt: skip
     result["accepted"] = [
         {"id": finding.id, "code": finding.code, "node": finding.node, "title": finding.title, "reason": entry.reason}

@@ -6,6 +6,7 @@ The tables are described in `sql/schema.sql` and `sql/derive.sql`, the manual of
 
 from __future__ import annotations
 
+import re
 import shutil
 import weakref
 from bisect import bisect_left
@@ -25,6 +26,7 @@ from pcmklog.database.rawtext import FrameSource, FrameSpool
 from pcmklog.database.requirements import ROW_TAGS, Query, parse_needs_comments
 from pcmklog.database.results import Results
 from pcmklog.database.rows import flatten_if_few, group_rows, make_row_type, to_array
+from pcmklog.database.source_paths import PathIndex
 from pcmklog.database.statements import DEFINITION, find_changed_table, parse_if_single, parse_statements
 from pcmklog.database.table_cache import TableCache
 from pcmklog.database.texts import LineReader
@@ -284,6 +286,12 @@ class Store:
     def table(self, name: str) -> tuple[Row, ...]:
         """Return all rows of a small table (`node`, `life`, `source`) in the order of insertion, from a cache."""
         found: tuple[Row, ...] = self._cache.get(name, "rows", lambda: (*self._fetch_rows(f"from {name}"),))
+        return found
+
+    def find_sources(self, path: re.Pattern[str]) -> Sequence[Row]:
+        """Return the rows of `source` in whose path an expression is found, from a cache."""
+        index: PathIndex = self._cache.get("source", "paths", lambda: PathIndex(self.table("source")))
+        found: Sequence[Row] = self._cache.get("source", f"path {path.pattern}", lambda: index.select(path))
         return found
 
     def arrays(self, query: str) -> list[Any]:

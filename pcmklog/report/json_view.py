@@ -36,7 +36,11 @@ def _dumped(value: object, line: str) -> str:
     if isinstance(value, (list, tuple)):
         (begin, end), parts = ("[", "]"), [_dumped(each, inner) for each in value]
     elif isinstance(value, (dict, Mapping)):
-        (begin, end), parts = ("{", "}"), [f"{_text(str(key))}: {_dumped(each, inner)}" for key, each in value.items()]
+        begin, end = "{", "}"
+        parts = [
+            f"{_text(str(key))}: {'null' if each is None else each if type(each) is int else _dumped(each, inner)}"
+            for key, each in value.items()
+        ]
     else:
         return json.dumps(value)
     return f"{begin}{inner}{f',{inner}'.join(parts)}{line}{end}" if parts else begin + end

@@ -149,6 +149,7 @@ def analyze(  # noqa: PLR0913 - one parameter an option
                 application_lines=not no_application_lines,
                 stories=not WITH_TIMELINE.isdisjoint(chosen),
                 with_helpers=ReportFormat.HTML in chosen and reading.jobs != 1 and not reading.redact,
+                every_file=chosen != [ReportFormat.TEXT],
             )
         _print_warnings(report, local=local)
         if not (to_stdout or reading.quiet or CLOSED):  # first, so that it is there whatever becomes of the reports

@@ -74,11 +74,12 @@ def build_report_data(  # noqa: PLR0913 - all that was found
     accepted: Sequence[Finding] = (),
     build_story: BuildStory | None = None,
     noted: Sequence[str] = (),
+    every_file: bool = True,
 ) -> Section:
     """Build the report dictionary, without the keys that only the HTML page uses.
 
     `parts` are the clusters of the bundle where it has several, `window` is the time range that it was narrowed to.
-    `noted` are the headings under which an author has written.
+    `noted` are the headings under which an author has written.  For `every_file`, see `list_sources`.
     """
     missed = _not_checked(store, rules)
     unexplained = find_open_lines(store, [*findings, *accepted, *(window.outside if window else ())], window)
@@ -140,7 +141,7 @@ def build_report_data(  # noqa: PLR0913 - all that was found
         "not_checked": missed,
         "checks": summarize_checks([part.store for part in parts] or [store]),
         "changes": list_config_changes(store),
-        "sources": list_sources(store, bundle.links),
+        "sources": list_sources(store, bundle.links, every_file=every_file),
         **covered,
         "lacks": lacking,
         **asked,

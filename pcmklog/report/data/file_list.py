@@ -21,6 +21,7 @@ from source s left join source o on o.id = s.same_as left join (
   select source, count(*) as unexplained from raw_event
   where kind = 'log.unexplained' and level <> 'warning' group by source
 ) u on u.source = s.id
+qualify ? or s.role = 'log' or s.classified > 0 or u.unexplained > 0 or s.id = min(s.id) over (partition by s.role)
 order by s.id
 """
 # Logs whose events all stand in a longer one with the same stamps and words, with three places to compare.
@@ -53,18 +54,21 @@ order by p.part
 """
 
 
-def list_sources(store: Store, links: Mapping[str, str]) -> list[dict[str, Any]]:
-    """Return a row for each file in bundle order, then one for each link to such a file."""
+def list_sources(store: Store, links: Mapping[str, str], *, every_file: bool = True) -> list[dict[str, Any]]:
+    """Return a row for each file in bundle order, then one for each link to such a file.
+
+    Without `every_file` the rows are enough for a summary: of the files that are no logs, one of each role.
+    """
     parts = {row.part: row.path for row in (store.rows(PARTS) if store.one(AGAIN) else ()) if _same_lines(store, row)}
     around = dict.fromkeys(find_named_outputs(store), NEAR_INCIDENTS)
     for log in find_service_logs(store):
         around[log.source.id] = "; ".join(filter(None, (NEAR_INCIDENTS, log.clock.order_note, log.clock.zone_note)))
-    found = [_make_entry(row, around.get(row.id), parts.get(row.id)) for row in store.rows(SOURCES)]
+    found = [_make_entry(row, around.get(row.id), parts.get(row.id)) for row in store.rows(SOURCES, every_file)]
     known = {row["path"] for row in found}
     blank: dict[str, Any] = dict.fromkeys(found[0]) if found else {}
     found.extend(
         blank | {"path": path, "role": "link", "note": f"link to {target}"}
-        for path, target in sorted(links.items())
+        for path, target in sorted(links.items())[: None if every_file else 1]
         if path not in known
     )
     return found

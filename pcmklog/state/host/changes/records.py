@@ -45,7 +45,8 @@ def find_records(
 
 def list_marked_places(store: Store, marker: Marker) -> set[Place]:
     """Return the chunks with a marker, and the next of each."""
-    marked = (chunk for chunk in store.table("chunk") if chunk.signs & marker)
+    bits = int(marker)  # to combine flags is slow
+    marked = (chunk for chunk in store.table("chunk") if chunk.signs & bits)
     return {(chunk.source, chunk.first_line + step) for chunk in marked for step in (0, chunk.lines)}
 
 

@@ -18,7 +18,7 @@ NO_SETTING = compile_lazily(
 def map_node_files(store: Store) -> Mapping[str, Mapping[str, Row]]:
     """Return the source of each file by its path and its node."""
     copies: dict[str, dict[str, Row]] = {}
-    for row in store.table("source"):
+    for row in store.find_sources(STORED):
         if row.node and row.role != "log" and (found := STORED.search(row.path)) and not NO_SETTING.search(found[1]):
             copies.setdefault(f"/{found[1]}", {}).setdefault(row.node, row)
     return copies

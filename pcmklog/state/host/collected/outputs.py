@@ -12,11 +12,10 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
-from itertools import compress
 from typing import NamedTuple
 
 from pcmklog.database.rawtext import decompress_frame
-from pcmklog.lazy_regex import compile_lazily, may_match
+from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Line
 from pcmklog.state.host.logs.search import get_chunks
 from pcmklog.state.host.logs.service_logs import MAX_UNNAMED, find_service_logs
@@ -28,25 +27,20 @@ SYSSTATS = r"sysstats\.txt"
 MAX_LINES = 300_000  # of one output; `systemctl show` has some hundred for each unit
 MAX_LINE_LENGTH = 2000
 LONG_LOG_BYTES = 1 << 18
-SIEVED_PATHS = 256  # are tested together for the words of an expression; a sosreport has tens of thousands
 
 NumberedLines = list[tuple[Line, str]]
 
 
 class CommandOutput(NamedTuple):
-    """How to recognise a saved output: by its path.  One with a `mark` must have that in its first megabyte.
-
-    With `is_name`, the expression matches the name of a file from its beginning, so that folders need no search.
-    """
+    """How to recognise a saved output: by its path.  One with a `mark` must have that in its first megabyte."""
 
     path: re.Pattern[str]
     mark: bytes = b""
-    is_name: bool = False
 
     @classmethod
     def named(cls, *commands: str) -> CommandOutput:
         """Create it from expressions for how the command line begins; a blank stands for any separator."""
-        return cls(compile_lazily(FILE_NAME.format("|".join(commands).replace(" ", "[_ -]+"))), is_name=True)
+        return cls(compile_lazily(FILE_NAME.format("|".join(commands).replace(" ", "[_ -]+"))))
 
     @classmethod
     def copied(cls, path: str) -> CommandOutput:
@@ -84,29 +78,15 @@ def _get_found_outputs(_store: Store) -> dict[CommandOutput, list[Row]]:
 
 
 def _search_outputs(store: Store, output: CommandOutput) -> list[Row]:
+    named = [row for row in store.find_sources(output.path) if row.role != "binary"]
     if not output.mark:
-        rows, names = _list_readable_files(store)
-        return [*compress(rows, map(output.path.match, names))] if output.is_name else _select_by_path(rows, output)
-    files = _list_stored_texts(store)
-    if len(files) <= MAX_UNNAMED:  # then only a long log needs the name
+        return named
+    if len(files := _list_stored_texts(store)) <= MAX_UNNAMED:  # then only a long log needs the name
         logs = {log.source.digest for log in find_service_logs(store) if log.source.bytes > LONG_LOG_BYTES}
         candidates = [row for row in files if row.digest not in logs or output.path.search(row.path)]
     else:
-        candidates = _select_by_path(files, output)
+        candidates = [row for row in named if row.role in ("text", "config") and get_chunks(store, row.id)]
     return [row for row in candidates if output.mark in _read_head(store, row)]
-
-
-def _select_by_path(rows: list[Row], output: CommandOutput) -> list[Row]:
-    groups = (rows[begin : begin + SIEVED_PATHS] for begin in range(0, len(rows), SIEVED_PATHS))
-    likely = (group for group in groups if may_match(output.path.pattern, "\n".join([row.path for row in group])))
-    return [row for group in likely for row in group if output.path.search(row.path)]
-
-
-@once
-def _list_readable_files(store: Store) -> tuple[list[Row], list[str]]:
-    """Return the files that are not binary, and their names without folders."""
-    rows = [row for row in store.table("source") if row.role != "binary"]
-    return rows, [row.path.replace("!", "/").rpartition("/")[2] for row in rows]
 
 
 @once

@@ -41,7 +41,7 @@ def find_reset_mark(store: Store, node: str, last: float, back: float) -> ResetM
 
 @once
 def _list_marks(store: Store) -> list[ResetMark]:
-    chunks = [chunk for chunk in store.table("chunk") if chunk.signs & Marker.RESET]
+    chunks = [chunk for chunk in store.table("chunk") if chunk.signs & Marker.RESET.value]
     if not chunks:
         return []
     shared = map_hosts_to_nodes(store)  # a run in the file of a log server says nothing of the nodes

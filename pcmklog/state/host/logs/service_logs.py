@@ -13,6 +13,7 @@ from math import inf
 from operator import attrgetter
 
 from pcmklog.bundle.files import SHELL_HISTORY
+from pcmklog.database.once import once_per_bundle
 from pcmklog.ingest.files.other_logs import LOG_PATH
 from pcmklog.ingest.shapes.records import Record, split_after_timestamp
 from pcmklog.ingest.time.node_clock import NodeClock, get_clock
@@ -168,14 +169,21 @@ def _get_split_pages(_store: Store) -> dict[tuple[ServiceLog, int], list[LogLine
 @once
 def find_service_logs(store: Store) -> list[ServiceLog]:
     """Return the text files that are logs; of equal files of one node, the first."""
+    logs = ((ServiceLog(row, lines, get_clock(store, row.node)), first) for row, lines, first in _find_dated(store))
+    return [_settle_clock(store, log) if may_be_ambiguous(first) else log for log, first in logs]
+
+
+@once_per_bundle
+def _find_dated(store: Store) -> list[tuple[Row, int, Timestamp]]:
+    """Return each of those files with the number of its lines that were kept, and its first timestamp."""
     kept_lines = _count_kept_lines(store)
     texts = _list_texts(store)
-    distinct: dict[tuple[str | None, str], ServiceLog] = {}
+    distinct: dict[tuple[str | None, str], tuple[Row, int, Timestamp]] = {}
     for row in texts if len(texts) <= MAX_UNNAMED else _list_named_like_logs(store):
         if (row.node, row.digest) not in distinct:
             log = ServiceLog(row, kept_lines[row.id], get_clock(store, row.node))
             if timestamp := _find_first_timestamp(store, log):
-                distinct[row.node, row.digest] = _settle_clock(store, log) if may_be_ambiguous(timestamp) else log
+                distinct[row.node, row.digest] = row, log.lines, timestamp
     return [*distinct.values()]
 
 
@@ -195,9 +203,10 @@ def _list_texts(store: Store) -> list[Row]:
     return [row for row in store.table("source") if row.role == "text" and row.id in kept_lines]
 
 
-@once
+@once_per_bundle
 def _list_named_like_logs(store: Store) -> list[Row]:
-    return [row for row in _list_texts(store) if LOG_PATH.search(row.path)]
+    kept_lines = _count_kept_lines(store)
+    return [row for row in store.find_sources(LOG_PATH) if row.role == "text" and row.id in kept_lines]
 
 
 @once

@@ -65,7 +65,8 @@ def compare_peer_files(store: Store, node: str | None) -> list[FileDifference]:
 @once
 def list_etc_files(store: Store) -> list[tuple[str, Row]]:
     """Return the small files below /etc, each with its path on the node."""
-    small = (row for row in store.table("source") if row.role in ("text", "config") and row.bytes <= MAX_FILE_BYTES)
+    files = store.find_sources(UNDER_ETC)
+    small = (row for row in files if row.role in ("text", "config") and row.bytes <= MAX_FILE_BYTES)
     return [(f"/{at[1]}", row) for row in small if (at := UNDER_ETC.search(row.path))]
 
 
@@ -107,14 +108,9 @@ def _get_cache(_store: Store) -> dict[str | None, list[FileDifference]]:
 def _list_differing_files(store: Store) -> list[tuple[str, dict[str | None, Row]]]:
     """Return the paths whose content is not the same on all nodes, each with the source of each node."""
     copies: dict[str, dict[str | None, Row]] = defaultdict(dict)
-    for row in store.table("source"):
-        if (
-            row.node
-            and row.role in ("text", "config")
-            and row.bytes <= MAX_FILE_BYTES
-            and (found := UNDER_ETC.search(row.path))
-        ):
-            copies[f"/{found[1]}"].setdefault(row.node, row)
+    for path, row in list_etc_files(store):
+        if row.node:
+            copies[path].setdefault(row.node, row)
     differing = (path for path, own in copies.items() if len({row.digest for row in own.values()}) > 1)
     wanted = (path for path in differing if not any(one.search(path) for one in (SECRET_PATH, MAY_BE_SECRET, OWN_FILE)))
     return [(path, copies[path]) for path in sorted(wanted, key=lambda path: (path.count("/"), path))]
