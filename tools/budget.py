@@ -1,7 +1,7 @@
 """python -m tools.budget: write anew the counts that an analysis may exceed by less than a tenth.
 
-They are those of `pcmklog analyze` with page and JSON, for a sample, for the same with 30 days of routine, and for a
-bundle with 17 incidents.
+They are those of `pcmklog analyze` with page and JSON, for a sample, for the same with 30 days of routine, for a
+bundle with 17 incidents, and for two sosreports at a fiftieth of a real size.
 """
 
 from __future__ import annotations
@@ -15,17 +15,25 @@ from collections.abc import Mapping
 from pathlib import Path
 
 from benchmarks.make_host_bundle import SAMPLE, make_bundle
+from benchmarks.make_sosreports import Amounts, make_sosreports
 
 ROOT = Path(__file__).parents[1]
 BUDGET = ROOT / "tests/e2e/budget.json"
 BUNDLES = {"sample": SAMPLE, "incidents": ROOT / "sample_logs/trials/trio/trio-logs.tar.xz"}
-CASES = (*BUNDLES, "large")
+CASES = (*BUNDLES, "large", "sosreports")
 LARGE_BYTES = 30_000_000  # more than is kept unpacked for quoting, so that another pass over the logs shows
+SOSREPORT_SCALE = 0.02
+
+
+def _make_input(case: str, folder: Path) -> Path:
+    if case == "sosreports":
+        return make_sosreports(folder / "bundle", Amounts().scale(SOSREPORT_SCALE))[0].parent
+    return BUNDLES.get(case) or make_bundle(folder / "large.tar.gz", LARGE_BYTES)
 
 
 def count_case(case: str, folder: Path) -> dict[str, int]:
     """Return the counts of a case, from a new process that sees none of the user's settings."""
-    bundle = BUNDLES.get(case) or make_bundle(folder / "large.tar.gz", LARGE_BYTES)
+    bundle = _make_input(case, folder)
     environment = {name: value for name, value in os.environ.items() if not name.startswith("PCMKLOG_")}
     environment["XDG_CONFIG_HOME"] = str(folder)
     arguments = ["analyze", str(bundle), "--jobs", "1", "--no-cache", "--quiet", "--output", str(folder / case)]
