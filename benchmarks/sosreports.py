@@ -14,6 +14,7 @@ import sys
 import tempfile
 from collections.abc import Iterable
 from pathlib import Path
+from shlex import quote
 
 from benchmarks.case import write_line
 from benchmarks.make_sosreports import SAMPLE, Amounts, make_sosreports
@@ -64,8 +65,9 @@ def main() -> None:
             return write_line(tree, ["analyze", str(inputs / size), *output, *options])
 
         run_on_one_core([write_analysis(tree, "bare") for tree in (now, earlier)])  # compiles the code
+        apart = f"export XDG_CACHE_HOME={quote(folder)}/other; "  # else its entry would displace ours
         first, before, tenth = run_on_one_core(
-            [write_analysis(now, "full"), write_analysis(earlier, "full"), write_analysis(now, "tenth")]
+            [write_analysis(now, "full"), apart + write_analysis(earlier, "full"), write_analysis(now, "tenth")]
         )
         show_ratio(f"first analysis, against {wanted.commit}", (first, before))
         show_ratio("against a tenth", (first, tenth))

@@ -111,3 +111,21 @@ def test_the_orderly_steps_of_a_user_manager_are_logins_and_those_of_the_system_
     block = "".join(f"{time} {line}\n" for line in expected).encode()
     kinds = make_counter(is_system_log=True).sort(block, *find_line_bounds(block))
     assert kinds.find_logins().tolist() == [*expected.values()]
+
+
+def repeat_run(unit, *others):
+    lines = [f"systemd[1]: {verb} {unit}" for _ in range(3 * MANY_LOGINS) for verb in ("Starting", "Finished")]
+    return "".join(f"Nov  2 10:00:01 n1 {line}\n" for line in (*lines, *others)).encode()
+
+
+def test_only_the_first_and_last_runs_of_a_frequent_unit_are_read_in_a_quiet_block(reader):
+    lines = read_rows(reader, repeat_run("probe.service - Probe."), is_sorted=True)["line"]
+    assert len(lines) < MANY_LOGINS
+    assert {0, 1, 6 * MANY_LOGINS - 2, 6 * MANY_LOGINS - 1} <= {*lines}
+
+
+@pytest.mark.parametrize(
+    "text", [repeat_run("probe.service - Probe.", LOST), repeat_run("ping.service - Cluster ping.")]
+)
+def test_all_runs_are_read_beside_another_event_and_of_a_unit_of_the_cluster(reader, text):
+    assert read_rows(reader, text, is_sorted=True) == read_rows(reader, text, is_sorted=False)

@@ -44,7 +44,7 @@ from pcmklog.ingest.scanner.headers import (
 from pcmklog.ingest.scanner.matcher import NO_HITS, Hits, Matcher, build_matcher
 from pcmklog.ingest.scanner.rows import MAX_MESSAGE_BYTES, BlockRows, LineBounds, Row, decode_message, fill_columns
 from pcmklog.ingest.scanner.template_matches import PlacedMatch, TemplateMatch, TemplatesByLiteral, rank_match
-from pcmklog.ingest.shapes.logins import MANY_REPEATS, STEP_KINDS, choose_logins
+from pcmklog.ingest.shapes.logins import MANY_LOGINS, MANY_REPEATS, OF_STACK, ROUTINE_KINDS, STEP_KINDS, choose_logins
 from pcmklog.parsers import clean_block, daemons, formats
 from pcmklog.parsers.chain import list_cleaning_marks
 
@@ -289,18 +289,27 @@ class _BlockReader:
     def _match_beside_routine(
         self, literals: np.ndarray, begins: np.ndarray, kinds: SortedLines
     ) -> dict[int, list[PlacedMatch]]:
-        """Return what `_match_literals` does, but for the lines of logins that add nothing."""
+        """Return what `_match_literals` does, but for the lines of logins and other routine that add nothing."""
         lines, is_login = self.ends.searchsorted(begins), kinds.find_logins()
-        others = ~is_login[lines]
-        candidates = self._match_literals(literals[others], begins[others])
+        is_repeat = kinds.find_inner_repeats(MANY_LOGINS, MANY_REPEATS) & ~is_login
+        first = ~(is_login | is_repeat)[lines]
+        candidates = self._match_literals(literals[first], begins[first])
+        is_skipped = is_repeat & np.isin(kinds.numbers, self._list_quiet_kinds(candidates, kinds))
+        rest = (is_repeat & ~is_skipped)[lines]
+        candidates |= self._match_literals(literals[rest], begins[rest])
         is_frequent = kinds.find_frequent(MANY_REPEATS)
-        events = [
-            line
-            for line, matches in candidates.items()
-            if not (is_frequent[line] and all(match.template.kind in STEP_KINDS for match, _ in matches))
-        ]
-        kept = np.isin(lines, choose_logins(self.data, self.starts, np.flatnonzero(is_login), events))
+        events = [line for line, own in candidates.items() if not (is_frequent[line] and _name_kind(own) in STEP_KINDS)]
+        kept = np.isin(lines, choose_logins(self.data, self.starts, np.flatnonzero(is_login | is_skipped), events))
         return candidates | self._match_literals(literals[kept], begins[kept])
+
+    def _list_quiet_kinds(self, candidates: Mapping[int, list[PlacedMatch]], kinds: SortedLines) -> list[int]:
+        """Return the kinds of lines that only report a success of the host; none if anything else happened."""
+        found = {line: _name_kind(matches) for line, matches in candidates.items()}
+        if not STEP_KINDS.issuperset(found.values()):
+            return []
+        samples = {kinds.numbers.item(line): line for line, own in found.items() if own in ROUTINE_KINDS}
+        texts = ((kind, self.block[self.starts[line] : self.ends[line]]) for kind, line in samples.items())
+        return [kind for kind, text in texts if not OF_STACK.search(text.partition(b": ")[2])]
 
     def _find_stops(self, lines: np.ndarray) -> np.ndarray:
         """Return where these lines end, without a carriage return."""
@@ -478,6 +487,11 @@ class _BlockReader:
             if parsed and more and not any(more.groupdict().get(part) for part in ("subsys", "sev")):
                 return parsed, more.end()
         return None
+
+
+def _name_kind(matches: list[PlacedMatch]) -> str:
+    """Return the kind of event of the most specific match in a line."""
+    return (matches[0] if len(matches) == 1 else max(matches, key=rank_match))[0].template.kind
 
 
 def _make_sample_line(template: Template) -> str:

@@ -75,6 +75,14 @@ class SortedLines(NamedTuple):
         is_known = np.array([*(kind.shape != UNSORTED for kind in self.kinds), False])
         return np.asarray((is_known & (counts >= repeats))[self.numbers])
 
+    def find_inner_repeats(self, repeats: int, ends: int) -> np.ndarray:
+        """Return for each line whether it is as frequent, and not among the first or last `ends` of its kind."""
+        found = self.find_frequent(repeats)
+        for number in np.unique(self.numbers[found]):
+            own = np.flatnonzero(self.numbers == number)
+            found[own[:ends]] = found[own[-ends:]] = False
+        return found
+
     def number_programs(self) -> tuple[list[str], np.ndarray]:
         """Return the programs, and for each line the number of its own; that of the cluster's lines is empty."""
         numbers: dict[str, int] = defaultdict(count().__next__)

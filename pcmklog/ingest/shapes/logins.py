@@ -2,7 +2,8 @@
 
 A monitoring job that logs in every few seconds makes them most of the events of a month.  They are counted by shape
 like all routine.  As events they only tell that the node was up and how its clock went, and a few show that as well.
-The same holds for the manager of a user, which logs a small boot and shutdown of its own at each login.
+The same holds for the manager of a user, which logs a small boot and shutdown of its own at each login, and for any
+other success that recurs as often in a block in which nothing else happened.
 """
 
 from __future__ import annotations
@@ -22,6 +23,7 @@ STEP = compile_lazily(
     r"(?:Start(?:ed|ing)|Stopp(?:ed|ing)|Finished|Reached target|Startup finished) "
     r"(?i:(?!.*(?:cluster|corosync|pacemaker|sbd)))"
 )
+OF_STACK = compile_lazily(rb"(?i)cluster|corosync|pacemaker|sbd")
 MANAGER = b"systemd["
 MANY_LOGINS = 100  # lines in a block, up to which all become events
 BESIDE_EVENT = 4  # lines that are kept on each side of another event
@@ -29,7 +31,7 @@ ROUTINE_KINDS = frozenset(
     {"unit.starting", "unit.started", "unit.finished", "unit.deactivated", "unit.consumed", "clock.synchronised"}
 )
 """The kinds of events that only tell that something of the host went as it should."""
-STEP_KINDS = ROUTINE_KINDS | {"unit.stopping", "unit.stopped"}
+STEP_KINDS = ROUTINE_KINDS | {"unit.stopping", "unit.stopped", "systemd.reload_requested"}
 MANY_REPEATS = 16  # of a line of these kinds in a block, from which no logins are kept beside it
 TIMESTAMP_BYTES = {BSD: (9, 15), ISO: (13, 19)}  # up to the hour, and up to the second
 

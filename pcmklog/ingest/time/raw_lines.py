@@ -191,22 +191,24 @@ def read_marked_parts(store: Store, marker: Marker, parts: FindRanges) -> Iterat
 def read_parts(store: Store, chunks: Iterable[Row], parts: FindRanges) -> Iterator[ChunkLines]:
     """Yield the parts of some of the chunks that `find_chunks` returns, in the order of the text."""
     for chunk, text in read_texts(store.frames, sorted(chunks, key=lambda chunk: (chunk.source, chunk.first_line))):
-        if not (wanted := [*parts(text)]):
-            continue
-        whole = unpack_chunk(store, chunk, text, wanted) if len(wanted) > FEW_PARTS or not _is_usual(chunk) else None
-        before = counted = 0
-        for begin, end in wanted:
-            first, stop = text.rfind(b"\n", 0, begin) + 1, text.find(b"\n", end) + 1 or len(text)
-            before, counted = before + text.count(b"\n", counted, first), first
-            part = chunk._replace(first_line=chunk.first_line + before)
-            if whole is None:
-                yield unpack_chunk(store, part, text[first:stop])
-            else:
-                there = slice(before, before + text.count(b"\n", first, stop))
-                owners = None if whole.owners is None else whole.owners[there]
-                yield ChunkLines(
-                    part, text, whole.starts[there], whole.ends[there], whole.ts[there], whole.nodes, owners
-                )
+        if wanted := [*parts(text)]:
+            yield from cut_parts(store, chunk, text, wanted)
+
+
+def cut_parts(store: Store, chunk: Row, text: bytes, wanted: list[tuple[int, int]]) -> Iterator[ChunkLines]:
+    """Yield the whole lines around some ranges of the text of a chunk."""
+    whole = unpack_chunk(store, chunk, text, wanted) if len(wanted) > FEW_PARTS or not _is_usual(chunk) else None
+    before = counted = 0
+    for begin, end in wanted:
+        first, stop = text.rfind(b"\n", 0, begin) + 1, text.find(b"\n", end) + 1 or len(text)
+        before, counted = before + text.count(b"\n", counted, first), first
+        part = chunk._replace(first_line=chunk.first_line + before)
+        if whole is None:
+            yield unpack_chunk(store, part, text[first:stop])
+        else:
+            there = slice(before, before + text.count(b"\n", first, stop))
+            owners = None if whole.owners is None else whole.owners[there]
+            yield ChunkLines(part, text, whole.starts[there], whole.ends[there], whole.ts[there], whole.nodes, owners)
 
 
 def find_chunks(store: Store, since: float, until: float, nodes: Sequence[str] = ()) -> list[Row]:

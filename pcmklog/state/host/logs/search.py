@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
-from functools import partial
 from typing import NamedTuple
 
 import numpy as np
@@ -12,7 +11,7 @@ from pcmklog.database.rawtext import decompress_frame
 from pcmklog.database.rows import group_rows
 from pcmklog.ingest.files.markers import Marker, find_offsets
 from pcmklog.ingest.time.node_clock import get_clock
-from pcmklog.ingest.time.raw_lines import FEW_PARTS, ChunkLines, read_parts, unpack_chunk, unpack_records
+from pcmklog.ingest.time.raw_lines import FEW_PARTS, ChunkLines, cut_parts, unpack_chunk, unpack_records
 from pcmklog.model import Line
 from pcmklog.parsers.cleanup import nul_bytes
 from pcmklog.store import Row, Store, once
@@ -42,7 +41,7 @@ def search_system_logs(store: Store, chunks: Iterable[Row], marks: Sequence[byte
             lines = unpack_chunk(store, chunk, text, spans)
             yield from _list_hits(lines, np.searchsorted(lines.ends, [start for start, _ in spans]))
         elif spans:
-            for lines in read_parts(store, [chunk], partial(_find_lines, marks)):
+            for lines in cut_parts(store, chunk, text, spans):
                 yield from _list_hits(lines, np.zeros(1, int))
 
 
