@@ -2,9 +2,10 @@
 
 findings/            evidence, caveats and baselines of single findings
 grouping.py          findings -> incidents, with their outages (`downtime.py`)
-explain.py           incidents -> IncidentReport, by the next four
+explain.py           incidents -> IncidentReport, by the next five
 diagnosis/           asks why, from the harm (`failures/`) back to trigger and cause, also of the `leads/`
-incident_report.py   puts each claim (`claims/`) into one part, by its grade (`grades.py`)
+assessment.py        decides what is told as trigger, cause, suspect or worse; `grades.py` tells a cause from a symptom
+incident_report.py   all claims (`claims/`) on an incident, each in one part
 end_states.py        the state of services and nodes when the logs end
 lasting_harms.py     what keeps the cluster from being whole when the logs end
 next_step.py         what to do

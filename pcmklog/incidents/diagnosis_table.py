@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from pcmklog.incidents.grades import grade_claims
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.sentences import describe_claim
 from pcmklog.store import Store
@@ -38,7 +37,7 @@ def write_diagnoses(store: Store, reports: Sequence[IncidentReport]) -> None:
 def _list_rows(report: IncidentReport) -> Iterator[tuple[object, ...]]:
     if (diagnosis := report.diagnosis) is None:
         return
-    for claim, grade in zip(diagnosis.claims, grade_claims(diagnosis.claims), strict=True):
+    for claim, grade in zip(diagnosis.claims, report.statement_grades, strict=True):
         line, reason = report.find_line(claim), diagnosis.reason if claim.role == "cause" else None
         place = (line.file, line.line) if line else (None, None)
         yield claim.role, claim.basis, claim.at, claim.node, describe_claim(claim), reason, *place, grade

@@ -7,6 +7,7 @@ from dataclasses import replace
 from math import inf
 
 from pcmklog.database.rows import coalesce
+from pcmklog.incidents.assessment import ReadLine
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.observed import EndState, NoOutage
 from pcmklog.incidents.diagnosis.kept import Diagnoses
@@ -14,7 +15,7 @@ from pcmklog.incidents.downtime import list_down_meanwhile
 from pcmklog.incidents.end_states import find_end_states
 from pcmklog.incidents.findings.clusters import Cluster
 from pcmklog.incidents.grouping import Incident
-from pcmklog.incidents.incident_report import IncidentReport, ReadLine, arrange_claims
+from pcmklog.incidents.incident_report import IncidentReport, arrange_claims
 from pcmklog.incidents.next_step import add_actions
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Evidence, Finding, Line

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
 from typing import Literal
 
 from pcmklog.incidents.claims import AnyClaim, concluded, observed
@@ -47,44 +46,28 @@ def gives_reason(claim: AnyClaim) -> bool:
         return False
     if isinstance(claim, observed.ProgramLogged) and is_unanswered(claim.quote):  # a missing socket is no missing file
         return False
-    reason = classify_reason(claim.quote)
-    is_specific = load_vocabulary("specific").search(claim.quote) and not _is_open_error(claim)
-    return reason.name not in OPEN_REASONS if reason else bool(is_specific)
+    is_specific = load_vocabulary("specific").search(claim.quote) and not is_open_error(claim)
+    return _says_what_is_wrong(claim.quote) or bool(is_specific and not classify_reason(claim.quote))
 
 
-def _is_open_error(claim: AnyClaim) -> bool:
+def states_reason(finding: Finding) -> bool:
+    """Return whether the title of a failed operation says what was wrong, in the words of its agent or its status."""
+    return bool(finding.operation) and not is_unanswered(finding.quote) and _says_what_is_wrong(finding.quote)
+
+
+def quotes_program(finding: Finding) -> bool:
+    """Return whether the title of a finding has words of what failed, and not only the name of a result."""
+    return bool(finding.quote and (finding.daemon or not load_vocabulary("results").search(finding.quote)))
+
+
+def _says_what_is_wrong(error: str) -> bool:
+    reason = classify_reason(error)
+    return reason.name not in OPEN_REASONS if reason else bool(load_vocabulary("stated").search(error))
+
+
+def is_open_error(claim: AnyClaim) -> bool:
     """Return whether a claim quotes an error that only says what failed."""
     if not isinstance(claim, observed.ProgramLogged):
         return False
     reason = classify_reason(claim.quote)
     return reason.name in OPEN_REASONS if reason else bool(load_vocabulary("restated").search(claim.quote))
-
-
-def grade_claims(claims: Sequence[AnyClaim]) -> list[Grade | None]:
-    """Return the grade of each claim on a cause; None for one that is about something else.
-
-    Beside a root cause, an error is only the failure.  An earlier act belongs to the cause, or else is a suspect.
-    """
-    has_root = any(map(is_root_cause, claims))
-    has_cause = has_root or any(map(gives_reason, claims))
-    proofs = {claim.evidence for claim in claims if isinstance(claim, concluded.Concluded)}
-
-    doubted = {claim.evidence for claim in claims if claim.role == "candidate"} - {()}
-
-    def grade(claim: AnyClaim) -> Grade | None:
-        if claim.role == "before" and claim.evidence in doubted:
-            return "suspect"
-        is_proof = claim.evidence in proofs and not _is_open_error(claim)
-        if claim.role == "before" or (claim.role == "cause" and (isinstance(claim, ACTS) or is_proof)):
-            return "cause" if has_root or (has_cause and claim.role == "cause") else "suspect"
-        if claim.role == "cause":
-            is_reason = (
-                has_cause and not has_root and (isinstance(claim, observed.ProgramLogged) or gives_reason(claim))
-            )
-            is_reason = is_reason and not load_vocabulary("restated").search(getattr(claim, "quote", ""))
-            return "cause" if is_reason or is_root_cause(claim) else "failure"
-        if isinstance(claim, concluded.CutOff) or (has_root and isinstance(claim, observed.ProgramLogged)):
-            return "failure"
-        return "suspect" if claim.role in ("candidate", "clue") else None
-
-    return [*map(grade, claims)]

@@ -21,7 +21,7 @@ from pcmklog.incidents.failures.errors import is_killed
 from pcmklog.incidents.failures.obstacles import has_own_log
 from pcmklog.incidents.failures.reasons import classify_reason
 from pcmklog.incidents.failures.subjects import BLOCKING, Subject, describe_subject, is_operation
-from pcmklog.incidents.grades import ACTS
+from pcmklog.incidents.grades import ACTS, quotes_program
 from pcmklog.incidents.impact import get_impact
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.lasting_harms import Harm, has_replication_gap, list_barriers, list_stray_copies, list_ways_back
@@ -68,12 +68,12 @@ COMMAND_BY_TOOL = {
     "drbdadm status": "show-drbd",
 }
 
-OWN_LOG = "[reads] Read the log that <resource> itself writes on <node>, for that time."
+OWN_LOG = "[reads] The bundle lacks the log that <resource> itself writes on <node>: ask for it, for that time."
 FIND_SIGNAL = (
     "[reads] A signal ended <resource> on <node>, and these logs do not show its sender. Ask who or which script "
     "was at work there, and look for a crash or a lack of memory:\n@read-kernel-log"
 )
-READ_BUNDLE = "[reads] The bundle has the log of <node>; read what it logged around that time:\n@read-bundle"
+CORRECT = "[changes] Correct on <node> what this error reports."
 FENCED = "Fencing has ended this. Before the next stop or move,"
 START_CLUSTER = "If the cluster does not run on <node>, start it:\n@start-cluster"
 CLEAN_UP = "Then clear the failure, so that the cluster tries again:\n@clean-up"
@@ -261,15 +261,20 @@ def _choose_actions(store: Store, report: IncidentReport) -> Iterator[Action]:
     own: list[Action] = []
     if first is not root or not remedies:
         subject = describe_subject(store, first) if report.diagnosis else None
-        step = _advise_without_cause(store, first, subject, is_over=_is_over(store, report))
-        step = step or find_first_safe_step(report.root.steps)
+        is_told = report.grade == "cause" and quotes_program(first)
+        step = _advise_without_cause(store, first, subject, is_over=_is_over(store, report), is_told=is_told)
+        step = step if list_safe_steps(first.steps) else find_first_safe_step(report.root.steps)
         if step and not (additions and is_excerpt(store) and _repeats(first, step, additions)):
             has_cause = bool(diagnosis.select("cause")) or causes.is_setting(first)
             own = [Action(step, (first.node, *first.nodes), restores=not (has_cause and _is_over(store, report)))]
-    is_only_search = all(_only_runs(one.step, _list_reading_commands()) for one in own)
+    is_only_search = all(_only_runs(one.step, _list_reading_commands()) or _only_asks(one.step) for one in own)
     yield from (*additions, *own) if is_only_search else (*own, *additions)
     yield from remedies
     yield from _repair_absent_nodes(report, remedies) if remedies else ()
+
+
+def _only_asks(step: AdviceStep) -> bool:
+    return step.effect == "reads" and not step.commands
 
 
 def _repeats(finding: Finding, step: AdviceStep, earlier: Sequence[Action]) -> bool:
@@ -403,25 +408,30 @@ def _find_leftover(store: Store, failure: Finding) -> Location | None:
 
 
 def _advise_without_cause(
-    store: Store, finding: Finding, subject: Subject | None, *, is_over: bool
+    store: Store, finding: Finding, subject: Subject | None, *, is_over: bool, is_told: bool
 ) -> AdviceStep | None:
-    """Return the first safe step of a finding's advice; if the bundle answers it, one that it does not."""
+    """Return the first safe step of a finding's advice; if the bundle answers it, one that it does not, or none.
+
+    Where the reason `is_told` in the words of what failed, the step is to correct that.
+    """
     answered = [*_list_answered(store, subject)] if subject else []
     steps = list_safe_steps(finding.steps)
     has_start = any(_only_runs(step, PLAIN_STARTS) for step in steps)
     is_started = has_start and has_pacemaker_started(store, finding.node, finding.at)
     done = [*PRESENT_STATE * is_over, *PLAIN_STARTS * is_started, *(_list_pasted(store) if subject else ())]
     steps = [step for step in steps if not _only_runs(step, done)] or steps
+    if is_told and steps and _only_runs(steps[0], SYSTEM_LOG):
+        return _render(store, finding, CORRECT, {})
     if not subject or not steps or not _only_runs(steps[0], answered):
         return next(iter(steps), None)
     if subject.is_operation and is_killed(finding.quote):
         return _render(store, finding, FIND_SIGNAL, {})
     if subject.is_operation:
-        return _render(store, finding, OWN_LOG if has_own_log(subject) else READ_BUNDLE, {"finding": finding.id})
+        return _render(store, finding, OWN_LOG, {}) if has_own_log(subject) else None
     # Later steps that change something, or have no command, presuppose what the first one would have shown.
     reading = (step for step in steps if step.effect == "reads" and _only_runs(step, _list_reading_commands()))
     unanswered = (step for step in reading if not _only_runs(step, answered))
-    return next(unanswered, None) or _render(store, finding, READ_BUNDLE, {"finding": finding.id})
+    return next(unanswered, None)
 
 
 def _list_pasted(store: Store) -> list[str]:

@@ -186,7 +186,7 @@ def _find_change(store: Store, outage: Outage) -> Change | None:
     changes, nodes = read_changes(store), {node.name for node in store.table("node")}
     first = bisect_left(changes, outage.began - REACTION_S, key=attrgetter("ts"))
     last = bisect_right(changes, outage.began + SLACK_S, key=attrgetter("ts"))
-    by_hand = [one for one in changes[first:last] if one.by_hand and one.tool not in nodes]
+    by_hand = [one for one in changes[first:last] if one.by_hand and not one.is_of_agent and one.tool not in nodes]
     # A restart is two changes, and the second may come within a second of the stop.
     change = next(reversed([one for one in by_hand if one.ts <= outage.began] or by_hand[:1]), None)
     return change if change and _has_run_at(store, outage, min(change.ts, outage.began - SLACK_S)) else None

@@ -12,6 +12,7 @@ from typing import NamedTuple
 from pcmklog.database.near import has_time_between
 from pcmklog.database.rows import group_rows, sort_rows
 from pcmklog.ingest.files.excerpts import is_excerpt
+from pcmklog.state.config.changes import read_changes
 from pcmklog.state.host.actions.activities import Activity, read_activities
 from pcmklog.state.host.actions.automatisms import Automatism, find_changing_job, find_stack_stopper
 from pcmklog.state.host.commands.kinds import is_command_of_kind
@@ -20,6 +21,7 @@ from pcmklog.state.nodes.absences import Absence, read_absences
 from pcmklog.state.nodes.intervals import get_value_at, group_intervals
 from pcmklog.state.nodes.shutdown_requests import MACHINE_SHUTDOWN_S, index_shutdown_requests
 from pcmklog.state.nodes.shutdowns import FOLLOWING_S, find_shutdown
+from pcmklog.state.placement.history import find_input
 from pcmklog.state.planned import (
     COMMAND_S,
     MAX_EXAMINED,
@@ -192,6 +194,37 @@ def find_unasked_stops(store: Store) -> Iterator[Stop]:
         is_open = is_grave and _is_from_outside(store, node, began) and not _is_answer(store, node, began)
         if is_open and not any(rows[0] in one.outages for one in find_automatic_stops(store)):
             yield Stop(began, None, tuple(rows))
+
+
+def find_unrequested_outages(store: Store) -> Iterator[list[Outage]]:
+    """Yield the services that the scheduler stopped without moving them, with no fault, order or change before.
+
+    Only a bundle that would show a change of the configuration says that there was none.
+    """
+    stops = [row for (_, shutdown), own in _group_clean_stops(store).items() if shutdown is None for row in own]
+    interrupted = {*list_interrupted(store)} if stops else set()
+    for rows in group_by_service(sort_rows(stops, "began")):
+        is_outage = any(row.target in (None, row.source) and not row.is_removed and row in interrupted for row in rows)
+        if is_outage and not _is_prompted(store, rows) and _would_show_change(store, rows[0].source, rows[0].began):
+            yield rows
+
+
+def _is_prompted(store: Store, rows: list[Outage]) -> bool:
+    """Return whether a person, a fault, or a node that came or went may have led to a stop."""
+    since, until = rows[0].began - AFTER_FAULT_S, rows[0].began + COMMAND_S
+    times = [one.ts for one in read_changes(store) if one.by_hand and not one.is_of_agent]
+    times += (ts for run in read_runs(store) if run.role == MCP for ts in (run.began, run.stopping) if ts)
+    if has_time_between(sorted((*times, *list_fault_times(store))), since, until):
+        return True
+    commands = (one for one in read_activities(store, since, until) if one.kind == "command")
+    return any(changes_cluster(one.subject) for one in commands) or find_order_of_stop(store, rows, ()) is not None
+
+
+def _would_show_change(store: Store, node: str, at: float) -> bool:
+    saved = find_input(store, at)
+    has_input = saved is not None and saved.is_exact and abs((saved.ts or inf) - at) <= COMMAND_S
+    is_covered = not (is_excerpt(store) or find_coverage(store).is_logged(node, at - COMMAND_S, at).is_no)
+    return has_input or (is_covered and (bool(read_changes(store)) or records_commands(store, node)))
 
 
 def find_unasked_shutdowns(store: Store) -> Iterator[MachineShutdown]:

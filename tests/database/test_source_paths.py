@@ -7,7 +7,16 @@ import pytest
 from pcmklog.database.rows import make_row
 from pcmklog.database.source_paths import PathIndex
 
-PATHS = ("n1/etc/hosts", "n1/x.et", "c/y", "n2.tar!ETC/Hosts", "n1/var/log/ſar01", "İİ/a", "n2/etc/etc/fstab", "sar")
+PATHS = (
+    "n1/etc/hosts",
+    "n1/x.et",
+    "c/y",
+    "n2.tar!ETC/Hosts",
+    "n1/var/log/\u017far01",
+    "\u0130\u0130/a",
+    "n2/etc/etc/fstab",
+    "sar",
+)
 ROWS = [make_row(id=number, path=path) for number, path in enumerate(PATHS)]
 
 

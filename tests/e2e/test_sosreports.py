@@ -8,7 +8,7 @@ from benchmarks.make_sosreports import Amounts, make_sosreports
 from pcmklog import analyze
 
 CERTIFICATE = "/etc/haproxy/certs/shop-2027.pem"
-REMOVAL = f"sudo[4711]:     carol : TTY=pts/1 ; PWD=/home/carol ; USER=root ; COMMAND=/usr/bin/rm {CERTIFICATE}"
+REMOVAL = f"sudo[4711]:     carol : TTY=pts/1 ; PWD=/srv ; USER=root ; COMMAND=/usr/bin/rm {CERTIFICATE}"
 
 
 @pytest.mark.slow

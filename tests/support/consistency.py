@@ -4,12 +4,18 @@ import re
 from collections import Counter
 from datetime import datetime
 
+from pcmklog.incidents.failures.reasons import classify_reason
+
 SLACK_S = 1.0
 """Many timestamps have whole seconds."""
 PAUSES = (None, "machine", "all-silent", "corosync-alone")
 DATED_BY_ITS_END = {*(("MEM405", variant) for variant in PAUSES), ("SYS960", "crash-dump")}
 """Codes and variants whose title says that their time is when they were over: a pause, and the saving of a dump."""
 ASKED_LOGS = re.compile(r"the logs of (?P<nodes>.+?)(?: from (?P<since>[\d-]+ [\d:]+) to (?P<until>[\d:]+))?")
+OF_OPERATIONS = ("RSC801", "RSC802", "RSC803", "RSC804")
+POINT_ELSEWHERE = ("timeout", "missing device", "busy")  # classes of errors that leave the cause open
+ACT = re.compile(r"\bran:|changed the configuration|was asked to")
+ASKS_TO_READ = re.compile(r"Read what the (?:agent|service)|read what it logged|pcmklog lines")
 
 
 def list_contradictions(report):
@@ -23,6 +29,10 @@ def list_contradictions(report):
         _unearned_all_clear,
         _all_clear_beside_outage,
         _denied_downtime,
+        _open_causes_beside_reasons,
+        _causes_after_first_failures,
+        _needless_suspects,
+        _steps_that_ask_for_quotes,
     )
     return [text for check in checks for text in check(report)]
 
@@ -121,3 +131,53 @@ def _all_clear_beside_outage(report):
         for service in (report.get("present") or {}).get("services", ()):
             if service["state"] in {"down", "unpromoted"}:
                 yield f"finds no serious fault, but {service['service']} is {service['state']}"
+
+
+def _list_told(report):
+    """Yield what the reader is told of each incident, with its row and its findings."""
+    rows, by_id = {one["id"]: one for one in report["incidents"]}, {one["id"]: one for one in report["findings"]}
+    for told in report.get("postmortem", {}).get("incidents", ()):
+        yield told, rows[told["id"]], [by_id[name] for name in rows[told["id"]]["findings"] if name in by_id]
+
+
+def _gives_reason(text):
+    reason = classify_reason(text)
+    return reason is not None and reason.name not in POINT_ELSEWHERE and not re.search(r"(?i)connect|sock", text)
+
+
+def _open_causes_beside_reasons(report):
+    for told, row, findings in _list_told(report):
+        said = [one["title"] for one in findings if one["id"] == row["headline"] and one["code"] in OF_OPERATIONS]
+        said += [one["quote"] or "" for one in told["failure"]]
+        has_cause = any(one["grade"] == "cause" for one in told["cause"])
+        if told["not_established"] and (has_cause or any(map(_gives_reason, said))):
+            yield f"{told['id']} says that its cause is not established, beside a reason"
+
+
+def _causes_after_first_failures(report):
+    for told, _, findings in _list_told(report):
+        failed = [one["at"] for one in findings if one["code"] in OF_OPERATIONS and one["at"]]
+        acts = [one for one in told["cause"] if one["grade"] == "cause" and one["at"] and ACT.search(one["text"])]
+        if failed and acts and all(_is_after(one["at"], min(failed)) for one in acts):
+            yield f"the cause of {told['id']} was made after its first failure, at {min(failed)}"
+
+
+def _needless_suspects(report):
+    for told, _, _ in _list_told(report):
+        causes = [one for one in told["cause"] if one["grade"] == "cause"]
+        quotes = Counter(one["quote"] for one in (*causes, *told["suspects"]) if one["quote"])
+        routine = {lead["source"] for leads in told["leads"].values() for lead in leads if lead["routine"]}
+        for suspect in told["suspects"]:
+            if quotes[suspect["quote"]] > 1 or suspect["text"] in (one["text"] for one in causes):
+                yield f"a suspect of {told['id']} only repeats: {suspect['text']}"
+            if any(f"{line['file']}:{line['line']}" in routine for line in suspect["lines"]):
+                yield f"a suspect of {told['id']} is routine: {suspect['text']}"
+
+
+def _steps_that_ask_for_quotes(report):
+    for told, _, _ in _list_told(report):
+        is_quoted = any(one["grade"] == "cause" and one["quote"] for one in told["cause"])
+        steps = [*told["actions"], *(one["test"] for one in told["suspects"])]
+        for step in filter(ASKS_TO_READ.search, steps):
+            if is_quoted or "pcmklog lines" in step:
+                yield f"{told['id']} asks to read what the report has: {step}"

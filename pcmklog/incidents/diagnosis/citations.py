@@ -34,7 +34,7 @@ def cite_change(store: Store, change: Change, role: Role, basis: Basis) -> AnyCl
         names = terms.intersection(WORD.findall(one.subject)[1:])
         if changes_cluster(one.subject) and (names or change.command.endswith(one.subject)):
             return cite_activity(one, role, basis)
-    support, user = cite(basis, change.proof, change.ts, change.node), change.user or "somebody"
+    support, user = cite(basis, change.proof, change.ts, change.node), change.author
     if change.command:
         return CommandRun(role=role, user=user, quote=change.command, **support)
     return ConfigurationChanged(role=role, user=user, tool=change.tool, edits=change.edits, **support)

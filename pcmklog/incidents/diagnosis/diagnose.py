@@ -1,7 +1,7 @@
 """Ask the first questions about an incident, and put together what is known about why it happened.
 
-An outage has two chains: why it went down, and why it did not come back at once.  Where the second ends in a cause,
-the first is only the trigger.
+An outage has two chains: why it went down, and why it did not come back at once.  `assessment.py` decides which of
+them has the cause.
 """
 
 from __future__ import annotations
@@ -10,9 +10,10 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from math import inf
 
+from pcmklog.incidents.assessment import Chains, drop_guesses, order_claims
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Basis, Role, cite
-from pcmklog.incidents.claims.concluded import EffectStands, NodeUnavailable, ParameterChanged, RecoveryWaited
+from pcmklog.incidents.claims.concluded import EffectStands, ParameterChanged, RecoveryWaited
 from pcmklog.incidents.claims.observed import FencingDelayed, Found, HostRecorded, NothingStandsOut, ProgramLogged
 from pcmklog.incidents.diagnosis.aggravations import find_aggravations
 from pcmklog.incidents.diagnosis.catalogue import Remedy, make_remedy
@@ -42,7 +43,7 @@ from pcmklog.incidents.downtime import is_lasting
 from pcmklog.incidents.failures.line_ties import LOST_WITHIN_S
 from pcmklog.incidents.failures.reasons import classify_reason
 from pcmklog.incidents.failures.subjects import BLOCKING, Subject, describe_subject, is_operation
-from pcmklog.incidents.grades import ACTS, is_root_cause, is_symptom
+from pcmklog.incidents.grades import ACTS, is_root_cause, is_symptom, quotes_program
 from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.leads.collect import Leads
 from pcmklog.model import Finding
@@ -61,7 +62,6 @@ MAX_MACHINE_EVENTS = 2
 MAX_HARMS = 12
 SAME_ONSET_S = 20.0  # within which the findings of one fault follow each other
 AUTOMATION = {"ansible": "the playbook", "puppet": "the manifest", "salt": "the state", "chef": "the recipe"}
-ORDER = ("trigger", "cause", "candidate", "before", "clue", "worse")
 
 
 def diagnose_incident(
@@ -73,13 +73,18 @@ def diagnose_incident(
         case = Case(store, replace(incident, root=incident.headline), by_id)
     root = _find_first_fault(case)
     first = _ask_why_down(case)
-    second = _ask_why_not_back(case, first)
-    first, later = _ask_other_harms(case, first, second)
-    is_trigger = _is_only_trigger(case, first, second)
-    second += later
-    down = _make_triggers(_list_claims(first)) if is_trigger else _drop_bystanders(_list_claims(first))
-    second += follow_chain(case, WhyFenced())
-    claims = [*down, *_list_claims(second)]
+    start, restart = _ask_why_not_restarted(case, first)
+    takeover = [*follow_chain(case, WhyRedundancyFailed()), *follow_chain(case, WhyNoTakeover())]
+    first, apart, worsening = _ask_other_harms(case, first, [*restart, *takeover])
+    apart += follow_chain(case, WhyFenced())
+    found = Chains(root, _list_claims(first), start, *map(_list_claims, (restart, takeover, apart, worsening)))
+    afterwards: Sequence[Remedy] = ()
+    if start and restart and found.is_aftermath:
+        problems = try_step(case, find_known_problems, case.narrow_to(start), found.restart) or Link()
+        found = found._replace(restart=[*found.restart, *problems.claims])
+        afterwards, restart = _add_known_remedies(_choose_remedies([restart]), problems.remedies), []
+    claims, is_trigger = found.cast(), found.is_trigger
+    second = [*restart, *takeover, *apart, *map(_make_addition, worsening)]
     waited = {one.target for one in claims if isinstance(one, RecoveryWaited)}
     worse = find_aggravations(store, case.incident, case.findings)
     claims += (one for one in worse if not (isinstance(one, FencingDelayed) and one.target in waited))
@@ -97,7 +102,7 @@ def diagnose_incident(
     leads = [] if is_asked_for else _ask_leads(case, find_leads, failure, claims)
     proven = [Answer(failure or WhyFound(root), tuple(link for link in leads if link.has_role("cause")))]
     if proven[0].links:
-        claims, known = _drop_guesses([claim for claim in claims if claim not in known.claims], first), Link()
+        claims, known = drop_guesses(claims, _list_guesses(first), known.claims), Link()
     claims += (claim for link in leads for claim in link.claims)
     is_open = not any(claim.role == "cause" and not isinstance(claim, Found) for claim in claims)
     unexplained = subject if subject and is_open and _is_symptom(store, subject) else None
@@ -105,12 +110,13 @@ def diagnose_incident(
     claims += _list_circumstances(store, measured) if measured else ()
     has_clue = any(one.role in ("candidate", "clue") for one in claims) or bool(failure and failure.lines)
     has_clue = has_clue or any(isinstance(one, ProgramLogged) and one.role == "trigger" for one in claims)
-    has_clue = has_clue or bool(unexplained and unexplained.finding.daemon and unexplained.finding.quote)
+    has_clue = has_clue or bool(unexplained and quotes_program(unexplained.finding))
     if unexplained and not has_clue and find_leads and (lists := try_step(case, find_leads, name="find_leads")):
         has_clue = has_own_error(lists.new, unexplained.finding.node)
     reason = classify_reason(failure.lines[0].line.message) if failure and failure.has_cause else None
+    remedies = _add_known_remedies(_choose_remedies(([*chains[0], *proven], chains[1])), known.remedies)
     return Diagnosis(
-        claims=tuple(sorted(_drop_repeats(claims), key=lambda claim: ORDER.index(claim.role))),
+        claims=order_claims(claims),
         reason=reason.name if reason else None,
         nothing_found=_record_search(store, unexplained) if unexplained and not has_clue else None,
         ruled_out=tuple(rule_out(store, unexplained)) if unexplained else (),
@@ -119,28 +125,11 @@ def diagnose_incident(
         root=root,
         is_trigger=is_trigger,
         is_asked_for=is_asked_for,
-        remedies=(
-            *_add_known_remedies(_choose_remedies(([*chains[0], *proven], chains[1])), known.remedies),
-            *_advise_tools([*first, *second, *proven]),
-        ),
+        remedies=(*_append_remedies(remedies, afterwards), *_advise_tools([*first, *second, *proven])),
         tests=tuple(
             (link.claims[0], link.remedies[0]) for link in leads if link.remedies and not link.has_role("cause")
         ),
     )
-
-
-def _make_triggers(claims: Sequence[AnyClaim]) -> list[AnyClaim]:
-    """Return the causes of a first fault as triggers; of a change, the act says enough."""
-    acts = {claim.evidence for claim in claims if isinstance(claim, ACTS) and claim.role == "cause"}
-    kept = (claim for claim in claims if not (isinstance(claim, EffectStands) and claim.evidence in acts))
-    return [replace(claim, role="trigger") if claim.role == "cause" else claim for claim in kept]
-
-
-def _drop_bystanders(claims: list[AnyClaim]) -> list[AnyClaim]:
-    """Return the claims without the lines near an address that was taken away; its agent logs no error then."""
-    changes = (claim for claim in claims if isinstance(claim, EffectStands) and claim.role == "cause")
-    is_taken = any(claim.part in ("carrier", "address") for claim in changes)
-    return [claim for claim in claims if not (is_taken and isinstance(claim, ProgramLogged))]
 
 
 def _ask_leads(
@@ -169,12 +158,10 @@ def _list_refuted(answers: Sequence[Answer], claims: Sequence[AnyClaim]) -> tupl
     return tuple({claim.evidence: claim for claim in reversed(refuted) if claim.evidence not in told}.values())[::-1]
 
 
-def _drop_guesses(claims: Sequence[AnyClaim], answers: Sequence[Answer]) -> list[AnyClaim]:
-    """Return the claims but for the candidates of these answers, and what only came before the failure."""
-    failures = (answer for answer in answers if isinstance(answer.question, WhyFailed))
-    guesses = (link for answer in failures for link in answer.links if not link.has_role("cause"))
-    dropped = {id(claim) for link in guesses for claim in link.claims if claim.role in ("candidate", "before")}
-    return [claim for claim in claims if id(claim) not in dropped]
+def _list_guesses(answers: Sequence[Answer]) -> list[AnyClaim]:
+    """Return the claims on a failure that come without a cause."""
+    links = (link for answer in answers if isinstance(answer.question, WhyFailed) for link in answer.links)
+    return [claim for link in links if not link.has_role("cause") for claim in link.claims]
 
 
 def _advise_tools(answers: Sequence[Answer]) -> Iterator[Remedy]:
@@ -213,14 +200,14 @@ def _ask_why_down(case: Case) -> list[Answer]:
     return answers
 
 
-def _ask_why_not_back(case: Case, first: Sequence[Answer]) -> list[Answer]:
-    """Follow the second chain: a start that failed during the recovery, and the other nodes."""
+def _ask_why_not_restarted(case: Case, first: Sequence[Answer]) -> tuple[Finding | None, list[Answer]]:
+    """Return the start that failed during the recovery, and the chain that begins with it."""
     asked = [one.question.finding for one in first if isinstance(one.question, WhyFound)]
     began = case.by_id[case.incident.root].at or 0.0
     starts = (one for one in case.findings if one.operation in BLOCKING and is_operation(one))
     starts = (one for one in starts if one.severity != "warning" and (one.at or began) >= began - causes.STAMP_SLACK)
     answers: list[Answer] = []
-    if not any(one.operation in BLOCKING for one in asked) and (start := next(starts, None)):
+    if start := None if any(one.operation in BLOCKING for one in asked) else next(starts, None):
         chain = [one for one in follow_chain(case, WhyFound(start)) if not isinstance(one.question, WhyPlanned)]
         is_new = {*map(_identify, _list_claims(chain))}.isdisjoint(map(_identify, _list_claims(first)))
         if is_new and not _has_role(chain, "cause") and _keeps_service_down(case, start):
@@ -229,13 +216,13 @@ def _ask_why_not_back(case: Case, first: Sequence[Answer]) -> list[Answer]:
             answers.append(_blame_start(start, chain, "worse"))
         elif is_new and (_has_role(chain, "cause") or not _has_role(first, "cause")):
             answers += chain
-    return [*answers, *follow_chain(case, WhyRedundancyFailed()), *follow_chain(case, WhyNoTakeover())]
+    return start, answers
 
 
 def _ask_other_harms(
     case: Case, first: Sequence[Answer], second: Sequence[Answer]
-) -> tuple[list[Answer], list[Answer]]:
-    """Ask about the harms that no chain has reached; return the first chain, and the answers on later harms.
+) -> tuple[list[Answer], list[Answer], list[Answer]]:
+    """Ask about the harms that no chain has reached; return the first chain, and two lists of answers on later harms.
 
     A harm at the begin of the incident may explain that.  A later one has its cause beside that of the first if it
     is a fault of its own; else that only made it worse.
@@ -245,11 +232,12 @@ def _ask_other_harms(
     began, seen = min((one.at or inf for one in faults), default=inf), {*map(_name_harm, asked)}
     faults += [replace(one, resources=(name,)) for one in faults if is_operation(one) for name in one.resources[1:]]
     others = {_name_harm(one): one for one in reversed(faults) if _name_harm(one) not in seen}
-    chain, later = [*first], list[Answer]()
+    chain, later, worsening = [*first], list[Answer](), list[Answer]()
     settled = (link for one in (*first, *second) for link in one.links if not link.has_role("candidate"))
     acts = {claim.evidence for link in settled for claim in link.claims if isinstance(claim, ACTS)}
     for finding in sorted(others.values(), key=lambda one: one.at or inf)[:MAX_HARMS]:
-        told = {_name_change(claim) for claim in _list_claims([*chain, *second, *later]) if claim.role != "candidate"}
+        earlier = _list_claims([*chain, *second, *later, *worsening])
+        told = {_name_change(claim) for claim in earlier if claim.role != "candidate"}
         is_open = not _has_tested_cause(chain)
         is_first = is_open and (finding.at or inf) - began <= SAME_ONSET_S and not _is_beside(case, finding)
         is_apart = _is_other_service(case, finding) and _has_role(chain, "cause", "candidate")
@@ -263,7 +251,7 @@ def _ask_other_harms(
             elif is_apart or (finding.operation == "monitor" and _has_role(chain, "cause")):
                 later.append(answer._replace(links=(*proven,)))
             else:
-                later.append(answer._replace(links=tuple(map(_make_aggravation, proven))))
+                worsening.append(answer._replace(links=(*proven,)))
         elif (
             is_first
             and not _has_role(chain, "cause", "candidate")
@@ -272,7 +260,7 @@ def _ask_other_harms(
             chain.append(answer._replace(links=(*links,)))
     if _has_tested_cause(chain):
         chain = [one._replace(links=(*select_links(one.links, is_explained=True),)) for one in chain]
-    return chain, later
+    return chain, later, worsening
 
 
 def _has_tested_cause(answers: Iterable[Answer]) -> bool:
@@ -304,9 +292,10 @@ def _name_change(claim: AnyClaim) -> object:
     return (claim.effect, claim.target) if isinstance(claim, EffectStands) else id(claim)
 
 
-def _make_aggravation(link: Link) -> Link:
-    claims = (replace(claim, role="worse") for claim in link.claims)
-    return Link((*claims,), remedies=tuple(replace(remedy, is_addition=True) for remedy in link.remedies))
+def _make_addition(answer: Answer) -> Answer:
+    """Return an answer with only its steps, which then take the place of no other."""
+    steps = (tuple(replace(one, is_addition=True) for one in link.remedies) for link in answer.links)
+    return answer._replace(links=tuple(Link(remedies=own) for own in steps))
 
 
 def _keeps_service_down(case: Case, start: Finding, *, is_over: bool = False) -> bool:
@@ -327,17 +316,6 @@ def _blame_start(start: Finding, chain: Sequence[Answer], role: Role = "cause") 
     return Answer(WhyFound(start), (Link((claim,), remedies=remedies),))
 
 
-def _is_only_trigger(case: Case, first: Sequence[Answer], second: Sequence[Answer]) -> bool:
-    """Return whether the first fault only exposed another: that has a cause, or is a failed start after a symptom."""
-    root, headline = _find_first_fault(case), case.by_id[case.incident.headline]
-    if causes.is_setting(root) or root.operation in BLOCKING:
-        return False
-    if any(isinstance(one, NodeUnavailable) and one.finding is root for one in _list_claims(second)):
-        return False  # it is why that node was missing
-    is_failed_restart = is_operation(root) and headline.operation in BLOCKING and not _has_role(first, "cause")
-    return is_failed_restart or _has_role(second, "cause")
-
-
 def _identify(claim: AnyClaim) -> object:
     """Return what is equal where two failures have the same cause."""
     if isinstance(claim, (ParameterChanged, EffectStands)) and claim.role == "cause":
@@ -355,17 +333,6 @@ def _has_role(answers: Iterable[Answer], *roles: Role) -> bool:
     return any(link.has_role(*roles) for answer in answers for link in answer.links)
 
 
-def _drop_repeats(claims: Sequence[AnyClaim]) -> list[AnyClaim]:
-    """Keep each claim, and each line, in the most important of its roles."""
-    kept: list[AnyClaim] = []
-    for claim in sorted(claims, key=lambda claim: ORDER.index(claim.role)):
-        triggers = (one.evidence for one in kept if one.role == "trigger" and type(one) is type(claim))
-        proofs = (one.evidence for one in kept if one.role == "cause" and claim.role == "clue")
-        if not any(map(claim.says_the_same, kept)) and not (claim.evidence and claim.evidence in (*triggers, *proofs)):
-            kept.append(claim)
-    return kept
-
-
 def _choose_remedies(chains: Iterable[Sequence[Answer]]) -> tuple[Remedy, ...]:
     """Return for each resource or node the remedy of the deepest link, from the first chain that has a proven one."""
     chosen: dict[str, Remedy] = {}
@@ -377,6 +344,13 @@ def _choose_remedies(chains: Iterable[Sequence[Answer]]) -> tuple[Remedy, ...]:
     for about in [about for about, remedy in chosen.items() if remedy.follows and remedy.follows in chosen]:
         chosen[about] = chosen.pop(about)
     return tuple(chosen.values())
+
+
+def _append_remedies(first: Sequence[Remedy], afterwards: Sequence[Remedy]) -> Iterator[Remedy]:
+    """Yield the remedies of a failure, then those of the start after it; only the last ones end with a cleanup."""
+    has_cleanup = any(one.failure and one.is_proven and one.is_specific for one in afterwards)
+    yield from (replace(one, failure=None) if has_cleanup and one.is_specific else one for one in first)
+    yield from (replace(one, is_addition=True) for one in afterwards)
 
 
 def _add_known_remedies(chosen: Sequence[Remedy], known: Sequence[Remedy]) -> tuple[Remedy, ...]:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import cached_property
 from typing import TYPE_CHECKING
 
@@ -38,6 +38,11 @@ class Case:
     def findings(self) -> list[Finding]:
         """The findings of the incident."""
         return [self.by_id[name] for name in self.incident.findings]
+
+    def narrow_to(self, finding: Finding) -> Case:
+        """Return the case of one of its findings alone."""
+        alone = replace(self.incident, root=finding.id, headline=finding.id, findings=(finding.id,))
+        return replace(self, incident=alone)
 
     def load_cib(self, at: float | None = None) -> Cib | None:
         """Return the CIB that was in force at a time, or else the newest."""

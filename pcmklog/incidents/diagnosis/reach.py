@@ -10,6 +10,7 @@ from ipaddress import ip_address, ip_network
 from typing import NamedTuple
 
 from pcmklog.incidents.diagnosis.catalogue import contradicts, explains, get_entry
+from pcmklog.incidents.diagnosis.error_subjects import is_beside_subject
 from pcmklog.incidents.failures.footprints import Need, list_absolute_paths
 from pcmklog.incidents.failures.harm import Harm
 from pcmklog.incidents.failures.line_ties import names_any
@@ -158,6 +159,8 @@ def _rate(change: Change, need: Need, harm: Harm, siblings: Sequence[Change]) ->
         return Hit(Strength.CANNOT, change, need)
     is_text = entry.get("is_text", False)
     word = _find_repeated_word(change, need, harm) if is_text else ""
+    if is_text and not word and harm.has_spoken and is_beside_subject(change, harm.errors[0]):
+        return Hit(Strength.CANNOT, change, need)
     is_exact = need.part in entry.get("gives", ()) and ANY not in (need.name, change.target)
     is_named = is_text and harm.reason in OF_ANY_CHANGE and _names_file(harm, change)
     is_explained = any(explains(entry, error) and _is_about(error, change, need) for error in harm.errors)

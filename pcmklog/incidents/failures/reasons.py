@@ -57,6 +57,7 @@ class Reason(NamedTuple):
     brought_about_by: re.Pattern[str] | None
     unless: re.Pattern[str] | None = None
     is_shared: bool = False  # a limit that clients on other hosts can use up
+    is_aftermath: bool = False  # a failure of the service leaves this behind
 
 
 @lru_cache(4096)
@@ -161,6 +162,7 @@ def _load_reasons() -> list[Reason]:
             compile_lazily(entry["brought_about_by"]) if "brought_about_by" in entry else None,
             compile_lazily(entry["unless"], re.IGNORECASE) if "unless" in entry else None,
             entry.get("is_shared", False),
+            entry.get("is_aftermath", False),
         )
         for entry in (*limits, *packaged.table(PACKAGE, "reasons.toml")["reason"])
     ]

@@ -12,7 +12,7 @@ from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Claim
 from pcmklog.incidents.claims.concluded import KnownProblem
 from pcmklog.incidents.claims.observed import Found
-from pcmklog.incidents.grades import is_symptom
+from pcmklog.incidents.grades import is_symptom, states_reason
 from pcmklog.incidents.headline import name_main_cause
 from pcmklog.incidents.impact import describe_effect, get_impact
 from pcmklog.incidents.incident_report import IncidentReport
@@ -127,13 +127,17 @@ def _summarize_finding(finding: Finding) -> str:
     return f"{text} ({', '.join(about)})" if about else text
 
 
-def summarize_cause(report: IncidentReport) -> str:
+def summarize_cause(report: IncidentReport) -> str:  # noqa: PLR0911 - one case for each answer
     """Return the cause of an incident in a few words, for a table; a view shortens a long quote."""
     match cause := find_main_cause(report):
         case None if report.root.variant in load_graph().deliberate:
             return "requested by hand"
         case None if report.diagnosis is None:
             return "not examined"
+        case None if stated := next(filter(states_reason, (report.root, report.headline.finding)), None):
+            return stated.quote
+        case None if not is_symptom(report.root) and report.root is report.headline.finding:
+            return _summarize_finding(report.root)
         case None:
             return "not in the logs" if _was_sought_in_vain(report) else "not determined"
         case Found():

@@ -17,8 +17,9 @@ CLUSTER_THING = compile_lazily(
     rf"(?m)(?:^[ \t>]*|[#$>] |sudo |bin/|: |['`])(?:{COMMANDS})(?![\w-])"
     rf"|(?:[#$] |sudo |bin/)(?:{DAEMONS})(?: -|:|$)|^(?:{DAEMONS}): "
     r"|/ocf/(?:resource\.d|lib)/|\bocf::?(?:heartbeat|pacemaker|linbit|suse):|\bcfs-lock\b"
+    r"|\bha_dr_\w+ |\b(?:SAPHanaSR|susTkOver|susChkSrv|susCostOpt)\b|\bOCF_(?:RESKEY|ERR)_|\bocf-exit-reason:"
 )
-"""A command or daemon of a cluster where it is typed or answers, an agent, or a lock of pmxcfs."""
+"""A command or daemon of a cluster where it is typed or answers, an agent, a hook of SAP HANA, or a lock of pmxcfs."""
 OF_TOOL = compile_lazily(r"\b(?:pcsd|hawk|crmsh)(?:\[\d+\]:|(?:-\w+)?\.service: )")
 EXCEPTION = compile_lazily(r"(?:^|[\[:>] )\s*((?:\w+\.)*[A-Z]\w*(?:Error|Exception): .*?)(?: \])?\s*$")
 TROUBLE = compile_lazily(rf"(?i)(?<![\w=/-])(?:warning|segmentation fault|core dumped|{ERROR_WORDS})(?![\w=/-])")

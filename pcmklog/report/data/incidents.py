@@ -5,7 +5,6 @@ from __future__ import annotations
 from typing import cast
 
 from pcmklog.incidents.findings.evidence import build_evidence_row
-from pcmklog.incidents.grades import grade_claims
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.sentences import describe_claim
 from pcmklog.incidents.verdict import narrate_incident
@@ -59,7 +58,7 @@ def _describe_diagnosis(report: IncidentReport) -> DiagnosisRow | None:
                 if (line := report.find_line(claim))
                 else [],
             }
-            for claim, grade in zip(diagnosis.claims, grade_claims(diagnosis.claims), strict=True)
+            for claim, grade in zip(diagnosis.claims, report.statement_grades, strict=True)
         ],
         "reason": diagnosis.reason,
         "searched": found.node if (found := diagnosis.nothing_found) and found.has_logs else None,

@@ -10,7 +10,7 @@ from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.concluded import Conclusion, EffectStands, NotRuledOut
 from pcmklog.incidents.claims.observed import EndState, Found, HostRecorded, ServiceDown, ServiceEndState
 from pcmklog.incidents.conclusions import describe_grounds
-from pcmklog.incidents.grades import ACTS, grade_claims
+from pcmklog.incidents.grades import ACTS
 from pcmklog.incidents.headline import describe_harm_and_cause, name_main_cause
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.outage_sentences import describe_harm, describe_parts
@@ -54,7 +54,7 @@ def _write_parts(report: IncidentReport, number: int, local_time: str | None, *,
     proof = _make_entry(report, headline, Sentence(""), has_line=not has_lines)
     evidence: list[Entry] = [proof | {"at": None, "finding": None}] if proof["lines"] else []
     cause = [entry | {"lines": []} if _only_repeats(entry, proof) else entry for entry in cause]
-    cause = [entry | {"grade": grade} for entry, grade in zip(cause, grade_claims(report.cause), strict=True)]
+    cause = [entry | {"grade": grade} for entry, grade in zip(cause, report.grades, strict=True)]
     failure = [_make_entry(report, headline, Sentence(event))] if explained else []
     heading = _make_entry(report, headline, Sentence(title))
     if (

@@ -21,6 +21,7 @@ from pcmklog.parsers.resource_names import parse_operation_key
 from pcmklog.state.fencing.agents import is_fence_device
 from pcmklog.state.fencing.sbd_disks import list_sbd_disks
 from pcmklog.state.sequences.coverage import find_coverage
+from pcmklog.state.status.status_facts import list_status_facts
 from pcmklog.store import Store, once
 from pcmklog.words import NOBODY
 
@@ -220,6 +221,8 @@ def _find_agent(known: Arguments) -> Iterator[str]:
     yield from known.fields("agent")
     for name in (*known.fields("device"), *known.resources()):
         yield from (row.value for row in known.store.rows(AGENT, name))
+        shown = (one for one in list_status_facts(known.store) if (one.subject, one.name) == ("resource", name))
+        yield from (one.action.rpartition(":")[2] for one in shown if one.action.startswith("ocf:"))
 
 
 def _find_provider(known: Arguments) -> Iterator[str]:

@@ -50,7 +50,7 @@ class Edge:
 
     def allows(self, cause: Finding) -> bool:
         """Return whether a finding of the right code can be the cause, whatever its node and time."""
-        if cause.severity == "info" or cause.is_only_quoted:
+        if cause.severity == "info" or cause.is_only_quoted or cause.variant in load_graph().results:
             return False
         if cause.at is None and (self.dated or cause.variant in load_graph().of_any_age):
             return False
@@ -88,6 +88,7 @@ class Graph(NamedTuple):
     remarks: tuple[str, ...]
     about_bundle: tuple[str, ...]
     of_any_age: tuple[str, ...]
+    results: tuple[str, ...]
     restating: tuple[str, ...]
     closing: tuple[str, ...]
     of_machine: tuple[str, ...]
@@ -425,3 +426,11 @@ def _descends(finding: str, ancestor: str, parents: dict[str, str]) -> bool:
         if finding == ancestor:
             return True
     return False
+
+
+def is_failed_restart(failure: Finding, start: Finding) -> bool:
+    """Return whether a resource failed while it ran, and then in its start or promotion."""
+    is_same = bool(failure.resources) and strip_instance(failure.resources[0]) in map(strip_instance, start.resources)
+    is_later = failure.at is not None and start.at is not None and failure.at <= start.at
+    has_failed = failure.operation == "monitor" and not is_setting(failure)
+    return is_same and is_later and has_failed and start.operation in ("start", "promote")

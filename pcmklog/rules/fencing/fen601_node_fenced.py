@@ -230,7 +230,7 @@ def _under_way(store: Store, episode: FencingEpisode) -> Iterator[Finding]:
         explanation=note.explanation,
         advice=note.advice,
         confidence=0.7,
-        variant=note.variant,
+        variant=note.variant or "pending",
     )
 
 

@@ -154,6 +154,7 @@ def _shown(store: Store) -> Iterator[Finding]:
             nodes=tuple(sorted((one.host or "", other.host or ""))),
             severity="error",
             confidence=0.8,
+            variant="shown",
         )
 
 

@@ -13,8 +13,8 @@ With a single link the node drops out of the cluster as soon as the token times 
 continues, but the next failure may separate the nodes.
 
 ## What to do
-1. [changes] Restore the link: its interface, cable or switch port, or the firewall rule for its UDP port. See which are
-   down:
+1. [reads] Find what took the link down: its interface, cable, switch port or a firewall rule for its UDP port. See
+   which are down:
    @show-links on=each
 2. [reads] Look at the interface that has the address of that link, at its cable, switch port and bond:
    @show-interface-counters

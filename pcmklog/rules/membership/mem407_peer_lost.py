@@ -46,6 +46,7 @@ from pcmklog.state.membership.member_losses import (
 )
 from pcmklog.state.membership.members import map_member_names
 from pcmklog.state.membership.reported_losses import VICTIM_KINDS
+from pcmklog.state.status.status_facts import Stated, are_simultaneous
 from pcmklog.state.virtual_time import get_real_time
 from pcmklog.store import Query, Store, once
 from pcmklog.words import clock, listing
@@ -240,10 +241,17 @@ def _afterwards(store: Store) -> set[int]:
 
 
 def detect_status(store: Store) -> Iterator[Candidate]:
-    """Report nodes that were offline and unclean."""
+    """Report nodes that were offline and unclean, unless they ran on the other side of a split."""
     for fact in facts_about(store, "node", "unclean"):
-        if not fact.says_online:
+        if not fact.says_online and not _runs_beyond_split(store, fact):
             finding = status_finding(fact, fact.name, f"{fact.name} was offline and unclean", variant="unclean")
             candidate = status_candidate(store, fact, finding, WHY_GONE)
             # A node may be unclean because it never started well: what its logs say of that is the fault.
             yield candidate._replace(merge=candidate.merge._replace(by_any="error"))
+
+
+def _runs_beyond_split(store: Store, unclean: Stated) -> bool:
+    """Return whether a node that missed the observer at that time showed the unclean one as online."""
+    others = [one for one in facts_about(store, "node") if are_simultaneous(one, unclean)]
+    apart = {one.snapshot for one in others if one.name == unclean.host and one.state in ("offline", "unclean")}
+    return any(one.snapshot in apart and (one.name, one.state) == (unclean.name, "online") for one in others)

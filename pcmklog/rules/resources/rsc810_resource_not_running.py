@@ -13,6 +13,7 @@
   a whole cluster is not reported.
 - As a warning, where the bundle has no CIB of that time: services that stay down after they had to leave their node,
   or were stopped together with a disabled resource.
+- Services that the scheduler stopped although no fault, command or change came before, if the bundle would show one.
 - Services whose systemd unit failed while they were unmanaged or in maintenance.
 - Managed services whose systemd unit failed or was stopped outside the cluster, and that no monitor found in time.
 - Resources that status output (`pcs status`, `crm_mon`, `clustat`) shows as stopped, failed or blocked on all nodes,
@@ -50,7 +51,8 @@ from pcmklog.rules.resources._blocked import (
 )
 from pcmklog.rules.resources._stranded import report_stranding
 from pcmklog.state.config.changes import read_changes
-from pcmklog.state.resources.blocked import find_blockages
+from pcmklog.state.resources.blocked import UNREQUESTED, find_blockages
+from pcmklog.state.resources.evictions import find_evictions
 from pcmklog.state.resources.stranded import find_stranded
 from pcmklog.state.resources.unrestarted import REACTION_S, list_unrestarted
 from pcmklog.state.status.status_facts import (
@@ -60,6 +62,7 @@ from pcmklog.state.status.status_facts import (
     has_dated_logs,
     list_status_facts,
 )
+from pcmklog.state.unexplained import find_unrequested_outages
 from pcmklog.store import Store
 from pcmklog.words import clock, listing
 
@@ -82,7 +85,9 @@ def resource_not_running(store: Store) -> Iterator[Finding]:
     told = {name for names in explained for name in names}
     yield from _report_status(store, told)
     yield from report_left_stopped(store, told)
-    yield from _report_unrestarted(store, told)
+    unrestarted = [*_report_unrestarted(store, told)]
+    yield from unrestarted
+    yield from (one for one in _report_unrequested(store) if not _is_covered(one, [*blocked, *stranded, *unrestarted]))
     yield from _unrecovered(store)
 
 
@@ -104,6 +109,28 @@ def _report_unrestarted(store: Store, told: set[str]) -> Iterator[Finding]:
             severity="warning",
             extra={"resource": rows[0].resource},
             resources=tuple(row.resource for row in rows),
+        )
+
+
+def _report_unrequested(store: Store) -> Iterator[Finding]:
+    """Yield the outages that nobody asked for, unless a schedule in the CIB or a node attribute explains them."""
+    for rows in find_unrequested_outages(store):
+        first, ends = rows[0], [row.ended for row in rows if row.ended is not None]
+        evicted = (row for one in find_evictions(store) for row in one.outages)
+        planned = (one for one in find_blockages(store) if one.intent == "planned" and first.resource in one.resources)
+        if first in evicted or any(first.covers(one.at) for one in planned if one.at is not None):
+            continue
+        yield Finding(
+            None,
+            f"The cluster stopped {first.parent or first.resource} on {first.source} at {clock(first.began)}, "
+            "although these logs have no failure, command or change before.",
+            at=first.began,
+            until=max(ends) if len(ends) == len(rows) else None,
+            evidence=tuple(row.began_event for row in rows if row.began_event is not None),
+            severity="warning" if len(ends) == len(rows) else "error",
+            extra={"resource": first.resource},
+            resources=tuple(row.resource for row in rows),
+            variant=UNREQUESTED,
         )
 
 

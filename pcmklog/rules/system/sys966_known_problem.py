@@ -37,6 +37,7 @@ from pcmklog.store import Store
 from pcmklog.words import NOBODY, clock
 
 HEADER = compile_lazily(r"\d\d:\d\d:\d\d|\[\d+\]:")
+TRACE_HEADER = compile_lazily(r"^\[\d+\]\{.*?\(\d+\) : ")  # of SAP HANA, up to the file and line of its source
 CLAUSE_END = compile_lazily(r":,? |\[ |\] |ocf-exit-reason:")
 
 
@@ -71,7 +72,7 @@ def _quote_unknown(store: Store, evidence: Container[Proof]) -> Iterator[Finding
     own = (one for one in read_short_input(store) if is_bare or (find_exception(one) and name_speaker(one.text)))
     error = choose_error([one for one in own if one not in matched and one.proof not in evidence])
     if error and (find_level(error) == "error" or not matched) and not _is_excused(store, error):
-        quote = shorten_quote(find_exception(error) or " ".join(error.text.split()))
+        quote = shorten_quote(find_exception(error) or TRACE_HEADER.sub("", " ".join(error.text.split())))
         lead = "The output ends in an exception" if find_exception(error) else "The output reports"
         yield Finding(
             error.node,

@@ -31,6 +31,7 @@ DAEMONS = frozenset(
     ]
 )
 """What changes the configuration by itself: new nodes, the release of the DC."""
+AGENT_TOOL = "crm_attribute"
 MAX_CHANGES = 5000
 USERS = Query(
     requires="setting:cib.xml | setting:scheduler input",
@@ -73,6 +74,20 @@ class Change(NamedTuple):
     def edits(self) -> tuple[str, ...]:
         """The differences in words, for printing."""
         return tuple(dict.fromkeys(one.text for one in self.differences))
+
+    @property
+    def is_of_agent(self) -> bool:
+        """Whether it only set what an agent or hook maintains, with their tool, and no typed command did."""
+        if self.tool != AGENT_TOOL or self.command or not self.values:
+            return False
+        from pcmklog.state.placement.owners import is_known_attribute  # noqa: PLC0415 - it loads the model of the CIB
+
+        return all(is_known_attribute(value.name) for value in self.values)
+
+    @property
+    def author(self) -> str:
+        """Who made it, for a sentence."""
+        return "a resource agent or hook" if self.is_of_agent else self.user or "somebody"
 
     def get_proof(self, element_id: str) -> Line:
         """Return the line with the edit of an element, or else the first that differs."""
@@ -125,6 +140,6 @@ def _make_change(update: CibUpdate, edits: Sequence[Edit], by: Row | None, nodes
 
 def _add_command(store: Store, change: Change, update: CibUpdate) -> Change:
     command = find_changing_command(store, change.node, change.ts, is_exact=update.is_logged)
-    if command is None:
+    if command is None or (change.is_of_agent and not any(one.name in command.text for one in change.values)):
         return change
     return change._replace(user=command.user or change.user, command=command.text, typed=command)

@@ -30,9 +30,14 @@ def is_drbd_fence(cib: Cib, location: Location) -> bool:
     return location.id.startswith(DRBD_PREFIX) or (is_drbd and location.rule.id == f"{prefix}-rule-{location.resource}")
 
 
+def is_known_attribute(name: str) -> bool:
+    """Return whether a shipped agent or hook maintains an attribute or property of this name."""
+    return any(re.fullmatch(entry["name"], name) for entry in _load_table()["attribute"])
+
+
 def is_agent_attribute(cib: Cib, name: str) -> bool:
     """Return whether an agent maintains a node attribute: it is a known one, or named after or by a resource."""
-    if any(re.fullmatch(entry["name"], name) for entry in _load_table()["attribute"]):
+    if is_known_attribute(name):
         return True
     return any(
         name.startswith(f"{resource.id}-") or any(one.value == name for one in resource.parameters.values())

@@ -5,8 +5,12 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable
 
-# Pacemaker's mark for no output, lines without a word, and the warning of `su` for an account that has no home.
-NOISE = r"^-- empty --$|^[-=*#_. ]*$|cannot change directory to /nonexistent\b|warning: setlocale: "
+# Pacemaker's mark for no output, lines without a word, the warning of `su` for an account that has no home, and the
+# report that all output of a command was empty.
+NOISE = (
+    r"^-- empty --$|^[-=*#_. ]*$|cannot change directory to /nonexistent\b|warning: setlocale: "
+    r"|^(?:[^\x27]*\b(?:stderr|stdout|output)(?: [a-z ]+ \x27[^\x27]*\x27)?(?: is| was)?:? \x27\x27)+\W*$"
+)
 # Scripts look for files that need not exist, and go on; a carriage return at the end of their lines stops none.
 HARMLESS_WORDS = (
     r"warning|deprecat|ignor|\\r.: command not found|"

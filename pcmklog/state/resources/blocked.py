@@ -47,6 +47,7 @@ BY_DESIGN = frozenset({"ban", "rule", "opt-in", "node-kind", "anti-colocation", 
 FAILED = frozenset({"fail-count", "hard-error", "fatal-error", "on-fail"})
 CLUSTER_WIDE = frozenset({"quorum", "fencing"})
 REPORTING_VARIANTS = ("blocked", "dragged-down")  # of findings
+UNREQUESTED = "unrequested"  # the variant of a stop that nothing logged has led to
 UNSCORED = frozenset({"no-promotion-score", "not-running"})
 
 

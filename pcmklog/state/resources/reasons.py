@@ -62,6 +62,13 @@ with failure as (
   join resource_operation s on s.node = f.node and s.name = f.rsc and s.task = 'start' and s.result = 'ok'
     and s.ts > p.ts and s.ts < f.ts
   group by f.n
+  union all  -- or up to the stop that came before a start
+  select f.n, max(p.ts) from failure f
+  join resource_operation p on p.node = f.node and p.name = f.rsc and p.task = 'stop' and p.stage = 'result'
+    and p.ts between f.ts - 60 and f.ts
+  join resource_operation s on s.node = f.node and s.name = f.rsc and s.task = 'start' and s.stage = 'result'
+    and s.ts > p.ts + 1 and s.ts <= f.ts
+  where f.task = 'start' group by f.n
 ), found as (
   select f.n, s.id, s.ts, s.kind, coalesce(s.words, s.text) as words from failure f join said s
     on s.node = f.node and s.ts between f.ts - 60 and f.ts + 3 and (s.rsc = f.rsc or ends_with(s.rsc, '-' || f.rsc)
@@ -145,8 +152,8 @@ def find_undated_reason(store: Store, rsc: str, failed: int) -> FailureReason:
 def _choose_reason(rows: Sequence[Row]) -> str:
     """Return the exit reason that the agent gave; else its last error; else its first specific or last output."""
     messages = [row.words for row in rows]
-    rows = [row for row in rows if not is_cut_repeat(row.words, messages)]
-    printed = [row for row in rows if row.kind == "process.said" and not is_noise(row.words)]
+    rows = [row for row in rows if not (is_cut_repeat(row.words, messages) or is_noise(row.words))]
+    printed = [row for row in rows if row.kind == "process.said"]
     given = [row.words.removeprefix(EXIT_REASON) for row in printed if row.words.startswith(EXIT_REASON)]
     complaints = [row.words for row in rows if row.kind == "agent.complained" and not NO_REASON.search(row.words)]
     telling = [text for text in complaints if not CODE_NAME.fullmatch(text) and not SUMMARY.search(text)]

@@ -114,9 +114,10 @@ def test_a_failed_fencing_is_the_cause_only_if_the_recovery_waited_long(attempts
     assert (found and (found[0].tried, found[1])) == wait
 
 
-def test_the_step_is_for_the_cause_of_the_failed_restart_and_not_for_its_trigger(tmp_path):
+def test_a_failure_with_a_reason_keeps_the_cause_and_its_failed_restart_has_a_step_too(tmp_path):
     crashed = line(1993, "widgetd[600]: ERROR: accept: Too many open files")
     lines = *start(100, "ok"), crashed, line(1995, FAILED_MONITOR), *start(2000, "error", BOUND)
     report = report_of(tmp_path, *lines)
-    assert "Too many open files" in said(report, "trigger")[0]
-    assert report["verdict"]["next"].startswith("Free port 8443")
+    assert "Too many open files" in said(report, "cause")[0]
+    assert "Address already in use" in said(report, "worse")[0]
+    assert report["postmortem"]["incidents"][0]["now"][-1].startswith("Free port 8443")

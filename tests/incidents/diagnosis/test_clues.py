@@ -1,9 +1,9 @@
 """A line has one role, and a rare error of the failed program stands out."""
 
+from pcmklog.incidents.assessment import order_claims
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import Concluded
 from pcmklog.incidents.claims.observed import ProgramLogged
-from pcmklog.incidents.diagnosis.diagnose import _drop_repeats
 from pcmklog.incidents.diagnosis.suspects.leads import has_own_error
 from pcmklog.incidents.leads.lead import Lead, NewLine, Relation
 from pcmklog.model import Line
@@ -20,7 +20,7 @@ def test_the_line_of_a_cause_is_no_clue():
     same, other = (
         ProgramLogged(role="clue", program="shopd", quote=f"{n} left", **cite("same time", Line(1, n))) for n in (7, 8)
     )
-    assert _drop_repeats([same, other, cause]) == [cause, other]
+    assert [*order_claims([same, other, cause])] == [cause, other]
 
 
 def test_only_a_rare_error_of_the_failed_program_on_its_node_stands_out():

@@ -59,7 +59,7 @@ def test_a_relative_path_of_audit_lies_in_its_folder(tmp_path):
 def test_an_address_goes_with_its_own_device(tmp_path, device, typed, cause):
     said = f"device ({device}): state change: activated -> deactivating (reason 'user-requested')"
     lines = *typed, line(995, f"NetworkManager[9]: <info>  [1.2] {said}"), fail_monitor(1000, "not running")
-    told = tell(tmp_path, *operate(100, "start", "ok"), *lines, resources=ADDRESS, unfilled=() if cause else ["bundle"])
+    told = tell(tmp_path, *operate(100, "start", "ok"), *lines, resources=ADDRESS)
     causes = str(told.said("cause"))
     assert ("taken down" in causes) == bool(cause)
     assert cause in causes

@@ -179,3 +179,22 @@ def test_edits_between_two_inputs_are_in_the_order_of_the_configuration(tmp_path
         (tmp_path / f"pe-input-{number}.bz2").write_bytes(bz2.compress(text.encode()))
     (change,) = found(tmp_path)
     assert change.edits == tuple(f"resource {name}: type = Stateful" for name in names)
+
+
+@pytest.mark.parametrize(
+    ("name", "author"),
+    [("hana_ha1_site_srHook_B", "a resource agent or hook"), ("lpa_ha1_lpt", "a resource agent or hook"),
+     ("stonith-enabled", "anna")],
+)  # fmt: skip
+def test_what_an_agent_maintains_was_not_set_by_who_typed_meanwhile(tmp_path, name, author):
+    lines = (
+        "Diff: --- 0.6.3 2",
+        "Diff: +++ 0.7.0 (null)",
+        f'++ /cib/configuration/crm_config/cluster_property_set[@id=\'o\']:  <nvpair id="a" name="{name}" value="1"/>',
+        "Completed cib_modify operation for section crm_config: OK (rc=0, origin=node2/crm_attribute/2, version=0.7.0)",
+    )
+    (folder := tmp_path / "node2").mkdir()
+    text = START + "".join(f"{HEAD}{line}\n" for line in lines)
+    (folder / "pacemaker.log").write_text(text.replace("node1", "node2"))
+    (folder / "auth.log").write_text(f"{SUDO}\n")
+    assert [change.author for change in found(tmp_path)] == [author]

@@ -59,6 +59,7 @@ from pcmklog.state.resources.blocked import (
     FAILED,
     MIN_WAIT_S,
     NODE_GONE,
+    UNREQUESTED,
     Blockage,
     find_blockage,
     find_blockages,
@@ -98,7 +99,8 @@ def split_blockers(blockers: Sequence[Blocker], began: float | None) -> tuple[li
 def find_blockers(case: Case, _question: WhyNoTakeover) -> Link:
     """Return what kept the services of an incident from every node, or the cluster from its quorum."""
     reported = [one for finding in case.findings if (one := find_blockage(case.store, finding))]
-    reported += filter(None, (find_short_blockage(case.store, one) for one in case.findings if one.variant == STRANDED))
+    past = (one for one in case.findings if one.variant in (STRANDED, UNREQUESTED))
+    reported += filter(None, (find_short_blockage(case.store, one) for one in past))
     reported.sort(key=lambda one: not one.is_present)
     absent = _explain_absent_nodes(case)
     links = [

@@ -1,6 +1,6 @@
 """What else ran each time?  Intersect the runs of scheduled jobs with the failures of an operation.
 
-The job is asserted, its mechanism is not.
+A job that coincides is the cause only if it is known to use the service; how it does harm is not asserted.
 """
 
 from __future__ import annotations
@@ -18,9 +18,11 @@ from pcmklog.incidents.diagnosis.failure import Failure
 from pcmklog.incidents.diagnosis.questions import SLACK_S, Case
 from pcmklog.incidents.diagnosis.rulings import POSSIBLE, PROVEN, Suspect
 from pcmklog.incidents.diagnosis.timeouts import find_interval, find_timeout
+from pcmklog.incidents.failures.line_ties import names_any
+from pcmklog.incidents.failures.subjects import find_stems
 from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance
-from pcmklog.state.host.actions.job_effects import is_job_readable, list_last_runs
+from pcmklog.state.host.actions.job_effects import is_job_readable, list_job_lines, list_last_runs
 from pcmklog.state.host.actions.job_run import JobRun
 from pcmklog.state.host.actions.jobs import read_job_runs
 from pcmklog.state.resources.failures import find_failures
@@ -111,7 +113,9 @@ def _list_coinciding(failure: Failure) -> Iterator[Suspect]:
         return intersect_jobs(failures, [*runs], lambda ts: _may_have_run(known, failures[0], ts))
 
     found = intersect(MARGIN_S)
-    is_proven = len(found) == 1 and found[0].is_proven and found[0] in intersect(WEEK_S)
+    using = [one for one in found if _uses_service(failure, one.runs[0])]
+    is_proven = len(found) == len(using) == 1 and found[0].is_proven and found[0] in intersect(WEEK_S)
+    found = using if len(found) > MAX_CANDIDATES else sorted(found, key=lambda one: one not in using)
     if not found or len(found) > MAX_CANDIDATES or (failure.has_spoken and not is_proven):
         return
     claims = []
@@ -130,6 +134,17 @@ def _list_coinciding(failure: Failure) -> Iterator[Suspect]:
     names = " or ".join(one.runs[0].name for one in found)
     fix, test = (make_remedy(entry, finding, {"job": names, "node": node or ""}) for entry in ("tame-job", "check-job"))
     yield Suspect(PROVEN if is_proven else POSSIBLE, claims, fix=[fix], test=[test])
+
+
+def _uses_service(failure: Failure, run: JobRun) -> bool:
+    """Return whether the name or a line of a job has the service, one of its programs, or a path or port of it."""
+    needs = [need for need in failure.needs if need.part not in ("agent", "unit file")]
+    stems = {stem for need in needs if need.part in ("package", "unit") for stem in find_stems(need.name)}
+    stems = (stems | failure.subject.programs) - find_stems("resource-agents")
+    places = {need.name for need in needs if need.name.count("/") > 1} | failure.subject.names
+    text = "\n".join((run.name, *(line for _, line in list_job_lines(failure.store, run))))
+    words = find_stems(text)
+    return names_any(text, places) or any(word.startswith(tuple(stems)) for word in words)
 
 
 def _list_unread(failure: Failure) -> Iterator[Suspect]:

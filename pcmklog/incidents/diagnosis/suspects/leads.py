@@ -162,8 +162,7 @@ def _cite_lead(lead: Lead) -> AnyClaim:
     if isinstance(subject := lead.subject, kinds.NewLine):
         return ProgramLogged(program=subject.line.program, quote=subject.line.message, **support)
     if isinstance(subject, Change):
-        user = subject.user or "somebody"
-        return ConfigurationChanged(user=user, tool=subject.tool, edits=subject.edits, **support)
+        return ConfigurationChanged(user=subject.author, tool=subject.tool, edits=subject.edits, **support)
     return HostRecorded(text=describe_subject(subject), tool=getattr(subject, "tool", ""), **support)
 
 
@@ -251,11 +250,18 @@ def _suspect_lead(case: OpenCase, lead: Lead) -> Suspect | None:
         or ("topic" in relations and is_near)
         or ("needed" in relations and case.failure and case.failure.name)
     )
-    if is_in_history or not is_needed or _is_symptom(lead) or lead.score < LEAST_SCORE:
+    if is_in_history or not is_needed or _is_symptom(lead) or _is_bystander(case, lead) or lead.score < LEAST_SCORE:
         return None
     has_reason = bool(case.failure and case.failure.reason) and "error" not in relations
     ruling = case.judge_lead(lead, Strength.MAY_BREAK, has_control=not has_reason)
     return Suspect(ruling, [_cite_lead(lead)], [_choose_test(case, lead)]) if ruling.role else None
+
+
+def _is_bystander(case: OpenCase, lead: Lead) -> bool:
+    """Return whether a line recurs, also on a node that was not hit, since a time at which all was still well."""
+    is_older = lead.first is not None and lead.first < (case.harm.alive or -inf) - FOLLOWED_S
+    is_widespread = not case.nodes.issuperset(lead.other_nodes)
+    return isinstance(lead.subject, kinds.NewLine) and lead.times > 1 and is_older and is_widespread
 
 
 def _is_symptom(lead: Lead) -> bool:
@@ -283,6 +289,6 @@ def _choose_test(case: OpenCase, lead: Lead) -> Remedy:
         path for path in list_absolute_paths([text]) if "bin/" not in path and not isinstance(subject, kinds.NewLine)
     ]
     units = subject.names if isinstance(subject, kinds.UnitsChanged) else UNIT_COMMAND.findall(text)
-    entry = "test-path" if paths else "test-unit" if units else next(topics, "test-lines" if lead.at else "")
+    entry = "test-path" if paths else "test-unit" if units else next(topics, "")
     values = {"path": "".join(paths[-1:]), "unit": "".join(units[:1]), "node": lead.node or case.finding.node or ""}
     return make_remedy(entry or "test-change", f"lead {lead.proof}", values | {"finding": case.finding.id})

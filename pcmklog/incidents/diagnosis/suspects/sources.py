@@ -21,6 +21,7 @@ from pcmklog.incidents.diagnosis.suspects import (
     changes,
     consumers,
     differences,
+    holders,
     installation,
     jobs,
     monitors,
@@ -34,7 +35,7 @@ from pcmklog.incidents.diagnosis.suspects import (
     wrong_node,
 )
 from pcmklog.incidents.diagnosis.suspects.network import dead_links, tokens
-from pcmklog.incidents.diagnosis.suspects.ordering import constraints, faults, host, late_nodes
+from pcmklog.incidents.diagnosis.suspects.ordering import absent_units, constraints, faults, host, late_nodes
 
 Source = Callable[[Any], Iterable[Suspect | Link]]
 
@@ -45,8 +46,11 @@ OF_FAILURES: tuple[Callable[[Failure], Iterable[Suspect | Link]], ...] = (
     progress.list_slow_operations,
     jobs.list_jobs,
     consumers.list_consumers,
+    absent_units.list_absent_units,
     faults.list_missing_units,
     late_nodes.list_slow_units,
+    together.list_shared_wait,
+    holders.list_holders,
     owners.list_owners,
     changes.blame_changes,
     agents.list_wrong_results,

@@ -1,4 +1,4 @@
-"""Did several nodes go down at once, before any fencing?  That points to something that they share."""
+"""Did several nodes go down at once, or several operations time out?  That points to something that they share."""
 
 from __future__ import annotations
 
@@ -6,18 +6,37 @@ from collections.abc import Iterator
 from math import inf
 
 from pcmklog.incidents.claims.base import cite
-from pcmklog.incidents.claims.concluded import WentDownTogether
+from pcmklog.incidents.claims.concluded import Concluded, WentDownTogether
 from pcmklog.incidents.diagnosis.catalogue import make_remedy
+from pcmklog.incidents.diagnosis.failure import Failure
 from pcmklog.incidents.diagnosis.questions import Case
-from pcmklog.incidents.diagnosis.rulings import NOTED, Suspect
+from pcmklog.incidents.diagnosis.rulings import NOTED, POSSIBLE, Suspect
 from pcmklog.incidents.lessons import find_lesson
+from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Finding
 from pcmklog.state.fencing.requests import read_fencings
 from pcmklog.state.nodes.absences import list_loss_times
+from pcmklog.state.status.status_facts import list_status_facts
 from pcmklog.words import natural
 
 SAME_TIME_S = 3.0
 MAX_SILENCE_S = 600.0  # between the last lines of two nodes, if no peer was left to date their ends
+MIN_TIMEOUTS = 3
+CONTAINER = compile_lazily(r".+-(?:docker|podman)-\d+")  # how Pacemaker names the container of a bundle
+
+
+def list_shared_wait(failure: Failure) -> Iterator[Suspect]:
+    """Yield what several operations of a node share, if only status output shows that they timed out at once."""
+    facts = (one for one in list_status_facts(failure.store) if one.proof in failure.finding.evidence)
+    hung = {one.name: one for one in facts if one.state == "timed out" and one.ts is not None}
+    together = [one for one in hung.values() if abs((one.ts or inf) - failure.at) <= SAME_TIME_S]
+    if failure.node and len(together) >= MIN_TIMEOUTS:
+        are_containers = all(CONTAINER.fullmatch(one.name) for one in together)
+        shared = "the container engine" if are_containers else "the storage or service that they all use"
+        values = {"count": str(len(together)), "node": failure.node, "shared": shared}
+        support = cite("inferred", together[0].proof, failure.at, failure.node)
+        claim = Concluded(kind="timed-out-together", values=tuple(values.items()), **support)
+        yield Suspect(POSSIBLE, [claim], [make_remedy("timed-out-together", failure.node, values)])
 
 
 def list_shared_fate(case: Case) -> Iterator[Suspect]:

@@ -57,7 +57,7 @@ def test_a_decoy_is_not_named(failures, begins, length):
     assert judge(failures, begins, length) is None
 
 
-def run_job(second, name="/opt/dump --to `date`"):
+def run_job(second, name="/opt/dump shop --to `date`"):
     return line(second, f"CROND[{second}]: (root) CMD ({name})"), line(
         second + 40, f"CROND[{second}]: (root) CMDEND ({name})"
     )
@@ -74,9 +74,9 @@ def hang(second):
 
 def test_the_report_asserts_the_job_and_keeps_its_name_text(tmp_path):
     told = tell(tmp_path, *operate(100, "start", "ok"), *hang(1000), *hang(2000))
-    assert told.said("cause")[0].startswith("the job /opt/dump --to `date` ran on n2 (at ")
+    assert told.said("cause")[0].startswith("the job /opt/dump shop --to `date` ran on n2 (at ")
     assert "for 40 s) during both failed monitors of shop, and never without one" in told.said("cause")[0]
-    assert "Change the job /opt/dump --to 'date' on n2 so that shop" in told.steps
+    assert "Change the job /opt/dump shop --to 'date' on n2 so that shop" in told.steps
 
 
 def test_the_report_does_not_ask_to_run_a_candidate(tmp_path):

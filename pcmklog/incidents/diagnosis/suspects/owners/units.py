@@ -35,7 +35,7 @@ def select_needed_units(
     programs = {one.program for one in inventory.listeners or () if str(one.port) in ports and one.program}
     programs |= {one.program for one in inventory.processes or () if set(ports) & set(re.split(r"[\s=:]", one.command))}
     words = {stem for text in (*error.messages, *programs) for stem in find_stems(text)}
-    if named := [one for one in units if _is_named(one, words)]:
+    if named := [one for one in units if is_named(one, words)]:
         return named[:MAX_CANDIDATES], len(named) == 1
     is_own = any(f":{port}" in error.subject.names for port in ports)
     if programs or is_own or len(units) > MAX_CANDIDATES or not any(map(LOCAL.search, error.messages)):
@@ -58,7 +58,7 @@ def is_of_cluster(unit: UnitChange, subject: Subject) -> bool:
     return is_managed or is_stack
 
 
-def _is_named(unit: UnitChange, words: set[str]) -> bool:
+def is_named(unit: UnitChange, words: set[str]) -> bool:
     """Return whether these words have all of a unit's name; of a description, the first, which is mostly its name."""
     name = unit.unit.partition("@")[0] or unit.description.partition(" ")[0]
     stems = find_stems(name) - COMMON_STEMS

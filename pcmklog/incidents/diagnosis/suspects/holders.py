@@ -1,0 +1,66 @@
+"""What kept a file system or a port in use?  A paste may list its users, and the CIB may forbid ending them."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from pcmklog.incidents.claims.base import cite
+from pcmklog.incidents.claims.concluded import Concluded
+from pcmklog.incidents.diagnosis.catalogue import make_remedy
+from pcmklog.incidents.diagnosis.failure import Failure
+from pcmklog.incidents.diagnosis.rulings import PROVEN, Suspect
+from pcmklog.model import Line
+from pcmklog.parsers.inventory.system import parse_processes
+from pcmklog.parsers.inventory.users import User, parse_users
+from pcmklog.rules.known.lines import read_short_input
+from pcmklog.state.history.change import is_within
+from pcmklog.state.placement.history import find_input
+from pcmklog.words import list_first
+
+MAX_NAMED = 3
+LISTERS = ("lsof", "fuser", "grep", "sudo")  # they show themselves if they are run inside the folder
+PORT_NAMES = {"http": "80", "https": "443", "domain": "53", "smtp": "25", "mysql": "3306", "postgresql": "5432"}
+"""lsof prints the name of a port, unless it gets -P."""
+
+
+def list_holders(failure: Failure) -> Iterator[Suspect]:
+    """Yield the processes that a paste shows on what an error calls busy; else the setting that spared them."""
+    if not failure.is_operation or failure.error.reason not in ("busy", "address in use"):
+        return
+    is_busy = failure.error.reason == "busy"
+    if users := _find_users(failure, failure.error.list_values("path" if is_busy else "port"), is_busy=is_busy):
+        yield _suspect_users(failure, users, "mount-in-use" if is_busy else "port-in-use")
+    elif is_busy and failure.resource and failure.resource.parameters.text("force_unmount") == "false":
+        yield _suspect_setting(failure)
+
+
+def _find_users(failure: Failure, names: list[str], *, is_busy: bool) -> list[User]:
+    """Return the listed users of these paths or ports, each process once."""
+    lines = [(one.proof, one.text) for one in read_short_input(failure.store) if isinstance(one.proof, Line)]
+    programs = {str(one.pid): one.program for one in parse_processes(lines)}
+    found: dict[str, User] = {}
+    for user in parse_users(lines):
+        is_meant = any(is_within(user.name, name) for name in names) if is_busy else _name_port(user) in names
+        if is_meant and (program := user.program or programs.get(user.pid, "a process")) not in LISTERS:
+            found.setdefault(user.pid or program, user._replace(program=program))
+    return [*found.values()]
+
+
+def _name_port(user: User) -> str:
+    return PORT_NAMES.get(user.name, user.name)
+
+
+def _suspect_users(failure: Failure, users: list[User], entry: str) -> Suspect:
+    names = [f"{one.program} (pid {one.pid})" if one.pid else one.program for one in users]
+    values = {"users": list_first(names, MAX_NAMED), "name": _name_port(users[0]), "resource": failure.name}
+    claim = Concluded(kind=entry, values=tuple(values.items()), **cite("inferred", users[0].proof, None, failure.node))
+    return Suspect(PROVEN, [claim], fix=[make_remedy(entry, failure.finding, values)])
+
+
+def _suspect_setting(failure: Failure) -> Suspect:
+    """Return that the agent was told not to end the processes; the step for the error names that parameter."""
+    saved = find_input(failure.store, failure.at) or find_input(failure.store)
+    line = failure.cib.line_of(failure.name) if failure.cib else None
+    support = cite("inferred", Line(saved.source, line or 1) if saved else None, None, failure.node)
+    claim = Concluded(kind="unmount-not-forced", values=(("resource", failure.name),), **support)
+    return Suspect(PROVEN, [claim], gives_way=True)
