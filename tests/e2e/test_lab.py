@@ -4,6 +4,7 @@ import json
 
 import pytest
 
+from tests.support.consistency import list_muddled_answers
 from tests.support.paths import SAMPLES
 from tests.support.reports import sample_report
 from tools.lab.collectors import LARGEST_SAMPLE_BYTES
@@ -26,6 +27,7 @@ def test_a_case_fails_exactly_the_checks_that_are_listed_for_it(case):
     truth = load_truth(case)
     output = render_output(sample_report(*list_bundles(case, truth)))
     assert "It failed:" not in json.dumps(output.report["unread"])
+    assert list_muddled_answers(output.report) == []
     missed = set(list_misses(truth, output.report, answers.judge(truth, output, case.name)))
     listed = set(MISSES.get(case.name, []))
     assert missed <= listed, output.screen

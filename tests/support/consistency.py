@@ -29,11 +29,14 @@ def list_contradictions(report):
         _unearned_all_clear,
         _all_clear_beside_outage,
         _denied_downtime,
-        _open_causes_beside_reasons,
-        _causes_after_first_failures,
-        _needless_suspects,
-        _steps_that_ask_for_quotes,
+        list_muddled_answers,
     )
+    return [text for check in checks for text in check(report)]
+
+
+def list_muddled_answers(report):
+    """Return a sentence for each place where the cause, a suspect or a step disagrees with what is known."""
+    checks = (_open_causes_beside_reasons, _causes_after_first_failures, _needless_suspects, _steps_that_ask_for_quotes)
     return [text for check in checks for text in check(report)]
 
 
