@@ -14,6 +14,7 @@ from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, S
 from contextlib import suppress
 from functools import cached_property, partial
 from importlib.resources import files
+from itertools import repeat
 from operator import attrgetter, itemgetter
 from threading import Thread
 from typing import TYPE_CHECKING, Any
@@ -308,7 +309,8 @@ class Store:
         cursor = self._run(sql, values)
         columns = tuple(column[0] for column in cursor.description or ())
         found = cursor.fetchall()
-        return [*map(make_row_type(columns)._make, found)] if found else []  # creating the class takes 0.2 ms
+        # Creating the class takes 0.2 ms, and its `_make` twice as long as this.
+        return [*map(tuple.__new__, repeat(make_row_type(columns)), found)] if found else []
 
     def frame(self, query: str, *values: object) -> pd.DataFrame:
         """Return the rows of a query as a pandas data frame."""

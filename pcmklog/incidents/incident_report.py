@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping
 from contextlib import AbstractContextManager
 from dataclasses import dataclass, field, replace
 
-from pcmklog.incidents.assessment import Assessment, ReadLine
+from pcmklog.incidents.assessment import Assessment, ReadLine, grade_claims
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Claim, LogSpan, cite
 from pcmklog.incidents.claims.concluded import KnownProblem, goes_deeper
@@ -53,8 +53,7 @@ class IncidentReport:
     trigger: tuple[AnyClaim, ...]
     cause: tuple[AnyClaim, ...]
     grade: Grade
-    grades: tuple[Grade | None, ...]  # of the claims in `cause`
-    statement_grades: tuple[Grade | None, ...]  # of those in `diagnosis`
+    statement_grades: tuple[Grade | None, ...]  # of the claims in `diagnosis`
     nearby: tuple[AnyClaim, ...]
     worse: tuple[AnyClaim, ...]
     related: tuple[Found, ...]
@@ -69,6 +68,11 @@ class IncidentReport:
     now: tuple[AdviceStep, ...] = ()
     fix: tuple[AdviceStep, ...] = ()
     tests: tuple[tuple[AnyClaim, AdviceStep], ...] = ()  # that would decide about a suspect
+
+    @property
+    def grades(self) -> list[Grade | None]:
+        """The grade of each claim in `cause`."""
+        return grade_claims(self.cause)
 
     def list_reasons(self) -> list[AnyClaim]:
         """Return all claims on what led to it or made it worse."""
@@ -126,7 +130,6 @@ def arrange_claims(
         trigger=told.trigger,
         cause=told.cause,
         grade=told.grade,
-        grades=told.grades,
         statement_grades=told.grade_statements(),
         nearby=told.nearby,
         worse=told.worse,

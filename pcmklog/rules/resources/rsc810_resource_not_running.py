@@ -51,7 +51,7 @@ from pcmklog.rules.resources._blocked import (
 )
 from pcmklog.rules.resources._stranded import report_stranding
 from pcmklog.state.config.changes import read_changes
-from pcmklog.state.resources.blocked import UNREQUESTED, find_blockages
+from pcmklog.state.resources.blocked import NODE_AWAY, UNREQUESTED, find_blockages, find_short_blockage
 from pcmklog.state.resources.evictions import find_evictions
 from pcmklog.state.resources.stranded import find_stranded
 from pcmklog.state.resources.unrestarted import REACTION_S, list_unrestarted
@@ -113,14 +113,11 @@ def _report_unrestarted(store: Store, told: set[str]) -> Iterator[Finding]:
 
 
 def _report_unrequested(store: Store) -> Iterator[Finding]:
-    """Yield the outages that nobody asked for, unless a schedule in the CIB or a node attribute explains them."""
+    """Yield the outages that nobody asked for, unless the CIB of that time shows a plan, or RSC816 has them."""
     for rows in find_unrequested_outages(store):
         first, ends = rows[0], [row.ended for row in rows if row.ended is not None]
         evicted = (row for one in find_evictions(store) for row in one.outages)
-        planned = (one for one in find_blockages(store) if one.intent == "planned" and first.resource in one.resources)
-        if first in evicted or any(first.covers(one.at) for one in planned if one.at is not None):
-            continue
-        yield Finding(
+        finding = Finding(
             None,
             f"The cluster stopped {first.parent or first.resource} on {first.source} at {clock(first.began)}, "
             "although these logs have no failure, command or change before.",
@@ -132,6 +129,11 @@ def _report_unrequested(store: Store) -> Iterator[Finding]:
             resources=tuple(row.resource for row in rows),
             variant=UNREQUESTED,
         )
+        known = [one for one in find_blockages(store) if first.resource in one.resources and first.covers(one.at or 0)]
+        known += filter(None, [find_short_blockage(store, finding)])
+        is_taken_away = any(reason.kind in NODE_AWAY for one in known for reason in one.roots)
+        if not (first in evicted or is_taken_away or any(one.intent == "planned" for one in known)):
+            yield finding
 
 
 def _is_covered(finding: Finding, others: Sequence[Finding]) -> bool:

@@ -33,10 +33,11 @@ def test_the_loss_of_a_node_is_only_the_trigger_of_a_start_that_fails_elsewhere(
 
 
 @pytest.mark.slow
-def test_a_failed_monitor_is_not_given_as_the_cause_of_a_failed_restart(tmp_path):
+def test_a_failed_monitor_heads_its_failed_restart_and_is_not_its_cause(tmp_path):
     report = report_of(tmp_path, *start(100, "ok"), line(1995, FAILED_MONITOR), *start(2000, "error"))
     (incident,) = report["postmortem"]["incidents"]
-    assert "shop failed on n2" in texts(incident, "trigger")
+    assert "shop failed on n2" in incident["title"]["text"]
+    assert "could not be started" in texts(incident, "worse")
     assert texts(incident, "cause").startswith("The logs do not show why")
 
 

@@ -138,3 +138,18 @@ def test_a_shutdown_lock_is_one_cause_and_needs_no_logs_of_its_node():
     report = sample_report(ROOT / "sample_logs/lab/shutdown/shutdown_lock_left_on/erp-report.tar.bz2")
     assert list_told(report) == {"erp-fs erp-pg erp-ip": "error"}
     assert "unavailable since 14:53:32" in report["postmortem"]["incidents"][0]["impact"][0]["text"]
+
+
+@pytest.mark.slow
+def test_a_short_stop_that_was_not_asked_for_is_explained_by_the_input_of_its_time(tmp_path):
+    stop = line(1002, "pacemaker-controld[117]:  notice: Result of stop operation for shop on n2: ok")
+    (tmp_path / "messages").write_text("".join([*start(100, "ok"), stop, *start(1015, "ok")]))
+    rule = '<rule id="r" score="-INFINITY"><expression id="e" attribute="ready" operation="ne" value="1"/></rule>'
+    constraint = f'<rsc_location id="needs-ready" rsc="shop">{rule}</rsc_location>'
+    for number, (second, ready) in enumerate([(1000, "0"), (1015, "1")]):
+        status, top = online("n1", ready="0") + online("n2", ready=ready), f'execution-date="{BEGIN + second}"'
+        text = cib(FENCE + primitive("shop"), constraint, nodes="n1 n2", status=status, top=top)
+        (tmp_path / f"pe-input-{number}").write_text(text)
+    report = analyze([tmp_path], page=False)
+    assert list_told(report) == {"shop": "warning"}
+    assert "needs-ready" in said(report["incidents"][0]["diagnosis"], "cause")

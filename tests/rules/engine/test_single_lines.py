@@ -154,6 +154,7 @@ UNKNOWN |= {  # from programs that write no level
     "No group named frobbers": "crmd",
 }
 WARNED = {
+    "no reply after 20 attempts, giving up": "frob(db)",
     "pingd is less than failure_score(1)": "ping(gw)",
     "Couldn't stop RAID for /dev/md0 (rc=1)": "Raid1(md)",
     "Couldn't unmount /srv; trying cleanup with TERM": "Filesystem(srv)",

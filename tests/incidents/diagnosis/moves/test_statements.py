@@ -12,5 +12,6 @@ def test_a_forced_unmount_is_advised_only_where_it_is_switched_off(tmp_path, set
     resource = primitive("shop", "ocf:heartbeat:Filesystem", {"directory": "/srv/shop", "force_unmount": setting})
     failed = operate(2000, "stop", "error", "Filesystem(shop)[700]: ERROR: umount: /srv/shop: target is busy.")
     told = tell(tmp_path, *failed, resources=resource)
-    assert told.said("cause") == ["Filesystem(shop): umount: /srv/shop: target is busy."]
+    assert told.said("cause")[0] == "Filesystem(shop): umount: /srv/shop: target is busy."
+    assert ("force_unmount=false" in told.said("cause")[-1]) == (setting == "false")
     assert ("shop has force_unmount=false" in told.steps) == (setting == "false")
