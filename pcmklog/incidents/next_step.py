@@ -13,6 +13,7 @@ from pcmklog.incidents.claims.concluded import NodeUnavailable
 from pcmklog.incidents.claims.observed import NodeEndState, ProgramLogged
 from pcmklog.incidents.diagnosis.catalogue import FENCE_DEVICE, Remedy
 from pcmklog.incidents.diagnosis.citations import cite_activity, read_typed_commands
+from pcmklog.incidents.diagnosis.log_limits import has_service_log
 from pcmklog.incidents.diagnosis.result import Diagnosis
 from pcmklog.incidents.diagnosis.ruled_out import has_kernel_log, has_system_log
 from pcmklog.incidents.done_steps import clears_failure, find_step_done
@@ -68,7 +69,7 @@ COMMAND_BY_TOOL = {
     "drbdadm status": "show-drbd",
 }
 
-OWN_LOG = "[reads] The bundle lacks the log that <resource> itself writes on <node>: ask for it, for that time."
+OWN_LOG = "[reads] No log file of <resource> on <node> was found. If it writes one, ask for it, for that time."
 FIND_SIGNAL = (
     "[reads] A signal ended <resource> on <node>, and these logs do not show its sender. Ask who or which script "
     "was at work there, and look for a crash or a lack of memory:\n@read-kernel-log"
@@ -427,7 +428,8 @@ def _advise_without_cause(
     if subject.is_operation and is_killed(finding.quote):
         return _render(store, finding, FIND_SIGNAL, {})
     if subject.is_operation:
-        return _render(store, finding, OWN_LOG, {}) if has_own_log(subject) else None
+        is_missing = has_own_log(subject) and not has_service_log(store, subject)
+        return _render(store, finding, OWN_LOG, {}) if is_missing else None
     # Later steps that change something, or have no command, presuppose what the first one would have shown.
     reading = (step for step in steps if step.effect == "reads" and _only_runs(step, _list_reading_commands()))
     unanswered = (step for step in reading if not _only_runs(step, answered))

@@ -204,7 +204,7 @@ def test_the_boot_of_the_machine_that_the_error_names_is_asked(tmp_path, started
 def test_an_outage_that_nobody_asked_for_is_an_incident(tmp_path, more, severity):
     report = tell(tmp_path, made.EARLIER_WORK, *made.plan_stop(450, "due to node availability"), *more)
     assert [one["severity"] for one in report["incidents"]] == [severity]
-    assert "no failure, command or change" in first(report)["title"]["text"]
+    assert "no failure, command or change in the 5 minutes before" in first(report)["title"]["text"]
 
 
 @pytest.mark.parametrize("commands", [[], [made.EARLIER_WORK, sudo(448, "n2", "pcs resource disable shop")]])
@@ -238,6 +238,15 @@ def test_the_list_of_incidents_says_only_what_happened(tmp_path, more, warning, 
 
 def test_no_step_asks_to_read_a_log_that_the_bundle_has(tmp_path):
     assert first(tell(tmp_path, *move(), cib=made.MOUNTS))["actions"] == []
+
+
+@pytest.mark.parametrize("has_log", [False, True])
+def test_the_log_of_a_service_is_asked_for_only_if_it_is_missing(tmp_path, has_log):
+    log = {"n1/var/log/mysql/mysqld.log": "2026-11-02 10:00:05 0 [Note] mysqld: ready for connections.\n"}
+    report = analyze_shop(
+        tmp_path, *fail_and_restart(""), *made.QUIET, more={"n2/cib.xml": CIB, **(log if has_log else {})}
+    )
+    assert any("ask for it" in step for step in first(report)["actions"]) != has_log
 
 
 def test_no_step_asks_to_read_the_error_that_is_quoted(tmp_path):

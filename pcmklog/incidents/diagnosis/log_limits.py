@@ -42,6 +42,12 @@ def describe_log_limits(store: Store, subject: Subject, *, has_cause: bool) -> I
         yield f"{files} begin{'s' * (len(logs) == 1)} after {_name_operation(subject)}; older lines are missing."
 
 
+def has_service_log(store: Store, subject: Subject) -> bool:
+    """Return whether the bundle has a log file of the subject's service, with or without timestamps."""
+    sources = (*(log.source for log in find_service_logs(store)), *find_undated_logs(store))
+    return any(_is_of_service(source, subject) for source in sources)
+
+
 def _describe_shifted_logs(store: Store, subject: Subject, logs: Sequence[ServiceLog]) -> Iterator[str]:
     """Yield a sentence for each log that reports trouble whole hours from the subject, and not all the time."""
     node = subject.finding.node

@@ -13,7 +13,8 @@
   a whole cluster is not reported.
 - As a warning, where the bundle has no CIB of that time: services that stay down after they had to leave their node,
   or were stopped together with a disabled resource.
-- Services that the scheduler stopped although no fault, command or change came before, if the bundle would show one.
+- Services that the scheduler stopped although no fault, command or change came in the five minutes before, if the
+  bundle would show one.
 - Services whose systemd unit failed while they were unmanaged or in maintenance.
 - Managed services whose systemd unit failed or was stopped outside the cluster, and that no monitor found in time.
 - Resources that status output (`pcs status`, `crm_mon`, `clustat`) shows as stopped, failed or blocked on all nodes,
@@ -62,7 +63,7 @@ from pcmklog.state.status.status_facts import (
     has_dated_logs,
     list_status_facts,
 )
-from pcmklog.state.unexplained import find_unrequested_outages
+from pcmklog.state.unexplained import AFTER_FAULT_S, find_unrequested_outages
 from pcmklog.store import Store
 from pcmklog.words import clock, listing
 
@@ -120,7 +121,7 @@ def _report_unrequested(store: Store) -> Iterator[Finding]:
         finding = Finding(
             None,
             f"The cluster stopped {first.parent or first.resource} on {first.source} at {clock(first.began)}, "
-            "although these logs have no failure, command or change before.",
+            f"although these logs have no failure, command or change in the {AFTER_FAULT_S / 60:g} minutes before.",
             at=first.began,
             until=max(ends) if len(ends) == len(rows) else None,
             evidence=tuple(row.began_event for row in rows if row.began_event is not None),
@@ -129,7 +130,8 @@ def _report_unrequested(store: Store) -> Iterator[Finding]:
             resources=tuple(row.resource for row in rows),
             variant=UNREQUESTED,
         )
-        known = [one for one in find_blockages(store) if first.resource in one.resources and first.covers(one.at or 0)]
+        own = (one for one in find_blockages(store) if first.resource in one.resources)
+        known = [one for one in own if one.at is not None and first.covers(one.at)]
         known += filter(None, [find_short_blockage(store, finding)])
         is_taken_away = any(reason.kind in NODE_AWAY for one in known for reason in one.roots)
         if not (first in evicted or is_taken_away or any(one.intent == "planned" for one in known)):
