@@ -50,6 +50,7 @@ class Software:
     attributes: Sequence[str] = ()
     measures: Mapping[str, str] = field(default_factory=dict)
     standby: Mapping[str, Sequence[str]] = field(default_factory=dict)
+    replication: Table = field(default_factory=dict)
     needs_monitor: bool = True
     monitor_harm: str = ""
     fencing: Mapping[str, str] = field(default_factory=dict)

@@ -23,6 +23,7 @@ TABLES = {
     "fencing": ("kind", "does"),
     "wordings": ("added", "found_at_stop"),
 }
+SHOWN = ("sync", "async", "behind", "primary", "unconfirmed")  # by a sign of a replication
 GIVEN = ("node", "resource", "name")  # the placeholders of every `cause`
 PATH_PATTERN = re.compile(r"(?=[/{])(?:[^{}]|\{[A-Za-z_]\w*\})+")
 
@@ -55,6 +56,8 @@ def check_service(data: Mapping[str, Any], where: str, *, is_of_user: bool = Fal
             if not all(map(PATH_PATTERN.fullmatch, lists[key])):
                 raise table.error(f"each of `{key}` must be an absolute path, or begin with a {{parameter}}")
         _check_step(table, f"@{texts['test']}" * bool(texts["test"]))
+        with read_section(table.get("replication", dict[str, Any]()), f"{where}, replication") as replication:
+            _check_replication(replication)
         for entry in table.entries("reason"):
             check_reason(entry, is_of_user=is_of_user)
     return data
@@ -72,6 +75,20 @@ def _check_inner_tables(table: Section) -> None:
     with read_section(arguments := table.get("arguments", dict[str, Any]()), f"{table.where}, arguments") as inner:
         if not all(PATH_PATTERN.fullmatch(inner.get(name, "")) for name in arguments):
             raise inner.error("each value must begin with a {parameter}")
+
+
+def _check_replication(table: Section) -> None:
+    table.strings("ports")
+    table.regex("by_hand")
+    table.get("caveat", "")
+    for key in ("check", "former_primary"):
+        _check_step(table, table.get(key, ""))
+    for sign in table.entries("sign"):
+        sign.require("shows")
+        sign.choice("shows", SHOWN)
+        sign.regex("value")
+        if bool(sign.regex("attribute")) == bool(sign.strings("lines")):
+            raise sign.error("it needs either `attribute` or `lines`")
 
 
 def check_reason(entry: Section, *, is_of_user: bool = False) -> None:
