@@ -77,6 +77,8 @@ class Chains(NamedTuple):
     @property
     def is_aftermath(self) -> bool:
         """Whether the start failed by what the fault left, or for nothing that is shown to be older than that."""
+        if self.start and self.fault.code in causes.load_graph().of_data:
+            return True
         if self.start is None or not causes.is_failed_restart(self.fault, self.start):
             return False
         own = [claim for claim in self.restart if claim.role == "cause"]

@@ -17,8 +17,10 @@ from pcmklog.incidents.findings.clusters import Cluster
 from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.incident_report import IncidentReport, arrange_claims
 from pcmklog.incidents.next_step import add_actions
+from pcmklog.incidents.takeover_claims import list_database_claims
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Evidence, Finding, Line
+from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.engine.limit import MAX_EVIDENCE
 from pcmklog.state.nodes.presence import lacks_pacemaker
 from pcmklog.state.resources.tables import NO_SERVICES, list_outages
@@ -92,7 +94,11 @@ def _explain_cluster(
         report = arrange_claims(
             incident, by_id, diagnosis, read_line, are_services_logged=is_known, down_meanwhile=down
         )
-        impact = _mark_vacuous(report.impact) if is_excerpt(store) else report.impact
+        failed = {strip_instance(name) for one in report.findings if one.severity != "info" for name in one.resources}
+        of_databases = (*list_database_claims(store, incident, failed),)
+        is_doubted = any(isinstance(one, NoOutage) and not one.are_services_logged for one in report.impact)
+        is_vacuous = is_excerpt(store) or (is_doubted and bool(of_databases))  # its primary is known to have run
+        impact = (*(_mark_vacuous(report.impact) if is_vacuous else report.impact), *of_databases)
         returns = tuple(replace(one, lacks_pacemaker=lacks_pacemaker(store, one.absence)) for one in report.returns)
         yield add_actions(store, replace(report, impact=impact, returns=returns, state=tuple(states[incident.id])))
 

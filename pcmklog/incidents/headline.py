@@ -49,6 +49,9 @@ def name_main_cause(report: IncidentReport, subject: str = "") -> str:
 
 def describe_harm_and_cause(report: IncidentReport) -> str:
     """Return `web is down because ...`; empty unless both are known.  A lack of quorum is a harm by itself."""
+    if report.headline.finding.code in load_graph().of_data:  # its cause is not that of the downtime
+        because = name_main_cause(report)
+        return because and f"{describe_effect([report.headline.finding], is_opening=True)}, because {because}."
     down = {one.outage.resource for one in report.outages}
     if not (because := name_main_cause(report, down.pop() if len(down) == 1 else "")):
         return ""

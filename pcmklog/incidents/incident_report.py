@@ -15,6 +15,7 @@ from pcmklog.incidents.claims.observed import (
     Found,
     NodeReturned,
     NoOutage,
+    PrimaryLost,
     RuleStates,
     ServiceDown,
 )
@@ -91,6 +92,11 @@ class IncidentReport:
     def outages(self) -> list[ServiceDown]:
         """The services that were down."""
         return [claim for claim in self.impact if isinstance(claim, ServiceDown)]
+
+    @property
+    def takeovers(self) -> list[PrimaryLost]:
+        """The losses of primaries."""
+        return [claim for claim in self.impact if isinstance(claim, PrimaryLost)]
 
     @property
     def is_answered(self) -> bool:

@@ -79,7 +79,7 @@ def _has_run_well(store: Store, outage: Row) -> bool:
 
 def _find_only_barrier(placement: Placement, resources: Sequence[str], node: str) -> list[Reason]:
     """Return the standby or ban that somebody has set, if nothing else keeps the resources from a node."""
-    from pcmklog.state.placement.owners import is_agent_standby  # noqa: PLC0415 - only a bundle with a CIB needs it
+    from pcmklog.state.attributes.setters import is_agent_standby  # noqa: PLC0415 - only a bundle with a CIB needs it
 
     if node not in placement.cib.nodes or is_agent_standby(placement.cib.nodes[node]):
         return []

@@ -27,6 +27,7 @@ from pcmklog.incidents.impact import get_impact
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.lasting_harms import Harm, has_replication_gap, list_barriers, list_stray_copies, list_ways_back
 from pcmklog.incidents.lessons import find_lesson
+from pcmklog.incidents.takeover_steps import list_precautions
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import GRAVE, KNOWN_LINE, AdviceStep, Finding
 from pcmklog.parsers.resource_names import strip_instance
@@ -45,6 +46,7 @@ from pcmklog.state.history.changes import read_change_history
 from pcmklog.state.host.boots.machine_history import read_machine_history
 from pcmklog.state.nodes.run_index import has_pacemaker_started
 from pcmklog.state.placement.history import find_input, load_cib
+from pcmklog.state.replication import primaries, takeovers
 from pcmklog.state.resources.places import read_service_history
 from pcmklog.store import Store
 from pcmklog.words import NOBODY, clock, listing
@@ -98,6 +100,7 @@ AT_BOOT = ("enable-cluster", "enable-service")
 CLEAN_UPS = frozenset({"clean-up", "clean-up-on-node"})
 LACKS_VOTE = ("qnetd-unreachable", "qdevice-ended")  # variants; they are errors if they last
 QDEVICE_STARTS = (("start-qnetd",), ("start-qdevice",))
+DATA_GUARD = "error:data guard"
 MAX_STARTED_NODES = 8
 MAX_HARMS = 4  # of each sort
 MOVE_S = 600.0  # from a move to the operation that fails
@@ -110,6 +113,7 @@ class Action(NamedTuple):
     nodes: tuple[str | None, ...] = ()
     restores: bool = True
     is_stopgap: bool = False  # it repairs nothing
+    guards_data: bool = False  # it answers the refusal of an agent
 
 
 def choose_most_urgent(headline: Finding, root: Finding) -> Finding:
@@ -140,13 +144,36 @@ def add_actions(store: Store, report: IncidentReport) -> IncidentReport:
     actions += _list_boot_settings(store, report, [one.step for one in actions])
     actions, repairs = _drop_done(store, report, actions)
     report = replace(report, repairs=tuple(repairs))
-    actions = _make_whole(store, report, [*_mention_power(store, report, actions)])
+    actions = _protect_data(store, report, _make_whole(store, report, [*_mention_power(store, report, actions)]))
     now, fix = (dict.fromkeys(one.step for one in actions if one.restores is wanted) for wanted in (True, False))
     asked = report.diagnosis.tests if report.diagnosis else ()
     tests = ((claim, _render(store, report.root, test.step, test.values)) for claim, test in asked if test.step)
     report = replace(report, tests=tuple((claim, step) for claim, step in tests if step))
     first = next((one.step for one in actions if not one.is_stopgap), None)
     return replace(report, next_step=first, now=tuple(now), fix=tuple(fix))
+
+
+def _protect_data(store: Store, report: IncidentReport, actions: list[Action]) -> list[Action]:
+    """Return the actions with the step for each former primary, ahead of all that would let it start again."""
+    if not (report.takeovers or any(one.variant == primaries.VARIANT for one in report.findings)):
+        return actions
+    for one in list_precautions(store, report):
+        if (step := _render(store, report.root, one.step, one.values, [DATA_GUARD])) is None:
+            continue
+        refusals = [other for other in actions if other.guards_data and one.node in other.nodes]
+        starts = not STARTS.isdisjoint(step.commands)
+        actions = [
+            other for other in actions if other not in refusals and not (starts and _starts_only(other, one.node))
+        ]
+        risky = (at for at, other in enumerate(actions) if (STARTS | CLEAN_UPS) & {*other.step.commands})
+        is_first = one.is_newest or starts or report.headline.finding.variant in (primaries.VARIANT, takeovers.VARIANT)
+        place = 0 if is_first else next(risky, len(actions))
+        actions.insert(place, refusals[0] if refusals and not one.is_newest else Action(step, (one.node,)))
+    return actions
+
+
+def _starts_only(action: Action, node: str) -> bool:
+    return _only_runs(action.step, PLAIN_STARTS) and action.nodes[:1] == (node,)
 
 
 def _drop_done(store: Store, report: IncidentReport, actions: Sequence[Action]) -> tuple[list[Action], list[AnyClaim]]:
@@ -228,7 +255,7 @@ def _make_whole(store: Store, report: IncidentReport, chosen: Sequence[Action]) 
     starts = (
         _advise_blocked_start(report, node.name) or _advise_start(store, node) for node in away[:MAX_STARTED_NODES]
     )
-    actions += map(Action, filter(None, starts))
+    actions += (Action(step, (node.name,)) for node, step in zip(away, starts, strict=False) if step)
     closing = [*barriers]
     if (strays or ways_back or barriers) and (step := _render(store, report.root, VERIFY, {})):
         closing.append(Action(step, restores=not _is_over(store, report)))
@@ -374,7 +401,8 @@ def _apply_remedy(store: Store, report: IncidentReport, remedy: Remedy) -> Itera
         elif finding.node and _needs_start(report, finding) and "@restart-" not in remedy.step:
             steps.append(START_CLUSTER)
     if step := _render(store, finding, "\n".join(steps), values, (*remedy.signs, *_list_error_signs(report, finding))):
-        yield Action(step, (remedy.values.get("node") or finding.node, *finding.nodes * bool(remedy.failure)), restores)
+        nodes = remedy.values.get("node") or finding.node, *finding.nodes * bool(remedy.failure)
+        yield Action(step, nodes, restores, guards_data=DATA_GUARD in remedy.signs and finding.operation == "start")
     if left:
         step = _render(store, finding, CLEAR_MOVE, {"constraint": left.id, "moved": left.resource})
         yield from [Action(step, restores=False)] if step else ()

@@ -38,7 +38,7 @@ def describe_harm(outages: Iterable[observed.ServiceDown], states: Iterable[EndS
     if still:
         is_promotion = all(row.role == "promoted" for row in still)
         return f"{who} {'are' if is_plural else 'is'} {'without a promoted instance' if is_promotion else 'down'}{end}"
-    if any(None in (row.seconds, row.earliest) or not row.is_end_seen or row.role == "promoted" for row in rows):
+    if any(None in (row.seconds, row.earliest) or not row.is_end_seen for row in rows):
         return ""
     if len(rows) > len(names):
         return f"{who} {'were' if is_plural else 'was'} down {'repeatedly' if is_plural else times(len(rows))}{end}"

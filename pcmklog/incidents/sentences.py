@@ -13,6 +13,7 @@ from pcmklog.incidents.conclusions import describe_conclusion
 from pcmklog.incidents.impact import describe_effect
 from pcmklog.incidents.lessons import find_lesson, find_reason_lesson
 from pcmklog.incidents.outage_sentences import MAX_MEMBERS, MAX_NODES, describe_outage
+from pcmklog.incidents.takeover_sentences import describe_data, describe_lone_primary
 from pcmklog.model import Evidence
 from pcmklog.state.host.changes.as_activities import TOOLS
 from pcmklog.state.host.changes.change import choose_run_verb
@@ -73,7 +74,8 @@ def describe_claim(claim: AnyClaim) -> str:  # noqa: C901, PLR0911, PLR0912 - on
         case observed.ConfigurationChanged():
             return _describe_change(claim)
         case observed.AttributeChanged():
-            return f"the node attribute {claim.name} of {claim.owner} changed from {claim.old} to {claim.new}"
+            old, new = claim.old or "(unset)", claim.new or "(unset)"
+            return f"the node attribute {claim.name} of {claim.owner} changed from {old} to {new}"
         case observed.FencingRequested():
             return f"somebody asked for the fencing of {claim.target} (node attribute terminate)"
         case observed.ShutdownRequested():
@@ -99,6 +101,10 @@ def describe_claim(claim: AnyClaim) -> str:  # noqa: C901, PLR0911, PLR0912 - on
             return describe_outage(claim.outage, is_only_started=claim.is_only_started)
         case observed.NoOutage():
             return f"{claim.effect} {_describe_no_outage(claim)}".strip()
+        case observed.PrimaryLost():
+            return describe_data(claim)
+        case observed.SecondaryMissing():
+            return describe_lone_primary(claim)
         case observed.NodeReturned():
             return next(describe_returns([claim]))
         case observed.ServiceEndState() | observed.NodeEndState():

@@ -97,6 +97,7 @@ def _list_sentences(report: IncidentReport, *, with_effects: bool) -> Iterator[s
     headline = report.headline
     yield f"{_format_date(headline.finding)}{describe_claim(headline)}"
     yield from describe_outages(report.outages)
+    yield from filter(None, map(describe_claim, report.takeovers))
     causes_, nearby = ([claim for claim in part if claim.role == "cause"] for part in (report.cause, report.nearby))
     nearby += (claim for claim in causes_ if _is_unlinked(claim))
     if report.trigger:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
 from typing import TYPE_CHECKING, Literal
 
 from pcmklog.incidents.claims.base import Claim
@@ -12,10 +11,10 @@ if TYPE_CHECKING:
     from pcmklog.state.nodes.absences import Absence
     from pcmklog.state.nodes.presence import NodeState
     from pcmklog.state.placement.reasons import Reason
+    from pcmklog.state.replication.redundancy import LonePrimary
+    from pcmklog.state.replication.takeovers import Takeover
     from pcmklog.state.resources.places import Place
     from pcmklog.store import Row
-
-SPREAD_S = 2.0  # between the lines in which the nodes log one change
 
 
 # ---------------------------------------------------------------------- what rules report
@@ -115,11 +114,6 @@ class AttributeChanged(Claim):
     old: str
     new: str
 
-    def says_the_same(self, other: Claim) -> bool:
-        """Return whether both are one change; each node logs it, at a time of its own."""
-        is_near = abs((self.at or 0.0) - (other.at or 0.0)) <= SPREAD_S
-        return is_near and Claim.says_the_same(self, replace(other, at=self.at))
-
 
 # ---------------------------------------------------------------------- what the cluster did
 
@@ -211,6 +205,20 @@ class NoOutage(Claim):
     is_vacuous: bool = False
 
 
+class PrimaryLost(Claim):
+    """What became of the data when a primary went down; the file of its service `is_described`, with this `caveat`."""
+
+    takeover: Takeover
+    caveat: str = ""
+    is_described: bool = False
+
+
+class SecondaryMissing(Claim):
+    """A primary ran without any other instance."""
+
+    alone: LonePrimary
+
+
 class NodeReturned(Claim):
     """A node booted or rejoined after an absence."""
 
@@ -274,5 +282,5 @@ Observation = (
     | FencingRequested | ShutdownRequested | PacemakerStarted | MovedOffFencedNode | Recovering | CleanedUp
     | FencingDelayed | StopTimedOut | NoPlace | ServiceDown | NoOutage | NodeReturned | EndState
     | NothingStandsOut | KernelFaultsAbsent | NodeBooted | ConsumerStarted | UnreadJobBegan | FilterDrops
-    | MountUserRan
+    | MountUserRan | PrimaryLost | SecondaryMissing
 )  # fmt: skip

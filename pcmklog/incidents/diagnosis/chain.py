@@ -16,6 +16,7 @@ from pcmklog.incidents.diagnosis.moves import (
     statements,
     takeover,
     transitions,
+    values,
     votes,
 )
 from pcmklog.incidents.diagnosis.moves.fencing import sides, waits
@@ -43,6 +44,8 @@ MOVES: Mapping[type[Question], Sequence[Move]] = {
         explain_undated_line,
         releases.judge_symptom,
         pings.explain_eviction,
+        replication.explain_lag,
+        replication.explain_second_primary,
     ),
     questions.WhyFailed: (followers.find_restarted_followers,),
     questions.WhyPlanned: (transitions.follow_transitions,),
@@ -51,7 +54,9 @@ MOVES: Mapping[type[Question], Sequence[Move]] = {
         waits.find_failed_fencing,
         takeover.find_blockers,
         replication.find_unready_secondary,
+        replication.find_stale_copy,
     ),
+    questions.WhyValue: (values.explain_value,),
     questions.WhoSet: (commands.find_change,),
     questions.WhoStopped: (commands.find_cluster_stop,),
     questions.WhoRanUnit: (commands.find_unit_commands,),

@@ -99,7 +99,7 @@ def _list_flows(harm: Harm, need: Need, node: str) -> Iterator[_Flow]:
     if harm.name == "Corosync":
         yield from _list_between_nodes(harm, node, addresses, port)
         return
-    is_server = node == harm.name  # a remote node
+    is_server = node != harm.nodes[0] if harm.is_between_nodes else node == harm.name  # a primary; a remote node
     for peer, name in product(peers, [protocol] if protocol else ["tcp", "udp"]):
         for family in [peer.version] if peer else [4, 6]:
             is_sure, anywhere = bool(peer) or family == 4, ANY_ADDRESS[family]

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass, replace
 from functools import cached_property
+from math import inf
 from typing import TYPE_CHECKING
 
 from pcmklog.incidents.claims import AnyClaim
@@ -14,7 +15,7 @@ from pcmklog.incidents.diagnosis.catalogue import Remedy
 from pcmklog.incidents.failures.ranking import Telling
 from pcmklog.incidents.failures.subjects import Subject
 from pcmklog.incidents.grouping import Incident
-from pcmklog.model import Finding
+from pcmklog.model import Finding, Line
 from pcmklog.state.placement.history import find_input, load_cib
 from pcmklog.store import Store
 
@@ -93,6 +94,20 @@ class WhyPlanned:
 
 
 @dataclass(frozen=True)
+class WhyValue:
+    """Asks why a `resource` gave a node a worse value `at` a time, or why its copy there stopped following.
+
+    What is logged after `until` has other reasons.  `refused` is the line of a write that sudo did not allow.
+    """
+
+    resource: str
+    node: str
+    at: float
+    until: float = inf
+    refused: int | Line | None = None
+
+
+@dataclass(frozen=True)
 class WhyNoTakeover:
     """Asks why the services of the incident did not run elsewhere at once."""
 
@@ -146,7 +161,7 @@ class WhyFenced:
 
 Question = (
     WhyFound | WhyFailed | WhyPlanned | WhyNoTakeover | WhoSet | WhoStopped | WhoRanUnit | WhyNotJoined | WhyFenced
-    | WhyRedundancyFailed | WhatChanged
+    | WhyRedundancyFailed | WhatChanged | WhyValue
 )  # fmt: skip
 
 

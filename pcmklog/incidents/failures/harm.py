@@ -61,6 +61,7 @@ class Harm:
     endpoints: Sequence[Endpoint] = ()  # of a link
     timed_out: str = ""  # the operation that did
     is_answered: bool = False  # both directions of a link use the same ports, as with knet
+    is_between_nodes: bool = False  # the first of its nodes connects to the others
     has_spoken: bool = False
     is_confirmed: bool = False
     has_gap: bool = False

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cache, lru_cache
@@ -18,6 +19,8 @@ THINGS = (
 """What an agent can provide: pcmklog has a model of each."""
 STORAGE = ("mount", "volume-group")
 """What the agents provide whose stop fails while it is in use."""
+OF_ANY_AGENT = ("master-.+", "#health.*")
+"""The attributes that any agent may set: its promotion score, and the health of its node."""
 NOT_INHERITED = ("agents", "reason", "source")
 Table = Mapping[str, Any]
 _user_files: dict[str, Table] = {}
@@ -96,6 +99,12 @@ def list_other_names(names: Collection[str]) -> set[str]:
 def list_agents(*things: str) -> list[str]:
     """Return the agents that provide one of these things."""
     return [agent for one in list_software() if one.provides in things for agent in one.agents]
+
+
+def is_known_attribute(name: str) -> bool:
+    """Return whether a known agent or hook maintains an attribute or property of this name."""
+    patterns = (*OF_ANY_AGENT, *(pattern for one in list_software() for pattern in one.attributes))
+    return any(re.fullmatch(pattern, name) for pattern in patterns)
 
 
 def list_port_units(port: str) -> list[str]:

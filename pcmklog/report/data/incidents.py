@@ -4,12 +4,13 @@ from __future__ import annotations
 
 from typing import cast
 
+from pcmklog.incidents.claims.observed import PrimaryLost
 from pcmklog.incidents.findings.evidence import build_evidence_row
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.sentences import describe_claim
 from pcmklog.incidents.verdict import narrate_incident
 from pcmklog.report.data.services import list_outages
-from pcmklog.report.data.types import DiagnosisRow, EvidenceRow, IncidentRow, OutageRow
+from pcmklog.report.data.types import DiagnosisRow, EvidenceRow, IncidentRow, OutageRow, TakeoverRow
 from pcmklog.words import format_iso, natural
 
 
@@ -39,6 +40,19 @@ def build_incident_row(report: IncidentReport) -> IncidentRow:
         "services": cast("list[OutageRow]", list_outages(incident.outages)),
         "returned": [{"node": name, "at": format_iso(at)} for name, at in sorted(incident.returned.items())],
         "diagnosis": diagnosis,
+        "takeovers": [_describe_takeover(claim) for claim in report.takeovers],
+    }
+
+
+def _describe_takeover(claim: PrimaryLost) -> TakeoverRow:
+    takeover = claim.takeover
+    return {
+        "resource": takeover.outage.resource,
+        "at": format_iso(takeover.outage.began),
+        "from_node": takeover.outage.source,
+        "to_node": takeover.successor,
+        "data_lost": takeover.data_lost,
+        "in_sync_until": format_iso(takeover.in_sync_until),
     }
 
 

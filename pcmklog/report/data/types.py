@@ -190,6 +190,17 @@ class ReturnRow(TypedDict):
     at: str | None
 
 
+class TakeoverRow(TypedDict):
+    """The loss of a primary; `to_node` is null if no other node was promoted."""
+
+    resource: str
+    at: str | None
+    from_node: str
+    to_node: str | None
+    data_lost: str  # whether it may have been: yes, no or unknown
+    in_sync_until: str | None  # the last time at which the secondary may have had all writes
+
+
 class IncidentRow(TypedDict):
     """Findings that belong together, and their effects; `headline`, `root` and `findings` are ids of findings."""
 
@@ -210,6 +221,7 @@ class IncidentRow(TypedDict):
     follows: NotRequired[list[str]]  # the roots of the earlier incidents that left one of its causes behind
     services: list[OutageRow]
     returned: list[ReturnRow]
+    takeovers: NotRequired[list[TakeoverRow]]
     diagnosis: DiagnosisRow | None
 
 

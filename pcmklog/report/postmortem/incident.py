@@ -5,10 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from datetime import datetime
+from math import inf
 
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.concluded import Conclusion, EffectStands, NotRuledOut
-from pcmklog.incidents.claims.observed import EndState, Found, HostRecorded, ServiceDown, ServiceEndState
+from pcmklog.incidents.claims.observed import EndState, Found, HostRecorded, PrimaryLost, ServiceDown, ServiceEndState
 from pcmklog.incidents.conclusions import describe_grounds
 from pcmklog.incidents.grades import ACTS
 from pcmklog.incidents.headline import describe_harm_and_cause, name_main_cause
@@ -27,6 +28,8 @@ from pcmklog.report import wording
 from pcmklog.report.postmortem.numbers import describe_numbers
 from pcmklog.report.postmortem.types import Entry, Incident, make_entry
 from pcmklog.rules.advice.next_step import find_first_safe_step
+from pcmklog.state.resources.tables import Outage
+from pcmklog.store import Row
 from pcmklog.words import day, format_iso, local
 
 MAX_OUTAGES = 6
@@ -175,12 +178,18 @@ def _write_impact(report: IncidentReport) -> list[Entry]:
     for claim in report.outages:
         parts = describe_parts(claim.outage) if claim in firsts else ""
         text = f"{EARLIER * claim.is_earlier}{describe_claim(claim)}"
-        outages.append(make_entry(f"{text} {parts}".strip(), basis=claim.basis) | {"for_customer": text})
-    others = (claim for claim in report.impact if not isinstance(claim, ServiceDown))
+        data = [describe_claim(one) for one in report.takeovers if _is_part_of(one.takeover.outage, claim.outage)]
+        full, brief = (" ".join(filter(None, (text, *own, *data))) for own in ([parts], []))
+        outages.append(make_entry(full, basis=claim.basis) | {"for_customer": brief})
+    others = (claim for claim in report.impact if not isinstance(claim, ServiceDown | PrimaryLost))
     return [
         *_limit(outages, MAX_OUTAGES, "outage"),
         *(make_entry(text, basis=one.basis) for one in others if (text := describe_claim(one))),
     ]
+
+
+def _is_part_of(outage: Outage, merged: Row) -> bool:
+    return outage.resource in merged.resources and bool(merged.began <= outage.began <= (merged.ended or inf))
 
 
 def _write_causes(report: IncidentReport, claims: Sequence[AnyClaim], *, is_nearby: bool) -> Iterator[Entry]:

@@ -6,7 +6,7 @@ from pcmklog.model import Line
 from pcmklog.parsers.cib.model import Cib, Location, Resource
 from pcmklog.parsers.cib.values import PROMOTED, parse_role
 from pcmklog.rules.checks.setup import Setup, Trap, Traps, UndecidedError
-from pcmklog.state.placement.owners import is_drbd_fence
+from pcmklog.state.placement.handlers import is_drbd_fence
 from pcmklog.state.placement.reasons import Reason
 from pcmklog.state.resources.side_effects import list_uninterleaved_orders
 from pcmklog.words import clock, day, listing

@@ -109,6 +109,7 @@ class Graph(NamedTuple):
     quorum_losses: tuple[str, ...]
     pauses: tuple[str, ...]
     left_running: tuple[str, ...]
+    of_data: tuple[str, ...]
     splits: tuple[str, ...]
     beside_stack: tuple[str, ...]
 

@@ -81,7 +81,7 @@ def _check_replication(table: Section) -> None:
     table.strings("ports")
     table.regex("by_hand")
     table.get("caveat", "")
-    for key in ("check", "former_primary"):
+    for key in ("check", "former_primary", "last_primary"):
         _check_step(table, table.get(key, ""))
     for sign in table.entries("sign"):
         sign.require("shows")

@@ -9,12 +9,14 @@ from typing import TYPE_CHECKING
 
 from pcmklog.model import Finding, Line
 from pcmklog.parsers.resource_names import strip_instance
+from pcmklog.state.attributes.history import find_last_change, get_time
+from pcmklog.state.attributes.witnesses import Assignment
 from pcmklog.state.placement.history import find_input, load_placement
 from pcmklog.state.resources.blocked import DISPLACED, SLACK_S, Blockage, list_left_stopped, was_lost
 from pcmklog.state.resources.failures import find_failures
 from pcmklog.state.resources.outside.units import UnitDeath, find_unmanaged_deaths
 from pcmklog.state.resources.outside.unnoticed_deaths import find_unnoticed_deaths, list_abandoned_units
-from pcmklog.store import Query, Row, Store
+from pcmklog.store import Row, Store
 from pcmklog.words import clock, listing
 
 if TYPE_CHECKING:
@@ -42,14 +44,6 @@ PHRASES = {
 """Completes "because of ..." for each kind of root reason, the most telling first."""
 OTHER = "the constraints between resources"
 ORDER = {kind: rank for rank, kind in enumerate(PHRASES)}
-ATTRIBUTE_SET = Query(
-    requires="attrd.set",
-    sql="""
-select id, ts, fields->>'name' as name, fields->>'node' as node, fields->>'old' as old, fields->>'new' as new from event
-where kind = 'attrd.set' and list_contains(?::varchar[], fields->>'name') and (fields->>'node') = ? and ts <= ?
-order by ts desc, id limit 1
-""",
-)
 SHOW_STATUS = "See the state of the cluster:\n   @show-status"
 SEE_REASONS = "See all reasons, and who set them:\n   "
 ENDED = """1. [reads] It runs again. To keep this from recurring, see what the reasons were and how they came about:
@@ -70,14 +64,14 @@ def locate_reason(store: Store, blockage: Blockage, reason: Reason) -> Line:
     return Line(blockage.input.source, next(filter(None, lines), 1))
 
 
-def find_attribute_change(store: Store, blockage: Blockage) -> Row | None:
+def find_attribute_change(store: Store, blockage: Blockage) -> Assignment | None:
     """Return the last logged change, up to a blockage, of a node attribute on which one of its roots rests."""
-    found = []
+    found: list[Assignment | None] = []
     for reason in (one for one in blockage.roots if one.node and one not in blockage.later):
         names = [f"master-{reason.resource}"] if reason.kind == "no-promotion-score" else [*reason.attributes]
-        if names and blockage.at is not None:
-            found += store.rows(ATTRIBUTE_SET, names, reason.node, blockage.at + SLACK_S)
-    return max(found, key=lambda row: row.ts, default=None)
+        if blockage.at is not None:
+            found += (find_last_change(store, name, reason.node or "", blockage.at + SLACK_S) for name in names)
+    return max(filter(None, found), key=get_time, default=None)
 
 
 def report_blockage(store: Store, blockage: Blockage) -> Finding | None:
@@ -99,7 +93,7 @@ def report_blockage(store: Store, blockage: Blockage) -> Finding | None:
         f"{what}{when} because of {_name_roots(store, blockage)}.",
         at=blockage.at,
         until=blockage.until,
-        evidence=(*proofs, *([change.id] if change else [])),
+        evidence=(*proofs, *([change.proof] if change else [])),
         advice=ENDED if has_ended else _write_advice(store, blockage),
         # Whoever took the nodes away, or has enabled the other resource again, may have known what that would stop.
         severity="warning" if intent in ("absence", "dragged") and has_ended else None,

@@ -35,9 +35,9 @@ def moved_by_attribute(store: Store) -> Iterator[Finding]:
         yield Finding(
             change.node,
             f"{first.parent or first.resource} had to leave {change.node} at {clock(first.began)}, because the node "
-            f"attribute {change.name} had changed from {change.old} to {change.new}.",
+            f"attribute {change.name} had changed from {change.old or '(unset)'} to {change.value}.",
             at=first.began,
-            evidence=(change.id, *filter(None, (first.began_event, first.ended_event)), eviction.line),
+            evidence=(change.proof, *filter(None, (first.began_event, first.ended_event)), eviction.line),
             variant=VARIANT,
             resources=tuple(dict.fromkeys(row.resource for row in eviction.outages)),
         )

@@ -127,7 +127,7 @@ def _is_fault(lapse: Lapse, end: float | None) -> bool:
     is_long = lapse.since is not None and until is not None and until - lapse.since >= LONG_S
     if lapse.is_over:
         return is_long and not lapse.is_restart and lapse.is_begin_seen
-    if lapse.shown_by or is_long or lapse.obstacle.readings[0].value == "WAITING4REG":
+    if lapse.shown_by or is_long or any(one.readings[0].value == "WAITING4REG" for _, one in lapse.history):
         return True
     return not lapse.is_restart and lapse.obstacle.reason not in LAGGING
 

@@ -9,6 +9,7 @@ from typing import NamedTuple
 
 from pcmklog.database.once import once_per_bundle
 from pcmklog.model import Line
+from pcmklog.parsers.software.facts import is_known_attribute
 from pcmklog.state.config.commands import SLACK_S, Command, find_changing_command
 from pcmklog.state.config.edit_wording import Difference, describe_edit
 from pcmklog.state.config.updates import list_updates
@@ -83,8 +84,6 @@ class Change(NamedTuple):
         """Whether it only set what an agent or hook maintains, with their tool, and no typed command did."""
         if self.tool != AGENT_TOOL or self.command or not self.values:
             return False
-        from pcmklog.state.placement.owners import is_known_attribute  # noqa: PLC0415 - it loads the model of the CIB
-
         return all(is_known_attribute(value.name) for value in self.values)
 
     @property

@@ -1,4 +1,4 @@
-"""Collect the values of SAP HANA's attributes from status output, CIBs and logs, in one form and in order of time."""
+"""Turn the history of SAP HANA's attributes, and what its agent logs of them, into readings of hosts and sites."""
 
 from __future__ import annotations
 
@@ -11,30 +11,23 @@ from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Event, Line
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.parsers.software.facts import find_software, list_agents
-from pcmklog.state.config.updates.logged import read_logged_updates
+from pcmklog.state.attributes.history import merge_witnesses, read_history
+from pcmklog.state.attributes.refusals import parse_assignment
+from pcmklog.state.attributes.witnesses import Assignment, Listing, list_attrd_names, read_cib, read_status_output
 from pcmklog.state.host.commands.logged import read_commands
-from pcmklog.state.placement.history import SCHEDULER_INPUT, Input, load_cib
+from pcmklog.state.placement.history import Input, load_cib
 from pcmklog.state.status.status_facts import group_by_snapshot
 from pcmklog.store import Query, Store, once
 
 HOST, SITE, GLOBAL = "host", "site", "global"
-CIB = "the CIB"
 CONTROLLER = compile_lazily(r"SAPHana(?!Top|Fil)")  # how the vendors' guides name the resource of these agents
 ATTRIBUTE = compile_lazily(
     r"hana_(?P<sid>[a-z0-9]{3})_(?:site_(?P<of_site>[A-Za-z]+)_(?P<site>.+)|glob_(?P<of_all>\w+)|(?P<of_host>\w+))"
     r"|lpa_(?P<lpa>[a-z0-9]{3})_lpt|master-(?P<resource>.+)"
 )
 SID_IN_NAME = compile_lazily(r"_([A-Z][A-Z0-9]{2})_(?:HDB)?\d\d")
-HOOK_CALL = compile_lazily(r"crm_attribute -n (hana_\S+) +-v (\w+)")
-UNSET = ("(unset)", "(null)")
+NAMES = compile_lazily(r"(?:hana_|lpa_|master-.*SAPHana).*")
 KINDS = ("hana.hook_read", "hana.poll_read", "hana.secondary_judged", "hana.registration_awaited")
-CHANGES = Query(
-    requires="attrd.set",
-    sql="""
-select id, ts, fields->>'name' as name, fields->>'node' as node, fields->>'old' as old, fields->>'new' as new from event
-where kind = 'attrd.set' and regexp_matches(fields->>'name', '^(hana_|lpa_|master-.*SAPHana)') order by ts, id
-""",
-)
 CONFIGURED = Query(
     requires="setting:cib.xml | setting:scheduler input",
     sql="""
@@ -99,7 +92,6 @@ def parse_reading(name: str, value: str, node: str | None, proof: int | Line) ->
     sid = guess_sid(name) if found["resource"] else sid
     if scope == HOST and not owner:
         return None
-    value = "" if value in UNSET else value
     return Reading(sid, scope, owner, key.replace("sync_state", "srPoll"), value, proof, key)
 
 
@@ -110,48 +102,36 @@ def guess_sid(resource: str) -> str:
 
 def list_updates(store: Store, cibs: Iterable[Input]) -> list[Update]:
     """Return what the bundle and these of its CIBs say, oldest first; what has no time comes last."""
-    updates = [*_read_logs(store), *_read_status(store)]
-    updates += (one for cib in cibs if (one := _read_cib(store, cib)))
-    updates += _read_hook_calls(store) if updates else ()
-    return sorted(updates, key=lambda one: inf if one.ts is None else one.ts)
+    listings = [*read_status_output(store), *filter(None, (_add_lost_nodes(store, one) for one in cibs))]
+    updates = [*_read_agent_lines(store)]
+    updates += (Update(one.ts, _keep(store, one.values), one.tool, one.is_live) for one in listings)
+    if updates or any(map(NAMES.fullmatch, list_attrd_names(store))):
+        changes = merge_witnesses([*read_history(store, NAMES.pattern).changes, *_read_hook_calls(store)]).changes
+        updates[:0] = (Update(one.ts, _keep(store, [one])) for one in changes)
+    return sorted((one for one in updates if one.readings), key=lambda one: inf if one.ts is None else one.ts)
 
 
-def _keep(store: Store, attributes: Iterable[tuple[str, str, str | None, int | Line]]) -> tuple[Reading, ...]:
+def _keep(store: Store, values: Iterable[Assignment]) -> tuple[Reading, ...]:
     """Return the readings among attributes; promotion scores may be those of other resources."""
-    own = (one for one in attributes if not one[0].startswith("master-") or is_database(store, one[0][7:]))
-    return tuple(filter(None, (parse_reading(*one) for one in own)))
+    own = (one for one in values if not one.name.startswith("master-") or is_database(store, one.name[7:]))
+    readings = ((one, parse_reading(one.name, one.value, one.node, one.proof)) for one in own)
+    return tuple(reading._replace(is_first=one.old == "") for one, reading in readings if reading)
 
 
-def _read_status(store: Store) -> Iterator[Update]:
-    for facts in group_by_snapshot(store):
-        shown = ((one.name, one.said, one.node, one.proof) for one in facts if one.subject == "attribute")
-        if readings := _keep(store, shown):
-            yield Update(facts[0].taken, readings, facts[0].tool, is_live=True)
-
-
-def _read_cib(store: Store, source: Input) -> Update | None:
-    cib = load_cib(store, source.source) if source.has_status else None
-    if cib is None:
+def _add_lost_nodes(store: Store, source: Input) -> Listing | None:
+    """Return the values of a CIB, and for each host that is offline the attribute by which SAP's tools show that."""
+    if (listing := read_cib(store, source)) is None or (cib := load_cib(store, source.source)) is None:
         return None
-    owners = [(None, cib.properties), *((name, node.attributes) for name, node in cib.nodes.items())]
-    values = (
-        (name, one.value, node, Line(source.source, one.line)) for node, own in owners for name, one in own.items()
+    lost = (
+        one._replace(name=f"hana_{found['sid']}_node_state", value="offline", proof=Line(source.source, status.line))
+        for one in listing.values
+        if (found := ATTRIBUTE.fullmatch(one.name)) and found["of_host"] == "site" and one.node
+        if (status := cib.nodes[one.node].status) and status.get("crmd") in ("offline", "0")
     )
-    readings = _keep(store, values)
-    lost = tuple(
-        Reading(one.sid, HOST, one.owner, "node_state", "offline", Line(source.source, status.line), "node_state")
-        for one in readings
-        if (one.scope, one.key) == (HOST, "site") and (status := cib.nodes[one.owner].status)
-        if status.get("crmd") in ("offline", "0")
-    )
-    ts = source.ts if source.is_exact else None
-    return Update(ts, (*readings, *lost), CIB, source.kind != SCHEDULER_INPUT) if readings else None
+    return listing._replace(values=(*listing.values, *lost))
 
 
-def _read_logs(store: Store) -> Iterator[Update]:
-    for row in store.rows(CHANGES):
-        for reading in _keep(store, [(row.name, row.new, row.node, row.id)]):
-            yield Update(row.ts, (reading._replace(is_first=row.old in UNSET),))
+def _read_agent_lines(store: Store) -> Iterator[Update]:
     events = store.events(*KINDS) if store.has(*KINDS) else []
     for ts, own in groupby(events, lambda event: event.ts):
         yield Update(ts, tuple(one for event in own for one in _read_agent_line(event)))
@@ -176,17 +156,7 @@ def _read_agent_line(event: Event) -> Iterator[Reading]:
             yield from (hook, poll._replace(value=""))
 
 
-def _read_hook_calls(store: Store) -> Iterator[Update]:
-    """Yield the properties that hooks and agents set, as sudo and the CIB's daemon log them."""
-    for command in read_commands(store):
-        if (call := HOOK_CALL.search(command.text)) and (one := parse_reading(call[1], call[2], None, command.proof)):
-            yield Update(command.ts, (one,))
-    for update in read_logged_updates(store):
-        edits = (one for edit in update.edits for one in (edit, *edit.inside) if one.id.startswith("SAPHanaSR-hana_"))
-        values = (
-            (one.id.removeprefix("SAPHanaSR-"), one.values["value"], None, Line(update.source, one.line or update.line))
-            for one in edits
-            if one.how in ("added", "set") and "value" in one.values
-        )
-        if readings := _keep(store, values):
-            yield Update(update.ts, readings)
+def _read_hook_calls(store: Store) -> Iterator[Assignment]:
+    """Yield the properties that sudo let a hook set; a system log has no other witness of them."""
+    calls = (parse_assignment(command) for command in read_commands(store) if "hana_" in command.text)
+    return (one for one in calls if one and one.name.startswith("hana_") and not one.node)

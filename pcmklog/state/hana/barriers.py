@@ -9,7 +9,8 @@ from typing import TYPE_CHECKING, Literal, NamedTuple
 
 from pcmklog.model import Line
 from pcmklog.parsers.cib.values import PROMOTED
-from pcmklog.state.hana.attributes import CIB, guess_sid, is_database
+from pcmklog.state.attributes.witnesses import CIB
+from pcmklog.state.hana.attributes import guess_sid, is_database
 from pcmklog.state.hana.own_view import OwnView, list_own_views
 from pcmklog.state.hana.takeover import Secondary, list_synced_secondaries
 from pcmklog.state.placement.history import SCHEDULER_INPUT, Input, explain_cib, find_input, load_placement

@@ -90,7 +90,7 @@ class Site:
 
 def find_obstacles(values: Values) -> Iterator[Obstacle]:
     """Yield what keeps each secondary from taking over; nothing while the agent takes over or registers."""
-    primary, others = _split_sites(values)
+    primary, others = split_sites(values)
     for site in others:
         if found := _judge_role(site, primary) or _judge_replication(site, primary):
             kind, readings = found
@@ -102,13 +102,13 @@ def find_obstacles(values: Values) -> Iterator[Obstacle]:
 
 def find_synced_pair(values: Values) -> tuple[Site, Site] | None:
     """Return a running primary and its secondary, if that is in sync and no attribute keeps it from taking over."""
-    primary, others = _split_sites(values)
+    primary, others = split_sites(values)
     if primary is None or not primary.runs or next(find_obstacles(values), None):
         return None
     return next(((primary, site) for site in others if site.hosts and site.find("score", SCORE_IN_SYNC)), None)
 
 
-def _split_sites(values: Values) -> tuple[Site | None, list[Site]]:
+def split_sites(values: Values) -> tuple[Site | None, list[Site]]:
     """Return the primary and the other sites of the cluster; none while the agent switches their roles."""
     sites = _group_sites(values)
     if any(site.find("sra", *SWITCHING) for site in sites):

@@ -8,8 +8,8 @@ from math import inf
 from typing import NamedTuple
 
 from pcmklog.model import Line
+from pcmklog.state.attributes.witnesses import CIB
 from pcmklog.state.hana.attributes import (
-    CIB,
     GLOBAL,
     HOST,
     SITE,
@@ -20,7 +20,7 @@ from pcmklog.state.hana.attributes import (
     list_updates,
 )
 from pcmklog.state.hana.sites import SCORE_IN_SYNC, Obstacle, Site, find_obstacles, find_synced_pair
-from pcmklog.state.placement.history import find_input, load_cib
+from pcmklog.state.placement.history import find_input, list_inputs, load_cib
 from pcmklog.state.resources.tables import list_outages
 from pcmklog.store import Store, once
 
@@ -120,25 +120,26 @@ def list_failures(store: Store) -> list[Failure]:
 
 def list_lapses(store: Store) -> list[Lapse]:
     """Return the lapses of all HANA systems of the cluster."""
-    return [lapse for sid, updates in _group_updates(store).items() for lapse in follow_updates(sid, updates)]
+    return [lapse for sid, updates in group_updates(store).items() for lapse in follow_updates(sid, updates)]
 
 
 def list_synced_secondaries(store: Store) -> Iterator[Secondary]:
     """Yield the secondary of each system on which the last word is an output that shows it in sync."""
-    for sid, updates in _group_updates(store).items():
+    for sid, updates in group_updates(store).items():
         if updates and updates[-1].is_live:
             values: dict[tuple[str, str, str], Reading] = {}
             for update in updates:
-                _apply(values, update)
+                apply_update(values, update)
             if pair := find_synced_pair(values):
                 yield Secondary(sid, *pair, updates[-1].tool, updates[-1].ts)
 
 
 @once
-def _group_updates(store: Store) -> dict[str, list[Update]]:
+def group_updates(store: Store) -> dict[str, list[Update]]:
     """Return the updates by SID; what names none counts only if there is one system."""
     times = (*(one.at for one in list_failures(store)[-MAX_CIBS:]), None) if list_resources(store) else ()
-    updates = list_updates(store, {cib: None for at in times if (cib := find_input(store, at))})
+    first = [one for one in list_inputs(store) if one.is_exact][:1] if times else []  # the logs have only changes
+    updates = list_updates(store, dict.fromkeys((*first, *filter(None, (find_input(store, at) for at in times)))))
     sids = sorted({one.sid for update in updates for one in update.readings} - {""}) or [""]
     return {sid: [*_select(updates, (sid, "") if len(sids) == 1 else (sid,))] for sid in sids}
 
@@ -156,7 +157,7 @@ def follow_updates(sid: str, updates: Sequence[Update]) -> list[Lapse]:
     restarted = -inf
     for update in updates:
         before = dict(values)
-        _apply(values, update)
+        apply_update(values, update)
         if not update.tool and _is_restart(update, before):
             restarted = update.ts or -inf
         last = lapses[-1] if lapses and not lapses[-1].is_over else None
@@ -173,7 +174,7 @@ def follow_updates(sid: str, updates: Sequence[Update]) -> list[Lapse]:
     return lapses
 
 
-def _apply(values: dict[tuple[str, str, str], Reading], update: Update) -> None:
+def apply_update(values: dict[tuple[str, str, str], Reading], update: Update) -> None:
     """Put the readings of an update in place of those that it outdates."""
     is_whole = update.tool == CIB or (bool(update.tool) and {one.scope for one in update.readings} >= {HOST, SITE})
     hosts = {one.owner for one in update.readings if one.scope == HOST} if update.tool else set()

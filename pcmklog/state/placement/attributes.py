@@ -7,7 +7,7 @@ from dataclasses import replace
 from pcmklog.parsers.cib.expressions import Context, evaluate_rule
 from pcmklog.parsers.cib.model import Cib, Location, Value, Values
 from pcmklog.parsers.cib.values import INFINITY, STARTED, parse_role, parse_score
-from pcmklog.state.placement.owners import list_connectivity_attributes
+from pcmklog.state.attributes.setters import list_connectivity_attributes
 from pcmklog.state.placement.reasons import Reason
 from pcmklog.state.placement.roots import blame_location, check_health
 

@@ -7,9 +7,10 @@ from collections.abc import Callable
 
 from pcmklog.parsers.cib.model import Cib, Location, Values
 from pcmklog.parsers.cib.values import parse_bool
+from pcmklog.state.attributes.setters import is_agent_attribute, is_agent_standby, is_measured
 from pcmklog.state.placement.explain import explain
+from pcmklog.state.placement.handlers import is_drbd_fence
 from pcmklog.state.placement.membership import read_node_state
-from pcmklog.state.placement.owners import is_agent_attribute, is_agent_standby, is_drbd_fence, is_measured
 from pcmklog.state.placement.reasons import Reason
 
 SAFE_NAME = re.compile(r"#?\w[\w.:-]*", re.ASCII)

@@ -8,6 +8,8 @@ from math import inf
 from typing import TYPE_CHECKING, NamedTuple
 
 from pcmklog.model import Finding, Line
+from pcmklog.state.attributes.history import get_time, read_history
+from pcmklog.state.attributes.witnesses import Assignment
 from pcmklog.state.placement.history import find_input, load_cib
 from pcmklog.state.resources.blocked import find_blockages
 from pcmklog.state.resources.failbacks import was_asked_for
@@ -19,7 +21,7 @@ from pcmklog.state.resources.tables import (
     list_outages,
     list_runs,
 )
-from pcmklog.store import Query, Row, Store, once
+from pcmklog.store import Store, once
 
 if TYPE_CHECKING:
     from pcmklog.parsers.cib.model import Cib
@@ -29,23 +31,14 @@ VARIANT = "evicted"  # of the findings
 REACTION_S = 90.0  # from the change of an attribute, through attrd's dampening, to the stop
 SETTLED_S = 120.0  # that a service has run on a node, after which a first value no longer belongs to the node's start
 SLACK_S = 1.0  # timestamps of whole seconds
-UNSET = ("(unset)", "(null)")
-CHANGES = Query(
-    requires="attrd.set",
-    sql="""
-select id, ts, fields->>'name' as name, fields->>'node' as node, fields->>'old' as old, fields->>'new' as new from event
-where kind = 'attrd.set' and ts is not null and (fields->>'old') <> (fields->>'new')
-  and not regexp_matches(fields->>'name', '^(fail-count-|last-failure-|master-|shutdown$|#feature-set|#attrd-)')
-order by ts, id
-""",
-)
+NAMES = r"(?!fail-count-|last-failure-|master-|shutdown$|#feature-set|#attrd-).+"
 
 
 class Eviction(NamedTuple):
     """The outages that followed one `change` of an attribute; `line` states the `reason`; `cib` has the new value."""
 
     outages: tuple[Outage, ...]
-    change: Row
+    change: Assignment
     reason: Reason
     cib: Cib
     line: Line
@@ -55,36 +48,37 @@ class Eviction(NamedTuple):
 def find_evictions(store: Store) -> list[Eviction]:
     """Return the clean stops that nobody asked for and that such a change explains, unless it left no node at all."""
     stops = [row for row in list_outages(store) if row.cause == "stopped" and row.form not in NO_SERVICES]
-    changes = [row for row in store.rows(CHANGES) if _may_evict(row)] if stops else []
-    times = [row.ts for row in changes]
-    found: dict[int, Eviction] = {}
+    changes = [*filter(_may_evict, read_history(store, NAMES).changes)] if stops else []
+    times = [*map(get_time, changes)]
+    found: dict[int | Line, Eviction] = {}
     for rows in group_by_service(stops) if changes else ():
         first = rows[0]
         recent = changes[bisect_left(times, first.began - REACTION_S) : bisect_right(times, first.began + SLACK_S)]
         near = (one for one in recent if one.node == first.source)
         eviction = next(filter(None, (_explain_stop(store, rows, one) for one in near)), None)
         if eviction and not was_asked_for(store, first, first.began) and not _is_blocked(store, eviction):
-            known = found.get(eviction.change.id)
-            found[eviction.change.id] = known._replace(outages=(*known.outages, *rows)) if known else eviction
+            known = found.get(eviction.change.proof)
+            found[eviction.change.proof] = known._replace(outages=(*known.outages, *rows)) if known else eviction
     return [*found.values()]
 
 
 def find_eviction(store: Store, finding: Finding) -> Eviction | None:
     """Return the eviction that a finding reports."""
     evictions = find_evictions(store) if finding.variant == VARIANT else ()
-    return next((one for one in evictions if one.change.id in finding.evidence), None)
+    return next((one for one in evictions if one.change.proof in finding.evidence), None)
 
 
-def _may_evict(change: Row) -> bool:
+def _may_evict(change: Assignment) -> bool:
     """Return whether a change is no removal and no first value; a health attribute may appear only with the fault."""
-    return change.new not in UNSET and (change.old not in UNSET or change.name.startswith("#health"))
+    is_change = change.ts is not None and change.value not in ("", change.old)
+    return is_change and bool(change.old or change.name.startswith("#health"))
 
 
-def _explain_stop(store: Store, rows: Sequence[Outage], change: Row) -> Eviction | None:
+def _explain_stop(store: Store, rows: Sequence[Outage], change: Assignment) -> Eviction | None:
     from pcmklog.state.placement.attributes import blame_attribute, set_attribute  # noqa: PLC0415 - seldom needed
 
-    first, is_new = date_by_request(store, rows[0]), change.old in UNSET
-    since = change.ts - SETTLED_S * is_new
+    first, is_new = date_by_request(store, rows[0]), not change.old
+    since = get_time(change) - SETTLED_S * is_new
     own = (run for run in list_runs(store) if (run.resource, run.node) == (first.resource, first.source))
     if not any(run.first_seen <= since and first.began - SLACK_S <= (run.until or inf) for run in own):
         return None
@@ -92,7 +86,7 @@ def _explain_stop(store: Store, rows: Sequence[Outage], change: Row) -> Eviction
     if chosen is None or (cib := load_cib(store, chosen.source)) is None or change.node not in cib.nodes:
         return None
     before = set_attribute(cib, change.node, change.name, None if is_new else change.old)
-    after = set_attribute(cib, change.node, change.name, change.new)
+    after = set_attribute(cib, change.node, change.name, change.value)
     for row in rows:
         if reason := blame_attribute(before, after, change.node, change.name, row.resource, row.role):
             line = next(filter(None, map(cib.line_of, reason.ids)), cib.nodes[change.node].line)

@@ -106,7 +106,8 @@ def _write(store: Store, services: list[Course], config: Config, forms: Mapping[
             for one in _list_outages(service)
         ]  # fmt: skip
         parent = next((keys[key] for key in ("group", *WRAPPERS) if key in keys), None)
-        certain = (one for one in own if one.role == "started" and one.is_end_seen and one.sign != "silence")
+        role_name = "promoted" if form == "promotable" else "started"
+        certain = (one for one in own if one.role == role_name and one.is_end_seen and one.sign != "silence")
         downtime = sum(one.seconds or 0.0 for one in certain)
         rows.append(Service(service.name, form, parent, downtime=downtime, **_describe_end(service)))
         outages += own

@@ -27,6 +27,7 @@ from pcmklog.state.nodes.node_losses import NodeLoss, find_node_losses
 from pcmklog.state.nodes.shutdowns import FOLLOWING_S, find_shutdown
 from pcmklog.state.onset import Onset
 from pcmklog.state.placement.history import find_input
+from pcmklog.state.resources.first_roles import list_first_roles
 from pcmklog.state.resources.monitors import Monitors
 from pcmklog.state.resources.operations import ResourceOperation
 from pcmklog.state.resources.removals import find_removal
@@ -126,6 +127,10 @@ class Course:
     unconfirmed: dict[str, int] = field(default_factory=dict)  # by node: the run that ended without a stop so far
     first_result: dict[str, float] = field(default_factory=dict)  # by node: of a start, stop or probe
     configured: float = -inf  # its last start or probe, which a deleted resource does not get
+
+    def get_role(self, name: str) -> _Role:
+        """Return the role `started` or `promoted`."""
+        return self.promoted if name == "promoted" else self.running
 
     def up(self, role: _Role, node: str, at: Step, *, is_found: bool = False) -> None:
         """Note that a copy got the role there, or `is_found` to have it since an unknown time."""
@@ -227,6 +232,9 @@ class Tracker:
         reactions = sorted([*reactions, *(loss.onset.noticed for loss in losses if loss.onset and loss.onset.noticed)])
         at = 0
         seen = read_witnesses(self._store)
+        for first in list_first_roles(self._store, seen.operations):
+            service = self._get_service(first.resource)
+            service.up(service.get_role(first.role), first.node, Step(first.ts, None), is_found=True)
         rows: Iterable[Row] = merge(
             seen.operations, seen.sightings, _list_unit_steps(self._store), key=attrgetter("ts")
         )
@@ -306,7 +314,7 @@ class Tracker:
 
     def _apply_sighting(self, service: Course, seen: Sighting) -> None:
         """Apply a start whose result is not in the logs."""
-        role = service.promoted if seen.role == "promoted" else service.running
+        role = service.get_role(seen.role)
         if role.down and role.down.is_ended_by(seen):
             service.close(role.down, seen)
             service.up(role, seen.node, Step(seen.ts, None), is_found=True)
@@ -421,6 +429,8 @@ class Tracker:
         failed = service.failed.get(row.node)
         cause = cause if ok and failed is None else "failed"
         onset = failed.no_later_than(asked.ts) if failed else asked.to_onset()
+        if row.task == "demote" and not service.promoted.known:  # it was promoted before the logs begin
+            service.up(service.promoted, row.node, Step(min(asked.ts, onset.earliest or onset.ts), None), is_found=True)
         if cause != "stopped":
             self._recover_from(row.ts)
         elif row.task == "stop" and not service.running.known:  # it was started before the logs begin

@@ -6,25 +6,34 @@ from collections.abc import Sequence
 from difflib import get_close_matches
 from typing import TYPE_CHECKING
 
-from pcmklog.incidents.claims.base import cite
+from pcmklog.incidents.claims.base import Basis, Role, cite
 from pcmklog.incidents.claims.concluded import AttributeLacking
+from pcmklog.incidents.claims.observed import AttributeChanged
 from pcmklog.incidents.diagnosis.catalogue import make_remedy
 from pcmklog.incidents.diagnosis.citations import WORD, cite_activity, read_typed_commands
 from pcmklog.incidents.diagnosis.questions import REACTION_S, SLACK_S, Link
 from pcmklog.model import Line
-from pcmklog.rules.resources._blocked import ATTRIBUTE_SET
+from pcmklog.state.attributes.history import find_last_change, get_time
+from pcmklog.state.attributes.setters import is_maintained
+from pcmklog.state.attributes.witnesses import Assignment
 from pcmklog.state.nodes.away import find_last_run
-from pcmklog.state.placement.owners import is_maintained
 from pcmklog.state.resources.blocked import Blockage
 from pcmklog.state.sequences.daemon_run import MCP
-from pcmklog.store import Row, Store
+from pcmklog.store import Store
 
 if TYPE_CHECKING:
     from pcmklog.parsers.cib.model import Cib
     from pcmklog.state.placement.explain import Reason
 
-NO_VALUE = (None, "", "(unset)", "(null)")
 MIN_LIKENESS = 0.75  # of a misspelt name
+
+
+def cite_assignment(change: Assignment, role: Role, basis: Basis = "inferred") -> AttributeChanged:
+    """Return the claim that an attribute got a new value."""
+    support = cite(basis, change.proof, change.ts)
+    return AttributeChanged(
+        role=role, name=change.name, owner=change.node, old=change.old or "", new=change.value, **support
+    )
 
 
 def list_lacking(cib: Cib, reason: Reason) -> list[str]:
@@ -34,14 +43,14 @@ def list_lacking(cib: Cib, reason: Reason) -> list[str]:
     return [name for name in names if not is_maintained(cib, name)]
 
 
-def find_wiped_value(store: Store, cib: Cib, reason: Reason, at: float | None) -> tuple[Row, float] | None:
+def find_wiped_value(store: Store, cib: Cib, reason: Reason, at: float | None) -> tuple[Assignment, float] | None:
     """Return the line that gave a node the transient attribute that it now lacks, and the later start of Pacemaker."""
     names, node = list_lacking(cib, reason), reason.node or ""
     run = find_last_run(store, node, MCP, at) if names and at is not None else None
-    if run is None or run.began is None:
+    if run is None or run.began is None or at is None:
         return None
-    last = next(iter(store.rows(ATTRIBUTE_SET, names[:1], node, at)), None)
-    return (last, run.began) if last and last.ts < run.began and last.new not in NO_VALUE else None
+    last = find_last_change(store, names[0], node, at)
+    return (last, run.began) if last and get_time(last) < run.began and last.value else None
 
 
 def trace_lacking_attribute(store: Store, cib: Cib, blockage: Blockage, reasons: Sequence[Reason]) -> Link:
@@ -50,9 +59,9 @@ def trace_lacking_attribute(store: Store, cib: Cib, blockage: Blockage, reasons:
         name, node = list_lacking(cib, reason)[0], cib.nodes[reason.node or ""]
         if wiped := find_wiped_value(store, cib, reason, blockage.at):
             row, restarted = wiped
-            support = cite("inferred", row.id, restarted, node.name)
-            claim = AttributeLacking(role="cause", name=name, how="wiped", value=row.new, **support)
-            typed = read_typed_commands(store, row.ts - REACTION_S, row.ts + SLACK_S, None)
+            support = cite("inferred", row.proof, restarted, node.name)
+            claim = AttributeLacking(role="cause", name=name, how="wiped", value=row.value, **support)
+            typed = read_typed_commands(store, get_time(row) - REACTION_S, get_time(row) + SLACK_S, None)
             words = ((one, {*WORD.findall(one.subject)}) for one in typed)
             own = [one for one, said in words if name in said and node.name in (said & {*cib.nodes} or {one.node})]
             commands = (cite_activity(one, "cause", "inferred") for one in own[:1])

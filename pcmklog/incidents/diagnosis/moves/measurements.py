@@ -16,7 +16,7 @@ from pcmklog.incidents.failures.ranking import list_agent_complaints
 from pcmklog.model import Line
 from pcmklog.parsers.software.declarations import find_declaration
 from pcmklog.parsers.software.meanings import LineMeaning
-from pcmklog.state.placement.owners import name_measurement
+from pcmklog.state.attributes.setters import name_measurement
 from pcmklog.store import Store
 from pcmklog.words import listing
 

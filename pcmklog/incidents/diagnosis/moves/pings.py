@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Sequence
 from dataclasses import replace
 from math import inf
@@ -9,30 +10,23 @@ from typing import TYPE_CHECKING
 
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import TargetsSilent
-from pcmklog.incidents.claims.observed import AttributeChanged, NoPlace
+from pcmklog.incidents.claims.observed import NoPlace
 from pcmklog.incidents.diagnosis.catalogue import make_remedy
 from pcmklog.incidents.diagnosis.harms import DEFAULT_TIMEOUT_S, describe_lost_connection
+from pcmklog.incidents.diagnosis.moves.attributes import cite_assignment
 from pcmklog.incidents.diagnosis.moves.measurements import explain_complaint, explain_measurement
-from pcmklog.incidents.diagnosis.questions import SLACK_S, Case, Link, WhyFound
+from pcmklog.incidents.diagnosis.questions import SLACK_S, Case, Link, WhyFound, WhyValue
 from pcmklog.incidents.diagnosis.suspects.changes import explain_harm
 from pcmklog.incidents.failures.footprints import Need
 from pcmklog.model import Line
-from pcmklog.state.placement.owners import name_measurement
+from pcmklog.state.attributes.history import get_time, has_fallen, read_history
+from pcmklog.state.attributes.setters import find_setter, name_measurement
 from pcmklog.state.resources.evictions import find_eviction
-from pcmklog.store import Query
 from pcmklog.words import listing
 
 if TYPE_CHECKING:
     from pcmklog.parsers.cib.model import Cib, Resource
     from pcmklog.state.placement.explain import Reason
-
-LAST_DROP = Query(
-    requires="attrd.set",
-    sql="""
-select id, ts from event where kind = 'attrd.set' and (fields->>'name') = ? and (fields->>'node') = ? and ts <= ?
-  and (fields->>'new') = '0' and regexp_matches(fields->>'old', '^[1-9]') order by ts desc, id limit 1
-""",
-)
 
 
 def explain_eviction(case: Case, question: WhyFound) -> Link | None:
@@ -40,11 +34,11 @@ def explain_eviction(case: Case, question: WhyFound) -> Link | None:
     if (eviction := find_eviction(case.store, question.finding)) is None:
         return None
     row, reason, line = eviction.change, eviction.reason, eviction.line
-    support = cite("inferred", row.id, row.ts)
-    change = AttributeChanged(role="trigger", name=row.name, owner=row.node, old=row.old, new=row.new, **support)
     rule = NoPlace(role="cause", reason=reason, **cite("inferred", line))
     pings = find_silent_targets(case, eviction.cib, line.source, [reason], row.ts)
-    return Link((change, rule, *pings.claims), pings.questions, pings.remedies)
+    setter = None if pings.claims else find_setter(eviction.cib, row.name)
+    why = (WhyValue(setter.id, row.node, get_time(row)),) if setter else ()
+    return Link((cite_assignment(row, "trigger"), rule, *pings.claims), (*pings.questions, *why), pings.remedies)
 
 
 def find_silent_targets(case: Case, cib: Cib, source: int, reasons: Sequence[Reason], at: float | None) -> Link:
@@ -80,7 +74,8 @@ def _blame_change(case: Case, ping: Resource, nodes: Sequence[str], until: float
     monitors = (one for one in ping.operations if one.name == "monitor")
     rounds = (one.interval_ms / 1000 + ((one.timeout_ms or 0) / 1000 or DEFAULT_TIMEOUT_S) for one in monitors)
     delay_s = max(rounds, default=DEFAULT_TIMEOUT_S)
-    drops = [row.ts for node in nodes for row in case.store.rows(LAST_DROP, name, node, until + SLACK_S)]
+    changes = (one for one in read_history(case.store, re.escape(name)).changes if get_time(one) <= until + SLACK_S)
+    drops = [*{one.node: one.ts for one in changes if one.node in nodes and one.ts and has_fallen(one)}.values()]
     if not drops:
         return None
     traffic = Need("traffic", "icmp", ping.parameters.text("host_list"))

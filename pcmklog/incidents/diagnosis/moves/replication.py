@@ -1,4 +1,4 @@
-"""Why did the secondary of a replicated database not take over?  Take the reason that held when the primary failed."""
+"""Why did the secondary of a database not take over, or not with all data?  Take what held when the primary failed."""
 
 from __future__ import annotations
 
@@ -7,8 +7,11 @@ from collections.abc import Iterator
 from dataclasses import replace
 from math import inf
 
+from pcmklog.incidents.claims.base import cite
+from pcmklog.incidents.claims.concluded import Concluded
 from pcmklog.incidents.diagnosis.catalogue import Remedy
-from pcmklog.incidents.diagnosis.questions import Case, Link, WhyNoTakeover
+from pcmklog.incidents.diagnosis.citations import cite_activity, read_typed_commands
+from pcmklog.incidents.diagnosis.questions import SLACK_S, Case, Link, WhyFound, WhyNoTakeover, WhyValue
 from pcmklog.incidents.diagnosis.rulings import POSSIBLE, PROVEN, Ruling, Suspect, link_suspect
 from pcmklog.incidents.diagnosis.stated import list_stated
 from pcmklog.incidents.lessons import find_lesson
@@ -18,6 +21,11 @@ from pcmklog.rules.advice.signs import list_signs
 from pcmklog.rules.engine.tables import find_table
 from pcmklog.state.hana.attributes import is_database
 from pcmklog.state.hana.takeover import SAME_FAILURE_S, list_failures
+from pcmklog.state.replication import lags
+from pcmklog.state.replication.databases import index_databases
+from pcmklog.state.replication.primaries import PROMOTION_S, find_second_primary
+from pcmklog.state.replication.signs import CopySign
+from pcmklog.state.replication.takeovers import list_takeovers
 from pcmklog.state.resources.blocked import find_blockage
 from pcmklog.store import Store
 
@@ -36,6 +44,55 @@ def find_unready_secondary(case: Case, _question: WhyNoTakeover) -> Link | None:
                 fix = _make_remedy(case.store, lapse)
                 return link_suspect(Suspect(ruling, claims, fix=[fix], test=[replace(fix, is_proven=False)]))
     return None
+
+
+def find_stale_copy(case: Case, _question: WhyNoTakeover) -> Link | None:
+    """Return the copy that was behind when it was promoted, or that was not promoted for that, and ask why it was."""
+    own = list_takeovers(case.store) if any(row.role == "promoted" for row in case.incident.outages) else ()
+    for outage, ground, sign, _ in (one for one in own if one.outage in case.incident.outages):
+        is_barred = ground == "not promoted" and (outage.ended is None or outage.ended - outage.latest > SAME_FAILURE_S)
+        if sign and (ground == "behind" or (is_barred and sign.is_stated)):
+            why = _ask_why_behind(outage.resource, sign, outage.earliest or outage.began)
+            if ground != "behind" and is_database(case.store, outage.resource):
+                return Link(questions=(why,))  # `find_unready_secondary` has the claim
+            values = (("node", sign.node), ("quote", sign.quote))
+            support = cite("inferred", sign.proof, sign.ts, sign.node)
+            claim = Concluded(role="cause", kind="secondary-behind", values=values, **support)
+            return Link(() if sign.is_refused else (claim,), (why,))
+    return None
+
+
+def explain_lag(case: Case, question: WhyFound) -> Link | None:
+    """Ask why the secondary of a finding did not follow."""
+    finding = question.finding
+    if finding.variant not in (lags.VARIANT, NOT_SOK[0]) or finding.at is None:
+        return None
+    own = (one for one in lags.list_lags(case.store) if one.node == finding.node)
+    if (lag := next((one for one in own if abs(one.since - finding.at) <= lags.DEATH_S), None)) is None:
+        return None
+    check = index_databases(case.store)[lag.resource].software.replication.get("check")
+    values = {"resource": lag.resource, "node": lag.node, "primary": lag.primary}
+    remedies = (Remedy(lag.resource, check, values, is_proven=False),) if check and lag.until is None else ()
+    why = _ask_why_behind(lag.resource, lag.first._replace(ts=lag.since), lag.until or inf)
+    return Link(questions=(why,), remedies=remedies)
+
+
+def _ask_why_behind(resource: str, sign: CopySign, until: float) -> WhyValue:
+    return WhyValue(resource, sign.node, sign.ts, until, sign.proof if sign.is_refused else None)
+
+
+def explain_second_primary(case: Case, question: WhyFound) -> Link | None:
+    """Return the command that promoted a copy beside the cluster's primary."""
+    if (second := find_second_primary(case.store, question.finding)) is None:
+        return None
+    pattern = index_databases(case.store)[second.resource].software.replication.get("by_hand")
+    typed = read_typed_commands(case.store, second.at - PROMOTION_S, second.at + SLACK_S, None) if pattern else ()
+    if (command := next((one for one in typed if re.search(pattern or "", one.subject)), None)) is None:
+        return None
+    values = (("resource", second.resource), ("node", second.node))
+    support = cite("inferred", command.proof, command.ts, second.node)
+    claim = Concluded(role="cause", kind="promoted-by-hand", values=values, **support)
+    return Link((claim, cite_activity(command, "cause", "inferred")))
 
 
 def _list_rulings(case: Case, lapse: Finding) -> Iterator[Ruling | None]:

@@ -114,7 +114,7 @@ def quote_program(case: Case, question: WhyFound) -> Link | None:
     if further.has_cause and finding.operation == "start" and is_fatal(lines[0].line):
         claims = (replace(claims[0], is_fatal=True), *claims[1:])
     is_symptom = further.has_cause and lines[0].is_symptom and not names_obstacle(lines[0].line.message)
-    remedies = (_make_remedy(case, subject, lines),) if further.has_cause and not is_symptom else ()
+    remedies = (advise_on_line(case, subject, lines),) if further.has_cause and not is_symptom else ()
     return Link(claims, (further,), remedies)
 
 
@@ -167,7 +167,7 @@ def _quote(telling: Telling, about: Finding | None, *, is_fenced: bool) -> Progr
     )
 
 
-def _make_remedy(case: Case, subject: Subject, lines: Sequence[Telling]) -> Remedy:
+def advise_on_line(case: Case, subject: Subject, lines: Sequence[Telling]) -> Remedy:
     """Return how to correct what the first line reports: by its class, with the path, port or host that it names."""
     cause = lines[0].line
     finding, reason, found = subject.finding, classify_reason(cause.message), extract_arguments(cause.message)

@@ -17,7 +17,7 @@ from pcmklog.incidents.claims.concluded import NodeUnavailable
 from pcmklog.incidents.claims.observed import AttributeChanged, Found, NoPlace, ProgramLogged
 from pcmklog.incidents.diagnosis.catalogue import Remedy, get_step, make_remedy
 from pcmklog.incidents.diagnosis.citations import cite_activity
-from pcmklog.incidents.diagnosis.moves.attributes import find_wiped_value, trace_lacking_attribute
+from pcmklog.incidents.diagnosis.moves.attributes import cite_assignment, find_wiped_value, trace_lacking_attribute
 from pcmklog.incidents.diagnosis.moves.pings import find_silent_targets
 from pcmklog.incidents.diagnosis.moves.votes import (
     blame_pair,
@@ -35,24 +35,25 @@ from pcmklog.incidents.diagnosis.questions import (
     WhyFound,
     WhyNoTakeover,
     WhyNotJoined,
+    WhyValue,
 )
-from pcmklog.incidents.diagnosis.suspects.changes import explain_harm
 from pcmklog.incidents.diagnosis.suspects.installation import advise_installation
-from pcmklog.incidents.failures.footprints import list_error_needs
-from pcmklog.incidents.failures.harm import Harm, Success
-from pcmklog.incidents.failures.ranking import find_agent_complaint, find_telling_lines
-from pcmklog.incidents.failures.subjects import BLOCKING, LOOK_BACK_S, describe_subject, is_operation
+from pcmklog.incidents.failures.ranking import find_agent_complaint
+from pcmklog.incidents.failures.subjects import BLOCKING, LOOK_BACK_S, is_operation
 from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.advice.render import REFERENCE
 from pcmklog.rules.engine.causes import is_seldom_root, list_ancestors, load_graph
 from pcmklog.rules.resources._blocked import find_attribute_change, locate_reason, rank_roots
+from pcmklog.state.attributes.history import get_time
+from pcmklog.state.attributes.setters import find_setter
 from pcmklog.state.config.origins import find_origin
 from pcmklog.state.host.boots.boot_spans import BOOT_S
 from pcmklog.state.membership.retired import find_node_removals, find_retired_nodes, was_purged
 from pcmklog.state.nodes.absences import read_absences
 from pcmklog.state.nodes.away import Away, find_last_run, list_nodes_away, list_quorum_losses
 from pcmklog.state.placement.history import find_input, load_cib
+from pcmklog.state.replication.signs import index_signs
 from pcmklog.state.resources.blocked import (
     BY_DESIGN,
     DISPLACED,
@@ -66,7 +67,6 @@ from pcmklog.state.resources.blocked import (
     find_short_blockage,
 )
 from pcmklog.state.resources.outside.units import find_holds, find_unmanaged_deaths
-from pcmklog.state.resources.tables import list_runs
 from pcmklog.state.sequences.daemon_run import MCP
 from pcmklog.store import Store
 
@@ -140,8 +140,7 @@ def _explain_blockage(case: Case, blockage: Blockage, *, has_older_cause: bool) 
     for reason in [reason for reason in blockage.later if reason.kind not in NODE_GONE][:1]:
         support = cite("inferred", locate_reason(store, blockage, reason))
         claims.append(NoPlace(role="worse", reason=reason, effect="blocked later", **support))
-    unscored = next((reason for reason in causes if reason.kind == "no-promotion-score"), None)
-    said = _quote_agent(case, blockage, unscored) if unscored else Link()
+    said = _ask_about_value(case, blockage, causes)
     claims += said.claims
     cib = load_cib(store, blockage.input.source)
     pings = find_silent_targets(case, cib, blockage.input.source, causes, blockage.at) if cib else Link()
@@ -160,10 +159,10 @@ def _explain_blockage(case: Case, blockage: Blockage, *, has_older_cause: bool) 
     failed = _follow_failures(case, blockage, causes)
     lifts = _lift_reasons(case, blockage, causes, triggers, older)
     lack = trace_lacking_attribute(store, cib, blockage, causes) if cib else Link()
-    remedies = (*failed.remedies, *lifts, *loosen, *said.remedies, *lack.remedies)
+    remedies = (*failed.remedies, *lifts, *loosen, *lack.remedies)
     told = {one.evidence for one in lack.claims}
     claims = [one for one in claims if not (isinstance(one, AttributeChanged) and one.evidence in told)]
-    return Link((*claims, *lack.claims), (*origins, *failed.questions), remedies)
+    return Link((*claims, *lack.claims), (*origins, *failed.questions, *said.questions), remedies)
 
 
 def _follow_failures(case: Case, blockage: Blockage, reasons: Sequence[Reason]) -> Link:
@@ -211,7 +210,7 @@ def _lift_reasons(
     if not blockage.is_present:
         causes, triggers = [one for one in causes if _is_still_configured(case, cib, one)], ()
     reasons = [*causes, *(one for one in triggers if not causes or one.kind in REVERSIBLE)]
-    former = {one: found[0].new for one in reasons if (found := find_wiped_value(case.store, cib, one, blockage.at))}
+    former = {one: found[0].value for one in reasons if (found := find_wiped_value(case.store, cib, one, blockage.at))}
     steps = {step: one for one in reversed(reasons) if (step := lift_step(one, cib, former.get(one, "")))}
     liftable = sorted(steps.items(), key=lambda pair: reasons.index(pair[1]))
     if len(liftable) > 1 and all(reason.subject.startswith("cli-ban-") for _, reason in liftable):
@@ -262,41 +261,26 @@ def _trace_attribute(case: Case, blockage: Blockage) -> Iterator[AnyClaim]:
     """Yield the change of the node attribute on which a root rests: the trigger, unless another fault came first."""
     if row := find_attribute_change(case.store, blockage):
         is_first = find_blockage(case.store, case.by_id[case.incident.root]) == blockage
-        role: Role = "trigger" if is_first and (blockage.at or 0.0) - row.ts <= REACTION_S else "before"
-        support = cite("inferred", row.id, row.ts)
-        yield AttributeChanged(role=role, name=row.name, owner=row.node, old=row.old, new=row.new, **support)
+        role: Role = "trigger" if is_first and (blockage.at or 0.0) - get_time(row) <= REACTION_S else "before"
+        yield cite_assignment(row, role)
 
 
-def _quote_agent(case: Case, blockage: Blockage, reason: Reason) -> Link:
-    """Return what the service said when its agent took a node's promotion score, and what the agent said there.
-
-    The service's line is a cause if it names a file that had just been edited.
-    """
-    store, lines, nodes = case.store, [], []
-    if change := find_attribute_change(store, blockage):
-        runs = (run for run in list_runs(store) if run.resource == reason.resource and run.covers(change.ts))
-        nodes = [*dict.fromkeys(run.node for run in runs)]
-        for node in nodes:
-            monitor = Finding(node, "", at=change.ts, resources=(reason.resource,), operation="monitor")
-            subject = describe_subject(store, monitor)
-            lines += [one for one in find_telling_lines(store, subject, (), ()) if one.is_cause][:1] if subject else []
-    best = [one.line for one in sorted(lines, key=lambda one: -one.score)[:1]]
-    seen = blockage.at
-    complaint = seen and find_agent_complaint(
-        store, reason.resource, reason.node, seen - LOOK_BACK_S, seen + LOOK_BACK_S
-    )
-    edit = Link()
-    for line in best:
-        errors, worked = [line.message], [Success(line.ts - LOOK_BACK_S, node) for node in nodes]
-        harm = Harm(kind="run", name=reason.resource, nodes=(*nodes,), at=line.ts, alive=worked[0].at, errors=errors)
-        links = explain_harm(case, replace(harm, needs=[*list_error_needs(errors)], successes=worked))
-        edit = next((link for link in links if link.has_role("cause")), edit)
-    claims = []
-    for line in (*best, *([complaint] if complaint else [])):
-        role: Role = "cause" if edit.claims and line in best else "clue"
+def _ask_about_value(case: Case, blockage: Blockage, reasons: Sequence[Reason]) -> Link:
+    """Ask why an agent set the value on which a blockage rests; for a promotion score, with its last complaint."""
+    store, seen, cib = case.store, blockage.at, load_cib(case.store, blockage.input.source)
+    change = find_attribute_change(store, blockage)
+    setter = find_setter(cib, change.name) if cib and change else None
+    is_explained = setter is not None and bool(index_signs(store).get(setter.id))  # by the state of its copies
+    questions = (WhyValue(setter.id, change.node, get_time(change)),) if setter and change and not is_explained else ()
+    reason = next((one for one in reasons if one.kind == "no-promotion-score"), None)
+    if (
+        seen
+        and reason
+        and (line := find_agent_complaint(store, reason.resource, reason.node, seen - LOOK_BACK_S, seen + LOOK_BACK_S))
+    ):
         support = cite("inferred", line.proof, line.ts, line.node)
-        claims.append(ProgramLogged(role=role, program=line.program, quote=line.message, **support))
-    return replace(edit, claims=(*claims, *edit.claims))
+        return Link((ProgramLogged(role="clue", program=line.program, quote=line.message, **support),), questions)
+    return Link(questions=questions)
 
 
 def _explain_closed_nodes(case: Case) -> Iterator[Link]:

@@ -13,7 +13,6 @@ from typing import NamedTuple
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.observed import (
-    AttributeChanged,
     CleanedUp,
     ConfigurationChanged,
     MovedOffFencedNode,
@@ -24,10 +23,12 @@ from pcmklog.incidents.claims.observed import (
 )
 from pcmklog.incidents.diagnosis.catalogue import make_remedy
 from pcmklog.incidents.diagnosis.citations import WORD, cite_activity, cite_change, read_typed_commands
+from pcmklog.incidents.diagnosis.moves.attributes import cite_assignment
 from pcmklog.incidents.diagnosis.questions import REACTION_S, SLACK_S, Case, Link, WhyPlanned
 from pcmklog.incidents.failures.line_ties import AGENT, unwrap
 from pcmklog.incidents.failures.subjects import find_beginning
 from pcmklog.parsers.resource_names import strip_instance
+from pcmklog.state.attributes.history import get_time, has_fallen, read_history
 from pcmklog.state.config.changes import read_changes
 from pcmklog.state.host.commands.kinds import is_command_of_kind
 from pcmklog.state.host.commands.logged import changes_cluster
@@ -51,7 +52,7 @@ order by ts, id
 CONFIGURATION = ("Configuration change", "Non-status change")
 CLEANUP = ("Resource state removal", "Resource op removal", "Resource operation removal", "LRM Refresh")
 """Reasons for which the controller aborts a transition, in the words of its releases."""
-ATTRIBUTE, OWN_ATTRIBUTES = "Transient attribute change", ("fail-count", "last-failure", "master-")
+ATTRIBUTE, MEASURED = "Transient attribute change", "(?!fail-count|last-failure|master-).+"
 AGENT_S = 2.0  # between the warning of an agent and the attribute that it sets
 VERSION = re.compile(r"\bcib=(\d+\.\d+)\.\d+")
 
@@ -195,20 +196,12 @@ def _find_cluster_command(store: Store, plan: Plan) -> Iterator[AnyClaim]:
 
 def _find_fallen_attribute(store: Store, plan: Plan) -> Link | None:
     """Return the attribute of a node that fell to 0 and made the scheduler act, with the warning of its agent."""
-    for event in store.events("attrd.set") if any(row.reason == ATTRIBUTE for row in plan.aborts) else ():
-        name, node, old = (event.fields.get(key, "") for key in ("name", "node", "old"))
-        is_drop = (
-            event.fields.get("new") == "0" and old.isdecimal() and old != "0" and not name.startswith(OWN_ATTRIBUTES)
-        )
+    changes = read_history(store, MEASURED).changes if any(row.reason == ATTRIBUTE for row in plan.aborts) else ()
+    for fallen in filter(has_fallen, changes):
+        name, node, at = fallen.name, fallen.node, get_time(fallen)
         is_named = any(f"{name}=0" in row.text for row in plan.aborts)
-        if (
-            is_drop
-            and is_named
-            and node in plan.nodes
-            and 0 <= plan.transition.ts - (at := event.ts or 0.0) <= REACTION_S
-        ):
-            support = cite("logged", event.id, at)
-            change = AttributeChanged(role="trigger", name=name, owner=node, old=old, new="0", **support)
+        if is_named and node in plan.nodes and 0 <= plan.transition.ts - at <= REACTION_S:
+            change = cite_assignment(fallen, "trigger", "logged")
             lines = map(unwrap, read_lines(store, node, at - AGENT_S, at + AGENT_S))
             said = next((line for line in lines if AGENT.fullmatch(line.program) and line.level == "warning"), None)
             if said is None:

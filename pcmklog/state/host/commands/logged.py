@@ -26,6 +26,7 @@ from pcmklog.store import Row, Store
 
 # If sudo refuses a command, the reason stands in front of the first field.
 SUDO = compile_lazily(r"sudo(?:\[\d+\])?:\s+(\S+) : (?:[A-Z]+=.*?)?COMMAND=(.+)")
+REFUSED = compile_lazily(r"sudo(?:\[\d+\])?:\s+(\S+) : (?![A-Z]+=)([^;]+?) ; .*?COMMAND=(.+)")
 SUDO_FOLDER = compile_lazily(r"\bPWD=(/.*?) ; ")
 SESSION_END = compile_lazily(r"sudo(?:\[\d+\])?: +pam_unix\(sudo(?:-[il])?:session\): session closed")
 SUDO_PID = compile_lazily(r"sudo(?:\[(\d+)\])?:")
@@ -70,6 +71,13 @@ class Command(NamedTuple):
 def read_commands(store: Store) -> list[Command]:
     """Return the commands of all nodes in order of time; one that several files have comes once for each."""
     return parse_commands(_search(store))
+
+
+def read_refused_commands(store: Store) -> list[tuple[Command, str]]:
+    """Return the commands that sudo refused, each with its reason, in order of time."""
+    found = ((hit, REFUSED.search(hit.text)) for hit in _search(store))
+    refused = ((Command(hit.ts, hit.node, one[1], one[3], hit.proof, "sudo"), one[2]) for hit, one in found if one)
+    return sorted(refused, key=lambda one: (one[0].ts, one[0].proof))
 
 
 def parse_commands(hits: Iterable[Hit]) -> list[Command]:

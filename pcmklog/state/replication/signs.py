@@ -1,0 +1,102 @@
+"""What shows the state of each copy of a database: attributes, and lines of the service, as its file describes them."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Mapping, Sequence
+from math import inf
+from typing import TYPE_CHECKING, Literal, NamedTuple
+
+from pcmklog.ingest.time.raw_lines import find_chunks
+from pcmklog.model import Line
+from pcmklog.parsers.software.facts import Software, Table, find_software
+from pcmklog.state.attributes.history import get_time, read_history, read_whole_history
+from pcmklog.state.host.logs.search import Hit, get_chunks, search_system_logs, search_text
+from pcmklog.state.host.logs.service_logs import find_service_logs
+from pcmklog.state.replication.databases import index_databases
+from pcmklog.state.resources.tables import list_outages
+from pcmklog.state.sequences.coverage import find_coverage
+from pcmklog.store import Store, once
+
+if TYPE_CHECKING:
+    from pcmklog.parsers.cib.model import Resource
+
+Shown = Literal["sync", "async", "behind", "primary", "unconfirmed"]
+FOLLOWING = ("sync", "async")
+MAX_TAKEOVERS = 5  # the latest, for which a CIB is read
+WINDOW_S = 3600.0
+"""System logs are searched for so long before each of these takeovers and before the end; a service's own log whole."""
+
+
+class CopySign(NamedTuple):
+    """What a `quote` shows of the copy on a node; `docs/contribute/services.md` explains the values of `shows`.
+
+    A sign `is_stated` if the agent or a hook has set it as an attribute, and `is_refused` if it could not.  One that
+    `is_late` is from a CIB or status output, so its state began earlier.
+    """
+
+    ts: float
+    node: str
+    shows: Shown
+    proof: int | Line
+    quote: str
+    is_stated: bool = False
+    is_refused: bool = False
+    is_late: bool = False
+
+
+@once
+def index_signs(store: Store) -> Mapping[str, Sequence[CopySign]]:
+    """Return the signs of each database in order of time."""
+    return {
+        name: sorted(_read_signs(store, one), key=lambda sign: sign.ts) for name, one in index_databases(store).items()
+    }
+
+
+def _read_signs(store: Store, database: Resource) -> Iterator[CopySign]:
+    if database.software.provides == "hana":
+        from pcmklog.state.hana.copies import list_hana_signs  # noqa: PLC0415 - only HANA needs its model
+
+        yield from list_hana_signs(store, database)
+    entries = database.software.replication.get("sign", ())
+    losses = [row.latest for row in list_outages(store) if (row.resource, row.role) == (database.id, "promoted")]
+    if described := [one for one in entries if "attribute" in one]:
+        yield from _read_attributes(store, database, described, losses[-MAX_TAKEOVERS:])
+    services = [_name_service(one.software) for one in index_databases(store).values()]
+    meanings = {text: one["shows"] for one in entries for text in one.get("lines", ())}
+    if meanings and services.count(_name_service(database.software)) == 1:  # a line does not name its resource
+        for hit in _search_lines(store, database.software, meanings, losses[-MAX_TAKEOVERS:]):
+            text = max((one for one in meanings if one in hit.text), key=len, default="")
+            if text and hit.node:
+                yield CopySign(hit.ts, hit.node, meanings[text], hit.proof, hit.text[hit.text.index(text) :].strip())
+
+
+def _name_service(software: Software) -> str:
+    return software.service or software.name
+
+
+def _read_attributes(
+    store: Store, database: Resource, entries: Sequence[Table], times: Sequence[float]
+) -> Iterator[CopySign]:
+    names = "|".join(dict.fromkeys(one["attribute"] for one in entries))
+    history = read_whole_history(store, names, times)
+    others = tuple(f"{name}-" for name in index_databases(store) if not database.id.startswith(name))
+    logged = {one.proof for one in read_history(store, names).changes}
+    end = find_coverage(store).find_end() or 0.0
+    for change in (one for one in history.changes if one.node and not one.name.startswith(others)):
+        own = (one for one in entries if re.fullmatch(one["attribute"], change.name))
+        if entry := next((one for one in own if re.fullmatch(one.get("value", ".*"), change.value)), None):
+            at, quote = end if get_time(change) == inf else get_time(change), f"{change.name} {change.value}"
+            is_late = change.proof not in logged
+            yield CopySign(at, change.node, entry["shows"], change.proof, quote, is_stated=True, is_late=is_late)
+
+
+def _search_lines(
+    store: Store, software: Software, texts: Mapping[str, Shown], times: Sequence[float]
+) -> Iterator[Hit]:
+    marks, ends = [text.encode() for text in texts], [*times, find_coverage(store).find_end() or 0.0]
+    chunks = {(one.source, one.first_line): one for at in ends for one in find_chunks(store, at - WINDOW_S, at)}
+    yield from search_system_logs(store, chunks.values(), marks)
+    for log in find_service_logs(store):
+        if _name_service(find_software(log.program)) == _name_service(software):
+            yield from search_text(store, log.source, get_chunks(store, log.source.id), marks)

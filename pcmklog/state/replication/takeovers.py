@@ -1,0 +1,116 @@
+"""Each loss of a primary: which node took over, and whether writes that a client was told are done may be missing."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from math import inf
+from typing import TYPE_CHECKING, Literal, NamedTuple
+
+from pcmklog.database.rows import coalesce
+from pcmklog.state.replication.databases import index_databases
+from pcmklog.state.replication.lags import DEATH_S, NOTICING_S, list_behind
+from pcmklog.state.replication.signs import FOLLOWING, CopySign, index_signs
+from pcmklog.state.resources.tables import Outage, list_outages, list_runs
+from pcmklog.state.sequences.coverage import find_coverage
+from pcmklog.store import Store, once
+
+if TYPE_CHECKING:
+    from pcmklog.parsers.cib.model import Resource
+
+VARIANT = "stale-promotion"  # of the findings
+Ground = Literal["sync", "behind", "async", "doubted", "unseen", "not promoted"]
+"""The copy that was promoted was synchronous; had stopped following; followed asynchronously; was synchronous by its
+attribute, but something speaks against that; shows no state.  Or no other copy was promoted."""
+DATA_LOST: dict[Ground, Literal["yes", "no", "unknown"]] = {"sync": "no", "behind": "yes"}
+
+
+class Takeover(NamedTuple):
+    """The `outage` of a primary, with the `ground` of the answer on its data and the `sign` that shows that.
+
+    The former primary `is_back` if it has run again since.
+    """
+
+    outage: Outage
+    ground: Ground
+    sign: CopySign | None = None
+    is_back: bool = False
+
+    @property
+    def successor(self) -> str | None:
+        """The other node that was promoted."""
+        return None if self.outage.target == self.outage.source else self.outage.target
+
+    @property
+    def data_lost(self) -> Literal["yes", "no", "unknown"]:
+        """Whether data may have been lost."""
+        return DATA_LOST.get(self.ground, "unknown")
+
+    @property
+    def in_sync_until(self) -> float | None:
+        """The latest time up to which the secondary may have had all writes, if the logs show one."""
+        if self.ground == "sync":
+            return self.outage.began
+        return self.sign.ts if self.sign and self.sign.shows == "behind" else None
+
+
+@once
+def list_takeovers(store: Store) -> list[Takeover]:
+    """Return the losses of the primaries of all databases, planned ones too, in order of time."""
+    losses = [row for row in list_outages(store) if row.role == "promoted" and row.cause not in ("paused", "removed")]
+    databases = index_databases(store) if losses else {}
+    return [_judge(store, row, databases[row.resource]) for row in losses if row.resource in databases]
+
+
+def _judge(store: Store, outage: Outage, database: Resource) -> Takeover:
+    signs = [one for one in index_signs(store)[database.id] if _is_before_loss(one, outage)]
+    later = (run for run in list_runs(store) if (run.resource, run.node) == (outage.resource, outage.source))
+    is_back = any(
+        run.first_seen > max(outage.latest, outage.stopped or -inf) and run.ending != "failed" for run in later
+    )
+    if outage.target in (None, outage.source):
+        others = sorted({one.node for one in signs} - {outage.source})
+        stale = (_find_behind([one for one in signs if one.node == node]) for node in others)
+        return Takeover(outage, "not promoted", next(filter(None, stale), None), is_back)
+    if database.software.provides == "drbd":
+        return Takeover(outage, _judge_drbd(store, outage), None, is_back)
+    own = [one for one in signs if one.node == outage.target]
+    stated = next((one for one in reversed(own) if one.is_stated), None)
+    is_sync = stated is not None and stated.shows == "sync"
+    if (behind := _find_behind(own)) and (behind.is_refused or not is_sync):
+        return Takeover(outage, "behind", behind, is_back)
+    if is_sync:
+        is_weakened = any(one.shows == "unconfirmed" for one in signs)
+        is_sure = not (behind or is_weakened) and _is_end_witnessed(store, outage)
+        return Takeover(outage, "sync" if is_sure else "doubted", stated, is_back)
+    last = next((one for one in reversed(own) if one.shows in FOLLOWING), None)
+    return Takeover(outage, "async" if last else "unseen", last, is_back)
+
+
+def _is_before_loss(sign: CopySign, outage: Outage) -> bool:
+    """Return whether a sign is no effect of the loss.  An agent judges a copy only while the primary runs."""
+    if sign.is_stated or sign.is_refused:
+        return sign.ts < min(outage.requested or inf, outage.stopped or outage.fenced or outage.latest)
+    return bool(sign.ts < coalesce(outage.earliest, outage.began - NOTICING_S) - DEATH_S)
+
+
+def _find_behind(signs: Sequence[CopySign]) -> CopySign | None:
+    """Return since when a copy was behind after these signs of it."""
+    return next((first for first, end in list_behind(signs) if end == inf), None)
+
+
+def _is_end_witnessed(store: Store, outage: Outage) -> bool:
+    """Return whether the cluster promoted, and the former primary cannot have gone on alone without a line of that."""
+    if not outage.is_end_seen:
+        return False
+    is_logged = find_coverage(store).is_logged(outage.source, outage.began - DEATH_S, outage.began - DEATH_S).is_yes
+    return outage.cause != "node lost" or (is_logged and outage.fenced is not None and outage.sign != "fencing")
+
+
+def _judge_drbd(store: Store, outage: Outage) -> Ground:
+    """Return `behind` for a stale promotion; the kernel's lines do not show that a link was synchronous."""
+    if not store.has("drbd.connection"):
+        return "unseen"
+    from pcmklog.state.replication.divergences import list_divergences  # noqa: PLC0415 - only DRBD needs it
+
+    times = (one.promoted for one in list_divergences(store) if one.promoted and one.stale == outage.target)
+    return "behind" if any(outage.began <= at <= (outage.ended or inf) + DEATH_S for at in times) else "unseen"

@@ -1,0 +1,33 @@
+"""Which role each instance of a promotable resource had when the logs begin.
+
+A primary may run for months without a line.  The CIB on which the cluster first acted shows where it was.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from math import inf
+
+from pcmklog.state.placement.history import find_input, list_inputs, load_placement
+from pcmklog.state.resources.operations import CHANGING_TASKS, ResourceOperation
+from pcmklog.state.resources.witnesses import Sighting
+from pcmklog.store import Store
+
+SLACK_S = 1.0  # the time of a scheduler input has whole seconds
+
+
+def list_first_roles(store: Store, operations: Sequence[ResourceOperation]) -> Iterator[Sighting]:
+    """Yield the roles at the first line of the logs, of the instances whose own start or probe is not logged."""
+    newest, began = find_input(store), min(filter(None, (row.first_ts for row in store.table("node"))), default=None)
+    placement = load_placement(store, newest.source) if newest and newest.has_status and began else None
+    if placement is None or began is None:
+        return
+    for name in (name for name, state in placement.resources.items() if state.is_promotable):
+        own = [row for row in operations if row.resource == name]
+        acted = next((row.ts for row in own if row.task in CHANGING_TASKS), inf)
+        inputs = [one for one in list_inputs(store) if one.is_exact and began <= (one.ts or 0.0) <= acted + SLACK_S]
+        found = {row.node for row in own if row.ts < acted and row.task == "probe"}
+        first = load_placement(store, inputs[0].source) if inputs else placement if acted == inf else None
+        if state := first.resources.get(name) if first else None:
+            yield from (Sighting(began, node, name) for node in state.running_on if node not in found)
+            yield from (Sighting(began, node, name, "promoted") for node in state.promoted_on if node not in found)
