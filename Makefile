@@ -87,9 +87,9 @@ lab: .venv/.installed  ## play a scenario on a real cluster and analyse its bund
 	@test -n "$(SCENARIO)" || { echo "Name a scenario of tools/lab/scenarios: make lab SCENARIO=example_forgotten_ban" >&2; exit 2; }
 	$(BIN)/python -m tools.lab run $(SCENARIO) --analyze
 
-trial: .venv/.installed  ## random faults against a recorded truth: make trial SEED=7 MINUTES=30 [GUESTS=1] [ADVICE=1]; needs root
+trial: .venv/.installed  ## random faults against a recorded truth: make trial SEED=7 MINUTES=30 [GUESTS=1] [DATABASE=pgsql] [ADVICE=1]; needs root
 	@test -n "$(SEED)" || { echo "Name a seed: make trial SEED=7 MINUTES=30" >&2; exit 2; }
-	$(BIN)/python -m tools.lab trial $(SEED) --check $(if $(MINUTES),--minutes $(MINUTES)) $(if $(GUESTS),--guests) $(if $(ADVICE),--advice) $(if $(FAULTS),--faults $(FAULTS))
+	$(BIN)/python -m tools.lab trial $(SEED) --check $(if $(MINUTES),--minutes $(MINUTES)) $(if $(GUESTS),--guests) $(if $(DATABASE),--database $(DATABASE)) $(if $(ADVICE),--advice) $(if $(FAULTS),--faults $(FAULTS))
 
 golden: .venv/.installed  ## write tests/golden/ and the examples in reports/ anew; the diff is what gets reviewed
 	@for bundle in $(SAMPLES); do \

@@ -13,7 +13,7 @@ from tools.lab.scenario import analyze_case, load_scenario, play_scenario
 from tools.lab.trees import build_tree
 from tools.lab.trial.driver import Trial, play_trial
 from tools.lab.trial.faults import list_kinds
-from tools.lab.trial.plan import OLDER_SUITES, choose_plan
+from tools.lab.trial.plan import CHOICES, OLDER_SUITES, choose_database_plan, choose_plan
 
 
 def build_parser() -> argparse.ArgumentParser:
@@ -42,7 +42,9 @@ def build_parser() -> argparse.ArgumentParser:
     trial = commands.add_parser("trial", help="play random faults, and write the bundle and what really happened")
     trial.add_argument("seed", type=int, help="chooses the cluster and the faults")
     trial.add_argument("--minutes", type=float, default=30, help="begin no episode after this time (%(default)s)")
-    trial.add_argument("--guests", action="store_true", help="nodes with kernels and storage")
+    stage = trial.add_mutually_exclusive_group()
+    stage.add_argument("--guests", action="store_true", help="nodes with kernels and storage")
+    stage.add_argument("--database", choices=CHOICES["database"], help="a replicated database and a client that writes")
     trial.add_argument("--faults", nargs="+", default=(), metavar="KIND", help="play these kinds, once each")
     trial.add_argument("--advice", action="store_true", help="run pcmklog's advice before each repair")
     trial.add_argument("--check", action="store_true", help="then compare pcmklog's report with the record")
@@ -98,7 +100,8 @@ def run_campaign(options: argparse.Namespace) -> int:
 
 def run_trial(options: argparse.Namespace) -> int:
     """Launch a run; inside it, play the trial."""
-    plan = choose_plan(options.seed, on_guests=options.guests)
+    seed, database = options.seed, options.database
+    plan = choose_database_plan(seed, database) if database else choose_plan(seed, on_guests=options.guests)
     out = options.out.resolve() / plan.name
     if options.inside:
         trial = Trial(plan, options.minutes, options.faults, options.advice)
@@ -109,7 +112,7 @@ def run_trial(options: argparse.Namespace) -> int:
         raise LabError("--minutes must be more than 0.")
     if (out / "truth.json").exists():
         raise LabError(f"{out} has a recorded trial; move it away, or take another seed.")
-    if plan.kind == "container" and plan.suite in OLDER_SUITES:
+    if plan.kind == "container" and plan.suite in OLDER_SUITES and not database:
         build_tree(OLDER_SUITES[plan.suite])
     print(f"{plan.name}: {', '.join(plan.services)} on {len(plan.nodes)} nodes of {plan.suite}, into {out}", flush=True)
     print("After Ctrl-C the episodes so far are saved; a second one ends the run at once.", flush=True)

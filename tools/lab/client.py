@@ -21,6 +21,8 @@ class Outage(NamedTuple):
 class Client:
     """Opens a TCP connection twice a second. Whatever listens there counts as the service."""
 
+    interval_s = INTERVAL_S
+
     def __init__(self, service: str, address: str, port: int, journal: Journal) -> None:
         self.service = service
         self.is_up = False
@@ -32,11 +34,11 @@ class Client:
     def _probe(self) -> None:
         while True:
             began = time.time()
-            if self._can_connect() != self.is_up:
+            if self._is_served() != self.is_up:
                 self._record_change(round(began, 1))
-            time.sleep(max(0, began + INTERVAL_S - time.time()))
+            time.sleep(max(0, began + self.interval_s - time.time()))
 
-    def _can_connect(self) -> bool:
+    def _is_served(self) -> bool:
         try:
             socket.create_connection(self._target, INTERVAL_S).close()
         except OSError:

@@ -55,6 +55,11 @@ class Cluster:
         seed = setup.site_seed
         self._site = None if seed is None else SiteLife(seed, self.nodes, self._workstation, self.journal)
 
+    def add_volume(self, name: str, size_mb: int) -> None:
+        """Make /mnt/san/NAME a disk with a size of its own, before the first boot."""
+        (self._work / "san" / name).mkdir()
+        call("mount", "-t", "tmpfs", "-o", f"size={size_mb}m,mode=755", name, self._work / "san" / name)
+
     def start(self) -> None:
         """Boot all machines, and wait until the nodes have formed the cluster."""
         for node in (*self.hosts, *self.nodes):
@@ -96,9 +101,13 @@ class Cluster:
 
     def watch(self, service: str, number: int, port: int) -> None:
         """Have a client use the resource `service` at 10.20.0.NUMBER, and wait until it answers."""
-        self.clients[service] = Client(service, network.get_address(number), port, self.journal)
-        if not self.wait_until_up(service, self.join_s):
-            raise LabError(f"{service} never answered.")
+        self.add_client(Client(service, network.get_address(number), port, self.journal))
+
+    def add_client(self, client: Client) -> None:
+        """Record the outages of a client, and wait until it is served."""
+        self.clients[client.service] = client
+        if not self.wait_until_up(client.service, self.join_s):
+            raise LabError(f"{client.service} never answered.")
 
     def wait_until_up(self, service: str, longest_s: float = 120) -> bool:
         return wait_until(lambda: self.clients[service].is_up, longest_s)

@@ -38,7 +38,7 @@ mount -t tmpfs -o mode=755 run run
 mount -t tmpfs -o mode=1777 tmp tmp
 mkdir run/pdu run/lock
 mount --bind ../../../pdu run/pdu
-mount --bind ../../../san mnt/san
+mount --rbind ../../../san mnt/san
 
 mkdir -p .old
 pivot_root . .old

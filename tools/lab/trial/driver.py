@@ -47,8 +47,7 @@ def play_trial(trial: Trial, cluster: Cluster, out: Path) -> None:
     """Build the cluster and play until the time is over, a repair fails, or SIGTERM comes."""
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     plan = trial.plan
-    build_stage(cluster, plan)
-    recorder = Recorder(cluster, plan.list_services())
+    recorder = build_stage(cluster, plan)
     episodes: list[dict[str, Any]] = []
     time.sleep(20)
     end = time.time() + 60 * trial.minutes
@@ -96,6 +95,7 @@ def build_truth(cluster: Cluster, plan: Plan, recorder: Recorder, episodes: Sequ
         **TOLERANCES[plan.kind],
         "groups": {one.group: [one.resource, f"{one.group}-ip"] for one in services},
         "members": {one.group: one.list_members() for one in services},
+        "promotable": [one.promotable for one in services if one.promotable],
         "old_history": plan.old_history,
         "episodes": [episode for episode in episodes if "asked" in episode],
         "states": [*recorder.states],

@@ -38,28 +38,41 @@ class Episode:
         self.entry |= {"number": int(self.folder.name), "began": keep_moment(self.cluster), "faults": [], "whole": None}
         try:
             play = self._break_cluster(kind)
+            self._measure_loss("asked")
             self.entry["asked"] = keep_moment(self.cluster, self.folder)
             if tries_advice:
                 self.entry["advice"] = try_advice(play, self.recorder, self.entry["began"]["at"] - LEAD_S)
+                self._measure_loss("advised")
             if restore_cluster(play, self.recorder):
                 self.entry["whole"] = time.time()
+                self._measure_loss("repaired")
                 time.sleep(self.dice.uniform(*QUIET_S))
         finally:
             self.entry["ended"] = time.time()
+            outages = (one for client in self.cluster.clients.values() for one in client.outages)
+            self.entry["outages"] = [one for one in outages if one.began >= self.entry["began"]["at"]]
             if "asked" not in self.entry:
                 for fault in self.entry["faults"]:
                     fault["error"] = "The run was interrupted."
                 self.entry["asked"] = keep_moment(self.cluster, self.folder)
                 self.entry["ended"] = time.time()
 
+    def _measure_loss(self, moment: str) -> None:
+        """Note what the primary of a database lacks. What it lacks after the repair counts in no later episode."""
+        if self.recorder.copies:
+            found = self.recorder.copies.measure_loss(is_final=moment == "repaired")
+            self.entry.setdefault("data", {})[moment] = found
+            count = "an unknown number of" if found["lost"] is None else sum(one["records"] for one in found["lost"])
+            self.cluster.journal.add(None, f"{moment}: {count} acknowledged records are lost")
+
     def _break_cluster(self, kind: Kind) -> Play:
         has_decoy, has_second, has_failed_repair = (
             self.dice.random() < chance for chance in (DECOY_CHANCE, SECOND_FAULT_CHANCE, FAILED_REPAIR_CHANCE)
         )
         play = self._inject(kind, self.dice.choice(kind.list_services(self.plan)), has_decoy=has_decoy)
-        if has_second and kind.family != "orderly":
+        if has_second and kind.family != "orderly" and not self.plan.database:
             self._add_second_fault(play)
-        time.sleep(kind.wait_s)
+        time.sleep(kind.wait_s * (2 if kind.on == "database" and self.plan.kind == "guest" else 1))
         settle(self.cluster, 5 if kind.family in {"network", "power"} else 45)  # these may never come to rest
         if has_failed_repair and play.checks and not self.recorder.is_whole():
             repair_in_vain(play, self.recorder)

@@ -10,6 +10,8 @@ from tools.lab.cluster import Cluster
 from tools.lab.machine import LabError
 from tools.lab.node import Node, wait_until
 from tools.lab.playbooks import Task
+from tools.lab.trial.databases.engine import Engine, Server
+from tools.lab.trial.databases.engines import make_engine
 from tools.lab.trial.plan import Plan, Service
 from tools.lab.trial.recorder import COMM_LENGTH
 
@@ -32,7 +34,20 @@ class Play:
         self.entry: dict[str, Any] = {"group": service.group, "at": time.time()}
         self.entry |= {"names": [], "nodes": [], "shutdowns": [], "acts": []}
         self.repairs: list[Callable[[], object]] = []
+        self.repairs_on_primary: list[Callable[[Node], object]] = []  # they wait until a database has one
         self.checks: list[tuple[Node, str]] = []  # commands that succeed while the cause is there
+
+    @property
+    def engine(self) -> Engine:
+        """The database of the plan. Its primary is `active`."""
+        return make_engine(self.cluster, self.plan)
+
+    @property
+    def server(self) -> Server:
+        """The database of the plan, for a fault that fits only those that replicate by themselves."""
+        engine = self.engine
+        assert isinstance(engine, Server)
+        return engine
 
     def name(self, *patterns: str, traces: Sequence[str] | None = None, on: Node | None = None) -> None:
         """Say what a right cause names, and how a bundle shows it if in other words; both as regular expressions."""
@@ -76,6 +91,11 @@ class Play:
         self.checks += [(node, check) for node in nodes if check]
         if not self.run("inject", nodes, command, task) or (check and nodes[0].try_run(check).returncode):
             raise LabError(f"`{command}` had no effect. {self.entry['acts'][-1].get('error', '')}")
+
+    def inject_unseen(self, nodes: Sequence[Node], command: str, undo: str = "", check: str = "") -> None:
+        """Make a change that stands for something which nobody typed, so that no log has the command."""
+        self.way = "unseen"
+        self.inject(nodes, command, undo, check)
 
     def inject_unit(self, node: Node, name: str, text: str) -> None:
         """Put a unit or a drop-in into /etc/systemd/system, and have systemd read it."""

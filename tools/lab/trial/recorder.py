@@ -13,6 +13,7 @@ from tools.lab.cluster import Cluster
 from tools.lab.guest.node import Guest
 from tools.lab.machine import FILES, LabError, read_if_there
 from tools.lab.node import Node
+from tools.lab.trial.databases.copies import Copies
 from tools.lab.trial.plan import Service
 
 INTERVAL_S = 0.7
@@ -69,7 +70,8 @@ def parse_proc(text: str, services: Sequence[Service]) -> dict[str, Any]:
 class Recorder:
     """Keeps each state of the nodes that differs from the one before. A node that is off has None."""
 
-    def __init__(self, cluster: Cluster, services: Sequence[Service]) -> None:
+    def __init__(self, cluster: Cluster, services: Sequence[Service], copies: Copies | None = None) -> None:
+        self.copies = copies  # of a replicated database
         self.states: list[dict[str, Any]] = []
         self.now: dict[str, Any] = {}
         self._cluster, self._services = cluster, services
@@ -79,19 +81,24 @@ class Recorder:
         threading.Thread(target=self._watch, daemon=True).start()
 
     def find_host(self, service: Service) -> Node | None:
-        """Return the node on which a server listens."""
+        """Return the node on which a server listens; of a database, the primary."""
         hosts = [name for name, state in self.now.items() if state and service.resource in state["runs"]]
         return next((node for node in self._cluster.nodes if node.name in hosts), None)
+
+    def get_role(self, node: Node) -> str | None:
+        """Return the role of a node's copy of the database, if it runs."""
+        return (self.now.get(node.name) or {}).get("role")
 
     def has_all_daemons(self, node: Node) -> bool:
         state = self.now.get(node.name)
         return bool(state and not state["stopped"] and len(state["daemons"]) + len(state["children"]) == len(NAMES))
 
     def is_whole(self) -> bool:
-        """Tell whether all nodes are members with all daemons, and all clients are served."""
+        """Tell whether all nodes are members with all daemons, all clients are served, and all copies are in sync."""
         nodes, clients = self._cluster.nodes, self._cluster.clients.values()
         joined = all(self.has_all_daemons(one) and len(self._members.get(one.name, ())) == len(nodes) for one in nodes)
-        return joined and all(client.is_up for client in clients)
+        is_in_sync = not self.copies or {*map(self.get_role, nodes)} == {"primary", "in sync"}
+        return joined and is_in_sync and all(client.is_up for client in clients)
 
     def _ask_members(self, node: Node) -> None:
         while True:
@@ -106,8 +113,12 @@ class Recorder:
         if node.pid is None:
             if isinstance(node, Guest):
                 (node.mailbox / "proc").unlink(missing_ok=True)
+            if self.copies:
+                self.copies.forget_role(node)
             return None
-        seen = parse_proc(read_proc(node), self._services)
+        seen = parse_proc(proc := read_proc(node), self._services)
+        if self.copies:
+            self.copies.add_role(node, seen, proc)
         return {
             "boot": node.boots,
             "paused": read_if_there(node.cgroup / "cgroup.freeze") == "1\n",

@@ -6,6 +6,7 @@ from contextlib import suppress
 from tools.lab.cluster import Cluster
 from tools.lab.machine import LabError
 from tools.lab.node import wait_until
+from tools.lab.trial.databases.repair import restore_copies
 from tools.lab.trial.play import Play
 from tools.lab.trial.recorder import Recorder
 
@@ -39,6 +40,9 @@ def restore_cluster(play: Play, recorder: Recorder) -> bool:
             shut_down_all(play)
         start_all(play, recorder)
         with suppress(LabError):
+            if recorder.copies:
+                settle(cluster)
+                restore_copies(play, recorder)
             if attempt or "Failed Resource" in play.spare.try_run("timeout 20 crm_mon -1").stdout:
                 play.run("heal", [play.spare], CLEAN_UP)
         settle(cluster)

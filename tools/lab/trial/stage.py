@@ -4,13 +4,20 @@ import time
 from collections.abc import Iterator
 from xml.etree import ElementTree as ET
 
-from tools.lab import services
+from tools.lab import network, services
 from tools.lab.cluster import Cluster
 from tools.lab.guest import resources, storage
 from tools.lab.guest.cluster import GuestCluster
+from tools.lab.guest.node import Guest
 from tools.lab.node import Node
+from tools.lab.trial.databases.copies import Copies
+from tools.lab.trial.databases.drbd import Drbd
+from tools.lab.trial.databases.engine import Server
+from tools.lab.trial.databases.engines import make_engine
+from tools.lab.trial.databases.stage import install_volumes, list_database_resources
+from tools.lab.trial.databases.writer import Writer
 from tools.lab.trial.plan import Plan, Service
-from tools.lab.trial.recorder import install_probe
+from tools.lab.trial.recorder import Recorder, install_probe
 from tools.lab.trial.rhel_network import install_rhel_network
 
 DRAIN = "[Service]\nExecStopPost=+sleep 6\n"  # so that a stop can time out, or lose a race
@@ -28,23 +35,48 @@ HISTORY_AGE_S = 200 * 86400
 GUEST_MONITOR_S = 30
 
 
-def build_stage(cluster: Cluster, plan: Plan) -> None:
-    """Equip the nodes, boot them, configure the services, and give each a client."""
+def build_stage(cluster: Cluster, plan: Plan) -> Recorder:
+    """Equip the nodes, boot them, configure the services, give each a client, and begin to record."""
     for node in cluster.nodes:
         install_history(node, plan)
         node.extend("/etc/group", "")  # it keeps its groups if it boots another release
         if plan.has_rhel_network:
             install_rhel_network(node, [service.port for service in plan.list_services()])
-    if isinstance(cluster, GuestCluster):
-        prepare_guests(cluster, plan)
-        cluster.start()
-    else:
-        cluster.start()
-        cluster.configure(*list_resources(cluster, plan))
+        if isinstance(node, Guest):
+            install_probe(node)
+    start_services(cluster, plan)
     if len(plan.nodes) == 2:
         cluster.nodes[0].run("crm_resource -r fence-pdu -p pcmk_delay_max -v 8")
+    if plan.database:
+        return Recorder(cluster, plan.list_services(), watch_database(cluster, plan))
     for service in plan.list_services():
         cluster.watch(service.resource, service.number, service.port)
+    return Recorder(cluster, plan.list_services())
+
+
+def start_services(cluster: Cluster, plan: Plan) -> None:
+    """Boot the nodes. Guests are configured before that, and containers after it."""
+    engine = make_engine(cluster, plan) if plan.database else None
+    if isinstance(engine, Server):
+        install_volumes(cluster)
+    elif isinstance(engine, Drbd):
+        engine.prepare_guests()
+    elif isinstance(cluster, GuestCluster):
+        prepare_guests(cluster, plan)
+    cluster.start()
+    if isinstance(engine, Server):
+        cluster.configure(*list_database_resources(engine))
+    elif plan.kind == "container":
+        cluster.configure(*list_resources(cluster, plan))
+
+
+def watch_database(cluster: Cluster, plan: Plan) -> Copies:
+    """Give a database its writing client, and return what watches its servers."""
+    engine = make_engine(cluster, plan)
+    service, address = engine.service, network.get_address(engine.service.number)
+    writer = Writer(service.resource, address, service.port, cluster.journal, engine.session)
+    cluster.add_client(writer)
+    return Copies(engine, writer.ledger)
 
 
 def install_history(node: Node, plan: Plan) -> None:
@@ -107,8 +139,6 @@ def prepare_guests(cluster: GuestCluster, plan: Plan) -> None:
         parts += [resources.build_group(service.group, *build_members(cluster, service))]
         parts += [resources.prefer_node(service.group, home)]
     cluster.define(*parts)
-    for guest in cluster.guests:
-        install_probe(guest)
 
 
 def build_members(cluster: GuestCluster, service: Service) -> Iterator[ET.Element]:

@@ -1,8 +1,9 @@
 """What was done in a trial: the episodes, faults and acts of truth.json."""
 
 import re
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from math import inf
+from typing import NamedTuple
 
 from tools.score.cases import Json
 from tools.score.trials.times import Span
@@ -11,6 +12,14 @@ LEAD_S = 12  # the incident of a lost node begins at its last line, in the quiet
 # For a record whose faults have no family and no traces.
 SERVICE_KINDS = ("kill_service", "stop_by_hand", "address_removed", "typo", "file_mode", "masked", "volume_full")
 TRACELESS_KINDS = ("reset",)
+
+
+class Loss(NamedTuple):
+    """Acknowledged records that a primary lacks, with the times of the first and the last."""
+
+    records: int
+    since: float
+    until: float
 
 
 @dataclass(frozen=True)
@@ -42,6 +51,7 @@ class Fault:
     shut_down: list[str]  # the nodes that were asked to
     acts: list[Act]
     is_broken: bool
+    unlinked: float = inf  # when it cut the secondary off
 
     @property
     def is_of_one_group(self) -> bool:
@@ -61,6 +71,11 @@ class Episode:
     asked: float
     whole: float
     plays: list[Fault]  # with the orderly work
+    losses: list[tuple[float, list[Loss] | None]] = field(default_factory=list)  # at each count
+
+    def find_losses(self, until: float) -> list[Loss] | None:
+        """Return what the primary lacked at the last count before a time; None if there was no primary."""
+        return next((losses for at, losses in reversed(self.losses) if at <= until), None)
 
     @property
     def faults(self) -> list[Fault]:
@@ -87,6 +102,7 @@ def read_episodes(truth: Json) -> list[Episode]:
             asked=(row.get("asked") or {}).get("at", inf),
             whole=row.get("whole") or inf,
             plays=[*map(_read_fault, row["faults"])],
+            losses=[*map(_read_count, row.get("data", {}).values())],
         )
         for place, row in enumerate(truth["episodes"])
     ]
@@ -105,7 +121,12 @@ def _read_fault(row: Json) -> Fault:
         shut_down=[node for _, node in row.get("shutdowns", ())],
         acts=acts,
         is_broken=bool(row.get("error")),
+        unlinked=row.get("unlinked", inf),
     )
+
+
+def _read_count(row: Json) -> tuple[float, list[Loss] | None]:
+    return row["at"], row["lost"] and [Loss(one["records"], one["since"], one["until"]) for one in row["lost"]]
 
 
 def _read_act(row: Json) -> Act:

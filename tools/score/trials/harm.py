@@ -63,6 +63,9 @@ def may_fail_unseen(record: Record, group: str, at: float, *, has_failed: bool) 
     if episode is None or at > episode.whole:
         return False
     begun = [one for one in episode.faults if one.at - record.slack_s <= at]
+    if record.promotable:  # its client writes; but the agent may fail on a primary that serves
+        hit = {node for one in begun for node in one.nodes}
+        return has_failed and record.held_near(lambda nodes: hit & find_hosts(nodes, record.groups[group]), at)
     return record.held_near(_has_frozen_server, at) or any(
         one.family == "storage" or (has_failed and one.family == "service" and one.group == group) for one in begun
     )

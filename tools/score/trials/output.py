@@ -28,8 +28,10 @@ def format_counts(name: str, counts: Counts) -> Iterator[str]:
         if parts := [f"{count} {verdict}" for verdict in Verdict if (count := counts.verdicts[topic, verdict])]:
             yield f"{topic:11}{', '.join(parts)}"
     causes = f", {counts.right_causes} of {counts.traced_causes} causes right" if counts.traced_causes else ""
+    has_data = any(topic in (Topic.LOSS, Topic.NO_LOSS) for topic, _ in counts.verdicts)
+    denied = f", {counts.denied_losses} losses of data denied" if has_data else ""
     yield (
         f"{name}: {counts.false} false in {counts.false_episodes} of {counts.episodes} episodes, "
         f"{counts.missing} missing{causes}, "
-        f"{counts.episodes_lacking_outage} of {counts.episodes} episodes lack an outage"
+        f"{counts.episodes_lacking_outage} of {counts.episodes} episodes lack an outage{denied}"
     )

@@ -44,6 +44,7 @@ class Record:
         self.nodes: list[str] = [*self.states[0]["nodes"]] if self.states else []
         self.groups: dict[str, list[str]] = truth["groups"]  # the resources that were watched
         self.members: dict[str, list[str]] = truth.get("members", self.groups)
+        self.promotable: list[str] = truth.get("promotable", [])  # such a resource runs only where it is the primary
         self.slack_s: float = truth.get("slack_s", SLACK_S)
         self.blind_s: float = truth.get("blind_s", BLIND_S)
         self.old_history: list[str] = truth.get("old_history", [])
@@ -94,6 +95,15 @@ class Record:
             if span.has(pair[1]["at"])
         )
 
+    def list_takeovers(self) -> list[tuple[float, str, str]]:
+        """Return when a node became the only primary after another, with the former and the new one."""
+        primaries = (
+            (one["at"], [name for name in self.nodes if get_role(one["nodes"], name) == "primary"])
+            for one in self.states
+        )
+        sole = [(at, names[0]) for at, names in primaries if len(names) == 1]
+        return [(at, source, target) for (_, source), (at, target) in pairwise(sole) if source != target]
+
     def has_lost_node(self, span: Span) -> bool:
         """Return whether a node was fenced or ended suddenly."""
         times = [one.at for one in self.fencings] + [one.at for one in self.ends if one.how in ("fenced", "sudden")]
@@ -116,6 +126,11 @@ def make_calendar(truth: Json, default_zone: str | None = None) -> Calendar:
 def find_hosts(nodes: Json, resources: Collection[str]) -> set[str]:
     """Return the nodes that run all of the resources."""
     return {name for name, state in nodes.items() if state and {*resources} <= {*state["runs"]}}
+
+
+def get_role(nodes: Json, node: str) -> str | None:
+    """Return whether a node's copy of a database is the `primary`, `in sync` or `behind`; None if it does not run."""
+    return (nodes.get(node) or {}).get("role")
 
 
 def runs_daemon(nodes: Json, node: str, daemon: str) -> bool:

@@ -39,6 +39,11 @@ class Counts:
         return self.count(Verdict.MISSING)
 
     @property
+    def denied_losses(self) -> int:
+        """How often a report says that no data were lost, though the client lost some. They are among the false."""
+        return self.verdicts[Topic.NO_LOSS, Verdict.FALSE]
+
+    @property
     def right_causes(self) -> int:
         return self.verdicts[Topic.CAUSE, Verdict.RIGHT]
 

@@ -27,6 +27,10 @@ class Topic(StrEnum):
     OUTAGE = "outage"
     DOWNTIME = "downtime"
     PLACE = "place"
+    TAKEOVER = "takeover"
+    LOSS = "data loss"
+    NO_LOSS = "no loss"  # the statement that no data were lost
+    IN_SYNC = "in sync"
     FENCING = "fencing"
     NODE_END = "node's end"
     RECOVERY = "recovery"

@@ -8,6 +8,7 @@ from tools.lab.trial.plan import Plan, Service
 from tools.lab.trial.play import Play
 
 Family = Literal["core", "network", "power", "service", "settings", "storage", "orderly"]
+Stage = Literal["container", "guest", "both", "database"]  # "both" is without a database
 Inject = Callable[[Play], None]
 Condition = Callable[[Plan, Service], object]
 
@@ -25,7 +26,7 @@ class Kind(NamedTuple):
     inject: Inject
     family: Family
     wait_s: float  # the time that it gets to show
-    on: Literal["container", "guest", "both"]
+    on: Stage
     fits: Condition | None
     decoy: str  # an innocent command of the same kind, with {service} and a random {number}
 
@@ -35,7 +36,8 @@ class Kind(NamedTuple):
 
     def list_services(self, plan: Plan) -> list[Service]:
         """Return the services of a plan at which it can be aimed."""
-        services = plan.list_services() if self.on in {plan.kind, "both"} else []
+        stages = {"database"} if plan.database else {plan.kind, "both"}
+        services = plan.list_services() if self.on in stages else []
         return [service for service in services if not self.fits or self.fits(plan, service)]
 
 
@@ -46,7 +48,7 @@ def fault(
     family: Family,
     wait_s: float,
     *,
-    on: Literal["container", "guest", "both"] = "container",
+    on: Stage = "container",
     fits: Condition | None = None,
     decoy: str = "",
 ) -> Callable[[Inject], Inject]:
@@ -62,6 +64,16 @@ def fault(
 def is_unit(_plan: Plan, service: Service) -> bool:
     """Tell whether a server is a unit of systemd, whose stop takes some seconds."""
     return bool(service.unit)
+
+
+def is_database(*names: str) -> Condition:
+    """Return the condition that a plan has one of these databases."""
+    return lambda plan, _: plan.database and plan.database.name in names
+
+
+def is_server(plan: Plan, _service: Service) -> bool:
+    """Tell whether the database of a plan replicates by itself, which one on DRBD does not."""
+    return plan.kind == "container"
 
 
 def list_kinds(plan: Plan, names: Sequence[str] = ()) -> list[Kind]:

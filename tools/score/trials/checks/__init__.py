@@ -1,6 +1,16 @@
 """The checks, by topic.  Each takes a comparison and yields results."""
 
-from tools.score.trials.checks import causes, downtime, formats, incidents, nodes, outages, present, recoveries
+from tools.score.trials.checks import (
+    causes,
+    downtime,
+    formats,
+    incidents,
+    nodes,
+    outages,
+    present,
+    recoveries,
+    takeovers,
+)
 from tools.score.trials.comparison import Comparison
 from tools.score.trials.verdicts import Result, Verdict
 
@@ -14,6 +24,7 @@ CHECKS = (
     outages.check_real_outages,
     outages.check_places,
     downtime.check_downtimes,
+    takeovers.check_takeovers,
     nodes.check_fencings,
     nodes.check_ends,
     recoveries.check_recoveries,
