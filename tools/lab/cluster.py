@@ -99,6 +99,13 @@ class Cluster:
         self.get_running_node().try_run(f"timeout {longest_s} crm_resource --wait")
         time.sleep(then_s)
 
+    def wait_until_at_rest(self, longest_s: int) -> None:
+        """Wait until the controllers of all nodes that are on have joined and are idle."""
+        for _ in range(2):  # the controller also rests for a moment between two transitions
+            time.sleep(3)
+            if not wait_until(lambda: all(one.is_joined() for one in self.nodes if one.pid), longest_s, every_s=1):
+                break
+
     def watch(self, service: str, number: int, port: int) -> None:
         """Have a client use the resource `service` at 10.20.0.NUMBER, and wait until it answers."""
         self.add_client(Client(service, network.get_address(number), port, self.journal))

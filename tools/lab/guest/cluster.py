@@ -16,7 +16,7 @@ from tools.lab.guest.node import Guest
 from tools.lab.guest.system import install_system
 from tools.lab.guest.target import Target
 from tools.lab.machine import LabError, call
-from tools.lab.node import Node, wait_until
+from tools.lab.node import Node
 from tools.lab.setup import SSH_CONFIG, Setup, build_cib, install_cib, install_files
 
 
@@ -75,10 +75,7 @@ class GuestCluster(Cluster):
 
     def wait_until_idle(self, then_s: float = 0, longest_s: int = 300) -> None:
         """Wait until all nodes that are on have joined and have nothing left to do, and some seconds more."""
-        for _ in range(2):  # the controller also rests for a moment between two transitions
-            time.sleep(3)
-            if not wait_until(lambda: all(one.is_joined() for one in self.guests if one.pid), longest_s, every_s=1):
-                break
+        self.wait_until_at_rest(longest_s)
         time.sleep(then_s)
 
     def collect(self, tool: Collector = "tar", on: Node | None = None, also: Sequence[str] = ()) -> None:

@@ -56,7 +56,7 @@ def try_advice(play: Play, recorder: Recorder, since: float) -> dict[str, Any]:
     result = run_steps(play, steps)
     if result["commands"]:
         time.sleep(5)
-        settle(cluster)
+        settle(play)
         wait_until(recorder.is_whole, 15)
     waiting = [client for name, client in cluster.clients.items() if name not in served]
     harmed = [name for name, count in served.items() if len(cluster.clients[name].outages) > count]

@@ -13,7 +13,7 @@ from typing import Any, NamedTuple
 
 from tools.lab.cluster import Cluster
 from tools.lab.machine import LabError
-from tools.lab.node import REBOOTED, SWITCHED_OFF
+from tools.lab.node import REBOOTED, SWITCHED_OFF, wait_until
 from tools.lab.trial.episode import Episode
 from tools.lab.trial.faults import Kind, list_kinds
 from tools.lab.trial.moments import list_further_paths
@@ -50,6 +50,8 @@ def play_trial(trial: Trial, cluster: Cluster, out: Path) -> None:
     recorder = build_stage(cluster, plan)
     episodes: list[dict[str, Any]] = []
     time.sleep(20)
+    if plan.database and not wait_until(recorder.is_whole, 60):
+        raise LabError("The secondary does not get in sync; the machine may be too busy.")
     end = time.time() + 60 * trial.minutes
     try:
         for number, kind in enumerate(itertools.takewhile(lambda _: time.time() < end, deal_kinds(trial)), 1):

@@ -73,7 +73,9 @@ class Episode:
         if has_second and kind.family != "orderly" and not self.plan.database:
             self._add_second_fault(play)
         time.sleep(kind.wait_s * (2 if kind.on == "database" and self.plan.kind == "guest" else 1))
-        settle(self.cluster, 5 if kind.family in {"network", "power"} else 45)  # these may never come to rest
+        settle(play, 5 if kind.family in {"network", "power"} else 45)  # these may never come to rest
+        if self.plan.database:  # an agent may choose the next primary only at a later monitor
+            self.cluster.wait_until_up(play.service.resource, 20)
         if has_failed_repair and play.checks and not self.recorder.is_whole():
             repair_in_vain(play, self.recorder)
         return play

@@ -67,7 +67,7 @@ class Plan:
     has_dated_history: bool
     old_history: Sequence[str]
     database: Database | None = None
-    has_site_life: bool = True  # on containers
+    has_site_life: bool = True  # and Ansible; on containers
 
     def list_services(self) -> list[Service]:
         return [Service(**CHOICES["service"][name]) for name in self.services]

@@ -29,7 +29,8 @@ class Play:
         self.spare = dice.choice(self.others)
         self.victim = dice.choice([active, active, self.spare])
         self.targets = dice.choice([[self.spare], cluster.nodes])  # of a fault that waits for the next start
-        ways: list[Way] = ["sudo", "shell"] if plan.kind == "guest" else ["sudo", "sudo", "shell", "ansible"]
+        has_ansible = plan.kind == "container" and plan.has_site_life
+        ways: list[Way] = ["sudo", "sudo", "shell", "ansible"] if has_ansible else ["sudo", "shell"]
         self.way = dice.choice(ways)
         self.entry: dict[str, Any] = {"group": service.group, "at": time.time()}
         self.entry |= {"names": [], "nodes": [], "shutdowns": [], "acts": []}

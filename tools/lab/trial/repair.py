@@ -3,7 +3,6 @@
 import time
 from contextlib import suppress
 
-from tools.lab.cluster import Cluster
 from tools.lab.machine import LabError
 from tools.lab.node import wait_until
 from tools.lab.trial.databases.repair import restore_copies
@@ -15,10 +14,14 @@ CLEAN_UP = "timeout 40 crm_resource --cleanup"
 ATTEMPTS = 4
 
 
-def settle(cluster: Cluster, longest_s: int = 45) -> None:
+def settle(play: Play, longest_s: int = 45) -> None:
     """Wait until the cluster has nothing left to do, if that comes in time."""
+    longest_s *= 2 if play.plan.kind == "guest" else 1
     with suppress(LabError):  # all nodes are off
-        cluster.wait_until_idle(longest_s=longest_s * (2 if cluster.setup.kind == "guest" else 1))
+        if play.plan.database:  # `crm_resource --wait` may not return while one of its instances is stopped
+            play.cluster.wait_until_at_rest(longest_s)
+        else:
+            play.cluster.wait_until_idle(longest_s=longest_s)
 
 
 def repair_in_vain(play: Play, recorder: Recorder) -> None:
@@ -41,11 +44,11 @@ def restore_cluster(play: Play, recorder: Recorder) -> bool:
         start_all(play, recorder)
         with suppress(LabError):
             if recorder.copies:
-                settle(cluster)
+                settle(play)
                 restore_copies(play, recorder)
             if attempt or "Failed Resource" in play.spare.try_run("timeout 20 crm_mon -1").stdout:
                 play.run("heal", [play.spare], CLEAN_UP)
-        settle(cluster)
+        settle(play)
         if wait_until(recorder.is_whole, 20) and all(node.is_joined() for node in cluster.nodes):
             return True
     return False

@@ -9,10 +9,12 @@ from tools.lab.trial.databases.engine import MONITOR_PASSWORD, REPLICATION_PASSW
 from tools.lab.trial.databases.sessions import USER, MariadbSession
 
 DATA, BACKUP, LOG = f"{VOLUME}/mysql", "/mnt/san/backup", "/var/log/mysql/error.log"
+# The agent means to set log_slave_updates, but drops its second argument.
 SETTINGS = f"""\
 {services.MARIADB_SETTINGS}datadir={DATA}
 log_bin=binlog
 relay_log=relay
+log_slave_updates
 read_only=1
 slave_net_timeout=10
 innodb_buffer_pool_size=32M

@@ -19,7 +19,7 @@ def restore_copies(play: Play, recorder: Recorder) -> None:
     while play.repairs_on_primary:
         play.repairs_on_primary.pop()(primary)
     secondary = find_other(play, primary)
-    if not wait_until(lambda: recorder.get_role(secondary) == "in sync", 8):
+    if not wait_until(lambda: recorder.get_role(secondary) == "in sync", 5):
         rebuild_secondary(play, recorder, primary, secondary)
 
 
@@ -32,7 +32,7 @@ def take_out(play: Play, recorder: Recorder, node: Node) -> None:
     """Have the cluster stop the server of a node, and keep it stopped."""
     play.configure_when_possible(f"crm_resource --ban -r {play.engine.clone} -N {node.name}")
     wait_until(lambda: not recorder.get_role(node), 60)
-    play.cluster.wait_until_idle(longest_s=30)
+    play.cluster.wait_until_at_rest(30)
 
 
 def force_primary(play: Play, recorder: Recorder, node: Node) -> None:

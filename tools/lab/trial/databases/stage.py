@@ -22,8 +22,8 @@ ExecStart=/usr/local/sbin/san-attach
 """
 ATTACH = '#!/bin/sh\nsleep "$(cat "/mnt/san/$(uname -n).delay" 2>/dev/null || echo 0)"\n'
 OPERATIONS = (
-    "op start timeout=30s op stop timeout=25s op promote timeout=30s op demote timeout=25s op notify timeout=20s"
-    " op monitor interval=7s timeout=15s op monitor interval=6s role=Promoted timeout=15s"
+    "op start timeout=35s op stop timeout=25s op promote timeout=40s op demote timeout=25s op notify timeout=40s"
+    " op monitor interval=7s timeout=30s op monitor interval=6s role=Promoted timeout=30s"
 )
 
 
@@ -64,6 +64,6 @@ def list_ping_rules(clone: str) -> Iterator[str]:
 def list_health_rules() -> Iterator[str]:
     """Yield what empties a node whose archive disk is nearly full."""
     parameters = f"disks={ARCHIVE} disk_unit=M min_disk_free=20M"
-    yield f"primitive sysinfo ocf:pacemaker:SysInfo params {parameters} op monitor interval=15s timeout=40s"
+    yield f"primitive sysinfo ocf:pacemaker:SysInfo params {parameters} op monitor interval=20s timeout=40s"
     yield "clone sysinfo-clone sysinfo meta allow-unhealthy-nodes=true"
     yield "property node-health-strategy=migrate-on-red"

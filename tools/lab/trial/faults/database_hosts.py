@@ -58,13 +58,15 @@ def expire_monitor_user(play: Play) -> None:
     play.inject_unseen([play.victim], query(f"{alter} PASSWORD EXPIRE"), undo)
 
 
-@fault("service", 40, on="database", fits=is_database("redis"))
+@fault("service", 35, on="database", fits=is_database("redis"))
 def rotate_password_in_file(play: Play) -> None:
     """The agent reads the new password from the file, while the server still has the old one."""
+    new = "Watch-9914"
     edit, config = "sed -i 's/^requirepass .*/requirepass {}/' {}", play.service.config
     play.name("WRONGPASS", "NOAUTH", "AUTH failed", "requirepass", "password", traces=["WRONGPASS", "NOAUTH"])
-    play.repair_with([play.victim], "pkill -x redis-server")
-    play.inject_unseen([play.victim], edit.format("Watch-9914", config), edit.format(MONITOR_PASSWORD, config))
+    reset = play.server.build_query(f"CONFIG SET requirepass {MONITOR_PASSWORD}").replace(MONITOR_PASSWORD, new, 1)
+    play.repair_with([play.victim], reset)  # it may have been started with the new one
+    play.inject_unseen([play.victim], edit.format(new, config), edit.format(MONITOR_PASSWORD, config))
 
 
 @fault("service", 35, on="database", fits=is_server, decoy="sed -i '1i # reviewed in ticket {number}' {service.config}")
