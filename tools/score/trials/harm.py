@@ -6,7 +6,7 @@ from math import inf
 
 from tools.score.cases import Json
 from tools.score.trials.episodes import Episode
-from tools.score.trials.record import Record, find_hosts, is_well
+from tools.score.trials.record import Record, find_hosts, get_role, is_well
 from tools.score.trials.times import Span
 
 DAEMONS = ("corosync", "pacemaker", "sbd")
@@ -17,6 +17,8 @@ def find_first_harm(record: Record, episode: Episode) -> float:
     span = Span(episode.began, min(episode.asked, episode.span.until))
     times = [*list_node_changes(record), *(one.at for one in record.fencings)]
     times += [one.since for group in record.groups for one in list_harmful_outages(record, episode, group)]
+    lags = record.list_spans(lambda nodes: any(get_role(nodes, one) == "behind" for one in nodes))
+    times += [one.since for one in lags if one.seconds > record.slack_s]
     if not any("children" in node for state in record.states[:1] for node in state["nodes"].values() if node):
         times += [one.at for one in episode.faults]  # such a record would not show a respawn
     return min(filter(span.has, times), default=inf)
@@ -47,12 +49,14 @@ def list_harmful_outages(record: Record, episode: Episode, group: str) -> list[S
 
 
 def list_node_changes(record: Record) -> Iterator[float]:
-    """Yield when a boot, a daemon or a membership changed, or a long freeze began."""
+    """Yield when a boot, a daemon, a membership or the role of a database changed, or a long freeze began."""
     for node in record.nodes:
         states = [(state["at"], state["nodes"][node] or {}) for state in record.states]
         for key in ("boot", "daemons", "children", "members"):
             values = [(at, state.get(key)) for at, state in states if key != "members" or state.get(key)]
             yield from (at for (_, before), (at, after) in pairwise(values) if before != after)
+        roles = [(at, state.get("role") and state["role"] == "primary") for at, state in states]
+        yield from (at for (_, before), (at, after) in pairwise(roles) if before != after)
     frozen = record.list_spans(lambda nodes: any(one["paused"] or one.get("stopped") for one in nodes.values() if one))
     yield from (one.since for one in frozen if one.seconds > record.blind_s)
 

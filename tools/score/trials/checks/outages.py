@@ -7,7 +7,7 @@ from math import inf
 from tools.score.cases import Json
 from tools.score.trials.comparison import Comparison, read_span, read_widest_span
 from tools.score.trials.harm import may_fail_unseen
-from tools.score.trials.record import Record, find_hosts
+from tools.score.trials.record import Record, find_hosts, get_role
 from tools.score.trials.times import Span, measure_uncovered, read_time
 from tools.score.trials.verdicts import Result, Topic, Verdict, judge_claim
 
@@ -70,7 +70,7 @@ def check_places(case: Comparison) -> Iterator[Result]:
                 span = Span(read_time(run["since"], -inf), read_time(run["until"])).clip(case.span)
                 is_bounded = run["since"] and run["ending"] != "unknown" and (run["until"] or not case.view.is_partial)
                 if span.seconds and is_bounded:
-                    yield _judge_run(case.record, service["resource"], run["node"], span, outages)
+                    yield _judge_run(case.record, service["resource"], run, span, outages)
 
 
 def _list_rows(case: Comparison, group: str) -> list[Json]:
@@ -129,9 +129,12 @@ def _judge_nodes(record: Record, row: Json, watched: set[str], real: list[list[S
     return Verdict.RIGHT, "as recorded"
 
 
-def _judge_run(record: Record, resource: str, node: str, span: Span, outages: list[Span]) -> Result:
+def _judge_run(record: Record, resource: str, run: Json, span: Span, outages: list[Span]) -> Result:
+    node, in_any_role = run["node"], resource in record.promotable and run["role"] != "promoted"
     claim = f"{resource} runs on {node} {span}"
-    for absence in record.list_spans(lambda nodes: node not in find_hosts(nodes, [resource])):
+    for absence in record.list_spans(
+        lambda nodes: not get_role(nodes, node) if in_any_role else node not in find_hosts(nodes, [resource])
+    ):
         if measure_uncovered(wrong := absence.clip(span), outages) > record.blind_s:
             return judge_claim(Topic.PLACE, wrong.since, claim, f"it was not there {wrong}")
     return Result(Topic.PLACE, Verdict.RIGHT, span.since, claim)

@@ -5,7 +5,7 @@ from collections.abc import Callable, Iterator
 from tools.score.cases import Json
 from tools.score.trials.comparison import Comparison
 from tools.score.trials.harm import may_fail_unseen
-from tools.score.trials.record import find_hosts, is_well, may_be_member, runs_daemon
+from tools.score.trials.record import find_hosts, get_role, is_well, may_be_member, runs_daemon
 from tools.score.trials.times import Span, read_time
 from tools.score.trials.verdicts import Result, Topic, Verdict, judge_claim
 
@@ -48,7 +48,13 @@ def _judge_service(case: Comparison, group: str, row: Json, last: Span) -> Resul
     record, end = case.record, case.view.end
     if row["state"] == "running":
         watched, said = {*record.groups[group]} & {*row["resources"]}, {*(row["nodes"] or ())}
-        is_right = record.held_in(lambda nodes: (hosts := find_hosts(nodes, watched)) and said <= hosts, last)
+
+        def runs_there(nodes: Json) -> bool:
+            hosts = find_hosts(nodes, watched)
+            secondaries = {name for name in nodes if watched & {*record.promotable} and get_role(nodes, name)}
+            return bool(hosts) and said <= hosts | secondaries
+
+        is_right = record.held_in(runs_there, last)
         return judge_claim(Topic.AT_END, end, row["text"], "" if is_right else "it did not run there")
     is_right = any(map(last.overlaps, record.list_outages(group)))
     if not is_right and may_fail_unseen(record, group, end, has_failed=True):
