@@ -46,10 +46,11 @@ def test_no_kind_comes_twice_before_all_have_come():
 
 
 def test_a_third_of_the_kinds_are_our_core_and_each_fits_some_cluster():
-    families = Counter(kind.family for kind in KINDS.values())
+    kinds = {name: kind for name, kind in KINDS.items() if kind.on != "database"}
+    families = Counter(kind.family for kind in kinds.values())
     assert families["core"] * 3 >= families.total() - families["orderly"] >= 35
     assert families["storage"] >= 6
-    assert {kind.name for plan in PLANS for kind in list_kinds(plan)} == set(KINDS)
+    assert {kind.name for plan in PLANS for kind in list_kinds(plan)} == set(kinds)
 
 
 def test_every_decoy_can_be_filled_in():

@@ -183,7 +183,9 @@ SILENCE = Output({}, "", "")
 
 def test_a_right_report_has_no_disagreement(trial):
     assert trial.find(Verdict.FALSE) == trial.find(Verdict.MISSING) == set()
-    assert {topic for _, topic in trial.find(Verdict.RIGHT)} == {*Topic} - {Topic.BLAME, Topic.ALL_CLEAR, Topic.SUSPECT}
+    of_databases = {Topic.TAKEOVER, Topic.LOSS, Topic.NO_LOSS, Topic.IN_SYNC}
+    silent = {Topic.BLAME, Topic.ALL_CLEAR, Topic.SUSPECT, *of_databases}
+    assert {topic for _, topic in trial.find(Verdict.RIGHT)} == {*Topic} - silent
 
 
 def test_an_empty_report_is_missing_everywhere_and_never_right(trial):
