@@ -13,7 +13,7 @@ from typing import Any, NamedTuple
 
 from tools.lab.cluster import Cluster
 from tools.lab.machine import LabError
-from tools.lab.node import REBOOTED, SWITCHED_OFF
+from tools.lab.node import REBOOTED, SWITCHED_OFF, wait_until
 from tools.lab.trial.episode import Episode
 from tools.lab.trial.faults import Kind, list_kinds
 from tools.lab.trial.moments import list_further_paths
@@ -47,10 +47,11 @@ def play_trial(trial: Trial, cluster: Cluster, out: Path) -> None:
     """Build the cluster and play until the time is over, a repair fails, or SIGTERM comes."""
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     plan = trial.plan
-    build_stage(cluster, plan)
-    recorder = Recorder(cluster, plan.list_services())
+    recorder = build_stage(cluster, plan)
     episodes: list[dict[str, Any]] = []
     time.sleep(20)
+    if plan.database and not wait_until(recorder.is_whole, 60):
+        raise LabError("The secondary does not get in sync; the machine may be too busy.")
     end = time.time() + 60 * trial.minutes
     try:
         for number, kind in enumerate(itertools.takewhile(lambda _: time.time() < end, deal_kinds(trial)), 1):
@@ -96,6 +97,7 @@ def build_truth(cluster: Cluster, plan: Plan, recorder: Recorder, episodes: Sequ
         **TOLERANCES[plan.kind],
         "groups": {one.group: [one.resource, f"{one.group}-ip"] for one in services},
         "members": {one.group: one.list_members() for one in services},
+        "promotable": [one.promotable for one in services if one.promotable],
         "old_history": plan.old_history,
         "episodes": [episode for episode in episodes if "asked" in episode],
         "states": [*recorder.states],
