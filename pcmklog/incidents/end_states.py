@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 
 from pcmklog.database.rows import group_rows
 from pcmklog.incidents.claims.base import cite
@@ -99,15 +99,18 @@ def _list_nodes(store: Store, incidents: Sequence[Incident], by_id: Mapping[str,
             )
 
 
-def find_fenced_off(store: Store) -> dict[str, str]:
-    """Return the fencing action of each node that has stayed down: it was switched off, or its reboot is overdue."""
+def find_fenced_off(store: Store, primaries: Collection[str] = ()) -> dict[str, str]:
+    """Return the fencing action of each node that has stayed down: it was switched off, or its reboot is overdue.
+
+    For former `primaries` it is enough that they are not seen again.
+    """
     found = {}
     for node, state in find_node_states(store).items():
         if state.state == "down" and state.absence and state.absence.fenced is not None:
             action = next((row.action for row in store.table("fencing") if row.id == state.absence.fencing), None)
             coverage, fenced = find_coverage(store), state.absence.fenced
             is_overdue = coverage.covers(fenced, RETURN_S) and not coverage.covers(fenced, RETURN_S, node)
-            if action in ("off", "poweroff") or (action and is_overdue):
+            if action in ("off", "poweroff") or (action and (is_overdue or node in primaries)):
                 found[node] = action
     return found
 

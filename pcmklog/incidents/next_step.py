@@ -220,7 +220,8 @@ def _advise_separate_faults(report: IncidentReport) -> Iterator[Action]:
 
 def _mention_power(store: Store, report: IncidentReport, actions: Iterable[Action]) -> Iterator[Action]:
     """Yield the actions; the first with a command for a node that is still off says so."""
-    off, table = find_fenced_off(store) if report.diagnosis else {}, load_commands()
+    former = [claim.takeover.outage.source for claim in report.takeovers]
+    off, table = find_fenced_off(store, former) if report.diagnosis else {}, load_commands()
     for action in actions:
         step, node = action.step, next(iter(action.nodes), None) or ""
         if node in off and any(

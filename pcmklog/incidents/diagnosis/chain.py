@@ -45,6 +45,7 @@ MOVES: Mapping[type[Question], Sequence[Move]] = {
         releases.judge_symptom,
         pings.explain_eviction,
         replication.explain_lag,
+        replication.explain_stall,
         replication.explain_second_primary,
     ),
     questions.WhyFailed: (followers.find_restarted_followers,),

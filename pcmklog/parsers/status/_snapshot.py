@@ -87,12 +87,13 @@ def drop_spare_replicas(facts: Iterable[Fact], bundles: Iterable[str]) -> list[F
 
 
 def drop_unless_hana(facts: Sequence[Fact]) -> list[Fact]:
-    """Return the facts without node attributes, bans and clones, unless SAP HANA is there, which needs them."""
+    """Return the facts without bans, clones and mere scores, unless SAP HANA is there, which needs them."""
     if any(fact.subject == "attribute" and fact.name.startswith("hana_") for fact in facts):
         return [*facts]
     has_database = any("SAPHana" in fact.name or "SAPHana" in fact.action for fact in facts)
-    unread = ("attribute",) if has_database else ("attribute", "ban", "clone")
-    return [fact for fact in facts if fact.subject not in unread]
+    unread = () if has_database else ("ban", "clone")
+    kept = (fact for fact in facts if not (fact.subject == "attribute" and fact.name.startswith(("master-", "lpa_"))))
+    return [fact for fact in kept if fact.subject not in unread]
 
 
 def find_time(text: str) -> PrintedTime | None:

@@ -15,6 +15,7 @@ import re
 from collections.abc import Callable, Iterator, Sequence
 from typing import NamedTuple
 
+from pcmklog.parsers.software.facts import is_known_attribute
 from pcmklog.parsers.status import _operations
 from pcmklog.parsers.status._failed_list import FailedList
 from pcmklog.parsers.status._snapshot import (
@@ -86,7 +87,7 @@ NODES = re.compile(r"(?P<state>(?:Remote|Guest)?(?:Online|OFFLINE)|Standby|Maint
 OWN = re.compile(r"Node:? (?P<name>[^\s:]+)(?: \(\d+\))?:$")  # below it stands what is so on this node
 # An attribute of the agent `ping`: how many of the hosts that it asks answer, times a multiplier.
 PINGED = re.compile(r"\S+\s*: \S+\s*: Connectivity is (?P<state>lost|degraded)")
-HANA = re.compile(r"(?:\+ )?(?P<name>(?:hana_|lpa_|master-)\S+)\s*: (?P<value>\S+)")
+ATTRIBUTE = re.compile(r"(?:\+ )?(?P<name>\S+?)\s*: (?P<value>\S+)")
 FAIL_COUNT = re.compile(
     r"(?P<name>\S+): migration-threshold=(?P<most>\d+|INFINITY) fail-count=(?P<count>\d+|INFINITY)"
     r"(?: last-failure='(?P<at>[^']*)')?"
@@ -281,9 +282,11 @@ class _Reader:
         return False
 
     def _attribute(self, number: int, text: str) -> bool:
-        if found := HANA.match(text) if self.owner else None:
-            self.snapshot.add(number, "attribute", found["name"], "set", said=found["value"], node=self.owner)
-        return found is not None
+        found = ATTRIBUTE.match(text) if self.owner and "migration-threshold=" not in text else None
+        if found is None or not is_known_attribute(found["name"]):
+            return False
+        self.snapshot.add(number, "attribute", found["name"], "set", said=found["value"], node=self.owner)
+        return True
 
     def _ban(self, number: int, text: str) -> bool:
         if ban := BAN.match(text):

@@ -12,6 +12,7 @@ import re
 from collections.abc import Mapping, Sequence
 
 from pcmklog.parsers.config import _xml
+from pcmklog.parsers.software.facts import is_known_attribute
 from pcmklog.parsers.status._operations import TASK, name_task
 from pcmklog.parsers.status._snapshot import Snapshot, TextLine, drop_spare_replicas, drop_unless_hana, find_time
 
@@ -95,7 +96,7 @@ class _Reader:
         name = own.get("name", "")
         if tag == "node":
             self.owner = name
-        elif name.startswith(("hana_", "lpa_", "master-")):
+        elif is_known_attribute(name):
             self.snapshot.add(number, "attribute", name, "set", said=own.get("value", ""), node=self.owner)
 
     def _dc(self, own: Mapping[str, str], number: int) -> None:

@@ -87,6 +87,7 @@ def _describe_resource(placement: Placement, unit: str) -> Json:
         "id": unit,
         "running_on": list(state.running_on),
         "promoted_on": list(state.promoted_on),
+        "promotable": state.is_promotable,
         "failed": state.failed,
         "managed": state.is_managed,
         "blocked": placement.is_blocked(unit),

@@ -11,7 +11,7 @@ from pcmklog.query.why.chains import Json
 from pcmklog.report.facts import format_location
 from pcmklog.report.postmortem.types import Incident, select_entries
 from pcmklog.report.wording import escape_json_controls, flatten_text
-from pcmklog.words import COMMAND, full_stop
+from pcmklog.words import COMMAND, full_stop, listing
 
 MAX_STEPS = 40  # of a chain on a terminal
 MIN_WIDTH = 60
@@ -55,9 +55,12 @@ def _count(answer: Json) -> str:
     if not answer["input"]["has_status"]:
         blocked = sum(each["blocked"] for each in resources)
         return f"Resources that the configuration leaves no node: {blocked} of {len(resources)}."
-    running = sum(bool(each["running_on"]) and not each["failed"] for each in resources)
+    serving = [each for each in resources if each["promoted_on" if each.get("promotable") else "running_on"]]
+    running = sum(not each["failed"] for each in serving)
+    alone = [each["id"] for each in serving if each.get("promotable") and len(each["running_on"]) == 1 < len(nodes)]
+    remark = f" Without a secondary: {listing(alone)}." if alone else ""
     online = sum(each["state"] == "online" for each in nodes)
-    return f"Resources running: {running} of {len(resources)}. Nodes online: {online} of {len(nodes)}."
+    return f"Resources running: {running} of {len(resources)}. Nodes online: {online} of {len(nodes)}.{remark}"
 
 
 def _describe_input(answer: Json) -> str:

@@ -40,7 +40,7 @@ from pcmklog.report.data.planned import describe_others, describe_planned, find_
 from pcmklog.report.data.processes import list_processes
 from pcmklog.report.data.sections import build_activity_keys
 from pcmklog.report.data.sequences import build_sequence_rows
-from pcmklog.report.data.services import list_services
+from pcmklog.report.data.services import list_services, list_unobserved
 from pcmklog.report.data.settings_matrix import list_settings
 from pcmklog.report.data.snapshots import list_hana_secondaries, list_snapshots
 from pcmklog.report.data.types import Report
@@ -148,6 +148,7 @@ def build_report_data(  # noqa: PLR0913 - all that was found
         "processes": list_processes(store),
         "snapshots": list_snapshots(store),
         "hana_secondaries": list_hana_secondaries(store),
+        "not_observed": list_unobserved(store),
     }
     readable = cast("Report", result)
     with use_report_zone(readable):

@@ -9,6 +9,8 @@ from pcmklog.incidents.downtime import measure_downtime, merge_outages, split_in
 from pcmklog.incidents.findings.evidence import build_evidence_row
 from pcmklog.incidents.outage_sentences import describe_length
 from pcmklog.model import Section
+from pcmklog.report.data.types import PeriodRow
+from pcmklog.state.config.properties import list_maintenance_times
 from pcmklog.state.resources import tables
 from pcmklog.state.resources.places import Place, find_places
 from pcmklog.state.resources.tables import NO_SERVICES, Run, Service, index_services, list_runs
@@ -92,3 +94,8 @@ def serialize_outage(row: Row) -> Section:
         "parts": [part._asdict() for part in split_into_parts(row)],
         "length": describe_length(row),
     }
+
+
+def list_unobserved(store: Store) -> list[PeriodRow]:
+    """Return the times in maintenance mode, in which no monitor ran."""
+    return [{"since": format_iso(since), "until": format_iso(until)} for since, until in list_maintenance_times(store)]

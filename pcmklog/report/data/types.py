@@ -190,6 +190,13 @@ class ReturnRow(TypedDict):
     at: str | None
 
 
+class PeriodRow(TypedDict):
+    """A time range; `until` is null if it lasts."""
+
+    since: str | None
+    until: str | None
+
+
 class TakeoverRow(TypedDict):
     """The loss of a primary; `to_node` is null if no other node was promoted."""
 
@@ -397,6 +404,7 @@ class Report(TypedDict, total=False):  # a whole report has all keys that are no
     changes: list[Section]
     snapshots: list[Section]
     hana_secondaries: list[Section]
+    not_observed: NotRequired[list[PeriodRow]]  # the times in maintenance mode
     # For the HTML page: missing with `page=False`, and in the JSON report
     origins: NotRequired[dict[str, list[str]]]
     events: NotRequired[Section]

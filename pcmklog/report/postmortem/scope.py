@@ -61,7 +61,11 @@ def list_checked(report: Report) -> list[str]:
 def list_limitations(report: Report, quoted: Collection[Row], *, are_lines_answered: bool = False) -> list[Entry]:
     """Return the limitations of the logs and of the analysis, without requests and the `quoted` lines."""
     has_incidents = bool(facts.get_rows(report, "incidents"))
-    texts = [*([] if has_incidents else _describe_limits(report)), *_describe_gaps(report)]
+    texts = [
+        *([] if has_incidents else _describe_limits(report)),
+        *_describe_unobserved(report),
+        *_describe_gaps(report),
+    ]
     errors = [] if are_lines_answered else describe_open_errors(report, quoted)
     return [*map(make_entry, list_log_limits(report)), *errors, *map(make_entry, texts)]
 
@@ -114,6 +118,15 @@ def _describe_limits(report: Report) -> list[str]:
         and max(wording.measure_seconds(first, span[0]) or 0, wording.measure_seconds(span[1], last) or 0) > SHORTER_S
     ]
     return [usual[0], *short[:MAX_LISTED], *usual[1:]]
+
+
+def _describe_unobserved(report: Report) -> Iterator[str]:
+    times = [
+        f"from {_second(row['since'])} " + (f"to {_second(row['until'], row['since'])}" if row["until"] else "on")
+        for row in facts.get_rows(report, "not_observed")
+    ]
+    if times:
+        yield f"Services were not observed in maintenance mode, {list_first(times, MAX_LISTED)}."
 
 
 def _describe_gaps(report: Report) -> Iterator[str]:

@@ -1,10 +1,10 @@
-"""A service had to leave a node whose connectivity or health attribute got worse.
+"""A service had to leave a node whose attribute or promotion score got worse.
 
 ## What it finds
 A service that the cluster stopped or demoted without a request and without a failure, within 90 seconds after an
-attribute of its node changed: that of a ping or ethmonitor resource, or a `#health` attribute. A location rule or
-node-health-strategy scores the node lower with the new value. The first value after a node's start and the removal of
-an attribute do not count. If no node was left, it is RSC810.
+attribute of its node changed: one that a resource sets, such as ping or ethmonitor, or a `#health` attribute. A
+location rule or node-health-strategy scores the node lower with the new value, or it is a lower promotion score. The
+first value after a node's start and the removal of an attribute do not count. If no node was left, it is RSC810.
 
 ## Why it matters
 The service was interrupted, although no operation failed. While the attribute keeps its value, the node may be unable

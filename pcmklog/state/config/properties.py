@@ -7,7 +7,7 @@ read; where a configuration has both, the new one wins.
 from __future__ import annotations
 
 from bisect import bisect_right
-from itertools import takewhile
+from itertools import groupby, takewhile, zip_longest
 from math import inf
 from operator import attrgetter
 
@@ -66,6 +66,13 @@ def find_maintenance(store: Store, ts: float) -> PropertyChange | None:
     """Return the logged change by which the cluster was in maintenance mode at a time."""
     change = find_change(store, "maintenance-mode", ts)
     return change if change and is_on(change) else None
+
+
+def list_maintenance_times(store: Store) -> list[tuple[float, float | None]]:
+    """Return the logged begin and end of each maintenance mode; the end is None if it lasts."""
+    dated = (change for change in _get_changes(store, "maintenance-mode") if change.ts > -inf)
+    switches = [next(own) for _, own in groupby(dated, is_on)]
+    return [(one.ts, end and end.ts) for one, end in zip_longest(switches, switches[1:]) if is_on(one)]
 
 
 def prove_fencing_disabled(store: Store, ts: float | None) -> list[int | Line]:

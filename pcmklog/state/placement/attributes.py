@@ -1,13 +1,13 @@
-"""Tell whether a new value of a connectivity or health attribute makes a node a worse place for a resource."""
+"""Tell whether a new value of an agent's attribute makes a node a worse place for a resource."""
 
 from __future__ import annotations
 
 from dataclasses import replace
 
 from pcmklog.parsers.cib.expressions import Context, evaluate_rule
-from pcmklog.parsers.cib.model import Cib, Location, Value, Values
-from pcmklog.parsers.cib.values import INFINITY, STARTED, parse_role, parse_score
-from pcmklog.state.attributes.setters import list_connectivity_attributes
+from pcmklog.parsers.cib.model import Cib, Location, Resource, Value, Values
+from pcmklog.parsers.cib.values import INFINITY, PROMOTED, STARTED, parse_role, parse_score
+from pcmklog.state.attributes.setters import find_setter
 from pcmklog.state.placement.reasons import Reason
 from pcmklog.state.placement.roots import blame_location, check_health
 
@@ -30,8 +30,15 @@ def blame_attribute(before: Cib, after: Cib, node: str, name: str, resource_id: 
         for reason, score in check_health(after, node):
             if score < earlier:
                 return reason._replace(resource=resource_id, ids=tuple(filter(None, reason.ids)))
-    if not name.startswith("#health") and name not in list_connectivity_attributes(after):
+    if name == f"master-{resource_id}":
+        return _blame_score(before, after, node, resource_id) if parse_role(role) == PROMOTED else None
+    if not name.startswith("#health") and find_setter(after, name) is None:
         return None
+    return _blame_rule(before, after, node, name, resource, role)
+
+
+def _blame_rule(before: Cib, after: Cib, node: str, name: str, resource: Resource, role: str) -> Reason | None:
+    resource_id = resource.id
     for location in after.locations:
         if resource_id not in after.units(location.resource) or location.role not in (STARTED, parse_role(role)):
             continue
@@ -44,6 +51,16 @@ def blame_attribute(before: Cib, after: Cib, node: str, name: str, resource_id: 
         text += f" from {old} to {new}"
         return Reason("rule", resource_id, node, (location.id,), text, subject=location.id, attributes=(name,))
     return None
+
+
+def _blame_score(before: Cib, after: Cib, node: str, resource_id: str) -> Reason | None:
+    """Return that the promotion score of a node fell."""
+    name = f"master-{resource_id}"
+    old, new = (cib.nodes[node].attributes[name] for cib in (before, after))
+    if parse_score(new.value) >= parse_score(old.value):
+        return None
+    text = f"the agent of {resource_id} lowered the promotion score of {node} from {old.value} to {new.value}"
+    return Reason("no-promotion-score", resource_id, node, tuple(filter(None, [new.id])), text, attributes=(name,))
 
 
 def _score_node(cib: Cib, location: Location, node: str) -> int | None:

@@ -21,7 +21,7 @@ from pcmklog.store import Store, once
 if TYPE_CHECKING:
     from pcmklog.parsers.cib.model import Resource
 
-Shown = Literal["sync", "async", "behind", "primary", "unconfirmed"]
+Shown = Literal["sync", "async", "behind", "primary", "unconfirmed", "stuck"]
 FOLLOWING = ("sync", "async")
 MAX_TAKEOVERS = 5  # the latest, for which a CIB is read
 WINDOW_S = 3600.0

@@ -1,4 +1,4 @@
-"""Services that the cluster took off a node because a connectivity or health attribute of that node got worse."""
+"""Services that the cluster took off a node because an agent gave that node a worse attribute or promotion score."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ VARIANT = "evicted"  # of the findings
 REACTION_S = 90.0  # from the change of an attribute, through attrd's dampening, to the stop
 SETTLED_S = 120.0  # that a service has run on a node, after which a first value no longer belongs to the node's start
 SLACK_S = 1.0  # timestamps of whole seconds
-NAMES = r"(?!fail-count-|last-failure-|master-|shutdown$|#feature-set|#attrd-).+"
+NAMES = r"(?!fail-count-|last-failure-|shutdown$|#feature-set|#attrd-).+"
 
 
 class Eviction(NamedTuple):
@@ -54,7 +54,7 @@ def find_evictions(store: Store) -> list[Eviction]:
     for rows in group_by_service(stops) if changes else ():
         first = rows[0]
         recent = changes[bisect_left(times, first.began - REACTION_S) : bisect_right(times, first.began + SLACK_S)]
-        near = (one for one in recent if one.node == first.source)
+        near = (one for one in recent if one.node == first.source and not _is_of_stop(one, first))
         eviction = next(filter(None, (_explain_stop(store, rows, one) for one in near)), None)
         if eviction and not was_asked_for(store, first, first.began) and not _is_blocked(store, eviction):
             known = found.get(eviction.change.proof)
@@ -72,6 +72,11 @@ def _may_evict(change: Assignment) -> bool:
     """Return whether a change is no removal and no first value; a health attribute may appear only with the fault."""
     is_change = change.ts is not None and change.value not in ("", change.old)
     return is_change and bool(change.old or change.name.startswith("#health"))
+
+
+def _is_of_stop(change: Assignment, stop: Outage) -> bool:
+    """Return whether a change may come from the stop itself, as agents take the score of what they demote."""
+    return change.name.startswith("master-") and get_time(change) >= stop.began - SLACK_S * stop.is_coarse
 
 
 def _explain_stop(store: Store, rows: Sequence[Outage], change: Assignment) -> Eviction | None:

@@ -21,7 +21,7 @@ from pcmklog.rules.advice.signs import list_signs
 from pcmklog.rules.engine.tables import find_table
 from pcmklog.state.hana.attributes import is_database
 from pcmklog.state.hana.takeover import SAME_FAILURE_S, list_failures
-from pcmklog.state.replication import lags
+from pcmklog.state.replication import lags, stalls
 from pcmklog.state.replication.databases import index_databases
 from pcmklog.state.replication.primaries import PROMOTION_S, find_second_primary
 from pcmklog.state.replication.signs import CopySign
@@ -75,6 +75,14 @@ def explain_lag(case: Case, question: WhyFound) -> Link | None:
     remedies = (Remedy(lag.resource, check, values, is_proven=False),) if check and lag.until is None else ()
     why = _ask_why_behind(lag.resource, lag.first._replace(ts=lag.since), lag.until or inf)
     return Link(questions=(why,), remedies=remedies)
+
+
+def explain_stall(_case: Case, question: WhyFound) -> Link | None:
+    """Ask why a primary could not write."""
+    finding = question.finding
+    if finding.variant != stalls.VARIANT or finding.at is None or finding.node is None:
+        return None
+    return Link(questions=(WhyValue(finding.resources[0], finding.node, finding.at),))
 
 
 def _ask_why_behind(resource: str, sign: CopySign, until: float) -> WhyValue:
