@@ -36,8 +36,8 @@ def make_takeover(data_lost, second=150, **more):
 
 
 def compare(roles, lost, takeovers=(), *, repaired=(), fault=(), report=()):
-    """The fault comes at 100, the customer asks at 180, and the repair is done at 200. With `repaired`, the logs have it."""
-    end = 300 if repaired else 180
+    """The fault comes at 100, the customer asks at 180, and the repair is done at 200."""
+    end = 300 if repaired else 180  # of the logs
     played = {"kind": "kill", "family": "service", "group": "db", "at": T0 + 100, "names": ["kill"], "acts": []}
     episode = {"number": 1, "began": {"at": T0 + 100}, "asked": {"at": T0 + 180}, "whole": T0 + 200}
     episode["faults"] = [played | dict(fault)]

@@ -42,6 +42,7 @@ def expire_monitor_role(play: Play) -> None:
     def renew(primary: Node) -> None:
         play.run("heal", [primary], query("SET synchronous_commit = local; ALTER ROLE monitor VALID UNTIL 'infinity'"))
         play.run("heal", nodes, f"sed -i /monitor/s/trust/scram-sha-256/ {pgsql.ACCESS_FILE}")
+        play.run("heal", [primary], reload)
 
     play.name("expired password", "password.*expired", "password authentication failed")
     play.repairs_on_primary.append(renew)
