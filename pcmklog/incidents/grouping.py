@@ -494,7 +494,7 @@ def _build_incident(group: Sequence[Finding], outages: tuple[Outage, ...] = ()) 
     root = _choose_root(headline, by_id)
     if root is headline and not outages and (fault := _find_fault_of_survivor(headline, group)):
         root = headline = fault
-    elif causes.is_failed_restart(root, headline):
+    elif causes.is_failed_restart(root, headline, ("demote", "start", "promote")):
         headline = root
     return Incident(
         id="",

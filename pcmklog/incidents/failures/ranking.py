@@ -296,6 +296,10 @@ def _read_tied_lines(store: Store, subject: Subject) -> tuple[TieFinder, list[tu
     )
     whole = ((line, tie) for line in foreign if (tie := ties.find(line)))
     tied = [(part, tie) for line, tie in whole for part in _split_output(line) if not is_noise(part.message)]
+    if subject.finding.operation == "stop":  # a copy that was demoted has no primary to follow
+        signs = (one for one in ties.software.replication.get("sign", ()) if one["shows"] == "behind")
+        texts = [text for one in signs for text in one.get("lines", ())]
+        tied = [(line, tie) for line, tie in tied if not any(text in line.message for text in texts)]
     messages = [line.message for line, _ in tied]
     return ties, [(line, tie) for line, tie in tied if not is_cut_repeat(line.message, messages)]
 

@@ -55,6 +55,7 @@ PROSE = compile_lazily(r"""(?<!\S)[A-Za-z]+ [a-z]+(?!\S)|["']""")  # where a hea
 MAX_HEADER = 120  # characters
 LEADING_PID = compile_lazily(rf"\s*(?:{PID})")
 ANY_PID = compile_lazily(rf"{PID}|^(\d{{1,7}}):[A-Z] ")
+REDIS_NOTICE = compile_lazily(r"\d{1,7}:[A-Z] [\w :.]{12,30} \* ")  # redis 8.0: serverLogRaw
 AFTER_TIMESTAMP = compile_lazily(r"(?::\d+\)| ?>)?[\]:,|]*\s*")
 SEPARATOR = compile_lazily(r"\s*(?:-- :|[-*#.:|](?=\s))?\s*")
 CUT_HEADER = compile_lazily(rb"(?:\S+ +){0,4}(?P<prog>[A-Za-z][\w.()-]*)\[(?P<pid>\d+)\]:(?= )")
@@ -137,7 +138,8 @@ def split_after_timestamp(line: str, stamp: Timestamp, program: str) -> Record:
     pid = ANY_PID.search(line, 0, position)
     message = line[_skip(SEPARATOR, line, position) :].strip()
     level = level or _find_marked_level(line[: stamp.start]) or _find_marked_level(message)
-    return Record(program, int(pid[pid.lastindex or 0]) if pid else None, _name_level(level), message)
+    name = "notice" if REDIS_NOTICE.match(line) else _name_level(level)
+    return Record(program, int(pid[pid.lastindex or 0]) if pid else None, name, message)
 
 
 def _find_marked_level(text: str) -> re.Match[str] | None:

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from bisect import bisect_left, bisect_right
 from collections import defaultdict
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import cache
 from itertools import product
@@ -429,9 +429,9 @@ def _descends(finding: str, ancestor: str, parents: dict[str, str]) -> bool:
     return False
 
 
-def is_failed_restart(failure: Finding, start: Finding) -> bool:
-    """Return whether a resource failed while it ran, and then in its start or promotion."""
+def is_failed_restart(failure: Finding, start: Finding, tasks: Collection[str] = ("start", "promote")) -> bool:
+    """Return whether a resource failed while it ran, and then in one of these tasks of its recovery."""
     is_same = bool(failure.resources) and strip_instance(failure.resources[0]) in map(strip_instance, start.resources)
     is_later = failure.at is not None and start.at is not None and failure.at <= start.at
     has_failed = failure.operation == "monitor" and not is_setting(failure)
-    return is_same and is_later and has_failed and start.operation in ("start", "promote")
+    return is_same and is_later and has_failed and start.operation in tasks
