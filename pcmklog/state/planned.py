@@ -15,8 +15,7 @@ from operator import attrgetter
 from typing import NamedTuple
 
 from pcmklog.database.near import has_time_between
-from pcmklog.lazy_regex import compile_lazily
-from pcmklog.state.config.changes import Change, read_changes
+from pcmklog.state.config.changes import WORD, Change, read_changes
 from pcmklog.state.fencing.episodes import list_fencing_episodes
 from pcmklog.state.host.actions.activities import Activity, read_activities
 from pcmklog.state.host.commands.kinds import is_command_of_kind
@@ -44,7 +43,6 @@ COMMAND_S = 30.0  # from a command to its first effect; pcs takes up to 15 s
 REACTION_S = 3.0  # from a change of the CIB to the first stop
 SLACK_S = 1.0  # timestamps of whole seconds
 FIRST_START_S = 300.0  # from the first start of a clone to that of the services on top of it
-WORD = compile_lazily(r"[\w.-]+")
 
 Order = Activity | Change | Restart
 """The command that was typed; where no log has it, the change of the CIB or the restart that it led to."""

@@ -12,7 +12,7 @@ from typing import NamedTuple
 from pcmklog.database.near import has_time_between
 from pcmklog.database.rows import group_rows, sort_rows
 from pcmklog.ingest.files.excerpts import is_excerpt
-from pcmklog.state.config.changes import read_changes
+from pcmklog.state.config.changes import WORD, read_changes
 from pcmklog.state.host.actions.activities import Activity, read_activities
 from pcmklog.state.host.actions.automatisms import Automatism, find_changing_job, find_stack_stopper
 from pcmklog.state.host.commands.kinds import is_command_of_kind
@@ -26,7 +26,6 @@ from pcmklog.state.planned import (
     COMMAND_S,
     MAX_EXAMINED,
     SLACK_S,
-    WORD,
     Order,
     find_order_of_stop,
     find_shutdown_command,

@@ -2,20 +2,19 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Collection
 
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Basis, Role, cite
 from pcmklog.incidents.claims.observed import CommandRun, ConfigurationChanged, HostRecorded
 from pcmklog.incidents.diagnosis.questions import REACTION_S, SLACK_S
+from pcmklog.state.config.changes import WORD as WORD  # noqa: PLC0414 - the moves import it from here
 from pcmklog.state.config.changes import Change
 from pcmklog.state.host.actions.activities import Activity, read_activities
 from pcmklog.state.host.commands.logged import changes_cluster
 from pcmklog.store import Store
 
 MAX_EDITS = 2  # of a change, whose names are looked for in commands
-WORD = re.compile(r"[\w.-]+")
 
 
 def cite_activity(activity: Activity, role: Role | None, basis: Basis) -> AnyClaim:

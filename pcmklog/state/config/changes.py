@@ -18,7 +18,7 @@ from pcmklog.state.config.updates.logged import CibUpdate
 from pcmklog.state.config.values import ValueChange, list_owners, list_value_changes
 from pcmklog.store import Query, Row, Store
 
-__all__ = ["SLACK_S", "Change", "Difference", "ValueChange", "read_changes"]
+__all__ = ["SLACK_S", "WORD", "Change", "Difference", "ValueChange", "read_changes"]
 
 DAEMONS = frozenset(
     [
@@ -36,6 +36,7 @@ DAEMONS = frozenset(
 AGENT_TOOL = "crm_attribute"
 MAX_CHANGES = 5000
 WORD = re.compile(r"[\w.-]+")
+"""A word of a command or a line that may be the name of a node, a resource or a unit."""
 USERS = Query(
     requires="setting:cib.xml | setting:scheduler input",
     sql="""
