@@ -49,18 +49,22 @@ def find_change(case: Case, question: WhoSet) -> Link | None:
     is_trigger = question.began is not None and abs(question.began - change.ts) <= REACTION_S
     stops = (find_shutdown(case.store, row.source, row.began + SLACK_S) for row in case.incident.outages)
     is_trigger &= not any(run and (run.stopping or 0.0) > change.ts + SLACK_S for run in stops)  # that set it off
-    is_trigger &= not _has_started_since(case, change.ts)
+    is_trigger &= not has_started_since(case, change.ts)
     change = narrow_change(change, question.ids)
     claim = cite_change(case.store, change, "trigger" if is_trigger else "before", "inferred")
     undo = find_next_change(case.store, question.ids, max(change.ts, question.seen)) if question.seen else None
     return Link((replace(claim, repair=cite_change(case.store, undo, "clue", "inferred") if undo else None),))
 
 
-def _has_started_since(case: Case, changed: float) -> bool:
-    """Return whether all that went down had been started between a change and its outage."""
-    rows, runs = case.incident.outages, list_runs(case.store)
+def has_started_since(case: Case, changed: float) -> bool:
+    """Return whether all that went down had been started between a change and its outage.
+
+    A start without a time counts from when the copy was first found running; not if only its end shows that it ran.
+    """
+    rows = case.incident.outages
+    runs = [run for run in list_runs(case.store) if run.since is not None or run.covers(run.first_seen)]
     return bool(rows) and all(
-        any(run.resource == row.resource and changed < (run.since or 0.0) < row.began for run in runs) for row in rows
+        any(run.resource == row.resource and changed < run.first_seen < row.began for run in runs) for row in rows
     )
 
 

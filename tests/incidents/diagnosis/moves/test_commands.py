@@ -1,8 +1,12 @@
 """A command or a change is blamed for its target, never for its time alone."""
 
+from types import SimpleNamespace
+
 import pytest
 
+from pcmklog.incidents.diagnosis.moves import commands
 from pcmklog.state.host.commands.kinds import is_command_of_kind
+from pcmklog.state.resources.tables import Run
 from tests.incidents.diagnosis.scenes import (
     WORKED,
     operate,
@@ -96,3 +100,20 @@ DENIED = operate(2000, "start", "error", "widgetd[700]: /srv/shop/orders.db: Per
 def test_a_copy_that_was_made_of_a_file_has_not_touched_it(tmp_path):
     commands = ran(1400, "cp -p /srv/shop/orders.db /var/backups/x"), ran(1500, "chmod 0 /srv/shop/orders.db")
     assert tell(tmp_path, *commands, *DENIED).said("before") == []
+
+
+@pytest.mark.parametrize(
+    ("since", "first_seen", "until", "expected"),
+    [
+        (101.0, 101.0, 103.0, True),
+        (50.0, 50.0, 103.0, False),
+        (None, 101.0, 103.0, True),  # its start is not logged, but it was first found running after the change
+        (None, 50.0, 103.0, False),
+        (None, 101.0, 101.0, False),  # only its stop shows that it had been running
+    ],
+)
+def test_a_start_since_a_change_counts_without_its_time_too(monkeypatch, since, first_seen, until, expected):
+    run = Run("shop", "started", "n1", since, until, "stopped", None, None, first_seen)
+    monkeypatch.setattr(commands, "list_runs", lambda _store: [run])
+    incident = SimpleNamespace(outages=[SimpleNamespace(resource="shop", began=103.0)])
+    assert commands.has_started_since(SimpleNamespace(store=None, incident=incident), 100.0) is expected
