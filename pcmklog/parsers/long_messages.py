@@ -25,12 +25,15 @@ EXIT_REASON = compile_lazily(r"ocf-exit-reason:")
 TRACEBACK = compile_lazily(r"Traceback \(most recent call last\)")
 EXCEPTION = compile_lazily(r"(?:\w+\.)*[A-Z]\w*(?::\s|$)")
 USAGE = compile_lazily(r"(?i)\s*(?:usage\b|try .*--help|please use .*-h|options:)")
+USAGE_BEGINS = compile_lazily(r"(?i)(?:#011|\s)*usage:")  # syslog writes a tab as #011
 ERROR_WORDS = (
     r"error|fatal|failed|cannot|can't|could ?no?.?t|unable to|not found|no such|denied|refused|timed out|invalid"
 )
 """Words that report trouble wherever they stand."""
 TROUBLE = compile_lazily(rf"(?i){ERROR_WORDS}|fail|unable|unknown|unrecogni[sz]ed|illegal|missing|requires|busy")
 """In the output of an operation, more words do."""
+COMPLAINT = compile_lazily(rf"(?i)ocf-exit-reason:|(?:[\w./-]+: .*?)?(?:{TROUBLE.pattern.removeprefix('(?i)')})(?!-)")
+"""How a line begins that a program complains with; the prose of a usage text has such words anywhere."""
 
 
 class Output(NamedTuple):

@@ -8,7 +8,7 @@ logs day after day is no clue.
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from functools import lru_cache
 from math import inf
 from typing import NamedTuple
@@ -32,12 +32,13 @@ from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.ingest.files.records import is_filler
 from pcmklog.parsers import daemons
 from pcmklog.parsers.cleanup.nul_bytes import is_cut_repeat
+from pcmklog.parsers.long_messages import COMPLAINT, USAGE_BEGINS
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.parsers.software.meanings import LineMeaning
 from pcmklog.state.host.logs.lines import LogLine, read_lines
 from pcmklog.state.host.logs.routine import Routine, find_routine
 from pcmklog.state.nodes.failed_starts import LAST_WORDS_S
-from pcmklog.state.resources.agent_output import is_noise
+from pcmklog.state.resources.agent_output import find_first_error, is_noise
 from pcmklog.state.resources.operations import ROUNDING_S
 from pcmklog.store import Store
 
@@ -294,10 +295,28 @@ def _read_tied_lines(store: Store, subject: Subject) -> tuple[TieFinder, list[tu
         for line in lines
         if not is_of_cluster(line) or (line.program == daemon and line.level in ERROR_LEVELS) or _passes_on_reason(line)
     )
-    whole = ((line, tie) for line in foreign if (tie := ties.find(line)))
+    whole = ((line, tie) for line in _drop_usage_texts(foreign) if (tie := ties.find(line)))
     tied = [(part, tie) for line, tie in whole for part in _split_output(line) if not is_noise(part.message)]
     messages = [line.message for line, _ in tied]
     return ties, [(line, tie) for line, tie in tied if not is_cut_repeat(line.message, messages)]
+
+
+def _drop_usage_texts(lines: Iterable[LogLine]) -> Iterator[LogLine]:
+    """Yield the lines without what an operation printed behind `usage:`, unless that is an error of its own."""
+    begun: dict[str, float] = {}
+    for line in lines:
+        if line.level or not AGENT.fullmatch(line.program):
+            yield line
+            continue
+        kept = []
+        for text in line.message.split("\\n"):  # the controller may pass on all output as one line
+            is_in_text = line.ts - begun.get(line.program, -inf) <= LAGGING_S
+            if not is_in_text or COMPLAINT.match(text) or find_first_error([text]):
+                kept.append(text)
+            if USAGE_BEGINS.match(text):
+                begun[line.program] = line.ts
+        if kept:
+            yield line._replace(message="\\n".join(kept))
 
 
 def _split_output(line: LogLine) -> list[LogLine]:

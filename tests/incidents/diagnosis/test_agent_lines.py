@@ -1,5 +1,7 @@
 """The line of an agent is a wrong setting, something missing, a refusal, a symptom or noise; one file teaches more."""
 
+import re
+
 import pytest
 
 from pcmklog.analyze import analyze
@@ -230,3 +232,34 @@ def test_the_program_of_a_container_is_not_looked_for_on_the_host(tell):
 def test_the_output_of_an_agent_is_read_line_by_line(tell):
     output = r"pacemaker-controld[65]:  notice: db_start_0@n2 output [ opening the shop\nneed at least one till\n ]"
     assert "refuses its parameter tills" in title(tell(*move(output), cib=configure(tills="0")))
+
+
+USAGE = (
+    "usage: shopd {start|stop|monitor}",
+    "When the ledger is shared,",
+    "the parameter depot must be specified in the",
+    "first instance, or else the",
+    "fail-over will fail.",
+)
+
+
+def print_lines(*lines):
+    return [f"pacemaker-controld[65]:  notice: db_start_0@n2 output [ {text} ]" for text in lines]
+
+
+@pytest.mark.parametrize(
+    "printed", [USAGE, [f"#011{text}" for text in USAGE], [r"\n".join(USAGE)]], ids=["plain", "indented", "joined"]
+)
+def test_a_usage_text_is_no_error(tell, printed):
+    report = tell(*move(*print_lines(*printed)), cib=configure(depot="/srv/depot"))
+    assert not [note for note in report["unread"] if note["path"].startswith("rule ")]
+    assert first(report)["grade"] != "cause"
+    assert "lacks a parameter" not in read_screen(report)
+    assert not re.search(r"logged at \S+ fail-over", read_screen(report))
+
+
+@pytest.mark.parametrize(
+    "error", ["ocf-exit-reason:Required parameter lanes is not set", "shopctl: error: parameter lanes is required"]
+)
+def test_an_error_behind_a_usage_text_still_counts(tell, error):
+    assert "lanes" in read(tell(*move(*print_lines(*USAGE, error))), "cause")
