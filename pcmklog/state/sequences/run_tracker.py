@@ -16,6 +16,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from itertools import count
+from math import inf
 from typing import ClassVar
 
 from pcmklog.database.near import has_time_between
@@ -96,6 +97,7 @@ class RunTracker:
         self.current: dict[str, DaemonRun] = {}
         self.attempt: DaemonRun | None = None
         self.boots: list[tuple[Event, float | None, int | None]] = []
+        self.boot_spans: list[tuple[float, float]] = []  # from the begin of each boot to its end, as systemd says
         self.last_logged: dict[int | None, float] = {}  # by the pid of a Corosync
         self.before_pause: dict[int, tuple[float, int | None]] = {}  # by run: its last line before it was quiet
         self.banners: dict[str, list[float]] = {}  # their times, by role
@@ -113,6 +115,11 @@ class RunTracker:
         self.last_logged = {
             event.pid: event.ts or 0.0 for event in events if daemons.get_role(event.daemon) == MESSAGING
         }
+        self.boot_spans = [
+            (event.ts - parse_boot_duration(event.fields.get("duration", "")), event.ts)
+            for event in events
+            if event.kind == "system.booted" and event.ts is not None and event.pid in (None, 1)
+        ]
         self.children = UnloggedChildren(events)
         for event in events:
             handler = self.HANDLERS.get(event.kind)
@@ -184,7 +191,9 @@ class RunTracker:
             return
         began = (event.ts or 0.0) - parse_boot_duration(event.fields.get("duration", ""))
         running = [run for run in self.current.values() if run.is_open and run.last is not None and run.last <= began]
-        running = [run for run in running if run.began is None or run.began < began - SAME_BOOT_S]
+        # The syslog daemon may come up well after Corosync.
+        first = min((since for since, until in self.boot_spans if since <= began <= until), default=inf)
+        running = [run for run in running if run.began is None or run.began < min(first, began - SAME_BOOT_S)]
         self._forget_pids(began - SAME_BOOT_S)
         if not running:
             return

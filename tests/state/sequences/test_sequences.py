@@ -235,3 +235,16 @@ def test_lines_of_the_second_of_the_banner_in_another_file_are_no_earlier_run(tm
     store = loaded(tmp_path, {"node1/corosync.log": early, "node1/pacemaker.log": mcp, "node1/syslog": banner})
     assert len(sequences(store)) == 1
     assert [row.how for row in store.rows("from life where role = 'messaging'")] == ["running"]
+
+
+@pytest.mark.parametrize(("took", "boots"), [("9.000s", 0), ("1.500s", 1)])
+def test_syslog_that_begins_after_corosync_in_one_boot_is_no_reboot(tmp_path, took, boots):
+    """systemd says when the boot began; only a Corosync that is older than that has ended."""
+    start = (
+        'node1 rsyslogd: [origin software="rsyslogd" swVersion="8.2" x-pid="29" x-info="https://www.rsyslog.com"] start'
+    )
+    files = {
+        "node1/messages": text([(15, start), (16, f"node1 systemd[1]: Startup finished in {took}.")]),
+        "node1/corosync.log": text(corosync(10, COROSYNC_START)),
+    }
+    assert len(loaded(tmp_path, files).table("boot")) == boots
