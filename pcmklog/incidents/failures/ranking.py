@@ -27,7 +27,7 @@ from pcmklog.incidents.failures.line_ties import (
     unwrap,
 )
 from pcmklog.incidents.failures.reasons import classify_reason, lacks_pid_file
-from pcmklog.incidents.failures.subjects import AFTER_S, Subject, find_beginning, find_stems
+from pcmklog.incidents.failures.subjects import AFTER_S, Subject, find_beginning, find_stems, load_results
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.ingest.files.records import is_filler
 from pcmklog.parsers import daemons
@@ -86,6 +86,8 @@ def find_telling_lines(
     ties, tied = _read_tied_lines(store, subject)
     recovery = _find_recovery(store, subject)
     tied = [(line, tie) for line, tie in tied if line.ts < recovery or classify_reason(line.message)]
+    stopped = _find_stop_after_monitor(store, subject)
+    tied = [(line, tie) for line, tie in tied if line.ts <= stopped or not _meets_old_copy(line)]
     meanings = _read_meanings(ties, tied) if subject.is_operation else {}
     tied = [(line, tie) for line, tie in tied if line not in meanings or meanings[line].means != "noise"]
     candidates = [(line, tie) for line, tie in tied if reports_trouble(line) or _is_deciding(meanings.get(line))]
@@ -194,6 +196,21 @@ def _find_recovery(store: Store, subject: Subject) -> float:
         return inf
     stop = find_beginning(store, strip_instance(finding.resources[0]), "stop", finding.node, subject.until)
     return inf if stop is None or stop < failed else stop + LAGGING_S
+
+
+def _find_stop_after_monitor(store: Store, subject: Subject) -> float:
+    """Return when the stop ended with which the cluster answered a failed monitor."""
+    finding = subject.finding
+    if not subject.is_operation or finding.operation != "monitor":
+        return inf
+    results = load_results(store).get_results(finding.resources[0], finding.node)
+    return next((row.ts for row in results if row.task == "stop" and row.ts >= subject.until - AFTER_S), inf)
+
+
+def _meets_old_copy(line: LogLine) -> bool:
+    """Return whether an error is one that a restart gets from the copy before it, which the stop has missed."""
+    reason = classify_reason(line.message)
+    return reason is not None and reason.name == "address in use"
 
 
 def _choose_best(ranked: Iterable[Telling]) -> list[Telling]:

@@ -5,14 +5,16 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
+from itertools import pairwise
 from typing import NamedTuple
 
+from pcmklog.database.rows import group_rows
 from pcmklog.ingest.files.cib_text import read_cib_text
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.parsers.software.facts import Software, find_software
-from pcmklog.state.resources.operations import Results
+from pcmklog.state.resources.operations import Results, select_operations
 from pcmklog.state.resources.places import read_service_history
 from pcmklog.store import Query, Store, once
 
@@ -22,6 +24,7 @@ LOOK_BACK_S = 120.0  # how long before a failure lines are ranked, unless a line
 JUST_BEFORE_S = 30.0  # what counts as its run where no line says when it began
 AFTER_S = 3.0  # the result may be logged before the last output
 LONGEST_RUN_S = 3600.0
+FIRST_MONITOR_S = 3.0  # from a start to the result of the monitor that follows it directly
 GOOD_RUNS = 2
 MIN_STEM = 4
 BEGINNINGS = Query(
@@ -159,11 +162,26 @@ def _find_failure(store: Store, resource: str, task: str, node: str | None, at: 
 
 def _find_good_runs(store: Store, resource: str, task: str, at: float) -> Iterator[tuple[str, float, float]]:
     """Yield the successful runs that are nearest in time, on any node."""
-    good = sorted(read_service_history(store).list_successes(resource, task), key=lambda row: abs(row.ts - at))
+    results, false_starts = read_service_history(store).list_successes(resource, task), find_false_starts(store)
+    good = sorted((row for row in results if row.event not in false_starts), key=lambda row: abs(row.ts - at))
     for row in good[:GOOD_RUNS]:
         began = find_beginning(store, resource, task, row.node, row.ts)
         if began is not None:  # a guessed range could reach into the failure before it
             yield row.node, began, row.ts + 1
+
+
+@once
+def find_false_starts(store: Store) -> set[int]:
+    """Return the results of the starts whose first monitor failed at once: the agent did not wait for its service."""
+    rows = select_operations(store, "stage = 'result' and task in ('start', 'monitor') and result <> 'cancelled'")
+    return {
+        start.event
+        for own in group_rows(rows, "resource", "node").values()
+        for start, monitor in pairwise(own)
+        if (start.task, monitor.task) == ("start", "monitor")
+        and monitor.result not in ("ok", "promoted", "pending")
+        and monitor.ts - start.ts <= FIRST_MONITOR_S
+    }
 
 
 @once

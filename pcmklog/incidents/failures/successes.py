@@ -8,7 +8,7 @@ from math import inf
 
 from pcmklog.incidents.failures.footprints import load_footprints
 from pcmklog.incidents.failures.harm import Kind, Success
-from pcmklog.incidents.failures.subjects import Subject
+from pcmklog.incidents.failures.subjects import Subject, find_false_starts
 from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.host.boots.units import read_unit_changes
@@ -31,7 +31,8 @@ def list_operation_successes(store: Store, name: str, task: str) -> list[Success
     if task != "start":
         return [Success(row.ts, row.node) for row in results]
     unlogged = (Success(-inf, node) for node in history.list_hosts(name, before=-inf))
-    return [*unlogged, *(Success(row.ts, row.node) for row in _drop_flapping(store, name, results))]
+    held = (row for row in _drop_flapping(store, name, results) if row.event not in find_false_starts(store))
+    return [*unlogged, *(Success(row.ts, row.node) for row in held)]
 
 
 def _drop_flapping(store: Store, name: str, starts: Sequence[Row]) -> Sequence[Row]:

@@ -8,8 +8,8 @@ from pcmklog.analyze import analyze
 from pcmklog.model import PcmklogError
 from pcmklog.parsers.software import facts
 from pcmklog.pipeline import load_rules
-from tests.incidents.first_faults import QUIET, fail_and_restart, first, move, read, read_screen, sudo
-from tests.support.shop import CIB, analyze_shop
+from tests.incidents.first_faults import QUIET, fail_and_restart, first, move, read, read_screen, start, sudo
+from tests.support.shop import CIB, analyze_shop, result, stop
 
 SHOPD = """
 agents = ["shopd"]
@@ -263,3 +263,19 @@ def test_a_usage_text_is_no_error(tell, printed):
 )
 def test_an_error_behind_a_usage_text_still_counts(tell, error):
     assert "lanes" in read(tell(*move(*print_lines(*USAGE, error))), "cause")
+
+
+def test_a_start_whose_first_monitor_fails_is_no_good_run(tell):
+    """The agent does not wait for its service, which gives up at once."""
+    error = "shopd[77]: cannot open /etc/shopd/key.pem: No such file or directory"
+    moved = *stop(200, "n1", "vip"), *stop(202, "n1", "db"), *start(205, "n2", rc=0)
+    failed = (208.1, "n2", error), result(208.2, "n2", "monitor", "db", 7), *stop(209, "n2", "db")
+    assert "/etc/shopd/key.pem" in read(tell(*moved, *failed), "cause")
+
+
+def test_the_port_that_a_restart_finds_taken_is_not_why_the_monitor_failed(tell):
+    """The monitor misses a process that runs on, and the stop misses it too."""
+    taken = (101.4, "n1", "shopd[78]: cannot bind to port 8480: Address already in use")
+    failed = result(100, "n1", "monitor", "db", 7), *stop(100.2, "n1", "db", 0.5)
+    again = result(101.3, "n1", "start", "db"), taken, result(101.5, "n1", "monitor", "db", 7)
+    assert "already in use" not in read(tell(*failed, *again), "cause")

@@ -9,6 +9,7 @@ from pcmklog.state.host.commands.kinds import is_command_of_kind
 from pcmklog.state.resources.tables import Run
 from tests.incidents.diagnosis.scenes import (
     WORKED,
+    fail_monitor,
     operate,
     ran,
     set_pool,
@@ -117,3 +118,9 @@ def test_a_start_since_a_change_counts_without_its_time_too(monkeypatch, since, 
     monkeypatch.setattr(commands, "list_runs", lambda _store: [run])
     incident = SimpleNamespace(outages=[SimpleNamespace(resource="shop", began=103.0)])
     assert commands.has_started_since(SimpleNamespace(store=None, incident=incident), 100.0) is expected
+
+
+def test_a_start_whose_first_monitor_fails_does_not_clear_a_change(tmp_path):
+    attempt = *operate(1996, "start", "ok", lasts=1), fail_monitor(1998, "not running")
+    told = tell(tmp_path, *WORKED, *set_pool(1995, "gamma"), *attempt)
+    assert any("the parameter pool of shop was changed" in text for text in told.said("cause", "candidate"))
