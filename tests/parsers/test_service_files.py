@@ -9,7 +9,7 @@ import pytest
 from pcmklog.incidents.diagnosis.meaning_steps import SIGNS
 from pcmklog.incidents.failures.agent_lines import read_meaning
 from pcmklog.incidents.failures.reasons import classify_reason
-from pcmklog.parsers.software.facts import UNKNOWN, find_software, list_software
+from pcmklog.parsers.software.facts import UNKNOWN, find_software, list_other_names, list_software
 from pcmklog.parsers.software.meanings import list_groups, load_reasons
 from pcmklog.rules.advice.arguments import TYPES
 from pcmklog.rules.advice.environment import Environment
@@ -62,3 +62,12 @@ def test_each_agent_has_one_file():
     for one in list_software():
         assert all(find_software(agent) is one for agent in one.agents), one.name
         assert not one.service or (one.service in NAMES and not find_software(one.service).service), one.name
+
+
+@pytest.mark.parametrize(
+    ("agent", "program", "foreign"), [("docker", "dockerd", "conmon"), ("podman", "conmon", "dockerd")]
+)
+def test_agents_that_share_entries_keep_their_own_programs(agent, program, foreign):
+    assert read_meaning(find_software(agent), "'image' option is required").software == "container"
+    assert find_software(program).name == agent
+    assert list_other_names({agent}) & {program, foreign, "container"} == {program}

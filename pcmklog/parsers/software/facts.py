@@ -140,7 +140,7 @@ def use_user_software(tables: Iterable[tuple[str, Table]]) -> None:
 def _index_names() -> Mapping[str, Software]:
     """Return the files by name: an agent's comes before a unit's, and that before a program's."""
     roots = [one for one in list_software() if not one.service]
-    index = {name: one for one in reversed(roots) for name in one.names}
+    index = {name: one for one in reversed(_list_with_own_names()) for name in one.names}
     index |= {one.name: one for one in list_software()}
     index |= {unit: one for one in reversed(roots) for unit in one.units}
     return index | {agent.lower(): one for one in reversed(list_software()) for agent in one.agents}
@@ -148,7 +148,13 @@ def _index_names() -> Mapping[str, Software]:
 
 @cache
 def _group_names() -> list[frozenset[str]]:
-    return [*{frozenset((one.service or one.name, *one.names)) for one in list_software() if one.names}]
+    return [frozenset((one.name, *one.names)) for one in _list_with_own_names()]
+
+
+def _list_with_own_names() -> list[Software]:
+    """Return the files that have `names`, and not from their service."""
+    names = {one.name: one.names for one in list_software()}
+    return [one for one in list_software() if one.names and one.names != names.get(one.service)]
 
 
 @cache
