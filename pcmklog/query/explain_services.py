@@ -15,8 +15,8 @@ from pcmklog.incidents.failures.agent_lines import (
     read_meaning,
 )
 from pcmklog.parsers.software.declarations import Declaration, find_declaration
-from pcmklog.parsers.software.facts import UNKNOWN, Software, find_software
-from pcmklog.parsers.software.meanings import SORTS, LineMeaning, load_reasons
+from pcmklog.parsers.software.facts import UNKNOWN, Software, find_software, read_reasons
+from pcmklog.parsers.software.meanings import SORTS, LineMeaning
 from pcmklog.rules.advice.environment import Environment
 from pcmklog.rules.advice.render import render_steps
 from pcmklog.rules.known.table import list_problems
@@ -96,7 +96,7 @@ def _list_facts(software: Software) -> Iterator[Row]:
 
 def _list_lines(software: Software) -> Iterator[Row]:
     """Yield a sample of each line by its class; `explain` with such a line shows its step."""
-    entries = [entry for name in (software.name, software.service) if name for entry in load_reasons(name)]
+    entries = [entry for name in (software.name, software.service) if name for entry in read_reasons(name)]
     for means in SORTS:
         yield from ((means, one.get("sample", one["pattern"])) for one in entries if one.get("means", "error") == means)
 

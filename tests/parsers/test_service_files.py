@@ -9,8 +9,8 @@ import pytest
 from pcmklog.incidents.diagnosis.meaning_steps import SIGNS
 from pcmklog.incidents.failures.agent_lines import read_meaning
 from pcmklog.incidents.failures.reasons import classify_reason
-from pcmklog.parsers.software.facts import UNKNOWN, find_software, list_other_names, list_software
-from pcmklog.parsers.software.meanings import list_groups, load_reasons
+from pcmklog.parsers.software.facts import UNKNOWN, find_software, list_other_names, list_software, read_reasons
+from pcmklog.parsers.software.meanings import list_groups
 from pcmklog.rules.advice.arguments import TYPES
 from pcmklog.rules.advice.environment import Environment
 from pcmklog.rules.advice.guard import list_marks
@@ -24,7 +24,7 @@ NAMES = sorted(file.stem for file in FOLDER.glob("*.toml"))
 
 
 def check_entries(name, software):
-    for entry in load_reasons(name):
+    for entry in read_reasons(name):
         assert entry.get("sample"), entry
         for sample in (entry["sample"], *entry.get("also", ())):
             if entry.get("anywhere"):
@@ -52,7 +52,7 @@ def test_a_file_has_its_source_and_fits_its_samples(name):
 
 
 def test_the_general_forms_fit_their_samples():
-    for entry in load_reasons(""):
+    for entry in read_reasons(""):
         with read_section(entry, entry["pattern"], thorough=True) as section:
             check_reason(section)
     check_entries("", UNKNOWN)

@@ -12,7 +12,7 @@ from pcmklog import packaged
 from pcmklog.incidents.failures.reasons import list_named_things
 from pcmklog.incidents.failures.subjects import names_program
 from pcmklog.lazy_regex import compile_lazily
-from pcmklog.parsers.software.facts import list_other_names, strip_agent
+from pcmklog.parsers.software.facts import list_program_names, strip_agent
 from pcmklog.state.history.change import is_within
 from pcmklog.state.host.peers.peer_files import read_etc_files
 from pcmklog.store import Store
@@ -65,9 +65,8 @@ def list_resource_needs(store: Store, resource: Resource, node: str | None) -> I
     yield from (Need("parameter", folder, "folders") for folder in fill_paths(resource, resource.software.folders))
     if resource.software.is_infrastructure or standard == "stonith":
         return
-    own = strip_agent(name)
-    names = sorted({own, own.removesuffix("-server")} | list_other_names({own}))
-    yield from (Need("program", pattern.format(name=own)) for pattern in table["programs"])
+    names = sorted(list_program_names(name))
+    yield from (Need("program", pattern.format(name=strip_agent(name))) for pattern in table["programs"])
     yield from (
         Need("own", pattern.format(name=one)) for one in names for pattern in table["folders"] + table["programs"]
     )

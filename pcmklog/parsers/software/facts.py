@@ -93,6 +93,12 @@ def list_other_names(names: Collection[str]) -> set[str]:
     return {name for group in _group_names() if not group.isdisjoint(names) for name in group}
 
 
+def list_program_names(agent: str) -> set[str]:
+    """Return the names that the programs, folders and packages of an agent or unit may have."""
+    own = strip_agent(agent)
+    return {own, own.removesuffix("-server")} | list_other_names({own})
+
+
 def list_agents(*things: str) -> list[str]:
     """Return the agents that provide one of these things."""
     return [agent for one in list_software() if one.provides in things for agent in one.agents]
@@ -118,8 +124,9 @@ def list_software() -> list[Software]:
 
 @cache
 def read_reasons(name: str) -> tuple[Table, ...]:
-    """Return the `[[reason]]` entries of one file."""
-    return (*(_user_files.get(name) or packaged.table(PACKAGE, f"{name}.toml")).get("reason", ()),)
+    """Return the `[[reason]]` entries of one file; without a name, the general forms."""
+    package, file = (PACKAGE, f"{name}.toml") if name else (__package__, "general.toml")
+    return (*(_user_files.get(name) or packaged.table(package, file)).get("reason", ()),)
 
 
 def is_service_file(data: Table) -> bool:

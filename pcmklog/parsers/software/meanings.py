@@ -3,12 +3,11 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping
 from functools import cache, lru_cache
 from string import digits
 from typing import Literal, NamedTuple
 
-from pcmklog import packaged
 from pcmklog.lazy_regex import WordIndex, compile_lazily
 from pcmklog.parsers.software.facts import Software, Table, read_reasons
 
@@ -58,7 +57,7 @@ def list_meanings(software: Software, line: str, *, is_of_agent: bool = True) ->
     prefix = PREFIX.match(line)
     text = line[prefix.end() if prefix else 0 :][:MAX_CHARS].strip()
     for name in (*filter(None, (software.name, software.service)), *([""] if is_of_agent else [])):
-        entries = load_reasons(name)
+        entries = read_reasons(name)
         for entry in map(entries.__getitem__, _index((*(one["pattern"] for one in entries),)).list_possible(text)):
             found = _compile(entry["pattern"]).search(text)
             if found and not ("unless" in entry and _compile(entry["unless"]).search(text)):
@@ -69,16 +68,6 @@ def list_meanings(software: Software, line: str, *, is_of_agent: bool = True) ->
 def list_groups(pattern: str) -> set[str]:
     """Return the values that a pattern gives; `path2` is a further group for `path`."""
     return {name.rstrip(digits) for name in _compile(pattern).groupindex}
-
-
-def load_reasons(name: str) -> Sequence[Table]:
-    """Return the entries of a service's file; without a name, the general forms."""
-    return read_reasons(name) if name else _load_general_forms()
-
-
-@cache
-def _load_general_forms() -> Sequence[Table]:
-    return [*packaged.table(__package__, "general.toml")["reason"]]
 
 
 @cache

@@ -28,7 +28,7 @@ from typing import TYPE_CHECKING
 
 from pcmklog.database.rows import group_rows
 from pcmklog.model import Finding
-from pcmklog.parsers.software.facts import list_other_names, strip_agent
+from pcmklog.parsers.software.facts import list_program_names
 from pcmklog.rule import rule
 from pcmklog.state.host.network.firewalls import (
     DroppedPort,
@@ -70,7 +70,7 @@ def service_port_closed(store: Store) -> Iterator[Finding]:
         peer = next((one.node for one in reversed(runs) if one.node != run.node), None)
         if resource is None or resource.is_fence_device or peer is None or not run.covers():
             continue
-        if listener := find_other_listener(store, run.node, peer, _list_names(resource)):
+        if listener := find_other_listener(store, run.node, peer, list_program_names(resource.agent)):
             yield from _report_listener(store, run, listener)
         model = peer if peer in with_rules else min(with_rules - {run.node, None}, default=peer)
         closed = find_closed_port(store, run.node, model, _list_ports(resource)) if with_rules else None
@@ -153,11 +153,6 @@ def _report_listener(store: Store, run: Run, listener: OtherListener) -> Iterato
         },
         resources=(run.resource,),
     )
-
-
-def _list_names(resource: Resource) -> set[str]:
-    own = strip_agent(resource.agent)
-    return {own, own.removesuffix("-server")} | list_other_names({own})
 
 
 def _list_ports(resource: Resource) -> dict[int, tuple[str, ...]]:

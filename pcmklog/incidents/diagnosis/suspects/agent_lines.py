@@ -55,10 +55,8 @@ def explain_undated_line(case: Case, question: WhyFound) -> Link | None:
 
 def advise_on_symptom(failure: Failure) -> Iterator[Link]:
     """Yield where to look, if an agent only says that something failed, and its service has not said why."""
-    said, has_reason = (
-        next(iter(failure.utterances), None),
-        any(one.is_cause and not one.is_symptom for one in failure.lines),
-    )
+    said = next(iter(failure.utterances), None)
+    has_reason = any(one.is_cause and not one.is_symptom for one in failure.lines)
     if said is None or said.meaning.means != "symptom" or has_reason:
         return
     has_node_log = has_system_log(failure.store, failure.subject)
