@@ -8,7 +8,7 @@ logs day after day is no clue.
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from functools import lru_cache
 from math import inf
 from typing import NamedTuple
@@ -27,17 +27,18 @@ from pcmklog.incidents.failures.line_ties import (
     unwrap,
 )
 from pcmklog.incidents.failures.reasons import classify_reason, lacks_pid_file
-from pcmklog.incidents.failures.subjects import AFTER_S, Subject, find_beginning, find_stems
+from pcmklog.incidents.failures.subjects import AFTER_S, Subject, find_beginning, find_stems, load_results
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.ingest.files.records import is_filler
 from pcmklog.parsers import daemons
 from pcmklog.parsers.cleanup.nul_bytes import is_cut_repeat
+from pcmklog.parsers.long_messages import COMPLAINT, USAGE_BEGINS
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.parsers.software.meanings import LineMeaning
 from pcmklog.state.host.logs.lines import LogLine, read_lines
 from pcmklog.state.host.logs.routine import Routine, find_routine
 from pcmklog.state.nodes.failed_starts import LAST_WORDS_S
-from pcmklog.state.resources.agent_output import is_noise
+from pcmklog.state.resources.agent_output import find_first_error, is_noise
 from pcmklog.state.resources.operations import ROUNDING_S
 from pcmklog.store import Store
 
@@ -85,6 +86,8 @@ def find_telling_lines(
     ties, tied = _read_tied_lines(store, subject)
     recovery = _find_recovery(store, subject)
     tied = [(line, tie) for line, tie in tied if line.ts < recovery or classify_reason(line.message)]
+    stopped = _find_stop_after_monitor(store, subject)
+    tied = [(line, tie) for line, tie in tied if line.ts <= stopped or not _meets_old_copy(line)]
     meanings = _read_meanings(ties, tied) if subject.is_operation else {}
     tied = [(line, tie) for line, tie in tied if line not in meanings or meanings[line].means != "noise"]
     candidates = [(line, tie) for line, tie in tied if reports_trouble(line) or _is_deciding(meanings.get(line))]
@@ -195,6 +198,21 @@ def _find_recovery(store: Store, subject: Subject) -> float:
     return inf if stop is None or stop < failed else stop + LAGGING_S
 
 
+def _find_stop_after_monitor(store: Store, subject: Subject) -> float:
+    """Return when the stop ended with which the cluster answered a failed monitor."""
+    finding = subject.finding
+    if not subject.is_operation or finding.operation != "monitor":
+        return inf
+    results = load_results(store).get_results(finding.resources[0], finding.node)
+    return next((row.ts for row in results if row.task == "stop" and row.ts >= subject.until - AFTER_S), inf)
+
+
+def _meets_old_copy(line: LogLine) -> bool:
+    """Return whether an error is one that a restart gets from the copy before it, which the stop has missed."""
+    reason = classify_reason(line.message)
+    return reason is not None and reason.name == "address in use"
+
+
 def _choose_best(ranked: Iterable[Telling]) -> list[Telling]:
     """Return the best line, and those of the same program that add nearly as much.
 
@@ -294,7 +312,7 @@ def _read_tied_lines(store: Store, subject: Subject) -> tuple[TieFinder, list[tu
         for line in lines
         if not is_of_cluster(line) or (line.program == daemon and line.level in ERROR_LEVELS) or _passes_on_reason(line)
     )
-    whole = ((line, tie) for line in foreign if (tie := ties.find(line)))
+    whole = ((line, tie) for line in _drop_usage_texts(foreign) if (tie := ties.find(line)))
     tied = [(part, tie) for line, tie in whole for part in _split_output(line) if not is_noise(part.message)]
     if subject.finding.operation == "stop":  # a copy that was demoted has no primary to follow
         signs = (one for one in ties.software.replication.get("sign", ()) if one["shows"] == "behind")
@@ -302,6 +320,24 @@ def _read_tied_lines(store: Store, subject: Subject) -> tuple[TieFinder, list[tu
         tied = [(line, tie) for line, tie in tied if not any(text in line.message for text in texts)]
     messages = [line.message for line, _ in tied]
     return ties, [(line, tie) for line, tie in tied if not is_cut_repeat(line.message, messages)]
+
+
+def _drop_usage_texts(lines: Iterable[LogLine]) -> Iterator[LogLine]:
+    """Yield the lines without what an operation printed behind `usage:`, unless that is an error of its own."""
+    begun: dict[str, float] = {}
+    for line in lines:
+        if line.level or not AGENT.fullmatch(line.program):
+            yield line
+            continue
+        kept = []
+        for text in line.message.split("\\n"):  # the controller may pass on all output as one line
+            is_in_text = line.ts - begun.get(line.program, -inf) <= LAGGING_S
+            if not is_in_text or COMPLAINT.match(text) or find_first_error([text]):
+                kept.append(text)
+            if USAGE_BEGINS.match(text):
+                begun[line.program] = line.ts
+        if kept:
+            yield line._replace(message="\\n".join(kept))
 
 
 def _split_output(line: LogLine) -> list[LogLine]:

@@ -96,6 +96,12 @@ def list_other_names(names: Collection[str]) -> set[str]:
     return {name for group in _group_names() if not group.isdisjoint(names) for name in group}
 
 
+def list_program_names(agent: str) -> set[str]:
+    """Return the names that the programs, folders and packages of an agent or unit may have."""
+    own = strip_agent(agent)
+    return {own, own.removesuffix("-server")} | list_other_names({own})
+
+
 def list_agents(*things: str) -> list[str]:
     """Return the agents that provide one of these things."""
     return [agent for one in list_software() if one.provides in things for agent in one.agents]
@@ -127,8 +133,9 @@ def list_software() -> list[Software]:
 
 @cache
 def read_reasons(name: str) -> tuple[Table, ...]:
-    """Return the `[[reason]]` entries of one file."""
-    return (*(_user_files.get(name) or packaged.table(PACKAGE, f"{name}.toml")).get("reason", ()),)
+    """Return the `[[reason]]` entries of one file; without a name, the general forms."""
+    package, file = (PACKAGE, f"{name}.toml") if name else (__package__, "general.toml")
+    return (*(_user_files.get(name) or packaged.table(package, file)).get("reason", ()),)
 
 
 def is_service_file(data: Table) -> bool:
@@ -149,7 +156,7 @@ def use_user_software(tables: Iterable[tuple[str, Table]]) -> None:
 def _index_names() -> Mapping[str, Software]:
     """Return the files by name: an agent's comes before a unit's, and that before a program's."""
     roots = [one for one in list_software() if not one.service]
-    index = {name: one for one in reversed(roots) for name in one.names}
+    index = {name: one for one in reversed(_list_with_own_names()) for name in one.names}
     index |= {one.name: one for one in list_software()}
     index |= {unit: one for one in reversed(roots) for unit in one.units}
     return index | {agent.lower(): one for one in reversed(list_software()) for agent in one.agents}
@@ -157,7 +164,13 @@ def _index_names() -> Mapping[str, Software]:
 
 @cache
 def _group_names() -> list[frozenset[str]]:
-    return [*{frozenset((one.service or one.name, *one.names)) for one in list_software() if one.names}]
+    return [frozenset((one.name, *one.names)) for one in _list_with_own_names()]
+
+
+def _list_with_own_names() -> list[Software]:
+    """Return the files that have `names`, and not from their service."""
+    names = {one.name: one.names for one in list_software()}
+    return [one for one in list_software() if one.names and one.names != names.get(one.service)]
 
 
 @cache
