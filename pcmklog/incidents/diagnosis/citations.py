@@ -8,8 +8,7 @@ from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Basis, Role, cite
 from pcmklog.incidents.claims.observed import CommandRun, ConfigurationChanged, HostRecorded
 from pcmklog.incidents.diagnosis.questions import REACTION_S, SLACK_S
-from pcmklog.state.config.changes import WORD as WORD  # noqa: PLC0414 - the moves import it from here
-from pcmklog.state.config.changes import Change
+from pcmklog.state.config.changes import WORD, Change
 from pcmklog.state.host.actions.activities import Activity, read_activities
 from pcmklog.state.host.commands.logged import changes_cluster
 from pcmklog.store import Store

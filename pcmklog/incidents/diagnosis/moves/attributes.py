@@ -10,12 +10,13 @@ from pcmklog.incidents.claims.base import Basis, Role, cite
 from pcmklog.incidents.claims.concluded import AttributeLacking
 from pcmklog.incidents.claims.observed import AttributeChanged
 from pcmklog.incidents.diagnosis.catalogue import make_remedy
-from pcmklog.incidents.diagnosis.citations import WORD, cite_activity, read_typed_commands
+from pcmklog.incidents.diagnosis.citations import cite_activity, read_typed_commands
 from pcmklog.incidents.diagnosis.questions import REACTION_S, SLACK_S, Link
 from pcmklog.model import Line
 from pcmklog.state.attributes.history import find_last_change, get_time
 from pcmklog.state.attributes.setters import is_maintained
 from pcmklog.state.attributes.witnesses import Assignment
+from pcmklog.state.config.changes import WORD
 from pcmklog.state.nodes.away import find_last_run
 from pcmklog.state.resources.blocked import Blockage
 from pcmklog.state.sequences.daemon_run import MCP

@@ -11,7 +11,7 @@ from itertools import chain
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Role
 from pcmklog.incidents.diagnosis.catalogue import make_remedy
-from pcmklog.incidents.diagnosis.citations import WORD, cite_activity, cite_change, read_typed_commands
+from pcmklog.incidents.diagnosis.citations import cite_activity, cite_change, read_typed_commands
 from pcmklog.incidents.diagnosis.questions import (
     REACTION_S,
     SLACK_S,
@@ -25,6 +25,7 @@ from pcmklog.incidents.diagnosis.questions import (
 from pcmklog.incidents.failures.footprints import load_footprints
 from pcmklog.model import Line
 from pcmklog.rules.engine import causes
+from pcmklog.state.config.changes import WORD
 from pcmklog.state.config.origins import find_next_change, find_origin, narrow_change
 from pcmklog.state.host.actions.activities import read_activities, read_effects
 from pcmklog.state.host.boots.shutdowns import find_host_shutdown

@@ -22,14 +22,14 @@ from pcmklog.incidents.claims.observed import (
     ShutdownRequested,
 )
 from pcmklog.incidents.diagnosis.catalogue import make_remedy
-from pcmklog.incidents.diagnosis.citations import WORD, cite_activity, cite_change, read_typed_commands
+from pcmklog.incidents.diagnosis.citations import cite_activity, cite_change, read_typed_commands
 from pcmklog.incidents.diagnosis.moves.attributes import cite_assignment
 from pcmklog.incidents.diagnosis.questions import REACTION_S, SLACK_S, Case, Link, WhyPlanned
 from pcmklog.incidents.failures.line_ties import AGENT, unwrap
 from pcmklog.incidents.failures.subjects import find_beginning
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.attributes.history import get_time, has_fallen, read_history
-from pcmklog.state.config.changes import read_changes
+from pcmklog.state.config.changes import WORD, read_changes
 from pcmklog.state.host.commands.kinds import is_command_of_kind
 from pcmklog.state.host.commands.logged import changes_cluster
 from pcmklog.state.host.logs.lines import read_lines
