@@ -31,7 +31,7 @@ def list_lone_primaries(store: Store) -> list[LonePrimary]:
     names = [name for name, role in runs if role == "promoted" and name in index_databases(store)]
     found = (one for name in names for run in runs[name, "promoted"] for one in _list_alone(run, runs[name, "started"]))
     sight, end = read_witnesses(store).sight, find_coverage(store).find_end() or inf
-    return [one for one in found if not sight.list_unseen(one.since, one.until or end)]
+    return [one for one in found if {*sight.list_unseen(one.since, one.until or end)} <= {one.node}]
 
 
 def _list_alone(primary: Run, instances: Sequence[Run]) -> Iterator[LonePrimary]:

@@ -1,0 +1,166 @@
+"""A database is down while it has no primary, and each takeover says why, what may be lost, and what comes first."""
+
+import pytest
+
+from pcmklog.analyze import analyze
+from pcmklog.report.text.summary import render
+from tests.support.paths import RULE_SAMPLES
+
+
+def read_sample(name):
+    return [(RULE_SAMPLES / name / file).read_text(encoding="utf-8") for file in ("messages", "cib.xml")]
+
+
+CRASH, REDIS = read_sample("RSC819/good")
+PGSQL = REDIS.replace('"redis"', '"pgsql"')
+SITE_MADE = REDIS.replace('provider="heartbeat" type="redis"', 'provider="site" type="ledger"')
+QUIET = "".join(line for line in CRASH.splitlines(keepends=True) if " redis[" not in line)
+HEALTHY = "".join(line for line in QUIET.splitlines(keepends=True) if " 10:10:" not in line)
+NOT_PROMOTED = "".join(
+    line for line in QUIET.splitlines(keepends=True) if "promote operation for db on node2" not in line
+)
+
+
+def add(log, *lines):
+    added = [*log.splitlines(), *(f"Nov 22 {line}" for line in lines)]
+    return "\n".join(sorted(added, key=lambda line: line[:15])) + "\n"
+
+
+def set_status(time, old, new):
+    return f"{time} node1 pacemaker-attrd[115]:  notice: Setting db-data-status[node2]: {old} -> {new}"
+
+
+def finish(time, node, task, result="ok"):
+    return f"{time} {node} pacemaker-controld[117]:  notice: Result of {task} operation for db on {node}: {result}"
+
+
+IN_SYNC = set_status("10:00:09", "(unset)", "STREAMING|SYNC")
+DISCONNECTED = set_status("10:05:00", "STREAMING|SYNC", "DISCONNECT")
+
+
+@pytest.fixture
+def report_of(tmp_path):
+    def examine(log, cib=REDIS):
+        (tmp_path / "messages").write_text(log)
+        (tmp_path / "cib.xml").write_text(cib)
+        return analyze([tmp_path], page=False)
+
+    return examine
+
+
+def tell(report):
+    return " ".join(render(report, width=1000).split())
+
+
+def list_steps(report):
+    return report["postmortem"]["incidents"][0]["actions"]
+
+
+ANSWERS = {
+    "synchronous": (add(QUIET, IN_SYNC), PGSQL, "no"),
+    "set at the promotion": (add(QUIET, IN_SYNC, set_status("10:10:04", "STREAMING|SYNC", "DISCONNECT")), PGSQL, "no"),
+    "disconnected": (add(QUIET, IN_SYNC, DISCONNECTED), PGSQL, "yes"),
+    "caught up": (add(QUIET, DISCONNECTED, set_status("10:06:00", "DISCONNECT", "STREAMING|SYNC")), PGSQL, "no"),
+    "asynchronous": (add(QUIET, set_status("10:00:09", "(unset)", "STREAMING|ASYNC")), PGSQL, "unknown"),
+    "the standby knows better": (
+        add(QUIET, IN_SYNC, "10:09:00 node2 postgres[5]: FATAL:  terminating walreceiver due to timeout"),
+        PGSQL,
+        "unknown",
+    ),
+    "commits do not wait": (
+        add(QUIET, IN_SYNC, '10:03:00 node1 postgres[5]: LOG:  parameter "synchronous_commit" changed to "off"'),
+        PGSQL,
+        "unknown",
+    ),
+    "no witness": (QUIET, PGSQL, "unknown"),
+    "the link went with the primary": (CRASH, REDIS, "unknown"),
+    "the link went before": (read_sample("RSC819/bad")[0], REDIS, "yes"),
+    "an agent without a file": (QUIET, SITE_MADE, "unknown"),
+}
+
+
+@pytest.mark.parametrize(("log", "cib", "answer"), ANSWERS.values(), ids=ANSWERS)
+def test_no_loss_is_said_only_of_a_copy_that_was_synchronous_to_the_end(report_of, log, cib, answer):
+    report = report_of(log, cib)
+    (takeover,) = (one for incident in report["incidents"] for one in incident["takeovers"])
+    assert (takeover["from_node"], takeover["to_node"], takeover["data_lost"]) == ("node1", "node2", answer)
+    assert ("No data was lost" in tell(report)) == (answer == "no")
+    assert ("RSC819" in {one["code"] for one in report["findings"]}) == (answer == "yes")
+
+
+def test_a_stale_promotion_has_the_reason_of_the_broken_replication_and_its_time(report_of):
+    screen = tell(report_of(*read_sample("RSC819/bad")))
+    assert "may lack data, because the primary refuses the login of the replica on node2" in screen
+    assert "from about 10:08:00 on" in screen
+
+
+def test_the_copy_of_a_former_primary_is_saved_before_it_may_start(report_of):
+    steps = list_steps(report_of(add(CRASH, finish("10:10:03", "node1", "start", "error"))))
+    saving = next(at for at, step in enumerate(steps) if "copy the dump" in step)
+    assert all("cleanup" not in step and "systemctl start" not in step for step in steps[:saving])
+
+
+def test_nothing_is_asked_for_a_former_primary_that_runs_again(report_of):
+    assert "copy the dump" not in str(list_steps(report_of(add(CRASH, finish("10:11:00", "node1", "start")))))
+
+
+def test_without_a_takeover_the_last_primary_is_brought_back_and_not_rebuilt(report_of):
+    report = report_of(add(NOT_PROMOTED, IN_SYNC, DISCONNECTED), PGSQL)
+    assert list_steps(report)[0].startswith("Bring db back on node1")
+    assert "node2 has been behind since about 10:05:00" in tell(report)
+
+
+def test_a_firewall_rule_on_the_port_of_the_replication_is_its_cause(report_of):
+    rule = (
+        "10:04:30 node1 sudo[7]: anna : PWD=/ ; USER=root ; COMMAND=/sbin/iptables -A INPUT -p tcp --dport {} -j DROP"
+    )
+    for port, is_blamed in ((5432, True), (8080, False)):
+        report = report_of(add(HEALTHY, IN_SYNC, rule.format(port), DISCONNECTED), PGSQL)
+        assert ("iptables" in str(report["postmortem"]["incidents"][0]["cause"])) == is_blamed
+
+
+def test_a_lost_secondary_is_no_outage_but_a_time_without_redundancy(report_of):
+    failure = finish("10:10:00", "node2", "monitor", "not running"), finish("10:10:01", "node2", "stop")
+    report = report_of(add(HEALTHY, *failure, finish("10:12:00", "node2", "start")))
+    assert report["incidents"][0]["services"] == []
+    assert "db had no secondary for 2 min" in tell(report)
+
+
+def test_a_primary_from_before_the_logs_is_down_until_the_promotion(report_of):
+    log = "".join(line for line in QUIET.splitlines(keepends=True) if " 10:00:0" not in line and "monitor" not in line)
+    (service,) = report_of(log)["services"]
+    assert [(one["role"], one["seconds"]) for one in service["outages"] if one["role"] == "promoted"] == [
+        ("promoted", 3)
+    ]
+    assert service["downtime_s"] == 3
+
+
+def test_a_promotion_by_hand_is_the_cause_of_two_primaries(report_of):
+    screen = tell(report_of(*read_sample("RSC819/bad-by-hand")))
+    assert "critical: node2 became a second primary at 10:08:00, because it was promoted by hand" in screen
+    assert "anna ran: redis-cli replicaof no one" in screen
+
+
+def test_a_full_disk_that_no_monitor_sees_is_no_all_clear(report_of):
+    assert "No space left on device" in tell(report_of(*read_sample("RSC820/bad")))
+
+
+def test_a_lowered_score_leads_to_what_the_agent_said(report_of):
+    log = add(
+        "".join(line for line in QUIET.splitlines(keepends=True) if "monitor" not in line and "stop op" not in line),
+        "10:09:55 node1 ledger(db)[40]: ERROR: cannot write /srv/ledger/journal: No space left on device",
+        "10:09:56 node1 pacemaker-attrd[115]:  notice: Setting master-db[node1]: 100 -> 5",
+    )
+    screen = tell(report_of(log, SITE_MADE))
+    assert "master-db" in screen
+    assert "No space left on device" in screen
+
+
+def test_time_in_maintenance_is_not_observed(report_of):
+    abort = (
+        "{} node1 pacemaker-controld[117]:  notice: Transition 4 aborted by cib-bootstrap-options-maintenance-mode "
+        "doing modify maintenance-mode={}: Configuration change"
+    )
+    report = report_of(add(HEALTHY, abort.format("10:05:00", "true"), abort.format("10:15:00", "false")))
+    assert "not observed in maintenance mode, from" in tell(report)
+    assert [(one["since"][11:19], one["until"][11:19]) for one in report["not_observed"]] == [("10:05:00", "10:15:00")]
