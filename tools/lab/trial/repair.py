@@ -42,6 +42,8 @@ def restore_cluster(play: Play, recorder: Recorder) -> bool:
         if attempt == ATTEMPTS - 2:  # against such things as the orphans of a killed server, which hold its port
             shut_down_all(play)
         start_all(play, recorder)
+        if recorder.copies and not all(map(recorder.has_all_daemons, cluster.nodes)):
+            start_all(play, recorder)  # a node that was back before its fencing was confirmed has stopped again
         with suppress(LabError):
             if recorder.copies:
                 settle(play)
