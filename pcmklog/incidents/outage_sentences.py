@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
+from math import inf
 
 from pcmklog.incidents.claims import observed
 from pcmklog.incidents.claims.observed import EndState
@@ -31,6 +32,7 @@ def describe_harm(outages: Iterable[observed.ServiceDown], states: Iterable[EndS
     rows = [row for row in rows if row.sign != "silence"]
     ends = [one for one in states if isinstance(one, observed.ServiceEndState)]
     down = {name for one in ends if one.place.state in ("down", "unpromoted") for name in one.resources}
+    rows = [row for row in rows if not any(_carries(row, other) for other in rows)]
     still = [row for row in rows if row.ended is None and down.intersection(row.resources)]
     if not (names := [*dict.fromkeys(row.resource for row in still or rows)]):
         return ""
@@ -51,6 +53,12 @@ def describe_harm(outages: Iterable[observed.ServiceDown], states: Iterable[EndS
         length = _format_length(longest.seconds, is_rough=longest.is_coarse or longest.basis != "seen")
     harm = f"were down, the longest for {length}{',' * bool(because)}" if is_plural else f"was down for {length}"
     return f"{who} {harm}{end}"
+
+
+def _carries(role: Row, service: Row) -> bool:
+    """Return whether a promoted role came back within the outage of a service, as storage below it does."""
+    is_within = role.ended is not None and service.began <= role.began and role.ended <= (service.ended or inf)
+    return bool((role.role, service.role) == ("promoted", "started") and is_within)
 
 
 def describe_outages(outages: Iterable[observed.ServiceDown]) -> Iterator[str]:

@@ -19,7 +19,7 @@ ANSWERS = {
 def describe_data(claim: PrimaryLost) -> str:
     """Return the answer on the data; nothing if the primary came back in place, or its replication is not described."""
     outage, ground, sign, _ = claim.takeover
-    if not claim.is_described or (ground == "not promoted" and (sign is None or outage.ended is not None)):
+    if not (claim.is_described or sign) or (ground == "not promoted" and (sign is None or outage.ended is not None)):
         return ""
     return ANSWERS[ground].format(
         old=outage.source,

@@ -136,7 +136,7 @@ def test_a_primary_from_before_the_logs_is_down_until_the_promotion(report_of):
 
 
 def test_a_promotion_by_hand_is_the_cause_of_two_primaries(report_of):
-    screen = tell(report_of(*read_sample("RSC819/bad-by-hand")))
+    screen = tell(report_of(*read_sample("RSC821/bad")))
     assert "critical: node2 became a second primary at 10:08:00, because it was promoted by hand" in screen
     assert "anna ran: redis-cli replicaof no one" in screen
 

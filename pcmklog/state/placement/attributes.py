@@ -54,10 +54,11 @@ def _blame_rule(before: Cib, after: Cib, node: str, name: str, resource: Resourc
 
 
 def _blame_score(before: Cib, after: Cib, node: str, resource_id: str) -> Reason | None:
-    """Return that the promotion score of a node fell."""
+    """Return that the promotion score of a node fell below that of another."""
     name = f"master-{resource_id}"
     old, new = (cib.nodes[node].attributes[name] for cib in (before, after))
-    if parse_score(new.value) >= parse_score(old.value):
+    others = (parse_score(one.attributes.text(name)) for one in after.nodes.values() if name in one.attributes)
+    if parse_score(new.value) >= min(parse_score(old.value), max(others)):
         return None
     text = f"the agent of {resource_id} lowered the promotion score of {node} from {old.value} to {new.value}"
     return Reason("no-promotion-score", resource_id, node, tuple(filter(None, [new.id])), text, attributes=(name,))

@@ -18,6 +18,7 @@ if TYPE_CHECKING:
     from pcmklog.parsers.cib.model import Resource
 
 VARIANT = "stale-promotion"  # of the findings
+NO_LINK = "DRBD was not connected"
 Ground = Literal["sync", "behind", "async", "doubted", "unseen", "not promoted"]
 """The copy that was promoted was synchronous; had stopped following; followed asynchronously; was synchronous by its
 attribute, but something speaks against that; shows no state.  Or no other copy was promoted."""
@@ -67,12 +68,12 @@ def _judge(store: Store, outage: Outage, database: Resource) -> Takeover:
     is_back = any(
         run.first_seen > max(outage.latest, outage.stopped or -inf) and run.ending != "failed" for run in later
     )
+    if database.software.provides == "drbd":
+        return Takeover(outage, *_judge_drbd(store, outage), is_back)
     if outage.target in (None, outage.source):
         others = sorted({one.node for one in signs} - {outage.source})
         stale = (_find_behind([one for one in signs if one.node == node]) for node in others)
         return Takeover(outage, "not promoted", next(filter(None, stale), None), is_back)
-    if database.software.provides == "drbd":
-        return Takeover(outage, _judge_drbd(store, outage), None, is_back)
     own = [one for one in signs if one.node == outage.target]
     stated = next((one for one in reversed(own) if one.is_stated), None)
     is_sync = stated is not None and stated.shows == "sync"
@@ -106,11 +107,18 @@ def _is_end_witnessed(store: Store, outage: Outage) -> bool:
     return outage.cause != "node lost" or (is_logged and outage.fenced is not None and outage.sign != "fencing")
 
 
-def _judge_drbd(store: Store, outage: Outage) -> Ground:
-    """Return `behind` for a stale promotion; the kernel's lines do not show that a link was synchronous."""
+def _judge_drbd(store: Store, outage: Outage) -> tuple[Ground, CopySign | None]:
+    """Return whether a stale copy was promoted, or was all there was; no line shows that a link is synchronous."""
+    is_taken_over = outage.target not in (None, outage.source)
     if not store.has("drbd.connection"):
-        return "unseen"
-    from pcmklog.state.replication.divergences import list_divergences  # noqa: PLC0415 - only DRBD needs it
+        return "unseen" if is_taken_over else "not promoted", None
+    from pcmklog.state.replication import divergences, gaps  # noqa: PLC0415 - only DRBD needs them
 
-    times = (one.promoted for one in list_divergences(store) if one.promoted and one.stale == outage.target)
-    return "behind" if any(outage.began <= at <= (outage.ended or inf) + DEATH_S for at in times) else "unseen"
+    if is_taken_over:
+        times = (one.promoted for one in divergences.list_divergences(store) if one.stale == outage.target)
+        is_stale = any(at and outage.began <= at <= (outage.ended or inf) + DEATH_S for at in times)
+        return "behind" if is_stale else "unseen", None
+    own = (gap for gap in gaps.list_gaps(store) if gap.node == outage.source and gap.was_primary and gap.peer)
+    open_ones = (gap for gap in own if gap.covers(outage.began) and gap.began < outage.began)
+    signs = (CopySign(one.began, one.peer, "behind", one.first.event.id, NO_LINK, is_stated=True) for one in open_ones)
+    return "not promoted", next(signs, None)

@@ -13,6 +13,7 @@ from pcmklog.state.attributes.witnesses import Assignment
 from pcmklog.state.placement.history import find_input, load_cib
 from pcmklog.state.resources.blocked import find_blockages
 from pcmklog.state.resources.failbacks import was_asked_for
+from pcmklog.state.resources.failures import find_failures
 from pcmklog.state.resources.tables import (
     NO_SERVICES,
     Outage,
@@ -54,7 +55,7 @@ def find_evictions(store: Store) -> list[Eviction]:
     for rows in group_by_service(stops) if changes else ():
         first = rows[0]
         recent = changes[bisect_left(times, first.began - REACTION_S) : bisect_right(times, first.began + SLACK_S)]
-        near = (one for one in recent if one.node == first.source and not _is_of_stop(one, first))
+        near = (one for one in recent if one.node == first.source and not _is_of_stop(store, one, first))
         eviction = next(filter(None, (_explain_stop(store, rows, one) for one in near)), None)
         if eviction and not was_asked_for(store, first, first.began) and not _is_blocked(store, eviction):
             known = found.get(eviction.change.proof)
@@ -74,9 +75,12 @@ def _may_evict(change: Assignment) -> bool:
     return is_change and bool(change.old or change.name.startswith("#health"))
 
 
-def _is_of_stop(change: Assignment, stop: Outage) -> bool:
-    """Return whether a change may come from the stop itself, as agents take the score of what they demote."""
-    return change.name.startswith("master-") and get_time(change) >= stop.began - SLACK_S * stop.is_coarse
+def _is_of_stop(store: Store, change: Assignment, stop: Outage) -> bool:
+    """Return whether a new promotion score may come from the stop itself, or from a recovery that is under way."""
+    if not change.name.startswith("master-"):
+        return False
+    is_recovery = any(0 <= stop.began - (one.ts or inf) <= REACTION_S for one in find_failures(store))
+    return is_recovery or get_time(change) >= stop.began - SLACK_S * stop.is_coarse
 
 
 def _explain_stop(store: Store, rows: Sequence[Outage], change: Assignment) -> Eviction | None:

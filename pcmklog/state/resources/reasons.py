@@ -77,7 +77,8 @@ with failure as (
     s.task is null or s.task = f.task)
     and not (s.of_probe and s.ts < f.ts - 5)  -- before its first start, a resource has nothing of what it needs
     and not (f.task = 'monitor' and s.ts > f.ts and exists (from resource_operation r where r.node = f.node
-      and r.name = f.rsc and r.stage = 'request' and r.task in ('demote', 'stop') and r.ts >= f.ts and r.ts < s.ts))
+      and r.name = f.rsc and r.stage = 'request' and r.task in ('notify', 'demote', 'stop')
+      and r.ts >= f.ts and r.ts < s.ts))
     and not exists (from outdated o where o.n = f.n and s.ts <= o.ts)
   union all
   select f.n, t.id, t.ts, '', '' from failure f join told t

@@ -15,12 +15,13 @@ from pcmklog.incidents.diagnosis.catalogue import make_remedy
 from pcmklog.incidents.diagnosis.harms import DEFAULT_TIMEOUT_S, describe_lost_connection
 from pcmklog.incidents.diagnosis.moves.attributes import cite_assignment
 from pcmklog.incidents.diagnosis.moves.measurements import explain_complaint, explain_measurement
-from pcmklog.incidents.diagnosis.questions import SLACK_S, Case, Link, WhyFound, WhyValue
+from pcmklog.incidents.diagnosis.questions import SLACK_S, Case, Link, Question, WhoSet, WhyFound, WhyValue
 from pcmklog.incidents.diagnosis.suspects.changes import explain_harm
 from pcmklog.incidents.failures.footprints import Need
 from pcmklog.model import Line
 from pcmklog.state.attributes.history import get_time, has_fallen, read_history
 from pcmklog.state.attributes.setters import find_setter, name_measurement
+from pcmklog.state.config.origins import find_origin
 from pcmklog.state.resources.evictions import find_eviction
 from pcmklog.words import listing
 
@@ -65,7 +66,20 @@ def find_silent_targets(case: Case, cib: Cib, source: int, reasons: Sequence[Rea
             check = make_remedy("check-ping-target", resource.id, values)
             cut = _blame_change(case, resource, silent, inf if at is None else at) or Link()
             return Link((claim, *cut.claims), remedies=cut.remedies if cut.is_conclusive else (*cut.remedies, check))
-    return explain_measurement(cib, source, reasons, at)
+    meaning = explain_measurement(cib, source, reasons, at)
+    return replace(meaning, questions=(*(one for one in meaning.questions if not _has_worked(case, one, reasons)),))
+
+
+def _has_worked(case: Case, question: Question, reasons: Sequence[Reason]) -> bool:
+    """Return whether an attribute had a good value after the change that a question asks for."""
+    if not isinstance(question, WhoSet) or (origin := find_origin(case.store, question.ids, question.seen)) is None:
+        return False
+    for name, node in ((name, one.node or "") for one in reasons for name in one.attributes):
+        changes = read_history(case.store, re.escape(name)).list_changes(name, node)
+        earlier = [one for one in changes if get_time(one) <= (question.seen or inf) + SLACK_S][:-1]
+        if earlier and earlier[-1].value and get_time(earlier[-1]) > origin.ts:
+            return True
+    return False
 
 
 def _blame_change(case: Case, ping: Resource, nodes: Sequence[str], until: float) -> Link | None:

@@ -21,6 +21,7 @@ from pcmklog.rules.advice.signs import list_signs
 from pcmklog.rules.engine.tables import find_table
 from pcmklog.state.hana.attributes import is_database
 from pcmklog.state.hana.takeover import SAME_FAILURE_S, list_failures
+from pcmklog.state.history.changes import read_change_history
 from pcmklog.state.replication import lags, stalls
 from pcmklog.state.replication.databases import index_databases
 from pcmklog.state.replication.primaries import PROMOTION_S, find_second_primary
@@ -90,17 +91,19 @@ def _ask_why_behind(resource: str, sign: CopySign, until: float) -> WhyValue:
 
 
 def explain_second_primary(case: Case, question: WhyFound) -> Link | None:
-    """Return the command that promoted a copy beside the cluster's primary."""
+    """Return that a copy was promoted without the cluster, and the command; the second primary shows its effect."""
     if (second := find_second_primary(case.store, question.finding)) is None:
         return None
-    pattern = index_databases(case.store)[second.resource].software.replication.get("by_hand")
-    typed = read_typed_commands(case.store, second.at - PROMOTION_S, second.at + SLACK_S, None) if pattern else ()
-    if (command := next((one for one in typed if re.search(pattern or "", one.subject)), None)) is None:
-        return None
+    pattern = index_databases(case.store)[second.resource].software.replication.get("by_hand", "(?!)")
+    history, since = read_change_history(case.store), second.at - PROMOTION_S
+    typed = read_typed_commands(case.store, since, second.at + SLACK_S, None)
+    if history.has_session(second.node, since, second.at):
+        typed += (one.activity for one in reversed(history.undated) if one.node == second.node)
+    commands = [cite_activity(one, "cause", "inferred") for one in typed if re.search(pattern, one.subject)][:1]
     values = (("resource", second.resource), ("node", second.node))
-    support = cite("inferred", command.proof, command.ts, second.node)
-    claim = Concluded(role="cause", kind="promoted-by-hand", values=values, **support)
-    return Link((claim, cite_activity(command, "cause", "inferred")))
+    support = cite("inferred", second.proof, second.at, second.node)
+    kind = "promoted-by-hand" if commands else "promoted-unasked"
+    return Link((Concluded(role="cause", kind=kind, values=values, **support), *commands))
 
 
 def _list_rulings(case: Case, lapse: Finding) -> Iterator[Ruling | None]:
