@@ -40,7 +40,7 @@ def cut_secondary_power(play: Play) -> None:
     end_machine(play, play.spare)
 
 
-@fault("service", 65, on="database", fits=is_server, decoy=OTHER_PROCESS)
+@fault("service", 85, on="database", fits=is_server, decoy=OTHER_PROCESS)
 def hang_monitor(play: Play) -> None:
     process = play.service.process
     play.name(r"\bh[au]ng", "froze", r"\bstall", "(not|never|no longer) (answer|respond)", traces=[])
