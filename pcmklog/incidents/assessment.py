@@ -73,11 +73,12 @@ class Chains(NamedTuple):
     takeover: Sequence[AnyClaim] = ()
     apart: Sequence[AnyClaim] = ()
     worsening: Sequence[AnyClaim] = ()
+    is_of_former_primary: bool = False  # that start, so no service waited for it
 
     @property
     def is_aftermath(self) -> bool:
         """Whether the start failed by what the fault left, or for nothing that is shown to be older than that."""
-        if self.start and self.fault.code in causes.load_graph().of_data:
+        if self.is_of_former_primary or (self.start and self.fault.code in causes.load_graph().of_data):
             return True
         if self.start is None or not causes.is_failed_restart(self.fault, self.start):
             return False

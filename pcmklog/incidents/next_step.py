@@ -46,7 +46,7 @@ from pcmklog.state.history.changes import read_change_history
 from pcmklog.state.host.boots.machine_history import read_machine_history
 from pcmklog.state.nodes.run_index import has_pacemaker_started
 from pcmklog.state.placement.history import find_input, load_cib
-from pcmklog.state.replication import primaries, takeovers
+from pcmklog.state.replication import primaries
 from pcmklog.state.resources.places import read_service_history
 from pcmklog.store import Store
 from pcmklog.words import NOBODY, clock, listing
@@ -161,19 +161,21 @@ def _protect_data(store: Store, report: IncidentReport, actions: list[Action]) -
         if (step := _render(store, report.root, one.step, one.values, [DATA_GUARD])) is None:
             continue
         refusals = [other for other in actions if other.guards_data and one.node in other.nodes]
-        starts = not STARTS.isdisjoint(step.commands)
-        actions = [
-            other for other in actions if other not in refusals and not (starts and _starts_only(other, one.node))
-        ]
+        own = refusals[0] if refusals and not one.is_newest else Action(step, (one.node,))
+        actions = [other for other in actions if other not in refusals and not _is_done_by(other, own, one.resource)]
         risky = (at for at, other in enumerate(actions) if (STARTS | CLEAN_UPS) & {*other.step.commands})
-        is_first = one.is_newest or starts or report.headline.finding.variant in (primaries.VARIANT, takeovers.VARIANT)
-        place = 0 if is_first else next(risky, len(actions))
-        actions.insert(place, refusals[0] if refusals and not one.is_newest else Action(step, (one.node,)))
+        is_first = one.is_newest or one.is_off or report.headline.finding.code in causes.load_graph().of_data
+        actions.insert(0 if is_first else next(risky, len(actions)), own)
     return actions
 
 
-def _starts_only(action: Action, node: str) -> bool:
-    return _only_runs(action.step, PLAIN_STARTS) and action.nodes[:1] == (node,)
+def _is_done_by(action: Action, other: Action, resource: str) -> bool:
+    """Return whether an action only cleans up, or only starts a node, and the other one does that too."""
+    has_start = not STARTS.isdisjoint(other.step.commands) and action.nodes[:1] == other.nodes[:1]
+    has_cleanup = "clean-up" in other.step.commands and any(
+        resource in line.split() for line in action.step.command_lines
+    )
+    return (has_start and _only_runs(action.step, PLAIN_STARTS)) or (has_cleanup and _only_runs(action.step, CLEAN_UPS))
 
 
 def _drop_done(store: Store, report: IncidentReport, actions: Sequence[Action]) -> tuple[list[Action], list[AnyClaim]]:

@@ -56,9 +56,9 @@ def describe_harm(outages: Iterable[observed.ServiceDown], states: Iterable[EndS
 
 
 def _carries(role: Row, service: Row) -> bool:
-    """Return whether a promoted role came back within the outage of a service, as storage below it does."""
+    """Return whether a promoted role came back within the outage of a group, as storage below it does."""
     is_within = role.ended is not None and service.began <= role.began and role.ended <= (service.ended or inf)
-    return bool((role.role, service.role) == ("promoted", "started") and is_within)
+    return bool((role.role, service.role) == ("promoted", "started") and len(service.resources) > 1 and is_within)
 
 
 def describe_outages(outages: Iterable[observed.ServiceDown]) -> Iterator[str]:

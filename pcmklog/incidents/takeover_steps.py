@@ -25,6 +25,7 @@ class Precaution(NamedTuple):
     step: str
     values: Mapping[str, str]
     is_newest: bool = False
+    is_off: bool = False
 
 
 def list_precautions(store: Store, report: IncidentReport) -> Iterator[Precaution]:
@@ -49,12 +50,19 @@ def _find_last(store: Store, resource: str) -> object:
 
 def _protect_former(store: Store, resource: str, node: str, primary: str) -> Iterator[Precaution]:
     if step := index_databases(store)[resource].software.replication.get("former_primary"):
-        yield Precaution(resource, node, step, {**_list_values(store, resource, node), "primary": primary})
+        values, is_off = {**_list_values(store, resource, node), "primary": primary}, _is_off(store, node)
+        yield Precaution(
+            resource, node, f"{step} {get_step('former-primary-off')}" if is_off else step, values, is_off=is_off
+        )
+
+
+def _is_off(store: Store, node: str) -> bool:
+    return (state := find_node_states(store).get(node)) is not None and state.state == "down"
 
 
 def _protect_last(store: Store, resource: str, node: str, secondary: str) -> Precaution:
-    state, own = find_node_states(store).get(node), index_databases(store)[resource].software.replication
-    step = get_step("last-primary-off" if state and state.state == "down" else "last-primary")
+    own = index_databases(store)[resource].software.replication
+    step = get_step("last-primary-off" if _is_off(store, node) else "last-primary")
     values = {**_list_values(store, resource, node), "secondary": secondary}
     return Precaution(resource, node, "\n".join(filter(None, (step, own.get("last_primary")))), values, is_newest=True)
 

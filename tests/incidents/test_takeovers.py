@@ -148,6 +148,7 @@ def test_a_full_disk_that_no_monitor_sees_is_no_all_clear(report_of):
 def test_a_lowered_score_leads_to_what_the_agent_said(report_of):
     log = add(
         "".join(line for line in QUIET.splitlines(keepends=True) if "monitor" not in line and "stop op" not in line),
+        "10:00:04 node1 pacemaker-attrd[115]:  notice: Setting master-db[node2]: (unset) -> 50",
         "10:09:55 node1 ledger(db)[40]: ERROR: cannot write /srv/ledger/journal: No space left on device",
         "10:09:56 node1 pacemaker-attrd[115]:  notice: Setting master-db[node1]: 100 -> 5",
     )

@@ -79,6 +79,7 @@ def diagnose_incident(
     first, apart, worsening = _ask_other_harms(case, first, [*restart, *takeover])
     apart += follow_chain(case, WhyFenced())
     found = Chains(root, _list_claims(first), start, *map(_list_claims, (restart, takeover, apart, worsening)))
+    found = found._replace(is_of_former_primary=start is not None and _is_of_former_primary(case, start))
     afterwards: Sequence[Remedy] = ()
     if start and restart and found.is_aftermath:
         problems = try_step(case, find_known_problems, case.narrow_to(start), found.restart) or Link()
@@ -199,7 +200,8 @@ def _ask_why_down(case: Case) -> list[Answer]:
     stopped = [row for row in case.incident.outages if row.cause == "stopped"]
     if stopped and len(stopped) == len(case.incident.outages) and not _has_role(answers, "trigger"):
         row = stopped[0]
-        answers += follow_chain(case, WhyPlanned(row.resource, "stop", row.source, row.stopped or row.latest))
+        task = "demote" if row.role == "promoted" else "stop"
+        answers += follow_chain(case, WhyPlanned(row.resource, task, row.source, row.stopped or row.latest))
     return answers
 
 
@@ -220,6 +222,14 @@ def _ask_why_not_restarted(case: Case, first: Sequence[Answer]) -> tuple[Finding
         elif is_new and (_has_role(chain, "cause") or not _has_role(first, "cause")):
             answers += chain
     return start, answers
+
+
+def _is_of_former_primary(case: Case, start: Finding) -> bool:
+    """Return whether a start failed on a node whose role another one has taken over."""
+    own = (row for row in case.incident.outages if row.resource == strip_instance(start.resources[0]))
+    return any(
+        row.role == "promoted" and row.source == start.node and row.target not in (None, row.source) for row in own
+    )
 
 
 def _ask_other_harms(

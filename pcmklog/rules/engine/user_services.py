@@ -81,6 +81,7 @@ def _check_replication(table: Section) -> None:
     table.strings("ports")
     table.regex("by_hand")
     table.get("caveat", "")
+    table.flag("stops_to_demote")
     for key in ("check", "former_primary", "last_primary"):
         _check_step(table, table.get(key, ""))
     for sign in table.entries("sign"):

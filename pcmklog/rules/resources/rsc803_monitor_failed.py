@@ -40,10 +40,14 @@ from pcmklog.rules.resources._operations import (
     quote_bare_output,
 )
 from pcmklog.rules.resources._status import abandoned_resources, failed_operations, timed_out
+from pcmklog.state.replication.databases import index_databases
 from pcmklog.state.resources.failures import DECLARED
 from pcmklog.state.resources.outside.actions import find_outside_stop
-from pcmklog.state.resources.tables import index_services
+from pcmklog.state.resources.tables import index_services, list_outages, list_runs
 from pcmklog.store import Store
+from pcmklog.words import clock
+
+DEMOTED_S = 180.0  # from the request for a demotion to the first monitor after it
 
 
 @rule("RSC803", "monitor-failed", "error", reads=READS)
@@ -62,11 +66,32 @@ def monitor_failed(store: Store) -> Iterator[Finding]:
                 extra={"resource": stop.resource, "unit": stop.unit.removesuffix(".service")},
                 variant="stopped-outside",
             )
-        yield finding
+        yield _mark_demoted(store, finding, episode) or finding
     for episode in group_episodes(store, lambda failure: failure.task == DECLARED):
         count = describe_repeats(failure.rsc for failure in episode.failures)
         yield mark_declared(episode.finding(), f" {episode.failures[0].when}{count}")
     yield from quote_bare_output(store, ["monitor", "probe"])
+
+
+def _mark_demoted(store: Store, finding: Finding, episode: Episode) -> Finding | None:
+    """Return the finding as the effect of a demotion, if that is how the agent demotes and nothing ran since."""
+    name = strip_instance(episode.failures[0].rsc)
+    own = (
+        row for row in list_outages(store) if (row.resource, row.role, row.source) == (name, "promoted", episode.node)
+    )
+    demotion = next(
+        (row for row in own if row.cause == "stopped" and 0 <= (finding.at or 0) - row.began <= DEMOTED_S), None
+    )
+    database = index_databases(store).get(name) if demotion and len(finding.resources) == 1 else None
+    if not (demotion and database and database.software.replication.get("stops_to_demote")):
+        return None
+    runs = (run for run in list_runs(store) if (run.resource, run.node) == (name, episode.node))
+    if any(demotion.began < run.first_seen < (finding.at or 0) for run in runs):
+        return None
+    title = f"{name} was not running on {episode.node} at {clock(finding.at)}, after its demotion."
+    return replace(
+        finding, title=title, lead="", severity="warning", advice="", variant="demoted", extra={"resource": name}
+    )
 
 
 def _split_off_stopped(store: Store, episode: Episode) -> list[Episode]:

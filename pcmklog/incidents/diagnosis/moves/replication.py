@@ -25,7 +25,7 @@ from pcmklog.state.history.changes import read_change_history
 from pcmklog.state.replication import lags, stalls
 from pcmklog.state.replication.databases import index_databases
 from pcmklog.state.replication.primaries import PROMOTION_S, find_second_primary
-from pcmklog.state.replication.signs import CopySign
+from pcmklog.state.replication.signs import CopySign, index_signs
 from pcmklog.state.replication.takeovers import list_takeovers
 from pcmklog.state.resources.blocked import find_blockage
 from pcmklog.store import Store
@@ -52,7 +52,7 @@ def find_stale_copy(case: Case, _question: WhyNoTakeover) -> Link | None:
     own = list_takeovers(case.store) if any(row.role == "promoted" for row in case.incident.outages) else ()
     for outage, ground, sign, _ in (one for one in own if one.outage in case.incident.outages):
         is_barred = ground == "not promoted" and (outage.ended is None or outage.ended - outage.latest > SAME_FAILURE_S)
-        if sign and (ground == "behind" or (is_barred and sign.is_stated)):
+        if sign and (ground == "behind" or (is_barred and _was_known(case.store, outage.resource, sign))):
             why = _ask_why_behind(outage.resource, sign, outage.earliest or outage.began)
             if ground != "behind" and is_database(case.store, outage.resource):
                 return Link(questions=(why,))  # `find_unready_secondary` has the claim
@@ -61,6 +61,12 @@ def find_stale_copy(case: Case, _question: WhyNoTakeover) -> Link | None:
             claim = Concluded(role="cause", kind="secondary-behind", values=values, **support)
             return Link(() if sign.is_refused else (claim,), (why,))
     return None
+
+
+def _was_known(store: Store, resource: str, first: CopySign) -> bool:
+    """Return whether the agent has stated that a copy was behind: only then that keeps it from being promoted."""
+    later = (one for one in index_signs(store)[resource] if one.node == first.node and one.ts >= first.ts)
+    return any(one.is_stated and one.shows == "behind" for one in (first, *later))
 
 
 def explain_lag(case: Case, question: WhyFound) -> Link | None:
