@@ -78,8 +78,16 @@ def diagnose_incident(
     takeover = [*follow_chain(case, WhyRedundancyFailed()), *follow_chain(case, WhyNoTakeover())]
     first, apart, worsening = _ask_other_harms(case, first, [*restart, *takeover])
     apart += follow_chain(case, WhyFenced())
-    found = Chains(root, _list_claims(first), start, *map(_list_claims, (restart, takeover, apart, worsening)))
-    found = found._replace(is_of_former_primary=start is not None and _is_of_former_primary(case, start))
+    found = Chains(
+        root,
+        _list_claims(first),
+        start,
+        _list_claims(restart),
+        _list_claims(takeover),
+        _list_claims(apart),
+        _list_claims(worsening),
+        is_of_former_primary=start is not None and _is_of_former_primary(case, start),
+    )
     afterwards: Sequence[Remedy] = ()
     if start and restart and found.is_aftermath:
         problems = try_step(case, find_known_problems, case.narrow_to(start), found.restart) or Link()

@@ -110,6 +110,7 @@ class Graph(NamedTuple):
     pauses: tuple[str, ...]
     left_running: tuple[str, ...]
     of_data: tuple[str, ...]
+    of_copies: tuple[str, ...]
     splits: tuple[str, ...]
     beside_stack: tuple[str, ...]
 

@@ -282,9 +282,11 @@ def _bound_by_cut_off(store: Store, services: list[Course]) -> None:
 
 
 def _list_outages(service: Course) -> Iterator[Downtime]:
-    """Yield the outages; that no copy is promoted at the end of the logs counts only where a copy may run."""
+    """Yield the outages; that no copy is promoted in the end counts only if one may run, or ran on after a fault."""
+    down = service.running.down
     for outage in service.outages:
-        if outage.ended or outage.role == "started" or service.running.down is None:
+        is_earlier = down and down.cause != "stopped" and outage.onset.ts < down.onset.ts
+        if outage.ended or outage.role == "started" or down is None or is_earlier:
             yield outage
 
 

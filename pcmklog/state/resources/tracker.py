@@ -336,7 +336,8 @@ class Tracker:
         """Apply the death of a unit that no monitor watched, or its next start."""
         at = Step(row.ts, row.id if isinstance(row.id, int) else None, is_coarse=row.ts % 1 == 0)
         if row.is_end:
-            service.off(service.running, row.node, at.to_onset()._replace(sign="last words"), "failed")
+            for role in [service.promoted] * service.promoted.known + [service.running]:
+                service.off(role, row.node, at.to_onset()._replace(sign="last words"), "failed")
         elif service.running.down:
             service.up(service.running, row.node, at)
 

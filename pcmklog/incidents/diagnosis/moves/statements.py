@@ -102,7 +102,7 @@ def quote_rule(case: Case, question: WhyFound) -> Link | None:
 def quote_program(case: Case, question: WhyFound) -> Link | None:
     """Return what the failed operation, process or node logged; no line is sought for a fault whose cause is known."""
     store, finding = case.store, question.finding
-    if (subject := describe_subject(store, finding)) is None:
+    if finding.code in causes.load_graph().of_copies or (subject := describe_subject(store, finding)) is None:
         return None
     if is_explained(case, finding):
         return None if subject.is_operation else Link(questions=(WhyFailed(subject, (), is_explained=True),))
