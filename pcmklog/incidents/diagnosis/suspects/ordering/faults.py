@@ -60,7 +60,8 @@ def _find_missing_unit(failure: Failure) -> Suspect | None:
         ended = error.at + (SLACK_S if phase.kind == "shutdown" else 0) if failure.has_spoken else failure.at
         failed = attempts.read_attempt(store, phase, subject.began + SLACK_S, ended)
         missing = _select_foreign(store, subject, needs.list_missing(failed))
-        need = _find_named(store, error, phase, missing) or _find_unnamed(store, error, lack, phase, failed, missing)
+        need = _find_late_data(failure, failed) or _find_named(store, error, phase, missing)
+        need = need or _find_unnamed(store, error, lack, phase, failed, missing)
         if need.jobs:
             return _suspect_units(store, need, phase, finding, error.resource, lack)
         if phase.kind == "boot" or (failed.jobs and len(missing) <= needs.MAX_CANDIDATES):
@@ -82,6 +83,16 @@ def _select_foreign(store: Store, subject: Subject, jobs: Iterable[UnitJob]) -> 
     managed = {unit for names in map_units(store).values() for unit in names}
     others = (one for one in jobs if not one.step.is_base_system and one.step.unit not in managed)
     return [one for one in others if not units.is_of_cluster(one.step, subject)]
+
+
+def _find_late_data(failure: Failure, failed: Attempt) -> Need | None:
+    """Return the mount of a boot that holds a path of the resource, and came after its start began."""
+    if (failed.kind, failure.operation) != ("boot", "start") or failure.error.reason not in ABSENT:
+        return None
+    late = [one for one in failed.jobs.values() if failed.began + needs.CLEAR_S <= one.done < inf]
+    paths = [one.name for one in failure.needs if one.part in ("parameter", "configured")]
+    mount = needs.select_mount(_select_foreign(failure.store, failure.subject, late), paths)
+    return Need([mount], is_proven=True) if mount else None
 
 
 def _find_named(store: Store, error: Error, phase: Phase, missing: Sequence[UnitJob]) -> Need | None:
