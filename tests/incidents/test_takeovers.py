@@ -165,3 +165,30 @@ def test_time_in_maintenance_is_not_observed(report_of):
     report = report_of(add(HEALTHY, abort.format("10:05:00", "true"), abort.format("10:15:00", "false")))
     assert "not observed in maintenance mode, from" in tell(report)
     assert [(one["since"][11:19], one["until"][11:19]) for one in report["not_observed"]] == [("10:05:00", "10:15:00")]
+
+
+def test_the_error_above_a_long_crash_dump_is_found(tmp_path, report_of):
+    routine = [f"7:M 22 Nov 2026 10:01:{n // 10:02}.{n % 10}00 * DB saved on disk" for n in range(140)]
+    error = "7:M 22 Nov 2026 10:09:58.000 # Write error while saving DB to the disk: No space left on device"
+    dump = [
+        *(f"field_{chr(97 + n % 26)}:none" for n in range(500)),
+        "7:M 22 Nov 2026 10:09:59.000 # Object refcount: 1",
+    ]
+    (folder := tmp_path / "node1/var/log/redis").mkdir(parents=True)
+    (folder / "redis-server.log").write_text("\n".join([*routine, error, *dump]) + "\n")
+    assert "No space left on device" in str(report_of(QUIET)["postmortem"]["incidents"][0]["cause"])
+
+
+def test_a_mount_that_came_after_the_start_at_boot_is_the_cause(report_of):
+    parameters = '<instance_attributes id="p"><nvpair id="d" name="pgdata" value="/srv/db/data"/></instance_attributes>'
+    log = add(
+        "".join(line for line in HEALTHY.splitlines(keepends=True) if "for db on node2: ok" not in line),
+        "09:59:50 node2 systemd[1]: Starting san.service - Attach the volumes...",
+        "10:00:20 node2 systemd[1]: Mounting srv-db.mount - /srv/db...",
+        "10:00:20 node2 systemd[1]: Mounted srv-db.mount - /srv/db.",
+        "10:00:21 node2 systemd[1]: Startup finished in 35.4s.",
+        finish("10:00:37", "node2", "start", "Timed Out after 35s"),
+    )
+    report = report_of(log, PGSQL.replace("<operations>", f"{parameters}<operations>"))
+    causes = (one for one in report["postmortem"]["incidents"][0]["cause"] if one["grade"] == "cause")
+    assert any("srv-db.mount" in one["text"] for one in causes)

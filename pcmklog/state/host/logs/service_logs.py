@@ -8,6 +8,7 @@ from __future__ import annotations
 import re
 from bisect import bisect_left, bisect_right
 from collections.abc import Iterator, Sequence
+from functools import partial
 from itertools import islice
 from math import inf
 from operator import attrgetter
@@ -30,6 +31,7 @@ from pcmklog.store import Row, Store, once
 PAGE_LINES = 128
 CACHED_PAGES = 128  # incidents that follow each other read the same ones
 FIRST_PAGES = 3  # of `find_pages`, which may have lines from before the time range
+MAX_UNTIMED_PAGES = 16  # of a crash dump, above which the lines that led to it are sought
 SAMPLED_PAGES = 8  # whose dates and zones decide how all are read
 HEAD_LINES = 40  # that decide whether a file is a log
 MAX_UNNAMED = 300  # of more text files, only those that are named like logs are looked at
@@ -83,9 +85,12 @@ class ServiceLog:
 
     def find_pages(self, store: Store, since: float, until: float) -> range:
         """Return the pages that may have lines of a time range, and one more on each side for lines out of order."""
-        first = bisect_left(self.pages, since, key=lambda page: self._read_first_time(store, page))
-        stop = bisect_right(self.pages, until, first, key=lambda page: self._read_first_time(store, page))
-        return self.pages[max(first - 2, 0) : stop + 1]
+        first_time = partial(self._read_first_time, store)
+        first = bisect_left(self.pages, since, key=first_time)
+        stop = bisect_right(self.pages, until, first, key=first_time)
+        above = first_time(first - 1)  # a page without a time has that of the last one with one
+        timed = bisect_left(self.pages, above, max(first - MAX_UNTIMED_PAGES, 0), first, key=first_time)
+        return self.pages[max(min(first - 2, timed), 0) : stop + 1]
 
     def read_text(self, store: Store, page: int) -> list[str]:
         """Return the lines of a page as they stand in the file."""
