@@ -36,7 +36,7 @@ def name_main_cause(report: IncidentReport, subject: str = "") -> str:
         return ""
     if any(isinstance(claim, concluded.ParameterChanged) for claim in causes):  # it led to what the agent said
         causes = [claim for claim in causes if not is_meaning_of_line(claim)]
-    causes.sort(key=lambda claim: GENERAL.index(type(claim)) if isinstance(claim, GENERAL) else -1)
+    causes.sort(key=_rank_generality)
     causes = [
         replace(one, user="it") if isinstance(one, concluded.EffectStands) and one.user == subject else one
         for one in causes
@@ -45,6 +45,12 @@ def name_main_cause(report: IncidentReport, subject: str = "") -> str:
     if mismatches and causes and isinstance(causes[0], Found):  # it says what matters of a difference in a file
         return describe_effect(mismatches[:1])
     return next(filter(None, map(name_cause, causes)), "")
+
+
+def _rank_generality(claim: AnyClaim) -> int:
+    if isinstance(claim, concluded.Concluded) and get_entry(claim.kind).get("is_link"):
+        return 0
+    return GENERAL.index(type(claim)) + 1 if isinstance(claim, GENERAL) else -1
 
 
 def describe_harm_and_cause(report: IncidentReport) -> str:

@@ -27,7 +27,7 @@ from pcmklog.incidents.impact import get_impact
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.lasting_harms import Harm, has_replication_gap, list_barriers, list_stray_copies, list_ways_back
 from pcmklog.incidents.lessons import find_lesson
-from pcmklog.incidents.takeover_steps import list_precautions
+from pcmklog.incidents.takeover_steps import Precaution, list_precautions
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import GRAVE, KNOWN_LINE, AdviceStep, Finding
 from pcmklog.parsers.resource_names import strip_instance
@@ -162,20 +162,18 @@ def _protect_data(store: Store, report: IncidentReport, actions: list[Action]) -
             continue
         refusals = [other for other in actions if other.guards_data and one.node in other.nodes]
         own = refusals[0] if refusals and not one.is_newest else Action(step, (one.node,))
-        actions = [other for other in actions if other not in refusals and not _is_done_by(other, own, one.resource)]
+        actions = [other for other in actions if other not in refusals and not _gives_way(other, one)]
         risky = (at for at, other in enumerate(actions) if (STARTS | CLEAN_UPS) & {*other.step.commands})
         is_first = one.is_newest or one.is_off or report.headline.finding.code in causes.load_graph().of_data
         actions.insert(0 if is_first else next(risky, len(actions)), own)
     return actions
 
 
-def _is_done_by(action: Action, other: Action, resource: str) -> bool:
-    """Return whether an action only cleans up, or only starts a node, and the other one does that too."""
-    has_start = not STARTS.isdisjoint(other.step.commands) and action.nodes[:1] == other.nodes[:1]
-    has_cleanup = "clean-up" in other.step.commands and any(
-        resource in line.split() for line in action.step.command_lines
-    )
-    return (has_start and _only_runs(action.step, PLAIN_STARTS)) or (has_cleanup and _only_runs(action.step, CLEAN_UPS))
+def _gives_way(action: Action, precaution: Precaution) -> bool:
+    """Return whether an action only starts the last primary, or only cleans up: that may promote a stale copy."""
+    is_own = any(precaution.resource in line.split() for line in action.step.command_lines)
+    is_start = _only_runs(action.step, PLAIN_STARTS) and action.nodes[:1] == (precaution.node,) and precaution.is_off
+    return precaution.is_newest and (is_start or (is_own and _only_runs(action.step, CLEAN_UPS)))
 
 
 def _drop_done(store: Store, report: IncidentReport, actions: Sequence[Action]) -> tuple[list[Action], list[AnyClaim]]:

@@ -62,9 +62,12 @@ def _is_off(store: Store, node: str) -> bool:
 
 def _protect_last(store: Store, resource: str, node: str, secondary: str) -> Precaution:
     own = index_databases(store)[resource].software.replication
-    step = get_step("last-primary-off" if _is_off(store, node) else "last-primary")
+    is_off = _is_off(store, node)
+    step = get_step("last-primary-off" if is_off else "last-primary")
     values = {**_list_values(store, resource, node), "secondary": secondary}
-    return Precaution(resource, node, "\n".join(filter(None, (step, own.get("last_primary")))), values, is_newest=True)
+    return Precaution(
+        resource, node, "\n".join(filter(None, (step, own.get("last_primary")))), values, is_newest=True, is_off=is_off
+    )
 
 
 def _list_values(store: Store, resource: str, node: str) -> dict[str, str]:

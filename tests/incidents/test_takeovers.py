@@ -75,6 +75,11 @@ ANSWERS = {
     "no witness": (QUIET, PGSQL, "unknown"),
     "the link went with the primary": (CRASH, REDIS, "unknown"),
     "the link went before": (read_sample("RSC819/bad")[0], REDIS, "yes"),
+    "the secondary had been stopped": (
+        add(QUIET, IN_SYNC, finish("10:05:00", "node2", "stop"), finish("10:10:03", "node2", "start")),
+        PGSQL,
+        "yes",
+    ),
     "an agent without a file": (QUIET, SITE_MADE, "unknown"),
 }
 

@@ -3,16 +3,16 @@
 ## What it finds
 A service that the cluster stopped or demoted without a request and without a failure, within 90 seconds after an
 attribute of its node changed: one that a resource sets, such as ping or ethmonitor, or a `#health` attribute. A
-location rule or node-health-strategy scores the node lower with the new value, or it is a lower promotion score. The
-first value after a node's start and the removal of an attribute do not count. If no node was left, it is RSC810.
+location rule or node-health-strategy scores the node lower with the new value, or another has the best promotion score.
+The first value after a node's start and the removal of an attribute do not count. If no node was left, it is RSC810.
 
 ## Why it matters
 The service was interrupted, although no operation failed. While the attribute keeps its value, the node may be unable
 to take the service back.
 
 ## What to do
-1. [changes] Mend on that node what the attribute measures: the path to the ping targets, the link, or the disk, memory
-   or load. Do not set the attribute by hand. See the state of the cluster:
+1. [changes] Mend what the attribute measures: the path to the ping targets, the link, the disk, memory or load, or
+   what its agent judges. Do not set the attribute by hand. See the state of the cluster:
    @show-status
 """
 
@@ -32,10 +32,11 @@ def moved_by_attribute(store: Store) -> Iterator[Finding]:
     """Report each change of an attribute that drove services off its node."""
     for eviction in find_evictions(store):
         first, change = eviction.outages[0], eviction.change
+        owner = f" of {change.node}" * (change.node != first.source)
         yield Finding(
-            change.node,
-            f"{first.parent or first.resource} had to leave {change.node} at {clock(first.began)}, because the node "
-            f"attribute {change.name} had changed from {change.old or '(unset)'} to {change.value}.",
+            first.source,
+            f"{first.parent or first.resource} had to leave {first.source} at {clock(first.began)}, because the node "
+            f"attribute {change.name}{owner} had changed from {change.old or '(unset)'} to {change.value}.",
             at=first.began,
             evidence=(change.proof, *filter(None, (first.began_event, first.ended_event)), eviction.line),
             variant=VARIANT,

@@ -6,7 +6,7 @@ from dataclasses import replace
 
 from pcmklog.parsers.cib.expressions import Context, evaluate_rule
 from pcmklog.parsers.cib.model import Cib, Location, Resource, Value, Values
-from pcmklog.parsers.cib.values import INFINITY, PROMOTED, STARTED, parse_role, parse_score
+from pcmklog.parsers.cib.values import INFINITY, STARTED, parse_role, parse_score
 from pcmklog.state.attributes.setters import find_setter
 from pcmklog.state.placement.reasons import Reason
 from pcmklog.state.placement.roots import blame_location, check_health
@@ -30,8 +30,6 @@ def blame_attribute(before: Cib, after: Cib, node: str, name: str, resource_id: 
         for reason, score in check_health(after, node):
             if score < earlier:
                 return reason._replace(resource=resource_id, ids=tuple(filter(None, reason.ids)))
-    if name == f"master-{resource_id}":
-        return _blame_score(before, after, node, resource_id) if parse_role(role) == PROMOTED else None
     if not name.startswith("#health") and find_setter(after, name) is None:
         return None
     return _blame_rule(before, after, node, name, resource, role)
@@ -53,15 +51,20 @@ def _blame_rule(before: Cib, after: Cib, node: str, name: str, resource: Resourc
     return None
 
 
-def _blame_score(before: Cib, after: Cib, node: str, resource_id: str) -> Reason | None:
-    """Return that the promotion score of a node fell below that of another."""
+def blame_score(before: Cib, after: Cib, changed: str, primary: str, resource_id: str) -> Reason | None:
+    """Return that a new promotion score on the node `changed` has put the `primary` behind another node."""
     name = f"master-{resource_id}"
-    old, new = (cib.nodes[node].attributes[name] for cib in (before, after))
-    others = (parse_score(one.attributes.text(name)) for one in after.nodes.values() if name in one.attributes)
-    if parse_score(new.value) >= min(parse_score(old.value), max(others)):
+
+    def leads(cib: Cib) -> bool:
+        scores = {node: parse_score(one.attributes.text(name)) for node, one in cib.nodes.items()}
+        return scores.get(primary, 0) >= max(scores.values())
+
+    if not leads(before) or leads(after):
         return None
-    text = f"the agent of {resource_id} lowered the promotion score of {node} from {old.value} to {new.value}"
-    return Reason("no-promotion-score", resource_id, node, tuple(filter(None, [new.id])), text, attributes=(name,))
+    old, new = (cib.nodes[changed].attributes[name] for cib in (before, after))
+    text = f"the agent of {resource_id} changed the promotion score of {changed} from {old.value} to {new.value}"
+    text += f", so {primary} no longer had the highest"
+    return Reason("no-promotion-score", resource_id, primary, tuple(filter(None, [new.id])), text, attributes=(name,))
 
 
 def _score_node(cib: Cib, location: Location, node: str) -> int | None:

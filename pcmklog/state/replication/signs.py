@@ -43,6 +43,7 @@ class CopySign(NamedTuple):
     is_stated: bool = False
     is_refused: bool = False
     is_late: bool = False
+    is_stopped: bool = False  # it is the end of the instance
 
 
 @once

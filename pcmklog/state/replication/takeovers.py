@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from math import inf
 from typing import TYPE_CHECKING, Literal, NamedTuple
 
@@ -18,7 +18,8 @@ if TYPE_CHECKING:
     from pcmklog.parsers.cib.model import Resource
 
 VARIANT = "stale-promotion"  # of the findings
-NO_LINK = "DRBD was not connected"
+NO_LINK, NOT_RUNNING = "DRBD was not connected", "its instance was not running"
+TOGETHER_S = 5.0  # within which the instances of one shutdown stop
 Ground = Literal["sync", "behind", "async", "doubted", "unseen", "not promoted"]
 """The copy that was promoted was synchronous; had stopped following; followed asynchronously; was synchronous by its
 attribute, but something speaks against that; shows no state.  Or no other copy was promoted."""
@@ -64,6 +65,8 @@ def list_takeovers(store: Store) -> list[Takeover]:
 
 def _judge(store: Store, outage: Outage, database: Resource) -> Takeover:
     signs = [one for one in index_signs(store)[database.id] if _is_before_loss(one, outage)]
+    if database.software.replication:
+        signs = sorted([*signs, *_list_stopped_copies(store, outage)], key=lambda one: one.ts)
     later = (run for run in list_runs(store) if (run.resource, run.node) == (outage.resource, outage.source))
     is_back = any(
         run.first_seen > max(outage.latest, outage.stopped or -inf) and run.ending != "failed" for run in later
@@ -77,7 +80,7 @@ def _judge(store: Store, outage: Outage, database: Resource) -> Takeover:
     own = [one for one in signs if one.node == outage.target]
     stated = next((one for one in reversed(own) if one.is_stated), None)
     is_sync = stated is not None and stated.shows == "sync"
-    if (behind := _find_behind(own)) and (behind.is_refused or not is_sync):
+    if (behind := _find_behind(own)) and (behind.is_refused or behind.is_stopped or not is_sync):
         return Takeover(outage, "behind", behind, is_back)
     if is_sync:
         is_weakened = any(one.shows == "unconfirmed" for one in signs)
@@ -85,6 +88,15 @@ def _judge(store: Store, outage: Outage, database: Resource) -> Takeover:
         return Takeover(outage, "sync" if is_sure else "doubted", stated, is_back)
     last = next((one for one in reversed(own) if one.shows in FOLLOWING), None)
     return Takeover(outage, "async" if last else "unseen", last, is_back)
+
+
+def _list_stopped_copies(store: Store, outage: Outage) -> Iterator[CopySign]:
+    """Yield the end of each other instance that did not run again while the primary did."""
+    lost = coalesce(outage.earliest, outage.began - NOTICING_S)
+    own = (run for run in list_runs(store) if (run.resource, run.role) == (outage.resource, "started"))
+    for run in {run.node: run for run in own if run.node != outage.source and run.first_seen < outage.latest}.values():
+        if run.until is not None and run.until < lost - TOGETHER_S and run.ending != "unknown" and run.until_event:
+            yield CopySign(run.until, run.node, "behind", run.until_event, NOT_RUNNING, is_stopped=True)
 
 
 def _is_before_loss(sign: CopySign, outage: Outage) -> bool:

@@ -8,7 +8,7 @@ from math import inf
 from typing import TYPE_CHECKING, NamedTuple
 
 from pcmklog.model import Finding, Line
-from pcmklog.state.attributes.history import get_time, read_history
+from pcmklog.state.attributes.history import find_last_change, get_time, read_history
 from pcmklog.state.attributes.witnesses import Assignment
 from pcmklog.state.placement.history import find_input, load_cib
 from pcmklog.state.resources.blocked import find_blockages
@@ -31,6 +31,7 @@ if TYPE_CHECKING:
 VARIANT = "evicted"  # of the findings
 REACTION_S = 90.0  # from the change of an attribute, through attrd's dampening, to the stop
 SETTLED_S = 120.0  # that a service has run on a node, after which a first value no longer belongs to the node's start
+SCORE = "master-"
 SLACK_S = 1.0  # timestamps of whole seconds
 NAMES = r"(?!fail-count-|last-failure-|shutdown$|#feature-set|#attrd-).+"
 
@@ -55,7 +56,11 @@ def find_evictions(store: Store) -> list[Eviction]:
     for rows in group_by_service(stops) if changes else ():
         first = rows[0]
         recent = changes[bisect_left(times, first.began - REACTION_S) : bisect_right(times, first.began + SLACK_S)]
-        near = (one for one in recent if one.node == first.source and not _is_of_stop(store, one, first))
+        scores = (
+            one for one in reversed(recent) if one.name == f"{SCORE}{first.resource}" and first.role == "promoted"
+        )
+        near = [one for one in recent if one.node == first.source and not one.name.startswith(SCORE)]
+        near += (one for one in scores if not _is_of_stop(store, one, first))
         eviction = next(filter(None, (_explain_stop(store, rows, one) for one in near)), None)
         if eviction and not was_asked_for(store, first, first.began) and not _is_blocked(store, eviction):
             known = found.get(eviction.change.proof)
@@ -77,27 +82,34 @@ def _may_evict(change: Assignment) -> bool:
 
 def _is_of_stop(store: Store, change: Assignment, stop: Outage) -> bool:
     """Return whether a new promotion score may come from the stop itself, or from a recovery that is under way."""
-    if not change.name.startswith("master-"):
-        return False
     is_recovery = any(0 <= stop.began - (one.ts or inf) <= REACTION_S for one in find_failures(store))
     return is_recovery or get_time(change) >= stop.began - SLACK_S * stop.is_coarse
 
 
 def _explain_stop(store: Store, rows: Sequence[Outage], change: Assignment) -> Eviction | None:
-    from pcmklog.state.placement.attributes import blame_attribute, set_attribute  # noqa: PLC0415 - seldom needed
+    from pcmklog.state.placement.attributes import blame_attribute, blame_score, set_attribute  # noqa: PLC0415 - rare
 
     first, is_new = date_by_request(store, rows[0]), not change.old
     since = get_time(change) - SETTLED_S * is_new
     own = (run for run in list_runs(store) if (run.resource, run.node) == (first.resource, first.source))
+    is_score = change.name.startswith(SCORE)
+    own = (run for run in own if run.role == "promoted" or not is_score)
     if not any(run.first_seen <= since and first.began - SLACK_S <= (run.until or inf) for run in own):
         return None
     chosen = find_input(store, first.began + SLACK_S) or find_input(store)
     if chosen is None or (cib := load_cib(store, chosen.source)) is None or change.node not in cib.nodes:
         return None
+    for node in cib.nodes if is_score else ():  # the other scores as they were then
+        if last := find_last_change(store, change.name, node, get_time(change)):
+            cib = set_attribute(cib, node, change.name, last.value or None)
     before = set_attribute(cib, change.node, change.name, None if is_new else change.old)
     after = set_attribute(cib, change.node, change.name, change.value)
     for row in rows:
-        if reason := blame_attribute(before, after, change.node, change.name, row.resource, row.role):
+        if reason := (
+            blame_score(before, after, change.node, row.source, row.resource)
+            if is_score
+            else blame_attribute(before, after, change.node, change.name, row.resource, row.role)
+        ):
             line = next(filter(None, map(cib.line_of, reason.ids)), cib.nodes[change.node].line)
             return Eviction(tuple(rows), change, reason, after, Line(chosen.source, line or 1))
     return None

@@ -282,10 +282,10 @@ def _bound_by_cut_off(store: Store, services: list[Course]) -> None:
 
 
 def _list_outages(service: Course) -> Iterator[Downtime]:
-    """Yield the outages; that no copy is promoted in the end counts only if one may run, or ran on after a fault."""
+    """Yield the outages; that no copy is promoted in the end counts only if one may run, or after a fault."""
     down = service.running.down
     for outage in service.outages:
-        is_earlier = down and down.cause != "stopped" and outage.onset.ts < down.onset.ts
+        is_earlier = down and down.cause != "stopped" and outage.onset.ts <= down.onset.ts
         if outage.ended or outage.role == "started" or down is None or is_earlier:
             yield outage
 

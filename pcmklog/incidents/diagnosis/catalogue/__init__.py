@@ -5,6 +5,7 @@ failures/reasons.toml), an error with the pattern `error`, or a finding with one
 `test` are steps of advice (see rules/advice/render.py), and `prevent` is a sentence without commands.  Who names the
 entry gives the values of its placeholders.  With `restores = false`, what is down can come back without the step.
 With `is_check`, the step only tells suspects apart.  With `in_headline`, the cause is named there even if no outage is.
+With `is_link`, a deeper cause takes its place in the headline.
 """
 
 from __future__ import annotations

@@ -11,7 +11,16 @@ from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import Concluded
 from pcmklog.incidents.diagnosis.catalogue import Remedy
 from pcmklog.incidents.diagnosis.citations import cite_activity, read_typed_commands
-from pcmklog.incidents.diagnosis.questions import SLACK_S, Case, Link, WhyFound, WhyNoTakeover, WhyValue
+from pcmklog.incidents.diagnosis.questions import (
+    SLACK_S,
+    Case,
+    Link,
+    Question,
+    WhyFound,
+    WhyNoTakeover,
+    WhyPlanned,
+    WhyValue,
+)
 from pcmklog.incidents.diagnosis.rulings import POSSIBLE, PROVEN, Ruling, Suspect, link_suspect
 from pcmklog.incidents.diagnosis.stated import list_stated
 from pcmklog.incidents.lessons import find_lesson
@@ -19,6 +28,7 @@ from pcmklog.model import Finding
 from pcmklog.rules.advice.arguments import Arguments, EvidenceEvents
 from pcmklog.rules.advice.signs import list_signs
 from pcmklog.rules.engine.tables import find_table
+from pcmklog.state.attributes.history import find_last_change, get_time
 from pcmklog.state.hana.attributes import is_database
 from pcmklog.state.hana.takeover import SAME_FAILURE_S, list_failures
 from pcmklog.state.history.changes import read_change_history
@@ -54,17 +64,22 @@ def find_stale_copy(case: Case, _question: WhyNoTakeover) -> Link | None:
         is_barred = ground == "not promoted" and (outage.ended is None or outage.ended - outage.latest > SAME_FAILURE_S)
         if sign and (ground == "behind" or (is_barred and _was_known(case.store, outage.resource, sign))):
             why = _ask_why_behind(outage.resource, sign, outage.earliest or outage.began)
-            if ground != "behind" and is_database(case.store, outage.resource):
+            why = _ask_why_stopped(case, outage.resource, sign) if sign.is_stopped else why
+            if ground != "behind" and is_database(case.store, outage.resource) and not sign.is_stopped:
                 return Link(questions=(why,))  # `find_unready_secondary` has the claim
             values = (("node", sign.node), ("quote", sign.quote))
             support = cite("inferred", sign.proof, sign.ts, sign.node)
-            claim = Concluded(role="cause", kind="secondary-behind", values=values, **support)
+            kind = "secondary-stopped" if sign.is_stopped else "secondary-behind"
+            claim = Concluded(role="cause", kind=kind, values=values, **support)
             return Link(() if sign.is_refused else (claim,), (why,))
     return None
 
 
 def _was_known(store: Store, resource: str, first: CopySign) -> bool:
-    """Return whether the agent has stated that a copy was behind: only then that keeps it from being promoted."""
+    """Return whether a copy was stopped, or its agent has noticed that it is behind: only that bars its promotion."""
+    score = find_last_change(store, f"master-{resource}", first.node, inf)
+    if first.is_stopped or (score and get_time(score) >= first.ts and score.value.startswith("-")):
+        return True
     later = (one for one in index_signs(store)[resource] if one.node == first.node and one.ts >= first.ts)
     return any(one.is_stated and one.shows == "behind" for one in (first, *later))
 
@@ -92,7 +107,14 @@ def explain_stall(_case: Case, question: WhyFound) -> Link | None:
     return Link(questions=(WhyValue(finding.resources[0], finding.node, finding.at),))
 
 
-def _ask_why_behind(resource: str, sign: CopySign, until: float) -> WhyValue:
+def _ask_why_stopped(case: Case, resource: str, end: CopySign) -> Question:
+    """Ask about the failure with which an instance ended, or else why the cluster stopped it."""
+    own = (one for one in case.by_id.values() if one.node == end.node and one.operation and resource in one.resources)
+    failure = next((one for one in own if abs((one.at or inf) - end.ts) <= SAME_FAILURE_S), None)
+    return WhyFound(failure, is_earlier=True) if failure else WhyPlanned(resource, "stop", end.node, end.ts + SLACK_S)
+
+
+def _ask_why_behind(resource: str, sign: CopySign, until: float) -> Question:
     return WhyValue(resource, sign.node, sign.ts, until, sign.proof if sign.is_refused else None)
 
 

@@ -146,7 +146,8 @@ def _explain_blockage(case: Case, blockage: Blockage, *, has_older_cause: bool) 
     pings = find_silent_targets(case, cib, blockage.input.source, causes, blockage.at) if cib else Link()
     if pings.claims:  # the rule worked as it was meant to
         return Link((*claims, *pings.claims), pings.questions, pings.remedies)
-    origins = (WhoSet(reason.ids, blockage.at, blockage.at) for reason in roots if reason in (*causes, *recent))
+    by_hand = (reason for reason in roots if reason.kind != "no-promotion-score")
+    origins = (WhoSet(reason.ids, blockage.at, blockage.at) for reason in by_hand if reason in (*causes, *recent))
     triggers = [reason for reason in roots if reason in recent and reason not in causes]
     ties = [
         one.ids[0]

@@ -16,11 +16,13 @@ from pcmklog.incidents.diagnosis.failure import Failure
 from pcmklog.incidents.diagnosis.harms import describe_lost_connection
 from pcmklog.incidents.diagnosis.moves.statements import advise_on_line, find_lines
 from pcmklog.incidents.diagnosis.questions import Case, Link, WhyFailed, WhyValue
-from pcmklog.incidents.diagnosis.rulings import link_suspect
+from pcmklog.incidents.diagnosis.rulings import PROVEN, link_suspect
 from pcmklog.incidents.diagnosis.suspects.agent_lines import list_stated_causes
 from pcmklog.incidents.diagnosis.suspects.changes import blame_changes, explain_harm
+from pcmklog.incidents.failures.agent_lines import read_meaning
 from pcmklog.incidents.failures.footprints import Need
-from pcmklog.incidents.failures.subjects import describe_subject
+from pcmklog.incidents.failures.ranking import Telling, list_own_lines
+from pcmklog.incidents.failures.subjects import Subject, describe_subject
 from pcmklog.model import Finding
 from pcmklog.state.attributes.refusals import RefusedWrite, list_refused_writes
 from pcmklog.state.history.change import is_on
@@ -34,6 +36,7 @@ if TYPE_CHECKING:
 RETRY_S = 15.0  # after a flip, in which a service tries again and says why it cannot
 SILENCE_S = 120.0  # for which a replication may wait for a silent peer
 SUDO_RULES = "/etc/sudoers"
+WORDED = 100  # points, more than any other line has
 MAX_NODES = 3
 
 
@@ -65,15 +68,23 @@ def _describe_failure(case: Case, question: WhyValue, node: str) -> Failure | No
     if (subject := describe_subject(case.store, monitor)) is None:
         return None
     subject = replace(subject, began=max(subject.since, subject.began - (at - question.at)))
-    lines = (one for one in find_lines(case, subject) if one.is_cause and one.has_reason and not one.is_symptom)
-    return Failure(case, WhyFailed(subject, (*lines,)))
+    lines = [one for one in find_lines(case, subject) if one.is_cause and one.has_reason and not one.is_symptom]
+    return Failure(case, WhyFailed(subject, (*(_find_worded_line(case, subject, question.at) or lines),)))
+
+
+def _find_worded_line(case: Case, subject: Subject, at: float) -> list[Telling]:
+    """Return the nearest line whose cause the service's file words; at a flip, one that is only likely counts too."""
+    own = ((line, read_meaning(subject.software, line.message)) for line in list_own_lines(case.store, subject))
+    worded = (line for line, meaning in own if meaning and meaning.is_own and line.ts >= at - RETRY_S)
+    line = min(worded, key=lambda one: abs(one.ts - at), default=None)
+    return [Telling(line, WORDED - round(abs(line.ts - at)), is_cause=True, has_reason=True)] if line else []
 
 
 def _quote_reason(failure: Failure) -> Link:
     line = failure.lines[0].line
     support = cite("inferred", line.proof, line.ts, line.node)
     quote = ProgramLogged(role="cause", program=line.program, quote=line.message, **support)
-    meaning = next((link for link in map(link_suspect, list_stated_causes(failure)) if link.has_role("cause")), Link())
+    meaning = next((link_suspect(replace(one, ruling=PROVEN)) for one in list_stated_causes(failure)), Link())
     remedies = meaning.remedies or (advise_on_line(failure.case, failure.subject, failure.lines),)
     return Link((*meaning.claims, quote), meaning.questions, tuple(replace(one, is_specific=True) for one in remedies))
 
