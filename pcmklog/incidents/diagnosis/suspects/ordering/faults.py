@@ -56,12 +56,16 @@ def list_missing_units(failure: Failure) -> Iterator[Suspect]:
 def _find_missing_unit(failure: Failure) -> Suspect | None:
     store, subject, finding, error = failure.store, failure.subject, failure.finding, failure.error
     lack = classify_lack(error, has_cause=failure.has_spoken)
+    boot = find_phase(store, failure.node or "", subject.began + SLACK_S) if failure.operation == "start" else None
+    if boot and (
+        data := _find_late_data(failure, attempts.read_attempt(store, boot, subject.began + SLACK_S, failure.at))
+    ):
+        return _suspect_units(store, data, boot, finding, error.resource, lack)
     if phase := find_phase(store, failure.node or "", error.at):
         ended = error.at + (SLACK_S if phase.kind == "shutdown" else 0) if failure.has_spoken else failure.at
         failed = attempts.read_attempt(store, phase, subject.began + SLACK_S, ended)
         missing = _select_foreign(store, subject, needs.list_missing(failed))
-        need = _find_late_data(failure, failed) or _find_named(store, error, phase, missing)
-        need = need or _find_unnamed(store, error, lack, phase, failed, missing)
+        need = _find_named(store, error, phase, missing) or _find_unnamed(store, error, lack, phase, failed, missing)
         if need.jobs:
             return _suspect_units(store, need, phase, finding, error.resource, lack)
         if phase.kind == "boot" or (failed.jobs and len(missing) <= needs.MAX_CANDIDATES):
@@ -87,7 +91,7 @@ def _select_foreign(store: Store, subject: Subject, jobs: Iterable[UnitJob]) -> 
 
 def _find_late_data(failure: Failure, failed: Attempt) -> Need | None:
     """Return the mount of a boot that holds a path of the resource, and came after its start began."""
-    if (failed.kind, failure.operation) != ("boot", "start") or failure.error.reason not in ABSENT:
+    if failed.kind != "boot" or failure.error.reason not in ABSENT:
         return None
     late = [one for one in failed.jobs.values() if failed.began + needs.CLEAR_S <= one.done < inf]
     paths = [one.name for one in failure.needs if one.part in ("parameter", "configured")]
