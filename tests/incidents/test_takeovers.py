@@ -172,6 +172,24 @@ def test_time_in_maintenance_is_not_observed(report_of):
     assert [(one["since"][11:19], one["until"][11:19]) for one in report["not_observed"]] == [("10:05:00", "10:15:00")]
 
 
+def test_a_stop_in_maintenance_names_the_command_of_the_databases_own_tool(tmp_path, report_of):
+    setting = '<cluster_property_set id="o"><nvpair id="m" name="maintenance-mode" value="true"/></cluster_property_set>'
+    status = (
+        '<status><node_state id="1" uname="node1" in_ccm="true" crmd="online" join="member" expected="member"><lrm>'
+        '<lrm_resources><lrm_resource id="db" class="ocf" provider="heartbeat" type="redis"><lrm_rsc_op id="db_last_0" '
+        'operation="promote" call-id="5" rc-code="0" op-status="0" interval="0"/></lrm_resource></lrm_resources></lrm>'
+        "</node_state></status></cib>"
+    )
+    cib = REDIS.replace("<crm_config/>", f"<crm_config>{setting}</crm_config>").replace("</cib>", status)
+    log = add(
+        HEALTHY,
+        "10:09:00 node1 sudo[9]:      ops : TTY=pts/0 ; PWD=/ ; USER=root ; COMMAND=/usr/bin/redis-cli shutdown",
+        "10:09:00 node1 redis[7]: Redis is now ready to exit, bye bye...",
+        "10:12:00 node1 CRON[11]: (root) CMD (true)",
+    )
+    assert "redis-cli shutdown" in str(report_of(log, cib)["postmortem"]["incidents"][0]["trigger"])
+
+
 def test_the_error_above_a_long_crash_dump_is_found(tmp_path, report_of):
     routine = [f"7:M 22 Nov 2026 10:01:{n // 10:02}.{n % 10}00 * DB saved on disk" for n in range(140)]
     error = "7:M 22 Nov 2026 10:09:58.000 # Write error while saving DB to the disk: No space left on device"

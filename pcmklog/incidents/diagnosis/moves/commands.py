@@ -5,6 +5,7 @@ Nearness in time alone never makes a trigger or a cause.
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from dataclasses import replace
 from itertools import chain
 
@@ -24,10 +25,13 @@ from pcmklog.incidents.diagnosis.questions import (
 )
 from pcmklog.incidents.failures.footprints import load_footprints
 from pcmklog.model import Line
+from pcmklog.parsers.software.facts import list_program_names
 from pcmklog.rules.engine import causes
 from pcmklog.state.config.changes import WORD
 from pcmklog.state.config.origins import find_next_change, find_origin, narrow_change
-from pcmklog.state.host.actions.activities import read_activities, read_effects
+from pcmklog.state.history.change import is_on
+from pcmklog.state.history.changes import read_change_history
+from pcmklog.state.host.actions.activities import Activity, read_activities, read_effects
 from pcmklog.state.host.boots.shutdowns import find_host_shutdown
 from pcmklog.state.host.commands.kinds import is_command_of_kind
 from pcmklog.state.nodes.shutdowns import find_shutdown
@@ -96,12 +100,22 @@ def find_unit_commands(case: Case, question: WhoRanUnit) -> Link | None:
     has_booted = any(abs((event.ts or 0.0) - at) <= REACTION_S for event in boots)
     reboots = (one for one in activities if one.ts >= at - UPGRADE_S and is_command_of_kind(one.subject, "reboots"))
     claims = []
-    if trigger := next(chain(direct, upgrades, reboots if has_booted else ()), None):
+    stops = _list_own_stops(case, question) if question.has_ended else ()
+    if trigger := next(chain(direct, stops, upgrades, reboots if has_booted else ()), None):
         claims.append(cite_activity(trigger, "trigger", "inferred"))
     earlier = () if question.has_ended else naming
     enabling = (one for one in earlier if one is not trigger and is_command_of_kind(one.subject, "enables_unit"))
     claims += [cite_activity(one, "before", "inferred") for one in enabling][:1]
     return Link(tuple(claims))
+
+
+def _list_own_stops(case: Case, question: WhoRanUnit) -> Iterator[Activity]:
+    """Yield the commands with which a service's own tool, such as pg_ctl, stopped it at that time."""
+    names = list_program_names(question.unit)
+    for one in read_change_history(case.store).dated:
+        is_own = one.kind == "stopped" and one.target in names and is_on(one, question.node)
+        if is_own and question.at - REACTION_S <= one.ts <= question.at + SLACK_S:
+            yield one.activity
 
 
 def find_cluster_stop(case: Case, question: WhoStopped) -> Link | None:

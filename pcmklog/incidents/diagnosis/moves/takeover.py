@@ -30,6 +30,7 @@ from pcmklog.incidents.diagnosis.questions import (
     Case,
     Link,
     Question,
+    WhoRanUnit,
     WhoSet,
     WhoStopped,
     WhyFound,
@@ -317,6 +318,9 @@ def _explain_unmanaged_deaths(case: Case) -> Iterator[Link]:
                         ),
                     )
                 )
+            if death.is_stop:
+                who = WhoRanUnit(finding.extra["unit"], finding.node, death.failed.ts, has_ended=True)
+                yield Link(questions=(who,))
             for reason, line in death.holds[:1]:
                 claim = NoPlace(role="cause", reason=reason, effect="no recovery", **cite("inferred", line))
                 yield Link((claim,), (WhoSet(reason.ids, finding.at, None),))
