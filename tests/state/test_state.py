@@ -84,6 +84,12 @@ def test_a_fencing_request_is_one_row_with_all_that_is_known(tmp_path):
     assert row.returned is None
 
 
+def test_where_the_log_ends_with_the_result_of_the_device_its_node_has_fenced(tmp_path):
+    result = daemon(62, "fenced", "Operation 'reboot' [213] targeting node2 using f-pdu returned 0")
+    (row,) = read_fencings(loaded(tmp_path, files([*healthy(), result])))
+    assert (row.outcome, row.executor) == ("succeeded", "node1")
+
+
 def test_a_second_attempt_is_another_request(tmp_path):
     failed = [
         (55.0, "Client pacemaker-controld.65 wants to fence (reboot) node2 using any device"),

@@ -105,7 +105,8 @@ def _take_as_result(store: Store, event: Event) -> Event:
     if not returned or get_first_field(event, "action") not in ("reboot", "off", "poweroff"):
         return event
     if event.kind == "fencing.device_result" and get_first_field(event, "rc") == "0":
-        return event._replace(kind="fencing.succeeded")
+        fields = {**event.fields, "device": event.node or ""}  # of a success, this field names the node that did it
+        return event._replace(kind="fencing.succeeded", fields=fields)
     return event if store.has("fencing.agent_said", "fencing.agent_failed") else event._replace(kind="fencing.failed")
 
 
