@@ -38,12 +38,18 @@ def analyze_part(name, part, work):
         ("service_failure/database_shut_down_by_hand", "syslog", "mariadb-admin"),
         ("quorum/tie_breaker_node_rebooted", "late", "auto_tie_breaker"),
         ("placement/left_unmanaged", "only-kestrel", "is-managed=false"),
-        ("service_start/old_primary_locked", "only-pgsyd2", "PGSQL.lock"),
     ],
 )
 def test_a_part_that_has_the_lines_has_the_cause(tmp_path, name, part, cause):
     entries = analyze_part(name, part, tmp_path)["cause"]
     assert any(cause in one["text"] + one["quote"] for one in entries if one["grade"] == "cause")
+
+
+def test_the_lock_of_a_former_primary_is_told_and_is_no_cause_of_the_takeover(tmp_path):
+    incident = analyze_part("service_start/old_primary_locked", "only-pgsyd2", tmp_path)
+    assert "PGSQL.lock" in str(incident["worse"])
+    assert "PGSQL.lock" not in str(incident["cause"])
+    assert "back up" in incident["actions"][0]
 
 
 @pytest.mark.parametrize(
