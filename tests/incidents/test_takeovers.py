@@ -172,8 +172,10 @@ def test_time_in_maintenance_is_not_observed(report_of):
     assert [(one["since"][11:19], one["until"][11:19]) for one in report["not_observed"]] == [("10:05:00", "10:15:00")]
 
 
-def test_a_stop_in_maintenance_names_the_command_of_the_databases_own_tool(tmp_path, report_of):
-    setting = '<cluster_property_set id="o"><nvpair id="m" name="maintenance-mode" value="true"/></cluster_property_set>'
+def test_a_stop_in_maintenance_names_the_command_of_the_databases_own_tool(report_of):
+    setting = (
+        '<cluster_property_set id="o"><nvpair id="m" name="maintenance-mode" value="true"/></cluster_property_set>'
+    )
     status = (
         '<status><node_state id="1" uname="node1" in_ccm="true" crmd="online" join="member" expected="member"><lrm>'
         '<lrm_resources><lrm_resource id="db" class="ocf" provider="heartbeat" type="redis"><lrm_rsc_op id="db_last_0" '
