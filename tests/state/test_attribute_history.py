@@ -66,3 +66,15 @@ def test_a_write_that_sudo_refused_is_no_value(tmp_path):
     ((wanted, _, reason),) = list_refused_writes(store)
     assert (wanted.name, wanted.value, reason) == ("hana_ha1_site_srHook_WEST", "SFAIL", "command not allowed")
     assert not read_history(store, "hana_.+").changes
+
+
+def test_a_cluster_option_is_in_the_history_and_an_option_of_a_resource_is_not(tmp_path):
+    abort = "Nov 22 10:0{}:00 node1 pacemaker-controld[7]:  notice: Transition 4 aborted by {}: Configuration change\n"
+    changes = (
+        "cib-bootstrap-options-maintenance-mode doing create maintenance-mode=true",
+        "web-meta_attributes-maintenance doing create maintenance=true",
+        "deletion of nvpair[@id='cib-bootstrap-options-maintenance-mode']",
+    )
+    store = loaded(tmp_path, {"messages": "".join(abort.format(*one) for one in enumerate(changes))})
+    found = [(one.name, one.node, one.value) for one in read_history(store, "maintenance.*").changes]
+    assert found == [("maintenance-mode", "", "true"), ("maintenance-mode", "", "")]

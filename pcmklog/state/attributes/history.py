@@ -12,6 +12,7 @@ from dataclasses import dataclass
 from math import inf
 
 from pcmklog.state.attributes import witnesses
+from pcmklog.state.attributes.properties import list_changed_names
 from pcmklog.state.attributes.witnesses import Assignment, Listing
 from pcmklog.state.placement.history import find_input
 from pcmklog.store import Store, once
@@ -59,7 +60,8 @@ def read_history(store: Store, pattern: str) -> AttributeHistory:
         is_wanted = re.compile(pattern).fullmatch
         attrd = witnesses.read_attrd(store, [*filter(is_wanted, witnesses.list_attrd_names(store))])
         others = (one for one in witnesses.read_other_logs(store) if is_wanted(one.name))
-        known[pattern] = merge_witnesses([*attrd, *others])
+        properties = witnesses.read_properties(store, filter(is_wanted, list_changed_names(store)))
+        known[pattern] = merge_witnesses([*attrd, *others, *properties])
     return known[pattern]
 
 

@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping
+from math import inf
 from typing import NamedTuple
 
 from pcmklog.model import Line
 from pcmklog.parsers.cib.values import parse_bool
+from pcmklog.state.attributes.properties import list_changes
 from pcmklog.state.config.updates import list_updates
 from pcmklog.state.config.updates.edit import Edit
 from pcmklog.state.placement.history import SCHEDULER_INPUT, Input, load_cib
@@ -78,17 +80,24 @@ def read_attrd(store: Store, names: Collection[str]) -> Iterator[Assignment]:
 
 @once
 def read_other_logs(store: Store) -> list[Assignment]:
-    """Return the values in the updates of the configuration, in the controller's aborts, and in booth's lines."""
+    """Return the node attributes in updates of the CIB and in the controller's aborts, and booth's tickets."""
     nodes = {key: node.name for node in store.table("node") for key in (node.nodeid, node.name) if key}
     return [*_read_updates(store, nodes), *_read_aborts(store, nodes), *_read_tickets(store)]
 
 
+def read_properties(store: Store, names: Iterable[str]) -> Iterator[Assignment]:
+    """Yield the dated changes of these properties of the cluster."""
+    for name in names:
+        dated = (one for one in list_changes(store, name) if one.ts > -inf)
+        yield from (Assignment(one.ts, name, CLUSTER, one.value or "", one.proof) for one in dated)
+
+
 def _read_updates(store: Store, nodes: Mapping[str, str]) -> Iterator[Assignment]:
     for update in list_updates(store):
-        for edit in (one for one in update.edits if "/crm_config" in one.path or "/nodes/" in one.path):
+        for edit in (one for one in update.edits if "/nodes/" in one.path):
             for pair in (one for one in (edit, *edit.inside) if one.tag == "nvpair" and one.how != "unset"):
                 steps, name = dict(pair.steps), _name_pair(pair)
-                node = nodes.get(steps["node"]) if "node" in steps else CLUSTER
+                node = nodes.get(steps.get("node", ""))
                 value = "" if edit.how == "removed" else pair.values.get("value")
                 if name and node is not None and value is not None and "utilization" not in steps:
                     yield Assignment(update.ts, name, node, value, Line(update.source, pair.line or update.line))

@@ -14,7 +14,7 @@ from operator import attrgetter
 from pcmklog.database.near import TimeIndex
 from pcmklog.model import Line
 from pcmklog.parsers.cib.values import list_property_names, parse_bool
-from pcmklog.state.config.property_changes import PropertyChange, list_changes
+from pcmklog.state.attributes.properties import PropertyChange, list_changes
 from pcmklog.store import Query, Row, Store, once
 
 SETTINGS = Query(
@@ -57,7 +57,7 @@ def is_off(setting: Row | PropertyChange) -> bool:
 
 def find_change(store: Store, name: str, ts: float) -> PropertyChange | None:
     """Return the last change of a property up to a time that the logs or the inputs of the scheduler show."""
-    changes = _get_changes(store, name)
+    changes = list_changes(store, name)
     place = bisect_right(changes, ts, key=attrgetter("ts"))
     return changes[place - 1] if place else None
 
@@ -70,7 +70,7 @@ def find_maintenance(store: Store, ts: float) -> PropertyChange | None:
 
 def list_maintenance_times(store: Store) -> list[tuple[float, float | None]]:
     """Return the logged begin and end of each maintenance mode; the end is None if it lasts."""
-    dated = (change for change in _get_changes(store, "maintenance-mode") if change.ts > -inf)
+    dated = (change for change in list_changes(store, "maintenance-mode") if change.ts > -inf)
     switches = [next(own) for _, own in groupby(dated, is_on)]
     return [(one.ts, end and end.ts) for one, end in zip_longest(switches, switches[1:]) if is_on(one)]
 
@@ -81,7 +81,7 @@ def prove_fencing_disabled(store: Store, ts: float | None) -> list[int | Line]:
     cib.xml has the value after the last change.  Logs may lack changes, so a value does not reach across a fencing that
     the scheduler planned.  Without a time it is the end of the logs.
     """
-    at, changes = inf if ts is None else ts, _get_changes(store, "fencing-enabled")
+    at, changes = inf if ts is None else ts, list_changes(store, "fencing-enabled")
     place = bisect_right(changes, at, key=attrgetter("ts"))
     following = changes[place].ts if place < len(changes) else inf
     until, plans = min(at + REACTION_S, following - SLACK_S), _index_fencing_plans(store)
@@ -98,20 +98,8 @@ def prove_fencing_disabled(store: Store, ts: float | None) -> list[int | Line]:
 
 def was_fencing_ever_disabled(store: Store) -> bool:
     """Return whether cib.xml or any change disables fencing."""
-    changes = _get_changes(store, "fencing-enabled")
+    changes = list_changes(store, "fencing-enabled")
     return bool(_read_disabling_lines(store)[1]) or any(map(is_off, changes))
-
-
-def _get_changes(store: Store, name: str) -> list[PropertyChange]:
-    known = _get_cache(store)
-    if name not in known:
-        known[name] = list_changes(store, list_property_names(name))
-    return known[name]
-
-
-@once
-def _get_cache(_store: Store) -> dict[str, list[PropertyChange]]:
-    return {}
 
 
 @once
