@@ -92,9 +92,17 @@ def _check_cluster(setup: Setup, name: str | None) -> Section:
         "cib": cib,
         "notes": describe_omissions(store, setup.input),
         "checks": [_describe_result(store, result) for result in run_checks(setup)],
+        "roles": [*_describe_roles(setup)],
         "blocked": _describe_loss(losses[0])["stranded"] if losses else [],
         "failover": [_describe_loss(loss) for loss in losses[1:]],
     }
+
+
+def _describe_roles(setup: Setup) -> Iterator[Section]:
+    """Yield where each promotable resource has its primary and its secondaries; nothing without a status."""
+    for name, state in setup.placement.resources.items() if setup.placement and setup.cib.has_status else ():
+        if state.is_promotable:
+            yield {"resource": name, "running_on": [*state.running_on], "promoted_on": [*state.promoted_on]}
 
 
 def _write_time(ts: float | None) -> str | None:
@@ -208,6 +216,7 @@ def _list_rows(answer: Mapping[str, Any], cluster: Mapping[str, Any]) -> Iterato
         yield from ((0, ""), (0, f"Failed: {names}"), *_list_traps(check["traps"], check["otherwise"]))
     for check in (check for check in cluster["checks"] if check["remarks"]):
         yield from ((0, ""), (0, f"Remark: {check['name']}"), *_list_traps(check["remarks"], None))
+    yield from _list_roles(cluster["roles"])
     if cluster["failover"]:
         yield from ((0, ""), *_list_losses(cluster))
     yield from _list_reboot([check for check in cluster["checks"] if check["question"] == "reboot"])
@@ -219,6 +228,18 @@ def _list_rows(answer: Mapping[str, Any], cluster: Mapping[str, Any]) -> Iterato
     if by_status["passed"]:
         yield from ((0, ""), (0, "Passed"), *((2, f"- {check['holds']}") for check in by_status["passed"]))
     yield 0, ""
+
+
+def _list_roles(roles: Sequence[Section]) -> Iterator[tuple[int, str]]:
+    if roles:
+        yield from ((0, ""), (0, "Roles now"), *((2, f"- {_state_roles(one)}") for one in roles))
+
+
+def _state_roles(roles: Section) -> str:
+    primaries = roles["promoted_on"]
+    others = [node for node in roles["running_on"] if node not in primaries]
+    first = f"primary on {listing(primaries)}" if primaries else "no primary, so it is down"
+    return f"{roles['resource']}: {first}; {f'secondary on {listing(others)}' if others else 'no secondary'}."
 
 
 def _list_traps(traps: Sequence[Section], otherwise: str | None) -> Iterator[tuple[int, str]]:

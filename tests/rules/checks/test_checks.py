@@ -150,3 +150,22 @@ def test_a_start_delay_that_only_some_machines_need_is_a_remark(tmp_path, delay,
     (remark,) = by_status(answer, "passed")["sbd-start-delay"]["remarks"]
     assert said in remark["text"]
     assert f"Remark: sbd-start-delay\n  - {remark['text']}" in render_text(answer, 200)
+
+
+def test_a_database_is_counted_by_its_roles_and_its_barred_copy_is_not_cleaned_up(tmp_path):
+    clone = pairs("meta_attributes", "db-clone", {"promotable": "true"}) + primitive("db", "ocf:heartbeat:redis")
+    promoted = (
+        '<lrm><lrm_resources><lrm_resource id="db" class="ocf" provider="heartbeat" type="redis"><lrm_rsc_op '
+        'id="db_last_0" operation="promote" call-id="5" rc-code="0" op-status="0" interval="0"/></lrm_resource>'
+        "</lrm_resources></lrm>"
+    )
+    count = pairs("instance_attributes", "status-b", {"fail-count-db#start_0": "INFINITY"})
+    state = (
+        '<node_state id="{0}" uname="{0}" in_ccm="true" crmd="online" join="member" expected="member">{1}</node_state>'
+    )
+    status = state.format("a", promoted) + state.format("b", f"<transient_attributes>{count}</transient_attributes>")
+    answer = check(write(tmp_path, {"cib.xml": cib(f'<clone id="db-clone">{clone}</clone>', status=status)}))
+    assert answer["clusters"][0]["roles"] == [{"resource": "db", "running_on": ["a"], "promoted_on": ["a"]}]
+    (trap,) = by_status(answer, "failed")["fail-counts"]["traps"]
+    assert "Back it up" in trap["advice"]
+    assert "cleanup" not in trap["advice"]
