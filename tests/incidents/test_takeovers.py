@@ -4,38 +4,22 @@ import pytest
 
 from pcmklog.analyze import analyze
 from pcmklog.report.text.summary import render
-from tests.support.paths import RULE_SAMPLES
-
-
-def read_sample(name):
-    return [(RULE_SAMPLES / name / file).read_text(encoding="utf-8") for file in ("messages", "cib.xml")]
-
-
-CRASH, REDIS = read_sample("RSC819/good")
-PGSQL = REDIS.replace('"redis"', '"pgsql"')
-SITE_MADE = REDIS.replace('provider="heartbeat" type="redis"', 'provider="site" type="ledger"')
-QUIET = "".join(line for line in CRASH.splitlines(keepends=True) if " redis[" not in line)
-HEALTHY = "".join(line for line in QUIET.splitlines(keepends=True) if " 10:10:" not in line)
-NOT_PROMOTED = "".join(
-    line for line in QUIET.splitlines(keepends=True) if "promote operation for db on node2" not in line
+from tests.support.databases import (
+    CRASH,
+    DISCONNECTED,
+    HEALTHY,
+    IN_SYNC,
+    NOT_PROMOTED,
+    PGSQL,
+    QUIET,
+    REDIS,
+    SITE_MADE,
+    add,
+    finish,
+    list_steps,
+    read_sample,
+    set_status,
 )
-
-
-def add(log, *lines):
-    added = [*log.splitlines(), *(f"Nov 22 {line}" for line in lines)]
-    return "\n".join(sorted(added, key=lambda line: line[:15])) + "\n"
-
-
-def set_status(time, old, new):
-    return f"{time} node1 pacemaker-attrd[115]:  notice: Setting db-data-status[node2]: {old} -> {new}"
-
-
-def finish(time, node, task, result="ok"):
-    return f"{time} {node} pacemaker-controld[117]:  notice: Result of {task} operation for db on {node}: {result}"
-
-
-IN_SYNC = set_status("10:00:09", "(unset)", "STREAMING|SYNC")
-DISCONNECTED = set_status("10:05:00", "STREAMING|SYNC", "DISCONNECT")
 
 
 @pytest.fixture
@@ -50,10 +34,6 @@ def report_of(tmp_path):
 
 def tell(report):
     return " ".join(render(report, width=1000).split())
-
-
-def list_steps(report):
-    return report["postmortem"]["incidents"][0]["actions"]
 
 
 ANSWERS = {
@@ -172,7 +152,8 @@ def test_time_in_maintenance_is_not_observed(report_of):
     assert [(one["since"][11:19], one["until"][11:19]) for one in report["not_observed"]] == [("10:05:00", "10:15:00")]
 
 
-def test_a_stop_in_maintenance_names_the_command_of_the_databases_own_tool(report_of):
+@pytest.mark.parametrize(("command", "trigger"), [("shutdown", "redis-cli shutdown"), ("ping", "ready to exit")])
+def test_a_stop_in_maintenance_names_the_command_or_else_the_last_line(report_of, command, trigger):
     setting = (
         '<cluster_property_set id="o"><nvpair id="m" name="maintenance-mode" value="true"/></cluster_property_set>'
     )
@@ -185,11 +166,11 @@ def test_a_stop_in_maintenance_names_the_command_of_the_databases_own_tool(repor
     cib = REDIS.replace("<crm_config/>", f"<crm_config>{setting}</crm_config>").replace("</cib>", status)
     log = add(
         HEALTHY,
-        "10:09:00 node1 sudo[9]:      ops : TTY=pts/0 ; PWD=/ ; USER=root ; COMMAND=/usr/bin/redis-cli shutdown",
+        f"10:09:00 node1 sudo[9]:      ops : TTY=pts/0 ; PWD=/ ; USER=root ; COMMAND=/usr/bin/redis-cli {command}",
         "10:09:00 node1 redis[7]: Redis is now ready to exit, bye bye...",
         "10:12:00 node1 CRON[11]: (root) CMD (true)",
     )
-    assert "redis-cli shutdown" in str(report_of(log, cib)["postmortem"]["incidents"][0]["trigger"])
+    assert trigger in str(report_of(log, cib)["postmortem"]["incidents"][0]["trigger"])
 
 
 def test_the_error_above_a_long_crash_dump_is_found(tmp_path, report_of):

@@ -41,7 +41,7 @@ from pcmklog.incidents.diagnosis.questions import (
 from pcmklog.incidents.diagnosis.suspects.installation import advise_installation
 from pcmklog.incidents.failures.ranking import find_agent_complaint
 from pcmklog.incidents.failures.subjects import BLOCKING, LOOK_BACK_S, is_operation
-from pcmklog.model import Finding
+from pcmklog.model import Finding, Line
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.advice.render import REFERENCE
 from pcmklog.rules.engine.causes import is_seldom_root, list_ancestors, load_graph
@@ -67,7 +67,7 @@ from pcmklog.state.resources.blocked import (
     find_blockages,
     find_short_blockage,
 )
-from pcmklog.state.resources.outside.units import find_holds, find_unmanaged_deaths
+from pcmklog.state.resources.outside.units import UnitDeath, find_holds, find_unmanaged_deaths
 from pcmklog.state.sequences.daemon_run import MCP
 from pcmklog.store import Store
 
@@ -309,21 +309,26 @@ def _explain_unmanaged_deaths(case: Case) -> Iterator[Link]:
     store = case.store
     for finding in (one for one in case.findings if one.variant in ("died-unmanaged", "stopped-unmanaged")):
         for death in (one for one in find_unmanaged_deaths(store) if one.failed.id in finding.evidence):
-            for event in store.known({proof for proof in finding.evidence[:1] if isinstance(proof, int)}).values():
-                support = cite("inferred", event.id, event.ts, event.node)
-                yield Link(
-                    (
-                        ProgramLogged(
-                            role="trigger" if death.holds else "cause", program="systemd", quote=event.text, **support
-                        ),
-                    )
-                )
+            yield from (Link((claim,)) for claim in _quote_end(store, death, finding.evidence[0]))
             if death.is_stop:
                 who = WhoRanUnit(finding.extra["unit"], finding.node, death.failed.ts, has_ended=True)
                 yield Link(questions=(who,))
             for reason, line in death.holds[:1]:
                 claim = NoPlace(role="cause", reason=reason, effect="no recovery", **cite("inferred", line))
                 yield Link((claim,), (WhoSet(reason.ids, finding.at, None),))
+
+
+def _quote_end(store: Store, death: UnitDeath, proof: int | Line) -> Iterator[ProgramLogged]:
+    """Yield the line with which an unmanaged service ended: its own, or that of systemd."""
+    role: Role = "trigger" if death.holds else "cause"
+    for event in store.known([proof] if isinstance(proof, int) else []).values():
+        yield ProgramLogged(
+            role=role, program="systemd", quote=event.text, **cite("inferred", proof, event.ts, event.node)
+        )
+    if (line := death.last_words) and line.proof == proof:
+        yield ProgramLogged(
+            role=role, program=line.program, quote=line.message, **cite("inferred", proof, line.ts, line.node)
+        )
 
 
 def _explain_left_running(case: Case) -> Iterator[Link]:

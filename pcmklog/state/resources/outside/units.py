@@ -19,6 +19,7 @@ from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Query, Row, Store, once
 
 if TYPE_CHECKING:
+    from pcmklog.state.host.logs.lines import LogLine
     from pcmklog.state.placement.explain import Reason
 
 MAX_DEATHS = 20  # the latest are looked at; each may need a CIB of its own
@@ -54,6 +55,7 @@ class UnitDeath(NamedTuple):
     restart: Row | None
     holds: tuple[tuple[Reason, Line], ...] = ()
     is_stop: bool = False
+    last_words: LogLine | None = None  # of the service or of systemd, at a stop
 
 
 @once
@@ -129,9 +131,8 @@ def _list_final_stops(store: Store, source: int) -> Iterator[UnitDeath]:
             (one for one in lines if one.node == node and (not last or one.ts > last.ts)), programs, unit
         )
         if line and not find_host_shutdown(store, node, line.ts) and not find_coverage(store).list_gaps(node, line.ts):
-            yield UnitDeath(
-                name, make_row(id=line.proof, ts=line.ts, node=node, unit=unit or agent), None, is_stop=True
-            )
+            stop = make_row(id=line.proof, ts=line.ts, node=node, unit=unit or agent)
+            yield UnitDeath(name, stop, None, is_stop=True, last_words=None if line.program == "sudo" else line)
 
 
 def _list_failures(store: Store) -> Iterator[UnitDeath]:
