@@ -162,10 +162,11 @@ def _protect_data(store: Store, report: IncidentReport, actions: list[Action]) -
             continue
         refusals = [other for other in actions if other.guards_data and one.node in other.nodes]
         own = refusals[0] if refusals and not one.is_newest else Action(step, (one.node,))
+        latest = actions.index(refusals[0]) if refusals else len(actions)
         actions = [other for other in actions if other not in refusals and not _gives_way(other, one)]
-        risky = (at for at, other in enumerate(actions) if (STARTS | CLEAN_UPS) & {*other.step.commands})
+        risky = (at for at, other in enumerate(actions[:latest]) if (STARTS | CLEAN_UPS) & {*other.step.commands})
         is_first = one.is_newest or one.is_off or report.headline.finding.code in causes.load_graph().of_data
-        actions.insert(0 if is_first else next(risky, len(actions)), own)
+        actions.insert(0 if is_first else next(risky, latest), own)
     return actions
 
 
@@ -401,9 +402,10 @@ def _apply_remedy(store: Store, report: IncidentReport, remedy: Remedy) -> Itera
                 values, left = values | {"constraint": left.id, "moved": left.resource}, None
         elif finding.node and _needs_start(report, finding) and "@restart-" not in remedy.step:
             steps.append(START_CLUSTER)
-    if step := _render(store, finding, "\n".join(steps), values, (*remedy.signs, *_list_error_signs(report, finding))):
+    signs = *remedy.signs, *_list_error_signs(report, finding)
+    if step := _render(store, finding, "\n".join(steps), values, signs):
         nodes = remedy.values.get("node") or finding.node, *finding.nodes * bool(remedy.failure)
-        yield Action(step, nodes, restores, guards_data=DATA_GUARD in remedy.signs and finding.operation == "start")
+        yield Action(step, nodes, restores, guards_data=DATA_GUARD in signs and finding.operation == "start")
     if left:
         step = _render(store, finding, CLEAR_MOVE, {"constraint": left.id, "moved": left.resource})
         yield from [Action(step, restores=False)] if step else ()
