@@ -7,7 +7,7 @@ from math import inf
 from typing import NamedTuple
 
 from pcmklog.database.rows import add_columns, coalesce
-from pcmklog.state.resources.tables import NO_SERVICES, Outage, group_by_service
+from pcmklog.state.resources.tables import IN_PLACE, NO_SERVICES, Outage, group_by_service
 from pcmklog.store import Row
 
 REACTION_S = 3.0  # from a finding to the stop that it leads to
@@ -116,7 +116,7 @@ def split_into_parts(outage: Row) -> list[Part]:
     """Return the consecutive phases of an outage, as far as the logs show them."""
     if _is_stop_unfinished(outage):
         return []  # nothing tells where the stop ended and the fencing began
-    if outage.cause == "paused":
+    if outage.cause in IN_PLACE:
         return []
     idle_since = max(filter(None, (outage.began, outage.noticed, outage.stopped, outage.fenced)))
     has_waited = outage.requested is not None and outage.requested - idle_since >= WAITING_S

@@ -15,7 +15,7 @@ from pcmklog.model import GRAVE, Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.engine.causes import is_aside, is_mismatch, load_graph
 from pcmklog.state.resources.places import find_places
-from pcmklog.state.resources.tables import Outage
+from pcmklog.state.resources.tables import NO_WRITES, Outage
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Store
 
@@ -58,7 +58,7 @@ def assign_outages(
     book.grant(book.claim_failed())
     book.grant(book.claim_named())
     book.grant(book.claim_groups())
-    book.grant(book.claim_by_time("failed", "recovery"))
+    book.grant(book.claim_by_time("failed", "recovery", NO_WRITES))
     book.grant(book.claim_disturbed())
     book.grant(book.claim_halted(shut_down))
     book.grant(book.claim_unrelieved())

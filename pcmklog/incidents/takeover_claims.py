@@ -11,11 +11,11 @@ from pcmklog.incidents.claims.observed import PrimaryLost, SecondaryMissing
 from pcmklog.incidents.grouping import Incident
 from pcmklog.state.replication.databases import index_databases
 from pcmklog.state.replication.redundancy import list_lone_primaries
+from pcmklog.state.replication.signs import NOTICING_S
 from pcmklog.state.replication.takeovers import list_takeovers
 from pcmklog.state.resources.tables import index_services
 from pcmklog.store import Store
 
-NOTICING_S = 120.0  # from the end of a secondary to the first finding
 MIN_ALONE_S = 2.0
 
 

@@ -28,7 +28,7 @@ from pcmklog.state.resources.blocked import find_blockages
 from pcmklog.state.resources.failures import find_failures
 from pcmklog.state.resources.places import ServiceHistory, find_places
 from pcmklog.state.resources.stranded import find_stranded
-from pcmklog.state.resources.tables import list_outages
+from pcmklog.state.resources.tables import NO_WRITES, Outage, list_outages
 from pcmklog.state.sequences.daemon_run import read_runs
 from pcmklog.store import Store, once
 
@@ -248,12 +248,25 @@ def _list_service_harms(store: Store) -> Iterator[Harm]:
     for row in list_outages(store):
         if row.cause in ("stopped", "removed") and row not in stranded:
             continue
+        if row.cause == NO_WRITES:
+            yield _describe_write_gap(store, row)
+            continue
         ended = row.latest if row.is_removed else row.ended
         if ended is None:  # it may run on a node whose logs are missing
             place = find_places(store).get(row.resource)
             ended = inf if place and place.state in ("down", "unpromoted") else row.latest
         began = row.began if row.cause == "failed" else row.latest
         yield Harm(began, row.latest, ended, ended, row.cause == "recovery", row.resource, end_event=row.ended_event)
+
+
+def _describe_write_gap(store: Store, row: Outage) -> Harm:
+    """Return the harm of a primary that completed no writes; it lasts while the secondary stays behind."""
+    from pcmklog.state.replication.lags import list_lags  # noqa: PLC0415 - only a database needs it
+
+    handled = coalesce(row.ended, inf)
+    lags = (one for one in list_lags(store) if one.resource == row.resource and one.since <= handled + SLACK_S)
+    ended = max([handled, *(coalesce(one.until, inf) for one in lags)])
+    return Harm(row.began, row.began, handled, ended, resource=row.resource)
 
 
 def _list_node_harms(store: Store) -> Iterator[tuple[str, Harm]]:

@@ -18,6 +18,8 @@ Sign = Literal[
     "noticed",
     "pause",
     "silence",
+    "write error",
+    "secondary lost",
 ]
 """What dates an onset; the column `outage.sign` in `services.sql` describes each."""
 

@@ -20,7 +20,7 @@ create table outage (
   role varchar,           -- started, or promoted where only the promoted copy was missing
   cause varchar,          -- failed (an operation or the service itself), node lost, no quorum, recovery (stopped while
                           -- the cluster recovered from a failure), stopped (on request, or to be moved), removed,
-                          -- paused (its node stood still)
+                          -- paused (its node stood still), no writes (the primary ran, and could not complete writes)
   began double,           -- the best estimate; see `basis`
   ended double,           -- null: no later start in this log
   seconds double,
@@ -35,7 +35,8 @@ create table outage (
                           -- line with which a stop reached the service, seconds after the request), last words (of
                           -- the service), monitor (it failed within an interval before), last line (of its node), no
                           -- response (of its node, by the peers' token timer), fencing, noticed (the loss of its node),
-                          -- pause (of its machine), silence (of all programs during a pause of Corosync: it may have run on)
+                          -- pause (of its machine), silence (of all programs during a pause of Corosync: it may have run on),
+                          -- write error (of a primary), secondary lost (for which the primary waited)
   noticed double,         -- when the cluster found it gone; null where the cluster itself stopped it
   stopped double,         -- when its stop had ended or failed
   requested double,       -- when the cluster first asked to start or promote it again, or for the starts directly before that

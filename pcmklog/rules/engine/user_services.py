@@ -23,7 +23,7 @@ TABLES = {
     "fencing": ("kind", "does"),
     "wordings": ("added", "found_at_stop"),
 }
-SHOWN = ("sync", "async", "behind", "primary", "unconfirmed", "stuck")  # by a sign of a replication
+SHOWN = ("sync", "async", "behind", "primary", "unconfirmed", "stuck", "writing", "timeout", "released")  # by a sign
 GIVEN = ("node", "resource", "name")  # the placeholders of every `cause`
 PATH_PATTERN = re.compile(r"(?=[/{])(?:[^{}]|\{[A-Za-z_]\w*\})+")
 

@@ -26,14 +26,14 @@ from pcmklog.words import clock
 @rule("RSC820", "primary-cannot-write", "error")
 def primary_cannot_write(store: Store) -> Iterator[Finding]:
     """Report each series of such lines."""
-    for resource, first, last in list_stalls(store):
-        lead = f"The primary of {resource} on {first.node} could not store its data at {clock(first.ts)}"
+    for primary, first, last, end in list_stalls(store):
+        lead = f"The primary of {primary.resource} on {first.node} could not store its data at {clock(first.ts)}"
         yield Finding(
             first.node,
             f"{lead}, and the cluster did not notice.",
             at=first.ts,
-            until=last.ts,
+            until=(end or last).ts,
             evidence=tuple(dict.fromkeys((first.proof, last.proof))),
             variant=VARIANT,
-            resources=(resource,),
+            resources=(primary.resource,),
         )

@@ -7,7 +7,7 @@ signs.py        the attributes and lines that show the state of each copy
 lags.py         when a secondary ran, and did not follow its primary
 takeovers.py    each loss of the primary, and whether data may have been lost with it
 primaries.py    the copies that became primary beside that of the cluster
-stalls.py       when a primary could not write, and no monitor noticed
+stalls.py       when a primary could not write, or waited for a secondary
 redundancy.py   when a primary had no secondary at all
 
 Of DRBD:

@@ -7,15 +7,14 @@ from math import inf
 from typing import NamedTuple
 
 from pcmklog.database.rows import coalesce, group_rows
-from pcmklog.state.replication.signs import FOLLOWING, CopySign, index_signs
-from pcmklog.state.resources.tables import Run, list_outages, list_runs
+from pcmklog.state.replication.signs import FOLLOWING, NOTICING_S, CopySign, index_signs
+from pcmklog.state.resources.tables import IN_PLACE, Run, list_outages, list_runs
 from pcmklog.store import Store, once
 
 VARIANT = "behind"  # of the findings
 SETTLING_S = 15.0  # after a start or a promotion, in which a secondary connects
 FLAP_S = 1.5  # for which a secondary may connect, only to be turned away
 DEATH_S = 2.0  # by which the lines of a secondary may precede the earliest time at which its primary went down
-NOTICING_S = 120.0  # from the end of a secondary, which its primary sees at once, to its failed monitor
 
 
 class Lag(NamedTuple):
@@ -90,5 +89,9 @@ def _bound_loss(store: Store, primary: Run) -> float:
     if primary.until is None:
         return inf
     own = (row for row in list_outages(store) if (row.resource, row.source) == (primary.resource, primary.node))
-    bounds = (coalesce(row.earliest, row.began - NOTICING_S) for row in own if abs(row.began - primary.until) < DEATH_S)
+    bounds = (
+        coalesce(row.earliest, row.began - NOTICING_S)
+        for row in own
+        if row.cause not in IN_PLACE and abs(row.began - primary.until) < DEATH_S
+    )
     return min(bounds, default=primary.until)

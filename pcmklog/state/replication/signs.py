@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from math import inf
 from typing import TYPE_CHECKING, Literal, NamedTuple
 
@@ -14,15 +14,16 @@ from pcmklog.state.attributes.history import get_time, read_history, read_whole_
 from pcmklog.state.host.logs.search import Hit, get_chunks, search_system_logs, search_text
 from pcmklog.state.host.logs.service_logs import find_service_logs
 from pcmklog.state.replication.databases import index_databases
-from pcmklog.state.resources.tables import list_outages
+from pcmklog.state.resources.tables import IN_PLACE, list_outages
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Store, once
 
 if TYPE_CHECKING:
     from pcmklog.parsers.cib.model import Resource
 
-Shown = Literal["sync", "async", "behind", "primary", "unconfirmed", "stuck"]
+Shown = Literal["sync", "async", "behind", "primary", "unconfirmed", "stuck", "writing", "timeout", "released"]
 FOLLOWING = ("sync", "async")
+NOTICING_S = 120.0  # from a fault of a copy to the monitor that fails for it
 MAX_TAKEOVERS = 5  # the latest, for which a CIB is read
 WINDOW_S = 3600.0
 """System logs are searched for so long before each of these takeovers and before the end; a service's own log whole."""
@@ -54,22 +55,44 @@ def index_signs(store: Store) -> Mapping[str, Sequence[CopySign]]:
     }
 
 
+def list_logged_signs(store: Store, database: Resource, losses: Sequence[float]) -> list[CopySign]:
+    """Return the signs that are lines, in order of time; `losses` are the times at which it lost its primary."""
+    known, key = _get_logged_signs(store), (database.id, *losses[-MAX_TAKEOVERS:])
+    if key not in known:
+        known[key] = sorted(_read_lines(store, database, losses[-MAX_TAKEOVERS:]), key=lambda sign: sign.ts)
+    return known[key]
+
+
+@once
+def _get_logged_signs(_store: Store) -> dict[tuple[object, ...], list[CopySign]]:
+    return {}
+
+
 def _read_signs(store: Store, database: Resource) -> Iterator[CopySign]:
     if database.software.provides == "hana":
         from pcmklog.state.hana.copies import list_hana_signs  # noqa: PLC0415 - only HANA needs its model
 
         yield from list_hana_signs(store, database)
     entries = database.software.replication.get("sign", ())
-    losses = [row.latest for row in list_outages(store) if (row.resource, row.role) == (database.id, "promoted")]
+    own = (row for row in list_outages(store) if (row.resource, row.role) == (database.id, "promoted"))
+    losses = [row.latest for row in own if row.cause not in IN_PLACE]
     if described := [one for one in entries if "attribute" in one]:
         yield from _read_attributes(store, database, described, losses[-MAX_TAKEOVERS:])
+    yield from list_logged_signs(store, database, losses)
+
+
+def _read_lines(store: Store, database: Resource, times: Sequence[float]) -> Iterator[CopySign]:
     services = [_name_service(one.software) for one in index_databases(store).values()]
-    meanings = {text: one["shows"] for one in entries for text in one.get("lines", ())}
+    meanings: dict[str, list[Shown]] = {}
+    for entry in database.software.replication.get("sign", ()):
+        for text in entry.get("lines", ()):
+            meanings.setdefault(text, []).append(entry["shows"])
     if meanings and services.count(_name_service(database.software)) == 1:  # a line does not name its resource
-        for hit in _search_lines(store, database.software, meanings, losses[-MAX_TAKEOVERS:]):
+        for hit in _search_lines(store, database.software, meanings, times):
             text = max((one for one in meanings if one in hit.text), key=len, default="")
             if text and hit.node:
-                yield CopySign(hit.ts, hit.node, meanings[text], hit.proof, hit.text[hit.text.index(text) :].strip())
+                quote = hit.text[hit.text.index(text) :].strip()
+                yield from (CopySign(hit.ts, hit.node, shows, hit.proof, quote) for shows in meanings[text])
 
 
 def _name_service(software: Software) -> str:
@@ -92,9 +115,7 @@ def _read_attributes(
             yield CopySign(at, change.node, entry["shows"], change.proof, quote, is_stated=True, is_late=is_late)
 
 
-def _search_lines(
-    store: Store, software: Software, texts: Mapping[str, Shown], times: Sequence[float]
-) -> Iterator[Hit]:
+def _search_lines(store: Store, software: Software, texts: Iterable[str], times: Sequence[float]) -> Iterator[Hit]:
     marks, ends = [text.encode() for text in texts], [*times, find_coverage(store).find_end() or 0.0]
     chunks = {(one.source, one.first_line): one for at in ends for one in find_chunks(store, at - WINDOW_S, at)}
     yield from search_system_logs(store, chunks.values(), marks)

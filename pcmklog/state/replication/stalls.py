@@ -1,46 +1,105 @@
-"""The times in which a primary logged that it could not store its data, while no operation failed."""
+"""The times in which a primary ran, and could not store its data or waited for a secondary that was gone."""
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Sequence
+from math import inf
 from typing import NamedTuple
 
+from pcmklog.database.rows import coalesce
 from pcmklog.parsers.resource_names import strip_instance
-from pcmklog.state.replication.signs import CopySign, index_signs
+from pcmklog.state.onset import Onset
+from pcmklog.state.replication.signs import FOLLOWING, NOTICING_S, CopySign, index_signs
 from pcmklog.state.resources.failures import find_failures
-from pcmklog.state.resources.tables import list_runs
+from pcmklog.state.resources.tables import Run, list_runs
 from pcmklog.store import Store
 
 VARIANT = "cannot-write"  # of the findings
 SERIES_S = 60.0  # between two lines of one stall
-NOTICING_S = 120.0  # from its first line to a failed operation
+FELT_S = 3.0  # for which writes fail or wait, before that is an outage
 
 
 class Stall(NamedTuple):
-    """A series of lines with which the primary of a resource could not write."""
+    """A series of lines with which a `primary` could not write, and the one with which it could again."""
 
-    resource: str
+    primary: Run
     first: CopySign
     last: CopySign
+    end: CopySign | None = None
+
+
+class WriteGap(NamedTuple):
+    """A time in which the primary on `node` completed no writes; `until` is None if that lasts."""
+
+    node: str
+    onset: Onset
+    until: float | None
 
 
 def list_stalls(store: Store) -> list[Stall]:
     """Return those that the cluster did not notice."""
-    stalls: list[Stall] = []
-    for name, signs in index_signs(store).items():
-        runs = [run for run in list_runs(store) if (run.resource, run.role) == (name, "promoted")]
-        for sign in (one for one in signs if one.shows == "stuck"):
-            open_one = (
-                stalls[-1] if stalls and (stalls[-1].resource, stalls[-1].last.node) == (name, sign.node) else None
-            )
-            if open_one and sign.ts - open_one.last.ts <= SERIES_S:
-                stalls[-1] = open_one._replace(last=sign)
-            elif any(run.node == sign.node and run.covers(sign.ts) for run in runs):
-                stalls.append(Stall(name, sign, sign))
+    stalls = (
+        stall
+        for name, signs in index_signs(store).items()
+        for run in list_runs(store)
+        if (run.resource, run.role) == (name, "promoted")
+        for stall in _find_stalls(run, signs)
+    )
     return [one for one in stalls if not _was_noticed(store, one)]
 
 
+def list_write_gaps(
+    runs: Sequence[Run], signs: Sequence[CopySign], end: float, *, logs_recovery: bool
+) -> Iterator[WriteGap]:
+    """Yield the gaps of one database, whose logs `end` at a time.
+
+    One that `logs_recovery` refuses all writes from its first error on.  Of another, only repeated errors show that.
+    """
+    for primary in (run for run in runs if run.role == "promoted"):
+        for stall in _find_stalls(primary, signs):
+            since, until = stall.first.ts, _find_end(stall, end, SERIES_S if logs_recovery else FELT_S)
+            if (coalesce(until, end) if logs_recovery else stall.last.ts) - since >= FELT_S:
+                yield WriteGap(primary.node, Onset.seen(since, "write error", None, is_coarse=since % 1 == 0), until)
+        yield from _list_waits(primary, [run for run in runs if run.node != primary.node], signs)
+
+
+def _find_stalls(primary: Run, signs: Sequence[CopySign]) -> list[Stall]:
+    stalls: list[Stall] = []
+    for sign in (one for one in signs if one.node == primary.node and primary.covers(one.ts)):
+        is_open = bool(stalls) and stalls[-1].end is None and sign.ts - stalls[-1].last.ts <= SERIES_S
+        if sign.shows == "stuck":
+            stalls.append(stalls.pop()._replace(last=sign) if is_open else Stall(primary, sign, sign))
+        elif sign.shows == "writing" and is_open:
+            stalls[-1] = stalls[-1]._replace(end=sign)
+    return stalls
+
+
+def _find_end(stall: Stall, end: float, repeat_s: float) -> float | None:
+    """Return until when a stall lasted: to the end of its primary or the logs, if no further error was due by then."""
+    if stall.end:
+        return stall.end.ts
+    return stall.primary.until if coalesce(stall.primary.until, end) - stall.last.ts <= repeat_s else stall.last.ts
+
+
+def _list_waits(primary: Run, others: Sequence[Run], signs: Sequence[CopySign]) -> Iterator[WriteGap]:
+    """Yield the times from the loss of a secondary until its primary went on alone.  A loss is logged late."""
+    floor = primary.first_seen
+    for release in (one for one in signs if (one.shows, one.node) == ("released", primary.node)):
+        if not primary.covers(release.ts):
+            continue
+        near = [one for one in signs if max(floor, release.ts - NOTICING_S) < one.ts <= release.ts]
+        since = max([floor, release.ts - NOTICING_S, *(one.ts for one in near if one.shows in FOLLOWING)])
+        own = [run for run in others if run.first_seen < release.ts and since < coalesce(run.until, inf)]
+        ends = {run.until: run.ending for run in own if run.until is not None and run.until <= release.ts}
+        losses = [one for one in near if one.ts > since and one.shows in ("behind", "timeout")]
+        began, floor = min([release.ts, *ends, *(one.ts for one in losses)]), release.ts + FELT_S
+        is_felt = release.ts - began >= FELT_S or any(one.shows == "timeout" for one in losses)
+        if own and is_felt and "stopped" not in ends.values():
+            onset = Onset(began, None, began, "secondary lost", None, is_coarse=began % 1 == 0)
+            yield WriteGap(primary.node, onset, release.ts)
+
+
 def _was_noticed(store: Store, stall: Stall) -> bool:
-    own = (
-        one for one in find_failures(store) if (strip_instance(one.rsc), one.node) == (stall.resource, stall.first.node)
-    )
-    return any(0 <= (one.ts or 0.0) - stall.first.ts <= NOTICING_S for one in own)
+    place = stall.primary.resource, stall.primary.node
+    times = (one.ts for one in find_failures(store) if (strip_instance(one.rsc), one.node) == place)
+    return any(0 <= ts - stall.first.ts <= NOTICING_S for ts in times if ts is not None)

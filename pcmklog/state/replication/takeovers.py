@@ -8,9 +8,9 @@ from typing import TYPE_CHECKING, Literal, NamedTuple
 
 from pcmklog.database.rows import coalesce
 from pcmklog.state.replication.databases import index_databases
-from pcmklog.state.replication.lags import DEATH_S, NOTICING_S, list_behind
-from pcmklog.state.replication.signs import FOLLOWING, CopySign, index_signs
-from pcmklog.state.resources.tables import Outage, list_outages, list_runs
+from pcmklog.state.replication.lags import DEATH_S, list_behind
+from pcmklog.state.replication.signs import FOLLOWING, NOTICING_S, CopySign, index_signs
+from pcmklog.state.resources.tables import IN_PLACE, Outage, list_outages, list_runs
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Store, once
 
@@ -58,7 +58,7 @@ class Takeover(NamedTuple):
 @once
 def list_takeovers(store: Store) -> list[Takeover]:
     """Return the losses of the primaries of all databases, planned ones too, in order of time."""
-    losses = [row for row in list_outages(store) if row.role == "promoted" and row.cause not in ("paused", "removed")]
+    losses = [row for row in list_outages(store) if row.role == "promoted" and row.cause not in (*IN_PLACE, "removed")]
     databases = index_databases(store) if losses else {}
     return [_judge(store, row, databases[row.resource]) for row in losses if row.resource in databases]
 

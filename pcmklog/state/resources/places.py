@@ -16,7 +16,7 @@ from pcmklog.state.fact import UNKNOWN, Fact
 from pcmklog.state.nodes.presence import find_node_states
 from pcmklog.state.online import find_node_statuses
 from pcmklog.state.resources.operations import CHANGING_TASKS, ResourceOperation, select_operations
-from pcmklog.state.resources.tables import Outage, Run, index_services, list_outages, list_runs
+from pcmklog.state.resources.tables import IN_PLACE, Outage, Run, index_services, list_outages, list_runs
 from pcmklog.state.resources.witnesses import read_witnesses
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.state.status.observations import CIB, RUNNING, SLACK_S, Instance, Observation, list_observations
@@ -130,7 +130,7 @@ class ServiceHistory:
     def find_place(self, name: str, at: float) -> Place:
         """Return where a resource ran at a time by the logs alone."""
         runs = [run for run in self.runs.get(name, ()) if run.covers(at)]
-        own = (one for one in self.outages.get(name, ()) if one.covers(at) and one.cause != "paused")
+        own = (one for one in self.outages.get(name, ()) if one.covers(at) and one.cause not in IN_PLACE)
         outages = {one.role: one for one in own if one.is_removed or not one.unseen_on}
         if nodes := _sort(run.node for run in runs if run.role == "started"):
             promoted = _sort(run.node for run in runs if run.role == "promoted")

@@ -17,9 +17,10 @@ from pcmklog.state.membership.link_losses import find_cut_off
 from pcmklog.state.nodes.absences import find_absence
 from pcmklog.state.nodes.ends.pauses import LOOK_SHARE, Pause, find_pauses
 from pcmklog.state.onset import Onset, Sign
-from pcmklog.state.resources.tables import Outage, Service
+from pcmklog.state.resources.tables import IN_PLACE, NO_WRITES, Outage, Run, Service
 from pcmklog.state.resources.tracker import PLANNING_S, REACTION_S, Course, Downtime, Step, Tracker
 from pcmklog.state.resources.witnesses import Sight, read_witnesses
+from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.state.status.status_facts import list_status_facts
 from pcmklog.store import Query, Store
 
@@ -75,10 +76,13 @@ def fill_services(store: Store) -> None:
             service.outages = [one for one in service.outages if not _has_run_on(store, service, one)]
         _date_by_last_words(store, services, config)
         _date_slow_stops(store, services, config)
+        _bound_hung_primaries(store, services, config)
         _bound_by_cut_off(store, services)
         _bound_unseen_ends(store, services)
         for pause in find_pauses(store) if store.has("totem.not_scheduled", "totem.paused") else ():
             _add_pause(services, pause)
+        for service in (one for one in services if one.promoted.known):
+            _add_write_gaps(store, service)
         _write(store, services, config, forms)
 
 
@@ -209,6 +213,32 @@ def _add_pause(services: list[Course], pause: Pause) -> None:
             service.outages.append(down)
 
 
+def _add_write_gaps(store: Store, service: Course) -> None:
+    """Add an outage for each time in which the primary of a database ran, and completed no writes."""
+    from pcmklog.state.replication import databases, signs, stalls  # noqa: PLC0415 - only a promotable resource needs them
+
+    if (database := databases.index_databases(store).get(service.name)) is None:
+        return
+    losses = [one for one in service.outages if one.role == "promoted" and one.cause not in IN_PLACE]
+    logged = signs.list_logged_signs(store, database, [one.onset.latest for one in losses])
+    lasting = (
+        Run(service.name, role.name, node, began.ts, None, None, began.event, None, began.ts)
+        for role in (service.running, service.promoted)
+        for node, began in role.nodes.items()
+    )
+    logs_recovery = any(one["shows"] == "writing" for one in database.software.replication.get("sign", ()))
+    end = coalesce(find_coverage(store).find_end(), inf)
+    for node, onset, until in stalls.list_write_gaps(
+        [*service.runs, *lasting], logged, end, logs_recovery=logs_recovery
+    ):
+        if loss := next((one for one in losses if (one.source, one.onset.ts) == (node, until)), None):
+            loss.onset = loss.onset._replace(earliest=loss.onset.earliest and min(loss.onset.earliest, onset.ts))
+        elif until is None:
+            service.outages.append(Downtime("promoted", onset, node, NO_WRITES))
+        else:
+            service.outages.append(Downtime("promoted", onset, node, NO_WRITES, ended=Step(until, None), target=node))
+
+
 def _may_run_unseen(store: Store, service: Course, outage: Downtime) -> bool:
     """Return whether a clone was started before the logs begin, and some node did nothing to it during its outage."""
     if outage.failed_on == outage.source and not service.runs:  # all that is known of it is a start that failed
@@ -270,6 +300,24 @@ def _date_slow_stops(store: Store, services: list[Course], config: Config) -> No
         if effect is not None and effect - outage.onset.ts >= SLOW_STOP_S:
             later = outage.onset.no_earlier_than(effect) if name in config else outage.onset._replace(latest=effect)
             outage.onset = later._replace(sign="slow stop")
+
+
+def _bound_hung_primaries(store: Store, services: list[Course], config: Config) -> None:
+    """Widen the outages that began with the timeout of a monitor: the primary may have served until its stop."""
+    found = [
+        (one, own) for own in services for one in own.outages if (one.role, one.onset.sign) == ("promoted", "monitor")
+    ]
+    hung = {row.event for row in read_witnesses(store).operations if row.timed_out} if found else set()
+    for outage, service in [one for one in found if one[0].onset.event in hung and one[1].name in config][
+        -MAX_SEARCHED:
+    ]:
+        from pcmklog.state.resources.slow_stops import find_stop_effect  # noqa: PLC0415 - only where a monitor hung
+
+        onset, node = outage.onset, outage.source
+        own = (run for run in service.runs if (run.role, run.node, run.until) == ("started", node, onset.ts))
+        stopped = next((run.stopped for run in own), None)
+        effect = stopped and find_stop_effect(store, service.name, config[service.name], node, (onset.latest, stopped))
+        outage.onset = onset._replace(latest=effect or onset.latest)
 
 
 def _bound_by_cut_off(store: Store, services: list[Course]) -> None:

@@ -11,6 +11,9 @@ from pcmklog.store import Store, once
 
 NO_SERVICES = ("fencing", "connection")
 """The forms of the resources that serve only the cluster itself."""
+NO_WRITES = "no writes"
+IN_PLACE = ("paused", NO_WRITES)
+"""The causes of the outages during which a resource kept its node and its role."""
 
 
 class Service(NamedTuple):

@@ -16,7 +16,7 @@ from pcmklog.incidents.diagnosis.failure import Failure
 from pcmklog.incidents.diagnosis.harms import describe_lost_connection
 from pcmklog.incidents.diagnosis.moves.statements import advise_on_line, find_lines
 from pcmklog.incidents.diagnosis.questions import Case, Link, WhyFailed, WhyValue
-from pcmklog.incidents.diagnosis.rulings import PROVEN, link_suspect
+from pcmklog.incidents.diagnosis.rulings import POSSIBLE, PROVEN, Suspect, link_suspect
 from pcmklog.incidents.diagnosis.suspects.agent_lines import list_stated_causes
 from pcmklog.incidents.diagnosis.suspects.changes import blame_changes, explain_harm
 from pcmklog.incidents.failures.agent_lines import read_meaning
@@ -28,6 +28,7 @@ from pcmklog.state.attributes.refusals import RefusedWrite, list_refused_writes
 from pcmklog.state.history.change import is_on
 from pcmklog.state.history.changes import read_change_history
 from pcmklog.state.replication.databases import find_port
+from pcmklog.state.replication.signs import FOLLOWING, index_signs
 from pcmklog.state.resources.tables import list_runs
 
 if TYPE_CHECKING:
@@ -58,7 +59,30 @@ def explain_value(case: Case, question: WhyValue) -> Link | None:
         changes += blame_changes(failure)
     if proven := next((link for link in changes if link.has_role("cause")), None):
         return Link((*proven.claims, *said.claims), said.questions, (*said.remedies, *proven.remedies))
-    return said if said.claims else next((link for link in changes if link.has_role("candidate")), None)
+    if said.claims:
+        return said
+    suspected = next((link for link in changes if link.has_role("candidate")), None)
+    return suspected or _explain_timeout(case, question, resource)
+
+
+def _explain_timeout(case: Case, question: WhyValue, resource: Resource) -> Link | None:
+    """Return that a replication fell silent.  If both servers waited, neither hung, and the network is at fault."""
+    runs = (run for run in list_runs(case.store) if (run.resource, run.role) == (resource.id, "promoted"))
+    primary = next((run.node for run in runs if run.covers(question.at) and run.node != question.node), None)
+    own = [one for one in index_signs(case.store).get(resource.id, ()) if one.node in (primary, question.node)]
+    followed = (one.ts for one in own if one.shows in FOLLOWING and one.ts < question.at)
+    since, until = max([question.at - SILENCE_S, *followed]), min(question.at + RETRY_S, question.until)
+    timeouts = {one.node: one for one in reversed(own) if one.shows == "timeout" and since < one.ts <= until}
+    if primary is None or not timeouts:
+        return None
+    first, port = min(timeouts.values(), key=lambda one: one.ts), find_port(resource)
+    values = {"node": question.node, "primary": primary, "port": f"port {port}" if port else "the database"}
+    values |= {"waiting": first.node, "silent": primary if first.node != primary else question.node}
+    kind, ruling = ("replication-cut", PROVEN) if len(timeouts) > 1 else ("replication-silent", POSSIBLE)
+    claim = Concluded(kind=kind, values=tuple(values.items()), **cite("inferred", first.proof, first.ts, first.node))
+    claim = replace(claim, evidence=tuple(one.proof for one in sorted(timeouts.values(), key=lambda one: one.ts)))
+    about = resource.id if ruling is PROVEN else f"network of {resource.id}"
+    return link_suspect(Suspect(ruling, [claim], [make_remedy(kind, about, values)]))
 
 
 def _describe_failure(case: Case, question: WhyValue, node: str) -> Failure | None:
