@@ -63,7 +63,7 @@ def list_inputs(store: Store) -> tuple[Input, ...]:
         ts = ts - (row.offset_s or 0) if ts else None
         version = row.admin, row.epoch, row.updates
         found.append(Input(row.id, row.path, row.node, ts, version, row.kind, row.has_status, bool(row.executed)))
-    inputs = sorted((each for each in found if each.kind != CIB_FILE), key=lambda e: (e.ts or 0, natural(e.path)))
+    inputs = sorted((each for each in found if each.kind != CIB_FILE), key=_make_sort_key)
     copies = sorted((each for each in found if each.kind == CIB_FILE), key=lambda e: (e.has_status, e.version))
     return (*inputs, *copies)
 
@@ -83,6 +83,11 @@ def find_input(store: Store, ts: float | None = None) -> Input | None:
     if last and with_status[-1].version[:2] < last.version[:2]:
         return last
     return next(reversed(with_status or inputs), None)
+
+
+def _make_sort_key(one: Input) -> tuple[object, ...]:
+    """Order the inputs of one second by their version: pe-input and pe-warn are numbered apart."""
+    return one.ts or 0, one.version if one.ts else (), natural(one.path)
 
 
 def _get_time(each: Input) -> float:
