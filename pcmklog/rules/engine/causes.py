@@ -47,6 +47,7 @@ class Edge:
     by: str = ""
     forces: bool = False
     one_fault: bool = False
+    effect_variant: str = ""
 
     def allows(self, cause: Finding) -> bool:
         """Return whether a finding of the right code can be the cause, whatever its node and time."""
@@ -126,6 +127,7 @@ def load_graph() -> Graph:
                 entry.get("within", 0.0), entry.flag("anywhere"), entry.get("after", -MAX_LEAD_S), rank,
                 entry.flag("same_node"), entry.flag("dated"), entry.get("variant", ""), entry.get("daemon", ""),
                 entry.choice("by", tuple(BASES)), entry.flag("forces"), entry.flag("one_fault"),
+                entry.get("effect_variant", ""),
             )  # fmt: skip
             for cause, effect in product(entry.strings("cause"), entry.strings("effect")):
                 edge = Edge(cause, effect, *terms)
@@ -347,6 +349,8 @@ class _Linker:
     def _list_causes(self, finding: Finding, periods: Periods) -> Iterator[_Cause]:
         for edge in () if finding.is_only_quoted else load_graph().edges.get(finding.code, ()):
             if edge.cause not in self._by_code or (is_from_outside(finding) and not edge.forces):
+                continue
+            if edge.effect_variant not in ("", finding.variant):
                 continue
             for other in self._by_code[edge.cause].near(finding, edge):
                 gap = _gap(other, finding, edge) if other.id != finding.id and edge.allows(other) else None

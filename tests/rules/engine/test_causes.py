@@ -233,3 +233,9 @@ def test_a_pacemakerd_that_outlived_its_corosync_is_in_the_way_of_the_next_one()
 def test_a_fault_is_not_the_cause_of_what_was_logged_more_than_a_second_before_it():
     assert parents(finding("FRK203", at=15.4), finding("FRK201", at=16.7))["FRK203"] is None
     assert parents(finding("FRK203", at=15.0), finding("FRK201", at=15.9))["FRK203"] == "FRK201"
+
+
+@pytest.mark.parametrize(("variant", "cause"), [("demoted", "RSC816"), ("", None)])
+def test_an_eviction_explains_only_the_monitor_that_fails_by_the_demotion(variant, cause):
+    monitor = finding("RSC803", 100.0, resources=("db",), variant=variant)
+    assert parents(finding("RSC816", resources=("db",)), monitor)["RSC803"] == cause
