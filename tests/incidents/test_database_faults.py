@@ -15,6 +15,8 @@ from tests.support.databases import (
     list_steps,
 )
 
+MARIADB = REDIS.replace('"redis"', '"mariadb"')
+DISK_FULL = """mariadbd[5]: [Warning] Disk is full writing './binlog.000004' (Errcode: 28 "No space left on device")."""
 LATER = "10:20:00 node1 CRON[11]: (root) CMD (true)"
 NOT_SAVED = [f"10:08:{second:02} node1 redis[3]: Background saving error" for second in (0, 6, 12)]
 SENDER_TIMEOUT = "10:04:57 node1 postgres[5]: LOG:  terminating walsender process due to replication timeout"
@@ -92,3 +94,72 @@ def test_the_lock_of_a_former_primary_has_one_step(report_of):
     )
     log = add(QUIET, IN_SYNC, f"10:10:13 node1 pgsql(db)[9]: {refusal}", finish("10:10:13", "node1", "start", "error"))
     assert sum("PGSQL.lock" in step for step in list_steps(report_of(log, PGSQL))) == 1
+
+
+def test_a_single_error_before_a_series_only_bounds_the_begin_of_the_outage(report_of):
+    error = '10:08:{:02} node1 postgres[5]: ERROR:  could not extend file "base/5/16": No space left on device'
+    (row,) = report_of(add(HEALTHY, *map(error.format, (0, *range(9, 20)))), PGSQL)["incidents"][0]["services"]
+    assert (row["down_earliest"][11:19], row["down_latest"][11:19]) == ("10:08:00", "10:08:09")
+
+
+def test_a_primary_that_waits_for_space_is_down(report_of):
+    report = report_of(add(HEALTHY, f"10:19:20 node1 {DISK_FULL}"), MARIADB)
+    assert list_outages(report) == [("no writes", "10:19:20", None)]
+
+
+def test_a_monitor_that_hung_on_a_full_disk_is_not_blamed_on_the_stop_after_it(report_of):
+    failure = finish("10:10:00", "node2", "monitor", "Timed Out after 30s")
+    stop = "10:10:00 node2 mariadbd[5]: [Note] /usr/sbin/mariadbd (initiated by: unknown): Normal shutdown"
+    causes = list_causes(report_of(add(HEALTHY, f"10:09:25 node2 {DISK_FULL}", failure, stop), MARIADB))
+    assert "No space left" in causes
+    assert "Normal shutdown" not in causes
+
+
+def test_one_line_can_show_both_a_lag_and_a_timeout(report_of):
+    log = add(
+        HEALTHY,
+        "10:08:00 node1 mariadbd[5]: [Warning] Timeout waiting for reply of binlog (file: binlog.000003, pos: 117728)",
+        "10:08:10 node2 mariadbd[5]: [ERROR] Slave I/O: error reconnecting to master 'repl@node1:3306' - message: "
+        """Can't connect to server on 'node1' (110 "Connection timed out")""",
+    )
+    assert "replication timeout" in list_causes(report_of(log, MARIADB))
+
+
+@pytest.mark.parametrize(("result", "answer"), [("not running", "yes"), ("Timed Out after 30s", "unknown")])
+def test_a_secondary_that_missed_the_end_of_its_primary_was_cut_off_before(report_of, result, answer):
+    log = QUIET.replace("for db on node1: not running", f"for db on node1: {result}")
+    report = report_of(add(log, "10:10:00 node2 redis[3]: MASTER timeout: no data nor PING received..."))
+    assert [one["data_lost"] for incident in report["incidents"] for one in incident["takeovers"]] == [answer]
+
+
+@pytest.mark.parametrize("later", [(), ("10:09:38 node2 redis[3]: DB saved on disk",)])
+def test_a_stop_that_timed_out_names_the_work_that_it_had_not_finished(report_of, later):
+    saving = "10:09:36 node2 redis[3]: Saving the final RDB snapshot before exiting."
+    asked = (
+        "10:09:35 node2 pacemaker-controld[117]:  notice: Requesting local execution of stop operation for db on node2"
+    )
+    report = report_of(add(HEALTHY, asked, saving, *later, finish("10:10:00", "node2", "stop", "Timed Out after 25s")))
+    assert ("final RDB snapshot" in list_causes(report)) == (not later)
+
+
+@pytest.mark.parametrize("role", ["monitor", "shop"])
+def test_the_server_says_why_it_refused_the_login_of_the_agent(report_of, role):
+    pairs = '<nvpair id="u" name="monitor_user" value="monitor"/><nvpair id="w" name="monitor_password" value="x"/>'
+    cib = PGSQL.replace("<operations>", f'<instance_attributes id="p">{pairs}</instance_attributes><operations>')
+    log = add(
+        QUIET,
+        f'10:09:59 node1 postgres[5]: DETAIL:  User "{role}" has an expired password.',
+        '10:09:59 node1 pgsql(db)[9]: ERROR: psql: error: FATAL: password authentication failed for user "monitor"',
+    )
+    assert ("has expired" in list_causes(report_of(log, cib))) == (role == "monitor")
+
+
+@pytest.mark.parametrize(("status", "has_waited"), [("SYNC", True), ("ASYNC", False)])
+def test_a_primary_may_wait_for_its_secondary_until_it_goes_down(report_of, status, has_waited):
+    log = add(QUIET, IN_SYNC.replace("SYNC", status), RECEIVER_TIMEOUT.replace("10:04:57", "10:09:40"))
+    assert (("no writes", "10:09:40", "10:09:55") in list_outages(report_of(log, PGSQL))) == has_waited
+
+
+def test_the_server_of_redis_is_known_by_the_name_of_its_process(report_of):
+    log = add(QUIET, "10:09:57 node1 sudo[7]: anna : PWD=/ ; USER=root ; COMMAND=/usr/bin/pkill -x redis-server")
+    assert "pkill" in list_causes(report_of(log))

@@ -8,6 +8,7 @@ from dataclasses import replace
 from math import inf
 from typing import cast
 
+from pcmklog.incidents.diagnosis.catalogue import explains, get_entry
 from pcmklog.incidents.diagnosis.failure import Failure
 from pcmklog.incidents.diagnosis.questions import REACTION_S
 from pcmklog.incidents.diagnosis.reach import is_in_any
@@ -16,6 +17,7 @@ from pcmklog.incidents.diagnosis.timeouts import find_configured_timeout
 from pcmklog.incidents.failures import footprints
 from pcmklog.incidents.failures.footprints import Need
 from pcmklog.incidents.failures.harm import Endpoint, Harm, Kind, SharedRun, Success
+from pcmklog.incidents.failures.ranking import list_own_lines
 from pcmklog.incidents.failures.reasons import classify_reason, extract_arguments
 from pcmklog.incidents.failures.subjects import AFTER_S, LOOK_BACK_S
 from pcmklog.incidents.failures.successes import list_daemon_successes, list_joins, list_operation_successes
@@ -102,7 +104,7 @@ def _list_of_operation(failure: Failure) -> Iterator[Harm]:
         at=at,
         alive=alive,
         needs=needs,
-        errors=errors,
+        errors=[*errors, *_list_stop_requests(failure, alive, at)],
         successes=successes,
         starts=list_operation_successes(store, name, "start") if kind == "stop" else (),
         shared=[
@@ -114,6 +116,14 @@ def _list_of_operation(failure: Failure) -> Iterator[Harm]:
     )
     if alive and failure.subject.software.provides != "address":
         yield from _list_connections(failure, (alive - wait_s * (not timed_out), at), is_timeout=bool(timed_out))
+
+
+def _list_stop_requests(failure: Failure, alive: float | None, at: float) -> list[str]:
+    """Return the lines with which a database began an orderly shutdown before its monitor failed; none is an error."""
+    if alive is None or not failure.subject.software.replication:
+        return []
+    lines = list_own_lines(failure.store, replace(failure.subject, began=alive))
+    return [line.message for line in lines if line.ts + 1 <= at and explains(get_entry("stopped"), line.message)]
 
 
 def _list_own_names(failure: Failure) -> Iterator[Need]:

@@ -90,6 +90,8 @@ def find_telling_lines(
     tied = [(line, tie) for line, tie in tied if line.ts <= stopped or not _meets_old_copy(line)]
     meanings = _read_meanings(ties, tied) if subject.is_operation else {}
     tied = [(line, tie) for line, tie in tied if line not in meanings or meanings[line].means != "noise"]
+    effects = _list_effects_of_recovery(store, subject, meanings)
+    tied = [(line, tie) for line, tie in tied if line not in effects]
     candidates = [(line, tie) for line, tie in tied if reports_trouble(line) or _is_deciding(meanings.get(line))]
     own = [line for line, tie in tied if tie in WRITERS and subject.is_operation and _is_of_run(line, subject)]
     if not candidates and not own:
@@ -196,6 +198,18 @@ def _find_recovery(store: Store, subject: Subject) -> float:
         return inf
     stop = find_beginning(store, strip_instance(finding.resources[0]), "stop", finding.node, subject.until)
     return inf if stop is None or stop < failed else stop + LAGGING_S
+
+
+def _list_effects_of_recovery(store: Store, subject: Subject, meanings: Mapping[LogLine, LineMeaning]) -> set[LogLine]:
+    """Return the symptoms that a database logged once the cluster demoted or stopped it for a failed monitor."""
+    finding, failed = subject.finding, subject.until - AFTER_S
+    if finding.operation != "monitor" or not subject.software.replication:
+        return set()
+    name = strip_instance(finding.resources[0])
+    requests = (find_beginning(store, name, task, finding.node, subject.until) for task in ("demote", "stop"))
+    began = min((ts for ts in requests if ts is not None and ts >= failed), default=inf)
+    own = (line for line, meaning in meanings.items() if meaning.means == "symptom" and not is_of_agent(line.program))
+    return {line for line in own if line.ts + (line.ts % 1 == 0) > began}
 
 
 def _find_stop_after_monitor(store: Store, subject: Subject) -> float:

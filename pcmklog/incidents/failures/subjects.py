@@ -14,6 +14,7 @@ from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.parsers.software.facts import Software, find_software
+from pcmklog.state.replication.stalls import find_first_error
 from pcmklog.state.resources.operations import Results, select_operations
 from pcmklog.state.resources.places import read_service_history
 from pcmklog.store import Query, Store, once
@@ -115,6 +116,8 @@ def describe_subject(store: Store, finding: Finding) -> Subject | None:
         started = max((row.ts for row in starts if row.node == finding.node and row.ts < at), default=since)
         since, began = max(since, started), max(began, started)
     agent, places, values, binaries = _read_primitives(store).get(resource, Primitive())
+    if recurring and find_software(agent).replication:  # a copy that cannot write may answer, or hang, for a while
+        began = min(began, max(since, find_first_error(store, resource, finding.node, since, at) - 1))
     return Subject(
         finding,
         since,

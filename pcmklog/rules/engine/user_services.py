@@ -21,7 +21,7 @@ TABLES = {
     "settings": ("file", "folder"),
     "measures": ("parameter", "default"),
     "fencing": ("kind", "does"),
-    "wordings": ("added", "found_at_stop"),
+    "wordings": ("added", "found_at_stop", "last_work"),
 }
 SHOWN = ("sync", "async", "behind", "primary", "unconfirmed", "stuck", "writing", "timeout", "released")  # by a sign
 GIVEN = ("node", "resource", "name")  # the placeholders of every `cause`

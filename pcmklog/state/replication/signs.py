@@ -55,16 +55,19 @@ def index_signs(store: Store) -> Mapping[str, Sequence[CopySign]]:
     }
 
 
-def list_logged_signs(store: Store, database: Resource, losses: Sequence[float]) -> list[CopySign]:
-    """Return the signs that are lines, in order of time; `losses` are the times at which it lost its primary."""
-    known, key = _get_logged_signs(store), (database.id, *losses[-MAX_TAKEOVERS:])
+def list_described_signs(store: Store, database: Resource, losses: Sequence[float]) -> list[CopySign]:
+    """Return the signs that its file describes, in order of time; `losses` are when it lost its primary."""
+    times = losses[-MAX_TAKEOVERS:]
+    known, key = _get_described_signs(store), (database.id, *times)
     if key not in known:
-        known[key] = sorted(_read_lines(store, database, losses[-MAX_TAKEOVERS:]), key=lambda sign: sign.ts)
+        entries = [one for one in database.software.replication.get("sign", ()) if "attribute" in one]
+        stated = _read_attributes(store, database, entries, times) if entries else ()
+        known[key] = sorted([*stated, *_read_lines(store, database, times)], key=lambda sign: sign.ts)
     return known[key]
 
 
 @once
-def _get_logged_signs(_store: Store) -> dict[tuple[object, ...], list[CopySign]]:
+def _get_described_signs(_store: Store) -> dict[tuple[object, ...], list[CopySign]]:
     return {}
 
 
@@ -73,12 +76,9 @@ def _read_signs(store: Store, database: Resource) -> Iterator[CopySign]:
         from pcmklog.state.hana.copies import list_hana_signs  # noqa: PLC0415 - only HANA needs its model
 
         yield from list_hana_signs(store, database)
-    entries = database.software.replication.get("sign", ())
     own = (row for row in list_outages(store) if (row.resource, row.role) == (database.id, "promoted"))
     losses = [row.latest for row in own if row.cause not in IN_PLACE]
-    if described := [one for one in entries if "attribute" in one]:
-        yield from _read_attributes(store, database, described, losses[-MAX_TAKEOVERS:])
-    yield from list_logged_signs(store, database, losses)
+    yield from list_described_signs(store, database, losses)
 
 
 def _read_lines(store: Store, database: Resource, times: Sequence[float]) -> Iterator[CopySign]:
@@ -89,10 +89,11 @@ def _read_lines(store: Store, database: Resource, times: Sequence[float]) -> Ite
             meanings.setdefault(text, []).append(entry["shows"])
     if meanings and services.count(_name_service(database.software)) == 1:  # a line does not name its resource
         for hit in _search_lines(store, database.software, meanings, times):
-            text = max((one for one in meanings if one in hit.text), key=len, default="")
-            if text and hit.node:
-                quote = hit.text[hit.text.index(text) :].strip()
-                yield from (CopySign(hit.ts, hit.node, shows, hit.proof, quote) for shows in meanings[text])
+            if (texts := [one for one in meanings if one in hit.text]) and hit.node:
+                quote = hit.text[min(map(hit.text.index, texts)) :].strip()
+                whole = (one for one in texts if not any(one in other for other in texts if other != one))
+                shown = dict.fromkeys(shows for text in whole for shows in meanings[text])
+                yield from (CopySign(hit.ts, hit.node, shows, hit.proof, quote) for shows in shown)
 
 
 def _name_service(software: Software) -> str:

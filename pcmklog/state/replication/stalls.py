@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from itertools import pairwise
 from math import inf
 from typing import NamedTuple
 
@@ -48,6 +49,13 @@ def list_stalls(store: Store) -> list[Stall]:
     return [one for one in stalls if not _was_noticed(store, one)]
 
 
+def find_first_error(store: Store, resource: str, node: str | None, since: float, until: float) -> float:
+    """Return when a copy first could not store its data in a time range, unless it could again; else infinity."""
+    own = [one for one in index_signs(store).get(resource, ()) if one.node == node and since <= one.ts <= until]
+    mended = max((one.ts for one in own if one.shows == "writing"), default=-inf)
+    return min((one.ts for one in own if one.shows == "stuck" and one.ts > mended), default=inf)
+
+
 def list_write_gaps(
     runs: Sequence[Run], signs: Sequence[CopySign], end: float, *, logs_recovery: bool
 ) -> Iterator[WriteGap]:
@@ -57,10 +65,13 @@ def list_write_gaps(
     """
     for primary in (run for run in runs if run.role == "promoted"):
         for stall in _find_stalls(primary, signs):
-            since, until = stall.first.ts, _find_end(stall, end, SERIES_S if logs_recovery else FELT_S)
+            first, until = stall.first.ts, _find_end(stall, end, SERIES_S if logs_recovery else FELT_S)
+            since = first if logs_recovery else _find_steady_errors(stall, signs)
             if (coalesce(until, end) if logs_recovery else stall.last.ts) - since >= FELT_S:
-                yield WriteGap(primary.node, Onset.seen(since, "write error", None, is_coarse=since % 1 == 0), until)
+                onset = Onset(since, first, since, "write error", None, is_coarse=since % 1 == 0)
+                yield WriteGap(primary.node, onset, until)
         yield from _list_waits(primary, [run for run in runs if run.node != primary.node], signs)
+        yield from _list_last_wait(primary, signs)
 
 
 def _find_stalls(primary: Run, signs: Sequence[CopySign]) -> list[Stall]:
@@ -72,6 +83,13 @@ def _find_stalls(primary: Run, signs: Sequence[CopySign]) -> list[Stall]:
         elif sign.shows == "writing" and is_open:
             stalls[-1] = stalls[-1]._replace(end=sign)
     return stalls
+
+
+def _find_steady_errors(stall: Stall, signs: Sequence[CopySign]) -> float:
+    """Return from when on its errors came without a pause in which other writes may have succeeded."""
+    own = (one.ts for one in signs if (one.shows, one.node) == ("stuck", stall.primary.node))
+    times = (ts for ts in own if stall.first.ts <= ts <= stall.last.ts)
+    return max((later for earlier, later in pairwise(times) if later - earlier > FELT_S), default=stall.first.ts)
 
 
 def _find_end(stall: Stall, end: float, repeat_s: float) -> float | None:
@@ -87,7 +105,9 @@ def _list_waits(primary: Run, others: Sequence[Run], signs: Sequence[CopySign]) 
     for release in (one for one in signs if (one.shows, one.node) == ("released", primary.node)):
         if not primary.covers(release.ts):
             continue
-        near = [one for one in signs if max(floor, release.ts - NOTICING_S) < one.ts <= release.ts]
+        near = [
+            one for one in signs if not one.is_stated and max(floor, release.ts - NOTICING_S) < one.ts <= release.ts
+        ]
         since = max([floor, release.ts - NOTICING_S, *(one.ts for one in near if one.shows in FOLLOWING)])
         own = [run for run in others if run.first_seen < release.ts and since < coalesce(run.until, inf)]
         ends = {run.until: run.ending for run in own if run.until is not None and run.until <= release.ts}
@@ -95,8 +115,22 @@ def _list_waits(primary: Run, others: Sequence[Run], signs: Sequence[CopySign]) 
         began, floor = min([release.ts, *ends, *(one.ts for one in losses)]), release.ts + FELT_S
         is_felt = release.ts - began >= FELT_S or any(one.shows == "timeout" for one in losses)
         if own and is_felt and "stopped" not in ends.values():
-            onset = Onset(began, None, began, "secondary lost", None, is_coarse=began % 1 == 0)
-            yield WriteGap(primary.node, onset, release.ts)
+            yield _make_wait(primary, began, release.ts)
+
+
+def _list_last_wait(primary: Run, signs: Sequence[CopySign]) -> Iterator[WriteGap]:
+    """Yield the wait for a synchronous secondary that the primary had not given up when it went down."""
+    if primary.until is None or primary.ending not in ("failed", "node lost"):
+        return
+    own = [one for one in signs if primary.covers(one.ts)]
+    last = next((one for one in reversed(own) if one.shows in (*FOLLOWING, "released", "unconfirmed")), None)
+    began = next((one.ts for one in own if last and one.shows == "timeout" and one.ts > last.ts), inf)
+    if last and last.shows == "sync" and FELT_S <= primary.until - began <= NOTICING_S:
+        yield _make_wait(primary, began, primary.until)
+
+
+def _make_wait(primary: Run, since: float, until: float) -> WriteGap:
+    return WriteGap(primary.node, Onset(since, None, since, "secondary lost", None, is_coarse=since % 1 == 0), until)
 
 
 def _was_noticed(store: Store, stall: Stall) -> bool:

@@ -11,6 +11,7 @@ from pcmklog.state.replication.databases import index_databases
 from pcmklog.state.replication.lags import DEATH_S, list_behind
 from pcmklog.state.replication.signs import FOLLOWING, NOTICING_S, CopySign, index_signs
 from pcmklog.state.resources.tables import IN_PLACE, Outage, list_outages, list_runs
+from pcmklog.state.resources.witnesses import read_witnesses
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Store, once
 
@@ -86,8 +87,26 @@ def _judge(store: Store, outage: Outage, database: Resource) -> Takeover:
         is_weakened = any(one.shows == "unconfirmed" for one in signs)
         is_sure = not (behind or is_weakened) and _is_end_witnessed(store, outage)
         return Takeover(outage, "sync" if is_sure else "doubted", stated, is_back)
+    if missed := _find_missed_end(store, outage):
+        return Takeover(outage, "behind", missed, is_back)
     last = next((one for one in reversed(own) if one.shows in FOLLOWING), None)
     return Takeover(outage, "async" if last else "unseen", last, is_back)
+
+
+def _find_missed_end(store: Store, outage: Outage) -> CopySign | None:
+    """Return the timeout of a secondary whose primary had ended, dated at that end.
+
+    The kernel closes the connections of a process that ends.  A secondary that did not see this was cut off before.
+    """
+    results = {row.result for row in read_witnesses(store).operations if row.event == outage.began_event}
+    if outage.cause != "failed" or results != {"not running"} or outage.earliest is None:
+        return None
+    own = (one for one in index_signs(store)[outage.resource] if one.node == outage.target and not one.is_stated)
+    near = [
+        one for one in own if outage.earliest - DEATH_S <= one.ts <= coalesce(outage.requested, outage.latest + DEATH_S)
+    ]
+    timeouts = (one for one in near if one.shows == "timeout" and one.proof == near[0].proof)
+    return next((one._replace(shows="behind", ts=min(one.ts, outage.began)) for one in timeouts), None)
 
 
 def _list_stopped_copies(store: Store, outage: Outage) -> Iterator[CopySign]:

@@ -220,7 +220,7 @@ def _add_write_gaps(store: Store, service: Course) -> None:
     if (database := databases.index_databases(store).get(service.name)) is None:
         return
     losses = [one for one in service.outages if one.role == "promoted" and one.cause not in IN_PLACE]
-    logged = signs.list_logged_signs(store, database, [one.onset.latest for one in losses])
+    logged = signs.list_described_signs(store, database, [one.onset.latest for one in losses])
     lasting = (
         Run(service.name, role.name, node, began.ts, None, None, began.event, None, began.ts)
         for role in (service.running, service.promoted)
@@ -231,8 +231,9 @@ def _add_write_gaps(store: Store, service: Course) -> None:
     for node, onset, until in stalls.list_write_gaps(
         [*service.runs, *lasting], logged, end, logs_recovery=logs_recovery
     ):
-        if loss := next((one for one in losses if (one.source, one.onset.ts) == (node, until)), None):
-            loss.onset = loss.onset._replace(earliest=loss.onset.earliest and min(loss.onset.earliest, onset.ts))
+        loss = next((one for one in losses if (one.source, one.onset.ts) == (node, until)), None)
+        if loss and onset.earliest is not None:
+            loss.onset = loss.onset._replace(earliest=loss.onset.earliest and min(loss.onset.earliest, onset.earliest))
         elif until is None:
             service.outages.append(Downtime("promoted", onset, node, NO_WRITES))
         else:

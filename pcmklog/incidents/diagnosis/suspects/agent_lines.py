@@ -36,7 +36,7 @@ def list_stated_causes(failure: Failure) -> Iterator[Suspect]:
     is_sure = said and said.meaning.is_own and not said.meaning.entry.get("is_likely")
     is_first = said and (is_sure or not failure.reason or said.text == failure.errors[0])
     if said and is_first and not _is_known_otherwise(failure.case, said, has_class=bool(failure.reason)):
-        suspect = _suspect_line(failure.finding, failure.resource, said)
+        suspect = suspect_line(failure.finding, failure.resource, said)
         yield replace(suspect, questions=[*_ask_who_set(failure, said)])
 
 
@@ -49,7 +49,7 @@ def explain_undated_line(case: Case, question: WhyFound) -> Link | None:
     resource = cib.resources.get(strip_instance(finding.resources[0])) if cib else None
     for said in list_utterances(case.store, finding, ()):
         if said.meaning.is_deciding and not _is_known_otherwise(case, said, has_class=False):
-            return link_suspect(_suspect_line(finding, resource, said))
+            return link_suspect(suspect_line(finding, resource, said))
     return None
 
 
@@ -96,7 +96,8 @@ def _is_known_otherwise(case: Case, said: Utterance, *, has_class: bool) -> bool
     return any(one.confirmation or meaning.means != "refusal" for one in problems)  # a mere candidate has no warning
 
 
-def _suspect_line(finding: Finding, resource: Resource | None, said: Utterance) -> Suspect:
+def suspect_line(finding: Finding, resource: Resource | None, said: Utterance) -> Suspect:
+    """Return what a line means as the suspect for a failure, with its step."""
     meaning, values = said.meaning, _list_values(finding, resource, said)
     detail = describe_value(resource, values.get("name", ""), if_unset=meaning.means == "setting")
     told = ("cause", fill_cause(meaning, values)), ("detail", detail)

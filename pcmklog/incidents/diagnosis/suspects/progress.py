@@ -6,7 +6,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from itertools import pairwise
 
 from pcmklog.incidents.claims.base import cite
-from pcmklog.incidents.claims.concluded import OperationWasSlow, SlowOrStuck
+from pcmklog.incidents.claims.concluded import Concluded, OperationWasSlow, SlowOrStuck
 from pcmklog.incidents.diagnosis.catalogue import make_remedy
 from pcmklog.incidents.diagnosis.failure import Failure
 from pcmklog.incidents.diagnosis.questions import SLACK_S
@@ -69,7 +69,11 @@ def list_slow_operations(failed: Failure) -> Iterator[Suspect]:
     steps = select_progress(lines, began, failure.ts, usual)
     if not steps:
         own = [line for line in lines if _is_of_service(line) and line.ts < failure.ts - SLACK_S]
-        if not any(reports_trouble(line) or WAITING.search(line.message) for line in own[-1:]):
+        work = subject.software.wordings.get("last_work") if failure.task == "stop" else None
+        announced = [line for line in own if not line.continues][-1:]
+        if work and announced and work in announced[0].message:
+            yield _blame_last_work(failed, announced[0], timeout.seconds)
+        elif not any(reports_trouble(line) or WAITING.search(line.message) for line in own[-1:]):
             support = cite("inferred", None, failure.ts, failure.node)
             doubt = SlowOrStuck(
                 resource=failed.name, operation=failure.task, seconds=timeout.seconds, has_logged=bool(own), **support
@@ -91,6 +95,14 @@ def list_slow_operations(failed: Failure) -> Iterator[Suspect]:
         entry, seconds = "raised-timeout", present.seconds
     values = {"task": failure.task, "seconds": str(round(seconds)), "operation": timeout.element}
     yield Suspect(PROVEN, [claim], [make_remedy(entry, finding, values)])
+
+
+def _blame_last_work(failed: Failure, line: LogLine, seconds: float) -> Suspect:
+    """Return that a stop ran out of time in the work that its service had announced last."""
+    values = {"resource": failed.name, "seconds": str(round(seconds)), "quote": line.message.rstrip(".")}
+    support = cite("inferred", line.proof, line.ts, line.node)
+    claim = Concluded(kind="stop-unfinished", values=tuple(values.items()), **support)
+    return Suspect(PROVEN, [claim], [make_remedy("stop-unfinished", failed.finding)], gives_way=True)
 
 
 def _is_of_service(line: LogLine) -> bool:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Collection
+from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from pcmklog.incidents.claims.base import cite
@@ -11,8 +12,12 @@ from pcmklog.incidents.claims.concluded import LoginRefused
 from pcmklog.incidents.diagnosis.catalogue import make_remedy
 from pcmklog.incidents.diagnosis.questions import Case, WhoSet
 from pcmklog.incidents.diagnosis.rulings import PROVEN, Suspect
+from pcmklog.incidents.diagnosis.suspects.agent_lines import suspect_line
+from pcmklog.incidents.diagnosis.utterances import Utterance
+from pcmklog.incidents.failures.agent_lines import read_meaning
 from pcmklog.incidents.failures.errors import Error
 from pcmklog.incidents.failures.line_ties import names_any
+from pcmklog.incidents.failures.ranking import list_own_lines
 from pcmklog.incidents.failures.reasons import classify_reason
 from pcmklog.state.config.origins import find_origin
 from pcmklog.state.config.values import SECRET
@@ -40,6 +45,17 @@ def select_login(parameters: Values, refusals: Collection[str]) -> tuple[str, st
     return None
 
 
+def _find_stated_reason(case: Case, error: Error, user: str) -> Suspect | None:
+    """Return what the server logged on the account that it refused; it tells its client less."""
+    subject = error.subject
+    for line in list_own_lines(case.store, subject):
+        meaning = read_meaning(subject.software, line.message)
+        if meaning and meaning.is_own and meaning.values.get("role") == user:
+            said = Utterance(line.message, meaning, subject.agent_name, line.proof, line.ts)
+            return replace(suspect_line(subject.finding, None, said), ruling=PROVEN, gives_way=False)
+    return None
+
+
 def find_refused_login(case: Case, error: Error) -> Suspect | None:
     """Return the parameters with which an agent logs in, and their change if that came after its last good start."""
     finding = error.subject.finding
@@ -49,6 +65,8 @@ def find_refused_login(case: Case, error: Error) -> Suspect | None:
     if resource is None or (found := select_login(resource.parameters, refusals)) is None:
         return None
     user, password = found
+    if stated := _find_stated_reason(case, error, resource.parameters.text(user)):
+        return stated
     claim = LoginRefused(
         resource=resource.id,
         user=resource.parameters.text(user),
