@@ -151,7 +151,7 @@ def collect_evidence(
         found["question"] = clean.text(question) if clean else question
         if summary:
             report, _ = pipeline.assemble_in_steps(choice.done, clean, stories=False, every_file=False)
-            found["summary"] = render(report, width=SUMMARY_WIDTH)
+            found["summary"] = render(report, width=SUMMARY_WIDTH, details=True)
         return found
 
 

@@ -331,16 +331,23 @@ def _describe_account(claim: concluded.AccountDiffers, on: str) -> str:
     return f"the {claim.kind} {claim.name} has {ids}{effect}"
 
 
+def describe_mechanism(claim: Claim) -> str:
+    """Return the sentence on how a cause leads to its failure; nothing if the cause says that itself."""
+    if not isinstance(claim, concluded.EffectStands):
+        return fill_entry("mechanisms", type(claim).__name__, {})
+    names = {name: getattr(claim, name) for name in ("target", "user", "need")}
+    own = fill_entry("mechanisms", f"{claim.effect} {claim.part}", names)
+    return own or fill_entry("mechanisms", claim.effect, names)
+
+
 def describe_grounds(claim: Claim) -> str:
-    """Return the sentences that say why a claim has its role."""
-    if not claim.grounds:
-        return fill_entry("proofs", type(claim).__name__, {})
+    """Return the sentences on the tests that gave a claim its role."""
     sentences, last = [], ""
     for one in claim.grounds:
         values = {"user": "It" if one.user == last else one.user, "node": one.node or "", "time": _format_time(one.at)}
         sentences.append(fill_entry("grounds", one.kind, values))
         last = one.user
-    return " ".join(sentences)
+    return " ".join(filter(None, sentences))
 
 
 def _describe_effect(claim: concluded.EffectStands, at: str, on: str) -> str:

@@ -47,12 +47,42 @@ def describe_harm(outages: Iterable[observed.ServiceDown], states: Iterable[EndS
     longest = max(rows, key=lambda row: row.seconds)
     if longest.seconds < MOMENT_S:
         return ""
-    if longest.latest - longest.earliest > MOMENT_S:
-        length = _format_bounds(longest)
+    length = format_outage_length(longest)
+    is_shared = all(format_outage_length(row) == length for row in rows)
+    how_long = f"for {length}" if is_shared else f"({longest.resource} for {length})"
+    return f"{who} {'were' if is_plural else 'was'} down {how_long}{end}"
+
+
+def format_outage_length(outage: Row) -> str:
+    """Return the length of an outage that is over, or its bounds: the figure of headline, overview and impact."""
+    least = outage.ended - outage.latest if outage.is_end_seen else 0.0
+    if outage.earliest is None:
+        return format_range(least, None)
+    if outage.latest - outage.earliest > MOMENT_S or not outage.is_end_seen:
+        return format_range(least, outage.ended - outage.earliest)
+    return _format_length(outage.seconds, is_rough=outage.is_coarse or outage.basis != "seen")
+
+
+def describe_outage_briefly(claim: observed.ServiceDown) -> str:
+    """Return when a service was down, and where it came back.  What needs a reservation has the full sentence."""
+    row = claim.outage
+    is_doubtful = row.sign == "no response" and row.fenced is None and row.latest == row.noticed
+    is_unseen = bool(row.unseen_on) if row.ended is None else not row.is_end_seen
+    if is_doubtful or is_unseen or row.cause == "paused" or row.is_removed or row.is_partial or claim.is_only_started:
+        return describe_outage(row, is_only_started=claim.is_only_started)
+    is_role = row.role == "promoted"
+    is_exact = row.earliest is not None and row.latest - row.earliest <= MOMENT_S
+    if row.earliest is None:
+        begin = f"at {clock(row.latest)} or earlier"
+    elif is_exact:
+        begin = f"at {'' if row.basis == 'seen' else 'about '}{clock(row.began)}"
     else:
-        length = _format_length(longest.seconds, is_rough=longest.is_coarse or longest.basis != "seen")
-    harm = f"were down, the longest for {length}{',' * bool(because)}" if is_plural else f"was down for {length}"
-    return f"{who} {harm}{end}"
+        begin = f"between {clock(row.earliest)} and {clock(row.latest)}"
+    went = f"{row.resource} {'lost its primary' if is_role else 'went down'} {begin}"
+    if row.ended is None:
+        return f"{went}; the logs show no {'promotion' if is_role else 'recovery'}."
+    back = f"{row.target} was promoted" if is_role else f"was back on {row.target}"
+    return f"{went}, and {back} at {clock(row.ended)} (after {format_outage_length(row)})."
 
 
 def _carries(role: Row, service: Row) -> bool:
@@ -161,15 +191,11 @@ def _describe_range(outage: Row, span: str) -> str:
             return f"for about {longest}, {span} (perhaps not at all if {outage.source} ran on)"
         return f"for about {longest}, {span} ({'under 1 s' if is_brief else shortest} if only Corosync hung)"
     if outage.cause == "paused":
-        return f"for {_format_bounds(outage)}, until {end}"
+        return f"for {format_outage_length(outage)}, until {end}"
     begin = f"it went down between {clock(outage.earliest)} and {clock(outage.latest)}"
     if _was_cut_off(outage):
         begin = f"{_name_end(outage)} at {clock(outage.began)}; {_describe_cut(outage)}"
-    return f"for {_format_bounds(outage)}, until {end} ({begin})"
-
-
-def _format_bounds(outage: Row) -> str:
-    return format_range(outage.ended - outage.latest, outage.ended - outage.earliest)
+    return f"for {format_outage_length(outage)}, until {end} ({begin})"
 
 
 def format_downtime(seconds: float, least: float, most: float | None) -> str:

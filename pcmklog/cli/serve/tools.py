@@ -40,7 +40,7 @@ class Tools:
         """Say what failed, and why.  Start here."""
         from pcmklog.report.text.summary import render
 
-        yield render(self._report, width=WIDTH)
+        yield render(self._report, width=WIDTH, details=True)
 
     def evidence(self, name: str = "", around: str = "") -> Iterable[str]:
         """List what changed, differs, is new and stands, for a finding or incident (f1, i2) or around a time."""

@@ -12,11 +12,13 @@ from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Claim
 from pcmklog.incidents.claims.concluded import KnownProblem
 from pcmklog.incidents.claims.observed import Found
+from pcmklog.incidents.downtime import measure_downtime
 from pcmklog.incidents.grades import is_symptom, states_reason
 from pcmklog.incidents.headline import name_main_cause
 from pcmklog.incidents.impact import describe_effect, get_impact
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.leads.wording import describe_subject
+from pcmklog.incidents.outage_sentences import describe_harm, format_downtime, format_outage_length
 from pcmklog.incidents.sentences import capitalize_clause, describe_claim
 from pcmklog.incidents.story.entry import CameBack, Consequences, LastStart, NodeLeft, Recovered, StoryEntry, WentDown
 from pcmklog.incidents.story.links import cite_finding
@@ -104,8 +106,24 @@ def name_harm(report: IncidentReport, *repeats: IncidentReport) -> str:
         return _summarize_finding(next(one for one in report.findings if one.id == report.incident.headline))
     names = [*dict.fromkeys(row.resource for row in rows)]
     state = "down" if rows[0].role == "started" else "not promoted"
-    doubt = "?" if all(row.sign == "silence" or row.is_partial for row in rows) else ""
-    return f"{', '.join(names) if len(names) < MAX_SERVICES else f'{len(names)} services'} {state}{doubt}"
+    doubt = "possibly " if all(row.sign == "silence" or row.is_partial for row in rows) else ""
+    return f"{', '.join(names) if len(names) < MAX_SERVICES else f'{len(names)} services'} {doubt}{state}"
+
+
+def name_harm_and_length(report: IncidentReport, *repeats: IncidentReport) -> str:
+    """Return the harm in the words and figures of the headline; repeats have their number, and their sum."""
+    reports = report, *repeats
+    if not repeats and (harm := describe_harm(report.outages, report.state)):
+        return harm.removesuffix(".")
+    rows = [claim.outage for one in reports for claim in one.outages if not claim.is_earlier]
+    harm, remarks = name_harm(*reports), [f"{len(reports)} incidents"] if repeats else []
+    if len(rows) == 1 and rows[0].ended is not None:
+        harm += f" for {format_outage_length(rows[0])}"
+    elif all(row.ended is not None for row in rows) and (length := measure_downtime(rows)):
+        harm += f" for {format_downtime(*length)} in all"
+    if any(one.incident.recovery.fact.answer == "no" for one in reports):
+        remarks.append("still open")
+    return f"{harm} ({', '.join(remarks)})" if remarks else harm
 
 
 def _summarize_outages(outages: Iterable[Row]) -> Iterator[str]:
@@ -150,7 +168,9 @@ def name_cause_briefly(report: IncidentReport) -> str:
     """Return the cause in the fewest words; where it is open, with the fault that took the services down."""
     cause = find_main_cause(report)
     if cause is None and report.outages and report.grade != "cause":
-        return f"unknown; {_summarize_finding(report.headline.finding)}"
+        return f"{_summarize_finding(report.headline.finding)}; cause unknown"
+    if cause is None and report.grade != "cause":
+        return "cause unknown" if report.diagnosis else "cause not examined"
     return ("" if isinstance(cause, Found) else name_main_cause(report)) or summarize_cause(report)
 
 

@@ -20,7 +20,7 @@ from pcmklog.report.markdown.markup import (
     format_prose,
     format_table,
 )
-from pcmklog.report.postmortem.tables import format_timeline
+from pcmklog.report.postmortem.tables import TimelineCells, format_timeline
 from pcmklog.report.postmortem.types import (
     NOTES,
     Entry,
@@ -30,11 +30,11 @@ from pcmklog.report.postmortem.types import (
     is_concluded,
     select_entries,
 )
-from pcmklog.words import full_stop, listing
+from pcmklog.report.quotations import describe_command_zone, format_quote
+from pcmklog.words import COMMAND, full_stop, listing
 
 MAX_ROWS = 12
-MAX_OPEN, MAX_RESPONSES = 3, 2
-OWN_TIME = re.compile(r"^\d{4}[/-]\d\d[/-]\d\d[ T][\d:.+Z-]+ ")  # with which some programs begin a message
+MAX_OPEN, MAX_RESPONSES, MAX_FAILURES = 3, 2, 4
 KINDS = (
     "noted",
     "down",
@@ -81,9 +81,12 @@ def _write_story(report: Report, incident: Incident) -> Iterator[str]:
     yield from _write_part("Impact", [write_text(_get_text(entry)) for entry in incident["impact"]])
     yield from _write_part("Cause", _write_cause(incident))
     yield from _write_part("Timeline", _write_timeline(incident))
-    yield from _write_part("When the logs end", [write_text(" ".join(entry["text"] for entry in incident["state"]))])
+    yield from _write_part(
+        "State at the end of the logs", [write_text(" ".join(entry["text"] for entry in incident["state"]))]
+    )
     steps = [step for step in incident["actions"] if step not in incident.get("for_engineer", ())]
-    yield from write_steps("## What is left to do", steps)
+    yield from write_steps("## What to do", steps)
+    yield describe_command_zone(report, COMMAND.findall("".join(steps)))
     yield from write_steps("## How to prevent it", incident["prevention"])
     yield from _write_part("Actions", _write_entries(incident.get("done", ())))
     yield from _write_part("Remarks", _write_entries(incident.get("remarks", ())))
@@ -101,31 +104,38 @@ def _write_cause(incident: Incident) -> Iterator[str]:
     """Yield the cause with its grounds, or what is known without one.  A headline may be the cause itself."""
     causes = select_entries(incident, "cause")
     is_traced = any("for_customer" in one for one in causes)  # to an act, which then comes before its effect
-    yield from _write_entries(one for one in causes if not (is_traced and one["finding"]))
-    yield from _write_entries(one for one in incident["evidence"] if one["basis"] == NOTES)
-    if is_concluded(incident):
-        return
-    if triggers := [*filter(None, _write_entries(incident["trigger"]))]:
-        yield from ("What set it off:", "\n".join(f"- {text}" for text in triggers))
-    errors = [entry for entry in incident.get("failure", ()) if entry["quote"]]
     effects = [one for one in causes if is_traced and one["finding"]]
-    yield from _write_entries([*(errors or effects)[:1], *select_entries(incident, "grounds")])
-    if worse := incident["worse"]:
-        yield from ("What made it worse:", "\n".join(f"- {text}" for text in _write_entries(worse) if text))
+    cited = [one for one in incident["evidence"] if one["basis"] == NOTES]
+    if is_concluded(incident):
+        yield from _write_entries([*causes, *cited])
+        return
+    yield _write_paragraph("", [*(one for one in causes if one not in effects), *select_entries(incident, "grounds")])
+    yield from _write_entries(cited)
+    failures = [one for one in (*effects, *incident.get("failure", ())) if one.get("brief") != ""]
+    yield _write_paragraph("Trigger", incident["trigger"])
+    yield _write_paragraph("What failed", sorted(failures, key=lambda one: one["at"] or "")[:MAX_FAILURES])
+    yield _write_paragraph("Made worse by", incident["worse"])
     if incident["suspects"] and (incident.get("not_established") or not causes):
         yield "The following may have led to it, but the logs do not prove that."
         yield from _write_entries(incident["suspects"])
 
 
+def _write_paragraph(label: str, entries: Iterable[Entry]) -> str:
+    text = " ".join(filter(None, _write_entries(entries)))
+    return f"**{label}:** {text}" if label and text else text
+
+
 def _write_entries(entries: Iterable[Entry]) -> Iterator[str]:
     for entry in entries:
         text = format_prose(entry["text"]) if entry.get("basis") == NOTES else write_text(_get_text(entry))
-        message = wording.format_log_line(OWN_TIME.sub("", entry["quote"] or entry.get("message", "")))
+        message = format_quote(entry["quote"] or entry.get("message", ""))
         source = f"({_name_source(entry['lines'][0])})" if entry["lines"] else ""
         if entry.get("basis") == NOTES and message:
             yield f"- {format_code_span(message)} {source} {text}".rstrip()
+        elif source:
+            yield " ".join(filter(None, (text.removesuffix("."), format_code_span(message), f"{source}.")))
         else:
-            yield " ".join(filter(None, (text, format_code_span(message), source)))
+            yield " ".join(filter(None, (text, format_code_span(message))))
         yield format_prose(entry.get("test"))
 
 
@@ -141,11 +151,17 @@ def _write_timeline(incident: Incident) -> Iterator[str]:
             (
                 one.time,
                 one.entry["node"] or "",
-                f"{one.kind}: {one.text}" if one.entry["kind"] == "repair" else one.text,
+                _write_event(one),
             )
             for one in format_timeline(rows, incident["date"])
         )
         yield format_table(("Time", "Node", "What happened"), (map(escape_markdown, row) for row in cells))
+
+
+def _write_event(row: TimelineCells) -> str:
+    """Return the text of a row without the time that stands beside it."""
+    text = re.sub(rf" at {row.time}(?=[.:;] |\.?$)", "", row.text, count=1) if row.entry["findings"] else row.text
+    return f"{row.kind}: {text}" if row.entry["kind"] == "repair" else text
 
 
 def _select_rows(incident: Incident) -> list[TimelineEntry]:

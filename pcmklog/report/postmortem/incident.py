@@ -9,12 +9,20 @@ from math import inf
 
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.concluded import Conclusion, EffectStands, NotRuledOut
-from pcmklog.incidents.claims.observed import EndState, Found, HostRecorded, PrimaryLost, ServiceDown, ServiceEndState
-from pcmklog.incidents.conclusions import describe_grounds
+from pcmklog.incidents.claims.observed import (
+    EndState,
+    Found,
+    HostRecorded,
+    NoPlace,
+    PrimaryLost,
+    ServiceDown,
+    ServiceEndState,
+)
+from pcmklog.incidents.conclusions import describe_grounds, describe_mechanism
 from pcmklog.incidents.grades import ACTS
-from pcmklog.incidents.headline import describe_harm_and_cause, name_main_cause
+from pcmklog.incidents.headline import describe_harm_and_cause, name_cause, name_main_cause
 from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.incidents.outage_sentences import describe_harm, describe_parts
+from pcmklog.incidents.outage_sentences import describe_harm, describe_outage_briefly, describe_parts
 from pcmklog.incidents.sentences import (
     Sentence,
     describe_claim,
@@ -28,6 +36,7 @@ from pcmklog.report import wording
 from pcmklog.report.postmortem.numbers import describe_numbers
 from pcmklog.report.postmortem.types import Entry, Incident, make_entry
 from pcmklog.rules.advice.next_step import find_first_safe_step
+from pcmklog.state.resources.blocked import REPORTING_VARIANTS
 from pcmklog.state.resources.tables import Outage
 from pcmklog.store import Row
 from pcmklog.words import day, format_iso, local
@@ -36,7 +45,9 @@ MAX_OUTAGES = 6
 MAX_RELATED = 6
 MAX_STATES = 8
 MAX_SUSPECTS, SUSPECT_ROLES = 3, ("cause", "candidate", "before", "clue")
-SELF_EVIDENT = ("fits", "condition fits", "named", "followed", "cut")  # grounds that the story itself shows
+DOUBTS = ("typed then", "undated", "only")  # grounds that say how well a cause is known
+LINKING_PARTS = ("agent", "parameter", "folder", "runtime", "configured", "storage", "firewall")
+"""Parts that say why a changed thing matters, which its name does not show."""
 EARLIER = "Before this fault, "
 
 
@@ -66,6 +77,12 @@ def _write_parts(report: IncidentReport, number: int, local_time: str | None, *,
         and (why := name_main_cause(report))
     ):
         heading["for_customer"] = f"{title} The cause: {why}."
+    if (
+        failure
+        and headline.finding.variant in REPORTING_VARIANTS
+        and any(isinstance(one, NoPlace) for one in report.cause)
+    ):
+        failure[0]["brief"] = ""  # it only lists the causes
     if there := _format_local_time(headline.at, local_time):
         (failure[0] if failure else heading)["local_time"] = there
     quoted = (line["text"] for entry in (*evidence, *cause) for line in entry["lines"])
@@ -118,10 +135,12 @@ def _write_grounds(report: IncidentReport) -> list[Entry]:
     """Return the grounds of the cause that was tested, or else of the first that no line states."""
     causes = sorted(report.select_graded("cause"), key=lambda claim: not claim.grounds)
     first = next((claim for claim in causes if claim.basis == "inferred" and claim.role == "cause"), None)
-    if first is None or not (text := describe_grounds(first)):
+    if first is None:
         return []
-    seen = tuple(one for one in first.grounds if one.kind not in SELF_EVIDENT)
-    return [make_entry(text) | {"for_customer": describe_grounds(replace(first, grounds=seen)) if seen else ""}]
+    mechanism = describe_mechanism(first)
+    doubts = describe_grounds(replace(first, grounds=tuple(one for one in first.grounds if one.kind in DOUBTS)))
+    text, brief = (f"{mechanism} {tests}".strip() for tests in (describe_grounds(first), doubts))
+    return [make_entry(text) | {"for_customer": brief, "brief": brief}] if text else []
 
 
 def _describe_lack(report: IncidentReport) -> str:
@@ -156,7 +175,7 @@ def _only_repeats(entry: Entry, proof: Entry) -> bool:
 def _make_entry(report: IncidentReport, claim: AnyClaim, sentence: Sentence, *, has_line: bool = False) -> Entry:
     line = report.find_line(claim) if has_line else None
     node = line and (line.node or (claim.node if isinstance(claim, Found) else None))
-    return make_entry(
+    entry = make_entry(
         sentence.text,
         [line._asdict() | {"node": node}] if line else [],
         quote=wording.flatten_text(sentence.quote),
@@ -164,6 +183,10 @@ def _make_entry(report: IncidentReport, claim: AnyClaim, sentence: Sentence, *, 
         finding=claim.finding.id if claim.finding else None,
         basis=claim.basis,
     )
+    if isinstance(claim, NoPlace) and claim.reason.ids:  # only the page has ids of the CIB
+        plain = replace(claim, reason=claim.reason._replace(ids=()))
+        entry["for_customer"] = entry["brief"] = introduce_claim(plain).text
+    return entry
 
 
 def _write_claim(report: IncidentReport, claim: AnyClaim, *, has_line: bool = False) -> Entry:
@@ -177,10 +200,13 @@ def _write_impact(report: IncidentReport) -> list[Entry]:
     outages = []
     for claim in report.outages:
         parts = describe_parts(claim.outage) if claim in firsts else ""
-        text = f"{EARLIER * claim.is_earlier}{describe_claim(claim)}"
-        data = [describe_claim(one) for one in report.takeovers if _is_part_of(one.takeover.outage, claim.outage)]
-        full, brief = (" ".join(filter(None, (text, *own, *data))) for own in ([parts], []))
-        outages.append(make_entry(full, basis=claim.basis) | {"for_customer": brief})
+        lead = EARLIER * claim.is_earlier
+        own = (one for one in report.takeovers if _is_part_of(one.takeover.outage, claim.outage))
+        data = [*filter(None, map(describe_claim, own))]
+        full = " ".join(filter(None, (lead + describe_claim(claim), parts, *data)))
+        brief = " ".join((lead + describe_outage_briefly(claim), *data))
+        words: Entry = make_entry(full, basis=claim.basis) | {"for_customer": brief, "brief": brief}
+        outages.append(words | {"has_data": True} if data else words)
     others = (claim for claim in report.impact if not isinstance(claim, ServiceDown | PrimaryLost))
     return [
         *_limit(outages, MAX_OUTAGES, "outage"),
@@ -196,6 +222,7 @@ def _write_causes(report: IncidentReport, claims: Sequence[AnyClaim], *, is_near
     diagnosis = report.diagnosis
     shows_root = report.prolonging is not None or not (diagnosis and diagnosis.select("cause"))
     lines = ((claim, report.find_line(claim)) for claim in claims)
+    because = name_main_cause(report) if not is_nearby and describe_harm_and_cause(report) else ""
     reason = diagnosis.reason if diagnosis else None
     sentences = introduce_causes(lines, reason, is_nearby=is_nearby)
     commands = {claim.evidence for claim in claims if isinstance(claim, ACTS)}
@@ -206,8 +233,12 @@ def _write_causes(report: IncidentReport, claims: Sequence[AnyClaim], *, is_near
         entry = _make_entry(report, claim, sentence, has_line=has_line)
         if isinstance(claim, ACTS) and claim.evidence in concluded:  # the conclusion has its time and node
             entry["for_customer"] = introduce_claim(replace(claim, at=None, node=None), report.find_line(claim)).text
-        elif isinstance(claim, EffectStands) and claim.role == "cause" and claim.part in ("own", "file", "error"):
-            entry["for_customer"] = introduce_claim(replace(claim, part="")).text
+        elif isinstance(claim, EffectStands) and claim.role == "cause":
+            plain = claim if claim.part in LINKING_PARTS else replace(claim, part="")
+            entry["for_customer"] = entry["brief"] = introduce_claim(plain).text
+            is_in_headline = because and because == name_cause(claim)
+            if is_quoted and is_in_headline and not (plain.part or claim.nodes[1:]):
+                entry["brief"] = ""
         yield entry if sentence.text else entry | {"at": None}
 
 
@@ -222,7 +253,19 @@ def _write_states(report: IncidentReport, *, is_alone: bool) -> list[Entry]:
     known = select_known_states(report.state)
     is_whole = is_alone and len(known) == len(report.state)
     texts = describe_end_states(report.state) if is_whole else map(describe_claim, known)
-    return _limit([*map(make_entry, texts)], MAX_STATES, "entry")
+    news = " ".join(describe_end_states([one for one in known if not _is_in_impact(one, report)][:MAX_STATES]))
+    entries = _limit([*map(make_entry, texts)], MAX_STATES, "entry")
+    return [entry | {"brief": "" if at else news} for at, entry in enumerate(entries)]
+
+
+def _is_in_impact(state: EndState, report: IncidentReport) -> bool:
+    """Return whether a service is in the end as one of its outages left it."""
+    if not isinstance(state, ServiceEndState):
+        return False
+    rows = [claim.outage for claim in report.outages if not {*claim.outage.resources}.isdisjoint(state.resources)]
+    if any(row.ended is None for row in rows):
+        return state.place.state == "down" or (state.is_well and all(len(row.resources) > 1 for row in rows))
+    return state.is_well and any([row.target] == [*(state.place.promoted or state.place.nodes)] for row in rows)
 
 
 def select_known_states(states: Sequence[EndState]) -> list[EndState]:

@@ -15,6 +15,7 @@ from pcmklog.incidents.story.wording import (
     find_main_cause,
     name_cause_briefly,
     name_harm,
+    name_harm_and_length,
     summarize_cause,
     summarize_harm,
 )
@@ -69,6 +70,7 @@ def _write_row(repeats: Sequence[Numbered]) -> OverviewRow:
         "last_at": format_iso(reports[-1].incident.began),
         "what": summarize_harm(*reports),
         "harm": name_harm(*reports),
+        "brief": name_harm_and_length(*reports),
         **sum_downtime([claim.outage for report in reports for claim in report.outages]),
         "cause": summarize_cause(reports[0]),
         "brief_cause": name_cause_briefly(reports[0]),

@@ -89,7 +89,8 @@ def format_overview(rows: Sequence[OverviewRow], date: str) -> Iterator[Overview
             join_first(row["ids"], 3),
             f"{when} ({times(count)})" if count > 1 else when,
             wording.shorten(wording.flatten_text(what), MAX_TEXT),
-            format_length(row) + (" in all" if count > 1 and row["downtime_s"] and not row["is_down"] else ""),
+            format_length(row)
+            + (" in all" if row.get("outages", count) > 1 and row["downtime_s"] and not row["is_down"] else ""),
             wording.shorten(wording.flatten_text(row["cause"]), MAX_TEXT),
             STATES[row["state"]],
         )

@@ -45,6 +45,8 @@ class Entry(TypedDict):
     grade: NotRequired[str | None]  # under `cause`: cause, failure or suspect
     test: NotRequired[str]  # of a suspect: the step that would decide
     for_customer: NotRequired[str]  # its words in `--format postmortem`, where they differ
+    brief: NotRequired[str]  # its words on the first screen, where they differ; empty if that has said it
+    has_data: NotRequired[bool]  # an outage that says whether data was lost
     message: NotRequired[str]  # the words of its line that an author quotes
     local_time: NotRequired[str]  # of `at` on its node, where that is not the time that is shown
     unverified: NotRequired[bool]  # a citation of the notes that failed its check
@@ -331,6 +333,7 @@ class OverviewRow(Downtime):
     last_at: str | None
     what: str
     harm: NotRequired[str]  # `what` in the fewest words
+    brief: NotRequired[str]  # `harm` with its length, as the headline has it
     cause: str
     brief_cause: NotRequired[str]
     state: str  # open, recovered or unknown

@@ -1,47 +1,49 @@
-"""The incidents of a report for a terminal: a line each, in order of time."""
+"""The incidents of a report for a terminal: a phrase each, in order of time."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 
-from pcmklog.report import wording
-from pcmklog.report.postmortem.tables import format_length, select_urgent
+from pcmklog.report import facts, wording
+from pcmklog.report.postmortem.tables import select_urgent
 from pcmklog.report.postmortem.types import OverviewRow
-from pcmklog.report.text.cells import measure_width, pad_to_width, shorten_to_width
+from pcmklog.report.text.blocks import Line, StyledText
+from pcmklog.report.text.paragraphs import INDENT, ParagraphWriter
 
-MAX_LINES = 25
-HARM_SHARE = 0.34  # of the cells that the harm and the cause have together
-MIN_TEXT = 8
-
-
-def format_overview_lines(
-    rows: Sequence[OverviewRow], width: int, *, has_dates: bool
-) -> Iterator[tuple[OverviewRow, str]]:
-    """Yield the most urgent rows with their id, time, harm, length and cause; the texts are shortened to the width."""
-    shown = select_urgent(rows, MAX_LINES)
-    cells = [_list_cells(row, has_dates=has_dates) for row in shown]
-    of_id, of_time, of_harm, of_length, of_cause = (
-        max(map(measure_width, column)) for column in zip(*cells, strict=True)
-    )
-    room = width - of_id - of_time - of_length - 4
-    of_harm = min(of_harm, max(round(room * HARM_SHARE), room - of_cause, MIN_TEXT))
-    for row, (name, time, harm, length, cause) in zip(shown, cells, strict=True):
-        own = of_harm if length else of_harm + of_length + 1
-        middle = pad_to_width(shorten_to_width(harm, own), own) + (f" {length:>{of_length}}" if length else "")
-        yield row, shorten_to_width(f"{name:<{of_id}} {time:<{of_time}} {middle}  {cause}", width)
+MAX_ROWS = 25
+MAX_CAUSE = 160  # characters; a longer one is left to its incident
 
 
-def _list_cells(row: OverviewRow, *, has_dates: bool) -> tuple[str, str, str, str, str]:
-    """Return the cells of a row; repeats have the id and the time of their first, and the sum of their lengths."""
-    at, count = wording.parse_display_time(row["at"]), len(row["ids"])
-    harm = " ".join(
-        filter(None, (f"{count}x" if count > 1 else "", row["cluster"] and f"{row['cluster']}:", row.get("harm")))
-    )
-    over = "" if row["downtime_s"] is None else format_length(row).replace(" to ", "-")
-    return (
-        row["ids"][0],
-        at.strftime("%m-%d %H:%M" if has_dates else "%H:%M:%S") if at else "",
-        wording.flatten_text(harm or row["what"]),
-        "ongoing" if row["is_down"] or (row["state"] == "open" and not over) else over,
-        wording.flatten_text(row.get("brief_cause", row["cause"])),
-    )
+def write_overview(out: ParagraphWriter) -> Iterator[Line]:
+    """Yield the most urgent rows with their id, time, harm and cause.  Repeats have the id and time of the first."""
+    if not (rows := select_urgent(out.report["postmortem"]["overview"], MAX_ROWS)):
+        return
+    count = len(facts.get_rows(out.report, "incidents"))
+    yield from ((), *out.wrap(f"{count} incidents in order of time; --incident ID shows one", style="head"))
+    form = "%H:%M:%S" if wording.find_single_date(out.report) else "%m-%d %H:%M"
+    times = [at.strftime(form) if (at := wording.parse_display_time(row["at"])) else "" for row in rows]
+    of_id, of_time = max(len(row["ids"][0]) for row in rows), max(map(len, times))
+    margin = of_id + of_time + 2
+    indent = " " * margin if margin <= out.width // 3 else INDENT
+    for row, time in zip(rows, times, strict=True):
+        start = StyledText(row["ids"][0].ljust(of_id), row["severity"]), StyledText(f" {time:<{of_time}} ")
+        harm, cause = _describe_harm(row), _describe_cause(row)
+        lines = out.wrap(f"{harm}: {cause}" if cause else harm, *start, indent=indent)
+        if cause and len(lines) > 1:  # where that costs no line, the cause begins one
+            apart = [*out.wrap(f"{harm}:", *start, indent=indent), *out.wrap(cause, StyledText(indent), indent=indent)]
+            lines = min(apart, lines, key=len)
+        yield from lines
+    if rest := count - sum(len(row["ids"]) for row in rows):
+        yield from out.wrap(f"and {rest:,} more; choose with --around TIME or --service NAME", style="quiet")
+
+
+def _describe_harm(row: OverviewRow) -> str:
+    harm = row.get("brief", row["what"])
+    return f"[{row['cluster']}] {harm}" if row["cluster"] else harm
+
+
+def _describe_cause(row: OverviewRow) -> str:
+    cause = row.get("brief_cause", row["cause"])
+    if cause == row.get("harm"):
+        return ""
+    return cause if len(cause) <= MAX_CAUSE else f"--incident {row['ids'][0]} shows the cause"

@@ -1,0 +1,88 @@
+"""Blocks of terminal lines, and the choice of those that have room on a screen."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import dataclass
+from typing import NamedTuple
+
+from pcmklog.database.rows import group_rows
+from pcmklog.report import wording
+
+ALWAYS, FIRST, SECOND, THIRD, FOURTH, LAST = range(6)
+"""The ranks of blocks: the order in which they get room."""
+
+CODE = "code"  # the style that keeps tabs
+STYLES = {
+    "critical": "1;31", "error": "31", "warning": "33", "info": "36",
+    "faulty": "1;31", "warned": "1;33", "healthy": "1;32", "head": "1", "quiet": "2",
+}  # fmt: skip
+"""Style -> parameters of the ANSI sequence (SGR)."""
+
+
+class StyledText(NamedTuple):
+    """A part of a terminal line and its style."""
+
+    text: str
+    style: str = ""
+
+
+Line = tuple[StyledText, ...]
+
+
+@dataclass(frozen=True, eq=False)
+class LineBlock:
+    """Lines that are printed together or not at all, and only with the block that they continue.
+
+    A block that has a `leader` comes whenever that does, and the leader only if there is room for both.
+    """
+
+    rank: int
+    lines: Sequence[Line]
+    continues: LineBlock | None = None
+    leader: LineBlock | None = None
+    is_step: bool = False
+    is_request: bool = False  # for what is still needed
+
+
+def choose_blocks(blocks: Sequence[LineBlock], room: int, *, steps_first: bool = False) -> list[LineBlock]:
+    """Return the blocks that have room, in their order; `steps_first` applies within each rank."""
+    chosen: set[LineBlock] = set()
+    followers = group_rows(blocks, "leader")
+    for block in sorted(
+        followers[None],
+        key=lambda block: (_effective_rank(block), steps_first and not (block.is_step or block.is_request)),
+    ):
+        size = sum(len(one.lines) for one in (block, *followers[block]))
+        if block.rank == ALWAYS or (size <= room and (block.continues is None or block.continues in chosen)):
+            room -= size
+            chosen.update((block, *followers[block]))
+    return [block for block in blocks if block in chosen]
+
+
+def _effective_rank(block: LineBlock) -> int:
+    return max(block.rank, _effective_rank(block.continues)) if block.continues else block.rank
+
+
+def chain_blocks(rank: int, paragraphs: Iterable[Sequence[Line]], heading: Sequence[Line] = ()) -> Iterator[LineBlock]:
+    """Yield a block for each paragraph, the first with the heading; none is shown without those before it."""
+    before = None
+    for lines in paragraphs:
+        yield (before := LineBlock(rank, [*(() if before else heading), *lines], before))
+
+
+def write_heading(text: str) -> list[Line]:
+    """Return a heading below an empty line."""
+    return [(), (StyledText(text, "head"),)]
+
+
+def paint_line(line: Line, *, colour: bool) -> str:
+    """Return a line without control characters; with `colour`, in its styles."""
+    texts = (
+        re.sub(r"\n" if piece.style == CODE else r"[\n\t]", " ", wording.escape_controls(piece.text)) for piece in line
+    )
+    return "".join(
+        f"\x1b[{STYLES[piece.style]}m{text}\x1b[0m" if colour and text and piece.style in STYLES else text
+        for piece, text in zip(line, texts, strict=True)
+    )

@@ -1,0 +1,182 @@
+"""One incident for a terminal: what was down, why, the proof, and one numbered list of steps."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from string import ascii_lowercase
+from typing import Literal
+
+from pcmklog.report import facts
+from pcmklog.report.facts import Row
+from pcmklog.report.postmortem.types import Entry, Incident, Part, has_code, is_concluded, name_basis, select_entries
+from pcmklog.report.quotations import format_message, format_quote
+from pcmklog.report.text.blocks import ALWAYS, FIRST, FOURTH, LAST, SECOND, THIRD, Line, LineBlock, StyledText
+from pcmklog.report.text.paragraphs import INDENT, ParagraphWriter
+
+LABEL_WIDTH, MIN_WIDTH_FOR_COLUMNS = 9, 40
+
+PARTS: tuple[tuple[Part, str, int, int | None], ...] = (
+    ("impact", "Impact", FIRST, THIRD),
+    ("trigger", "Trigger", SECOND, FOURTH),
+    ("failure", "Failure", SECOND, FOURTH),
+    ("evidence", "Proof", THIRD, None),
+    ("cause", "Cause", FIRST, FIRST),
+    ("grounds", "Grounds", SECOND, LAST),
+    ("suspects", "Suspects", FIRST, THIRD),
+    ("nearby", "At the same time:", SECOND, FOURTH),
+    ("worse", "Made worse by:", SECOND, FOURTH),
+    ("ruled_out", "Checked", FOURTH, None),
+    ("state", "State at the end:", THIRD, LAST),
+    ("done", "Actions", THIRD, FOURTH),
+    ("remarks", "Remarks", THIRD, FOURTH),
+)
+"""Parts of an incident with their labels, and their ranks in the first incident and in the others."""
+
+QUOTING = ("failure", "cause", "nearby")  # the parts that cite a line
+READ_EVIDENCE = "Look for the cause among the changes and unusual log lines of that time:"
+
+Position = Literal["first", "later", "minor"]
+"""A later incident comes with its cause and first step; a minor one leaves its room to the first."""
+
+
+class IncidentWriter:
+    """Writes the blocks below the title of an incident; with `details`, in the words of the page."""
+
+    def __init__(
+        self, out: ParagraphWriter, incident: Incident, title: LineBlock, position: Position, *, details: bool
+    ) -> None:
+        self.out, self.incident, self.title = out, incident, title
+        self.position, self.is_first = position, position == "first"
+        self.details = details or "attribution" in incident
+        self.has_cause = incident.get("grade") == "cause"
+        self.indent = INDENT + " " * LABEL_WIDTH * (out.width >= MIN_WIDTH_FOR_COLUMNS)
+
+    def write_blocks(self) -> Iterator[LineBlock]:
+        """Yield all that may be said."""
+        for part, label, of_first, of_others in PARTS:
+            rank = of_first if self.is_first else of_others
+            if rank is None or not (entries := self._select(part)):
+                continue
+            if self.position == "minor":
+                rank = max(rank, FOURTH)
+            elif self.is_first and part == "failure" and not self.has_cause:
+                rank = FIRST
+            if part == "suspects":
+                yield from self._write_suspects(entries, max(rank, THIRD) if self.has_cause else rank)
+            else:
+                yield from self._write_part(part, label, entries, rank)
+        yield from self._write_steps()
+        if self.details:
+            yield from self._write_prevention()
+
+    def _select(self, part: Part) -> list[Entry]:
+        """Return the entries of a part in their words for this screen."""
+        entries = select_entries(self.incident, part)
+        if not self.details:
+            if part == "ruled_out" and self.has_cause:
+                return []
+            entries = [one | {"text": one.get("brief", one["text"])} for one in entries]
+            entries = [one for one in entries if one["text"] or one["quote"] or one["lines"]]
+        if part in ("state", "ruled_out") and entries and not any(map(has_code, entries)):  # one paragraph
+            return [entries[0] | {"text": " ".join(entry["text"] for entry in entries)}]
+        return entries
+
+    def _write_part(self, part: Part, label: str, entries: Sequence[Entry], rank: int) -> Iterator[LineBlock]:
+        """Yield the entries; those after the one that cites a line have a lower rank."""
+        quoted = next((one for one in entries if part in QUOTING and one["lines"] and not one["finding"]), None)
+        main = entries.index(quoted) + 1 if quoted else len(entries)
+        before = self.title
+        for at, entry in enumerate(entries):
+            own = rank if at < main else rank + 1 + is_concluded(self.incident)
+            if part == "impact" and at and "for_customer" in entry and not entry.get("has_data"):  # a further outage
+                own += min(at, 2)
+            is_core = (part == "cause" and at < (main if quoted else 1)) or (part == "impact" and not at)
+            if is_core and self.is_first and not self.details:
+                own = ALWAYS
+            leader = self.title if is_core and part == "cause" and self.position == "later" else None
+            lines = self._write_entry("" if at else label, entry)
+            is_proof = part == "cause" or not self.has_cause or self.details
+            if entry is quoted and is_proof and (entry["text"] or entry["quote"]):
+                lines += self._write_source(entry["lines"][0], part)
+            yield (block := LineBlock(own, lines, before, leader))
+            if part != "impact" or not at:  # a risk does not wait for all outages
+                before = block
+            if self.is_first and part in QUOTING and entry["finding"] and entry["text"] and is_proof:
+                later = SECOND if part == "cause" and not (quoted or at) else FOURTH
+                yield from (LineBlock(later, self._write_proof(line, "Proof"), block) for line in entry["lines"])
+
+    def _write_suspects(self, entries: Sequence[Entry], rank: int) -> Iterator[LineBlock]:
+        before = self.title
+        for at, (letter, entry) in enumerate(zip(ascii_lowercase, entries, strict=False)):
+            text = f"({letter}) {entry['text']}" if len(entries) > 1 else entry["text"]
+            lines = self._write_entry("" if at else "Suspects", entry | {"text": text})
+            if entry["lines"]:
+                lines += self._write_source(entry["lines"][0], "suspects")
+            yield (before := LineBlock(max(rank, SECOND) if at else rank, lines, before))
+
+    def _list_tests(self) -> list[str]:
+        """Return the steps that would decide about the suspects; where no step is known, where to look."""
+        incident, suspects = self.incident, self.incident.get("suspects", [])
+        tests = [
+            f"For suspect ({letter}): {test}" if len(suspects) > 1 else test
+            for letter, entry in zip(ascii_lowercase, suspects, strict=False)
+            if (test := entry.get("test")) and test not in incident["actions"]
+        ]
+        if self.details:
+            return tests
+        if self.has_cause:
+            return []
+        if tests or incident["actions"] or self.out.report["postmortem"]["needed"] or facts.is_excerpt(self.out.report):
+            return tests
+        return [f"{READ_EVIDENCE}\n`pcmklog evidence <bundle> {incident['id']}`"]
+
+    def _write_steps(self) -> Iterator[LineBlock]:
+        """Yield the numbered steps.  The fix of the cause gets room before the third step that restores."""
+        number, first = 0, self.title
+        for steps, urgent in ((self.incident["now"], 2), (self.incident["fix"], 1), (self._list_tests(), 0)):
+            before = first
+            for at, step in enumerate(steps):
+                number += 1
+                mark = f"{INDENT}{number}. "
+                lines = self.out.write_step(StyledText(mark, "head"), step, " " * len(mark))
+                if number == 1:
+                    lines = [(StyledText(f"{INDENT}What to do", "head"),), *lines]
+                    leader = None if self.position == "minor" else self.title
+                    first = before = LineBlock(ALWAYS if leader else FOURTH, lines, before, leader, is_step=True)
+                else:
+                    rank = FOURTH if not self.is_first else FIRST if at < urgent else SECOND
+                    before = LineBlock(rank, lines, before, is_step=True)
+                yield before
+
+    def _write_prevention(self) -> Iterator[LineBlock]:
+        for text in self.incident["prevention"][:1]:
+            start = self._make_label("Prevent")
+            if text in self.incident.get("automatic", self.incident)["prevention"]:
+                lines = self.out.wrap(text, start, indent=self.indent)
+            else:
+                lines = self.out.write_step(start, text, self.indent)
+            yield LineBlock(THIRD if self.is_first else LAST, lines, self.title)
+
+    def _make_label(self, label: str) -> StyledText:
+        return StyledText(f"{INDENT}{label} ".ljust(len(self.indent)), "head")
+
+    def _write_entry(self, label: str, entry: Entry) -> list[Line]:
+        if has_code(entry) and not entry["lines"]:
+            return self.out.write_step(self._make_label(label), entry["text"], self.indent)
+        if not entry["text"] and not entry["quote"]:
+            return self._write_proof(entry["lines"][0], label and "Proof")
+        text = f"{entry['text']} {format_quote(entry['quote'])}"
+        if self.details and entry["finding"] != self.incident["title"]["finding"]:
+            text = self.out.refer(text, entry["finding"])
+        if len(label) >= LABEL_WIDTH and self.indent == INDENT:  # too long for a narrow screen
+            return self.out.wrap(f"{label} {text}", StyledText(INDENT))
+        return self.out.wrap(text, self._make_label(label), indent=self.indent)
+
+    def _write_proof(self, line: Row, label: str) -> list[Line]:
+        message = self.out.wrap(format_message(line["text"]), self._make_label(label), indent=self.indent)
+        return [*message, *self._write_source(line, "evidence")]
+
+    def _write_source(self, line: Row, part: Part) -> list[Line]:
+        """Return where a line stands, and whether it only lets the cause be inferred."""
+        lead = "inferred from " if name_basis(self.incident, part) == "inferred" else ""
+        return self.out.write_remark(f"({lead}{facts.format_location(line)})", self.indent)
