@@ -427,7 +427,7 @@ class BundleReader:
         lost = {path: target for path, target in lost.items() if target.rstrip("/!") not in inside}
         if lost:
             path, target = next(iter(lost.items()))
-            text = f"Links that lead to files that are not in the bundle: {len(lost)}, such as {path} to {target}."
+            text = f"Links to files that are not in the bundle: {len(lost)}, such as the link from {path} to {target}."
             self.note("", place.label, text)
 
     def _unreadable(self, path: str, error: OSError) -> None:

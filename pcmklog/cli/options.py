@@ -65,10 +65,10 @@ class ReadOptions:
         list[Path], typer.Option("--messages", metavar="DIR", help="Folder with your own messages.")
     ] = field(default_factory=list)
     year: Annotated[
-        int | None, typer.Option("--year", metavar="YEAR", help="Year of the newest timestamp without one.")
+        int | None, typer.Option("--year", metavar="YEAR", help="Year of the newest timestamp that has no year.")
     ] = None
     tz: Annotated[
-        list[str], typer.Option("--tz", metavar="[NODE=]ZONE", help="Time zone of timestamps without one.")
+        list[str], typer.Option("--tz", metavar="[NODE=]ZONE", help="Time zone for timestamps that have no zone.")
     ] = field(default_factory=list)
     offset: Annotated[
         list[str],
@@ -81,7 +81,7 @@ class ReadOptions:
     jobs: Annotated[
         int, typer.Option("--jobs", "-j", min=0, metavar="N", help="Number of worker processes.", show_default=False)
     ] = 0
-    no_cache: Annotated[bool, typer.Option("--no-cache", help="Read the bundle again, and keep nothing.")] = False
+    no_cache: Annotated[bool, typer.Option("--no-cache", help="Read the bundle again, and cache nothing.")] = False
     show_secrets: Annotated[bool, typer.Option("--show-secrets", help="Show passwords instead of hiding them.")] = False
     redact: Annotated[bool, typer.Option("--redact", help="Replace names and addresses: node1, 192.0.2.1.")] = False
     names: Annotated[
@@ -138,7 +138,7 @@ class FilterOptions(NodeRangeOptions):
         str | None, typer.Option("--where", metavar="FILTER", help="'daemon = corosync and text ~ \"FAULTY\"'")
     ] = None
     exclude: Annotated[
-        list[str], typer.Option("--exclude", metavar="REGEX", help="Not the lines with this text; may be repeated.")
+        list[str], typer.Option("--exclude", metavar="REGEX", help="Exclude lines with this text; may be repeated.")
     ] = field(default_factory=list)
 
 

@@ -17,13 +17,13 @@ MAX_INTERFACES = 4
 MAX_FOLLOWERS = 4
 OWNER_STATES = {
     "not started": "had not started there yet; no order lets {resource} wait for it",
-    "not running": "was not running; no order lets {resource} wait for it",
+    "not running": "was not running; no order constraint makes {resource} wait for it",
     "stopped": "was no longer running; no order stops {resource} before it",
-    "reversed": "is ordered to start only after {resource}",
+    "reversed": "is configured to start only after {resource}",
     "elsewhere": "ran on another node; nothing keeps the two together",
 }
 ORDER_GAPS = {
-    "one-way": "the order {constraint} has symmetrical=false, so it holds only for their starts",
+    "one-way": "the order constraint {constraint} has symmetrical=false, so it applies only to starting them",
     "optional": "the order {constraint} is not mandatory",
     "missing": "the colocation {constraint} keeps them together, but no order stops one before the other",
 }
@@ -39,7 +39,7 @@ SUSPECTS = {
     "encryption": "transport, secauth or the crypto settings differ between the nodes",
     "other cluster": "the packets come from another cluster on the same address and port",
     "startup": "Pacemaker had only just started, and was still waiting for a DC",
-    "lost messages": "messages between the nodes are lost, as with a firewall or a wrong MTU",
+    "lost messages": "messages between the nodes are lost, for example due to a firewall or a wrong MTU",
 }
 MISREPORTS = {
     "stop": "failed the stop{on} at {at} although the service was already stopped; such a stop must succeed",
@@ -47,9 +47,9 @@ MISREPORTS = {
     "start": 'reported a good start{on} at {at}, and "not running" at once after it: the start may return too early',
 }
 LOST_CHANGES = {
-    "nft-rule": "a rule of the firewall",
-    "iptables-rule": "a rule of the firewall",
-    "firewalld-rule": "a rule of the firewall",
+    "nft-rule": "a firewall rule",
+    "iptables-rule": "a firewall rule",
+    "firewalld-rule": "a firewall rule",
     "firewall-off": "the lifting of the firewall",
     "address": "an address",
     "route": "a route",
@@ -92,10 +92,10 @@ def describe_conclusion(claim: Conclusion) -> str:  # noqa: C901, PLR0911, PLR09
         case concluded.NodeUnavailable():
             return _describe_absence(claim)
         case concluded.WaitsForAll():
-            why = f"it has not seen {listing(claim.missing)} since its start at {at}, and wait_for_all is in force"
+            why = f"it has not seen {listing(claim.missing)} since its startup at {at}, and wait_for_all is in effect"
             return f"{claim.node} gets no quorum, so it fences no node and starts nothing: {why} (two_node implies it)"
         case concluded.VoteOfRetiredNode():
-            votes = f"corosync.conf still lists {claim.node}, so its vote is expected beside those of"
+            votes = f"corosync.conf still lists {claim.node}, so its vote is expected in addition to those of"
             gone = "was removed from Pacemaker" if claim.is_by_command else "is not in the CIB"
             return f"the node {claim.node} {gone}, but {votes} {listing(claim.remaining)}"
         case concluded.BothVotesNeeded():
@@ -116,7 +116,10 @@ def describe_conclusion(claim: Conclusion) -> str:  # noqa: C901, PLR0911, PLR09
             return f"{edit}, so a silence of {claim.effective_ms} ms lost a node; before, it took {claim.former_ms} ms"
         case concluded.StoppedUnderUser():
             gap = ORDER_GAPS[claim.gap].replace("{constraint}", claim.constraint)
-            return f"{claim.resource} was being stopped{on} while {claim.user}, which depends on it, still ran: {gap}"
+            return (
+                f"{claim.resource} was being stopped{on} while {claim.user}, which depends on it, "
+                f"was still running: {gap}"
+            )
         case concluded.RestartedBehind():
             was, it = ("was", "it comes") if len(claim.followers) == 1 else ("were", "they come")
             tie = f"in the group {claim.group}" if claim.group else "by an order"
@@ -127,7 +130,7 @@ def describe_conclusion(claim: Conclusion) -> str:  # noqa: C901, PLR0911, PLR09
             return f"{claim.node} was late because at boot {wait} and had been running since {at}"
         case concluded.CutOff():
             peers = f"cut off from {listing(claim.peers)}, whose logs show it running"
-            return f"Corosync{on} stayed alone after its start at {at}, {peers}"
+            return f"Corosync{on} remained isolated after its startup at {at}, {peers}"
         case concluded.ChangeLost():
             return _describe_lost_change(claim, at, on)
         case concluded.LoadedAtBoot():
@@ -213,14 +216,14 @@ def describe_conclusion(claim: Conclusion) -> str:  # noqa: C901, PLR0911, PLR09
             return f"{timeout}; {claim.program}{on} was still making progress at {at}: {claim.quote}"
         case concluded.SlowOrStuck():
             slow = f"{claim.resource} needs more than its {claim.operation} timeout of {duration(claim.seconds)}"
-            silence = "it logged no error" if claim.has_logged else "the bundle has no line of the service itself"
-            return f"{slow}, or else it hung; {silence} in that time"
+            silence = "it logged no error" if claim.has_logged else "the bundle has no log line from the service itself"
+            return f"{slow}, or it hung; {silence} for that period"
         case concluded.WentDownTogether():
             shared = "that points to something that they share, such as power, a hypervisor or storage"
             return f"the nodes {listing(claim.nodes)} went down together, with no fencing logged before; {shared}"
         case concluded.FenceRace():
             apart = "in the same second" if claim.seconds < MOMENT_S else f"{duration(claim.seconds)} apart"
-            delay = "; no fencing delay lets one of them win" * claim.is_undelayed
+            delay = "; there is no fencing delay to let one survive" * claim.is_undelayed
             return f"the nodes {listing(claim.nodes)} fenced each other at {at}, {apart}, and both went down{delay}"
         case concluded.ReleasesDiffer():
             return _describe_releases(claim)
@@ -244,7 +247,7 @@ def describe_conclusion(claim: Conclusion) -> str:  # noqa: C901, PLR0911, PLR09
             return _describe_start_at_boot(claim)
         case concluded.TookOverUnfenced():
             disabled = "Fencing is disabled (stonith-enabled=false) although a device is configured"
-            return f"{disabled}, so the cluster took over from a node that still ran."
+            return f"{disabled}, so the cluster took over from a node that was still running."
         case _:
             assert_never(claim)
 
@@ -284,7 +287,7 @@ def _describe_failure_in_shutdown(claim: concluded.FailedInShutdown, at: str, on
 def _describe_absence(claim: concluded.NodeUnavailable) -> str:
     away = claim.away
     since, again = (_format_time(at) for at in (away.since, away.restarted))
-    only = f"; only Corosync was, at {again}" if again else "; Corosync went on running"
+    only = f"; only Corosync was started, at {again}" if again else "; Corosync went on running"
     why = {
         "failed to start": f"it had left at {since}, and {_describe_failed_start(claim)}",
         "stopped": f"it had been shut down at {since}",
@@ -292,7 +295,7 @@ def _describe_absence(claim: concluded.NodeUnavailable) -> str:
         "lost": f"it had been lost at {since}, and had not rejoined",
         "separated": f"it had left at {since}, and its Corosync had not rejoined since its start at {again}",
         "not joined": f"its Pacemaker had not joined the cluster since its start at {since}",
-        "no pacemaker": f"Pacemaker was not started on {away.node} again after it ended at {since}{only}",
+        "no pacemaker": f"Pacemaker was not restarted on {away.node} after it terminated at {since}{only}",
     }[away.how]
     return (
         f"the vote of {away.node} was missing: {why}" if claim.is_voter else f"{away.node} could not take over: {why}"
@@ -376,7 +379,9 @@ def _describe_job(claim: concluded.JobCoincided, at: str, on: str) -> str:
     length = f", for {duration(claim.seconds)}" if claim.seconds else ""
     count = {1: "the failed", 2: "both failed"}.get(claim.failures, f"all {claim.failures} failed")
     failures = f"{count} {claim.operation}{'s' * (claim.failures > 1)} of {claim.resource}"
-    proof = ", and never without one; what it does to the service is not in the logs" * (claim.role == "cause")
+    proof = ", and never ran without a failure; the logs do not show how it affects the service" * (
+        claim.role == "cause"
+    )
     return f"the job {claim.job} ran{on} (at {at}{length}) during {failures}{proof}"
 
 
@@ -394,7 +399,7 @@ def _describe_releases(claim: concluded.ReleasesDiffer) -> str:
 
 def _describe_old_release(claim: concluded.ReleaseTooOld, on: str) -> str:
     if claim.kind == "request":
-        sender = f"the request {claim.name} exists since Pacemaker {claim.since}"
+        sender = f"the request {claim.name} was introduced in Pacemaker {claim.since}"
         return f"{sender}, so its sender is newer than the release{on or ' that rejected it'}"
     supported = f", which Pacemaker {claim.since} supports" if claim.since else ""
     return f"the release of Pacemaker{on} is too old for the {claim.kind.replace('_', ' ')} {claim.name}{supported}"
@@ -417,7 +422,7 @@ def _describe_limit(claim: concluded.FencingLimited) -> str:
 def _describe_lack(claim: concluded.AttributeLacking, at: str) -> str:
     pair = f"the attribute {claim.name}={claim.value}"
     if claim.how == "wiped":
-        return f"{pair} of {claim.node} was transient (lifetime reboot), and was lost with its restart at {at}"
+        return f"{pair} of {claim.node} was transient (lifetime reboot), and was lost when the node restarted at {at}"
     if claim.how == "misspelt":
         return f"the node {claim.node} has {claim.other}={claim.value}, but the rule asks for the name {claim.name}"
     transient = ", and only until its next restart (lifetime reboot)" * (claim.how == "transient on peer")

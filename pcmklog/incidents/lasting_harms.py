@@ -19,8 +19,8 @@ if TYPE_CHECKING:
     from pcmklog.state.placement.explain import Placement, Reason
 
 STOP_STRAY = "<unit> was started on <node> outside the cluster, which runs <resource> elsewhere. Stop it:\n@stop-stray"
-BARRED = "Failures bar <resource> from <barred>. Once their cause is gone, clear them:\n"
-WAY_BACK = "The quickest way back is <node>, where <service> last ran, if it can still run there."
+BARRED = "Failures bar <resource> from <barred>. Once the cause is fixed, clear the failures:\n"
+WAY_BACK = "<service> last ran on <node>; if it can still run there, that is the quickest way to recover."
 CLEAN_UP, CLEAN_UP_ON_NODE, CLEAR_MOVES = "@clean-up", "@clean-up-on-node", "@clear-moves"
 FAILED = ("fail-count", "hard-error", "fatal-error")
 SWITCHED_OFF = ("standby", "maintenance", "unmanaged", "target-role", "stop-all")

@@ -71,23 +71,30 @@ COMMAND_BY_TOOL = {
 }
 
 FIND_SIGNAL = (
-    "[reads] A signal ended <resource> on <node>, and these logs do not show its sender. Ask who or which script "
-    "was at work there, and look for a crash or a lack of memory:\n@read-kernel-log"
+    "[reads] A signal terminated <resource> on <node>, and these logs do not show who sent it. Ask who or which script "
+    "was active on that node, and check for a crash or a memory shortage:\n@read-kernel-log"
 )
-CORRECT = "[changes] Correct on <node> what this error reports."
-FENCED = "Fencing has ended this. Before the next stop or move,"
-START_CLUSTER = "If the cluster does not run on <node>, start it:\n@start-cluster"
+CORRECT = "[changes] Fix the problem on <node> that this error reports."
+FENCED = "Fencing ended this failure. Before the next stop or move,"
+START_CLUSTER = "If the cluster is not running on <node>, start it:\n@start-cluster"
 CLEAN_UP = "Then clear the failure, so that the cluster tries again:\n@clean-up"
-AFTER_REPAIR = "After the repair, clear the failure; until then <node> may not be tried again:\n@clean-up"
-ALLOW = "Then clear the failure, so that <node> may run it again:\n@clean-up-on-node"
-CLEAR_MOVE = "The move has left the constraint <constraint>; remove it when all is well:\n@clear-moves resource=<moved>"
-CLEAR_MOVE_FIRST = "Remove the constraint <constraint>, or the service moves again:\n@clear-moves resource=<moved>"
+AFTER_REPAIR = "After the repair, clear the failure; until then the cluster might not try <node> again:\n@clean-up"
+ALLOW = "Then clear the failure, so that <node> may run the resource again:\n@clean-up-on-node"
+CLEAR_MOVE = (
+    "The move left the constraint <constraint> in place; "
+    "remove it once everything works:\n@clear-moves resource=<moved>"
+)
+CLEAR_MOVE_FIRST = (
+    "Remove the constraint <constraint>; otherwise the service will move again:\n@clear-moves resource=<moved>"
+)
 START_IF_AWAY = "Start the cluster on <node>, which has not rejoined in these logs:\n@start-cluster"
 POWER_ON = f"If <node> is off, power it on. {START_IF_AWAY}"
-STILL_OFF = "<node> was fenced (<action>) and has not come back; it has to be powered on for commands there."
+STILL_OFF = (
+    "<node> was fenced (<action>) and has not come back; it must be powered on before you can run commands on it."
+)
 REPAIRED = "Nothing is left to undo: the repair was made at {time}."
-VERIFY = "[reads] See that all nodes are online and all services run:\n@show-status"
-START_PACEMAKER = "Start Pacemaker on <node>, once the reason for which it ended is gone:\n@start-pacemaker"
+VERIFY = "[reads] Check that all nodes are online and all services are running:\n@show-status"
+START_PACEMAKER = "Start Pacemaker on <node>, once whatever caused it to stop is resolved:\n@start-pacemaker"
 STARTS = frozenset(
     {
         "start-cluster", "start-pacemaker", "start-all-nodes", "start-plugin-v1", "start-cman-stack",

@@ -39,12 +39,12 @@ MAX_DESCRIBED = 1  # known problems of which the cause says more than their titl
 NO_PLACE_EFFECTS = {
     "blocked": "",
     "blocked later": "a further reason came later: ",
-    "no recovery": "the cluster left it alone: ",
+    "no recovery": "the cluster did not act on it: ",
     "no failover": "no other node could take over: ",
 }
 OLDER_THAN_LOGS = "; that failure is older than the logs of that node, and no new start was tried"
 CLUE = "A clue, not shown to be the cause: "
-NO_OUTAGE = "These logs record no downtime of a service in this incident."
+NO_OUTAGE = "These logs record no service downtime in this incident."
 NO_SERVICES = "These logs do not show whether a service was down."
 
 
@@ -60,7 +60,10 @@ def describe_claim(claim: AnyClaim) -> str:  # noqa: C901, PLR0911, PLR0912 - on
         case observed.NodeBooted():
             return "the node booted"
         case observed.ConsumerStarted():
-            return f"{claim.name} was started, {claim.seconds:.0f} s before the first failure; it may use the limit up"
+            return (
+                f"{claim.name} was started {claim.seconds:.0f} s before the first failure; "
+                "it may be exhausting the limit"
+            )
         case observed.MountUserRan():
             return f"{claim.name} was started and ran on; its description names {claim.path}"
         case observed.UnreadJobBegan():
@@ -116,7 +119,7 @@ def describe_claim(claim: AnyClaim) -> str:  # noqa: C901, PLR0911, PLR0912 - on
         case observed.NothingStandsOut(has_logs=False):
             return f"the bundle has no logs of {claim.node}"
         case observed.NothingStandsOut():
-            return f"no line of {claim.node} stands out around that time"
+            return f"no reason was found in the logs of {claim.node}"
         case observed.KernelFaultsAbsent():
             *others, last = claim.faults
             return f"no {', '.join(others)}{' or ' * bool(others)}{last} in the kernel log of {claim.node}"
@@ -153,10 +156,10 @@ def _date_title(claim: observed.Found, title: str) -> str:
 def _describe_no_outage(claim: observed.NoOutage) -> str:
     if names := claim.unplaced:
         who = f"{list_first(names, MAX_MEMBERS)} {'were' if len(names) > 1 else 'was'}"
-        return f"{who} left without a node; these logs do not show since when."
+        return f"{who} left with no node to run on; these logs do not show when this began."
     if names := claim.down_meanwhile:
         who = f"{list_first(names, MAX_NODES)} {'were' if len(names) > 1 else 'was'}"
-        return f"{who} down during that time; the logs do not tie that to this incident."
+        return f"{who} down during that time; the logs do not link that downtime to this incident."
     if claim.is_vacuous:
         return ""
     return NO_OUTAGE if claim.are_services_logged else NO_SERVICES
@@ -293,7 +296,7 @@ def _introduce_problem(claim: concluded.KnownProblem, candidates: Sequence[AnyCl
     if claim.role == "cause":
         lead = "This is a known problem: "
     elif len(candidates) == 1:
-        lead = "Not proven, but a known problem fits: "
+        lead = "Not proven, but a known problem matches: "
     else:
         lead = "Not proven. Either " if claim is candidates[0] else "Or "
     problem = claim.match.problem

@@ -27,7 +27,7 @@ def list_rows(incident: Mapping[str, Any]) -> list[DiagnosisRow]:
     statements = (one for one in diagnosis.get("statements") or () if one["role"] not in ("trigger", "cause"))
     rows = [_describe(statement, incident.get("began")) for statement in statements]
     if node := diagnosis.get("searched"):
-        rows.append(DiagnosisRow("Searched", f"no line of {node} stands out around that time"))
+        rows.append(DiagnosisRow("Searched", f"no reason was found in the logs of {node}"))
     if ruled_out := diagnosis.get("ruled_out"):
         rows.append(DiagnosisRow("Checked", "; ".join(ruled_out)))
     return rows

@@ -77,14 +77,14 @@ def analyze(  # noqa: PLR0913 - one parameter an option
     ] = [],  # noqa: B006 - typer copies it
     output: Annotated[
         Path | None,
-        typer.Option("--output", "-o", metavar="DIR|-", help="Folder of the reports, or - for standard output."),
+        typer.Option("--output", "-o", metavar="DIR|-", help="Folder for the reports, or - for standard output."),
     ] = None,
     show: Annotated[bool, typer.Option("--open", help="Open the HTML report in the browser.")] = False,
     no_application_lines: Annotated[
-        bool, typer.Option("--no-application-lines", help="Of applications' log lines, report only the evidence.")
+        bool, typer.Option("--no-application-lines", help="Report application log lines only if they are evidence.")
     ] = False,
     notes: Annotated[
-        Path | None, typer.Option(metavar="FILE", help="Lead with your conclusion; see pcmklog notes.")
+        Path | None, typer.Option(metavar="FILE", help="Put your conclusion first; see pcmklog notes.")
     ] = None,
     incident: Annotated[str | None, typer.Option(metavar="ID", help="Only this incident, such as i3.")] = None,
     service: Annotated[str | None, typer.Option(metavar="NAME", help="Only the incidents of this service.")] = None,
@@ -93,17 +93,18 @@ def analyze(  # noqa: PLR0913 - one parameter an option
         Path | None, typer.Option(metavar="FILE", help="Save the analysed bundle, or upgrade a saved one.")
     ] = None,
     select: Annotated[list[str], typer.Option(metavar="CODES", help="Only these rules or families: ORD,FRK2.")] = [],  # noqa: B006 - typer copies it
-    ignore: Annotated[list[str], typer.Option(metavar="CODES", help="Not these rules or families.")] = [],  # noqa: B006 - typer copies it
+    ignore: Annotated[list[str], typer.Option(metavar="CODES", help="Ignore these rules or families.")] = [],  # noqa: B006 - typer copies it
     baseline: Annotated[
-        Path | None, typer.Option(metavar="FILE", help="Leave out the findings that it accepts.")
+        Path | None, typer.Option(metavar="FILE", help="Leave out the findings accepted in this file.")
     ] = None,
     color: ColorOption = ColourMode.AUTO,
     reading: ReadOptions,
 ) -> int:
     """Analyse a bundle: print a summary, and write reports.
 
-    BUNDLE is an archive, a folder, log files, - for standard input, or a saved database; several are one cluster, up to
-    1,000,000 files and 256 GiB unpacked.  TIME is 10:56, "2019-03-22 10:56 +08:00", -2h (before end) or f3.
+    BUNDLE is an archive, a folder, log files, - for standard input, or a saved database. Several are read as one
+    cluster, up to 1,000,000 files and 256 GiB unpacked.  TIME is 10:56, "2019-03-22 10:56 +08:00", -2h (before end) or
+    f3.
 
     Exit status: 0 no errors found, 1 errors found, 2 not analysed or written.
     """

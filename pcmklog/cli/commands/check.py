@@ -25,16 +25,16 @@ class OutputFormat(StrEnum):
 def check(
     bundles: Annotated[list[Path], typer.Argument(metavar="BUNDLE", show_default=False, hidden=True)],
     *,
-    fmt: Annotated[OutputFormat, typer.Option("--format", "-f", help="What to write.")] = OutputFormat.TEXT,
+    fmt: Annotated[OutputFormat, typer.Option("--format", "-f", help="Output format.")] = OutputFormat.TEXT,
     reading: ReadOptions,
 ) -> int:
-    """Check whether the cluster survives its next failure.
+    """Check whether the cluster will survive its next failure.
 
     pcmklog check BUNDLE
 
-    Looks for contradictions and traps in the CIB, corosync.conf and the settings of sbd: a node that no device can
-    fence, timeouts that do not fit each other, a forgotten ban.  For each node it lists what would have no place left
-    if that node failed.  Single files will do; what cannot be checked without another file is listed.
+    Looks for contradictions and risks in the CIB, corosync.conf and the sbd settings: a node that no device can
+    fence, inconsistent timeouts, a forgotten ban.  For each node, it lists what could not run anywhere
+    if that node failed.  Individual files are also accepted; checks that need another file are listed.
 
     Exit status: 0 no check failed, 1 a check failed, 2 the bundle cannot be analysed or has no configuration.
     """

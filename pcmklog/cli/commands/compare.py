@@ -27,7 +27,9 @@ def compare(
     bundles: BundleArgument,
     *,
     sequence: Annotated[str | None, typer.Option(metavar="ID", help="A startup or shutdown of one bundle: s1")] = None,
-    other: Annotated[str | None, typer.Option("--with", metavar="ID", help="The one to compare it with: s3")] = None,
+    other: Annotated[
+        str | None, typer.Option("--with", metavar="ID", help="The startup or shutdown to compare with: s3")
+    ] = None,
     fmt: Annotated[
         OutputFormat, typer.Option("--format", "-f", metavar="FORMAT", help="text, md or json.", show_default=False)
     ] = OutputFormat.TEXT,
@@ -35,11 +37,11 @@ def compare(
 ) -> int:
     """Show what differs between a bad and a good bundle.
 
-    Releases, configuration, findings (matched by code and node, not by time), how often nodes were lost and fenced,
-    and the steps of startups and shutdowns side by side.  With --sequence and --with two of these in one bundle; their
-    names are the ids of the JSON report, s1 is the first.
+    Compares releases, configuration, findings (matched by code and node, not by time), how often nodes were lost and
+    fenced, and the steps of startups and shutdowns side by side.  Use --sequence and --with to compare two startups or
+    shutdowns in one bundle. Use their ids from the JSON report; s1 is the first.
 
-    Exit status: 0 no errors found, 1 errors found in one of them, 2 not done.
+    Exit status: 0 no errors found, 1 errors found on either side, 2 not done.
     """
     with report_errors(debug=reading.debug):
         from pcmklog.analyze import compare as compared

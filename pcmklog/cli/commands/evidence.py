@@ -29,18 +29,20 @@ def evidence(  # noqa: PLR0913 - one parameter an option
     *,
     window: TimeRangeOptions,
     size: Annotated[
-        int | None, typer.Option(metavar="BYTES", help="Most bytes of the text (16000).", show_default=False)
+        int | None, typer.Option(metavar="BYTES", help="Maximum size of the text in bytes (16000).", show_default=False)
     ] = None,
     no_summary: Annotated[bool, typer.Option("--no-summary", help="Only the four lists.")] = False,
     prompt: Annotated[bool, typer.Option("--prompt", help="Add instructions for a language model.")] = False,
-    question: Annotated[str, typer.Option(metavar="TEXT", help="What to ask it.", show_default=False)] = "",
-    fmt: Annotated[OutputFormat, typer.Option("--format", "-f", help="What to write.")] = OutputFormat.TEXT,
+    question: Annotated[
+        str, typer.Option(metavar="TEXT", help="Question for the language model.", show_default=False)
+    ] = "",
+    fmt: Annotated[OutputFormat, typer.Option("--format", "-f", help="Output format.")] = OutputFormat.TEXT,
     reading: ReadOptions,
 ) -> int:
-    """List what changed, differs, is new and stands.
+    """List changes, differences, unusual lines and settings.
 
-    pcmklog evidence BUNDLE is about the most urgent incident; add f1 or i2 for another one, or --around TIME where
-    the cluster noticed nothing.  Each entry has its file and line.
+    pcmklog evidence BUNDLE covers the most urgent incident; add f1 or i2 for another one, or --around TIME if
+    the cluster detected nothing.  Each entry has its file and line.
 
     Exit status: 0 done, 2 the bundle cannot be analysed or an option is wrong.
     """

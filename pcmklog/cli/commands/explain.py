@@ -22,9 +22,9 @@ def explain(
 ) -> int:
     """Explain a log line, rule, known problem or agent.
 
-    What the line and its numbers mean, whether it is harmless, its known causes with their remedies, its source file
-    and function, and the rules that read it.  For a code such as ORD101 the page of the rule, for the name of a
-    known problem its description, and for an agent such as galera what is known of it.
+    Shows what the line and its numbers mean, whether it is harmless, its known causes and their fixes, its source file
+    and function, and the rules that use it.  Also shows the rule's page for a code such as ORD101, the description of a
+    known problem given by name, or what is known about an agent such as galera.
 
     pcmklog explain "Forked child 2143 for process cib"
 

@@ -57,7 +57,7 @@ def export(
 
     perfetto: incidents, resources, startups and states as tracks.  timesketch: every log line and finding as JSON
     lines.  sarif: the findings with their rules.  sqlite: the views of `pcmklog sql`, for Datasette.  lnav: the
-    merged log with its format; parquet: the views: --output names a folder for their files.
+    merged log with its format; parquet: the views. For these two, --output names a folder for the files.
 
     Exit status: 0 written, 2 the bundle cannot be analysed or the file cannot be written.
     """

@@ -35,15 +35,18 @@ class FleetAddOptions:
     """The command-line options of `pcmklog fleet add`."""
 
     customer: Annotated[
-        str | None, typer.Option("--customer", metavar="NAME", help="Whose bundles these are; a column of the archive.")
+        str | None,
+        typer.Option("--customer", metavar="NAME", help="Customer of these bundles; a column in the archive."),
     ] = None
     notes: Annotated[
         Path | None,
         typer.Option(
-            "--notes", metavar="FILE", help="Notes to keep with it.  [default: NAME.notes.md beside a bundle]"
+            "--notes", metavar="FILE", help="Notes to store with the bundle.  [default: NAME.notes.md beside a bundle]"
         ),
     ] = None
-    by_folder: Annotated[bool, typer.Option("--by-folder", help="The archives of a folder are one bundle.")] = False
+    by_folder: Annotated[bool, typer.Option("--by-folder", help="Treat the archives in a folder as one bundle.")] = (
+        False
+    )
     scheduler: Annotated[
         str | None,
         typer.Option(
@@ -51,7 +54,8 @@ class FleetAddOptions:
         ),
     ] = None
     jobs: Annotated[
-        int | None, typer.Option("--jobs", "-j", min=1, metavar="N", help="Processes.  [default: one a core]")
+        int | None,
+        typer.Option("--jobs", "-j", min=1, metavar="N", help="Number of processes.  [default: one per core]"),
     ] = None
     timeout: Annotated[
         int, typer.Option("--timeout", min=1, metavar="SECONDS", help="How long to wait for a scheduler or workers.")
@@ -76,8 +80,8 @@ def add(
 
     pcmklog fleet add /srv/cases --into fleet
 
-    BUNDLE is a bundle, a folder of bundles, or an address that fsspec knows (s3://...).  Each bundle is analysed once;
-    the command can be stopped and started again at any time.
+    BUNDLE is a bundle, a folder of bundles, or an address that fsspec supports (s3://...).  Each bundle is analysed
+    once; the command can be stopped and started again at any time.
 
     Exit status: 0 done, 1 some bundles or notes were left out, 2 not done.
     """
@@ -125,12 +129,12 @@ def like(
     *,
     archive: Annotated[Path, typer.Option("--in", metavar="ARCHIVE", help="The folder of the archive.")],
     incident: Annotated[
-        str, typer.Option("--incident", metavar="ID", help="The incident to compare; i1 is the gravest.")
+        str, typer.Option("--incident", metavar="ID", help="The incident to compare; i1 is the most severe.")
     ] = "i1",
-    most: Annotated[int, typer.Option("--most", "-n", min=1, metavar="N", help="How many are shown.")] = 5,
+    most: Annotated[int, typer.Option("--most", "-n", min=1, metavar="N", help="Number of incidents to show.")] = 5,
     debug: DebugOption = False,
 ) -> int:
-    """Find incidents that are similar to one of a bundle.
+    """Find incidents similar to an incident in a bundle.
 
     pcmklog fleet like customer.tar.xz --in fleet
 
@@ -170,7 +174,8 @@ def report(
 ) -> int:
     """Write a page about the most frequent faults.
 
-    By finding, release, stack, customer and month; what a release made better or worse; clusters that came back.
+    Shows faults by finding, release, stack, customer and month; what a release made better or worse; and clusters with
+    repeat cases.
 
     Exit status: 0 done, 2 not done.
     """

@@ -20,15 +20,15 @@ def lines(
     bundles: NamedArgument,
     *,
     chosen: FilterOptions,
-    source: Annotated[bool, typer.Option("--source", help="Add where in the source code each line is from.")] = False,
+    source: Annotated[bool, typer.Option("--source", help="Add the source code location of each line.")] = False,
     count: Annotated[
         str | None, typer.Option("--count", metavar="DURATION", help="Count the lines of each node: 10s, 1min, 1h.")
     ] = None,
     reading: ReadOptions,
 ) -> int:
-    """Show every log line of all nodes in the order of time.
+    """Show every log line of all nodes, sorted by time.
 
-    pcmklog lines BUNDLE vip around f1 has those about a name near a finding.  TIME is 10:56, "yesterday 14:00",
+    pcmklog lines BUNDLE vip around f1 shows the lines about a name near a finding.  TIME is 10:56, "yesterday 14:00",
     "2019-03-22 10:56 +08:00", -2h (before the end), f3 or "10 min before f3".
 
     Exit status: 0 done, 2 the bundle cannot be analysed or an option is wrong.

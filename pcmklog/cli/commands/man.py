@@ -13,7 +13,7 @@ from pcmklog.cli.terminal import write_stdout
 
 @app.command()
 def man() -> int:
-    """Show the manual page; in a pipe, its source.
+    """Show the manual page, or its source if output is piped.
 
     pcmklog man > /usr/local/share/man/man1/pcmklog.1
     """

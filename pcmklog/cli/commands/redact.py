@@ -40,8 +40,8 @@ def redact(
 
     pcmklog redact customer.tar.xz -o clean.tar.gz
 
-    Names of hosts, clusters, resources and users, domains, mail and network addresses and serial numbers become
-    node1, cluster1, 192.0.2.1 and the like, the same in all files; passwords and keys are hidden.  Only logs, cluster
+    Host, cluster, resource and user names, domains, email and network addresses and serial numbers are replaced with
+    node1, cluster1, 192.0.2.1 and so on, consistently in all files; passwords and keys are hidden.  Only logs, cluster
     configuration and status output are copied; other files are left out and listed.  The copy gives the same findings.
     Check it before you send it: names that occur only in free text are not recognised.
 

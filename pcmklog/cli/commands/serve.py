@@ -15,9 +15,9 @@ EXIT_S = 1.0  # in which an idle worker ends by itself
 @app.command()
 @expand_option_groups
 def serve(bundles: BundleArgument, *, reading: ReadOptions) -> int:
-    """Connect an assistant by the Model Context Protocol.
+    """Connect an assistant via the Model Context Protocol.
 
-    It speaks on standard input and output, and opens no port.
+    The server uses standard input and output, and opens no port.
 
     Exit status: 0 done, 2 the bundle cannot be analysed or an option is wrong.
     """

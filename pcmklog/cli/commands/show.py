@@ -34,7 +34,7 @@ def show(
         int, typer.Option("--context", "-C", min=0, metavar="N", help="Lines before and after.", show_default=False)
     ] = 5,
     diff: Annotated[bool, typer.Option("--diff", help="Compare the file between the nodes.")] = False,
-    fmt: Annotated[OutputFormat, typer.Option("--format", "-f", help="What to write.")] = OutputFormat.TEXT,
+    fmt: Annotated[OutputFormat, typer.Option("--format", "-f", help="Output format.")] = OutputFormat.TEXT,
     reading: ReadOptions,
 ) -> int:
     """Show a cited line or a file, or compare nodes' files.
@@ -43,7 +43,7 @@ def show(
 
     FILE is the end of a path, LINE a number or FROM-TO.  Without FILE the files are listed.
 
-    Exit status: 0 done, 2 the bundle cannot be analysed, or the file or line is not there or cannot be shown.
+    Exit status: 0 done, 2 the bundle cannot be analysed, or the file or line is missing or cannot be shown.
     """
     with report_errors(debug=reading.debug):
         from pcmklog import analyze

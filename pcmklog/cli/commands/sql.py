@@ -49,10 +49,11 @@ def sql(
 ) -> int:
     """Query a bundle: pcmklog sql BUNDLE "from findings".
 
-    Without a question there is a prompt, or questions are read from standard input.  The views are incidents, causes,
+    If no query is given, a prompt opens, or queries are read from standard input.  The views are incidents, causes,
     findings, changes, events, log, nodes, resources, outages, startups, processes, states, fencing and settings;
-    "describe events" lists the columns of one.  docs/reference/sql.md has examples.  An archive of `pcmklog fleet` can
-    be named as well.
+    "describe events" lists the columns of one.  docs/reference/sql.md has examples.  You can also query a `pcmklog
+    fleet` archive.
+
 
     Exit status: 0 answered, 2 the bundle cannot be analysed or the query is wrong.
     """

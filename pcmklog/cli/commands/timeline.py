@@ -46,7 +46,9 @@ class OutputFormat(StrEnum):
 def timeline(  # noqa: PLR0913 - one parameter an option
     bundles: NamedArgument,
     *,
-    story: Annotated[bool, typer.Option("--story", help="Only what matters of one incident: f1 or i1.")] = False,
+    story: Annotated[
+        bool, typer.Option("--story", help="Only the important events of one incident: f1 or i1.")
+    ] = False,
     chosen: FilterOptions,
     fmt: Annotated[
         OutputFormat,
@@ -57,9 +59,9 @@ def timeline(  # noqa: PLR0913 - one parameter an option
     color: ColorOption = ColourMode.AUTO,
     reading: ReadOptions,
 ) -> int:
-    """Show what each node did, side by side on one clock.
+    """Show what each node did, side by side on one timeline.
 
-    pcmklog timeline BUNDLE vip around f1 has what is about a name near a finding.
+    pcmklog timeline BUNDLE vip around f1 shows the entries about a name near a finding.
     TIME is 10:56, "2019-03-22 10:56 +08:00", -2h (before end) or f3.
 
     Exit status: 0 done, 2 the bundle cannot be analysed or an option is wrong.

@@ -46,10 +46,11 @@ def transition(
 ) -> int:
     """Explain what the scheduler planned, and why.
 
-    pcmklog transition BUNDLE around f3 has the reasons, each action with its result, and the scores of the nodes where
-    Pacemaker's crm_simulate is installed.  N is the number of a transition, pe-input-N or last, and a time is written
-    as for `timeline`; without them all transitions are listed.  Of two transitions, what changed between them is told.
-    pcmklog transition BUNDLE vip has why a resource was started, stopped or moved; a group or a node can be named too.
+    pcmklog transition BUNDLE around f3 shows the reasons, each action with its result and, if
+    Pacemaker's crm_simulate is installed, the node scores.  N is a transition number, pe-input-N or last; times have
+    the same format as in `timeline`. Without N or a time, all transitions are listed.  Specify two transitions to see
+    what changed between them. pcmklog transition BUNDLE vip shows why a resource was started, stopped or moved; you can
+    also specify a group or a node.
 
     Exit status: 0 done, 2 the bundle cannot be analysed or has no such transition.
     """

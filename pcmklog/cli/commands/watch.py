@@ -39,10 +39,12 @@ def watch(  # noqa: PLR0913 - one parameter an option
     *,
     fmt: Annotated[
         OutputFormat,
-        typer.Option("--format", "-f", metavar="FORMAT", help="text, or json: an object a line.", show_default=False),
+        typer.Option(
+            "--format", "-f", metavar="FORMAT", help="text, or json (one object per line).", show_default=False
+        ),
     ] = OutputFormat.TEXT,
     command: Annotated[
-        str | None, typer.Option("--exec", metavar="COMMAND", help="Run it for each report, which it gets as JSON.")
+        str | None, typer.Option("--exec", metavar="COMMAND", help="Command to run for each report (passed as JSON).")
     ] = None,
     since: Annotated[
         str | None, typer.Option(metavar="TIME", help="Report older incidents too: -2h, 10:56, yesterday.")
@@ -51,15 +53,15 @@ def watch(  # noqa: PLR0913 - one parameter an option
         float, typer.Option(metavar="SECONDS", min=0, max=300, help="How long to wait for further lines.")
     ] = 5.0,
     baseline: Annotated[
-        Path | None, typer.Option(metavar="FILE", help="Leave out the findings that it accepts.")
+        Path | None, typer.Option(metavar="FILE", help="Leave out the findings accepted in this file.")
     ] = None,
     state: Annotated[Path | None, typer.Option(metavar="FILE", help="File that remembers what was reported.")] = None,
     display_tz: Annotated[
-        str | None, typer.Option(metavar="ZONE", help="Show times in another zone than this machine's.")
+        str | None, typer.Option(metavar="ZONE", help="Show times in a time zone other than this machine's.")
     ] = None,
     color: ColorOption = ColourMode.AUTO,
     rules: RulesOption = [],  # noqa: B006 - typer copies it
-    quiet: Annotated[bool, typer.Option("--quiet", "-q", help="Do not say what is watched.")] = False,
+    quiet: Annotated[bool, typer.Option("--quiet", "-q", help="Do not print what is being watched.")] = False,
     debug: DebugOption = False,
 ) -> int:
     """Follow a live cluster, and report each new incident.

@@ -30,16 +30,16 @@ def whois(
         typer.Argument(metavar="BUNDLE NAME", show_default=False, hidden=True, autocompletion=complete_name),
     ],
     *,
-    fmt: Annotated[OutputFormat, typer.Option("--format", "-f", help="What to write.")] = OutputFormat.TEXT,
+    fmt: Annotated[OutputFormat, typer.Option("--format", "-f", help="Output format.")] = OutputFormat.TEXT,
     reading: ReadOptions,
 ) -> int:
-    """Show all about a node, resource, process or finding.
+    """Show details of a node, resource, process or finding.
 
     pcmklog whois BUNDLE node1
 
-    NAME is a node, one of its addresses or ids, a process id, a resource or a finding (f3).  Shown are its names,
-    addresses, ids and releases, startups, shutdowns, losses and fencing, where resources ran, findings, and the first
-    and last log line.
+    NAME is a node, one of its addresses or ids, a process id, a resource or a finding (f3).  The output shows its
+    names, addresses, ids and releases, startups, shutdowns, node losses and fencing, where resources ran, findings, and
+    the first and last log line.
 
     Exit status: 0 done, 2 the bundle cannot be analysed or nothing in it has this name.
     """

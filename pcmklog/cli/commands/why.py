@@ -37,16 +37,16 @@ def why(
     at: Annotated[
         str | None, typer.Option("--at", metavar="TIME", help="Explain the state at a time or a finding (f3).")
     ] = None,
-    fmt: Annotated[OutputFormat, typer.Option("--format", "-f", help="What to write.")] = OutputFormat.TEXT,
+    fmt: Annotated[OutputFormat, typer.Option("--format", "-f", help="Output format.")] = OutputFormat.TEXT,
     reading: ReadOptions,
 ) -> int:
     """Explain why a resource stopped or a node was fenced.
 
     pcmklog why BUNDLE vip
 
-    BUNDLE may be a lone cib.xml or pe-input-N.bz2.  The answer is a chain of reasons, root first, with their ids in the
-    CIB, who set them and when, and the commands that lift them.  Without a name, all that does not run or is not
-    promoted is explained.  A time is written as for `timeline`.
+    BUNDLE may be a single cib.xml or pe-input-N.bz2.  The answer is a chain of reasons, root cause first, with their
+    ids in the CIB, who set them and when, and the commands that remove them.  Without a name, explains everything that
+    is not running or not promoted.  Times use the same format as `timeline`.
 
     Exit status: 0 done, 2 the bundle cannot be analysed or nothing in it has this name.
     """

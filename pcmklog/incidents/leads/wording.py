@@ -60,7 +60,7 @@ def describe_subject(subject: object) -> str:  # noqa: C901, PLR0911, PLR0912 - 
         case leads.StoppedLine():
             return f"came every {duration(subject.interval)} until then: {_quote(subject.line)}"
         case leads.LastLine():
-            return f"its last line before it was lost: {_quote(subject.line)}"
+            return f"last log line before the node was lost: {_quote(subject.line)}"
         case leads.LinesDiffer():
             return f"{subject.name} differs between the nodes" + f" (in {subject.more:,} more lines)" * bool(
                 subject.more

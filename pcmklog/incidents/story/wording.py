@@ -43,13 +43,13 @@ def describe_entry(entry: StoryEntry) -> str:  # noqa: PLR0911 - one case for ea
             what = f"The cluster was {'stopped' if subject.is_complete else 'being stopped'} on {subject.node}"
             return f"{what}; {subject.order.text}" if subject.order else f"{what}."
         case Recovered():
-            return "The cluster was whole again."
+            return "The cluster had recovered."
         case Consequences():
             return _describe_consequences(subject.findings)
         case Found(omits_quote=True) if subject.finding.lead:
             return subject.finding.lead
         case KnownProblem(role="candidate"):
-            return f"Not proven, but a known problem fits: {describe_claim(subject)}"
+            return f"Not proven, but a known problem matches: {describe_claim(subject)}"
         case Claim():
             return capitalize_clause(describe_claim(subject))
         case _:

@@ -94,7 +94,7 @@ def _ask_for_service(store: Store, fault: Finding) -> Iterator[MissingInput]:
         if names := listing(node for node in nodes if node not in owners):
             why = f"it configures {resource.id}, and no collector follows the parameters of a resource"
             request = CommandRequest("collect-files", {"files": path}, names)
-            yield MissingInput("host", f"{path} of {names}, without its passwords", why, request)
+            yield MissingInput("host", f"{path} from {names}, without its passwords", why, request)
 
 
 def _ask_for_user_ids(store: Store, fault: Finding) -> Iterator[MissingInput]:

@@ -116,7 +116,7 @@ def _describe_effects(interruption: Stop) -> Iterator[str]:
     for absence in interruption.absences:
         left, back = absence.left, absence.rejoined
         if back is None:
-            yield f"{absence.node} left the cluster at {clock(left)}; no later join in this log."
+            yield f"{absence.node} left the cluster at {clock(left)}; this log does not show it rejoining."
             continue
         left = left if absence.fenced is None else max(left, interruption.ts)  # its last line may be older
         how = "was out" if absence.fenced is None else "was fenced on request, and was out"
@@ -150,10 +150,10 @@ def _is_step_of(row: Row, move: Row) -> bool:
 
 def _describe_order(order: Order | None) -> str:
     if order is None:
-        return "No logged command asked for it."
+        return "No logged command requested this."
     if isinstance(order, Restart):
         what = f"{order.node} was rebooted" if order.is_reboot else f"Pacemaker on {order.node} was stopped"
-        return f"At {clock(order.ts)}, {what} in order; no log has the command."
+        return f"At {clock(order.ts)}, {what} cleanly; the command is not in the logs."
     opening = f"At {clock(order.ts)}{f' on {order.node}' if order.node else ''},"
     if not isinstance(order, Change):
         return f"{opening} {order.text}"

@@ -135,7 +135,7 @@ def _write_closing(postmortem: Postmortem) -> Iterator[str]:
     if lines := postmortem.get("lines"):
         yield from (f"## {LINES_HEADING}", *_write_entries(lines))
     if problems := postmortem.get("known_problems"):
-        yield from ("## Known problems that fit", "\n".join(map(_write_problem, problems)))
+        yield from ("## Matching known problems", "\n".join(map(_write_problem, problems)))
     if postmortem["planned"]:
         yield from ("## Planned interruptions", *_write_entries(postmortem["planned"]))
     if others := postmortem.get("other_stops"):

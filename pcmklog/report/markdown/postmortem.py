@@ -116,7 +116,7 @@ def _write_cause(incident: Incident) -> Iterator[str]:
     yield _write_paragraph("What failed", sorted(failures, key=lambda one: one["at"] or "")[:MAX_FAILURES])
     yield _write_paragraph("Made worse by", incident["worse"])
     if incident["suspects"] and (incident.get("not_established") or not causes):
-        yield "The following may have led to it, but the logs do not prove that."
+        yield "The following may have led to the incident, but the logs do not prove this."
         yield from _write_entries(incident["suspects"])
 
 
@@ -205,7 +205,7 @@ def _describe_basis(report: Report, told: Sequence[Incident], others: int) -> It
     about = f"Incident {listing(one['id'] for one in told)} in" if told else "From"
     yield f"{about} {bundle.get('name') or 'the bundle'}{span}."
     if unlogged := [node["name"] for node in facts.get_rows(report, "nodes") if not any(node.get("span") or ())]:
-        yield f"It has no logs of {listing(unlogged)}."
+        yield f"There are no logs from {listing(unlogged)}."
     yield from islice(_describe_gaps(report, told), MAX_OPEN)
     if others := others + facts.get_section(facts.get_section(report, "window"), "outside").get("incidents", 0):
         yield f"This report leaves out {wording.format_count(others, 'other incident')}."

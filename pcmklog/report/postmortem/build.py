@@ -146,7 +146,7 @@ def _summarize(report: Report) -> list[Entry]:
     """Return what there is to say where nothing failed; findings, errors and checks have parts of their own."""
     if nearest := facts.get_rows(facts.get_section(report, "window"), "nearest"):
         named = (f"{row['id']} began at {wording.format_timestamp(row['at'])[:19]}: {row['title']}" for row in nearest)
-        texts = (*describe_stopped_services(report), "No incident lies in this time range. The nearest:", *named)
+        texts = (*describe_stopped_services(report), "There is no incident in this time range. The nearest:", *named)
         return [make_entry(text) for text in texts]
     if facts.has_no_logs(report):
         return [make_entry("The bundle has no logs, only configuration or the output of commands.")]
@@ -167,7 +167,8 @@ def suggest_reading(report: Report) -> str:
         return f"Read what was logged around the first error that is not explained:\n{command}"
     if nearest := facts.get_rows(facts.get_section(report, "window"), "nearest"):
         return (
-            f"If the time was only a guess, read one of them:\n`pcmklog analyze {bundle} --incident {nearest[0]['id']}`"
+            f"If the time was only a guess, view one of the incidents:\n`pcmklog analyze {bundle} --incident "
+            f"{nearest[0]['id']}`"
         )
     if facts.get_section(facts.get_section(report, "window"), "outside").get("findings"):
         return f"Read what was found outside of this time range:\n`pcmklog analyze {bundle}`"

@@ -24,7 +24,9 @@ def describe_assumed_year(report: Report) -> str:
     }
     first = wording.parse_display_time(next(iter(facts.get_section(report, "bundle").get("span") or ()), None))
     return (
-        f"The logs name no year; {first.year} is assumed (set it with --year)." if assumed == {True} and first else ""
+        f"The logs do not include the year; {first.year} is assumed (set it with --year)."
+        if assumed == {True} and first
+        else ""
     )
 
 
@@ -102,7 +104,7 @@ def list_usual_limits(report: Report) -> list[str]:
         return []
     return [
         f"Anything before {_second(first)} or after {_second(last, first)} {wording.get_zone_name()}.",
-        "Whether the services answered their clients: the cluster logs only what its monitors see.",
+        "Whether the services responded to clients: the cluster logs only what its monitors detect.",
     ]
 
 
@@ -137,7 +139,7 @@ def _describe_gaps(report: Report) -> Iterator[str]:
     without = sorted(node for node, own in formats.items() if own == {True} and node != NOBODY)
     # An excerpt has only the lines that somebody chose, whatever file they are from.
     if without and not facts.is_excerpt(report):
-        yield f"There is no system log of {listing(without)}: messages of the kernel and the services are missing."
+        yield f"There is no system log from {listing(without)}: kernel and service messages are missing."
     if unread := facts.get_rows(report, "unread"):
         only = f"{unread[0].get('path')}: {unread[0].get('text')}"
         yield full_stop(only) if len(unread) == 1 else f"{len(unread):,} items of the bundle were not read completely."

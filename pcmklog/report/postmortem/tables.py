@@ -36,7 +36,10 @@ KINDS = {
     "line": "(log line)",
 }
 STATES = {"open": "still open", "recovered": "recovered", "unknown": "not known"}
-SAME_TIME = "Entries with a kind in parentheses happened at that time; they are not shown to have led to the incident."
+SAME_TIME = (
+    "Entries whose Kind is in parentheses happened at that time, "
+    "but the logs do not show that they led to the incident."
+)
 
 
 class TimelineCells(NamedTuple):

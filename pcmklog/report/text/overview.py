@@ -19,7 +19,7 @@ def write_overview(out: ParagraphWriter) -> Iterator[Line]:
     if not (rows := select_urgent(out.report["postmortem"]["overview"], MAX_ROWS)):
         return
     count = len(facts.get_rows(out.report, "incidents"))
-    yield from ((), *out.wrap(f"{count} incidents in order of time; --incident ID shows one", style="head"))
+    yield from ((), *out.wrap(f"{count} incidents in chronological order; --incident ID shows one", style="head"))
     form = "%H:%M:%S" if wording.find_single_date(out.report) else "%m-%d %H:%M"
     times = [at.strftime(form) if (at := wording.parse_display_time(row["at"])) else "" for row in rows]
     of_id, of_time = max(len(row["ids"][0]) for row in rows), max(map(len, times))

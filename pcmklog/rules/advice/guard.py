@@ -79,7 +79,7 @@ def guard_step(text: str, signs: Signs | None) -> str:
         if signs is None or any(fnmatchcase(sign, wanted) for sign in signs() for wanted in damage["signs"]):
             text = before + _write_check("First make sure that", damage) + text[mark.start :]
         else:
-            text = before + _write_check("See whether", damage) + damage.get("otherwise", WITHHELD)
+            text = before + _write_check("Check whether", damage) + damage.get("otherwise", WITHHELD)
     return text
 
 

@@ -10,8 +10,8 @@ its next startup. Names are CFG702, node ids CFG703, permissions CFG706, an old 
 The node runs no resources: Corosync does not start, and Pacemaker needs it.
 
 ## What to do
-1. Correct what the error names in the configuration of <node>.
-   Then check it, and start the cluster on <node>:
+1. Correct the reported error in the configuration of <node>.
+   Then check the file and start the cluster on <node>:
    @check-corosync-conf
    @start-cluster
 2. [reads] If you do not find the error, compare the file with that of a working node:
@@ -98,7 +98,7 @@ def parse_error(store: Store) -> Iterator[Finding]:
             echoes = _echoes(store).between([first.node], first.ts - 1, until + 2)[:MOST_ECHOES]
         finding = Finding(
             first.node,
-            f"{'CMAN' if first.kind.startswith('cman') else 'Corosync'} refused its configuration on {first.node} at "
+            f"{'CMAN' if first.kind.startswith('cman') else 'Corosync'} rejected its configuration on {first.node} at "
             f"{clock(first.ts)}: {_reason(first)}.",
             at=first.ts,
             evidence=(*(event.id for event in group), *(row.id for row in echoes if row.id != first.id)),

@@ -12,7 +12,7 @@ The node does not join the cluster, or fencing may hit the wrong node. CMAN does
 host; with a copied name two nodes share one name and one node id.
 
 ## What to do
-1. [changes] Make the host name of <node> and its name in the configuration agree; compare them:
+1. [changes] Make sure that the host name of <node> and its name in the configuration match. Compare them:
    @show-host-name
    @show-node-list
 2. [changes] With CMAN, set `nodename` in the `cman` section of corosync.conf to the name of the host, on each host

@@ -12,11 +12,13 @@ Nodes may not see each other (encryption, addresses), drop out of the cluster (t
 have quorum (votes). Corosync does not compare the files itself.
 
 ## What to do
-1. Give all nodes the same file. Compare the files first, and decide which one is right:
+1. Use the same file on all nodes. Compare the files first, and decide which one is right:
    @hash-corosync-conf
-   Copy the right one to all nodes, unless it has a node's own `bindnetaddr`, `totem.nodeid` or `cman.nodename`:
+   Copy the correct file to all nodes, unless it contains a node-specific `bindnetaddr`, `totem.nodeid` or
+   `cman.nodename`:
    @copy-corosync-conf
-   Load it, unless encryption, transport or addresses change, or the present members would then lack quorum:
+   Reload the file, unless it changes encryption, transport or addresses, or would leave the current members without
+   quorum:
    @reload-corosync-conf
 2. If encryption, transport or addresses were changed, or it cannot be reloaded, plan a restart of the whole cluster:
    @stop-all-nodes
@@ -223,7 +225,7 @@ def _tie_to_isolation(store: Store, finding: Finding, own: dict[str, Facts], dif
             return replace(
                 finding,
                 node=run.node,
-                title=f"corosync.conf differs on {run.node}, which has been alone since its start at "
+                title=f"corosync.conf differs on {run.node}, which has been isolated since it started at "
                 f"{clock(run.began)}: {'; '.join(_difference(pair, key) for key in keys[:2])}{more}.",
                 at=run.began,
                 until=last_runs[run.node].began if last_runs[run.node] is not run else None,

@@ -8,7 +8,8 @@ corosync.conf: a log file enabled without a name, all logging disabled, or only 
 The next failure may leave no usable log; without timestamps the events of several nodes cannot be put in order.
 
 ## What to do
-1. [changes] Set in the `logging` section of corosync.conf on all nodes (before Corosync 3 `timestamp: on`):
+1. [changes] Set the following in the `logging` section of corosync.conf on all nodes (before Corosync 3, use
+   `timestamp: on`):
    `to_syslog: yes`
    `to_logfile: yes`
    `logfile: /var/log/cluster/corosync.log`

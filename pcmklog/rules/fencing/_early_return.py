@@ -33,7 +33,7 @@ limit 1
 DELAY_SBD = """\
 1. [changes] Set `SBD_DELAY_START=yes` in /etc/sysconfig/sbd or /etc/default/sbd on all nodes; if msgwait is below
    <seconds> s, write <seconds> in place of `yes`. TimeoutStartSec of sbd.service must be longer than that delay."""
-DELAY_COROSYNC = """1. Let Corosync start <seconds> s later (with sbd, set `SBD_DELAY_START` and
+DELAY_COROSYNC = """1. Delay the start of Corosync by <seconds> s (with sbd, set `SBD_DELAY_START` and
    TimeoutStartSec instead):
    @delay-corosync"""
 DELAY_SYSV = """1. [changes] Let the init script of Corosync or CMAN wait <seconds> s at boot \

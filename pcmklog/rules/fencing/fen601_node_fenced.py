@@ -63,7 +63,7 @@ PARTLY_ON = """
 """.strip()
 CUT_OFF = """
 1. [changes] Corosync ran on <node> without finding its peers: open its UDP ports between the nodes, and compare
-   corosync.conf. Then see that the links are up:
+   corosync.conf. Then check that the links are up:
    @show-links
 """.strip()
 RESOURCE_FAILED = re.compile(r"failed there|resource failure|failed action")
@@ -217,7 +217,7 @@ def _under_way(store: Store, episode: FencingEpisode) -> Iterator[Finding]:
     when = "" if begun[0].ts is None else f" at {clock(begun[0].ts)}"
     note = _explain_startup(store, episode)
     if loser := _find_loser(store, episode.target, begun[0].ts):
-        title = f"{loser} tried to fence {episode.target}{when}, and was fenced by it."
+        title = f"{loser} tried to fence {episode.target}{when}, and was fenced by that node."
         yield Finding(
             episode.target, title, at=begun[0].ts, evidence=(*episode.events[:MAX_COURSE_LINES],), severity="warning"
         )

@@ -10,8 +10,8 @@ Nothing that ran on the node may be started elsewhere until the node is known to
 although healthy nodes are there. With CMAN, DLM and GFS wait too.
 
 ## What to do
-1. [changes] Repair the fencing of <node>: correct the login, address, plug or permission that the fence agent
-   complained about, or a time limit that is too short (`fencing-timeout`, before Pacemaker 3.0.2 `stonith-timeout`).
+1. [changes] Fix the fencing of <node>: correct the login, address, plug or permission problem that the fence agent
+   reported, or increase a timeout that is too short (`fencing-timeout`, or `stonith-timeout` before Pacemaker 3.0.2).
 2. [reads] Check that the device answers, with the parameters of its configuration:
    @query-fence-agent on='the node that tried it'
 3. Fence the node by hand:
@@ -42,7 +42,7 @@ from pcmklog.words import clock, times
 
 ATTEMPT = 2.0  # seconds in which all nodes tell of one failure
 NO_DEVICE = """
-1. [reads] See which devices can fence <node>:
+1. [reads] Check which devices can fence <node>:
    @list-fence-devices
 2. [interrupts] If there is none, configure one, or add the node to `pcmk_host_list` or `pcmk_host_map` of a device.
    With unfencing, that restarts running resources.

@@ -281,7 +281,7 @@ def _needs(store: Store) -> Iterator[FencingNeed]:
             yield FencingNeed(episode.at, episode.node, "could not stop a resource", episode.events)
     for row in store.rows(LOST):
         events = tuple(event for event in (row.id, row.last_event) if event is not None)
-        yield FencingNeed(row.ts, row.node, "lost Corosync while Pacemaker ran", events)
+        yield FencingNeed(row.ts, row.node, "lost Corosync while Pacemaker was running", events)
     for row in store.rows(UNCLEAN):
         why = "lost its controller unexpectedly" if row.kind == "fencing.not_matched" else "was declared unclean"
         yield FencingNeed(row.ts, row.node, why, (row.id,))

@@ -19,7 +19,7 @@ Other output of an agent on stderr is only quoted, unless it says that the agent
 If a node fails while the device cannot be used, it cannot be fenced, and its services stay down.
 
 ## What to do
-1. [reads] Look up the parameters of the device, and run its agent by hand with them:
+1. [reads] Look up the parameters of the device, and use them to run its agent manually:
    @show-fence-devices on=node
    @query-fence-agent
 2. [changes] Correct what it complains about: address, user, password or role, plug, firewall, expired certificate.
@@ -68,7 +68,7 @@ DISK_ADVICE = """
 3. [changes] Use three sbd disks, or one disk and `SBD_PACEMAKER=yes`, so that the loss of one disk has no effect.
 """.strip()
 NO_DISK_ADVICE = """
-1. Bring the sbd disk back on <node>: see whether its iSCSI session is logged in and its paths are up:
+1. Restore access to the sbd disk on <node>. Check whether its iSCSI session is logged in and its paths are up:
    @show-iscsi-sessions
    @show-paths
    When sbd can read the disk, start the cluster:
@@ -89,7 +89,7 @@ OLD_MESSAGE = """1. sbd does not start while the slot of <node> holds the messag
    @start-cluster
 2. [changes] To let a fenced node start by itself, set `SBD_STARTMODE=always`."""
 WATCHDOG_ADVICE = """
-1. [reads] See which watchdogs <node> has, and whether another program holds them:
+1. [reads] Check which watchdogs <node> has, and whether another program holds them:
    @list-watchdogs
 2. [changes] If there is none, load the module of the machine's watchdog at each boot (/etc/modules-load.d).
 3. [changes] Name the device in `SBD_WATCHDOG_DEV`, and start the cluster again.
@@ -282,7 +282,7 @@ def _quote_output(group: list[DeviceError]) -> Finding:
     lead, quote = f"On {first.node}, {first.what} wrote to stderr at {clock(first.ts)}", first.why.rstrip(".!")
     return Finding(
         first.node,
-        f"{lead}, which alone is no failure: {quote}.",
+        f"{lead}, which in itself is not a failure: {quote}.",
         at=first.ts,
         until=last.ts if last.ts != first.ts else None,
         evidence=tuple(one.event for one in group[:MAX_COURSE_LINES]),

@@ -11,7 +11,7 @@ Operations on the node are interrupted, and the other nodes may recover its reso
 restarted within a second.
 
 ## What to do
-1. [reads] On <node>, after signal 9 look for the OOM killer, then for scripts and operators who used `kill`:
+1. [reads] On <node>, check whether the OOM killer sent signal 9; if not, look for a script or operator who used `kill`:
    @search-kernel-log pattern='oom|killed process'
 2. [reads] After signal 6, 7, 8 or 11 the daemon crashed. Save the core dump and report it with the exact release:
    @show-core-dump

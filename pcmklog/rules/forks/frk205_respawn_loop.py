@@ -12,7 +12,7 @@ The daemon will keep failing until the original cause is fixed. After the last t
 remains a member and may hold resources.
 
 ## What to do
-1. [reads] Read the first errors of <node>, before the daemon ended for the first time:
+1. [reads] Read the earliest errors of <node>, logged before the daemon first terminated:
    @read-cluster-errors
 2. [changes] Status 126 or 127: the file cannot be executed; reinstall the package (FRK202). Status 1 of the controller:
    check the executor and the CIB manager.

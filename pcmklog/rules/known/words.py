@@ -63,7 +63,7 @@ def write_check(problem: Problem, values: Mapping[str, str]) -> str:
         lambda found: known.get(found[1], found[0]), problem.check.replace("<node>", known.get("node", "the node"))
     )
     if not check and problem.kind == "bug" and problem.releases:
-        check = f"See whether the installed release is affected ({describe_releases(problem.releases)})"
+        check = f"Check whether the installed release is affected ({describe_releases(problem.releases)})"
     if not problem.command:
         return check and full_stop(check)
     place = problem.on or known.get("node")
@@ -74,7 +74,7 @@ def write_check(problem: Problem, values: Mapping[str, str]) -> str:
 def write_step(problem: Problem, values: Mapping[str, str], *, has_rivals: bool) -> str:
     """Return the step for a problem that is not confirmed: its check, and the remedy for the case that it holds."""
     check, remedy = write_check(problem, values), write_remedy(problem)
-    condition = "If it is that problem" if check and not has_rivals else f"If {problem.title}, then"
+    condition = "If this is the problem" if check and not has_rivals else f"If {problem.title}, then"
     return "\n".join(filter(None, (check and f"[reads] {check}", remedy and f"{condition}: {remedy}")))
 
 

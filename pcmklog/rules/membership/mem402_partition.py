@@ -66,7 +66,7 @@ def partition(store: Store) -> Iterator[Finding]:
         what = f"After a pause of Corosync on {paused}, the membership split" if paused else "Network partition"
         yield Finding(
             None,
-            f"{what} at {clock(first)}: {' and '.join(_set(side) for side in sides)} carried on separately.",
+            f"{what} at {clock(first)}: {' and '.join(_set(side) for side in sides)} kept running separately.",
             at=first,
             until=last if last - first > 1 else None,
             evidence=tuple(dict.fromkeys(event for loss in group for event in loss.events)),

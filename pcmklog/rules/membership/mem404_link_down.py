@@ -13,10 +13,10 @@ With a single link the node drops out of the cluster as soon as the token times 
 continues, but the next failure may separate the nodes.
 
 ## What to do
-1. [reads] Find what took the link down: its interface, cable, switch port or a firewall rule for its UDP port. See
+1. [reads] Find what took the link down: its interface, cable, switch port or a firewall rule for its UDP port. Check
    which are down:
    @show-links on=each
-2. [reads] Look at the interface that has the address of that link, at its cable, switch port and bond:
+2. [reads] Check the interface that has the address of that link, and its cable, switch port and bond:
    @show-interface-counters
    @show-interface
 3. [changes] If the MTU is the problem, set the same one on all nodes and switches, and test it (1472 for an MTU of
@@ -199,7 +199,7 @@ def _late_network(store: Store, moments: list[list[Event]]) -> Finding | None:
     return Finding(
         down.node,
         f"Corosync started on {down.node} at {clock(started.ts)} before its network interface was up; "
-        f"that came {duration(up.ts - started.ts)} later.",
+        f"the interface came up {duration(up.ts - started.ts)} later.",
         at=down.ts,
         until=up.ts,
         evidence=(down.id, up.id, started.id),
@@ -378,7 +378,7 @@ def _finding(store: Store, moments: list[list[Event]], known: dict[str, str], lo
         or_peer = f", after the interface {card.name} of {card.node} had {card.how}"
     elif silent and not again and _lost(store).between(observers, first - FALLS, first + LEAVES):  # no link was left
         what = f"{next(iter(peers))} stopped answering {listing(observers)}"
-        or_peer = f": it was down or cut off (link {listing(links)} went down; no logs of it)"
+        or_peer = f": it was down or unreachable (link {listing(links)} went down; no logs from that node)"
     return Finding(
         subject,
         f"{what} at {clock(get_real_time(first))}{again}{or_peer}.",

@@ -14,8 +14,8 @@ the other nodes wait, or risk running them twice.
 ## What to do
 1. [reads] Check whether <node> was fenced:
    @show-fencing-history
-2. [reads] Find out why <node> was lost: read the minute before in its log (reset, power failure, crash of Corosync,
-   memory, network card):
+2. [reads] Find out why <node> was lost: read its log for the minute before the loss (reset, power failure, Corosync
+   crash, memory, network card):
    @read-log
    @list-boots
 3. [reads] If it was running all the time, check the network between the nodes (MEM404) and look for pauses of a virtual
@@ -217,7 +217,10 @@ def _of_a_daemon(event: Event) -> bool:
 
 def _title(store: Store, group: list[MemberLoss], peers: list[str], witnesses: list[str], at: float | None) -> str:
     if len(peers) > 1:
-        return f"{listing(witnesses) or 'A node'} lost {listing(peers)} at {clock(at)}: it was cut off, or they failed."
+        return (
+            f"{listing(witnesses) or 'A node'} lost {listing(peers)} at {clock(at)}: either it was isolated, "
+            "or they failed."
+        )
     late = at is not None and all(event in _afterwards(store) for loss in group for event in loss.events)
     if not any(loss.unexpected for loss in group):
         if late:

@@ -9,7 +9,7 @@ reported.
 Resources may be started twice, and one node may fence the other, because two schedulers decide independently.
 
 ## What to do
-1. [reads] See which node each one takes for the DC, and whether a resource runs twice:
+1. [reads] Check which node each one takes for the DC, and whether a resource runs twice:
    @show-status on=each
 2. Stop Pacemaker:
    @stop-pacemaker on='the node that should not be DC'

@@ -25,7 +25,7 @@ from pcmklog.state.resources.cut_off import find_cut_off_addresses
 from pcmklog.store import Store
 from pcmklog.words import clock
 
-UNWATCHED = ". No ping or ethmonitor resource checks the connectivity, so the cluster sees no reason to move it"
+UNWATCHED = ". No ping or ethmonitor resource checks connectivity, so the cluster sees no reason to move the service"
 
 
 @rule("MEM415", "service-cut-off", "error")
@@ -39,7 +39,7 @@ def service_cut_off(store: Store) -> Iterator[Finding]:
         else:
             title = f"Clients may not reach {one.service} on {node}{since}: the network of its address is down."
         also = (
-            f"Corosync's link {link.link} in that network is down, and another link keeps the membership"
+            f"Corosync's link {link.link} in that network is down, and another link maintains the membership"
             if link
             else ""
         )

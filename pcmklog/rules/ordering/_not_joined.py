@@ -25,7 +25,7 @@ def detect_not_joined(store: Store) -> Iterator[Candidate]:
             and not has_dated_logs(store)
         ):
             on = f" on {no_dc.host}" if no_dc.host else ""
-            what = f"Pacemaker runs{on} but has not joined: it saw no DC and no node online"
+            what = f"Pacemaker is running{on} but has not joined: it saw no DC and no node online"
             finding = status_finding(no_dc, no_dc.host, what, variant="not-joined", severity="warning")
             finding = replace(finding, nodes=tuple(dict.fromkeys((*finding.nodes, *(one.name for one in nodes)))))
             yield status_candidate(store, no_dc, finding, stage=FIRST)

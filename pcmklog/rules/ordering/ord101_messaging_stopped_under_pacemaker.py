@@ -11,7 +11,7 @@ The node leaves the cluster at once: Pacemaker's daemons exit, and the resources
 other nodes fence it, or start the same resources a second time if fencing is not available.
 
 ## What to do
-1. [reads] Check which services run, and where:
+1. [reads] Check which services are running and where:
    @show-status
 2. [reads] Find out who stopped or killed Corosync: an operator, a script, the OOM killer or a crash:
    @read-log
@@ -129,7 +129,8 @@ def _only_clients(store: Store) -> Iterator[Finding]:
         last[row.node] = row.ts or 0.0
         yield Finding(
             row.node,
-            f"Pacemaker on {row.node} lost Corosync at {clock(row.ts)}; Corosync's own log is not in the bundle.",
+            f"Pacemaker on {row.node} lost its connection to Corosync at {clock(row.ts)}; "
+            "Corosync's own log is not in the bundle.",
             at=row.ts,
             evidence=tuple(row.events[:MAX_COURSE_LINES]),
             confidence=0.8 if row.daemons > 1 else 0.6,

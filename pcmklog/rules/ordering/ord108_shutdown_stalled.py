@@ -13,7 +13,7 @@ The resources of the node are unavailable until the shutdown is complete: no oth
 killed now, it must be fenced first.
 
 ## What to do
-1. [reads] See which resource or daemon does not stop on <node>:
+1. [reads] Check which resource or daemon does not stop on <node>:
    @show-status
    @list-daemons
 2. If a resource does not stop, stop its application by hand, make sure that it is down, and clean up the failure; the
@@ -106,8 +106,9 @@ _steps = index_by_time(STEPS)
 MOST_STEPS = 15
 DROP_IN = compile_lazily(r"/etc/systemd/system/pacemaker\.service\.d/[^/]+\.conf")
 STOP_TIMEOUT = compile_lazily(r"Timeout(?:Stop)?Sec ?= ?\d[\w .]*")
-RAISE_TIMEOUT = """1. Make sure that no resource is left running on <node> outside the cluster. Then take the stop
-   timeout out of <path>, or raise it above the sum of the resources' stop timeouts; also on other nodes that have it:
+RAISE_TIMEOUT = """1. Make sure that no resource is left running on <node> outside the cluster. Then remove the stop
+   timeout from <path>, or raise it above the sum of the resources' stop timeouts. Do the same on other nodes that have
+   this setting:
    @remove-stop-timeout"""
 
 
@@ -167,7 +168,7 @@ def _name_obstacle(store: Store, found: Finding, stop: Row, signs: list[Row]) ->
         return replace(
             found,
             title=f"Shutdown of Pacemaker on {node} at {clock(stop.stopping)} hung: "
-            f"the stop of {running.resource} had not ended {end}.",
+            f"the stop of {running.resource} had not finished {end}.",
             evidence=tuple(dict.fromkeys((*found.evidence[:1], running.proof, *found.evidence))),
             extra={"resource": running.resource},
             variant="killed-in-stop" if is_killed else "running-stop",

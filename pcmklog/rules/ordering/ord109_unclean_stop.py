@@ -22,8 +22,8 @@ only after fencing.
 3. [reads] Look for the reason outside the system: in the event log of the BMC of <node> or, for a virtual machine, in
    the hypervisor's log for that time. A power loss, reset or hardware fault is recorded only there:
    @show-bmc-events
-   If that has nothing before a fencing, the node or its Corosync hung: look in your monitoring for load, swapping or
-   stalled storage at that time.
+   If that log shows nothing before a fencing action, the node or its Corosync hung: check your monitoring for load,
+   swapping or stalled storage at that time.
 4. [reads] Check file systems and DRBD before the node runs resources again.
 5. Start the cluster:
    @start-cluster

@@ -12,7 +12,7 @@ to be restarted.
 ## What to do
 1. Start the cluster on <node> again once the shutdown is complete:
    @start-cluster
-2. [changes] Let the script that restarts it wait for `Shutdown complete`; a restart by systemd does.
+2. [changes] Make the restart script wait for `Shutdown complete`; a restart by systemd already waits.
 3. [reads] If shutdowns are slow, find the resource that takes the time (ORD108).
 4. [changes] Old init scripts of cman returned before Corosync had ended: update cman to 3.0.12 or later.
 """
@@ -109,7 +109,7 @@ def _told(store: Store) -> Iterator[Finding]:
         if start is None or _between(stops.get(told.node, []), start.ts or 0.0, told.ts):
             continue
         asked = _requests(store).last(told.node, start.ts or 0.0)
-        why = f": apparently the shutdown attribute of {clock(asked.ts)} was still set" if asked else ""
+        why = f": apparently the shutdown attribute from {clock(asked.ts)} was still set" if asked else ""
         yield Finding(
             told.node,
             f"The DC shut down Pacemaker on {told.node} at {clock(told.ts)}, just after its startup{why}.",

@@ -12,7 +12,7 @@
 The services stay down: Pacemaker runs, but without quorum it starts no resources and fences no node.
 
 ## What to do
-1. [changes] Bring back the missing members; see which they are, and how many votes are needed:
+1. [changes] Bring the missing members back online; check which are missing and how many votes are needed:
    @show-quorum
 2. [changes] Start the missing nodes. If they are running, find out why they are not members: Pacemaker or Corosync not
    started (ORD104), no common membership (MEM408), another node id, key or address (CFG701 to CFG706), or too many
@@ -153,7 +153,7 @@ def _console(store: Store) -> Iterator[Finding]:
         where = f" on {told[0].node}" if told[0].node else ""
         yield Finding(
             told[0].node,
-            f"CMAN got no quorum{where} during its startup: timed out.",
+            f"CMAN did not gain quorum{where} during its startup: timed out.",
             at=told[0].ts,
             evidence=tuple(event.id for event in told[:10]),
         )

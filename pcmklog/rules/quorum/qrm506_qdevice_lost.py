@@ -133,7 +133,8 @@ def _describe_risk(missing: MissingVote) -> str:
     if not missing.vital:
         return ""
     return (
-        f". The loss of {'any one node' if missing.is_everyone_vital else ' or '.join(missing.vital)} now costs quorum"
+        f". The loss of {'any one node' if missing.is_everyone_vital else ' or '.join(missing.vital)} would now "
+        "cause a loss of quorum"
     )
 
 

@@ -45,7 +45,7 @@ def quorum_delayed(store: Store) -> Iterator[Finding]:
         said = [word.id for word in _said(store).between([row.node], row.began, row.gained)[:10]]
         yield Finding(
             row.node,
-            f"{row.node} got quorum {duration(row.gained - row.began)} after its startup at {clock(row.began)}.",
+            f"{row.node} gained quorum {duration(row.gained - row.began)} after its startup at {clock(row.began)}.",
             at=row.began,
             until=row.gained,
             evidence=tuple(event for event in (row.event, *said, row.began_event) if event is not None),

@@ -38,7 +38,7 @@ PHRASES = {
     "fail-count": "failures of {subject}", "hard-error": "failures of {subject}",
     "fatal-error": "failures of {subject}", "on-fail": "failures of {subject}",
     "standby": "the standby of {nodes}", "maintenance": "the maintenance of {subject}",
-    "shutdown": "the shutdown of {nodes}", "pending": "the lack of an active Pacemaker on {nodes}",
+    "shutdown": "the shutdown of {nodes}", "pending": "Pacemaker not being active on {nodes}",
     "offline": "the absence of {nodes}", "unclean": "the loss of {nodes}",
 }  # fmt: skip
 """Completes "because of ..." for each kind of root reason, the most telling first."""
@@ -83,7 +83,7 @@ def report_blockage(store: Store, blockage: Blockage) -> Finding | None:
         return None
     names = blockage.resources
     lacking = {"be promoted": blockage.unpromoted, "run": [name for name in names if name not in blockage.unpromoted]}
-    what = " and ".join(f"{_list_names(own)} could {verb} on no node" for verb, own in lacking.items() if own)
+    what = " and ".join(f"{_list_names(own)} could not {verb} on any node" for verb, own in lacking.items() if own)
     when = f" at {clock(blockage.at)}" if blockage.at is not None else ""
     reasons = [*rank_roots(blockage), *(reason for reason in blockage.chain if reason.after)]
     proofs = dict.fromkeys(locate_reason(store, blockage, reason) for reason in reasons[:MAX_PROOFS])

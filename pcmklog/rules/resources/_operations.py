@@ -79,7 +79,7 @@ WRONG = """1. [changes] Correct the parameters of <resource> that its agent refu
    @clean-up"""
 PROMOTING = """\
 1. [reads] Read the log of the service itself on <node> for that time: its data may not be fit for this role.
-2. [reads] Do not change a role by hand: two promoted copies can destroy data. See which node is promoted now:
+2. [reads] Do not change a role by hand: two promoted copies can destroy data. Check which node is promoted now:
    @show-attributes
 3. Clean up the failure, so that the cluster tries again:
    @clean-up-on-node"""
@@ -103,12 +103,12 @@ WAITED = """1. [changes] Correct what the agent of <resource> complained about b
 ONLY_COMPLAINT = "These logs have only the agent's message: the result, and what became of the service, are not known."
 ONLY_OUTPUT = "Agents also write to stderr in operations that succeed. The result of this one is not in these logs."
 PROBED = "The cluster does not know whether the resource runs on this node, and by default stops it there to be sure."
-COMPLAINED = """1. [reads] See whether an operation of <resource> failed, and which:
+COMPLAINED = """1. [reads] Check which operation of <resource> failed, if any:
    @show-status
 2. [reads] Read what the agent and the service logged at that time:
    @read-log"""
 # `crm_resource --force-start` runs no fence agent.
-DEVICE = """1. [reads] Look up the parameters of the device, and run its agent by hand with them:
+DEVICE = """1. [reads] Look up the parameters of the device, and use them to run its agent manually:
    @show-fence-devices on=node
    @query-fence-agent
 2. [changes] Correct what it complains about: address, user, password or role, plug, firewall, expired certificate.
@@ -234,7 +234,7 @@ def quote_bare_output(store: Store, tasks: Collection[str]) -> Iterator[Finding]
         quote = _short(row.text)
         yield Finding(
             row.node,
-            f"{lead}, which alone is no failure: {quote}.",
+            f"{lead}, which in itself is not a failure: {quote}.",
             at=row.ts,
             evidence=tuple(event for event in (row.id, row.sent) if event is not None),
             explanation=ONLY_OUTPUT,

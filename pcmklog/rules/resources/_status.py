@@ -37,7 +37,7 @@ COULD_NOT = {
     "start": "be started", "stop": "be stopped", "promote": "be promoted", "demote": "be demoted",
     "migrate_to": "be migrated away", "migrate_from": "be migrated", "migrate": "be migrated", "probe": "be probed",
 }  # fmt: skip
-UNNAMED = """1. [reads] See whether an operation of a resource failed, and which:
+UNNAMED = """1. [reads] Check whether an operation of a resource failed, and which:
    @show-status"""
 NO_REASON = ("error", "unknown error", "unknown exec error", "error occurred")
 

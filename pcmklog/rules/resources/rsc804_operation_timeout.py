@@ -8,8 +8,9 @@ The agent was killed in the middle of its work, and the cluster recovers the res
 been slow. If several resources time out at once, the cause is the machine: load, storage or name resolution.
 
 ## What to do
-1. [reads] Find out what <resource> waited for: read the last lines of its agent and its service before the timeout,
-   and those of the kernel:
+1. [reads] Find out what <resource> was waiting for: read the last log lines of its agent, its service and the kernel
+   before the timeout:
+
    @read-log
 2. [reads] Compare the timeout with the usual run time of the operation (`exec-time` in pacemaker.log).
 3. [changes] If the service is only slow, raise the timeout of that operation to several times its usual run time.
@@ -52,7 +53,7 @@ def detect_status(store: Store) -> Iterator[Candidate]:
         finding = candidate.finding
         remaining = _list_remaining(store) if finding.operation == "restart" else []
         if remaining and {*remaining}.isdisjoint(finding.resources):
-            title = f"{finding.title.rstrip('.')}: the command still waited for {listing(remaining)}."
+            title = f"{finding.title.rstrip('.')}: the command was still waiting for {listing(remaining)}."
             finding = replace(finding, title=title, advice=OTHER_REMAINS, extra={"resource": remaining[0]})
         yield candidate._replace(finding=finding)
 

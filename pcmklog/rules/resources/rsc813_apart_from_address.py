@@ -9,7 +9,7 @@ Clients that connect to the address do not reach the service, although the clust
 says when resources start; they were together by chance or by their preferences.
 
 ## What to do
-1. Keep the service with its address:
+1. Colocate the service with its address:
    @colocate-resources
 """
 

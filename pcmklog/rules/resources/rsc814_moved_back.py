@@ -10,7 +10,7 @@ The move took ten seconds or more.
 Each reboot or failure of the preferred node causes two outages, and the second comes at an unplanned time.
 
 ## What to do
-1. Let services stay where they run, with a stickiness above the scores of their location preferences:
+1. Keep services where they are running: set a stickiness higher than the scores of their location preferences:
    @set-resource-default name=resource-stickiness value=1000
 """
 
@@ -43,8 +43,8 @@ def moved_back(store: Store) -> Iterator[Finding]:
             reason, line = explanation
             yield Finding(
                 None,
-                f"{first.parent or first.resource} was moved back to {node} at {clock(first.began)}, when that node "
-                f"had rejoined: {reason}.",
+                f"{first.parent or first.resource} was moved back to {node} at {clock(first.began)}, after that node "
+                f"rejoined: {reason}.",
                 at=first.began,
                 evidence=(*filter(None, (first.began_event, first.ended_event)), Line(chosen.source, line)),
                 nodes=(first.source, node),

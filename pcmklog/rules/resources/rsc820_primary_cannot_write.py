@@ -8,7 +8,7 @@ If an operation of that resource fails there within two minutes, that failure is
 The database may refuse or hold all writes while the cluster shows it as healthy. No node takes over.
 
 ## What to do
-1. [changes] See whether the database takes writes, and mend on its node what the line reports. See the free space:
+1. [changes] Check whether the database takes writes, and mend on its node what the line reports. See the free space:
    @show-free-space
 """
 

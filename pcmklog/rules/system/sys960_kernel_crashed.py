@@ -58,7 +58,7 @@ group by all order by t.ts, t.id
 """,
 )
 BUILD_FOLDER = re.compile(r"(?<=BUG at )/\S*/(?=[^/\s]+/[^/\s]+$)")
-REPORT = "Look for an update that corrects the crash in {part} on <node>, or send the trace to the kernel's vendor."
+REPORT = "Look for an update that fixes the crash in {part} on <node>, or send the trace to the kernel vendor."
 FILE_SYSTEMS = ("ocfs2", "gfs2", "gfs", "xfs", "ext3", "ext4", "btrfs")
 CHECK_FILE_SYSTEM = "Check the file system of type <module> while it is unmounted on all nodes."
 RESTART = "Restart <node> at the next opportunity: the locks of the process are never released."

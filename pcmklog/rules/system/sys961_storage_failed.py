@@ -52,7 +52,7 @@ HARMLESS = re.compile(
     r"\b(?:dev|device) (?:sr|fd|loop|zram|ram|nbd|drbd)\d|Synchronize Cache|DISCARD|WRITE_(?:ZEROES|SAME)"
 )
 OF_SERVER = """1. [reads] Check the file server, and the network between it and <node>.
-2. [reads] See which file systems depend on it, and their timeouts:
+2. [reads] Check which file systems depend on it, and their timeouts:
    @show-nfs-mounts"""
 SBD = "select distinct fields->>'device' as disk from event where kind like 'sbd.%' and fields->>'device' is not null"
 

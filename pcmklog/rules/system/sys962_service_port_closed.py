@@ -128,7 +128,7 @@ def _report_listener(store: Store, run: Run, listener: OtherListener) -> Iterato
         if other != peer_line and not find_own_values(store, other.text, other.node, run.node, path)
     ]
     also = (
-        f" Unless it is meant for {peer_line.node} alone, also set {join_first(others, MAX_LINES, ', ')}."
+        f" Unless the setting is meant only for {peer_line.node}, also set {join_first(others, MAX_LINES, ', ')}."
         if others
         else " "
     )

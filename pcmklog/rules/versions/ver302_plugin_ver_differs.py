@@ -15,7 +15,7 @@ membership looks healthy meanwhile.
    @start-plugin-v1
 2. Enable Pacemaker, which is a service of its own now:
    @enable-service unit=pacemaker on=each
-3. [reads] See that the blocks are equal; without `ver` it is 0:
+3. [reads] Check that the blocks are equal; without `ver` it is 0:
    @show-service-block
 4. [interrupts] If a node with `ver: 1` hangs meanwhile, stop the DC with `ver: 0`.
 """

@@ -10,8 +10,8 @@ Both sides may start the same resources: each elects its own DC and tries to fen
 cannot exchange messages with Pacemaker on another stack.
 
 ## What to do
-1. [interrupts] Run one stack, with one key, on all nodes. Stop the smaller group of nodes, which stops their resources,
-   change them to the stack of the others, and start them again.
+1. [interrupts] Run one stack, with one key, on all nodes. Stop the smaller group of nodes; this stops their resources.
+   Then switch these nodes to the stack that the others use, and start them again.
 2. [reads] Check which stack each node runs then:
    @show-corosync-release
    @show-stack

@@ -110,7 +110,7 @@ def _report_unknown_requests(store: Store) -> Iterator[Finding]:
         dumps = (one for one in events if one.node == node and f'"{request.name}"' in one.text)
         yield Finding(
             node,
-            f"Pacemaker on {node or NOBODY} did not know the request {request.name} at {clock(first.ts)}{again}.",
+            f"Pacemaker on {node or NOBODY} did not recognise the request {request.name} at {clock(first.ts)}{again}.",
             at=first.ts,
             until=group[-1].ts if len(group) > 1 else None,
             evidence=tuple(one.id for one in (*group[:MAX_EVIDENCE], *islice(dumps, MAX_EVIDENCE))),

@@ -103,7 +103,7 @@ def _pair_units(cib: Cib, colocation: Colocation, primary_end: slice) -> Iterato
 
 def _depend_by_colocation(cib: Cib, each: Colocation) -> Iterator[Dependency]:
     for unit, primary, role, primary_role in _pair_units(cib, each, LAST) if each.score >= INFINITY else ():
-        text = f"the constraint {each.id} places {_name_role(each.resource, role)} with "
+        text = f"the constraint {each.id} colocates {_name_role(each.resource, role)} with "
         text += _name_role(each.primary, primary_role)
         is_critical = _get_resource(cib, each.resource).meta.flag("critical", default=True)
         influence = parse_bool(cib.elements[each.id].get("influence") if each.id else "", default=is_critical)

@@ -33,14 +33,15 @@ STEPS = {
     "hard-error": ("Repair what the agent reports, then let the cluster try again", "@clean-up-on-node resource node"),
     "fatal-error": ("Correct the parameters of the resource, then let the cluster try again", "@clean-up resource"),
     "on-fail": ("Check the service and remove the cause, then let the cluster probe it again", "@clean-up resource"),
-    "unclean": ("[reads] See whether the node has been fenced", "@show-fencing-history"),
+    "unclean": ("[reads] Check whether the node has been fenced", "@show-fencing-history"),
     "quorum": ("[changes] Bring back enough nodes or votes; see which are missing", "@show-quorum"),
     "ticket": (
         "[reads] See where the ticket is. If no other site has it, `pcmklog why` shows the command that grants it here",
         "@show-tickets",
     ),
     "no-promotion-score": (
-        "[reads] Only the agent sets the score: read in its log why it trusts no copy, and compare its node attributes",
+        "[reads] Only the agent sets the score: check its log to see why it does not trust any copy, "
+        "and compare its node attributes",
         "@show-attributes",
     ),
 }
@@ -93,7 +94,7 @@ def _write_step(sentence: str, command: str, **arguments: str) -> str:
 def _lift_setting(reason: Reason, cib: Cib) -> str:
     pair = cib.elements.get(reason.ids[0])
     name = pair.get("name") if pair else ""
-    sentence, value = "If it is no longer meant to be so, change it", LIFTING_VALUES.get(name, "")
+    sentence, value = "If this setting is no longer intended, change it", LIFTING_VALUES.get(name, "")
     value = str(len(cib.nodes)) if name == "clone-max" else value
     sentence = (_warn_of_fencing(reason, cib) if reason.kind == "unmanaged" else "") + sentence
     if not name:
@@ -114,15 +115,20 @@ def _warn_of_fencing(reason: Reason, cib: Cib) -> str:
     if not (gone and cib.is_fencing_enabled and placement.status.has_fence_device):
         return ""
     node = gone[0] if SAFE_NAME.fullmatch(gone[0]) else "the node"
-    effect = "" if cib.fences_by_power_off else ", which can power it on if it is off"
-    return f"Resources count as active on {node}: while that is out, this step makes the cluster fence it{effect}. "
+    effect = "" if cib.fences_by_power_off else ", which can power the node on if it is off"
+    return (
+        f"Resources count as active on {node}: while that node is out of the cluster, "
+        f"this step makes the cluster fence it{effect}. "
+    )
 
 
 def _lift_location(reason: Reason, cib: Cib) -> str:
     node = reason.node or ""
     resource = cib.elements[reason.subject].get("rsc") if reason.subject in cib.elements else ""
     if reason.subject == f"cli-ban-{resource}-on-{node}":
-        return _write_step("Clear the ban that a move or a ban left behind", "@clear-ban", resource=resource, node=node)
+        return _write_step(
+            "Clear the ban left behind by a move or ban command", "@clear-ban", resource=resource, node=node
+        )
     if fence := _find_drbd_fence(reason, cib):
         return _restore_current_copy(fence, node, cib)
     tested = [name for name in reason.attributes if not name.startswith("#")]
@@ -148,11 +154,11 @@ def _give_attribute(reason: Reason, cib: Cib, tested: list[str], former_value: s
     is_plain = len(tested) == 1 or name not in own
     value = _find_required_value(reason.subject, name, cib) or former_value
     value = (value or _find_allowed_value(reason.subject, name, cib)) * is_plain
-    sentence = "Give the node the attribute that the rule asks for"
+    sentence = "Set the node attribute that the rule requires"
     steps = [_write_step(sentence, "@set-node-attribute", node=node, name=name, value=value)]
     held = ((one.name, one.attributes[name]) for one in cib.nodes.values() if name in one.attributes)
     for peer, found in [pair for pair in held if pair[1].owner == "status"][:MAX_PEERS]:
-        sentence = "Make it permanent on a node that would lose it at its next restart"
+        sentence = "Make the attribute permanent on any node that would lose it at its next restart"
         steps.append(_write_step(sentence, "@set-node-attribute", node=peer, name=name, value=found.value))
     return "\n   ".join(steps)
 
@@ -231,7 +237,8 @@ def _lift_fencing(reason: Reason, _cib: Cib) -> str:
 
 def _lift_shutdown_lock(_reason: Reason, _cib: Cib) -> str:
     sentence = (
-        "Switch the lock off, so that another node takes over. To keep it for short reboots, set shutdown-lock-limit "
+        "Disable the lock, so that another node takes over. To keep the lock for short reboots, "
+        "set shutdown-lock-limit "
         "instead"
     )
     return _write_step(sentence, "@set-property", property="shutdown-lock", value="false")
@@ -268,7 +275,7 @@ def _lift_utilization(reason: Reason, cib: Cib) -> str:
     guests.update(one for one, state in placement.resources.items() if node in state.running_on)
     needed = sum(cib.resources[one].utilization.number(name) for one in guests)
     is_enough = needed > cib.nodes[node].utilization.number(name)
-    sentence = "Raise the capacity of the node, or lower what the resources need"
+    sentence = "Raise the capacity of the node, or lower the resources' requirements"
     return _write_step(sentence, "@set-node-capacity", node=node, name=name, value=str(needed) * is_enough)
 
 

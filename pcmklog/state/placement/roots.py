@@ -288,7 +288,7 @@ class _Finder:
         hosts = [self.status.nodes[node] for node in state.running_on]
         leaving = [host.name for host in hosts if host.is_shutting_down and not host.unclean_because]
         if node := next(iter(leaving), "") if hosts else self.status.locks.get(resource.id):
-            text = f"shutdown-lock=true keeps what ran on {node} locked to it while it is shut down"
+            text = f"shutdown-lock=true keeps what ran on {node} locked to that node while it is shut down"
             for other in sorted(self.strikes.nodes - {node}):
                 ids = self.cib.properties.ids("shutdown-lock")
                 yield Reason("shutdown-lock", resource.id, other, ids, text, subject=node)
@@ -342,7 +342,7 @@ class _Finder:
         for node, count in self.status.fail_counts.get(resource.id, {}).items():
             if count.count >= threshold > 0 and not is_ignored:
                 last = [failure for failure in state.failures if failure.node == node][-1:]
-                text = "its fail count there is INFINITY"
+                text = "its fail count on that node is INFINITY"
                 if count.count < INFINITY:
                     text = f"it has failed there {times(count.count)}, with migration-threshold={threshold}"
                 text = (
@@ -429,7 +429,7 @@ class _Finder:
             for node in sorted(self.strikes.nodes):
                 capacity = self.cib.nodes[node].utilization
                 if parse_int(need.value) > capacity.number(name):
-                    text = f"{resource.id} needs {name}={need.value}, and {node} has {capacity.number(name)} in all"
+                    text = f"{resource.id} needs {name}={need.value}, and {node} has {capacity.number(name)} in total"
                     yield Reason("utilization", resource.id, node, (need.id, *capacity.ids(name)), text)
 
     def _check_promotion_scores(self, resource: Resource, state: ResourceState) -> Iterator[Reason]:

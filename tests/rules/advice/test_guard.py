@@ -38,7 +38,7 @@ def test_inferred_damage_gives_the_check_alone(signs):
 
 def test_what_stands_before_the_mark_is_kept():
     step = render("1. [interrupts] Reboot it. [loses-data] Format the disk. Then mount it.")
-    assert step.text.startswith("Reboot it. See whether")
+    assert step.text.startswith("Reboot it. Check whether")
     assert "Format" not in step.text
     assert "mount" not in step.text
 

@@ -26,7 +26,7 @@ def write_problem(folder, name, kind="setup", more=""):
 kind = "{kind}"
 title = "the ledger is {name}"
 what = "So it is said."
-check = "See whether <vault> is {name}"
+check = "Check whether <vault> is {name}"
 command = "ls /srv/<vault>"
 remedy = "Undo what made it {name}."
 sources = ["https://example.com/{name}"]
@@ -61,7 +61,7 @@ def test_two_causes_of_one_line_are_candidates_with_their_checks(site):
     assert list_named(report) == {"full": False, "sealed": False}
     assert [entry["text"].split(" the ledger")[0] for entry in incident["cause"]] == ["Not proven. Either", "Or"]
     assert incident["now"][0].splitlines() == [
-        "See whether vault-7 is full. On alpha:",
+        "Check whether vault-7 is full. On alpha:",
         "`ls /srv/vault-7`",
         "If the ledger is full, then: Undo what made it full.",
     ]

@@ -46,7 +46,7 @@ def advise_removal(store: Store, retired: Sequence[RetiredNode]) -> Iterator[Rem
         settings.append(f"lower the votes of the quorum device to {len(remaining) - 1}")
     if sets_two_node:
         condition = "" if setup.placement else "if a fence device works for each node "
-        settings.append(f'{condition}put "two_node: 1" into its section quorum')
+        settings.append(f'{condition}add "two_node: 1" to its quorum section')
     values = {
         "retired": listing(node.name for node in retired),
         "remaining": listing(remaining),

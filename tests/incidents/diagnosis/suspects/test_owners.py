@@ -350,7 +350,7 @@ def complain(error, *seconds):
             "connect to 192.0.2.9: No route to host",
             "candidate",
             "192.0.2.9, from the parameter ip of pdu: either",
-            "See whether 192.0.2.9 is the address of pdu",
+            "Check whether 192.0.2.9 is the address of pdu",
         ),
     ],
 )
