@@ -2,13 +2,15 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from typing import assert_never
 
 from pcmklog import packaged
 from pcmklog.incidents.claims import concluded
 from pcmklog.incidents.claims.base import Claim
 from pcmklog.incidents.claims.concluded import Conclusion
-from pcmklog.incidents.diagnosis.catalogue import fill_entry
+from pcmklog.incidents.diagnosis.catalogue import fill_entry, get_entry
+from pcmklog.model import Finding
 from pcmklog.rules.known.words import describe_match
 from pcmklog.state.config.values import HIDDEN, ValueChange
 from pcmklog.words import NOBODY, clock, duration, list_first, listing
@@ -339,8 +341,16 @@ def describe_mechanism(claim: Claim) -> str:
     if not isinstance(claim, concluded.EffectStands):
         return fill_entry("mechanisms", type(claim).__name__, {})
     names = {name: getattr(claim, name) for name in ("target", "user", "need")}
-    own = fill_entry("mechanisms", f"{claim.effect} {claim.part}", names)
-    return own or fill_entry("mechanisms", claim.effect, names)
+    keys = f"{claim.effect} {claim.user.lower()}", f"{claim.effect} {claim.part}", claim.effect
+    return next(filter(None, (fill_entry("mechanisms", key, names) for key in keys)), "")
+
+
+def describe_reactions(findings: Sequence[Finding]) -> list[str]:
+    """Return why the cluster answers these faults as it did, for a reader who does not know Pacemaker."""
+    codes = {one.id: one.code for one in findings}
+    links = {f"{codes.get(cause)} {one.code}" for one in findings for cause in one.caused_by}
+    links |= {*codes.values()}
+    return [one["text"] for one in get_entry("reactions").values() if links.intersection(one["links"])]
 
 
 def describe_grounds(claim: Claim) -> str:

@@ -73,8 +73,17 @@ def describe_harm_and_cause(report: IncidentReport) -> str:
     return harm
 
 
+def is_caused_by_change(report: IncidentReport) -> bool:
+    """Return whether a change is the cause, and says more than its effect; that a process was killed does not."""
+    causes = report.select_graded("cause")
+    return any(isinstance(claim, concluded.EffectStands) and claim.effect != "killed" for claim in causes)
+
+
 def _belongs_in_headline(report: IncidentReport) -> bool:
-    """Return whether the catalogue has the cause of the headline's own failure named even without an outage."""
+    """Return whether the cause is named even without an outage: a change, or one that the catalogue marks."""
+    finding = report.headline.finding
+    if is_caused_by_change(report) and get_impact(finding.code).text and not finding.resources:
+        return True
     kinds = (claim.kind for claim in report.select_graded("cause") if isinstance(claim, concluded.Concluded))
     return report.root.id == report.headline.finding.id and any(get_entry(kind).get("in_headline") for kind in kinds)
 

@@ -77,6 +77,8 @@ FIND_SIGNAL = (
 CORRECT = "[changes] Fix the problem on <node> that this error reports."
 FENCED = "Fencing ended this failure. Before the next stop or move,"
 START_CLUSTER = "If the cluster is not running on <node>, start it:\n@start-cluster"
+RESTART_CLUSTER = "Then restart the cluster on <node>, so that Corosync reads the file again:\n@restart-cluster"
+COROSYNC_FILES = "/etc/corosync/"
 CLEAN_UP = "Then clear the failure, so that the cluster tries again:\n@clean-up"
 AFTER_REPAIR = "After the repair, clear the failure; until then the cluster might not try <node> again:\n@clean-up"
 ALLOW = "Then clear the failure, so that <node> may run the resource again:\n@clean-up-on-node"
@@ -407,7 +409,10 @@ def _apply_remedy(store: Store, report: IncidentReport, remedy: Remedy) -> Itera
                 steps.insert(-1, CLEAR_MOVE_FIRST)
                 values, left = values | {"constraint": left.id, "moved": left.resource}, None
         elif finding.node and _needs_start(report, finding) and "@restart-" not in remedy.step:
-            steps.append(START_CLUSTER)
+            is_loaded = values.get("path", "").startswith(COROSYNC_FILES) and has_pacemaker_started(
+                store, finding.node, finding.at
+            )
+            steps.append(RESTART_CLUSTER if is_loaded else START_CLUSTER)
     if step := _render(store, finding, "\n".join(steps), values, (*remedy.signs, *_list_error_signs(report, finding))):
         nodes = remedy.values.get("node") or finding.node, *finding.nodes * bool(remedy.failure)
         yield Action(step, nodes, restores, guards_data=DATA_GUARD in remedy.signs and finding.operation == "start")

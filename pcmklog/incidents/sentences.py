@@ -396,7 +396,7 @@ def _describe_node_state(state: NodeState, *, is_plural: bool) -> str:
         return f"{has} had no Pacemaker running since {clock(state.since)}"
     doubt = f", but these logs do not show {its} Pacemaker" if state.is_pacemaker_unseen else ""
     return {
-        "member": ("are members again" if is_plural else "is a member again") + doubt,
+        "member": f"{has} rejoined the cluster{doubt}",
         "booted": describe_return(state.absence, is_plural=is_plural),
         "separated": f"{is_} running but {has} not rejoined the other nodes",
         "stopped": f"stopped {its} cluster software at {clock(state.since)}",

@@ -183,8 +183,11 @@ def join_names(names: Iterable[str]) -> str:
     return join_first([*names], NAMED)
 
 
-def describe_time_range(report: Report) -> str:
-    """Describe the requested time range and how much lies outside it; return "" for the whole bundle."""
+def describe_time_range(report: Report, *, is_brief: bool = False) -> str:
+    """Describe the requested time range and how much lies outside it; return "" for the whole bundle.
+
+    The brief form stands below the date and zone of the logs, and does not repeat them.
+    """
     asked = get_section(report, "window")
     if not asked:
         return ""
@@ -192,11 +195,13 @@ def describe_time_range(report: Report) -> str:
         wording.format_count(number, key[:-1]) for key, number in get_section(asked, "outside").items() if number
     ]
     rest = f"; outside of it: {', '.join(outside)}" if outside else ""
-    times = wording.format_short_range(asked.get("since"), asked.get("until"))
+    same_day = get_section(report, "bundle")["span"][0] if is_brief and wording.find_single_date(report) else None
+    times = wording.format_short_range(asked.get("since"), asked.get("until"), same_day)
+    times += "" if is_brief else f" {wording.get_zone_name()}"
     if asked.get("incident"):
         return f"Only incident {asked['incident']}{rest}"
     service = f"only the service {asked['service']}" if asked.get("service") else ""
-    scope = ", ".join(filter(None, (asked.get("since") and f"time range {times} {wording.get_zone_name()}", service)))
+    scope = ", ".join(filter(None, (asked.get("since") and f"time range {times}", service)))
     return f"{scope[:1].upper()}{scope[1:]}{rest}"
 
 

@@ -14,7 +14,7 @@ from pcmklog.incidents.claims.concluded import KnownProblem
 from pcmklog.incidents.claims.observed import Found
 from pcmklog.incidents.downtime import measure_downtime
 from pcmklog.incidents.grades import is_symptom, states_reason
-from pcmklog.incidents.headline import name_main_cause
+from pcmklog.incidents.headline import is_caused_by_change, name_main_cause
 from pcmklog.incidents.impact import describe_effect, get_impact
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.leads.wording import describe_subject
@@ -167,11 +167,12 @@ def summarize_cause(report: IncidentReport) -> str:  # noqa: PLR0911 - one case 
 def name_cause_briefly(report: IncidentReport) -> str:
     """Return the cause in the fewest words; where it is open, with the fault that took the services down."""
     cause = find_main_cause(report)
-    if cause is None and report.outages and report.grade != "cause":
+    if cause is None and report.outages and report.grade != "cause" and not report.headline.finding.resources:
         return f"{_summarize_finding(report.headline.finding)}; cause unknown"
     if cause is None and report.grade != "cause":
         return "cause unknown" if report.diagnosis else "cause not examined"
-    return ("" if isinstance(cause, Found) else name_main_cause(report)) or summarize_cause(report)
+    is_finding = isinstance(cause, Found) and not is_caused_by_change(report)
+    return ("" if is_finding else name_main_cause(report)) or summarize_cause(report)
 
 
 def find_main_cause(report: IncidentReport) -> AnyClaim | None:

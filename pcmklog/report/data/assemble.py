@@ -206,6 +206,7 @@ def _window(window: Window, findings: Sequence[Finding]) -> Section:
     return {
         "since": format_iso(window.since) if window.since > -inf else None,
         "until": format_iso(window.until) if window.until < inf else None,
+        "around": format_iso(window.around),
         "incident": window.incident,
         "service": window.service,
         "nearest": [

@@ -302,6 +302,7 @@ class WindowRow(TypedDict, total=False):
 
     since: str | None
     until: str | None
+    around: str | None
     incident: str | None
     service: str | None
     nearest: list[NearIncident]

@@ -1,11 +1,10 @@
-"""The post-mortem for the customer, `--format postmortem`: one incident, with only what belongs to it.
+"""The post-mortem for the customer, `--format postmortem`: one incident in full, and the others in short.
 
 It quotes messages without their timestamps, which may be of another time zone.
 """
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import islice
 from pathlib import PurePosixPath
@@ -20,7 +19,7 @@ from pcmklog.report.markdown.markup import (
     format_prose,
     format_table,
 )
-from pcmklog.report.postmortem.tables import TimelineCells, format_timeline
+from pcmklog.report.postmortem.tables import format_timeline
 from pcmklog.report.postmortem.types import (
     NOTES,
     Entry,
@@ -35,6 +34,7 @@ from pcmklog.words import COMMAND, full_stop, listing
 
 MAX_ROWS = 12
 MAX_OPEN, MAX_RESPONSES, MAX_FAILURES = 3, 2, 4
+CHOICES = ("incident", "service", "around")  # keys of `window` that ask for one story
 KINDS = (
     "noted",
     "down",
@@ -81,10 +81,8 @@ def _write_story(report: Report, incident: Incident) -> Iterator[str]:
     yield from _write_part("Impact", [write_text(_get_text(entry)) for entry in incident["impact"]])
     yield from _write_part("Cause", _write_cause(incident))
     yield from _write_part("Timeline", _write_timeline(incident))
-    yield from _write_part(
-        "State at the end of the logs", [write_text(" ".join(entry["text"] for entry in incident["state"]))]
-    )
-    steps = [step for step in incident["actions"] if step not in incident.get("for_engineer", ())]
+    yield from _write_part("State at the end of the logs", [write_text(" ".join(map(_get_text, incident["state"])))])
+    steps = _list_steps(incident)
     yield from write_steps("## What to do", steps)
     yield describe_command_zone(report, COMMAND.findall("".join(steps)))
     yield from write_steps("## How to prevent it", incident["prevention"])
@@ -104,7 +102,7 @@ def _write_cause(incident: Incident) -> Iterator[str]:
     """Yield the cause with its grounds, or what is known without one.  A headline may be the cause itself."""
     causes = select_entries(incident, "cause")
     is_traced = any("for_customer" in one for one in causes)  # to an act, which then comes before its effect
-    effects = [one for one in causes if is_traced and one["finding"]]
+    effects = [one for one in causes if is_traced and one["finding"] and "for_customer" not in one]
     cited = [one for one in incident["evidence"] if one["basis"] == NOTES]
     if is_concluded(incident):
         yield from _write_entries([*causes, *cited])
@@ -113,9 +111,13 @@ def _write_cause(incident: Incident) -> Iterator[str]:
     yield from _write_entries(cited)
     failures = [one for one in (*effects, *incident.get("failure", ())) if one.get("brief") != ""]
     yield _write_paragraph("Trigger", incident["trigger"])
-    yield _write_paragraph("What failed", sorted(failures, key=lambda one: one["at"] or "")[:MAX_FAILURES])
+    failures = sorted(failures, key=lambda one: one["at"] or "")[:MAX_FAILURES]
+    yield _write_paragraph(
+        "What followed" if incident.get("grade") == "cause" else "What failed",
+        [*failures, *incident.get("reactions", ())],
+    )
     yield _write_paragraph("Made worse by", incident["worse"])
-    if incident["suspects"] and (incident.get("not_established") or not causes):
+    if incident["suspects"] and (incident.get("not_established") or all(one["finding"] for one in causes)):
         yield "The following may have led to the incident, but the logs do not prove this."
         yield from _write_entries(incident["suspects"])
 
@@ -151,17 +153,11 @@ def _write_timeline(incident: Incident) -> Iterator[str]:
             (
                 one.time,
                 one.entry["node"] or "",
-                _write_event(one),
+                f"{one.kind}: {one.text}" if one.entry["kind"] == "repair" else one.text,
             )
             for one in format_timeline(rows, incident["date"])
         )
         yield format_table(("Time", "Node", "What happened"), (map(escape_markdown, row) for row in cells))
-
-
-def _write_event(row: TimelineCells) -> str:
-    """Return the text of a row without the time that stands beside it."""
-    text = re.sub(rf" at {row.time}(?=[.:;] |\.?$)", "", row.text, count=1) if row.entry["findings"] else row.text
-    return f"{row.kind}: {text}" if row.entry["kind"] == "repair" else text
 
 
 def _select_rows(incident: Incident) -> list[TimelineEntry]:
@@ -186,9 +182,32 @@ def _write_closing(report: Report, told: Sequence[Incident]) -> Iterator[str]:
             yield from (escape_markdown(request["text"]), format_code_block(request["commands"], "sh"))
     ids = [one["id"] for one in told]
     others = [row for row in facts.get_rows(report, "incidents") if row["id"] not in ids]
-    lasting = [row["title"] for row in others if row.get("open")]
-    yield from _write_part("Other incidents that are still open", [write_list(lasting[:MAX_OPEN])])
-    yield from ("---", f"*{escape_markdown(' '.join(_describe_basis(report, told, len(others))))}*")
+    if any(map(facts.get_section(report, "window").get, CHOICES)):
+        lasting, left_out = [row["title"] for row in others if row.get("open")], len(others)
+        yield from _write_part("Other incidents that are still open", [write_list(lasting[:MAX_OPEN])])
+    else:
+        left_out = 0
+        yield from _write_part("Other incidents", _write_others(postmortem, others))
+    yield from ("---", f"*{escape_markdown(' '.join(_describe_basis(report, told, left_out)))}*")
+
+
+def _write_others(postmortem: Postmortem, rows: Sequence[Row]) -> Iterator[str]:
+    """Yield a short section for each incident, in order of time."""
+    written = {one["id"]: one for one in (*postmortem["incidents"], *postmortem.get("other_incidents", ()))}
+    for row in sorted(rows, key=lambda row: row["began"] or ""):
+        began = row["began"] and wording.format_timestamp(row["began"]).partition(".")[0]
+        yield f"### Incident {', '.join(filter(None, (row['id'], began, row.get('open') and 'still open')))}"
+        if (one := written.get(row["id"])) is None:
+            yield write_text(row["title"])
+            continue
+        yield f"**{escape_markdown(full_stop(_get_text(one['title'])))}**"
+        yield _write_paragraph("Impact", one["impact"])
+        yield _write_paragraph("Cause", select_entries(one, "cause"))
+        yield from write_steps("**What to do:**", _list_steps(one))
+
+
+def _list_steps(incident: Incident) -> list[str]:
+    return [step for step in incident["actions"] if step not in incident.get("for_engineer", ())]
 
 
 def _has_own_steps(incident: Incident) -> bool:
@@ -208,7 +227,7 @@ def _describe_basis(report: Report, told: Sequence[Incident], others: int) -> It
         yield f"There are no logs from {listing(unlogged)}."
     yield from islice(_describe_gaps(report, told), MAX_OPEN)
     if others := others + facts.get_section(facts.get_section(report, "window"), "outside").get("incidents", 0):
-        yield f"This report leaves out {wording.format_count(others, 'other incident')}."
+        yield f"This report leaves out {wording.format_count(others, 'other incident')} in these logs."
     if notes := facts.get_section(report, "case_notes"):
         yield f"With the conclusions of {notes['author'] or 'the case notes'}."
 

@@ -175,7 +175,7 @@ def suggest_reading(report: Report) -> str:
     if facts.has_no_logs(report):
         return "Add the logs of the nodes, if a service failed: most faults show only there."
     command = f"`pcmklog evidence {bundle} --around '<time>'`"
-    return f"If a service failed all the same, see what changed and what is new at that time:\n{command}"
+    return f"If a service failed anyway, check what changed and what was new at that time:\n{command}"
 
 
 def _list_further(report: Report, reports: Sequence[IncidentReport], in_full: Collection[str]) -> list[Note]:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
 from datetime import datetime
 from math import inf
@@ -13,14 +13,16 @@ from pcmklog.incidents.claims.observed import (
     EndState,
     Found,
     HostRecorded,
+    NodeEndState,
     NoPlace,
     PrimaryLost,
+    RuleStates,
     ServiceDown,
     ServiceEndState,
 )
-from pcmklog.incidents.conclusions import describe_grounds, describe_mechanism
+from pcmklog.incidents.conclusions import describe_grounds, describe_mechanism, describe_reactions
 from pcmklog.incidents.grades import ACTS
-from pcmklog.incidents.headline import describe_harm_and_cause, name_cause, name_main_cause
+from pcmklog.incidents.headline import describe_harm_and_cause, is_caused_by_change, name_cause, name_main_cause
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.outage_sentences import describe_harm, describe_outage_briefly, describe_parts
 from pcmklog.incidents.sentences import (
@@ -30,6 +32,7 @@ from pcmklog.incidents.sentences import (
     introduce_causes,
     introduce_claim,
     introduce_suspect,
+    state_claim,
 )
 from pcmklog.model import SEVERITIES
 from pcmklog.report import wording
@@ -39,7 +42,7 @@ from pcmklog.rules.advice.next_step import find_first_safe_step
 from pcmklog.state.resources.blocked import REPORTING_VARIANTS
 from pcmklog.state.resources.tables import Outage
 from pcmklog.store import Row
-from pcmklog.words import day, format_iso, local
+from pcmklog.words import day, format_iso, listing, local
 
 MAX_OUTAGES = 6
 MAX_RELATED = 6
@@ -71,11 +74,7 @@ def _write_parts(report: IncidentReport, number: int, local_time: str | None, *,
     cause = [entry | {"grade": grade} for entry, grade in zip(cause, report.grades, strict=True)]
     failure = [_make_entry(report, headline, Sentence(event))] if explained else []
     heading = _make_entry(report, headline, Sentence(title))
-    if (
-        not explained
-        and any(map(_adds_to_headline, report.select_graded("cause")))
-        and (why := name_main_cause(report))
-    ):
+    if not explained and is_caused_by_change(report) and (why := name_main_cause(report)):
         heading["for_customer"] = f"{title} The cause: {why}."
     if (
         failure
@@ -103,6 +102,7 @@ def _write_parts(report: IncidentReport, number: int, local_time: str | None, *,
         "cause": cause,
         "not_established": _describe_lack(report),
         "grounds": _write_grounds(report),
+        "reactions": [make_entry(text, basis="inferred") for text in describe_reactions(report.findings)],
         "suspects": [*_write_suspects(report, proof)],
         "evidence": evidence,
         "nearby": [*_write_causes(report, report.nearby, is_nearby=True)],
@@ -124,11 +124,6 @@ def _write_parts(report: IncidentReport, number: int, local_time: str | None, *,
         "timeline_left_out": 0,
         "leads": {},
     }
-
-
-def _adds_to_headline(claim: AnyClaim) -> bool:
-    """Return whether a cause says more than its effect does; that a killed process was killed does not."""
-    return isinstance(claim, EffectStands) and claim.effect != "killed"
 
 
 def _write_grounds(report: IncidentReport) -> list[Entry]:
@@ -186,6 +181,8 @@ def _make_entry(report: IncidentReport, claim: AnyClaim, sentence: Sentence, *, 
     if isinstance(claim, NoPlace) and claim.reason.ids:  # only the page has ids of the CIB
         plain = replace(claim, reason=claim.reason._replace(ids=()))
         entry["for_customer"] = entry["brief"] = introduce_claim(plain).text
+    elif isinstance(claim, RuleStates) and claim.role == "cause":
+        entry["for_customer"] = entry["brief"] = state_claim(replace(claim, at=None))
     return entry
 
 
@@ -226,20 +223,33 @@ def _write_causes(report: IncidentReport, claims: Sequence[AnyClaim], *, is_near
     reason = diagnosis.reason if diagnosis else None
     sentences = introduce_causes(lines, reason, is_nearby=is_nearby)
     commands = {claim.evidence for claim in claims if isinstance(claim, ACTS)}
-    concluded = {claim.evidence for claim in claims if isinstance(claim, EffectStands)}
+    concluded = {claim.evidence: claim for claim in claims if isinstance(claim, EffectStands)}
+    repeated = [claim for claim in claims if because and _repeats_headline(claim, because, commands)]
     for claim, sentence in zip(claims, sentences, strict=True):
         is_quoted = isinstance(claim, Conclusion) and claim.evidence in commands  # the command has its line
         has_line = not is_quoted and (shows_root or not isinstance(claim, Found))
         entry = _make_entry(report, claim, sentence, has_line=has_line)
-        if isinstance(claim, ACTS) and claim.evidence in concluded:  # the conclusion has its time and node
-            entry["for_customer"] = introduce_claim(replace(claim, at=None, node=None), report.find_line(claim)).text
+        if isinstance(claim, ACTS) and claim.role in ("cause", "before"):
+            act, line = replace(claim, role="before"), report.find_line(claim)
+            dated, bare = (introduce_claim(one, line).text for one in (act, replace(act, at=None, node=None)))
+            conclusion = concluded.get(claim.evidence)  # it has the time and the node
+            entry["for_customer"] = bare if conclusion else dated
+            entry["brief"] = bare if conclusion and conclusion not in repeated else dated
         elif isinstance(claim, EffectStands) and claim.role == "cause":
             plain = claim if claim.part in LINKING_PARTS else replace(claim, part="")
             entry["for_customer"] = entry["brief"] = introduce_claim(plain).text
-            is_in_headline = because and because == name_cause(claim)
-            if is_quoted and is_in_headline and not (plain.part or claim.nodes[1:]):
-                entry["brief"] = ""
+        if claim in repeated:
+            entry["brief"] = ""
         yield entry if sentence.text else entry | {"at": None}
+
+
+def _repeats_headline(claim: AnyClaim, because: str, commands: Collection[object]) -> bool:
+    """Return whether a cause says no more than the headline and the quoted `commands` do."""
+    if isinstance(claim, EffectStands):
+        is_plain = claim.evidence in commands and claim.part not in LINKING_PARTS and not claim.nodes[1:]
+    else:
+        is_plain = isinstance(claim, NoPlace) and bool(commands) and not claim.is_older_than_logs
+    return is_plain and name_cause(claim) == because
 
 
 def _write_related(report: IncidentReport) -> list[Entry]:
@@ -255,6 +265,8 @@ def _write_states(report: IncidentReport, *, is_alone: bool) -> list[Entry]:
     texts = describe_end_states(report.state) if is_whole else map(describe_claim, known)
     news = " ".join(describe_end_states([one for one in known if not _is_in_impact(one, report)][:MAX_STATES]))
     entries = _limit([*map(make_entry, texts)], MAX_STATES, "entry")
+    if out := [one.name for one in known if isinstance(one, NodeEndState) and not one.is_well]:
+        entries[-1]["for_customer"] = f"{entries[-1]['text']} In this state, {listing(out)} cannot take over services."
     return [entry | {"brief": "" if at else news} for at, entry in enumerate(entries)]
 
 

@@ -160,7 +160,7 @@ def _merge_timeline(incident: Incident, conclusion: Conclusion) -> None:
             rows.append(new)
         elif not same["linked"]:
             same["kind"], same["linked"] = new["kind"], True
-    rows.sort(key=lambda row: row["at"] or "")
+    rows.sort(key=lambda row: (not row["at"], row["at"] or ""))
     numbers = {row["number"]: number for number, row in enumerate(rows, 1) if row["number"]}
     incident["timeline"] = [row | {"number": number} for number, row in enumerate(rows, 1)]
     places = {row["source"]: row["number"] for row in incident["timeline"]}

@@ -13,7 +13,7 @@ def describe_numbers(texts: Iterable[str]) -> str:
     """Return a sentence for each number that these lines do not spell out.
 
     >>> describe_numbers(["Action 4 (db_monitor_5000) on n1 failed (target: 0 vs. rc: 9): Error"])
-    '9 (OCF status) means: failed as promoted (master).'
+    'OCF status 9 means: failed as promoted (master).'
     """
     numbers = [*dict.fromkeys(one for text in texts for one in decode_bare_numbers(text))][:MAX_NUMBERS]
-    return " ".join(f"{one.number} ({one.family}) means: {one.meaning}." for one in numbers)
+    return " ".join(f"{one.family} {one.number} means: {one.meaning}." for one in numbers)

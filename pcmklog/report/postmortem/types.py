@@ -189,7 +189,8 @@ class Incident(TypedDict):
     failure: list[Entry]
     cause: list[Entry]  # all that is known on the cause, of any grade; views show `select_entries`
     not_established: str  # what stands in the place of a cause
-    grounds: NotRequired[list[Entry]]  # the tests that the cause has passed, or the model that proves it
+    grounds: NotRequired[list[Entry]]  # how the cause leads to the failure, and the tests that it has passed
+    reactions: NotRequired[list[Entry]]  # why the cluster answered a failure as it did
     suspects: list[Entry]
     evidence: list[Entry]
     nearby: list[Entry]  # a first fault that is not shown to have led to the headline, with its own cause

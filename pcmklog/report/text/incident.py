@@ -59,9 +59,11 @@ class IncidentWriter:
                 continue
             if self.position == "minor":
                 rank = max(rank, FOURTH)
-            elif self.is_first and part == "failure" and not self.has_cause:
+            elif self.is_first and part == "failure" and (entries[0]["quote"] or not self.has_cause):
                 rank = FIRST
-            if part == "suspects":
+            if part == "evidence" and not entries[0]["lines"]:  # what a number means
+                yield from self._write_part(part, "Note", entries, LAST)
+            elif part == "suspects":
                 yield from self._write_suspects(entries, max(rank, THIRD) if self.has_cause else rank)
             else:
                 yield from self._write_part(part, label, entries, rank)
@@ -75,8 +77,9 @@ class IncidentWriter:
         if not self.details:
             if part == "ruled_out" and self.has_cause:
                 return []
-            entries = [one | {"text": one.get("brief", one["text"])} for one in entries]
-            entries = [one for one in entries if one["text"] or one["quote"] or one["lines"]]
+            entries = [one | {"text": one.get("brief", one["text"])} for one in entries if one.get("brief") != ""]
+        if part == "failure":
+            return sorted(entries, key=lambda one: one["at"] or "")
         if part in ("state", "ruled_out") and entries and not any(map(has_code, entries)):  # one paragraph
             return [entries[0] | {"text": " ".join(entry["text"] for entry in entries)}]
         return entries
@@ -87,7 +90,8 @@ class IncidentWriter:
         main = entries.index(quoted) + 1 if quoted else len(entries)
         before = self.title
         for at, entry in enumerate(entries):
-            own = rank if at < main else rank + 1 + is_concluded(self.incident)
+            is_main = at < main or (part == "cause" and self.is_first and not is_concluded(self.incident))
+            own = rank if is_main else max(rank, THIRD)
             if part == "impact" and at and "for_customer" in entry and not entry.get("has_data"):  # a further outage
                 own += min(at, 2)
             is_core = (part == "cause" and at < (main if quoted else 1)) or (part == "impact" and not at)
@@ -102,7 +106,7 @@ class IncidentWriter:
             if part != "impact" or not at:  # a risk does not wait for all outages
                 before = block
             if self.is_first and part in QUOTING and entry["finding"] and entry["text"] and is_proof:
-                later = SECOND if part == "cause" and not (quoted or at) else FOURTH
+                later = FOURTH if quoted or at else SECOND
                 yield from (LineBlock(later, self._write_proof(line, "Proof"), block) for line in entry["lines"])
 
     def _write_suspects(self, entries: Sequence[Entry], rank: int) -> Iterator[LineBlock]:

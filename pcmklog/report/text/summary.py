@@ -224,7 +224,7 @@ class _Screen(ParagraphWriter):
             yield from self.wrap(assumed, style="quiet")
         if incomplete := self.postmortem.get("incomplete"):
             yield from self.wrap(incomplete, style="warning")
-        if window := facts.describe_time_range(self.report):
+        if window := facts.describe_time_range(self.report, is_brief=True):
             yield from self.wrap(window, style="head")
         yield from self.wrap(self.postmortem["result"], style=self.postmortem["mood"])
         for entry in self.postmortem["summary"]:

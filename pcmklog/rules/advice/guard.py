@@ -77,7 +77,7 @@ def guard_step(text: str, signs: Signs | None) -> str:
     for mark in reversed([mark for mark in list_marks(text) if mark.effect == LOSES_DATA]):
         damage, before = load_damages()[mark.damage], text[: mark.start]
         if signs is None or any(fnmatchcase(sign, wanted) for sign in signs() for wanted in damage["signs"]):
-            text = before + _write_check("First make sure that", damage) + text[mark.start :]
+            text = before + _write_check("First confirm that", damage) + text[mark.start :]
         else:
             text = before + _write_check("Check whether", damage) + damage.get("otherwise", WITHHELD)
     return text

@@ -318,7 +318,7 @@ class _Renderer:
         if not spelling.precondition:
             return ""
         word = DANGER if spelling.is_drastic else "Caution:"
-        return self._fill_text(f"{word} this {spelling.consequence}. Only if {spelling.precondition}.", lookup)
+        return self._fill_text(f"{word} this {spelling.consequence}. Do it only if {spelling.precondition}.", lookup)
 
     def _add_literal(self, step: _Step, code: str, indent: str) -> None:
         command = find_by_spelling(code)

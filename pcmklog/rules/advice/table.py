@@ -5,7 +5,7 @@ An entry of `commands/*.toml` has these keys:
     purpose        what the command is for
     effect         reads, changes (configuration or state), interrupts (a service), or loses-data
     drastic        true if it forces an operation, resets a node or cannot be undone; implied by loses-data
-    precondition   completes "Only if ..."; required unless the effect is reads or changes
+    precondition   completes "Do it only if ..."; required unless the effect is reads or changes
     consequence    completes "This ..."; required with a precondition
     note           a sentence to show below the command, unless the reference has `note=no`
     on             where it runs: node (that of the finding), any, each, other, or a place in words

@@ -79,7 +79,7 @@ def _finding(
     half, device = MAX_COURSE_LINES // 2, _find_own_device(store, *names)
     return Finding(
         None,
-        f"{names[0]} and {names[1]} {words} at {clock(first)} and {clock(second)}.",
+        f"{names[0]} and {names[1]} {words} at {' and '.join(dict.fromkeys(map(clock, (first, second))))}.",
         at=one.began,
         until=other.began if other.began != one.began else None,
         evidence=(*one.events[:half], *other.events[:half]),

@@ -40,8 +40,10 @@ STEPS = {
         "@show-tickets",
     ),
     "no-promotion-score": (
-        "[reads] Only the agent sets the score: check its log to see why it does not trust any copy, "
-        "and compare its node attributes",
+        (
+            "[reads] Only the agent sets the score: check its log to see why it does not trust any copy, "
+            "and compare its node attributes"
+        ),
         "@show-attributes",
     ),
 }

@@ -156,7 +156,8 @@ def _advise_undo(failure: Failure, harm: Harm, hit: Hit) -> Iterable[Remedy]:
                 "setting", finding, values | {"target": change.detail, "file": posixpath.join(folder, form["file"])}
             )
         ]
-    if change.kind == "installed" or (change.kind, harm.name) == ("copied", "Pacemaker"):  # its error's step says more
+    is_of_pacemaker = harm.name == "Pacemaker" and (change.kind == "copied" or (change.kind == "owner" and harm.reason))
+    if change.kind == "installed" or is_of_pacemaker:  # its error's step says more
         return [] if harm.reason else [make_remedy(change.kind, finding, values)]
     if hit.need.part == "carrier":
         return [make_remedy("network-restarted", finding)]

@@ -43,7 +43,7 @@ class HostChange:
         """Return what was done, as a clause without its subject."""
         if self.command:
             return f"{choose_run_verb(self.tool)}: {self.command}"
-        verb = "was asked to apply" if self.tool in LOGS_REQUESTS else "applied"
+        verb = "was asked to apply the module" if self.tool in LOGS_REQUESTS else "applied"
         return f"{verb} {self.action}: {self.detail or ' '.join(self.targets)}"
 
 
