@@ -45,7 +45,6 @@ KNET_LINES = ("knet.link_down", "knet.link_up", "knet.mtu_reset", "totem.link_co
 NOTICED_S = {"run": REACTION_S, "hang": 180.0}  # within which it shows that a daemon has ended, or stands still
 QDEVICE_LOSSES = ("qdevice.connect_failed", "qdevice.echo_missed", "qdevice.disconnected")
 COROSYNC_PORT, QNETD_PORT, REMOTE_PORT = 5405, "5403", "3121"
-REMOTE_AGENT = "ocf:pacemaker:remote"
 SIGNALLED = "Main process exited, code=killed"  # systemd: src/core/unit.c
 NEAR_PIDS = 100
 COMM_CHARS = 15  # of the name by which pkill finds a process
@@ -180,7 +179,7 @@ def _list_connections(failure: Failure, span: tuple[float, float], *, is_timeout
     named = extract_arguments(reasons.get("timeout", ""))
     host, port = named.get("host", ""), named.get("port", "")
     is_sure = "timeout" in reasons and "refused" not in reasons["timeout"].lower()  # as a dead service does too
-    if resource and resource.agent == REMOTE_AGENT:
+    if resource and resource.is_connection:
         text, is_sure, nodes = resource.parameters.text, True, [*nodes, failure.name]
         host, port = text("server", failure.name), text("port", REMOTE_PORT)
     elif resource and resource.is_fence_device:

@@ -91,7 +91,6 @@ def list_error_needs(errors: Sequence[str]) -> Iterator[Need]:
 
 
 def _list_parameter_needs(resource: Resource) -> Iterator[Need]:
-    is_mount = resource.software.provides == "mount"
     for name in resource.parameters:
         value = resource.parameters.text(name)
         if not value.startswith("/"):
@@ -99,7 +98,7 @@ def _list_parameter_needs(resource: Resource) -> Iterator[Need]:
                 yield Need(part, value)
         elif CREATED.search(name):
             yield Need("own", posixpath.dirname(value))  # agents often create the folder
-        elif is_mount and name == "directory":
+        elif resource.software.provides == "mount" and name == resource.software.parameter:
             yield Need("own", posixpath.normpath(value))
         else:
             yield Need(
@@ -153,11 +152,8 @@ def find_agent_file(resource: Resource) -> str | None:
 
 def list_mounts(cib: Cib) -> list[Mount]:
     """Return the file systems that the cluster mounts."""
-    found = (one for one in cib.resources.values() if one.software.provides == "mount")
-    mounts = (
-        Mount(one.id, *(one.parameters.text(name).rstrip("/") for name in ("device", "directory"))) for one in found
-    )
-    return [one for one in mounts if one.directory]
+    found = (one for one in cib.list_providing("mount") if one.provided.rstrip("/"))
+    return [Mount(one.id, one.parameters.text("device").rstrip("/"), one.provided.rstrip("/")) for one in found]
 
 
 def list_storage_needs(needs: Iterable[Need], mounts: Iterable[Mount]) -> Iterator[Need]:

@@ -23,7 +23,7 @@ def list_absences(store: Store, cib: Cib | None, node: str, stack: Stack, failed
     runs = [run for run in list_runs(store) if run.resource == stack.resource]
     earlier = [run for run in runs if run.first_seen < failed]
     good = max(earlier, key=lambda run: run.first_seen, default=next(iter(runs), None))
-    if good is None or absences.has_iscsi_resource(cib):
+    if good is None or (cib and cib.list_providing("iscsi-session")):  # the cluster logs in, so a boot must not
         return
     worked = next(iter(list_stacks(store, cib, good.node, good.first_seen, stack.resource)), stack)
     carriers = absences.list_carriers(store, good.node, worked, good.first_seen)

@@ -224,6 +224,10 @@ class Cib:
         element = self.elements.get(cib_id)
         return element.line if element else 0
 
+    def list_providing(self, *things: str) -> list[Resource]:
+        """Return the resources whose agents provide one of these things."""
+        return [one for one in self.resources.values() if one.software.provides in things]
+
     def ancestors(self, resource: Resource) -> Iterator[Resource]:
         """Yield a resource and those around it, from the inside."""
         yield resource

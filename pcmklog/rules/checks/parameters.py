@@ -68,7 +68,7 @@ def quote_setting(misfit: Misfit) -> str:
 
 
 def _describe_misfit(resource: Resource, declaration: Declaration, misfit: Misfit) -> str:
-    agent = f"{resource.agent.rpartition(':')[2]} ({declaration.release})"
+    agent = f"{resource.agent_type} ({declaration.release})"
     if misfit.kind == "missing":
         return f"{resource.id} lacks the parameter {misfit.name}, which {agent} requires."
     if misfit.kind == "misspelt":

@@ -14,7 +14,7 @@ from pcmklog.rules.checks.setup import Setup, Trap, Traps, UndecidedError
 from pcmklog.state.host.boots.unit_jobs import Phase, read_unit_jobs
 from pcmklog.state.host.collected.outputs import find_outputs
 from pcmklog.state.storage import listings
-from pcmklog.state.storage.absences import has_iscsi_resource, list_carriers, map_manual_targets
+from pcmklog.state.storage.absences import list_carriers, map_manual_targets
 from pcmklog.state.storage.changes import list_storage_changes
 from pcmklog.state.storage.gaps import FROM_HOST, LATE_S, SAME_LOGIN_S
 from pcmklog.state.storage.holders import list_standing_holders
@@ -105,7 +105,7 @@ def _list_unordered_logins(setup: Setup, node: str) -> Iterator[Trap]:
 def _list_manual_logins(setup: Setup, node: str, stack: Stack) -> Iterator[Trap]:
     """Yield the nodes that would not log in at boot to a target on which a stack stands on this node."""
     logins = (change for change in list_carriers(setup.store, node, stack, inf) if change.layer == "session")
-    for login in () if has_iscsi_resource(setup.cib) else logins:
+    for login in () if setup.cib.list_providing("iscsi-session") else logins:  # the cluster logs in itself
         for other in setup.node_names:
             if proof := map_manual_targets(setup.store, other).get(login.name):
                 text = f"{stack.resource} stands on {login.name}, to which {other} does not log in at boot."

@@ -38,7 +38,7 @@ def find_cut_off_addresses(store: Store) -> Iterator[CutOff]:
     newest = find_input(store) if links or fallen or any(dead.values()) else None
     if newest is None or (cib := load_cib(store, newest.source)) is None:
         return
-    is_watched, told = any(one.software.provides == "connectivity" for one in cib.resources.values()), set()
+    is_watched, told = bool(cib.list_providing("connectivity")), set()
     for run in runs:
         resource = cib.resources.get(run.resource)
         if resource is None or resource.software.provides != "address" or resource.is_cloned:

@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterator
 from itertools import groupby
 from math import inf
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Line
@@ -18,9 +18,6 @@ from pcmklog.state.storage.gaps import BOOT_S, FROM_HOST, SAME_LOGIN_S
 from pcmklog.state.storage.providers import SETTLE_S
 from pcmklog.state.storage.stacks import Stack, split_device
 from pcmklog.store import Store
-
-if TYPE_CHECKING:
-    from pcmklog.parsers.cib.model import Cib
 
 NODE_RECORDS = CommandOutput(compile_lazily(r"(?:^|[/!])(?:etc|var/lib)/iscsi/nodes/"))
 PRINTED_RECORDS = CommandOutput.named("iscsiadm m node")  # one for each portal and interface
@@ -53,11 +50,6 @@ def list_absent(store: Store, node: str, carriers: list[StorageChange], at: floa
     booted, _ = find_uptime(store, node, at)
     come = {(change.layer, change.name) for change in list_storage_changes(store, node, booted, at)}
     return None if booted == -inf else [change for change in carriers if (change.layer, change.name) not in come]
-
-
-def has_iscsi_resource(cib: Cib | None) -> bool:
-    """Return whether the cluster logs in to a target itself, which a boot then must not do."""
-    return cib is not None and any(one.software.provides == "iscsi-session" for one in cib.resources.values())
 
 
 def map_manual_targets(store: Store, node: str) -> dict[str, Line]:

@@ -87,7 +87,7 @@ def list_standing_holders(store: Store, cib: Cib | None, node: str, stack: Stack
 
 def serves_nfs(cib: Cib | None) -> bool:
     """Return whether the cluster manages an NFS server or its exports."""
-    return cib is not None and any(one.software.provides.startswith("nfs-") for one in cib.resources.values())
+    return bool(cib and cib.list_providing("nfs-server", "nfs-export"))
 
 
 def find_empty_search(store: Store, node: str, stack: Stack, began: float, ended: float) -> Event | None:

@@ -47,7 +47,7 @@ def find_silent_targets(case: Case, cib: Cib, source: int, reasons: Sequence[Rea
 
     Without one, the value of another agent may have a meaning.
     """
-    for resource in (one for one in cib.resources.values() if one.software.provides == "connectivity" and one.provided):
+    for resource in (one for one in cib.list_providing("connectivity") if one.provided):
         name, targets = name_measurement(resource), resource.provided.split()
         barred = {one.node for one in reasons if name in one.attributes and one.node in cib.nodes}
         silent = [node for node in cib.nodes if node in barred and cib.nodes[node].attributes.text(name) == "0"]

@@ -3,14 +3,14 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping
-from functools import cache, lru_cache
-from typing import Any, Literal
+from functools import lru_cache
+from typing import Literal
 
 from pcmklog import packaged
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.parsers.software.facts import list_software
 
+KINDS = packaged.table("pcmklog.state.host.logs", "programs.toml")
 GENERIC_NAME = compile_lazily(r"(?i)(?:pg_)?logs?|err(?:or)?(?:_?log)?|access|trace|data|main|current|var|out|")
 
 
@@ -32,9 +32,4 @@ def name_program(path: str) -> str:
 
 def is_kind(name: str, kind: Literal["bystanders", "supervisors", "hardware"]) -> bool:
     """Return whether a program is in one of the lists of `programs.toml`."""
-    return name.lower() in _load_table()[kind]
-
-
-@cache
-def _load_table() -> Mapping[str, Any]:
-    return packaged.table("pcmklog.state.host.logs", "programs.toml")
+    return name.lower() in KINDS[kind]

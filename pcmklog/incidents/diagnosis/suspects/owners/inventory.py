@@ -19,7 +19,7 @@ from pcmklog.state.host.logs.programs import is_kind
 from pcmklog.state.resources.tables import list_runs
 
 if TYPE_CHECKING:
-    from pcmklog.parsers.cib.model import Cib, Resource
+    from pcmklog.parsers.cib.model import Resource
 
 INTERFACES = ("nic", "iface", "interface")
 ANY_ADDRESS = frozenset({"", "*", "0.0.0.0", "::"})  # noqa: S104 - nothing is bound
@@ -36,7 +36,7 @@ def find_missing_interface(case: Case, error: Error) -> Suspect | None:
     """Return that a parameter names an interface that the node lacks, unless the cluster creates interfaces itself."""
     finding = error.subject.finding
     cib = case.load_cib(finding.at) if error.list_values("device", "word") else None
-    if cib is None or (resource := cib.resources.get(error.resource)) is None or _creates_interfaces(cib):
+    if cib is None or (resource := cib.resources.get(error.resource)) is None or cib.list_providing("interface"):
         return None
     inventory = find_inventory(case.store, finding.node, finding.at or inf)
     if (name := select_missing_interface(resource, error, inventory)) is None:
@@ -50,10 +50,6 @@ def find_missing_interface(case: Case, error: Error) -> Suspect | None:
         **cite("inferred", interfaces[0].proof if interfaces else None, None, finding.node),
     )
     return Suspect(PROVEN, [claim], [make_remedy("correct-parameter", finding, {"name": name})])
-
-
-def _creates_interfaces(cib: Cib) -> bool:
-    return any(one.software.provides == "interface" for one in cib.resources.values())
 
 
 def select_port_holder(error: Error, listeners: Sequence[Listener]) -> Listener | None:
