@@ -7,10 +7,10 @@ import pytest
 from pcmklog.state.fact import UNKNOWN, Fact
 from pcmklog.state.nodes.absences import Absence
 from pcmklog.state.resources.cib_records import StatusDiffs
-from pcmklog.state.resources.operations import ResourceOperation
+from pcmklog.state.resources.operations import ResourceOperation, Sighting
 from pcmklog.state.resources.places import Place, ServiceHistory
 from pcmklog.state.resources.tables import Outage, Run
-from pcmklog.state.resources.witnesses import Sight, Sighting, select_unreported
+from pcmklog.state.resources.witnesses import Sight, select_unreported
 from pcmklog.state.sequences.coverage import Coverage
 
 RUNS = {"db": [Run("db", "started", "a", 10, 90, "failed", 1, 2, 10)]}

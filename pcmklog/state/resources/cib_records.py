@@ -21,8 +21,7 @@ from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.config.updates.logged import ATTRIBUTE, SET
 from pcmklog.state.host.logs.system_logs import ROUTINE
 from pcmklog.state.placement.history import Input, find_input, list_inputs, load_cib
-from pcmklog.state.resources.operations import ResourceOperation, Result
-from pcmklog.state.resources.witnesses import NO_EVENT, Sighting
+from pcmklog.state.resources.operations import NO_EVENT, ResourceOperation, Result, Sighting
 from pcmklog.state.sequences.coverage import Span
 from pcmklog.state.sequences.gaps import ZONE_S
 from pcmklog.state.status.observations import ONLINE, Observation, read_cib_status, read_status_output

@@ -9,8 +9,7 @@ from collections.abc import Iterator, Sequence
 from math import inf
 
 from pcmklog.state.placement.history import find_input, list_inputs, load_placement
-from pcmklog.state.resources.operations import CHANGING_TASKS, ResourceOperation
-from pcmklog.state.resources.witnesses import Sighting
+from pcmklog.state.resources.operations import CHANGING_TASKS, ResourceOperation, Sighting
 from pcmklog.store import Store
 
 SLACK_S = 1.0  # the time of a scheduler input has whole seconds

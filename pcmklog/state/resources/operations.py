@@ -17,6 +17,7 @@ CHANGING_TASKS = ("start", "stop", "promote", "demote", "migrate_to", "migrate_f
 FINAL_TASKS = {"stop": ("stop",), "demote": ("demote",), "promote": ("promote",)}
 """The operations that complete a planned action; for all other actions it is the start."""
 ROUNDING_S = 1.0  # by which a timestamp of whole seconds may put a result before its plan
+NO_EVENT = -1  # of an operation whose line is no event
 
 
 class ResourceOperation(NamedTuple):
@@ -59,6 +60,15 @@ class ResourceOperation(NamedTuple):
     def timed_out(self) -> bool:
         """Whether it did not end in time."""
         return self.result == "timed out"
+
+
+class Sighting(NamedTuple):
+    """By `ts` a resource had a role on a node, according to the status of the cluster."""
+
+    ts: float
+    node: str
+    resource: str
+    role: str = "started"
 
 
 def select_operations(store: Store, condition: str, *values: object, is_placed: bool = True) -> list[ResourceOperation]:

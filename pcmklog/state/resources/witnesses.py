@@ -14,7 +14,7 @@ from typing import NamedTuple
 
 from pcmklog.database.rows import coalesce, group_rows
 from pcmklog.state.nodes.absences import Absence, read_absences
-from pcmklog.state.resources.operations import CHANGING_TASKS, ResourceOperation, select_operations
+from pcmklog.state.resources.operations import CHANGING_TASKS, ResourceOperation, Sighting, select_operations
 from pcmklog.state.sequences.coverage import Coverage, Span, find_coverage
 from pcmklog.store import Store, once
 
@@ -23,16 +23,6 @@ SAME_S = 5.0  # between two reports of one result
 DELAY_S = 60.0  # by which a report of another node may be late, or its clock be wrong
 DC_STATES = ("S_IDLE", "S_POLICY_ENGINE", "S_TRANSITION_ENGINE")
 NO_DC_STATES = ("S_NOT_DC", "S_PENDING", "S_STOPPING", "S_RELEASE_DC", "S_TERMINATE")
-NO_EVENT = -1  # of an operation whose line is no event
-
-
-class Sighting(NamedTuple):
-    """By `ts` a resource had a role on a node, according to the status of the cluster."""
-
-    ts: float
-    node: str
-    resource: str
-    role: str = "started"
 
 
 @dataclass(frozen=True)
