@@ -28,7 +28,8 @@ from pcmklog.ingest.identity import cluster_stores, clusters, duplicates, node_n
 from pcmklog.ingest.time import alignment, dates, display
 from pcmklog.model import Bundle, Finding, Given, PcmklogError
 from pcmklog.query.examined import Examined
-from pcmklog.query.options import Options, list_message_folders, warn_of_unknown_options
+from pcmklog.query.key_options import list_message_folders
+from pcmklog.query.options import Options, warn_of_unknown_options
 from pcmklog.query.page_data import PageData
 from pcmklog.report.data import assemble
 from pcmklog.report.data.lines.applications import mask_application_lines

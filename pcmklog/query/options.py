@@ -3,31 +3,25 @@
 from __future__ import annotations
 
 import warnings
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Mapping
 from difflib import get_close_matches
 from pathlib import Path
-from typing import TYPE_CHECKING, TypedDict
+from typing import TYPE_CHECKING
+
+from pcmklog.query.key_options import KeyOptions
 
 if TYPE_CHECKING:
-    from pcmklog.bundle import Limits
-    from pcmklog.model import Given
     from pcmklog.query.cache.session import CacheSession
     from pcmklog.query.timeline import Wanted
     from pcmklog.report.privacy.identity.standins import StandIns
 
 
-class Options(TypedDict, total=False):
+class Options(KeyOptions, total=False):
     """Options of an analysis; docs/reference/python.md describes them."""
 
     # What is read, and how
-    messages: Sequence[Path]  # folders of the user's message files
-    given: Given  # --year, --tz and --offset
-    limits: Limits  # how much of a bundle is read
     jobs: int  # worker processes for large logs; 0 is one per core
     # What is looked for
-    rules: Sequence[Path]  # folders of the user's rules, which may hold message files too
-    select: Sequence[str]  # codes or families of rules
-    ignore: Sequence[str]
     baseline: Path | None  # a file of accepted findings
     window: Wanted | None  # the time range of the report
     incident: str | None  # the id of the only incident of the report
@@ -35,7 +29,6 @@ class Options(TypedDict, total=False):
     # What is shown and saved
     notes: Path | None  # a file with conclusions, with which the report then leads
     notes_map: StandIns | None  # the stand-ins that the notes use; by default those that `redact` has already
-    display_tz: str | None  # `Europe/Berlin`, `+08:00`, `utc`, or `node` for the zone of the nodes
     secrets: bool  # leave passwords readable
     redact: StandIns | None  # replace names and addresses
     page: bool  # False leaves out what only the HTML report needs
@@ -59,9 +52,3 @@ def warn_of_unknown_options(options: Mapping[str, object]) -> None:
     for name in find_unknown_options(options):
         hint = "".join(f" Did you mean `{near}`?" for near in get_close_matches(name, Options.__optional_keys__, 1))
         warnings.warn(f"pcmklog has no option `{name}`, and ignores it.{hint}", stacklevel=2)
-
-
-def list_message_folders(options: Options) -> list[Path]:
-    """Return the folders with message files: those of `messages`, and those of `rules` that have TOML files."""
-    with_tables = (folder for folder in map(Path, options.get("rules", ())) if any(folder.glob("*.toml")))
-    return [*map(Path, options.get("messages", ())), *with_tables]

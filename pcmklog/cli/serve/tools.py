@@ -98,7 +98,7 @@ class Tools:
     def explain(self, text: str) -> Iterable[str]:
         """Explain a log line, the code of a rule or the name of a known problem."""
         from pcmklog.query import explain
-        from pcmklog.query.options import list_message_folders
+        from pcmklog.query.key_options import list_message_folders
 
         if page := explain.describe_name(text, self._done.checks):
             return [page]

@@ -18,7 +18,7 @@ from pcmklog.cli.watch.recent import RecentLines, Urgency
 from pcmklog.cli.watch.sources import WatchConfig
 from pcmklog.ingest.scanner.lines import LineReader
 from pcmklog.model import PcmklogError
-from pcmklog.query.options import list_message_folders
+from pcmklog.query.key_options import list_message_folders
 
 POLL_INTERVAL_S = 1.0  # seconds between two looks at the files
 MAX_SETTLE_FACTOR = 6  # times the settling time that a first line waits while more follow

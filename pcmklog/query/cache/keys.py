@@ -24,7 +24,7 @@ from pcmklog.bundle.machine import is_machine_root
 from pcmklog.bundle.parts import is_part_name, list_sibling_parts
 from pcmklog.bundle.pipes import is_pipe, name_pipe
 from pcmklog.database.saved import is_saved_database
-from pcmklog.query.options import Options, list_message_folders
+from pcmklog.query.key_options import KeyOptions, list_message_folders
 
 COARSE_TICK_NS, COARSE_PERIOD_NS = 10_000_000, 2_000_000_000
 """FAT and some network file systems round times so that a second write within that period may not show."""
@@ -33,7 +33,7 @@ LIBRARY_INDEX = "/etc/ld.so.cache"  # changes when libarchive is installed
 FileState = tuple[str, int, int, int, int]
 
 
-def compute_bundle_key(paths: Sequence[Path], options: Options) -> str | None:
+def compute_bundle_key(paths: Sequence[Path], options: KeyOptions) -> str | None:
     """Return the name of the entry with the tables of a bundle; None if such input is not cached."""
     try:
         if any(name_pipe(path) or is_pipe(path) or is_machine_root(path) or is_saved_database(path) for path in paths):
@@ -53,7 +53,7 @@ def compute_bundle_key(paths: Sequence[Path], options: Options) -> str | None:
         return None
 
 
-def compute_results_key(options: Options) -> str | None:
+def compute_results_key(options: KeyOptions) -> str | None:
     """Return the name of the results for these options; None with the user's rules, which may depend on anything."""
     chosen = options.get("display_tz"), [*options.get("select", ())], [*options.get("ignore", ())]
     return None if options.get("rules") else hashlib.sha256(ascii(chosen).encode()).hexdigest()[:16]

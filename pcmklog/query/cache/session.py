@@ -13,7 +13,7 @@ from pcmklog.database.wrapped_lines import MAX_PASTE_LINES
 from pcmklog.model import Bundle
 from pcmklog.query.cache import entry, keys
 from pcmklog.query.cache.folder import open_folder, prune_entries
-from pcmklog.query.options import Options
+from pcmklog.query.key_options import KeyOptions
 from pcmklog.store import Store
 
 NOTICE = "The logs are cached in {} until unused for two days; see `pcmklog cache --help`."
@@ -23,7 +23,7 @@ NOTICE_GIVEN = "notice-given"
 class CachedBundle:
     """The place of a bundle in the cache, whether it is there yet or not."""
 
-    def __init__(self, path: Path, inputs: Sequence[Path], options: Options) -> None:
+    def __init__(self, path: Path, inputs: Sequence[Path], options: KeyOptions) -> None:
         self.path, self._inputs, self._options = path, inputs, options
         key = keys.compute_results_key(options)
         self._results_file = path / f"results-{key}" if key else None
@@ -91,7 +91,7 @@ class CacheSession:
                 if error is None:  # an error stays one sentence
                     self._give_notice(bundle.path.parent)
 
-    def locate(self, paths: Sequence[Path], options: Options) -> CachedBundle | None:
+    def locate(self, paths: Sequence[Path], options: KeyOptions) -> CachedBundle | None:
         """Return the place of a bundle; None if it is not to be cached, or there is no folder."""
         if not (key := keys.compute_bundle_key(paths, options)) or not (folder := open_folder(create=True)):
             return None

@@ -1,0 +1,29 @@
+"""The options that are part of the keys of the cache; `options.py` adds the others."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from pathlib import Path
+from typing import TYPE_CHECKING, TypedDict
+
+if TYPE_CHECKING:
+    from pcmklog.bundle import Limits
+    from pcmklog.model import Given
+
+
+class KeyOptions(TypedDict, total=False):
+    """The options on which the tables and the findings of a bundle depend."""
+
+    messages: Sequence[Path]  # folders of the user's message files
+    given: Given  # --year, --tz and --offset
+    limits: Limits  # how much of a bundle is read
+    rules: Sequence[Path]  # folders of the user's rules, which may hold message files too
+    select: Sequence[str]  # codes or families of rules
+    ignore: Sequence[str]
+    display_tz: str | None  # `Europe/Berlin`, `+08:00`, `utc`, or `node` for the zone of the nodes
+
+
+def list_message_folders(options: KeyOptions) -> list[Path]:
+    """Return the folders with message files: those of `messages`, and those of `rules` that have TOML files."""
+    with_tables = (folder for folder in map(Path, options.get("rules", ())) if any(folder.glob("*.toml")))
+    return [*map(Path, options.get("messages", ())), *with_tables]
