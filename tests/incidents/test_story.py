@@ -17,7 +17,7 @@ def incident(began, ended):
 
 def test_entries_are_in_order_of_time_and_an_act_stands_before_its_effect():
     given = [entry(5, "down"), entry(5, "trigger"), entry(1, "good"), entry(None, "cause"), entry(9, "up")]
-    assert [one.kind for one in choose_entries(given)] == ["cause", "good", "trigger", "down", "up"]
+    assert [one.kind for one in choose_entries(given)] == ["good", "trigger", "down", "up", "cause"]
 
 
 def test_a_flood_of_one_sort_crowds_out_neither_the_chain_nor_the_one_command():

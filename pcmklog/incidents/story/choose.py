@@ -122,7 +122,10 @@ def find_period(links: Sequence[StoryEntry], incident: Incident, incidents: Iter
 def choose_entries(
     entries: Sequence[StoryEntry], may_be_shown: Callable[[StoryEntry], bool] = lambda _: True
 ) -> list[StoryEntry]:
-    """Return the entries of the greatest weight in order of time; twenty of one sort tell less than some of each."""
+    """Return the entries of the greatest weight in order of time; twenty of one sort tell less than some of each.
+
+    Those without a time, such as settings, come last.
+    """
     seen: Counter[tuple[str, str]] = Counter()
     ranked = []
     for place, entry in sorted(enumerate(entries), key=lambda one: (-one[1].weight, _order(one[1]))):
@@ -135,7 +138,7 @@ def choose_entries(
     while ranked and len(places) < MAX_ENTRIES:
         _, place = heapq.heappop(ranked)
         places += [place] * may_be_shown(entries[place])
-    return sorted((entries[place] for place in sorted(places)), key=_order)
+    return sorted((entries[place] for place in sorted(places)), key=lambda one: (one.at is None, _order(one)))
 
 
 def _order(entry: StoryEntry) -> tuple[float, int]:
