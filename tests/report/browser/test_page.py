@@ -327,6 +327,39 @@ def test_page_of_many_nodes_opens_the_first_incident_and_stays_short(browser):
     assert seen["back"] == "sticky"
 
 
+@pytest.fixture(scope="module")
+def masked_unit():
+    """A page with a long navigation, and a standby without a time in its timeline."""
+    return html.render(sample_report(ROOT / "sample_logs/lab/service_start/unit_left_masked/webproxy-report.tar.gz"))
+
+
+@pytest.mark.parametrize("width", [390, 701, 768, 1100, 1120, 1366, 1920])
+def test_neither_the_notes_nor_their_button_cover_the_navigation(browser, masked_unit, width):
+    script = """
+    const isCovered = (one) => {
+      if (innerWidth <= 700) one.scrollIntoView({ inline: 'end', block: 'nearest' });  // a phone scrolls the bar
+      const box = one.getBoundingClientRect(), y = box.top + box.height / 2;
+      return [box.left + 2, box.right - 2].some((x) => !one.contains(document.elementFromPoint(x, y)));
+    };
+    const listCovered = () => [...document.querySelectorAll('.bar :is(a, button)')].filter(isCovered);
+    seen.closed = listCovered().map((one) => one.textContent);
+    document.getElementById('notes-open').click();
+    seen.open = listCovered().map((one) => one.textContent);
+    seen.bar = document.querySelector('.bar').offsetHeight;
+    seen.room = parseFloat(getComputedStyle(document.documentElement).scrollPaddingTop);
+    """
+    seen = driven(browser, masked_unit, script, size=(width, 900))
+    assert (seen["closed"], seen["open"]) == ([], [])
+    assert seen["bar"] <= seen["room"]  # else it hides the heading to which a link leads
+
+
+def test_rows_without_a_time_end_the_timeline(browser, masked_unit):
+    script = "seen.times = [...document.querySelectorAll('.course td.t')].map((one) => one.textContent);"
+    has_time = [":" in time for time in driven(browser, masked_unit, script)["times"]]
+    assert has_time == sorted(has_time, reverse=True)
+    assert (has_time[0], has_time[-1]) == (True, False)
+
+
 def test_scripts_show_and_read_times_in_the_zone_of_the_report(browser, sample):
     for zone, first in (("Asia/Tokyo", "2026-11-22 15:59:22.000"), ("UTC-03:30", "2026-11-22 03:29:22.000")):
         page = reports.render(sample | {"display_timezone": zone}, "html")
