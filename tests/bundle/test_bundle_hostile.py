@@ -118,7 +118,7 @@ def test_links_to_what_is_not_there_are_noted_together(written):
     circle = (header("b", tarfile.SYMTYPE, "c"), header("c", tarfile.SYMTYPE, "b"))
     bundle = read(written("a.tar", tar(("log", LOG), header("a", tarfile.SYMTYPE, "gone"), *circle)))[0]
     assert (bundle.links, codes(bundle)) == ({}, [("", "a.tar")])
-    assert ": 3, such as a to gone." in bundle.notes[0].text
+    assert ": 3, such as the link from a to gone." in bundle.notes[0].text
 
 
 @pytest.mark.parametrize("kind", [tarfile.CHRTYPE, tarfile.BLKTYPE, tarfile.FIFOTYPE])

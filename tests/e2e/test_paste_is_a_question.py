@@ -52,7 +52,7 @@ PASTES = {
             "Waiting for 2 resources to stop:\n * db\n * web\n * db\n"
             "Could not complete shutdown of web, 1 resources remaining"
         ),
-        ["still waited for db"],
+        ["was still waiting for db"],
     ),
     "a link beside a timeout": (
         f"{AT}1 n1 kernel: eth3: link up\n{AT}2 n1 lrmd[5]: warning: nic_monitor_9000:77 - timed out after 20000ms",

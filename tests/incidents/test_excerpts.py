@@ -139,7 +139,7 @@ Nov 22 10:00:05 node2 corosync[31]:   [TOTEM ] Failed to receive the leave messa
 Nov 22 10:00:05 node2 corosync[31]:   [QUORUM] Members[2]: 2 3
 """)
     (split,) = (one for one in analyze_briefly([tmp_path])["findings"] if one["code"] == "MEM402")
-    assert split["title"] == "Network partition at 10:00:05: {node 3, node2} and node1 carried on separately."
+    assert split["title"] == "Network partition at 10:00:05: {node 3, node2} and node1 kept running separately."
 
 
 @pytest.mark.slow
@@ -276,7 +276,7 @@ def test_the_log_of_a_quorum_device_server_names_the_node_that_fell_silent(tmp_p
         (
             ["a corosync[9]: [MAIN  ] Corosync Cluster Engine exiting with status 8"],
             "CFG701",
-            "Corosync refused its configuration on a at 10:00:05: exit status 8 (its main configuration).",
+            "Corosync rejected its configuration on a at 10:00:05: exit status 8 (its main configuration).",
         ),
         (
             ["a corosync[9]: [QUORUM] Quorum provider: corosync_votequorum failed to initialize. corosync[9]: [SERV ]"],

@@ -12,7 +12,7 @@ STEPS = {
     "startup/corosync_conf_lost_brace": ["Correct what the error names", "systemctl start corosync pacemaker"],
     "quorum/arbiter_gone": ["systemctl enable --now corosync-qnetd"],
     "service_failure/stopped_by_hand": [
-        "Only if the cluster has not moved",
+        "Only if the cluster has not since moved",
         "--cleanup -r proxy-squid -N px-east",
         "crm_mon",
     ],

@@ -59,7 +59,7 @@ def test_the_demo_has_impact_trigger_cause_fix_and_prevention():
     assert cause["text"] == "A file or directory was missing. nginx on web2 logged at 19:23:02:"
     assert "shop-2027.pem" in cause["quote"]
     assert incident["actions"][0].startswith("The quickest way back is web1")
-    assert incident["actions"][1].startswith("First make sure that /etc/ssl/shop/shop-2027.pem is gone on web2")
+    assert incident["actions"][1].startswith("First confirm that /etc/ssl/shop/shop-2027.pem is gone on web2")
     assert "Restore" in incident["actions"][1]
     assert incident["prevention"][0].startswith("Deploy the service's files to all nodes")
     assert "Not known" not in str(postmortem)
@@ -104,9 +104,9 @@ def test_failed_fencing_makes_it_worse_and_has_its_own_action():
     report, failed = with_failed_fencing()
     incident = build_postmortem(report)["incidents"][0]
     assert texts(incident["worse"]) == [failed["title"]]
-    assert re.fullmatch(r"While fencing fails, .* Check the device\.", incident["actions"][1])
+    assert re.fullmatch(r"As long as fencing fails, .* Check the device\.", incident["actions"][1])
     assert any("second fencing method" in step for step in incident["prevention"])
-    assert "Also     While fencing fails" in text.render(finish(report))
+    assert "Also     As long as fencing fails" in text.render(finish(report))
 
 
 def test_a_statement_and_a_finding_with_the_same_line_are_one_entry():
@@ -202,7 +202,7 @@ def test_without_an_outage_the_impact_claims_none():
     """The explanation of a rule says what such a fault usually does, not what this one did."""
     report = rich()
     impact = [texts(incident["impact"]) for incident in build_postmortem(report)["incidents"]]
-    assert impact[1] == ["These logs record no downtime of a service in this incident."]
+    assert impact[1] == ["These logs record no service downtime in this incident."]
     report["services"] = []
     assert texts(build_postmortem(report)["incidents"][1]["impact"]) == [
         "These logs do not show whether a service was down."
@@ -221,7 +221,7 @@ def test_the_last_line_of_a_silent_node_is_not_quoted_as_the_cause():
 
 def test_what_kept_a_service_down_follows_what_took_it_down_and_is_said_once():
     report = rich()
-    report["findings"].append(finding(9, "RSC810", "error", None, "06:46:45.000", "vip could run on no node."))
+    report["findings"].append(finding(9, "RSC810", "error", None, "06:46:45.000", "vip could not run on any node."))
     reason = Reason("ban", "vip", None, ("c",), "the constraint c bans vip")
     ban = NoPlace(role="cause", reason=reason, **cite("inferred", None))
     report["incidents"][0]["findings"] = ["f1", "f3", "f4", "f9"]

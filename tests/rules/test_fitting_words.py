@@ -12,7 +12,7 @@ def test_the_winner_of_a_fence_race_was_not_being_fenced(tmp_path):
     report = analyze_shop(
         tmp_path, request, *fence(100), controller(110, "n2", "State transition S_POLICY_ENGINE -> S_IDLE")
     )
-    assert "n1 tried to fence n2 at 10:01:40, and was fenced by it." in list_titles(report, "FEN601")
+    assert "n1 tried to fence n2 at 10:01:40, and was fenced by that node." in list_titles(report, "FEN601")
 
 
 def test_the_request_for_the_logs_of_a_node_has_the_times_of_the_bundle(tmp_path):

@@ -59,7 +59,7 @@ def select_stale(report):
     ("lines", "impact"),
     [
         ([*WRITER, *STALE], "What a wrote as primary from 10:10:00 to 10:20:00 is missing on b"),
-        (NINE, "What a wrote as primary after 10:10:00 is missing on b"),
+        (NINE, "Data that a wrote as primary after 10:10:00 is missing on b"),
         (
             [*NINE, CONNECTED, "30:01 b drbd r0/0 drbd0: Split-Brain detected but unresolved, dropping connection!"],
             "has been off since 10:10:00",

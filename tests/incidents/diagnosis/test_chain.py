@@ -81,7 +81,7 @@ def test_every_incident_on_the_screen_has_its_cause_and_its_step(tmp_path):
         lines += (one.replace("shop", f"shop{number}") for one in (*failed, *start(320 + 300 * number, "ok")))
     screen = summary.render(report_of(tmp_path, *(one.replace("widgetd[700]:", "shop[7]:") for one in lines)))
     titles = sum(row.startswith("i") and " error: " in row for row in screen.splitlines())
-    assert "8 incidents in order of time" in screen
+    assert "8 incidents in chronological order" in screen
     assert titles == screen.count("   Cause ") == screen.count("   Fix ") + screen.count("   Now ") == 1
 
 

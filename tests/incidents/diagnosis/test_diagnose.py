@@ -28,7 +28,7 @@ def test_what_a_good_run_logs_too_is_not_the_cause(tmp_path):
     new = "widgetd[700]: ERROR: licence is invalid"
     report = report_of(tmp_path, *start(100, "ok", usual, node="n1"), *start(2000, "error", usual, new))
     assert said(report, "cause") == ["widgetd: licence is invalid"]
-    assert report["verdict"]["next"].startswith("Correct what widgetd reports on n2.")
+    assert report["verdict"]["next"].startswith("Fix the problem that widgetd reports on n2.")
 
 
 def test_what_another_program_logs_all_the_time_is_not_the_cause(tmp_path):
@@ -39,7 +39,7 @@ def test_what_another_program_logs_all_the_time_is_not_the_cause(tmp_path):
 
 def test_where_no_line_stands_out_that_is_said_and_the_log_is_not_asked_for(tmp_path):
     report = report_of(tmp_path, *start(2000, "error"))
-    assert "no line of n2 stands out" in " ".join(text.render(report).split())
+    assert "no reason was found in the logs of n2" in " ".join(text.render(report).split())
     assert "journalctl" not in report["verdict"]["next"]
 
 
@@ -143,7 +143,7 @@ def test_after_a_fencing_the_fix_is_for_the_next_stop(tmp_path):
     fenced = "pacemaker-fenced[9]:  notice: Operation 'reboot' targeting n2 by n1 for pacemaker-controld.117@n1: OK"
     (incident,) = report_of(tmp_path, *lines, line(2010, fenced, "n1"))["postmortem"]["incidents"]
     (step,) = incident["fix"]
-    assert step.startswith("Fencing has ended this. Before the next stop or move, end the processes that use /srv/shop")
+    assert step.startswith("Fencing ended this failure. Before the next stop or move, end the processes that use /srv/shop")
     assert "`systemctl start corosync pacemaker`" in incident["now"][0]
 
 
@@ -199,7 +199,7 @@ def test_nothing_before_the_last_good_start_is_the_cause_of_a_failed_monitor(tmp
 def test_a_program_that_was_told_to_end_has_nothing_to_correct(tmp_path):
     ended = line(2005, "widgetd[700]: ERROR: worker 701 exited with code 143 (Terminated)")
     report = report_of(tmp_path, *start(100, "ok"), ended, line(2010, FAILED_MONITOR))
-    assert report["verdict"]["next"].startswith("Keep whoever stopped widgetd on n2")
+    assert report["verdict"]["next"].startswith("Make sure that whoever stopped widgetd on n2")
 
 
 @pytest.mark.slow
@@ -224,7 +224,7 @@ def test_a_stop_that_an_older_systemd_logs_by_description_explains_a_failed_moni
     stops = line(2003, "systemd[1]: Stopping Widgetd Shop Server..."), line(2005, "systemd[1]: Stopping Shop Backup...")
     report = report_of(tmp_path, *start(100, "ok"), *stops, line(2010, FAILED_MONITOR))
     assert said(report, "cause") == ["systemd: Stopping Widgetd Shop Server..."]
-    assert report["verdict"]["next"].startswith("Keep whoever stopped shop on n2")
+    assert report["verdict"]["next"].startswith("Make sure that whoever stopped shop on n2")
 
 
 def test_a_remark_of_another_program_a_minute_earlier_is_no_clue(tmp_path):

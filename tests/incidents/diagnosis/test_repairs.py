@@ -73,7 +73,7 @@ def test_the_report_keeps_the_step_after_a_chown_of_the_deleted_file(tmp_path):
     steps = tell(tmp_path, *lines, ran(1100, f"chown shop: {FILE}"), resources=shop).steps
     assert "The cause is gone" not in steps
     assert f'"chown shop: {FILE}" was run on n2 at 10:18:20, but' in steps
-    assert f"estore {FILE} on n2 from a backup" in steps
+    assert f"estore {FILE} on n2, including its owner and permissions, from a backup" in steps
 
 
 def lose_link(*commands, is_back=True):
@@ -115,7 +115,7 @@ def test_a_node_is_never_to_remove_its_own_ring_address(tmp_path):
 def test_a_rule_whose_quotes_the_log_has_lost_is_undone_in_words(tmp_path):
     lines = lose_link("iptables -I INPUT 1 -p udp -m comment --comment test of fencing -j DROP", is_back=False)
     steps = tell(tmp_path, *lines, files=write_corosync_conf()).steps
-    assert 'Undo on n2 what "iptables -I INPUT 1' in steps
+    assert 'Revert what "iptables -I INPUT 1' in steps
     assert "iptables -D" not in steps
 
 

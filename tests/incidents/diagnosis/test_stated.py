@@ -95,4 +95,4 @@ def test_a_pid_file_is_not_to_be_restored(message):
 @pytest.mark.slow
 def test_a_shell_that_refuses_logins_closes_the_account_also_where_it_is_not_installed():
     (incident,) = sample_report(ROOT / "sample_logs/outages/fenced-in-turn.tar.xz")["postmortem"]["incidents"]
-    assert "because the account postgres is closed" in incident["title"]["text"]
+    assert "because the account postgres is disabled" in incident["title"]["text"]

@@ -58,5 +58,5 @@ def test_the_report_advises_a_delay_only_where_there_is_none(tmp_path, devices, 
         ]
     told = tell(tmp_path, *lines, resources=devices, files=write_corosync_conf())
     sentence = "the nodes n1 and n2 fenced each other at 10:33:20, in the same second, and both went down"
-    assert sentence + "; no fencing delay lets one of them win" * is_undelayed in told.said("cause")
+    assert sentence + "; there is no fencing delay to let one survive" * is_undelayed in told.said("cause")
     assert step in told.steps

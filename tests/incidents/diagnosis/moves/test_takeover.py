@@ -41,7 +41,7 @@ def test_an_old_failure_is_the_cause_and_a_command_about_another_service_is_noth
     )
     files = write_input(2000, failed + online("n2", standby="on"))
     told = tell(tmp_path, *RAN, ran(1999, "crm resource cleanup wiki"), resources="", files=files)
-    assert told.said("cause")[0].startswith("The start of shop failed on n1 (error), and its fail count there is")
+    assert told.said("cause")[0].startswith("The start of shop failed on n1 (error), and its fail count on that node is")
     assert not any("wiki" in text for _, text in told.statements)
     assert "Let n1 try again" in told.steps
     assert "`crm resource cleanup shop n1`" in told.steps
@@ -86,7 +86,7 @@ def stop_node(second, node):
                 *start_corosync(1100, "n1"),
                 *form_ring(1101, "n2", "1 2", " joined: 1"),
             ],
-            "Pacemaker was not started on n1 again after it ended at 10:16:40; only Corosync was, at 10:18:20",
+            "Pacemaker was not restarted on n1 after it terminated at 10:16:40; only Corosync was, at 10:18:20",
             "Start Pacemaker on n1",
         ),
     ],

@@ -54,7 +54,7 @@ def test_the_only_edit_is_taken_back_on_all_nodes_that_have_it(tmp_path):
 def test_a_harmless_edit_is_not_blamed(tmp_path, lines):
     told = tell(tmp_path, *STARTED, *lines)
     assert not any("was changed" in text for text in told.said("cause"))
-    assert "Take the edit" not in told.steps
+    assert "Revert the edit" not in told.steps
 
 
 def test_several_changes_are_candidates(tmp_path):
@@ -79,7 +79,7 @@ def test_a_start_that_each_monitor_refutes_is_not_a_good_one(tmp_path):
 def test_an_upgrade_of_its_package_is_the_cause(tmp_path):
     history = "".join(f"2026-11-02 10:10:00 upgrade {name}:amd64 1.0-1 2.0-1\n" for name in ("widgetd", "vim"))
     told = tell(tmp_path, *STARTED, *FAILED, files={"n2/var/log/dpkg.log": history})
-    assert "Install the former version of widgetd again on n2" in told.steps
+    assert "Reinstall the previous version of widgetd on n2" in told.steps
 
 
 def test_the_edit_before_a_failed_start_of_corosync_is_taken_back(tmp_path):
@@ -91,13 +91,13 @@ def test_the_edit_before_a_failed_start_of_corosync_is_taken_back(tmp_path):
     started = line(101, "corosync[87]:   [MAIN  ] Completed service synchronization, ready to provide service.")
     edit = ran(500, "sed -i 's/transport: knet/transport: kent/' /etc/corosync/corosync.conf")
     told = tell(tmp_path, started, edit, *(line(2000, text) for text in failed))
-    assert 'corosync.conf back on n2: put "transport: knet" again in the place of "transport: kent"' in told.steps
+    assert 'corosync.conf on n2: change "transport: kent" back to "transport: knet"' in told.steps
 
 
 def test_a_new_password_of_the_refused_account_is_the_cause(tmp_path):
     failed = operate(2000, "start", "error", 'widgetd[700]: fatal: password authentication failed for user "orders"')
     told = tell(tmp_path, *STARTED, ran(400, "passwd backup"), ran(500, "passwd orders", "n1"), *failed)
-    assert "Give shop the new password of the account orders" in told.steps
+    assert "Set the new password of the account orders" in told.steps
 
 
 def test_a_shortened_timeout_is_set_back(tmp_path):

@@ -33,4 +33,4 @@ def test_a_unit_that_runs_and_names_a_busy_mount_is_a_clue(tmp_path):
         resources=VOLUME,
     )
     assert told.said("clue") == ["index.service was started and ran on; its description names /srv/shop"]
-    assert "If it is index.service that keeps /srv/shop busy" in told.steps
+    assert "If index.service is keeping /srv/shop busy" in told.steps

@@ -94,14 +94,14 @@ def test_a_misfit_with_which_it_has_worked_is_not_mentioned(tmp_path, lines):
 def test_a_tenth_of_the_advised_timeout_is_the_cause(tmp_path):
     lines = *operate(100, "start", "ok"), *operate(110, "promote", "ok"), fail_monitor(2000, "Timed Out after 30s")
     told = tell(tmp_path, *lines, resources=make_hana(30))
-    assert "monitor timeout of shop is 30 s, and its agent advises 700 s" in told.said("cause")[0]
+    assert "monitor timeout of shop is 30 s, but its agent recommends 700 s" in told.said("cause")[0]
     assert """'<op id="of-primary" timeout="700s"/>'""" in told.steps
 
 
 def test_a_timeout_that_is_less_far_below_is_a_suspect_with_a_condition(tmp_path):
     lines = *operate(100, "start", "ok"), *operate(110, "promote", "ok"), fail_monitor(2000, "Timed Out after 2m")
     told = tell(tmp_path, *lines, resources=make_hana(120))
-    assert "is 120 s, and its agent advises 700 s" in told.said("candidate")[0]
+    assert "is 120 s, but its agent recommends 700 s" in told.said("candidate")[0]
     assert not told.said("cause")
     assert "Only if it was slow" in told.steps
 

@@ -177,7 +177,7 @@ def test_no_second_order_is_advised_against_that_of_a_group(tmp_path):
 def test_an_address_that_is_reached_from_anywhere_needs_no_colocation(tmp_path):
     front = *operate(100, "start", "ok", resource="front"), *operate(1900, "stop", "ok", resource="front")
     told = tell(tmp_path, *front, *operate(2000, "start", "error", UNREACHED), resources=SHOP + FRONT)
-    assert told.said("cause")[-1].endswith("and it was not running; no order lets shop wait for it")
+    assert told.said("cause")[-1].endswith("and it was not running; no order constraint makes shop wait for it")
     assert "rsc_order" in told.steps
     assert "rsc_colocation" not in told.steps
 

@@ -44,7 +44,7 @@ def stay_alone(folder, *commands, peer_stops=False):
 @pytest.mark.slow
 def test_an_unsaved_rule_is_repeated_and_saved(tmp_path):
     told = stay_alone(tmp_path, RULE)
-    assert "undid a rule of the firewall on n2" in told.said("cause")[0]
+    assert "undid a firewall rule on n2" in told.said("cause")[0]
     assert RULE in told.steps
     assert "--permanent" in told.steps
 

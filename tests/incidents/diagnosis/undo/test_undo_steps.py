@@ -80,7 +80,7 @@ def test_a_hidden_value_is_not_put_back_by_a_command(tmp_path):
     steps = advise(
         tmp_path, ran(500, "sed -i 's/login Xq7vT2k/login Zr9wK4m/' /etc/widgetd/db.inc"), error="handshake rejected"
     )
-    assert "Take back the change of /etc/widgetd/db.inc" in steps
+    assert "Revert the change to /etc/widgetd/db.inc" in steps
     assert "Xq7vT2k" not in steps
 
 

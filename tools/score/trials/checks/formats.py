@@ -71,11 +71,16 @@ def _compare_summary(case: Comparison, incident: Json, section: Json | None, sho
         return
     if not shows_text(shown["Title"], section["title"]["text"]):
         yield "the summary has another title"
-    causes = [one["text"] or one["quote"] for one in section["cause"] if one["grade"] == "cause"]
+    causes = [one.get("brief") or one["text"] or one["quote"] for one in section["cause"] if one["grade"] == "cause"]
     causes = [section["not_established"]] if section["not_established"] else [*causes, "The same as in i"]
     if "Cause" in shown and not any(shows_text(shown["Cause"], one) for one in causes):
         yield "the summary has another cause"
-    for length in re.findall(r"unavailable (for [\w. ]+?),", " ".join(shown.get("Impact", "").split())):
+    impact = " ".join(shown.get("Impact", "").split())
+    for length in re.findall(r"\(after ([^)]*\d[^)]*)\)", impact):
+        over = (row for row in case.list_impact(incident) if row["up"])
+        if not any(shows_duration(length, row["seconds"]) or shows_range(length, *_measure_bounds([row])) for row in over):
+            yield f"the summary has an outage of {length}, and the JSON's impact does not"
+    for length in re.findall(r"unavailable (for [\w. ]+?),", impact):
         if not any(length in row["text"] for row in case.list_impact(incident)):
             yield f"the summary has an outage {length}, and the JSON's impact does not"
 
