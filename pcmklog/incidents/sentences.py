@@ -44,7 +44,7 @@ NO_PLACE_EFFECTS = {
 }
 OLDER_THAN_LOGS = "; that failure is older than the logs of that node, and no new start was tried"
 CLUE = "A clue, not shown to be the cause: "
-NO_OUTAGE = "These logs record no service downtime in this incident."
+NO_OUTAGE = "These logs record no downtime of a service in this incident."
 NO_SERVICES = "These logs do not show whether a service was down."
 
 
@@ -396,7 +396,7 @@ def _describe_node_state(state: NodeState, *, is_plural: bool) -> str:
         return f"{has} had no Pacemaker running since {clock(state.since)}"
     doubt = f", but these logs do not show {its} Pacemaker" if state.is_pacemaker_unseen else ""
     return {
-        "member": f"{has} rejoined the cluster{doubt}",
+        "member": ("are members again" if is_plural else "is a member again") + doubt,
         "booted": describe_return(state.absence, is_plural=is_plural),
         "separated": f"{is_} running but {has} not rejoined the other nodes",
         "stopped": f"stopped {its} cluster software at {clock(state.since)}",

@@ -51,7 +51,7 @@ def test_a_quiet_node_died_when_the_token_stopped_and_its_group_is_back_with_its
         "either it went down uncleanly, or the node or only its Corosync hung."
     )
     assert "n1 booted at 10:05:40 and rejoined the cluster at 10:05:50." in report["incidents"][0]["sentences"]
-    assert report["present"]["sentences"] == ["shop runs on n2.", "n1 has rejoined the cluster."]
+    assert report["present"]["sentences"] == ["shop runs on n2.", "n1 is a member again."]
     runs = next(row["runs"] for row in report["services"] if row["resource"] == "vip")
     assert [(run["node"], run["ending"]) for run in runs] == [("n1", "node lost"), ("n2", None)]
 

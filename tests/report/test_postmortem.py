@@ -202,7 +202,7 @@ def test_without_an_outage_the_impact_claims_none():
     """The explanation of a rule says what such a fault usually does, not what this one did."""
     report = rich()
     impact = [texts(incident["impact"]) for incident in build_postmortem(report)["incidents"]]
-    assert impact[1] == ["These logs record no service downtime in this incident."]
+    assert impact[1] == ["These logs record no downtime of a service in this incident."]
     report["services"] = []
     assert texts(build_postmortem(report)["incidents"][1]["impact"]) == [
         "These logs do not show whether a service was down."

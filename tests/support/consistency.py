@@ -125,7 +125,7 @@ def _denied_downtime(report):
     ended = [row for service in report["services"] for row in service["outages"] if row["up"]]
     texts = {one["id"]: str(one["impact"]) for one in report.get("postmortem", {}).get("incidents", ())}
     for incident in report["incidents"]:
-        if not incident["began"] or "record no service downtime" not in texts.get(incident["id"], ""):
+        if not incident["began"] or "record no downtime" not in texts.get(incident["id"], ""):
             continue
         for row in (one for one in (*told, *ended) if one["cause"] != "removed" and one["from"] in incident["nodes"]):
             has_begun = _is_after(incident["ended"], row["down"])
