@@ -53,13 +53,14 @@ def one_line(text):
     return text
 
 
-def test_help_lists_the_commands_in_the_groups_of_the_readme(run, root):
+def test_help_lists_the_commands_in_the_groups_of_the_manual(run, root):
     done = run("--help")
     assert done.returncode == 0
     rows = [(line[:13].strip(), line[13:].split()[0]) for line in done.stdout.splitlines()[2:-1]]
     assert sorted(name for _, name in rows) == sorted(list_command_names())
-    readme = (root / "README.md").read_text("utf-8").replace("`pcmklog customer", "`pcmklog analyze customer")
-    listed = re.findall(r"^### (.+)|^\| `pcmklog (\w+)", readme, re.MULTILINE)
+    table = (root / "docs/use/usage.md").read_text("utf-8").split("\n## ")[1]
+    table = table.replace("`pcmklog customer", "`pcmklog analyze customer")
+    listed = re.findall(r"^### (.+)|^\| `pcmklog (\w+)", table, re.MULTILINE)
     assert [*filter(None, chain(*listed))] == [*filter(None, chain(*rows))]
     assert done.stderr == ""
 

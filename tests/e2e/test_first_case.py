@@ -1,12 +1,15 @@
-"""The output on the page "A first case" and the example of the README are what one analysis and its database give."""
+"""The output on the pages of docs/use/ and the example of the README are what the program prints."""
 
+import os
 import re
 import shlex
 import shutil
+import subprocess
+import sys
 
 import pytest
 
-from tests.support.paths import ROOT
+from tests.support.paths import ROOT, SAMPLES, unpack_sample
 from tools.golden import drop_rule_set
 
 pytestmark = pytest.mark.slow
@@ -15,6 +18,13 @@ DEMO = re.search(r"(?m)^DEMO := (.+)", (ROOT / "Makefile").read_text("utf-8"))[1
 PAGE = (ROOT / "docs/use/first-case.md").read_text("utf-8")
 SHOWN_OUTPUT = dict(re.findall(r"(?s)```console\n\$ pcmklog (.+?)\n(.*?)```", PAGE))
 ANALYSIS = next(iter(SHOWN_OUTPUT))
+OTHER_PAGES = {
+    page.stem: examples
+    for page in sorted((ROOT / "docs/use").glob("*.md"))
+    if page.stem != "first-case"
+    and (examples := re.findall(r"(?ms)^\$ (.+?)\n(.*?)(?=^\$ |^```)", page.read_text("utf-8")))
+}
+FLEET = ("corosync3-missing-certificate.tar.xz", "corosync3-killed-and-fenced.tar.gz", "corosync3-healthy.tar.gz")
 
 
 def is_shown_truly(shown, printed):
@@ -27,6 +37,11 @@ def is_shown_truly(shown, printed):
 def folder(tmp_path_factory):
     found = tmp_path_factory.mktemp("first-case")
     shutil.copy(ROOT / DEMO, found)
+    unpack_sample(ROOT / DEMO, found)
+    (found / "sample_logs").symlink_to(SAMPLES)
+    (found / "cases").mkdir()
+    for name in FLEET:
+        shutil.copy(SAMPLES / "bundles" / name, found / "cases")
     return found
 
 
@@ -47,6 +62,20 @@ def test_a_command_prints_what_the_page_shows(results, command):
     done = results[command]
     assert (done.returncode, done.stderr) == (int(command.startswith(("analyze", "check"))), "")
     assert is_shown_truly(SHOWN_OUTPUT[command], done.stdout), done.stdout
+
+
+@pytest.mark.usefixtures("results")
+@pytest.mark.parametrize("page", OTHER_PAGES)
+def test_the_examples_of_the_other_pages_print_what_they_show(folder, page):
+    (folder / "names.json").unlink(missing_ok=True)
+    for command, shown in OTHER_PAGES[page]:
+        script = f'pcmklog() {{ {shlex.quote(sys.executable)} -m pcmklog "$@"; }}; {command}'
+        settings = os.environ | {"PYTHONPATH": str(ROOT)}
+        done = subprocess.run(
+            ["/bin/sh", "-c", script], cwd=folder, env=settings, capture_output=True, encoding="utf-8", check=False
+        )
+        assert done.returncode < 2, done.stderr
+        assert is_shown_truly(shown, done.stdout), done.stdout
 
 
 def test_the_example_of_the_readme_is_from_the_first_screen(results):

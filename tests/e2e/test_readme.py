@@ -1,4 +1,4 @@
-"""Every command is in the table of the README, and its example works as it stands there."""
+"""Every command is in the table of the manual, and its example works as it stands there and in the README."""
 
 import os
 import pkgutil
@@ -12,7 +12,7 @@ from pcmklog.cli import commands
 from tests.support.paths import ROOT
 
 BUNDLES = ROOT / "sample_logs/bundles"
-TABLE = (ROOT / "README.md").read_text("utf-8").split("\n## Commands\n")[1].split("\n## ")[0]
+TABLE = (ROOT / "docs/use/usage.md").read_text("utf-8").split("\n## Commands\n")[1].split("\n## ")[0]
 # The exit status of each example and what it prints, for the sample in which Corosync died on pcmk-3.
 EXPECTED = {
     "customer.tar.gz": (1, r"pcmk-3 was fenced \(reboot\) by pcmk-1"),
@@ -54,6 +54,11 @@ def folder(tmp_path_factory):
 def test_every_command_has_an_example():
     names = {module.name for module in pkgutil.iter_modules(commands.__path__)}
     assert {words[0] for words in EXAMPLES} - {"customer.tar.gz"} == names - {"analyze"}
+
+
+def test_the_readme_has_five_of_these_examples():
+    shown = re.findall(r"(?m)^\| `pcmklog (.+?)` \|", (ROOT / "README.md").read_text("utf-8"))
+    assert [shlex.split(example) in EXAMPLES for example in shown] == [True] * 5
 
 
 @pytest.mark.slow

@@ -130,4 +130,5 @@ def test_gallery_of_the_readme_is_small_and_shown() -> None:
     pictures = sorted((root / "reports/gallery").glob("*.png"))
     assert [path.name for path in pictures] == ["order.png", "report.png", "timeline.png"]
     assert max(path.stat().st_size for path in pictures) < 200_000
-    assert all(f"reports/gallery/{path.name}" in (root / "README.md").read_text("utf-8") for path in pictures)
+    pages = "".join((root / name).read_text("utf-8") for name in ("README.md", "docs/use/report.md"))
+    assert all(f"reports/gallery/{path.name}" in pages for path in pictures)

@@ -24,9 +24,7 @@ def describe_assumed_year(report: Report) -> str:
     }
     first = wording.parse_display_time(next(iter(facts.get_section(report, "bundle").get("span") or ()), None))
     return (
-        f"The logs name no year; {first.year} is assumed (set it with --year)."
-        if assumed == {True} and first
-        else ""
+        f"The logs name no year; {first.year} is assumed (set it with --year)." if assumed == {True} and first else ""
     )
 
 

@@ -88,7 +88,7 @@ class IncidentWriter:
         """Yield the entries; those after the one that cites a line have a lower rank."""
         quoted = next((one for one in entries if part in QUOTING and one["lines"] and not one["finding"]), None)
         main = entries.index(quoted) + 1 if quoted else len(entries)
-        before = self.title
+        before, is_inferred = self.title, name_basis(self.incident, part) == "inferred"
         for at, entry in enumerate(entries):
             is_main = at < main or (part == "cause" and self.is_first and not is_concluded(self.incident))
             own = rank if is_main else max(rank, THIRD)
@@ -101,7 +101,7 @@ class IncidentWriter:
             lines = self._write_entry("" if at else label, entry)
             is_proof = part == "cause" or not self.has_cause or self.details
             if entry is quoted and is_proof and (entry["text"] or entry["quote"]):
-                lines += self._write_source(entry["lines"][0], part)
+                lines += self._write_source(entry["lines"][0], is_inferred=is_inferred and not entry["quote"])
             yield (block := LineBlock(own, lines, before, leader))
             if part != "impact" or not at:  # a risk does not wait for all outages
                 before = block
@@ -115,7 +115,7 @@ class IncidentWriter:
             text = f"({letter}) {entry['text']}" if len(entries) > 1 else entry["text"]
             lines = self._write_entry("" if at else "Suspects", entry | {"text": text})
             if entry["lines"]:
-                lines += self._write_source(entry["lines"][0], "suspects")
+                lines += self._write_source(entry["lines"][0])
             yield (before := LineBlock(max(rank, SECOND) if at else rank, lines, before))
 
     def _list_tests(self) -> list[str]:
@@ -178,9 +178,9 @@ class IncidentWriter:
 
     def _write_proof(self, line: Row, label: str) -> list[Line]:
         message = self.out.wrap(format_message(line["text"]), self._make_label(label), indent=self.indent)
-        return [*message, *self._write_source(line, "evidence")]
+        return [*message, *self._write_source(line)]
 
-    def _write_source(self, line: Row, part: Part) -> list[Line]:
+    def _write_source(self, line: Row, *, is_inferred: bool = False) -> list[Line]:
         """Return where a line stands, and whether it only lets the cause be inferred."""
-        lead = "inferred from " if name_basis(self.incident, part) == "inferred" else ""
+        lead = "inferred from " if is_inferred else ""
         return self.out.write_remark(f"({lead}{facts.format_location(line)})", self.indent)

@@ -28,7 +28,11 @@ def check_causes(pair: Comparison) -> Iterator[Difference]:
     if lines and list_errors(pair.part) and not stated and pair.has_lines(lines + pair.labels.get("proof", [])):
         yield Difference("lost-cause", true[0]["text"], is_contradiction=False)
     for node in ((one["diagnosis"] or {}).get("searched") for one in pair.part["incidents"]):
-        if true and pair.folder.name == f"early-{node}" and f"no reason was found in the logs of {node}" in str(pair.part["postmortem"]):
+        if (
+            true
+            and pair.folder.name == f"early-{node}"
+            and f"no reason was found in the logs of {node}" in str(pair.part["postmortem"])
+        ):
             yield Difference("searched", f"no line of {node} stands out, but its logs had ended")
 
 

@@ -41,7 +41,9 @@ def test_an_old_failure_is_the_cause_and_a_command_about_another_service_is_noth
     )
     files = write_input(2000, failed + online("n2", standby="on"))
     told = tell(tmp_path, *RAN, ran(1999, "crm resource cleanup wiki"), resources="", files=files)
-    assert told.said("cause")[0].startswith("The start of shop failed on n1 (error), and its fail count on that node is")
+    assert told.said("cause")[0].startswith(
+        "The start of shop failed on n1 (error), and its fail count on that node is"
+    )
     assert not any("wiki" in text for _, text in told.statements)
     assert "Let n1 try again" in told.steps
     assert "`crm resource cleanup shop n1`" in told.steps

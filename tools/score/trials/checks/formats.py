@@ -78,7 +78,9 @@ def _compare_summary(case: Comparison, incident: Json, section: Json | None, sho
     impact = " ".join(shown.get("Impact", "").split())
     for length in re.findall(r"\(after ([^)]*\d[^)]*)\)", impact):
         over = (row for row in case.list_impact(incident) if row["up"])
-        if not any(shows_duration(length, row["seconds"]) or shows_range(length, *_measure_bounds([row])) for row in over):
+        if not any(
+            shows_duration(length, row["seconds"]) or shows_range(length, *_measure_bounds([row])) for row in over
+        ):
             yield f"the summary has an outage of {length}, and the JSON's impact does not"
     for length in re.findall(r"unavailable (for [\w. ]+?),", impact):
         if not any(length in row["text"] for row in case.list_impact(incident)):
