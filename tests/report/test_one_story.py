@@ -41,10 +41,10 @@ def find_id(report, cause):
 
 def test_the_terminal_lists_every_incident_by_time_and_then_tells_the_most_urgent(whole):
     screen = render(whole, "text")
-    rows = re.findall(r"(?m)^(i\d+) +([\d:]{8}) (?:(\d+)x )?", screen)
+    rows = re.findall(r"(?m)^(i\d+) +([\d:]{8}) (?:.*\((\d+)\s+incidents)?", screen)
     assert [time for _, time, _ in rows] == sorted(time for _, time, _ in rows)
     assert sum(int(count or 1) for *_, count in rows) == len(whole["incidents"])
-    assert re.search(r"02:27:56 cache down +28 s +redis-server was masked on riga", screen)
+    assert re.search(r"02:27:56 cache was down for 28 s: redis-server was masked on riga", screen)
     assert re.findall(r"(?m)^(i\d+) (?:critical|error): ", screen) == ["i1"]
 
 
@@ -55,8 +55,8 @@ def test_beyond_25_lines_the_rest_is_counted_but_an_open_incident_stays(whole):
     rows[-1] |= {"state": "open", "is_down": True}
     report["postmortem"]["overview"] = rows
     screen = render(report, "text")
-    assert re.search(r"\ni200 .* ongoing .*\nand 175 more;", screen)
-    assert len(screen.splitlines()) <= 54
+    assert re.search(r"\ni200 .*(?:\n .*)?\nand 175 more;", screen)
+    assert len(screen.splitlines()) <= 25 * 2 + 3 + 25
 
 
 def test_the_span_has_each_incident_and_sums_up_each_service(whole):
@@ -143,10 +143,28 @@ def test_the_post_mortem_is_one_short_story_in_one_zone_with_its_repair(trio, wh
     assert not re.search(r"portal|```sh|Still needed", text)
 
 
-def test_the_post_mortem_of_a_whole_bundle_counts_what_it_leaves_out(whole):
+def test_the_post_mortem_of_a_whole_bundle_has_a_section_for_each_other_incident(whole):
     text = render(whole, "postmortem")
     assert text.count("## Impact") == 1
+    assert sorted(re.findall(r"### Incident (i\d+)", text)) == sorted(row["id"] for row in whole["incidents"][1:])
+    assert "redis-server was masked on riga" in text
+    assert "leaves out" not in text
+
+
+def test_the_post_mortem_of_a_time_only_counts_the_other_incidents(trio, whole):
+    text = render(choose(trio, Wanted(around=MASKED, within="6min")), "postmortem")
+    assert "### Incident" not in text
     assert f"leaves out {len(whole['incidents']) - 1} other incidents" in text
+
+
+def test_the_overview_has_whole_causes_and_the_figures_of_the_headlines(whole):
+    screen, postmortem = render(whole, "text"), whole["postmortem"]
+    titles = {one["id"]: one["title"]["text"] for one in postmortem["incidents"] + postmortem["other_incidents"]}
+    assert max(map(len, screen.splitlines())) <= 80
+    assert all(row["brief_cause"] in " ".join(screen.split()) for row in postmortem["overview"])
+    timed = [row for row in postmortem["overview"] if not row["ids"][1:] and " down " in titles[row["ids"][0]][:30]]
+    assert len(timed) > 5
+    assert all(titles[row["ids"][0]].startswith(row["brief"]) for row in timed)
 
 
 @pytest.mark.parametrize("cause", ["was in maintenance mode", "with its former password"])
@@ -162,7 +180,7 @@ def test_notes_choose_the_story_and_nothing_contradicts_them(trio, whole):
     report = choose(trio, Wanted(until="02:09"), notes=notes)
     text = render(report, "postmortem")
     assert "**The licence had expired.**" in text
-    assert "## What to do\n\nRenew it.\n\n---" in text
+    assert "## What to do\n\nRenew it.\n\n## Other incidents" in text
     assert not re.search(r"Rejected|Nobody did|automatic|which manages it", text)
     assert next(one for one in report["postmortem"]["incidents"] if one["id"] == twin)["cause"] == []
 

@@ -8,7 +8,8 @@ from functools import cache
 
 from pcmklog.analyze import analyze, build_report
 from pcmklog.pipeline import examine
-from pcmklog.report import SUFFIXES
+from pcmklog.report import SUFFIXES, use_report_zone
+from pcmklog.report.text import summary
 from tests.support.paths import RULE_SAMPLES, SAMPLES
 from tests.support.rule_samples import examine_sample
 from tests.support.selection import WANTS_ALL
@@ -43,6 +44,12 @@ def examine_once(path):
 def analyze_briefly(paths, **options):
     """Return a report without the page's keys and the incidents' timelines and leads, for tests that read none."""
     return analyze(paths, page=WANTS_ALL, stories=WANTS_ALL, **options)
+
+
+def render_details(report, **options):
+    """Return the longer summary of `evidence` and `serve`."""
+    with use_report_zone(report):
+        return summary.render(report, details=True, **options)
 
 
 def write_views(run, bundle, folder, formats):

@@ -1,0 +1,76 @@
+"""The first screen says one thing once: in 25 lines, one time zone, and one list of steps."""
+
+import re
+
+import pytest
+
+from pcmklog.report import render
+from pcmklog.report.quotations import describe_command_zone, format_message
+from tests.support.paths import SAMPLES
+from tests.support.reports import render_details, sample_report
+
+MASKED = SAMPLES / "lab/service_start/unit_left_masked/webproxy-report.tar.gz"  # its nodes log UTC-07:00
+RESET = SAMPLES / "lab/nodes/sudden_reset/cache-report.tar.gz"
+KILLED = SAMPLES / "bundles/corosync3-killed-and-fenced.tar.gz"
+CERTIFICATE = SAMPLES / "bundles/corosync3-missing-certificate.tar.xz"
+
+
+@pytest.mark.parametrize("bundle", [MASKED, RESET, KILLED, CERTIFICATE], ids=lambda path: path.name)
+def test_a_single_fault_has_25_lines_with_its_proof_and_one_list_of_steps(bundle):
+    screen = render(sample_report(bundle), "text")
+    assert len(screen.splitlines()) <= 25
+    assert re.search(r"(?s)Impact .*:\d+\)\n.*What to do\n   1\. ", screen)
+    assert (screen.count("What to do"), screen.count("UTC")) == (1, 1)
+
+
+def test_the_cause_is_not_repeated_and_its_grounds_are_its_mechanism():
+    screen = render(sample_report(MASKED), "text")
+    assert screen.count("was masked") == 1
+    assert "Cause    At 15:27:57 on px-south, ops ran: systemctl mask squid\n" in screen
+    assert "Grounds  A masked unit cannot be started.\n" in screen
+    assert {*re.findall(r"(\d\d):\d\d:\d\d", screen)} == {"15"}
+
+
+@pytest.mark.parametrize("detail", ["num-1-instance_attributes-standby", "had worked before"])
+def test_details_are_left_to_the_longer_views(detail):
+    report = sample_report(MASKED)
+    assert detail not in render(report, "text") + render(report, "postmortem")
+    assert detail in " ".join(render_details(report).split())
+    assert detail in render(report, "md").replace("\\", "")
+
+
+def test_steps_without_room_are_counted():
+    report = sample_report(MASKED)
+    report["postmortem"]["incidents"][0] |= {"now": ["Wait."] * 40, "fix": []}
+    screen = render(report, "text")
+    assert f"The report has {40 - screen.count('Wait.')} more steps" in screen
+
+
+def test_headline_and_impact_have_the_same_downtime():
+    assert render(sample_report(RESET), "postmortem").count("3 to 17 s") == 2
+
+
+def test_the_customer_learns_why_a_node_was_fenced():
+    assert "fences a node that it can no longer control" in render(sample_report(KILLED), "postmortem")
+
+
+@pytest.mark.parametrize(
+    ("line", "shown"),
+    [
+        ("Nov 22 07:00:00 n1 kernel: Out of memory", "kernel: Out of memory"),
+        ("7:M 02 Jan 2026 00:00:01.500 # Write error", "# Write error"),
+        ("token: 3000", "token: 3000"),
+        ("Nov 22 07:00:00 n1 app[1]: \x1b[2J", "app: \\x1b[2J"),
+    ],
+)
+def test_a_line_is_quoted_without_its_timestamp(line, shown):
+    assert format_message(line) == shown
+
+
+@pytest.mark.parametrize(
+    ("zone", "program", "is_marked"),
+    [("UTC+01:00", "journalctl", True), ("UTC", "journalctl", False), ("UTC+01:00", "pcmklog", False)],
+)
+def test_a_command_in_another_zone_says_so(zone, program, is_marked):
+    report = {"nodes": [{"clock": {"timezone": zone}}]}
+    assert bool(describe_command_zone(report, [f"{program} --since '2026-01-02 03:04:00'"])) == is_marked
