@@ -166,7 +166,7 @@ WARNED = {"findings": [{"code": "LOG001", "severity": "warning"}], "services.0.n
         ("!daemon-for-node", {"findings.0.title": "pacemakerd terminated"}),
         ("?other-cause", {"postmortem.incidents.0.cause.0.text": "a disk was full"}),
         ("?lost-cause", {"postmortem.incidents.0.cause": []}),
-        ("!searched", {"postmortem.result": "no line of ash stands out"}),
+        ("!searched", {"postmortem.result": "no reason was found in the logs of ash"}),
         ("!false-text", {"verdict.summary": "A split brain"}),
         ("!command", {"postmortem.actions.0": "On elm, run:\n`umount /srv`"}),
         ("!command", {"postmortem.actions.0": "On node 2, run:\n`pcs cluster start`"}),

@@ -40,7 +40,7 @@ class Tools:
         """Say what failed, and why.  Start here."""
         from pcmklog.report.text.summary import render
 
-        yield render(self._report, width=WIDTH)
+        yield render(self._report, width=WIDTH, details=True)
 
     def evidence(self, name: str = "", around: str = "") -> Iterable[str]:
         """List what changed, differs, is new and stands, for a finding or incident (f1, i2) or around a time."""
@@ -98,7 +98,7 @@ class Tools:
     def explain(self, text: str) -> Iterable[str]:
         """Explain a log line, the code of a rule or the name of a known problem."""
         from pcmklog.query import explain
-        from pcmklog.query.options import list_message_folders
+        from pcmklog.query.key_options import list_message_folders
 
         if page := explain.describe_name(text, self._done.checks):
             return [page]

@@ -1,11 +1,10 @@
-"""The post-mortem for the customer, `--format postmortem`: one incident, with only what belongs to it.
+"""The post-mortem for the customer, `--format postmortem`: one incident in full, and the others in short.
 
 It quotes messages without their timestamps, which may be of another time zone.
 """
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import islice
 from pathlib import PurePosixPath
@@ -30,11 +29,12 @@ from pcmklog.report.postmortem.types import (
     is_concluded,
     select_entries,
 )
-from pcmklog.words import full_stop, listing
+from pcmklog.report.quotations import describe_command_zone, format_quote
+from pcmklog.words import COMMAND, full_stop, listing
 
 MAX_ROWS = 12
-MAX_OPEN, MAX_RESPONSES = 3, 2
-OWN_TIME = re.compile(r"^\d{4}[/-]\d\d[/-]\d\d[ T][\d:.+Z-]+ ")  # with which some programs begin a message
+MAX_OPEN, MAX_RESPONSES, MAX_FAILURES = 3, 2, 4
+CHOICES = ("incident", "service", "around")  # keys of `window` that ask for one story
 KINDS = (
     "noted",
     "down",
@@ -81,9 +81,10 @@ def _write_story(report: Report, incident: Incident) -> Iterator[str]:
     yield from _write_part("Impact", [write_text(_get_text(entry)) for entry in incident["impact"]])
     yield from _write_part("Cause", _write_cause(incident))
     yield from _write_part("Timeline", _write_timeline(incident))
-    yield from _write_part("When the logs end", [write_text(" ".join(entry["text"] for entry in incident["state"]))])
-    steps = [step for step in incident["actions"] if step not in incident.get("for_engineer", ())]
-    yield from write_steps("## What is left to do", steps)
+    yield from _write_part("State at the end of the logs", [write_text(" ".join(map(_get_text, incident["state"])))])
+    steps = _list_steps(incident)
+    yield from write_steps("## What to do", steps)
+    yield describe_command_zone(report, COMMAND.findall("".join(steps)))
     yield from write_steps("## How to prevent it", incident["prevention"])
     yield from _write_part("Actions", _write_entries(incident.get("done", ())))
     yield from _write_part("Remarks", _write_entries(incident.get("remarks", ())))
@@ -101,31 +102,42 @@ def _write_cause(incident: Incident) -> Iterator[str]:
     """Yield the cause with its grounds, or what is known without one.  A headline may be the cause itself."""
     causes = select_entries(incident, "cause")
     is_traced = any("for_customer" in one for one in causes)  # to an act, which then comes before its effect
-    yield from _write_entries(one for one in causes if not (is_traced and one["finding"]))
-    yield from _write_entries(one for one in incident["evidence"] if one["basis"] == NOTES)
+    effects = [one for one in causes if is_traced and one["finding"] and "for_customer" not in one]
+    cited = [one for one in incident["evidence"] if one["basis"] == NOTES]
     if is_concluded(incident):
+        yield from _write_entries([*causes, *cited])
         return
-    if triggers := [*filter(None, _write_entries(incident["trigger"]))]:
-        yield from ("What set it off:", "\n".join(f"- {text}" for text in triggers))
-    errors = [entry for entry in incident.get("failure", ()) if entry["quote"]]
-    effects = [one for one in causes if is_traced and one["finding"]]
-    yield from _write_entries([*(errors or effects)[:1], *select_entries(incident, "grounds")])
-    if worse := incident["worse"]:
-        yield from ("What made it worse:", "\n".join(f"- {text}" for text in _write_entries(worse) if text))
-    if incident["suspects"] and (incident.get("not_established") or not causes):
-        yield "The following may have led to it, but the logs do not prove that."
+    yield _write_paragraph("", [*(one for one in causes if one not in effects), *select_entries(incident, "grounds")])
+    yield from _write_entries(cited)
+    failures = [one for one in (*effects, *incident.get("failure", ())) if one.get("brief") != ""]
+    yield _write_paragraph("Trigger", incident["trigger"])
+    failures = sorted(failures, key=lambda one: one["at"] or "")[:MAX_FAILURES]
+    yield _write_paragraph(
+        "What followed" if incident.get("grade") == "cause" else "What failed",
+        [*failures, *incident.get("reactions", ())],
+    )
+    yield _write_paragraph("Made worse by", incident["worse"])
+    if incident["suspects"] and (incident.get("not_established") or all(one["finding"] for one in causes)):
+        yield "The following may have led to the incident, but the logs do not prove this."
         yield from _write_entries(incident["suspects"])
+
+
+def _write_paragraph(label: str, entries: Iterable[Entry]) -> str:
+    text = " ".join(filter(None, _write_entries(entries)))
+    return f"**{label}:** {text}" if label and text else text
 
 
 def _write_entries(entries: Iterable[Entry]) -> Iterator[str]:
     for entry in entries:
         text = format_prose(entry["text"]) if entry.get("basis") == NOTES else write_text(_get_text(entry))
-        message = wording.format_log_line(OWN_TIME.sub("", entry["quote"] or entry.get("message", "")))
+        message = format_quote(entry["quote"] or entry.get("message", ""))
         source = f"({_name_source(entry['lines'][0])})" if entry["lines"] else ""
         if entry.get("basis") == NOTES and message:
             yield f"- {format_code_span(message)} {source} {text}".rstrip()
+        elif source:
+            yield " ".join(filter(None, (text.removesuffix("."), format_code_span(message), f"{source}.")))
         else:
-            yield " ".join(filter(None, (text, format_code_span(message), source)))
+            yield " ".join(filter(None, (text, format_code_span(message))))
         yield format_prose(entry.get("test"))
 
 
@@ -170,9 +182,32 @@ def _write_closing(report: Report, told: Sequence[Incident]) -> Iterator[str]:
             yield from (escape_markdown(request["text"]), format_code_block(request["commands"], "sh"))
     ids = [one["id"] for one in told]
     others = [row for row in facts.get_rows(report, "incidents") if row["id"] not in ids]
-    lasting = [row["title"] for row in others if row.get("open")]
-    yield from _write_part("Other incidents that are still open", [write_list(lasting[:MAX_OPEN])])
-    yield from ("---", f"*{escape_markdown(' '.join(_describe_basis(report, told, len(others))))}*")
+    if any(map(facts.get_section(report, "window").get, CHOICES)):
+        lasting, left_out = [row["title"] for row in others if row.get("open")], len(others)
+        yield from _write_part("Other incidents that are still open", [write_list(lasting[:MAX_OPEN])])
+    else:
+        left_out = 0
+        yield from _write_part("Other incidents", _write_others(postmortem, others))
+    yield from ("---", f"*{escape_markdown(' '.join(_describe_basis(report, told, left_out)))}*")
+
+
+def _write_others(postmortem: Postmortem, rows: Sequence[Row]) -> Iterator[str]:
+    """Yield a short section for each incident, in order of time."""
+    written = {one["id"]: one for one in (*postmortem["incidents"], *postmortem.get("other_incidents", ()))}
+    for row in sorted(rows, key=lambda row: row["began"] or ""):
+        began = row["began"] and wording.format_timestamp(row["began"]).partition(".")[0]
+        yield f"### Incident {', '.join(filter(None, (row['id'], began, row.get('open') and 'still open')))}"
+        if (one := written.get(row["id"])) is None:
+            yield write_text(row["title"])
+            continue
+        yield f"**{escape_markdown(full_stop(_get_text(one['title'])))}**"
+        yield _write_paragraph("Impact", one["impact"])
+        yield _write_paragraph("Cause", select_entries(one, "cause"))
+        yield from write_steps("**What to do:**", _list_steps(one))
+
+
+def _list_steps(incident: Incident) -> list[str]:
+    return [step for step in incident["actions"] if step not in incident.get("for_engineer", ())]
 
 
 def _has_own_steps(incident: Incident) -> bool:
@@ -189,10 +224,10 @@ def _describe_basis(report: Report, told: Sequence[Incident], others: int) -> It
     about = f"Incident {listing(one['id'] for one in told)} in" if told else "From"
     yield f"{about} {bundle.get('name') or 'the bundle'}{span}."
     if unlogged := [node["name"] for node in facts.get_rows(report, "nodes") if not any(node.get("span") or ())]:
-        yield f"It has no logs of {listing(unlogged)}."
+        yield f"There are no logs from {listing(unlogged)}."
     yield from islice(_describe_gaps(report, told), MAX_OPEN)
     if others := others + facts.get_section(facts.get_section(report, "window"), "outside").get("incidents", 0):
-        yield f"This report leaves out {wording.format_count(others, 'other incident')}."
+        yield f"This report leaves out {wording.format_count(others, 'other incident')} in these logs."
     if notes := facts.get_section(report, "case_notes"):
         yield f"With the conclusions of {notes['author'] or 'the case notes'}."
 

@@ -146,7 +146,7 @@ def _summarize(report: Report) -> list[Entry]:
     """Return what there is to say where nothing failed; findings, errors and checks have parts of their own."""
     if nearest := facts.get_rows(facts.get_section(report, "window"), "nearest"):
         named = (f"{row['id']} began at {wording.format_timestamp(row['at'])[:19]}: {row['title']}" for row in nearest)
-        texts = (*describe_stopped_services(report), "No incident lies in this time range. The nearest:", *named)
+        texts = (*describe_stopped_services(report), "There is no incident in this time range. The nearest:", *named)
         return [make_entry(text) for text in texts]
     if facts.has_no_logs(report):
         return [make_entry("The bundle has no logs, only configuration or the output of commands.")]
@@ -167,14 +167,15 @@ def suggest_reading(report: Report) -> str:
         return f"Read what was logged around the first error that is not explained:\n{command}"
     if nearest := facts.get_rows(facts.get_section(report, "window"), "nearest"):
         return (
-            f"If the time was only a guess, read one of them:\n`pcmklog analyze {bundle} --incident {nearest[0]['id']}`"
+            f"If the time was only a guess, view one of the incidents:\n`pcmklog analyze {bundle} --incident "
+            f"{nearest[0]['id']}`"
         )
     if facts.get_section(facts.get_section(report, "window"), "outside").get("findings"):
         return f"Read what was found outside of this time range:\n`pcmklog analyze {bundle}`"
     if facts.has_no_logs(report):
         return "Add the logs of the nodes, if a service failed: most faults show only there."
     command = f"`pcmklog evidence {bundle} --around '<time>'`"
-    return f"If a service failed all the same, see what changed and what is new at that time:\n{command}"
+    return f"If a service failed anyway, check what changed and what was new at that time:\n{command}"
 
 
 def _list_further(report: Report, reports: Sequence[IncidentReport], in_full: Collection[str]) -> list[Note]:

@@ -2,19 +2,29 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
 from datetime import datetime
 from math import inf
 
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.concluded import Conclusion, EffectStands, NotRuledOut
-from pcmklog.incidents.claims.observed import EndState, Found, HostRecorded, PrimaryLost, ServiceDown, ServiceEndState
-from pcmklog.incidents.conclusions import describe_grounds
+from pcmklog.incidents.claims.observed import (
+    EndState,
+    Found,
+    HostRecorded,
+    NodeEndState,
+    NoPlace,
+    PrimaryLost,
+    RuleStates,
+    ServiceDown,
+    ServiceEndState,
+)
+from pcmklog.incidents.conclusions import describe_grounds, describe_mechanism, describe_reactions
 from pcmklog.incidents.grades import ACTS
-from pcmklog.incidents.headline import describe_harm_and_cause, name_main_cause
+from pcmklog.incidents.headline import describe_harm_and_cause, is_caused_by_change, name_cause, name_main_cause
 from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.incidents.outage_sentences import describe_harm, describe_parts
+from pcmklog.incidents.outage_sentences import describe_harm, describe_outage_briefly, describe_parts
 from pcmklog.incidents.sentences import (
     Sentence,
     describe_claim,
@@ -22,21 +32,25 @@ from pcmklog.incidents.sentences import (
     introduce_causes,
     introduce_claim,
     introduce_suspect,
+    state_claim,
 )
 from pcmklog.model import SEVERITIES
 from pcmklog.report import wording
 from pcmklog.report.postmortem.numbers import describe_numbers
 from pcmklog.report.postmortem.types import Entry, Incident, make_entry
 from pcmklog.rules.advice.next_step import find_first_safe_step
+from pcmklog.state.resources.blocked import REPORTING_VARIANTS
 from pcmklog.state.resources.tables import Outage
 from pcmklog.store import Row
-from pcmklog.words import day, format_iso, local
+from pcmklog.words import day, format_iso, listing, local
 
 MAX_OUTAGES = 6
 MAX_RELATED = 6
 MAX_STATES = 8
 MAX_SUSPECTS, SUSPECT_ROLES = 3, ("cause", "candidate", "before", "clue")
-SELF_EVIDENT = ("fits", "condition fits", "named", "followed", "cut")  # grounds that the story itself shows
+DOUBTS = ("typed then", "undated", "only")  # grounds that say how well a cause is known
+LINKING_PARTS = ("agent", "parameter", "folder", "runtime", "configured", "storage", "firewall")
+"""Parts that say why a changed thing matters, which its name does not show."""
 EARLIER = "Before this fault, "
 
 
@@ -60,12 +74,14 @@ def _write_parts(report: IncidentReport, number: int, local_time: str | None, *,
     cause = [entry | {"grade": grade} for entry, grade in zip(cause, report.grades, strict=True)]
     failure = [_make_entry(report, headline, Sentence(event))] if explained else []
     heading = _make_entry(report, headline, Sentence(title))
-    if (
-        not explained
-        and any(map(_adds_to_headline, report.select_graded("cause")))
-        and (why := name_main_cause(report))
-    ):
+    if not explained and is_caused_by_change(report) and (why := name_main_cause(report)):
         heading["for_customer"] = f"{title} The cause: {why}."
+    if (
+        failure
+        and headline.finding.variant in REPORTING_VARIANTS
+        and any(isinstance(one, NoPlace) for one in report.cause)
+    ):
+        failure[0]["brief"] = ""  # it only lists the causes
     if there := _format_local_time(headline.at, local_time):
         (failure[0] if failure else heading)["local_time"] = there
     quoted = (line["text"] for entry in (*evidence, *cause) for line in entry["lines"])
@@ -86,6 +102,7 @@ def _write_parts(report: IncidentReport, number: int, local_time: str | None, *,
         "cause": cause,
         "not_established": _describe_lack(report),
         "grounds": _write_grounds(report),
+        "reactions": [make_entry(text, basis="inferred") for text in describe_reactions(report.findings)],
         "suspects": [*_write_suspects(report, proof)],
         "evidence": evidence,
         "nearby": [*_write_causes(report, report.nearby, is_nearby=True)],
@@ -109,19 +126,16 @@ def _write_parts(report: IncidentReport, number: int, local_time: str | None, *,
     }
 
 
-def _adds_to_headline(claim: AnyClaim) -> bool:
-    """Return whether a cause says more than its effect does; that a killed process was killed does not."""
-    return isinstance(claim, EffectStands) and claim.effect != "killed"
-
-
 def _write_grounds(report: IncidentReport) -> list[Entry]:
     """Return the grounds of the cause that was tested, or else of the first that no line states."""
     causes = sorted(report.select_graded("cause"), key=lambda claim: not claim.grounds)
     first = next((claim for claim in causes if claim.basis == "inferred" and claim.role == "cause"), None)
-    if first is None or not (text := describe_grounds(first)):
+    if first is None:
         return []
-    seen = tuple(one for one in first.grounds if one.kind not in SELF_EVIDENT)
-    return [make_entry(text) | {"for_customer": describe_grounds(replace(first, grounds=seen)) if seen else ""}]
+    mechanism = describe_mechanism(first)
+    doubts = describe_grounds(replace(first, grounds=tuple(one for one in first.grounds if one.kind in DOUBTS)))
+    text, brief = (f"{mechanism} {tests}".strip() for tests in (describe_grounds(first), doubts))
+    return [make_entry(text) | {"for_customer": brief, "brief": brief}] if text else []
 
 
 def _describe_lack(report: IncidentReport) -> str:
@@ -156,7 +170,7 @@ def _only_repeats(entry: Entry, proof: Entry) -> bool:
 def _make_entry(report: IncidentReport, claim: AnyClaim, sentence: Sentence, *, has_line: bool = False) -> Entry:
     line = report.find_line(claim) if has_line else None
     node = line and (line.node or (claim.node if isinstance(claim, Found) else None))
-    return make_entry(
+    entry = make_entry(
         sentence.text,
         [line._asdict() | {"node": node}] if line else [],
         quote=wording.flatten_text(sentence.quote),
@@ -164,6 +178,12 @@ def _make_entry(report: IncidentReport, claim: AnyClaim, sentence: Sentence, *, 
         finding=claim.finding.id if claim.finding else None,
         basis=claim.basis,
     )
+    if isinstance(claim, NoPlace) and claim.reason.ids:  # only the page has ids of the CIB
+        plain = replace(claim, reason=claim.reason._replace(ids=()))
+        entry["for_customer"] = entry["brief"] = introduce_claim(plain).text
+    elif isinstance(claim, RuleStates) and claim.role == "cause":
+        entry["for_customer"] = entry["brief"] = state_claim(replace(claim, at=None))
+    return entry
 
 
 def _write_claim(report: IncidentReport, claim: AnyClaim, *, has_line: bool = False) -> Entry:
@@ -177,10 +197,13 @@ def _write_impact(report: IncidentReport) -> list[Entry]:
     outages = []
     for claim in report.outages:
         parts = describe_parts(claim.outage) if claim in firsts else ""
-        text = f"{EARLIER * claim.is_earlier}{describe_claim(claim)}"
-        data = [describe_claim(one) for one in report.takeovers if _is_part_of(one.takeover.outage, claim.outage)]
-        full, brief = (" ".join(filter(None, (text, *own, *data))) for own in ([parts], []))
-        outages.append(make_entry(full, basis=claim.basis) | {"for_customer": brief})
+        lead = EARLIER * claim.is_earlier
+        own = (one for one in report.takeovers if _is_part_of(one.takeover.outage, claim.outage))
+        data = [*filter(None, map(describe_claim, own))]
+        full = " ".join(filter(None, (lead + describe_claim(claim), parts, *data)))
+        brief = " ".join((lead + describe_outage_briefly(claim), *data))
+        words: Entry = make_entry(full, basis=claim.basis) | {"for_customer": brief, "brief": brief}
+        outages.append(words | {"has_data": True} if data else words)
     others = (claim for claim in report.impact if not isinstance(claim, ServiceDown | PrimaryLost))
     return [
         *_limit(outages, MAX_OUTAGES, "outage"),
@@ -196,19 +219,37 @@ def _write_causes(report: IncidentReport, claims: Sequence[AnyClaim], *, is_near
     diagnosis = report.diagnosis
     shows_root = report.prolonging is not None or not (diagnosis and diagnosis.select("cause"))
     lines = ((claim, report.find_line(claim)) for claim in claims)
+    because = name_main_cause(report) if not is_nearby and describe_harm_and_cause(report) else ""
     reason = diagnosis.reason if diagnosis else None
     sentences = introduce_causes(lines, reason, is_nearby=is_nearby)
     commands = {claim.evidence for claim in claims if isinstance(claim, ACTS)}
-    concluded = {claim.evidence for claim in claims if isinstance(claim, EffectStands)}
+    concluded = {claim.evidence: claim for claim in claims if isinstance(claim, EffectStands)}
+    repeated = [claim for claim in claims if because and _repeats_headline(claim, because, commands)]
     for claim, sentence in zip(claims, sentences, strict=True):
         is_quoted = isinstance(claim, Conclusion) and claim.evidence in commands  # the command has its line
         has_line = not is_quoted and (shows_root or not isinstance(claim, Found))
         entry = _make_entry(report, claim, sentence, has_line=has_line)
-        if isinstance(claim, ACTS) and claim.evidence in concluded:  # the conclusion has its time and node
-            entry["for_customer"] = introduce_claim(replace(claim, at=None, node=None), report.find_line(claim)).text
-        elif isinstance(claim, EffectStands) and claim.role == "cause" and claim.part in ("own", "file", "error"):
-            entry["for_customer"] = introduce_claim(replace(claim, part="")).text
+        if isinstance(claim, ACTS) and claim.role in ("cause", "before"):
+            act, line = replace(claim, role="before"), report.find_line(claim)
+            dated, bare = (introduce_claim(one, line).text for one in (act, replace(act, at=None, node=None)))
+            conclusion = concluded.get(claim.evidence)  # it has the time and the node
+            entry["for_customer"] = bare if conclusion else dated
+            entry["brief"] = bare if conclusion and conclusion not in repeated else dated
+        elif isinstance(claim, EffectStands) and claim.role == "cause":
+            plain = claim if claim.part in LINKING_PARTS else replace(claim, part="")
+            entry["for_customer"] = entry["brief"] = introduce_claim(plain).text
+        if claim in repeated:
+            entry["brief"] = ""
         yield entry if sentence.text else entry | {"at": None}
+
+
+def _repeats_headline(claim: AnyClaim, because: str, commands: Collection[object]) -> bool:
+    """Return whether a cause says no more than the headline and the quoted `commands` do."""
+    if isinstance(claim, EffectStands):
+        is_plain = claim.evidence in commands and claim.part not in LINKING_PARTS and not claim.nodes[1:]
+    else:
+        is_plain = isinstance(claim, NoPlace) and bool(commands) and not claim.is_older_than_logs
+    return is_plain and name_cause(claim) == because
 
 
 def _write_related(report: IncidentReport) -> list[Entry]:
@@ -222,7 +263,21 @@ def _write_states(report: IncidentReport, *, is_alone: bool) -> list[Entry]:
     known = select_known_states(report.state)
     is_whole = is_alone and len(known) == len(report.state)
     texts = describe_end_states(report.state) if is_whole else map(describe_claim, known)
-    return _limit([*map(make_entry, texts)], MAX_STATES, "entry")
+    news = " ".join(describe_end_states([one for one in known if not _is_in_impact(one, report)][:MAX_STATES]))
+    entries = _limit([*map(make_entry, texts)], MAX_STATES, "entry")
+    if out := [one.name for one in known if isinstance(one, NodeEndState) and not one.is_well]:
+        entries[-1]["for_customer"] = f"{entries[-1]['text']} In this state, {listing(out)} cannot take over services."
+    return [entry | {"brief": "" if at else news} for at, entry in enumerate(entries)]
+
+
+def _is_in_impact(state: EndState, report: IncidentReport) -> bool:
+    """Return whether a service is in the end as one of its outages left it."""
+    if not isinstance(state, ServiceEndState):
+        return False
+    rows = [claim.outage for claim in report.outages if not {*claim.outage.resources}.isdisjoint(state.resources)]
+    if any(row.ended is None for row in rows):
+        return state.place.state == "down" or (state.is_well and all(len(row.resources) > 1 for row in rows))
+    return state.is_well and any([row.target] == [*(state.place.promoted or state.place.nodes)] for row in rows)
 
 
 def select_known_states(states: Sequence[EndState]) -> list[EndState]:

@@ -36,7 +36,10 @@ KINDS = {
     "line": "(log line)",
 }
 STATES = {"open": "still open", "recovered": "recovered", "unknown": "not known"}
-SAME_TIME = "Entries with a kind in parentheses happened at that time; they are not shown to have led to the incident."
+SAME_TIME = (
+    "Entries whose Kind is in parentheses happened at that time, "
+    "but the logs do not show that they led to the incident."
+)
 
 
 class TimelineCells(NamedTuple):
@@ -89,7 +92,8 @@ def format_overview(rows: Sequence[OverviewRow], date: str) -> Iterator[Overview
             join_first(row["ids"], 3),
             f"{when} ({times(count)})" if count > 1 else when,
             wording.shorten(wording.flatten_text(what), MAX_TEXT),
-            format_length(row) + (" in all" if count > 1 and row["downtime_s"] and not row["is_down"] else ""),
+            format_length(row)
+            + (" in all" if row.get("outages", count) > 1 and row["downtime_s"] and not row["is_down"] else ""),
             wording.shorten(wording.flatten_text(row["cause"]), MAX_TEXT),
             STATES[row["state"]],
         )

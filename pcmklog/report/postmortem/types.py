@@ -45,6 +45,8 @@ class Entry(TypedDict):
     grade: NotRequired[str | None]  # under `cause`: cause, failure or suspect
     test: NotRequired[str]  # of a suspect: the step that would decide
     for_customer: NotRequired[str]  # its words in `--format postmortem`, where they differ
+    brief: NotRequired[str]  # its words on the first screen, where they differ; empty if that has said it
+    has_data: NotRequired[bool]  # an outage that says whether data was lost
     message: NotRequired[str]  # the words of its line that an author quotes
     local_time: NotRequired[str]  # of `at` on its node, where that is not the time that is shown
     unverified: NotRequired[bool]  # a citation of the notes that failed its check
@@ -187,7 +189,8 @@ class Incident(TypedDict):
     failure: list[Entry]
     cause: list[Entry]  # all that is known on the cause, of any grade; views show `select_entries`
     not_established: str  # what stands in the place of a cause
-    grounds: NotRequired[list[Entry]]  # the tests that the cause has passed, or the model that proves it
+    grounds: NotRequired[list[Entry]]  # how the cause leads to the failure, and the tests that it has passed
+    reactions: NotRequired[list[Entry]]  # why the cluster answered a failure as it did
     suspects: list[Entry]
     evidence: list[Entry]
     nearby: list[Entry]  # a first fault that is not shown to have led to the headline, with its own cause
@@ -331,6 +334,7 @@ class OverviewRow(Downtime):
     last_at: str | None
     what: str
     harm: NotRequired[str]  # `what` in the fewest words
+    brief: NotRequired[str]  # `harm` with its length, as the headline has it
     cause: str
     brief_cause: NotRequired[str]
     state: str  # open, recovered or unknown

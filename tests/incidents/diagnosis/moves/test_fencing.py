@@ -43,8 +43,8 @@ def make_device(name, hosts, **parameters):
             True,
             "--resource bmc1 --set-parameter pcmk_delay_base",
         ),
-        (make_device("bmc", "n1 n2", pcmk_delay_max="30"), False, "See whether a fencing delay lets one node win"),
-        ("", False, "See whether a fencing delay lets one node win"),
+        (make_device("bmc", "n1 n2", pcmk_delay_max="30"), False, "Check whether a fencing delay lets one node win"),
+        ("", False, "Check whether a fencing delay lets one node win"),
     ],
     ids=["shared", "own", "delayed", "no CIB"],
 )
@@ -58,5 +58,5 @@ def test_the_report_advises_a_delay_only_where_there_is_none(tmp_path, devices, 
         ]
     told = tell(tmp_path, *lines, resources=devices, files=write_corosync_conf())
     sentence = "the nodes n1 and n2 fenced each other at 10:33:20, in the same second, and both went down"
-    assert sentence + "; no fencing delay lets one of them win" * is_undelayed in told.said("cause")
+    assert sentence + "; there is no fencing delay to let one survive" * is_undelayed in told.said("cause")
     assert step in told.steps
