@@ -163,3 +163,11 @@ def test_a_primary_may_wait_for_its_secondary_until_it_goes_down(report_of, stat
 def test_the_server_of_redis_is_known_by_the_name_of_its_process(report_of):
     log = add(QUIET, "10:09:57 node1 sudo[7]: anna : PWD=/ ; USER=root ; COMMAND=/usr/bin/pkill -x redis-server")
     assert "pkill" in list_causes(report_of(log))
+
+
+def test_an_old_error_that_the_scheduler_repeats_shows_nothing_of_a_copy(report_of):
+    repeated = (
+        "10:08:00 node2 pacemaker-schedulerd[116]:  warning: Unexpected result (error: MariaDB slave io has failed "
+        "(2013)) was recorded for monitor of db:1 on node2 at Nov 22 09:00:00 2026"
+    )
+    assert {"RSC818", "RSC819"}.isdisjoint(one["code"] for one in report_of(add(QUIET, repeated), MARIADB)["findings"])

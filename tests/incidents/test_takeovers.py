@@ -137,9 +137,9 @@ def test_a_lowered_score_leads_to_what_the_agent_said(report_of):
         "10:09:55 node1 ledger(db)[40]: ERROR: cannot write /srv/ledger/journal: No space left on device",
         "10:09:56 node1 pacemaker-attrd[115]:  notice: Setting master-db[node1]: 100 -> 5",
     )
-    screen = tell(report_of(log, SITE_MADE))
-    assert "master-db" in screen
-    assert "No space left on device" in screen
+    report = report_of(log, SITE_MADE)
+    assert "master-db" in str(report["postmortem"]["incidents"][0])
+    assert "No space left on device" in tell(report)
 
 
 def test_time_in_maintenance_is_not_observed(report_of):

@@ -27,6 +27,8 @@ NOTICING_S = 120.0  # from a fault of a copy to the monitor that fails for it
 MAX_TAKEOVERS = 5  # the latest, for which a CIB is read
 WINDOW_S = 3600.0
 """System logs are searched for so long before each of these takeovers and before the end; a service's own log whole."""
+RETOLD = re.compile(r"\b(?:pacemaker-(?:schedulerd|based)|pengine|cib)(?: *\[\d+\]|:)")
+"""The daemons that repeat the reason of an old failure, also of one on another node."""
 
 
 class CopySign(NamedTuple):
@@ -119,7 +121,7 @@ def _read_attributes(
 def _search_lines(store: Store, software: Software, texts: Iterable[str], times: Sequence[float]) -> Iterator[Hit]:
     marks, ends = [text.encode() for text in texts], [*times, find_coverage(store).find_end() or 0.0]
     chunks = {(one.source, one.first_line): one for at in ends for one in find_chunks(store, at - WINDOW_S, at)}
-    yield from search_system_logs(store, chunks.values(), marks)
+    yield from (hit for hit in search_system_logs(store, chunks.values(), marks) if not RETOLD.search(hit.text))
     for log in find_service_logs(store):
         if _name_service(find_software(log.program)) == _name_service(software):
             yield from search_text(store, log.source, get_chunks(store, log.source.id), marks)
