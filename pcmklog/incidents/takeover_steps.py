@@ -12,7 +12,7 @@ from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.state.nodes.presence import find_node_states
 from pcmklog.state.replication.databases import index_databases
 from pcmklog.state.replication.primaries import find_second_primary
-from pcmklog.state.replication.takeovers import list_takeovers
+from pcmklog.state.replication.takeovers import find_rival, list_takeovers
 from pcmklog.state.resources.tables import list_runs
 from pcmklog.store import Store
 
@@ -36,6 +36,9 @@ def list_precautions(store: Store, report: IncidentReport) -> Iterator[Precautio
             continue
         if successor := claim.takeover.successor:
             yield from _protect_former(store, outage.resource, outage.source, successor)
+        elif outage.ended is None and not outage.unseen_on and (rival := find_rival(store, outage)):
+            last = _protect_last(store, outage.resource, rival.primary, rival.node)
+            yield last._replace(step=f"{get_step('save-both-primaries')}\n{last.step}")
         elif outage.ended is None and not outage.unseen_on and (sign := claim.takeover.sign):
             yield _protect_last(store, outage.resource, outage.source, sign.node)
     for second in filter(None, (find_second_primary(store, one) for one in report.findings)):

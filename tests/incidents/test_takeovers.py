@@ -198,3 +198,20 @@ def test_a_mount_that_came_after_the_start_at_boot_is_the_cause(report_of):
     report = report_of(log, PGSQL.replace("<operations>", f"{parameters}<operations>"))
     causes = (one for one in report["postmortem"]["incidents"][0]["cause"] if one["grade"] == "cause")
     assert any("srv-db.mount" in one["text"] for one in causes)
+
+
+def test_of_two_primaries_that_both_went_down_that_of_the_cluster_is_brought_back(report_of):
+    log = add(
+        HEALTHY,
+        "10:09:50 node2 postgres[5]: LOG:  selected new timeline ID: 2",
+        set_status("10:09:56", "LATEST", "DISCONNECT").replace("[node2]", "[node1]"),
+        finish("10:09:57", "node2", "monitor", "promoted"),
+        finish("10:09:58", "node1", "demote"),
+        finish("10:09:59", "node2", "demote"),
+        finish("10:10:00", "node1", "monitor", "not running"),
+        finish("10:10:01", "node1", "stop"),
+        finish("10:10:01", "node2", "stop"),
+    )
+    steps = str(list_steps(report_of(log, PGSQL)))
+    assert steps.index("both were primaries") < steps.index("back on node1")
+    assert "back on node2" not in steps

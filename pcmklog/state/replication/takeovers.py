@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Literal, NamedTuple
 from pcmklog.database.rows import coalesce
 from pcmklog.state.replication.databases import index_databases
 from pcmklog.state.replication.lags import DEATH_S, list_behind
+from pcmklog.state.replication.primaries import PROMOTION_S, SecondPrimary, list_second_primaries
 from pcmklog.state.replication.signs import FOLLOWING, NOTICING_S, CopySign, index_signs
 from pcmklog.state.resources.tables import IN_PLACE, Outage, list_outages, list_runs
 from pcmklog.state.resources.witnesses import read_witnesses
@@ -75,7 +76,7 @@ def _judge(store: Store, outage: Outage, database: Resource) -> Takeover:
     if database.software.provides == "drbd":
         return Takeover(outage, *_judge_drbd(store, outage), is_back)
     if outage.target in (None, outage.source):
-        others = sorted({one.node for one in signs} - {outage.source})
+        others = sorted({one.node for one in signs} - {outage.source, _find_last_primary(store, outage)})
         stale = (_find_behind([one for one in signs if one.node == node]) for node in others)
         return Takeover(outage, "not promoted", next(filter(None, stale), None), is_back)
     own = [one for one in signs if one.node == outage.target]
@@ -91,6 +92,24 @@ def _judge(store: Store, outage: Outage, database: Resource) -> Takeover:
         return Takeover(outage, "behind", missed, is_back)
     last = next((one for one in reversed(own) if one.shows in FOLLOWING), None)
     return Takeover(outage, "async" if last else "unseen", last, is_back)
+
+
+def _find_last_primary(store: Store, outage: Outage) -> str:
+    """Return the node that served the clients before an outage: of two primaries, that of the cluster."""
+    second = find_rival(store, outage)
+    return second.primary if second else outage.source
+
+
+def find_rival(store: Store, outage: Outage) -> SecondPrimary | None:
+    """Return the copy that became a second primary before an outage, unless it was started or promoted since."""
+    own = (one for one in list_second_primaries(store) if one.resource == outage.resource)
+    second = next((one for one in own if 0 <= outage.latest - one.at <= PROMOTION_S), None)
+    if second is None:
+        return None
+    rows = (row for row in read_witnesses(store).operations if (row.resource, row.node) == second[:2] and row.ok)
+    return (
+        None if any(row.task in ("start", "promote") and second.at < row.ts < outage.began for row in rows) else second
+    )
 
 
 def _find_missed_end(store: Store, outage: Outage) -> CopySign | None:
