@@ -8,6 +8,7 @@ from math import inf
 from pcmklog.incidents.claims import observed
 from pcmklog.incidents.claims.observed import EndState
 from pcmklog.incidents.downtime import MOMENT_S, split_into_parts
+from pcmklog.state.resources.tables import IN_PLACE, NO_WRITES
 from pcmklog.store import Row
 from pcmklog.words import (
     MINUTES_FROM_S,
@@ -68,7 +69,7 @@ def describe_outage_briefly(claim: observed.ServiceDown) -> str:
     row = claim.outage
     is_doubtful = row.sign == "no response" and row.fenced is None and row.latest == row.noticed
     is_unseen = bool(row.unseen_on) if row.ended is None else not row.is_end_seen
-    if is_doubtful or is_unseen or row.cause == "paused" or row.is_removed or row.is_partial or claim.is_only_started:
+    if is_doubtful or is_unseen or row.cause in IN_PLACE or row.is_removed or row.is_partial or claim.is_only_started:
         return describe_outage(row, is_only_started=claim.is_only_started)
     is_role = row.role == "promoted"
     is_exact = row.earliest is not None and row.latest - row.earliest <= MOMENT_S
@@ -111,6 +112,8 @@ def describe_outage(*rows: Row, is_only_started: bool = False) -> str:
     names = listing(map(_name_service, rows))
     if row.cause == "paused":
         return f"{names} {_describe_pause(row, is_one=is_one)}."
+    if row.cause == NO_WRITES:
+        return f"{names} {_describe_write_gap(row, is_one=is_one)}."
     if row.unseen_on and row.ended is None and not (row.is_removed or row.is_partial):
         return f"{names} {_describe_unseen(row)}."
     verb = (
@@ -138,6 +141,13 @@ def _describe_pause(outage: Row, *, is_one: bool) -> str:
     if outage.sign == "silence":
         return f"may have been unavailable {length}, while Corosync on {node} was paused and no program logged there"
     return f"{'was' if is_one else 'were'} unavailable {length}, while {node} was paused"
+
+
+def _describe_write_gap(outage: Row, *, is_one: bool) -> str:
+    verb = "could not" if outage.ended else f"{'has' if is_one else 'have'} not been able to"
+    why = "waited for its secondary" if outage.sign == "secondary lost" else "could not store its data"
+    end = f", and later {outage.target} took over" if outage.target not in (None, outage.source) else ""
+    return f"{verb} complete writes {describe_length(outage)}: the primary on {outage.source} {why}{end}"
 
 
 def _describe_unseen(outage: Row) -> str:

@@ -11,6 +11,7 @@ CAUSES = {
     "stopped": "stopped or moved on request",
     "removed": "removed from the configuration",
     "paused": "its node was paused",
+    "no writes": "its primary could not complete writes",
     "no quorum": "its node had no quorum",
     "recovery": "stopped during a recovery",
 }
@@ -61,6 +62,6 @@ def describe_outage(outage: Row) -> str:
     why = CAUSES.get(str(outage.get("cause")), str(outage.get("cause") or ""))
     why = "if its whole node was paused" if outage.get("down_sign") == "silence" else why
     because = f" ({why})" if why else ""
-    what = "not promoted, " if outage.get("role") == "promoted" else ""
-    end = "" if outage["up"] else "; no later start in this log"
+    what = "not promoted, " if outage.get("role") == "promoted" and outage.get("cause") != "no writes" else ""
+    end = "" if outage["up"] or outage.get("cause") == "no writes" else "; no later start in this log"
     return f"{what}{outage['length']}{end}{because}"

@@ -171,3 +171,7 @@ def test_an_old_error_that_the_scheduler_repeats_shows_nothing_of_a_copy(report_
         "(2013)) was recorded for monitor of db:1 on node2 at Nov 22 09:00:00 2026"
     )
     assert {"RSC818", "RSC819"}.isdisjoint(one["code"] for one in report_of(add(QUIET, repeated), MARIADB)["findings"])
+
+
+def test_a_primary_that_cannot_write_is_not_said_to_have_lost_its_role(report_of):
+    assert "promoted instance" not in str(report_of(add(HEALTHY, *NOT_SAVED)))

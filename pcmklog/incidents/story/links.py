@@ -32,6 +32,7 @@ from pcmklog.state.config.origins import find_next_change
 from pcmklog.state.host.commands.kinds import is_command_of_kind
 from pcmklog.state.nodes.absences import Absence, read_absences
 from pcmklog.state.nodes.returns import read_returns
+from pcmklog.state.resources.tables import NO_WRITES
 from pcmklog.store import Row, Store
 
 # Weights.
@@ -227,10 +228,11 @@ def _list_outages(outages: Sequence[Row], causes: Sequence[float]) -> Iterator[S
             ends.setdefault((int(row.ended), row.target, row.role, row.is_end_seen), []).append(row)
     for rows in begins.values():
         row, names = rows[0], tuple(one.resource for one in rows)
-        down = WentDown(names, row.role, row.earliest, row.latest)
+        down = WentDown(names, NO_WRITES if row.cause == NO_WRITES else row.role, row.earliest, row.latest)
         began = max([row.began, *(at for at in causes if at <= row.latest)])
         yield StoryEntry(began, row.source, "down", down, row.began_event, OUTAGE, "service")
     for rows in ends.values():
         row, names = rows[0], tuple(one.resource for one in rows)
-        back = CameBack(names, row.role, row.is_end_seen)
+        is_in_place = row.cause == NO_WRITES and row.requested is None
+        back = CameBack(names, NO_WRITES if is_in_place else row.role, row.is_end_seen)
         yield StoryEntry(row.ended, row.target, "up", back, row.ended_event, OUTAGE, "service")

@@ -24,6 +24,7 @@ from pcmklog.incidents.story.entry import CameBack, Consequences, LastStart, Nod
 from pcmklog.incidents.story.links import cite_finding
 from pcmklog.model import Finding
 from pcmklog.rules.engine.causes import load_graph
+from pcmklog.state.resources.tables import NO_WRITES
 from pcmklog.store import Row
 from pcmklog.words import clock, full_stop, list_first, times
 
@@ -57,7 +58,9 @@ def describe_entry(entry: StoryEntry) -> str:  # noqa: PLR0911 - one case for ea
 
 
 def _describe_begin(down: WentDown) -> str:
-    what = "lost the promoted instance" if down.role == "promoted" else "went down"
+    what = {"promoted": "lost the promoted instance", NO_WRITES: "stopped completing writes"}.get(
+        down.role, "went down"
+    )
     if down.earliest is None:
         when = f" at {clock(down.latest)} or earlier"
     elif down.is_estimate:
@@ -69,7 +72,7 @@ def _describe_begin(down: WentDown) -> str:
 
 def _describe_end(back: CameBack) -> str:
     verb = "was" if len(back.services) == 1 else "were"
-    state = "promoted" if back.role == "promoted" else "running"
+    state = {"promoted": "promoted", NO_WRITES: "completing writes"}.get(back.role, "running")
     return f"{list_first(back.services, MAX_NAMES)} {verb} {'' if back.is_seen else 'found '}{state} again."
 
 
@@ -131,6 +134,7 @@ def _summarize_outages(outages: Iterable[Row]) -> Iterator[str]:
     services: dict[str, dict[str, None]] = {}
     for row in outages:
         whole = "without a promoted instance" if row.role == "promoted" else "down"
+        whole = "unable to write" if row.cause == NO_WRITES else whole
         whole = f"possibly {whole}" if row.sign == "silence" else whole
         services.setdefault(f"down on {row.source}" if row.is_partial else whole, {})[row.resource] = None
     for state, names in services.items():

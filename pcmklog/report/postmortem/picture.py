@@ -118,7 +118,8 @@ def _follow_service(outages: Sequence[Row], since: int, until: int) -> Iterator[
         if node:
             yield at, earliest, "well", f"on {node}"
         yield max(at, earliest), down, "unknown", "not known"
-        yield max(at, down), up, "down", "not promoted" if outage.get("role") == "promoted" else "unavailable"
+        label = "not promoted" if outage.get("role") == "promoted" else "unavailable"
+        yield max(at, down), up, "down", "no writes" if outage.get("cause") == "no writes" else label
         at, node = max(at, up), outage.get("to")
     if node:
         yield at, until, "well", f"on {node}"
