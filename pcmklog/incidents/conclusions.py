@@ -9,7 +9,7 @@ from pcmklog import packaged
 from pcmklog.incidents.claims import concluded
 from pcmklog.incidents.claims.base import Claim
 from pcmklog.incidents.claims.concluded import Conclusion
-from pcmklog.incidents.diagnosis.catalogue import fill_entry, get_entry
+from pcmklog.incidents.diagnosis.catalogue import fill_entry
 from pcmklog.model import Finding
 from pcmklog.rules.known.words import describe_match
 from pcmklog.state.config.values import HIDDEN, ValueChange
@@ -350,7 +350,8 @@ def describe_reactions(findings: Sequence[Finding]) -> list[str]:
     codes = {one.id: one.code for one in findings}
     links = {f"{codes.get(cause)} {one.code}" for one in findings for cause in one.caused_by}
     links |= {*codes.values()}
-    return [one["text"] for one in get_entry("reactions").values() if links.intersection(one["links"])]
+    reactions = packaged.table("pcmklog.incidents.story", "story.toml")["reactions"]
+    return [one["text"] for one in reactions.values() if links.intersection(one["links"])]
 
 
 def describe_grounds(claim: Claim) -> str:

@@ -48,8 +48,8 @@ def test_a_monitor_that_finds_another_role_says_so(tell):
 def test_only_a_stop_that_timed_out_needs_a_longer_timeout(tell, status):
     reason = 'Unexpected state for instance "db" (returned 9)'
     (incident,) = tell(FAILED.format("stop_0", "error", 1, status, reason))["postmortem"]["incidents"]
-    assert ("more time" in incident["prevention"][0]) == (status == "Timed Out")
-    assert incident["evidence"][-1]["text"] == "9 (OCF status) means: failed as promoted (master)."
+    assert ("raise its timeout" in incident["prevention"][0]) == (status == "Timed Out")
+    assert incident["evidence"][-1]["text"] == "OCF status 9 means: failed as promoted (master)."
 
 
 def test_a_known_line_is_quoted_without_its_header_and_has_one_step(tell):
@@ -68,7 +68,7 @@ def test_an_unknown_error_of_a_cluster_command_gets_an_answer(tell):
     postmortem = tell("# crm_ticket --grant -t site\ncannot frobnicate: exited with status 127")["postmortem"]
     assert postmortem["result"] == "Faults found: 1 error"
     assert postmortem["incidents"][0]["title"]["text"].startswith("The output reports: cannot frobnicate")
-    assert "127 (" in str(postmortem["incidents"][0]["evidence"])
+    assert "127 means" in str(postmortem["incidents"][0]["evidence"])
 
 
 @pytest.mark.parametrize(

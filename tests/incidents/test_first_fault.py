@@ -220,7 +220,7 @@ def test_an_agent_that_gave_up_is_no_all_clear(tmp_path, said):
     ("more", "warning", "listed"),
     [
         ("Nov  2 10:30:00 n1 dlm_controld[77]: 31 fence request 2 pid 7 startup time 1 fence_all dlm_stonith\n", "",
-         "node 2 was to be fenced"),
+         "node 2 was due to be fenced"),
         ("", "WARNING: no stonith devices and stonith-enabled is not false\n", "no fencing device was configured"),
     ],
 )  # fmt: skip
@@ -242,7 +242,7 @@ def test_the_log_of_a_service_is_asked_for_only_if_it_is_missing(tmp_path, has_l
     report = analyze_shop(
         tmp_path, *fail_and_restart(""), *made.QUIET, more={"n2/cib.xml": CIB, **(log if has_log else {})}
     )
-    assert any("ask for it" in step.lower() for step in first(report)["actions"]) != has_log
+    assert any("request " in step.lower() for step in first(report)["actions"]) != has_log
 
 
 def test_no_step_asks_to_read_the_error_that_is_quoted(tmp_path):

@@ -20,7 +20,7 @@ def test_the_reason_of_a_fencing_is_quoted_and_not_fetched(tmp_path):
         "n2 cluster-dlm[5116]: fence_node_time: Node 1084751371/n1 was last shot 'now'",
     )
     assert "web failed there" in told["cause"][0]["text"]
-    assert [entry["text"] for entry in told["impact"]] == ["Fencing stops everything running on the node."]
+    assert [entry["text"] for entry in told["impact"]] == ["A fenced node cannot run services until it rejoins."]
     assert told["state"] == []
     [step] = told["actions"]
     assert "/var/log/messages" in step

@@ -58,8 +58,8 @@ def test_the_demo_has_impact_trigger_cause_fix_and_prevention():
     (cause,) = incident["cause"]
     assert cause["text"] == "A file or directory was missing. nginx on web2 logged at 19:23:02:"
     assert "shop-2027.pem" in cause["quote"]
-    assert incident["actions"][0].startswith("The quickest way back is web1")
-    assert incident["actions"][1].startswith("First confirm that /etc/ssl/shop/shop-2027.pem is gone on web2")
+    assert incident["actions"][0].startswith("shop last ran on web1")
+    assert incident["actions"][1].startswith("First confirm that /etc/ssl/shop/shop-2027.pem is missing on web2")
     assert "Restore" in incident["actions"][1]
     assert incident["prevention"][0].startswith("Deploy the service's files to all nodes")
     assert "Not known" not in str(postmortem)
@@ -106,7 +106,7 @@ def test_failed_fencing_makes_it_worse_and_has_its_own_action():
     assert texts(incident["worse"]) == [failed["title"]]
     assert re.fullmatch(r"As long as fencing fails, .* Check the device\.", incident["actions"][1])
     assert any("second fencing method" in step for step in incident["prevention"])
-    assert "Also     As long as fencing fails" in text.render(finish(report))
+    assert "2. As long as fencing fails" in text.render(finish(report))
 
 
 def test_a_statement_and_a_finding_with_the_same_line_are_one_entry():
@@ -137,7 +137,7 @@ def test_the_summary_wraps_a_long_title_and_says_when_it_leaves_something_out(wi
     assert title in " ".join(said.split())
     assert "UTC" in said.partition("Corosync")[0]
     assert "…" not in said.partition("The most urgent")[2]
-    assert said.endswith(f"{text.LEFT_OUT}\n")
+    assert re.search(r"The report has [^.]+\.\n$", said)
 
 
 def test_the_local_time_is_that_of_the_end_of_a_fencing():

@@ -76,7 +76,7 @@ def test_what_is_only_of_that_time_is_set_apart_and_the_usual_is_left_out(report
     ]  # fmt: skip
     assert all(one["node"] == "n2" and re.fullmatch(r"n2/messages:\d+", one["source"]) for one in timeline)
     for fmt in ("html", "md"):
-        assert "not shown to have led to the incident" in render(report, fmt)
+        assert "do not show that they led to the incident" in render(report, fmt)
 
 
 @pytest.mark.parametrize("fmt", ["html", "md", "json"])

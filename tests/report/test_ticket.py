@@ -54,11 +54,11 @@ def test_terminal_view_counts_together_what_has_no_line_of_its_own() -> None:
 def test_terminal_view_says_what_to_do_next_on_a_line_of_its_own() -> None:
     report = rich()
     report["findings"][3]["advice"] = "1. Mend it."
-    assert "   Now      Mend it." in summary.render(finish(report)).splitlines()
+    assert "   1. Mend it." in summary.render(finish(report)).splitlines()
 
 
 def test_terminal_view_has_a_line_for_each_node_that_needs_one() -> None:
-    assert "pcmk-2  last shutdown killed; clock +0.4 s" in summary.render(rich())
+    assert "pcmk-2  last shutdown killed; clock +0.4 s" in summary.render(rich(), details=True)
     report = rich()
     report["nodes"][0]["versions"] = report["nodes"][0]["versions"] | {"corosync": "1.4.6"}
     assert "pcmk-1  Corosync 1.4.6, Pacemaker 1.1.12\n" in summary.render(report)
@@ -180,7 +180,7 @@ def test_ticket_gives_the_steps_as_a_list_and_always_a_next_one() -> None:
     report = rich()
     report["findings"][3]["advice"] = "1. Look.\n2. Mend it."
     assert "**What to do**\n\n1. Look.\n2. Mend it." in ticket.render(report)
-    assert "## What to do now\n\nIf a service failed all the same" in ticket.render(healthy())
+    assert "## What to do now\n\nIf a service failed anyway" in ticket.render(healthy())
 
 
 def test_ticket_says_who_changed_the_configuration_and_leaves_out_what_daemons_did() -> None:

@@ -58,7 +58,7 @@ def select_stale(report):
 @pytest.mark.parametrize(
     ("lines", "impact"),
     [
-        ([*WRITER, *STALE], "What a wrote as primary from 10:10:00 to 10:20:00 is missing on b"),
+        ([*WRITER, *STALE], "Data that a wrote as primary from 10:10:00 to 10:20:00 is missing on b"),
         (NINE, "Data that a wrote as primary after 10:10:00 is missing on b"),
         (
             [*NINE, CONNECTED, "30:01 b drbd r0/0 drbd0: Split-Brain detected but unresolved, dropping connection!"],
@@ -66,7 +66,7 @@ def select_stale(report):
         ),
         (
             [*STALE, f"29:59 b block drbd0: peer {UUIDS} bits:159 flags:0", SPLIT.format("b")],
-            "What the peer wrote as primary after 10:10:00 (636 KiB out of sync) is missing on b",
+            "Data that the peer wrote as primary after 10:10:00 (636 KiB out of sync) is missing on b",
         ),
         ([*WRITER, SPLIT.format("a")], "is missing on the peer"),
         (

@@ -91,7 +91,7 @@ class IncidentWriter:
         before, is_inferred = self.title, name_basis(self.incident, part) == "inferred"
         for at, entry in enumerate(entries):
             is_main = at < main or (part == "cause" and self.is_first and not is_concluded(self.incident))
-            own = rank if is_main else max(rank, THIRD)
+            own = rank if is_main or (part == "failure" and entry["finding"]) else max(rank, THIRD)
             if part == "impact" and at and "for_customer" in entry and not entry.get("has_data"):  # a further outage
                 own += min(at, 2)
             is_core = (part == "cause" and at < (main if quoted else 1)) or (part == "impact" and not at)

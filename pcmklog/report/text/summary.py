@@ -141,8 +141,9 @@ class _Screen(ParagraphWriter):
         is_open = any(one.get("grade") != "cause" for one in self.told)
         if is_open or any(row["kind"] == "logs" for row in facts.get_rows(self.report, "lacks")):
             yield from self._write_needed(SECOND if is_open else FOURTH)
-        warnings = (note for note in self.postmortem["notes"] if note["severity"] != "info")
-        yield from chain_blocks(LAST, map(self._write_note, warnings), write_heading("Also noted"))
+        gaps = {name for name, row in self.by_id.items() if row.get("code") == "LOG002"}
+        warnings = (note for note in self.postmortem["notes"] if note["severity"] != "info" or note["finding"] in gaps)
+        yield from chain_blocks(FOURTH, map(self._write_note, warnings), write_heading("Also noted"))
         limits = (self.wrap(text, StyledText("- "), indent="  ") for text in list_log_limits(self.report))
         yield from chain_blocks(SECOND, limits, write_heading("Not covered"))
 

@@ -88,7 +88,7 @@ def test_the_error_of_a_taught_service_is_the_cause_in_the_headline(tell, line):
     report = tell(*move(line))
     assert title(report) == "shop is down because the catalogue spring has no index."
     assert steps(report).startswith("Rebuild the index of spring on n2. Then clear the failure")
-    assert "after each import" in read_screen(report)
+    assert "after each import" in report["postmortem"]["incidents"][0]["prevention"][0]
 
 
 def test_the_removal_of_a_taught_folder_is_blamed(tell):

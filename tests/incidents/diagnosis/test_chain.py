@@ -69,8 +69,8 @@ def test_summary_why_and_the_sentences_of_watch_have_the_same_chain(tmp_path):
     assert said(report, "cause")[0] in " ".join(brief)
 
 
-def test_an_inferred_cause_has_its_grounds(tmp_path):
-    assert "   Grounds  " in summary.render(report_of(tmp_path, *start(2000, "error", BOUND)))
+def test_an_error_that_gives_its_reason_needs_no_grounds(tmp_path):
+    assert "   Grounds  " not in summary.render(report_of(tmp_path, *start(2000, "error", BOUND)))
 
 
 @pytest.mark.slow
@@ -82,7 +82,7 @@ def test_every_incident_on_the_screen_has_its_cause_and_its_step(tmp_path):
     screen = summary.render(report_of(tmp_path, *(one.replace("widgetd[700]:", "shop[7]:") for one in lines)))
     titles = sum(row.startswith("i") and " error: " in row for row in screen.splitlines())
     assert "8 incidents in chronological order" in screen
-    assert titles == screen.count("   Cause ") == screen.count("   Fix ") + screen.count("   Now ") == 1
+    assert titles == screen.count("   Cause ") == screen.count("   What to do") == 1
 
 
 def test_a_move_that_fails_leaves_a_note_and_the_other_links(tmp_path, monkeypatch):

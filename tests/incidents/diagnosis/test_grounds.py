@@ -24,7 +24,8 @@ def report(folder):
 def test_a_cause_comes_with_its_grounds_and_its_author(report, view):
     text = " ".join(render(report, view).split())
     assert "ops ran" in text
-    assert report["postmortem"]["incidents"][0]["grounds"][0]["text"].split(". ")[1].rstrip(".") in text
+    assert "shop needs /srv/shop/data/index." in text
+    assert ("had worked before" in text) == (view == "html")
 
 
 def test_the_nearer_change_is_only_among_what_was_ruled_out(report, folder, run):

@@ -98,7 +98,7 @@ def test_each_command_has_its_node_once():
 def test_a_drastic_step_has_its_precondition_and_effect_and_is_no_next_step():
     template = "1. Start it:\n   @force-start\n2. Look:\n   @show-load"
     advice = on("corosync", template)
-    assert re.search(r"Danger: this starts vip .* Only if vip is disabled and runs on no node\. On node1", advice)
+    assert re.search(r"Danger: this starts vip .* Do it only if vip is disabled and runs on no node\. On node1", advice)
     assert first_safe_step(template) == "Look. On node1:\n`uptime`"
     assert first_safe_step("1. Start it:\n   @force-start") is None
 

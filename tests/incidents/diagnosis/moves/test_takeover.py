@@ -88,7 +88,7 @@ def stop_node(second, node):
                 *start_corosync(1100, "n1"),
                 *form_ring(1101, "n2", "1 2", " joined: 1"),
             ],
-            "Pacemaker was not restarted on n1 after it terminated at 10:16:40; only Corosync was, at 10:18:20",
+            "Pacemaker was not restarted on n1 after it terminated at 10:16:40; only Corosync was started, at 10:18:20",
             "Start Pacemaker on n1",
         ),
     ],
@@ -152,4 +152,4 @@ def test_wait_for_all_does_not_wait_for_a_remote_node(tmp_path):
     files = write_corosync_conf() | {"edge/messages": remote}
     told = tell(tmp_path, *lines, files=files)
     assert any("it has not seen n1 since its start" in text for text in told.said("cause"))
-    assert "do not show whether n1 runs" in told.steps
+    assert "do not show whether n1 is running" in told.steps

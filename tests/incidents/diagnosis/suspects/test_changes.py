@@ -34,7 +34,7 @@ def test_the_only_edit_is_taken_back_on_all_nodes_that_have_it(tmp_path):
     files = {f"{node}/etc/widgetd/main.conf": "mode loose\n" for node in ("n1", "n2")}
     told = tell(tmp_path, *STARTED, ran(500, EDIT, "n1"), ran(501, EDIT), *FAILED, files=files)
     assert any('"mode strict" became "mode loose"' in text for text in told.said("cause"))
-    assert "/etc/widgetd/main.conf back on n1 and n2" in told.steps
+    assert "/etc/widgetd/main.conf on n1 and n2" in told.steps
     assert told.steps.index("'s|mode loose|mode strict|' /etc/widgetd/main.conf`") < told.steps.index("--cleanup")
 
 

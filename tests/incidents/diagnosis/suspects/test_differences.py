@@ -95,13 +95,13 @@ def restart_alone(address, *, has_joined=True):
 def test_the_report_traces_an_address_to_the_hosts_file(tmp_path, address, has_joined, sentence, step):
     files = write_corosync_conf("n{}") | {"n2/etc/hosts": f"{address} n2\n", "n1/etc/hosts": "192.0.2.2 n2\n"}
     told = tell(tmp_path, *restart_alone(address, has_joined=has_joined), files=files)
-    assert told.said("cause") == [f"Corosync on n2 used {sentence}", f"the file /etc/hosts on n2 has: {address} n2"]
+    assert told.said("cause") == [f"Corosync on n2 took {sentence}", f"the file /etc/hosts on n2 has: {address} n2"]
     assert step in told.steps
 
 
 def test_without_a_second_source_an_address_is_a_candidate(tmp_path):
     told = tell(tmp_path, *restart_alone("192.0.2.7"), files=write_corosync_conf("n{}"))
-    assert told.said("candidate")[0].startswith("Corosync on n2 used the address 192.0.2.7")
+    assert told.said("candidate")[0].startswith("Corosync on n2 took the address 192.0.2.7")
     assert "`getent hosts n2`" in told.steps
 
 
@@ -249,4 +249,4 @@ def test_the_report_compares_the_versions_of_that_time(tmp_path, upgraded, diffe
     told = tell(tmp_path, *GOOD_ON_PEER, *operate(2000, "start", "error"), files=files)
     sentence = "the package widgetd has the version 2.1-1 on n2; n1, where shop has worked, has 2.0-1"
     assert told.said("cause", "candidate")[:1] == [sentence] * differs
-    assert ("between 2.0-1 and 2.1-1, and use on n2 and n1" in told.steps) == differs
+    assert ("between 2.0-1 and 2.1-1, and use the same version on n2 and n1" in told.steps) == differs

@@ -1,4 +1,4 @@
-"""A job is the cause if it ran at each failure and never without one; one that is only near is not named."""
+"""A job is the cause if it ran at each failure and never ran without a failure; one that is only near is not named."""
 
 import pytest
 
@@ -75,7 +75,7 @@ def hang(second):
 def test_the_report_asserts_the_job_and_keeps_its_name_text(tmp_path):
     told = tell(tmp_path, *operate(100, "start", "ok"), *hang(1000), *hang(2000))
     assert told.said("cause")[0].startswith("the job /opt/dump shop --to `date` ran on n2 (at ")
-    assert "for 40 s) during both failed monitors of shop, and never without one" in told.said("cause")[0]
+    assert "for 40 s) during both failed monitors of shop, and never ran without a failure" in told.said("cause")[0]
     assert "Change the job /opt/dump shop --to 'date' on n2 so that shop" in told.steps
 
 

@@ -86,12 +86,12 @@ def test_the_log_of_a_namesake_does_not_outweigh_the_executor(tmp_path):
 def test_a_change_by_ansible_is_undone_and_the_playbook_is_named():
     steps = load_case("startup/service_enabled_at_boot")["actions"]
     assert "systemctl disable redis-server" in steps[0]
-    assert "correct the playbook" in steps[1]
+    assert "the playbook, correct that too" in steps[1]
 
 
 def test_a_proven_lead_takes_the_place_of_the_guesses():
     incident = load_case("service_failure/database_shut_down_by_hand")
-    assert "because crm-db was stopped on sql-jhb-a, outside of the cluster" in incident["title"]["text"]
+    assert "because crm-db was stopped directly on sql-jhb-a, not by the cluster" in incident["title"]["text"]
     assert "mariadb-admin" in str(incident["cause"])
     assert "max_allowed_packet" not in str([incident["cause"], incident["suspects"]])
 

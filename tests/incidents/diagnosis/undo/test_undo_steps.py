@@ -48,7 +48,7 @@ def test_what_the_peer_has_taken_since_is_not_repeated(tmp_path, command, error,
 @pytest.mark.parametrize(
     ("command", "error", "step"),
     [
-        ("mv /opt/shop/data /opt/shop/old", MISSING, "/opt/shop/old/data if /opt/shop/old was a folder"),
+        ("mv /opt/shop/data /opt/shop/old", MISSING, "/opt/shop/old/data if /opt/shop/old was already a directory"),
         (
             r"mv /opt/Al\'s#040shop /var/backups",
             MISSING.replace("shop", "Al's shop"),
