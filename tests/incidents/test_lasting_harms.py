@@ -9,10 +9,10 @@ from tests.support.reports import sample_report
 from tools.score.cases import list_bundles, load_truth
 
 STEPS = {
-    "startup/corosync_conf_lost_brace": ["Correct what the error names", "systemctl start corosync pacemaker"],
+    "startup/corosync_conf_lost_brace": ["Correct the reported error", "systemctl start corosync pacemaker"],
     "quorum/arbiter_gone": ["systemctl enable --now corosync-qnetd"],
     "service_failure/stopped_by_hand": [
-        "Only if the cluster has not since moved",
+        "only if the cluster has not since moved",
         "--cleanup -r proxy-squid -N px-east",
         "crm_mon",
     ],

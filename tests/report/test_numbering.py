@@ -11,7 +11,7 @@ from pcmklog import analyze
 from pcmklog.query.timeline import Wanted, build_timeline
 from pcmklog.query.timeline import render as laid_out
 from pcmklog.report import render
-from tests.support.reports import examine_once
+from tests.support.reports import examine_once, render_details
 
 ARTICLE = re.compile(r'<article [^>]*data-finding="(f\d+)".*?Finding </span>(f\d+)<.*?<h3>(.*?)</h3>', re.DOTALL)
 
@@ -31,11 +31,11 @@ def test_a_finding_has_one_number_in_all_views(done):
     assert len(codes) > 5
     page = {name: (number, html.unescape(title)) for name, number, title in ARTICLE.findall(render(report, "html"))}
     assert page == {name: (name, title) for name, title in titles.items()}
-    for fmt in ("md", "text"):
-        told = NAMED.findall(render(report, fmt))
-        again = re.findall(r"(?:again|,) (f\d+) [\d:]+ on ", render(report, fmt))  # under the code of the first
+    for view in (render(report, "md"), render_details(report)):
+        told = NAMED.findall(view)
+        again = re.findall(r"(?:again|,) (f\d+) [\d:]+ on ", view)  # under the code of the first
         # One screen has room for the gravest, and says that there is more.
-        is_cut = "(The report has more.)" in render(report, fmt)
+        is_cut = "more details." in view
         needed = {row["id"] for row in report["findings"] if row["severity"] == "critical" or not is_cut}
         assert needed <= {*again, *(name for name, _ in told)} <= {*codes}
         assert all(codes[name] == code for name, code in told)

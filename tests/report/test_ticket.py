@@ -24,7 +24,7 @@ every_report = pytest.mark.parametrize("make", [rich, healthy, minimal, evil, va
 @pytest.mark.parametrize("width", [20, 72, 100, 200])
 def test_terminal_view_fits_the_screen(make: Callable[[], Report], width: int) -> None:
     lines = summary.render(make(), width=width).splitlines()
-    assert len(lines) < 40
+    assert len(lines) < (40 if width > 20 else 70)  # impact, cause and first step are never left out
     assert max(len(line) for line in lines) <= width
     assert summary.render(make(), colour=True, width=width).count("\n") == len(lines)
 
@@ -41,7 +41,7 @@ def test_terminal_view_has_the_incidents_with_the_proof_of_the_first() -> None:
     said = summary.render(rich())
     assert "i1 critical: pcmk-2 was fenced by pcmk-1 at 06:46:44." in said
     assert "i2 critical: fork failed three times on pcmk-3 at 06:40:20." in said
-    assert "pcmk-2/corosync.log:101 Nov 22 06:46:41 pcmk-2 crmd: [2147]: Corosync was" in " ".join(said.split())
+    assert re.search(r"Proof crmd: Corosync was .*\(pcmk-2/corosync.log:101\)", " ".join(said.split()))
 
 
 @pytest.mark.slow
@@ -61,7 +61,7 @@ def test_terminal_view_has_a_line_for_each_node_that_needs_one() -> None:
     assert "pcmk-2  last shutdown killed; clock +0.4 s" in summary.render(rich(), details=True)
     report = rich()
     report["nodes"][0]["versions"] = report["nodes"][0]["versions"] | {"corosync": "1.4.6"}
-    assert "pcmk-1  Corosync 1.4.6, Pacemaker 1.1.12\n" in summary.render(report)
+    assert "pcmk-1  Corosync 1.4.6, Pacemaker 1.1.12\n" in summary.render(report, details=True)
 
 
 def test_colour_is_all_that_colour_adds() -> None:

@@ -28,7 +28,7 @@ def check(
     fmt: Annotated[OutputFormat, typer.Option("--format", "-f", help="Output format.")] = OutputFormat.TEXT,
     reading: ReadOptions,
 ) -> int:
-    """Check whether the cluster will survive its next failure.
+    """Check whether the cluster survives its next failure.
 
     pcmklog check BUNDLE
 
