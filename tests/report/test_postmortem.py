@@ -130,7 +130,7 @@ def test_a_root_that_did_not_lead_to_the_headline_is_not_called_its_cause():
 @pytest.mark.parametrize("width", [40, 80])
 def test_the_summary_wraps_a_long_title_and_says_when_it_leaves_something_out(width):
     report = rich()
-    title = f"pcmk-2 was fenced, {'and more was said, ' * 20}at last."
+    title = f"pcmk-2 was fenced, {'and more was said, ' * 40}at last."
     next(row for row in report["findings"] if row["id"] == "f4")["title"] = title
     report["bundle"]["name"] = "a-very-long-name-of-a-bundle-" * 3
     said = text.render(finish(report), width=width)

@@ -53,13 +53,14 @@ class IncidentWriter:
 
     def write_blocks(self) -> Iterator[LineBlock]:
         """Yield all that may be said."""
+        is_alone = not self.out.report["postmortem"]["overview"]
         for part, label, of_first, of_others in PARTS:
             rank = of_first if self.is_first else of_others
             if rank is None or not (entries := self._select(part)):
                 continue
             if self.position == "minor":
                 rank = max(rank, FOURTH)
-            elif self.is_first and part == "failure" and (entries[0]["quote"] or not self.has_cause):
+            elif self.is_first and part == "failure" and ((entries[0]["quote"] and is_alone) or not self.has_cause):
                 rank = FIRST
             if part == "evidence" and not entries[0]["lines"]:  # what a number means
                 yield from self._write_part(part, "Note", entries, LAST)

@@ -143,7 +143,7 @@ class _Screen(ParagraphWriter):
             yield from self._write_needed(SECOND if is_open else FOURTH)
         gaps = {name for name, row in self.by_id.items() if row.get("code") == "LOG002"}
         warnings = (note for note in self.postmortem["notes"] if note["severity"] != "info" or note["finding"] in gaps)
-        yield from chain_blocks(FOURTH, map(self._write_note, warnings), write_heading("Also noted"))
+        yield from chain_blocks(FIRST if gaps else LAST, map(self._write_note, warnings), write_heading("Also noted"))
         limits = (self.wrap(text, StyledText("- "), indent="  ") for text in list_log_limits(self.report))
         yield from chain_blocks(SECOND, limits, write_heading("Not covered"))
 
