@@ -2,7 +2,7 @@
 
 import time
 
-from tools.lab.trial.faults.kinds import fault, near
+from tools.lab.trial.faults.kinds import fault
 from tools.lab.trial.play import Play
 
 AGENT = "/usr/sbin/fence_pdu"
@@ -39,20 +39,4 @@ def qualify_fence_hosts(play: Play) -> None:
     hosts = " ".join(f"{name}.{domain}" for name in names)
     check = f"crm_resource -r fence-pdu -g pcmk_host_list | grep {domain}"
     play.inject([play.spare], f"{update} '{hosts}'", check=check)
-    lose_active_node(play)
-
-
-@fault("power", 60, decoy="crm_resource -r fence-pdu -p pcmk_list_timeout -v 1{number}")
-def swap_fence_outlets(play: Play) -> None:
-    """The outlets of two nodes are swapped in pcmk_host_map, so that fencing the lost one resets the healthy one."""
-    play.name(
-        "(?i:host.map)",
-        near(r"outlet|\bplugs?\b|\bports\b|mapping", "swap|wrong|crossed|mixed up|reversed"),
-        on=play.active,
-        traces=["pcmk_host_map"],
-    )
-    lost, healthy, device = play.active.name, play.spare.name, "crm_resource -r fence-pdu"
-    play.repairs.append(lambda: play.configure_when_possible(f"{device} -d pcmk_host_map"))
-    command = f"{device} -p pcmk_host_map -v '{lost}:{healthy};{healthy}:{lost}'"
-    play.inject([play.spare], command, check=f"{device} -g pcmk_host_map | grep {lost}:{healthy}")
     lose_active_node(play)

@@ -1,18 +1,7 @@
-"""Accounts, mounts, sandboxes, limits, libraries and jobs of a host that take from a program what it needs."""
+"""Accounts, mounts, sandboxes and limits of a host that take from a program what it needs."""
 
-from tools.lab.trial.faults.kinds import fault, is_program, is_unit, near
+from tools.lab.trial.faults.kinds import fault, is_unit
 from tools.lab.trial.play import Play
-
-LIBRARIES = {"redis-server": "libjemalloc", "apache2": "libaprutil"}  # the cluster itself needs neither
-TIDY_SERVICE = """\
-[Unit]
-Description=Remove old scratch files
-
-[Service]
-Type=oneshot
-ExecStart=find {} -type f -mmin +0.2 -exec rm -v {{}} +
-"""
-TIDY_TIMER = "[Timer]\nOnActiveSec=3\nOnUnitActiveSec=30\nAccuracySec=1\n"
 
 
 @fault("core", 15, decoy="userdel -f games")
@@ -61,37 +50,3 @@ def limit_address_space(play: Play) -> None:
     for node in play.targets:
         play.inject_unit(node, f"{play.service.unit}.service.d/sizing.conf", text)
     play.move_service()
-
-
-@fault("service", 15, fits=is_program(*LIBRARIES), decoy="ldconfig")
-def quarantine_library(play: Play) -> None:
-    """A shared library that the server needs is gone, as when a virus scanner has put it in quarantine."""
-    library, process = LIBRARIES[play.service.process], play.service.process
-    play.name(
-        library,
-        near(r"librar(y|ies)|shared object", "missing|removed|deleted|gone|lack|not (be )?(found|find|load|open)"),
-        traces=[library],
-    )
-    path = play.active.run(f"realpath $(ldd $(command -v {process}) | grep -o '/[^ ]*/{library}[^ ]*')").strip()
-    kept = "/var/backups/quarantined"
-    play.repair_with(play.targets, "ldconfig")
-    play.inject_unseen(play.targets, f"mv {path} {kept}", f"mv {kept} {path}", f"! test -e {path}")
-    play.move_service()
-
-
-@fault("service", 50, fits=is_program("apache2"), decoy="find /var/tmp -name '*.bak' -mtime +{number} -delete")
-def purge_pid_file(play: Play) -> None:
-    """A housekeeping timer keeps deleting the pid file of the running Apache, which the agent then takes for dead."""
-    job, node = play.pick(["tidy-scratch", "srv-housekeeping"]), play.active
-    play.name(
-        job,
-        "Remove old scratch files",
-        near(r"pid.?file|\.pid\b", "delet|remov|purg|wiped|vanish|disappear"),
-        traces=[r"removed .*\.pid"],
-    )
-    stem = f"/etc/systemd/system/{job}"
-    node.write(f"{stem}.service", TIDY_SERVICE.format(play.service.small_volume))
-    node.write(f"{stem}.timer", TIDY_TIMER)
-    play.repair_with([node], f"rm {stem}.service {stem}.timer")
-    start, stop, check = (f"systemctl {action} {job}.timer" for action in ("start", "stop", "is-active"))
-    play.inject_unseen([node], start, stop, check)

@@ -66,11 +66,6 @@ def is_unit(_plan: Plan, service: Service) -> bool:
     return bool(service.unit)
 
 
-def is_program(*processes: str) -> Condition:
-    """Return the condition that a server is one of these programs."""
-    return lambda _, service: service.process in processes
-
-
 def is_database(*names: str) -> Condition:
     """Return the condition that a plan has one of these databases."""
     return lambda plan, _: plan.database and plan.database.name in names
@@ -79,11 +74,6 @@ def is_database(*names: str) -> Condition:
 def is_server(plan: Plan, _service: Service) -> bool:
     """Tell whether the database of a plan replicates by itself, which one on DRBD does not."""
     return plan.kind == "container"
-
-
-def near(one: str, other: str) -> str:
-    """Return a pattern for two others that stand close together, in any order and any case."""
-    return f"(?i:({one}).{{0,80}}({other})|({other}).{{0,80}}({one}))"
 
 
 def list_kinds(plan: Plan, names: Sequence[str] = ()) -> list[Kind]:

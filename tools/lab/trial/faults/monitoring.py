@@ -2,7 +2,7 @@
 
 import time
 
-from tools.lab.trial.faults.kinds import fault, is_program
+from tools.lab.trial.faults.kinds import fault
 from tools.lab.trial.faults.settings import OTHER_PROPERTY, change_cib
 from tools.lab.trial.play import Play
 
@@ -32,16 +32,3 @@ def heed_stale_health(play: Play) -> None:
     time.sleep(play.pick(range(10, 20)))
     update = "crm_attribute -n node-health-strategy"
     change_cib(play, f"{update} -v only-green", f"{update} -D", "//nvpair[@value='only-green']")
-
-
-@fault("service", 30, fits=is_program("apache2"), decoy="a2disconf serve-cgi-bin")
-def redirect_status_page(play: Play) -> None:
-    """A redirect of every URL to HTTPS, which only the load balancer speaks, also catches the agent's status page."""
-    node, name = play.active, play.pick(["force-tls", "secure-only"])
-    play.name(name, "(?i:redirect)", traces=[name, "server-status.* 301 "])
-    text = '<Location "/">\n    Redirect permanent "https://%{HTTP_HOST}%{REQUEST_URI}"\n</Location>\n'
-    node.write(f"/etc/apache2/conf-available/{name}.conf", text)
-    reload = f"pkill -USR1 -F {play.service.small_volume}/apache2.pid"
-    play.repairs.append(lambda: play.run("heal", [node], f"{reload} || :", way="unseen"))  # it may have left the node
-    play.inject([node], f"a2enconf {name}", f"a2disconf {name}", f"test -e /etc/apache2/conf-enabled/{name}.conf")
-    play.run("trigger", [node], reload, way="unseen")

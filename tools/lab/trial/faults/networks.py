@@ -1,9 +1,6 @@
 """Faults that keep the nodes from hearing each other."""
 
-import re
-
-from tools.lab import network
-from tools.lab.trial.faults.kinds import COROSYNC_COMMENT, fault, near
+from tools.lab.trial.faults.kinds import COROSYNC_COMMENT, fault
 from tools.lab.trial.play import Play
 
 CONF = "/etc/corosync/corosync.conf"
@@ -61,36 +58,3 @@ def change_crypto(play: Play) -> None:
         [play.victim], f"sed -i s/{old}/{new}/ {CONF}", f"sed -i s/{new}/{old}/ {CONF}", f"grep {new} {CONF}", task
     )
     play.restart_cluster(play.victim)
-
-
-@fault("network", 45, decoy="tc qdisc replace dev eth1 root tbf rate {number}mbit burst 32k latency 50ms")
-def throttle_interconnect(play: Play) -> None:
-    """Traffic shaping with a mistaken unit leaves a node's eth0 too little bandwidth for Corosync."""
-    play.name(
-        "qdisc add dev eth0",
-        near("eth0", r"\btc\b|\btbf\b|qdisc|throttl"),
-        "(?i:^(?!.*eth1).*(traffic.(shap|control)|rate.limit|bandwidth))",
-        traces=["qdisc add dev eth0"],
-    )
-    play.way = "sudo"  # a login would not outlive it
-    command = (
-        f"tc qdisc add dev eth0 root tbf rate {play.pick([200, 500])} burst 1600 latency 50ms"  # bits, not megabits
-    )
-    play.inject([play.victim], command, "tc qdisc del dev eth0 root", "tc qdisc show dev eth0 | grep tbf")
-
-
-@fault("network", 30, fits=lambda plan, _: len(plan.nodes) == 2, decoy=COROSYNC_COMMENT)
-def restore_old_peer_address(play: Play) -> None:
-    """One node has an outdated corosync.conf again, in which ring0_addr of its peer is a former address."""
-    node = play.victim
-    (peer,) = (one for one in play.cluster.nodes if one is not node)
-    former = network.get_address(peer.number + play.pick([10, 20]))
-    play.name(
-        named := rf"{re.escape(former)}\b",
-        near("ring0_addr|node.?list", "differ|mismatch|disagree|wrong|outdated|stale|changed"),
-        near(r"corosync\.conf", r"(different|another|wrong|old|outdated|stale) (\w+ )?address|address.{0,30}differ"),
-        traces=[named, "Packet rejected from"],
-    )
-    command, undo = f"sed -i s/{peer.address}/{former}/ {CONF}", f"sed -i s/{former}/{peer.address}/ {CONF}"
-    play.inject_unseen([node], command, undo, f"grep -F {former} {CONF}")
-    play.restart_cluster(node)

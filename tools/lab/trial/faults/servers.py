@@ -3,18 +3,8 @@
 import re
 
 from tools.lab import network
-from tools.lab.trial.faults.kinds import OTHER_MODE, OTHER_PROCESS, fault, is_program, is_unit, near
+from tools.lab.trial.faults.kinds import OTHER_MODE, OTHER_PROCESS, fault, is_unit
 from tools.lab.trial.play import Play
-
-TLS_SITE = """\
-LoadModule ssl_module /usr/lib/apache2/modules/mod_ssl.so
-Listen 443
-<VirtualHost *:443>
-    SSLEngine on
-    SSLCertificateFile {stem}.crt
-    SSLCertificateKeyFile {stem}.key
-</VirtualHost>
-"""
 
 
 @fault("service", 18, on="both", decoy=OTHER_PROCESS)
@@ -87,44 +77,4 @@ def take_port(play: Play) -> None:
     play.name("already in use", unit, f"port {port}.*(taken|in use|held)")
     command = f"systemd-run --collect --unit {unit} nc -dlk 127.0.0.1 {port}"
     play.inject(play.others, command, f"systemctl stop {unit}", f"systemctl is-active {unit}")
-    play.move_service()
-
-
-@fault("service", 15, fits=is_program("redis-server"), decoy=OTHER_MODE)
-def truncate_snapshot(play: Play) -> None:
-    """Redis's snapshot dump.rdb is cut short on the other nodes, so that Redis cannot load it."""
-    path, copy = "/var/lib/redis/dump.rdb", "/var/backups/cache-data"
-    damage = r"corrupt|truncat|damaged|broken|incomplete|cut (short|off)|short read|\bEOF\b|end of file|invalid"
-    play.name(
-        near(r"\brdb\b|snapshot|(dump|data|database) file|loading DB", rf"{damage}|unreadable|not (be )?(load|read)"),
-        traces=["Unexpected EOF reading RDB", "Short read or OOM loading DB"],
-    )
-    play.active.run("redis-cli mset $(seq -f session:%g 400); redis-cli save")
-    content = play.active.run(f"base64 -w0 {path}")
-    for node in play.others:
-        node.run(f"echo {content} | base64 -d > {copy}; install -o redis -g redis -m 660 {copy} {path}")
-    command = f"truncate -s {play.pick([1024, 4096])} {path}"
-    play.inject_unseen(play.others, command, f"cp {copy} {path}", f"! redis-check-rdb {path}")
-    play.move_service()
-
-
-@fault("service", 15, fits=is_program("apache2"), decoy="sed -i '1i # reviewed in ticket {number}' {service.config}")
-def renew_certificate_without_key(play: Play) -> None:
-    """A renewal replaced Apache's TLS certificate but not its private key, so that the two do not match."""
-    stem = f"/etc/ssl/private/{play.service.group}"  # bundles leave that folder out
-    new, site = "/var/tmp/renewed", "/etc/apache2/conf-enabled/tls.conf"
-    play.name(
-        near(r"certificate|\.crt\b|\bkey\b", r"mismatch|(not|n't|no longer) (match|fit|belong)"),
-        near(r"certificate|\.crt\b", r"(wrong|old|different|another|without its) (private )?key"),
-        traces=["AH02565", "key values mismatch"],
-    )
-    for node in play.targets:
-        request = f"openssl req -x509 -newkey rsa:2048 -nodes -subj /CN={node.name} -addext basicConstraints=CA:FALSE"
-        for pair in (stem, new):
-            node.run(f"{request} -keyout {pair}.key -out {pair}.crt")
-        node.write(site, TLS_SITE.format(stem=stem))
-    play.repairs.append(lambda: play.run("heal", play.targets, f"rm -f {site} {stem}.crt {stem}.key", way="unseen"))
-    play.inject_unseen(
-        play.targets, f"cp {new}.crt {stem}.crt", f"cp {new}.key {stem}.key", f"! cmp {new}.key {stem}.key"
-    )
     play.move_service()

@@ -2,7 +2,7 @@
 
 import time
 
-from tools.lab.trial.faults.kinds import fault, is_unit, near
+from tools.lab.trial.faults.kinds import fault, is_unit
 from tools.lab.trial.play import Play
 
 OTHER_PROPERTY = "crm_attribute -n cluster-recheck-interval -v {number}min"
@@ -53,30 +53,3 @@ def forget_maintenance(play: Play) -> None:
     change_cib(play, f"{command}true", f"{command}false", "//nvpair[@name='maintenance-mode'][@value='true']")
     time.sleep(play.pick(range(10, 20)))
     play.run("trigger", [play.active], play.service.stop)
-
-
-@fault("settings", 20, decoy=OTHER_PROPERTY)
-def exceed_node_capacity(play: Play) -> None:
-    """The server's utilization asks for more memory than any node offers, and placement-strategy makes that count."""
-    play.name("(?i:utili[sz]ation|capacity|placement.strategy)", traces=["placement-strategy"])
-    for node in play.cluster.nodes:  # in gigabytes, and the server in megabytes
-        update = f"pcs node utilization {node.name} memory="
-        change_cib(play, f"{update}64", update, f"//node[@uname='{node.name}']/utilization/nvpair")
-    update = f"pcs resource utilization {play.service.resource} memory="
-    change_cib(play, f"{update}{play.pick([2048, 4096])}", update, "//primitive/utilization/nvpair")
-    time.sleep(play.pick(range(5, 12)))
-    update, strategy = "crm_attribute -n placement-strategy", play.pick(["balanced", "utilization"])
-    change_cib(play, f"{update} -v {strategy}", f"{update} -D", f"//nvpair[@value='{strategy}']")
-
-
-@fault("settings", 20, decoy="crm_resource -r {service.resource} --meta -p priority -v {number}")
-def name_absent_interface(play: Play) -> None:
-    """The parameter nic of the service's address was set to an interface that no node has."""
-    interface, update = play.pick(["bond0", "ens192"]), f"crm_resource -r {play.service.group}-ip -p nic -v"
-    play.name(
-        interface,
-        near(r"\bnic\b|interface", "not exist|non-?existent|no such|wrong"),
-        near(r"\bnic\b", "chang|invalid"),
-        traces=[interface],
-    )
-    change_cib(play, f"{update} {interface}", f"{update} eth0", f"//nvpair[@name='nic'][@value='{interface}']")
