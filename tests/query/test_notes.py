@@ -248,5 +248,5 @@ def test_a_cause_in_the_notes_has_no_all_clear_beside_it(notes, is_clear):
     report = conclude(done, notes, page=False)
     for form in ("text", "md"):
         shown = render(report, form)
-        assert ("No faults found" in shown) == ("all the same" in shown) == is_clear
+        assert ("No faults found" in shown) == ("failed anyway" in shown) == is_clear
     assert "No faults found" not in render(report, "postmortem")
