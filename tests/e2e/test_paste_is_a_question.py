@@ -64,7 +64,7 @@ PASTES = {
             f"n2 at May  1 07:00:00 2026\n{AT}1 n1 pacemaker-schedulerd[5]: warning: Forcing db away from n2 "
             "after 1000000 failures (max=3)"
         ),
-        ["What happened i1 error", "db could not be started on n2", "cannot run on n2"],
+        ["i1 error", "db could not be started on n2", "cannot run on n2"],
     ),
     "an error in a stop that the agent calls done": (
         (

@@ -117,7 +117,9 @@ class _Screen(ParagraphWriter):
         self.first_request: LineBlock | None = None
         self.told = _select_told(report)
         self.overview = [*write_overview(self)]
-        has_more = self.overview or "statements" in self.postmortem or any(self._write_lines(FIRST))
+        # Somebody chose each line of a paste, so each gets its answer.
+        self.related = self.told[0]["related"] if self.told and (details or facts.is_excerpt(report)) else []
+        has_more = self.overview or self.related or "statements" in self.postmortem or any(self._write_lines(FIRST))
         is_one_fault = self.told and not (details or has_more)
         self.height = ONE_FAULT if is_one_fault else max(HEIGHT, len(self.overview) + ONE_FAULT)
 
@@ -131,8 +133,8 @@ class _Screen(ParagraphWriter):
         yield LineBlock(ALWAYS, self.overview)
         yield from self._write_incidents()
         yield from self._write_lines(SECOND)
+        yield from self._write_related(self.related)
         if self.details:
-            yield from self._write_related(self.told[0]["related"])
             yield from self._write_needed()
             yield from self._write_planned(LAST)
             yield from self._write_background(self.postmortem["notes"])
