@@ -75,14 +75,14 @@ def test_a_group_that_is_stopped_for_its_first_member_is_the_impact_of_that_inci
         ("storage/export_fills_disk", "daily-export", "A clue"),
         ("storage/multipath_claims_lun", "multipath map mpatha on alder1 holds the disk sda", "Suspects"),
         ("storage/drbd_fence_constraint_left", "only if both copies are connected and UpToDate", "not in sync"),
-        ("shutdown/pacemaker_stop_cut_short", "TimeoutStopSec=15", "stands out"),
+        ("shutdown/pacemaker_stop_cut_short", "TimeoutStopSec=15", "no reason was found"),
         (
             "shutdown/pacemaker_stop_cut_short",
             "because systemd did not wait for cedar-app to stop",
             "root was logged in",
         ),
         ("service_start/strict_overcommit", "because elm2 does not overcommit memory", "Suspects"),
-        ("storage/file_system_left_frozen", "volume-copy.service", "stands out"),
+        ("storage/file_system_left_frozen", "volume-copy.service", "no reason was found"),
         ("storage/file_system_left_frozen", "because a failed job left /srv/larch frozen", "Check load"),
         ("startup/sbd_startmode_clean", "sbd -d /dev/ubdb message maple1 clear", "systemctl enable"),
         ("startup/sbd_startmode_clean", "33 to 90 s", "uncleanly at 13:58:49"),
@@ -101,7 +101,7 @@ def test_the_last_line_of_a_lost_node_is_not_of_its_next_boot():
     (last,) = (
         row
         for row in evidence([*SAMPLES.glob("lab/startup/sbd_startmode_clean/*.xz")])["new"]
-        if "last line" in row["text"]
+        if "last log line" in row["text"]
     )
     assert last["at"].startswith("2026-12-28T13:58:03")
 
@@ -121,7 +121,7 @@ def test_a_clone_that_failed_to_start_after_a_reboot_has_not_recovered_with_its_
 
 def test_the_mark_between_two_boots_is_no_last_line():
     rows = evidence([*SAMPLES.glob("lab/nodes/sudden_reset/cache-report.tar*")], summary=False)["new"]
-    (last,) = (row for row in rows if "last line" in row["text"])
+    (last,) = (row for row in rows if "last log line" in row["text"])
     assert "-- Boot" not in last["text"]
 
 

@@ -92,11 +92,11 @@ class IncidentWriter:
         before, is_inferred = self.title, name_basis(self.incident, part) == "inferred"
         for at, entry in enumerate(entries):
             is_main = at < main or (part == "cause" and self.is_first and not is_concluded(self.incident))
-            own = rank if is_main or (part == "failure" and entry["finding"]) else max(rank, THIRD)
+            own = rank if is_main else max(rank, THIRD)
             if part == "impact" and at and "for_customer" in entry and not entry.get("has_data"):  # a further outage
                 own += min(at, 2)
             is_core = (part == "cause" and at < (main if quoted else 1)) or (part == "impact" and not at)
-            if is_core and self.is_first and not self.details:
+            if (is_core or part == "cause") and self.is_first and not self.details:
                 own = ALWAYS
             leader = self.title if is_core and part == "cause" and self.position == "later" else None
             lines = self._write_entry("" if at else label, entry)
@@ -150,6 +150,8 @@ class IncidentWriter:
                     first = before = LineBlock(ALWAYS if leader else FOURTH, lines, before, leader, is_step=True)
                 else:
                     rank = FOURTH if not self.is_first else FIRST if at < urgent else SECOND
+                    if at == 1 and rank == FIRST and self.has_cause and not self.details:  # often the repair
+                        rank = ALWAYS
                     before = LineBlock(rank, lines, before, is_step=True)
                 yield before
 
