@@ -49,6 +49,7 @@ class IncidentWriter:
         self.position, self.is_first = position, position == "first"
         self.details = details or "attribution" in incident
         self.has_cause = incident.get("grade") == "cause"
+        self.is_failure_proof = self.has_cause and not any(one["quote"] for one in select_entries(incident, "cause"))
         self.indent = INDENT + " " * LABEL_WIDTH * (out.width >= MIN_WIDTH_FOR_COLUMNS)
 
     def write_blocks(self) -> Iterator[LineBlock]:
@@ -96,6 +97,7 @@ class IncidentWriter:
             if part == "impact" and at and "for_customer" in entry and not entry.get("has_data"):  # a further outage
                 own += min(at, 2)
             is_core = (part == "cause" and at < (main if quoted else 1)) or (part == "impact" and not at)
+            is_core |= part == "failure" and not at and self.is_failure_proof
             if (is_core or part == "cause") and self.is_first and not self.details:
                 own = ALWAYS
             leader = self.title if is_core and part == "cause" and self.position == "later" else None

@@ -378,7 +378,7 @@ def _finding(store: Store, moments: list[list[Event]], known: dict[str, str], lo
         or_peer = f", after the interface {card.name} of {card.node} had {card.how}"
     elif silent and not again and _lost(store).between(observers, first - FALLS, first + LEAVES):  # no link was left
         what = f"{next(iter(peers))} stopped answering {listing(observers)}"
-        or_peer = f": it was down or unreachable (link {listing(links)} went down; no logs from that node)"
+        or_peer = f": it was down or cut off (link {listing(links)} went down; no logs from that node)"
     return Finding(
         subject,
         f"{what} at {clock(get_real_time(first))}{again}{or_peer}.",
