@@ -57,7 +57,7 @@ def test_the_lock_of_a_former_primary_is_told_and_is_no_cause_of_the_takeover(tm
     [
         ("quorum/retired_node_votes", "logs", "If birch is off, power it on"),
         ("quorum/retired_node_votes", "detail", "If birch is off, power it on"),
-        ("network/node_renumbered", "late", "do not show whether hel-web1 runs"),
+        ("network/node_renumbered", "late", "do not show whether hel-web1 is running"),
     ],
 )
 def test_no_node_is_to_be_started_that_was_removed_or_may_run(tmp_path, name, part, step):

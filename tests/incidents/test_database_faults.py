@@ -3,7 +3,7 @@
 import pytest
 
 from pcmklog.analyze import analyze
-from tests.support.databases import (
+from tests.support.replicas import (
     DISCONNECTED,
     HEALTHY,
     IN_SYNC,

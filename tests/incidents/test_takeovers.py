@@ -4,7 +4,7 @@ import pytest
 
 from pcmklog.analyze import analyze
 from pcmklog.report.text.summary import render
-from tests.support.databases import (
+from tests.support.replicas import (
     CRASH,
     DISCONNECTED,
     HEALTHY,

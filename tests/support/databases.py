@@ -1,38 +1,17 @@
-"""The log and the CIB of a small replicated database, and the means to vary them."""
+"""The databases that earlier releases wrote."""
 
-from tests.support.paths import RULE_SAMPLES
+import gzip
 
+import duckdb
 
-def read_sample(name):
-    return [(RULE_SAMPLES / name / file).read_text(encoding="utf-8") for file in ("messages", "cib.xml")]
-
-
-CRASH, REDIS = read_sample("RSC819/good")
-PGSQL = REDIS.replace('"redis"', '"pgsql"')
-SITE_MADE = REDIS.replace('provider="heartbeat" type="redis"', 'provider="site" type="ledger"')
-QUIET = "".join(line for line in CRASH.splitlines(keepends=True) if " redis[" not in line)
-HEALTHY = "".join(line for line in QUIET.splitlines(keepends=True) if " 10:10:" not in line)
-NOT_PROMOTED = "".join(
-    line for line in QUIET.splitlines(keepends=True) if "promote operation for db on node2" not in line
-)
+from tests.support.paths import ROOT
 
 
-def add(log, *lines):
-    added = [*log.splitlines(), *(f"Nov 22 {line}" for line in lines)]
-    return "\n".join(sorted(added, key=lambda line: line[:15])) + "\n"
-
-
-def set_status(time, old, new):
-    return f"{time} node1 pacemaker-attrd[115]:  notice: Setting db-data-status[node2]: {old} -> {new}"
-
-
-def finish(time, node, task, result="ok"):
-    return f"{time} {node} pacemaker-controld[117]:  notice: Result of {task} operation for db on {node}: {result}"
-
-
-IN_SYNC = set_status("10:00:09", "(unset)", "STREAMING|SYNC")
-DISCONNECTED = set_status("10:05:00", "STREAMING|SYNC", "DISCONNECT")
-
-
-def list_steps(report):
-    return report["postmortem"]["incidents"][0]["actions"]
+def unpack_database(name, folder, script=""):
+    """A database that an earlier release wrote, after its user ran a script in it."""
+    path = folder / "case.db"
+    path.write_bytes(gzip.decompress((ROOT / f"sample_logs/stored/databases/format1/{name}.gz").read_bytes()))
+    if script:
+        with duckdb.connect(path) as shell:
+            shell.execute(script)
+    return path
