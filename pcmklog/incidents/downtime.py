@@ -36,6 +36,15 @@ def is_lasting(outage: Row) -> bool:
     return outage.ended is None and not (outage.is_removed or outage.is_partial)
 
 
+def bound_by_cause(outage: Row, caused: Iterable[float]) -> Row:
+    """Return an outage that a monitor found, begun no earlier than the first act that `caused` it."""
+    at = min(caused, default=-inf)
+    if outage.sign != "monitor" or not coalesce(outage.earliest, inf) < at <= outage.latest:
+        return outage
+    began = max(outage.began, at)
+    return outage._replace(earliest=at, began=began, seconds=outage.ended and outage.ended - began)
+
+
 def merge_outages(outages: Iterable[Row]) -> list[Row]:
     """Return one row for each time that a service was down: a group is back when all its members are.
 

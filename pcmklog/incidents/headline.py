@@ -2,11 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
 from dataclasses import replace
 
 from pcmklog.incidents.claims import AnyClaim, concluded
-from pcmklog.incidents.claims.observed import Found, NoPlace, ProgramLogged, RuleStates
+from pcmklog.incidents.claims.observed import Found, NodeEndState, NoPlace, ProgramLogged, RuleStates
 from pcmklog.incidents.diagnosis.catalogue import fill_entry, get_entry
 from pcmklog.incidents.failures.reasons import classify_reason, extract_arguments
 from pcmklog.incidents.grades import is_meaning_of_line
@@ -20,6 +19,7 @@ from pcmklog.words import NOBODY, listing
 
 LISTS = ("nodes", "missing", "targets")  # the fields that a headline enumerates
 OF_ONE_RESOURCE = ("address", "pid", "process")  # needs that no two resources share
+CHANGES = (concluded.EffectStands, concluded.ParameterChanged)
 GENERAL = (concluded.NodeUnavailable, RuleStates, NoPlace, Found)
 """The claims that say less than any other on the same cause, the least telling last."""
 
@@ -32,7 +32,7 @@ def name_main_cause(report: IncidentReport, subject: str = "") -> str:
     causes = [claim for claim in report.select_graded("cause") if claim.role == "cause"]
     if sum(isinstance(claim, NoPlace) for claim in causes) > 1:  # none of them is the cause alone
         causes = [claim for claim in causes if not isinstance(claim, NoPlace)]
-    if _has_several_harms(report, causes):
+    if has_several_harms(report):
         return ""
     if any(isinstance(claim, concluded.ParameterChanged) for claim in causes):  # it led to what the agent said
         causes = [claim for claim in causes if not is_meaning_of_line(claim)]
@@ -66,11 +66,38 @@ def describe_harm_and_cause(report: IncidentReport) -> str:
         return f"{describe_effect([finding, *report.headline.also_on])} because {because}."
     if _is_fault_in_move(report) and (harm := describe_harm(report.outages, report.state)):
         return f"{harm} During the stop, {describe_effect([finding])} because {because}."
-    harm = describe_harm(report.outages, report.state, because)
+    return describe_harm(report.outages, report.state, because) or _describe_fault_and_cause(report, because)
+
+
+def _describe_fault_and_cause(report: IncidentReport, because: str) -> str:
+    """Return the headline of an incident without a known downtime; empty if its finding says enough."""
+    finding = report.headline.finding
+    out = [one.name for one in report.state if isinstance(one, NodeEndState) and not one.is_well]
+    if len(out) == 1 and not report.outages and is_caused_by_change(report) and not finding.resources:
+        return f"{out[0]} is out of the cluster because {because}."
     is_mismatched = any(map(is_mismatch, report.findings)) and is_setting(report.root)
-    if not harm and not is_setting(finding) and (is_mismatched or _belongs_in_headline(report)):
+    if not is_setting(finding) and (is_mismatched or _belongs_in_headline(report)):
         return f"{describe_effect([finding], is_opening=True)}, because {because}."
-    return harm
+    return ""
+
+
+def describe_for_customer(report: IncidentReport, title: str) -> str:
+    """Return a headline with what a reader of nothing else would miss: an unexplained trigger, or the causes."""
+    if describe_harm_and_cause(report):
+        trigger = report.open_trigger
+        is_named = trigger and get_impact(trigger.finding.code).text
+        return f"{describe_effect([trigger.finding], is_opening=True)}. {title}" if trigger and is_named else title
+    clauses = [*dict.fromkeys(filter(None, map(name_cause, list_separate_changes(report))))]
+    if len(clauses) > 1:
+        return f"{title} There were separate causes: {'; '.join(clauses)}."
+    because = is_caused_by_change(report) and name_main_cause(report)
+    return f"{title} The cause: {because}." if because else title
+
+
+def list_separate_changes(report: IncidentReport) -> list[AnyClaim]:
+    """Return the changes among the causes, if no one cause explains all."""
+    causes = report.select_graded("cause") if has_several_harms(report) else ()
+    return [one for one in causes if isinstance(one, CHANGES) and one.role == "cause"]
 
 
 def is_caused_by_change(report: IncidentReport) -> bool:
@@ -88,9 +115,12 @@ def _belongs_in_headline(report: IncidentReport) -> bool:
     return report.root.id == report.headline.finding.id and any(get_entry(kind).get("in_headline") for kind in kinds)
 
 
-def _has_several_harms(report: IncidentReport, causes: Sequence[AnyClaim]) -> bool:
+def has_several_harms(report: IncidentReport) -> bool:
     """Return whether no one cause explains all: changes hit several things, or one service beside a lost node."""
+    causes = [claim for claim in report.select_graded("cause") if claim.role == "cause"]
     users = {claim.user.lower() for claim in causes if isinstance(claim, concluded.EffectStands)}
+    if users:
+        users |= {claim.value.owner.lower() for claim in causes if isinstance(claim, concluded.ParameterChanged)}
     failed = {name.lower() for one in report.outages if one.outage.cause == "failed" for name in one.outage.resources}
     if any(isinstance(claim, concluded.EffectStands) and claim.part in OF_ONE_RESOURCE for claim in causes):
         users |= {name.lower() for name in report.root.resources if report.root.operation == "monitor"}

@@ -9,7 +9,7 @@ from dataclasses import dataclass, field, replace
 from pcmklog.incidents.assessment import Assessment, ReadLine, grade_claims
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Claim, LogSpan, cite
-from pcmklog.incidents.claims.concluded import KnownProblem, goes_deeper
+from pcmklog.incidents.claims.concluded import EffectStands, KnownProblem, goes_deeper
 from pcmklog.incidents.claims.observed import (
     EndState,
     Found,
@@ -20,17 +20,19 @@ from pcmklog.incidents.claims.observed import (
     ServiceDown,
 )
 from pcmklog.incidents.diagnosis.result import Diagnosis
-from pcmklog.incidents.downtime import merge_outages
-from pcmklog.incidents.grades import Grade
+from pcmklog.incidents.downtime import bound_by_cause, merge_outages
+from pcmklog.incidents.grades import Grade, is_symptom
 from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.impact import get_impact
 from pcmklog.incidents.lessons import describe_risk, find_lesson
 from pcmklog.model import GRAVE, AdviceStep, Evidence, Finding
 from pcmklog.state.resources.blocked import REPORTING_VARIANTS
+from pcmklog.store import Row
 from pcmklog.words import natural, told_on
 
 MAX_PREVENTION = 3
 MAX_RISKS = 3
+NETWORK_PARTS = ("carrier", "interface")
 EARLIER_S = 1.0  # by which an outage ended before a fault, if it is not its impact
 
 
@@ -102,6 +104,12 @@ class IncidentReport:
     def is_answered(self) -> bool:
         """Whether the diagnosis names a cause, or a known problem that fits."""
         return any(isinstance(one, KnownProblem) or (one.role == "cause" and goes_deeper(one)) for one in self.cause)
+
+    @property
+    def open_trigger(self) -> Found | None:
+        """The failure that exposed the cause, if nothing explains that failure itself."""
+        only = self.trigger[0] if len(self.trigger) == 1 else None
+        return only if isinstance(only, Found) and is_symptom(only.finding) and not only.finding.quote else None
 
     def bind_day(self) -> AbstractContextManager[None]:
         """Return the context in which to word its claims: times of other days than the headline's get their date."""
@@ -176,7 +184,7 @@ class _Parts:
                 is_earlier=self._is_before_fault(row.ended, is_clean=row.cause == "stopped"),
                 **cite("logged" if row.basis == "seen" else "inferred", row.began_event, row.began, row.source),
             )
-            for row in merge_outages(self.incident.outages)
+            for row in merge_outages(bound_by_cause(one, self._date_causes(one)) for one in self.incident.outages)
         ]
         yield from sorted(outages, key=lambda claim: claim.is_earlier)
         if not outages:
@@ -192,6 +200,12 @@ class _Parts:
         risks = {text: one for one in (self.headline, *self.findings) if (text := describe_risk(one))}
         for text, finding in [*risks.items()][:MAX_RISKS]:
             yield RuleStates(text=text, **cite("inferred", next(iter(finding.evidence), None)))
+
+    def _date_causes(self, outage: Row) -> Iterator[float]:
+        """Yield the times of the acts that hit a resource, or the network of its node."""
+        for claim in self.told.causes:
+            if isinstance(claim, EffectStands) and claim.at is not None and claim.node == outage.source:
+                yield from [claim.at] * (claim.user == outage.resource or claim.part in NETWORK_PARTS)
 
     def _is_before_fault(self, ended: float | None, *, is_clean: bool) -> bool:
         """Return whether an outage was over before the fault; a clean move may end in the moment that begins it."""

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, NamedTuple
 from pcmklog.incidents.claims.concluded import ParameterChanged
 from pcmklog.incidents.downtime import is_lasting
 from pcmklog.incidents.incident_report import IncidentReport
+from pcmklog.incidents.sentences import capitalize_clause
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.placement.history import find_input, load_placement
 from pcmklog.state.resources.outside.strays import list_strays
@@ -19,8 +20,8 @@ if TYPE_CHECKING:
     from pcmklog.state.placement.explain import Placement, Reason
 
 STOP_STRAY = "<unit> was started on <node> outside the cluster, which runs <resource> elsewhere. Stop it:\n@stop-stray"
-BARRED = "Failures bar <resource> from <barred>. Once the cause is fixed, clear the failures:\n"
-WAY_BACK = "<service> last ran on <node>; if it can still run there, that is the quickest way to recover."
+BARRED = "Recorded failures keep <resource> from running on <barred>. Once the cause is fixed, clear the failures:\n"
+WAY_BACK = "The quickest way to recover is to let <service> return to <node>, where it last ran."
 CLEAN_UP, CLEAN_UP_ON_NODE, CLEAR_MOVES = "@clean-up", "@clean-up-on-node", "@clear-moves"
 FAILED = ("fail-count", "hard-error", "fatal-error")
 SWITCHED_OFF = ("standby", "maintenance", "unmanaged", "target-role", "stop-all")
@@ -119,7 +120,7 @@ def _list_settings(placement: Placement, roots: Sequence[Reason]) -> Iterator[Ha
     for reason in {one.identity: one for one in roots if one.ids}.values():
         is_ban = reason.kind == "ban" and reason.subject in bans
         if (is_ban or reason.kind in SWITCHED_OFF) and (step := lift_step(reason, placement.cib)):
-            values = {"reason": reason.text, "resource": bans.get(reason.subject, reason.resource)}
+            values = {"reason": capitalize_clause(reason.text), "resource": bans.get(reason.subject, reason.resource)}
             yield Harm(f"<reason>. {step}", values, (CLEAR_MOVES,) if is_ban else ())
 
 

@@ -23,6 +23,7 @@ from pcmklog.incidents.failures.errors import is_killed
 from pcmklog.incidents.failures.reasons import classify_reason
 from pcmklog.incidents.failures.subjects import BLOCKING, Subject, describe_subject, is_operation
 from pcmklog.incidents.grades import ACTS, quotes_program
+from pcmklog.incidents.headline import has_several_harms
 from pcmklog.incidents.impact import get_impact
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.lasting_harms import Harm, has_replication_gap, list_barriers, list_stray_copies, list_ways_back
@@ -75,7 +76,7 @@ FIND_SIGNAL = (
     "was active on that node, and check for a crash or a memory shortage:\n@read-kernel-log"
 )
 CORRECT = "[changes] Fix the problem on <node> that this error reports."
-FENCED = "Fencing ended this failure. Before the next stop or move,"
+FENCED = "Before the next stop or move,"
 START_CLUSTER = "If the cluster is not running on <node>, start it:\n@start-cluster"
 RESTART_CLUSTER = "Then restart the cluster on <node>, so that Corosync reads the file again:\n@restart-cluster"
 COROSYNC_FILES = "/etc/corosync/"
@@ -83,11 +84,12 @@ CLEAN_UP = "Then clear the failure, so that the cluster tries again:\n@clean-up"
 AFTER_REPAIR = "After the repair, clear the failure; until then the cluster might not try <node> again:\n@clean-up"
 ALLOW = "Then clear the failure, so that <node> may run the resource again:\n@clean-up-on-node"
 CLEAR_MOVE = (
-    "The move left the constraint <constraint> in place; "
+    "An earlier move of <moved> left the constraint <constraint> in place; "
     "remove it once everything works:\n@clear-moves resource=<moved>"
 )
 CLEAR_MOVE_FIRST = (
-    "Remove the constraint <constraint>; otherwise the service will move again:\n@clear-moves resource=<moved>"
+    "Remove the constraint <constraint>, which an earlier move left behind; "
+    "otherwise clearing the failure repeats that move:\n@clear-moves resource=<moved>"
 )
 START_IF_AWAY = "Start the cluster on <node>, which has not rejoined in these logs:\n@start-cluster"
 POWER_ON = f"If <node> is off, power it on. {START_IF_AWAY}"
@@ -261,15 +263,19 @@ def _make_whole(store: Store, report: IncidentReport, chosen: Sequence[Action]) 
     if not any(one.step.commands[:1] in QDEVICE_STARTS for one in actions):
         actions += [Action(step) for one in lacking if (step := find_first_safe_step(one.steps))][:1]
     started = {node for one in actions if not STARTS.isdisjoint(one.step.commands) for node in one.nodes}
-    absent = (one for one in report.state if isinstance(one, NodeEndState) and not (one.is_well or one.is_premature))
+    absent = [one for one in report.state if isinstance(one, NodeEndState) and not (one.is_well or one.is_premature)]
     away = [one for one in absent if one.state.state != "separated" and one.name not in started]
     starts = (
         _advise_blocked_start(report, node.name) or _advise_start(store, node) for node in away[:MAX_STARTED_NODES]
     )
     actions += (Action(step, (node.name,)) for node, step in zip(away, starts, strict=False) if step)
+    if any(one.restores and CLEAN_UPS.intersection(one.step.commands) for one in barriers):  # only after the repair
+        actions[:1] = [one._replace(restores=one.restores or one.step.effect != "reads") for one in actions[:1]]
     closing = [*barriers]
-    if (strays or ways_back or barriers) and (step := _render(store, report.root, VERIFY, {})):
-        closing.append(Action(step, restores=not _is_over(store, report)))
+    is_apart = report.grade == "cause" and any(one not in away and one.name not in started for one in absent)
+    if (strays or ways_back or barriers or is_apart) and (step := _render(store, report.root, VERIFY, {})):
+        is_urgent = any(one.restores for one in (*actions, *barriers)) or not is_apart
+        closing.append(Action(step, restores=is_urgent and not _is_over(store, report)))
     return [*actions, *closing]
 
 
@@ -292,6 +298,8 @@ def _choose_actions(store: Store, report: IncidentReport) -> Iterator[Action]:
     root = diagnosis.root or report.root
     first = root if _repairs_fencing(report) else choose_most_urgent(report.headline.finding, root)
     remedies = [one for remedy in diagnosis.remedies if remedy.step for one in _apply_remedy(store, report, remedy)]
+    if has_several_harms(report):  # a repair comes before a question
+        remedies.sort(key=lambda one: not one.step.commands and not one.restores)
     additions: list[Action] = []
     if first is root and all(remedy.is_addition for remedy in diagnosis.remedies):
         additions, remedies = remedies, []
@@ -308,6 +316,10 @@ def _choose_actions(store: Store, report: IncidentReport) -> Iterator[Action]:
     yield from (*additions, *own) if is_only_search else (*own, *additions)
     yield from remedies
     yield from _repair_absent_nodes(report, remedies) if remedies else ()
+    if remedies and not own and (trigger := report.open_trigger):
+        subject = describe_subject(store, trigger.finding)
+        step = _advise_without_cause(store, trigger.finding, subject, is_over=True, is_told=False)
+        yield from [Action(step, restores=False)] if step and step.effect == "reads" else ()
 
 
 def _only_asks(step: AdviceStep) -> bool:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from math import inf
 
 from pcmklog.incidents.claims import observed
@@ -45,13 +45,19 @@ def describe_harm(outages: Iterable[observed.ServiceDown], states: Iterable[EndS
         return ""
     if len(rows) > len(names):
         return f"{who} {'were' if is_plural else 'was'} down {'repeatedly' if is_plural else times(len(rows))}{end}"
+    return _describe_lengths(rows) + end if any(row.seconds >= MOMENT_S for row in rows) else ""
+
+
+def _describe_lengths(rows: Sequence[Row]) -> str:
+    """Return for how long some services were down, each of them once."""
     longest = max(rows, key=lambda row: row.seconds)
-    if longest.seconds < MOMENT_S:
-        return ""
-    length = format_outage_length(longest)
-    is_shared = all(format_outage_length(row) == length for row in rows)
-    how_long = f"for {length}" if is_shared else f"({longest.resource} for {length})"
-    return f"{who} {'were' if is_plural else 'was'} down {how_long}{end}"
+    who, length = list_first([row.resource for row in rows], MAX_NODES), format_outage_length(longest)
+    if all(format_outage_length(row) == length for row in rows):
+        return f"{who} {'were' if rows[1:] else 'was'} down for {length}"
+    if len(rows) > MAX_NODES:
+        return f"{who} were down ({longest.resource} the longest, for {length})"
+    others = (f"{row.resource} for {format_outage_length(row)}" for row in rows if row is not longest)
+    return listing([f"{longest.resource} was down for {length}", *others])
 
 
 def format_outage_length(outage: Row) -> str:
@@ -68,13 +74,15 @@ def describe_outage_briefly(claim: observed.ServiceDown) -> str:
     """Return when a service was down, and where it came back.  What needs a reservation has the full sentence."""
     row = claim.outage
     is_doubtful = row.sign == "no response" and row.fenced is None and row.latest == row.noticed
-    is_unseen = bool(row.unseen_on) if row.ended is None else not row.is_end_seen
-    if is_doubtful or is_unseen or row.cause in IN_PLACE or row.is_removed or row.is_partial or claim.is_only_started:
+    is_unseen = bool(row.unseen_on) if row.ended is None else is_doubtful or not row.is_end_seen
+    if is_unseen or row.cause in IN_PLACE or row.is_removed or row.is_partial or claim.is_only_started:
         return describe_outage(row, is_only_started=claim.is_only_started)
     is_role = row.role == "promoted"
     is_exact = row.earliest is not None and row.latest - row.earliest <= MOMENT_S
     if row.earliest is None:
         begin = f"at {clock(row.latest)} or earlier"
+    elif is_doubtful:
+        begin = f"at {_describe_begin(row)}"
     elif is_exact:
         begin = f"at {'' if row.basis == 'seen' else 'about '}{clock(row.began)}"
     else:

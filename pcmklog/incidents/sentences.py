@@ -95,7 +95,7 @@ def describe_claim(claim: AnyClaim) -> str:  # noqa: C901, PLR0911, PLR0912 - on
             attempts = "1 attempt" if claim.attempts == 1 else f"{claim.attempts} attempts"
             return f"{attempts} to fence {claim.target} failed, which delayed the recovery by {duration(claim.seconds)}"
         case observed.StopTimedOut():
-            return f"the cluster waited {duration(claim.seconds)} for the stop of {claim.resource} to time out"
+            return f"the stop of {claim.resource} timed out after {duration(claim.seconds)}"
         case observed.NoPlace():
             text = f"{NO_PLACE_EFFECTS[claim.effect]}{_describe_reason(claim.reason)}"
             text += OLDER_THAN_LOGS * claim.is_older_than_logs
@@ -159,7 +159,7 @@ def _describe_no_outage(claim: observed.NoOutage) -> str:
         return f"{who} left with no node to run on; these logs do not show when this began."
     if names := claim.down_meanwhile:
         who = f"{list_first(names, MAX_NODES)} {'were' if len(names) > 1 else 'was'}"
-        return f"{who} down during that time; the logs do not link that downtime to this incident."
+        return f"{who} down during that time, but the logs do not show that this incident was the reason."
     if claim.is_vacuous:
         return ""
     return NO_OUTAGE if claim.are_services_logged else NO_SERVICES

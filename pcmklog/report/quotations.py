@@ -6,7 +6,7 @@ import re
 import time
 from collections.abc import Iterable
 
-from pcmklog.parsers import formats
+from pcmklog.ingest.shapes.records import match_header
 from pcmklog.parsers.timestamps.finder import find_timestamp
 from pcmklog.report import wording
 from pcmklog.report.facts import Report
@@ -22,7 +22,7 @@ def format_message(line: str | None) -> str:
     'systemd: web.service: Failed'
     """
     raw = (line or "").encode(errors="replace")
-    header = next(filter(None, (form.HEADER.match(raw) for form in formats())), None)
+    header = match_header(raw)
     if header is None:
         return format_quote(line or "")
     program = (header.groupdict().get("prog") or b"").decode(errors="replace")
@@ -45,6 +45,6 @@ def format_quote(message: str) -> str:
 def describe_command_zone(report: Report, commands: Iterable[str]) -> str:
     """Return a remark if commands for the nodes have times, and the nodes have another zone than the report."""
     has_times = any(TIME_ARGUMENT.search(one) and not one.lstrip("`").startswith("pcmklog ") for one in commands)
-    if has_times and wording.format_other_zones(report):
-        return "The times in the command are the node's local time."
+    if has_times and (zones := wording.format_other_zones(report)):
+        return f"The times in the command are the node's local time ({zones})."
     return ""

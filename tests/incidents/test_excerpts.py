@@ -28,7 +28,7 @@ def test_what_comes_behind_the_end_of_a_log_is_not_stated(tmp_path):
 def test_a_membership_in_the_log_tells_that_nobody_was_lost(tmp_path):
     formed = "[TOTEM ] A new membership (1.9) was formed. Members"
     (timeout,) = found(tmp_path, "MEM401", {"node1": [(5, FAILED), (9, formed)]})
-    assert timeout["title"].endswith("; all members were in the next membership.")
+    assert timeout["title"].endswith("; no node dropped out of the cluster.")
 
 
 def test_a_node_that_fences_itself_for_want_of_a_device_was_fenced(tmp_path):

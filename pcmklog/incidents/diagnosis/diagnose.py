@@ -62,7 +62,7 @@ MACHINE_EVENTS = ("power", "cloud")
 MAX_MACHINE_EVENTS = 2
 MAX_HARMS = 12
 SAME_ONSET_S = 20.0  # within which the findings of one fault follow each other
-AUTOMATION = {"ansible": "the playbook", "puppet": "the manifest", "salt": "the state", "chef": "the recipe"}
+AUTOMATION = {"ansible": "a playbook", "puppet": "a manifest", "salt": "a state", "chef": "a recipe"}
 
 
 def diagnose_incident(

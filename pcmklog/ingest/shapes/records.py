@@ -97,9 +97,14 @@ def _order_formats(first: str | None) -> list[Format]:
     return sorted(formats(), key=lambda form: first != form.NAME)
 
 
+def match_header(line: bytes) -> re.Match[bytes] | None:
+    """Return the header of a line in one of the formats of cluster and system logs."""
+    return next(filter(None, (form.HEADER.match(line) for form in formats())), None)
+
+
 def find_host(line: bytes) -> str:
     """Return the host that the header of a line names; empty if it has none."""
-    header = next(filter(None, (form.HEADER.match(line) for form in formats())), None)
+    header = match_header(line)
     return (header.groupdict().get("host") or b"").decode(errors="replace") if header else ""
 
 

@@ -227,7 +227,7 @@ def _describe_basis(report: Report, told: Sequence[Incident], others: int) -> It
         yield f"There are no logs from {listing(unlogged)}."
     yield from islice(_describe_gaps(report, told), MAX_OPEN)
     if others := others + facts.get_section(facts.get_section(report, "window"), "outside").get("incidents", 0):
-        yield f"This report leaves out {wording.format_count(others, 'other incident')} in these logs."
+        yield f"The logs also show {wording.format_count(others, 'other incident')}, outside the scope of this report."
     if notes := facts.get_section(report, "case_notes"):
         yield f"With the conclusions of {notes['author'] or 'the case notes'}."
 
@@ -236,6 +236,6 @@ def _describe_gaps(report: Report, told: Sequence[Incident]) -> Iterator[str]:
     """Yield what the logs lack of the time of the story."""
     times = [at for one in told for row in (one["title"], *_select_rows(one)) if (at := row["at"])]
     for row in facts.get_rows(report, "findings") if times else ():
-        is_gap = row["code"] == "LOG002" and row["at"] and not row["caused_by"]
+        is_gap = facts.is_log_gap(row) and row["at"] and not row["caused_by"]
         if is_gap and row["at"] <= max(times) and min(times) <= (row["until"] or row["at"]):
             yield row["title"]

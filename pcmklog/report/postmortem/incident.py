@@ -22,7 +22,14 @@ from pcmklog.incidents.claims.observed import (
 )
 from pcmklog.incidents.conclusions import describe_grounds, describe_mechanism, describe_reactions
 from pcmklog.incidents.grades import ACTS
-from pcmklog.incidents.headline import describe_harm_and_cause, is_caused_by_change, name_cause, name_main_cause
+from pcmklog.incidents.headline import (
+    describe_for_customer,
+    describe_harm_and_cause,
+    has_several_harms,
+    list_separate_changes,
+    name_cause,
+    name_main_cause,
+)
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.outage_sentences import describe_harm, describe_outage_briefly, describe_parts
 from pcmklog.incidents.sentences import (
@@ -42,7 +49,7 @@ from pcmklog.rules.advice.next_step import find_first_safe_step
 from pcmklog.state.resources.blocked import REPORTING_VARIANTS
 from pcmklog.state.resources.tables import Outage
 from pcmklog.store import Row
-from pcmklog.words import day, format_iso, listing, local
+from pcmklog.words import clock, day, format_iso, listing, local
 
 MAX_OUTAGES = 6
 MAX_RELATED = 6
@@ -51,6 +58,7 @@ MAX_SUSPECTS, SUSPECT_ROLES = 3, ("cause", "candidate", "before", "clue")
 DOUBTS = ("typed then", "undated", "only")  # grounds that say how well a cause is known
 LINKING_PARTS = ("agent", "parameter", "folder", "runtime", "configured", "storage", "firewall")
 """Parts that say why a changed thing matters, which its name does not show."""
+OPEN_TRIGGER = "The reason for that is not known."
 EARLIER = "Before this fault, "
 
 
@@ -74,8 +82,8 @@ def _write_parts(report: IncidentReport, number: int, local_time: str | None, *,
     cause = [entry | {"grade": grade} for entry, grade in zip(cause, report.grades, strict=True)]
     failure = [_make_entry(report, headline, Sentence(event))] if explained else []
     heading = _make_entry(report, headline, Sentence(title))
-    if not explained and is_caused_by_change(report) and (why := name_main_cause(report)):
-        heading["for_customer"] = f"{title} The cause: {why}."
+    if (whole := describe_for_customer(report, title)) != title:
+        heading["for_customer"] = whole
     if (
         failure
         and headline.finding.variant in REPORTING_VARIANTS
@@ -96,7 +104,7 @@ def _write_parts(report: IncidentReport, number: int, local_time: str | None, *,
         "date": "" if headline.finding.at is None else day(headline.finding.at),
         "title": heading,
         "impact": _write_impact(report),
-        "trigger": [_write_claim(report, claim, has_line=True) for claim in report.trigger],
+        "trigger": _write_triggers(report),
         "grade": report.grade,
         "failure": [*failure, *(entry.copy() for entry in cause if entry["grade"] == "failure")],
         "cause": cause,
@@ -126,13 +134,20 @@ def _write_parts(report: IncidentReport, number: int, local_time: str | None, *,
     }
 
 
+def _write_triggers(report: IncidentReport) -> list[Entry]:
+    entries = [_write_claim(report, claim, has_line=True) for claim in report.trigger]
+    if report.open_trigger:
+        entries.append(make_entry(OPEN_TRIGGER, basis="not in the logs"))
+    return entries
+
+
 def _write_grounds(report: IncidentReport) -> list[Entry]:
     """Return the grounds of the cause that was tested, or else of the first that no line states."""
     causes = sorted(report.select_graded("cause"), key=lambda claim: not claim.grounds)
     first = next((claim for claim in causes if claim.basis == "inferred" and claim.role == "cause"), None)
     if first is None:
         return []
-    mechanism = describe_mechanism(first)
+    mechanism = "" if has_several_harms(report) else describe_mechanism(first)  # it would seem to be of the last
     doubts = describe_grounds(replace(first, grounds=tuple(one for one in first.grounds if one.kind in DOUBTS)))
     text, brief = (f"{mechanism} {tests}".strip() for tests in (describe_grounds(first), doubts))
     return [make_entry(text) | {"for_customer": brief, "brief": brief}] if text else []
@@ -203,7 +218,7 @@ def _write_impact(report: IncidentReport) -> list[Entry]:
         full = " ".join(filter(None, (lead + describe_claim(claim), parts, *data)))
         brief = " ".join((lead + describe_outage_briefly(claim), *data))
         words: Entry = make_entry(full, basis=claim.basis) | {"for_customer": brief, "brief": brief}
-        outages.append(words | {"has_data": True} if data else words)
+        outages.append(words | {"is_minor": True} if outages and not data else words)
     others = (claim for claim in report.impact if not isinstance(claim, ServiceDown | PrimaryLost))
     return [
         *_limit(outages, MAX_OUTAGES, "outage"),
@@ -225,19 +240,24 @@ def _write_causes(report: IncidentReport, claims: Sequence[AnyClaim], *, is_near
     commands = {claim.evidence for claim in claims if isinstance(claim, ACTS)}
     concluded = {claim.evidence: claim for claim in claims if isinstance(claim, EffectStands)}
     repeated = [claim for claim in claims if because and _repeats_headline(claim, because, commands)]
+    changes = list_separate_changes(report)
     for claim, sentence in zip(claims, sentences, strict=True):
         is_quoted = isinstance(claim, Conclusion) and claim.evidence in commands  # the command has its line
         has_line = not is_quoted and (shows_root or not isinstance(claim, Found))
         entry = _make_entry(report, claim, sentence, has_line=has_line)
+        lead = "Separately, " if claim in changes and claim.evidence != changes[0].evidence else ""
         if isinstance(claim, ACTS) and claim.role in ("cause", "before"):
             act, line = replace(claim, role="before"), report.find_line(claim)
             dated, bare = (introduce_claim(one, line).text for one in (act, replace(act, at=None, node=None)))
+            bare = f"According to the log, {bare}"
             conclusion = concluded.get(claim.evidence)  # it has the time and the node
             entry["for_customer"] = bare if conclusion else dated
             entry["brief"] = bare if conclusion and conclusion not in repeated else dated
         elif isinstance(claim, EffectStands) and claim.role == "cause":
             plain = claim if claim.part in LINKING_PARTS else replace(claim, part="")
-            entry["for_customer"] = entry["brief"] = introduce_claim(plain).text
+            entry["for_customer"] = entry["brief"] = introduce_claim(plain, lead=lead).text
+        elif lead:
+            entry["for_customer"] = entry["brief"] = introduce_claim(claim, lead=lead).text
         if claim in repeated:
             entry["brief"] = ""
         yield entry if sentence.text else entry | {"at": None}
@@ -267,6 +287,9 @@ def _write_states(report: IncidentReport, *, is_alone: bool) -> list[Entry]:
     entries = _limit([*map(make_entry, texts)], MAX_STATES, "entry")
     if out := [one.name for one in known if isinstance(one, NodeEndState) and not one.is_well]:
         entries[-1]["for_customer"] = f"{entries[-1]['text']} In this state, {listing(out)} cannot take over services."
+    incident = report.incident
+    if not (report.state or report.outages) and incident.recovery.fact.is_yes and incident.recovered:
+        return [make_entry(f"The cluster had recovered by {clock(incident.recovered)}.")]
     return [entry | {"brief": "" if at else news} for at, entry in enumerate(entries)]
 
 

@@ -54,14 +54,13 @@ class IncidentWriter:
 
     def write_blocks(self) -> Iterator[LineBlock]:
         """Yield all that may be said."""
-        is_alone = not self.out.report["postmortem"]["overview"]
         for part, label, of_first, of_others in PARTS:
             rank = of_first if self.is_first else of_others
             if rank is None or not (entries := self._select(part)):
                 continue
             if self.position == "minor":
                 rank = max(rank, FOURTH)
-            elif self.is_first and part == "failure" and ((entries[0]["quote"] and is_alone) or not self.has_cause):
+            elif self.is_first and self._is_urgent(part, entries[0]):
                 rank = FIRST
             if part == "evidence" and not entries[0]["lines"]:  # what a number means
                 yield from self._write_part(part, "Note", entries, LAST)
@@ -72,6 +71,13 @@ class IncidentWriter:
         yield from self._write_steps()
         if self.details:
             yield from self._write_prevention()
+
+    def _is_urgent(self, part: Part, first: Entry) -> bool:
+        """Return whether a part tells of a fault that the cause does not."""
+        if part == "trigger":
+            return bool(first["finding"])
+        is_alone = not self.out.report["postmortem"]["overview"]
+        return part == "failure" and (bool(first["quote"] and is_alone) or not self.has_cause)
 
     def _select(self, part: Part) -> list[Entry]:
         """Return the entries of a part in their words for this screen."""
@@ -94,7 +100,7 @@ class IncidentWriter:
         for at, entry in enumerate(entries):
             is_main = at < main or (part == "cause" and self.is_first and not is_concluded(self.incident))
             own = rank if is_main else max(rank, THIRD)
-            if part == "impact" and at and "for_customer" in entry and not entry.get("has_data"):  # a further outage
+            if entry.get("is_minor"):
                 own += min(at, 2)
             is_core = (part == "cause" and at < (main if quoted else 1)) or (part == "impact" and not at)
             is_core |= part == "failure" and not at and self.is_failure_proof

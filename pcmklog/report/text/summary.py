@@ -143,7 +143,7 @@ class _Screen(ParagraphWriter):
         is_open = any(one.get("grade") != "cause" for one in self.told)
         if is_open or any(row["kind"] == "logs" for row in facts.get_rows(self.report, "lacks")):
             yield from self._write_needed(SECOND if is_open else FOURTH)
-        gaps = {name for name, row in self.by_id.items() if row.get("code") == "LOG002"}
+        gaps = {name for name, row in self.by_id.items() if facts.is_log_gap(row)}
         warnings = (note for note in self.postmortem["notes"] if note["severity"] != "info" or note["finding"] in gaps)
         yield from chain_blocks(FIRST if gaps else LAST, map(self._write_note, warnings), write_heading("Also noted"))
         limits = (self.wrap(text, StyledText("- "), indent="  ") for text in list_log_limits(self.report))
@@ -206,7 +206,9 @@ class _Screen(ParagraphWriter):
         """Yield whose logs these are, from when to when, and the result in a few words."""
         bundle = facts.get_section(self.report, "bundle")
         first, last = bundle.get("span") or (None, None)
-        span = f", {wording.format_short_range(first, last)} {wording.get_zone_name()}" if first and last else ""
+        span = (
+            f", logs of {wording.format_short_range(first, last)} {wording.get_zone_name()}" if first and last else ""
+        )
         span = span or (f", {date}" if (date := wording.find_single_date(self.report)) else "")
         name = self.wrap(f"{bundle.get('name') or 'bundle'}{span}", indent="", style="head")
         unread = self.postmortem.get("unread")
@@ -229,7 +231,8 @@ class _Screen(ParagraphWriter):
             yield from self.wrap(incomplete, style="warning")
         if window := facts.describe_time_range(self.report, is_brief=True):
             yield from self.wrap(window, style="head")
-        yield from self.wrap(self.postmortem["result"], style=self.postmortem["mood"])
+        if self.details or not self.told or self.postmortem["mood"] != "faulty":  # else the incidents say it
+            yield from self.wrap(self.postmortem["result"], style=self.postmortem["mood"])
         for entry in self.postmortem["summary"]:
             yield from self.wrap(entry["text"], indent="")
 

@@ -111,7 +111,7 @@ class _Judge:
         if tried:
             return _join(sorted((answer for _, answer in tried), key=lambda answer: answer.outcome != "unsafe"))
         ids = tuple(one.id for one in devices)
-        text = f"{self.node} is in the host list or map of no fence device ({', '.join(ids)})"
+        text = f"the name {self.node} is not in the host list or map of {' or '.join(ids)}"
         return Answer("blocked", text if ids else "there is no fence device", "unlisted", ids)
 
     def _try_levels(self, levels: Sequence[Level]) -> Answer:

@@ -82,7 +82,7 @@ def exec_failed(store: Store) -> Iterator[Finding]:
         failures.sort(key=lambda pair: pair[0])
         for group in split_series(store, failures, EPISODE):
             first, last = group[0], group[-1]
-            often = f" ({times(len(group))} until {clock(last.ts)})" if len(group) > 1 else ""
+            often = f" ({times(len(group))}, the last at {clock(last.ts)})" if len(group) > 1 else ""
             yield Finding(
                 node,
                 f"{what} could not be executed on {node} at {clock(first.ts)}: {first.why}{often}.",

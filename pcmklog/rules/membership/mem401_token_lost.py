@@ -77,7 +77,7 @@ def _finding(store: Store, group: list[Event], first: float, last: float) -> Fin
     return Finding(
         None,
         f"Token timeout{after}{where} at {clock(get_real_time(first))}{again}"
-        f"{'; all members were in the next membership' if complete else ''}.",
+        f"{'; no node dropped out of the cluster' if complete else ''}.",
         at=get_real_time(first),
         until=get_real_time(last) if last - first > 1 else None,
         evidence=(*(event.id for event in group), *late),

@@ -82,7 +82,7 @@ def find_node_breaks(store: Store) -> list[UncleanStop]:
         one = UncleanStop(node, f"Node {node}", last, back, "", proofs)
         found.append(_date_break(store, _mark_shutdown(store, one) if stop else one))
     for (last, node), rows in sorted(group_rows(_vanished(store), "last", "node").items()):
-        how = f"the other nodes lost it at {clock(rows[0].ts)}"
+        how = f"the other nodes noticed its loss at {clock(rows[0].ts)}"
         proofs = tuple(row.id for row in rows[:10])
         found.append(_date_break(store, UncleanStop(node, f"Node {node}", last, max(rows[0].ts, last), how, proofs)))
     return [_add_reset_mark(store, stop) for stop in found]

@@ -10,7 +10,7 @@ from pcmklog.state.attributes.refusals import list_refused_writes
 from pcmklog.state.hana.attributes import HOST, Reading, Update, parse_reading
 from pcmklog.state.hana.sites import Obstacle, Site, Values, find_obstacles, split_sites
 from pcmklog.state.hana.takeover import apply_update, group_updates
-from pcmklog.state.replication.signs import CopySign, Shown
+from pcmklog.state.replication.copy_sign import CopySign, Shown
 from pcmklog.store import Store
 
 if TYPE_CHECKING:

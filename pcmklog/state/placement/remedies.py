@@ -218,7 +218,8 @@ def _lift_node_state(reason: Reason, cib: Cib) -> str | None:
             "[reads] Wait: an agent set the standby for an event of the platform, and ends it afterwards. See its state"
         )
         return _write_step(sentence, "@show-attributes")
-    sentence = "If the work on the node is finished, let it run resources again"
+    mode = "standby" if reason.kind == "standby" else "maintenance"
+    sentence = f"If the work on the node is finished, take it out of {mode}"
     if not node.attributes.flag(reason.kind):  # a remote node whose connection is unmanaged
         return _write_step("[changes] Manage the connection to the node again", "")
     if node.attributes[reason.kind].owner == "status":

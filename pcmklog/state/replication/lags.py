@@ -7,7 +7,8 @@ from math import inf
 from typing import NamedTuple
 
 from pcmklog.database.rows import coalesce, group_rows
-from pcmklog.state.replication.signs import FOLLOWING, NOTICING_S, CopySign, index_signs
+from pcmklog.state.replication.copy_sign import CopySign
+from pcmklog.state.replication.signs import FOLLOWING, NOTICING_S, index_signs
 from pcmklog.state.resources.tables import IN_PLACE, Run, list_outages, list_runs
 from pcmklog.store import Store, once
 

@@ -5,14 +5,14 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from math import inf
-from typing import TYPE_CHECKING, Literal, NamedTuple
+from typing import TYPE_CHECKING
 
 from pcmklog.ingest.time.raw_lines import find_chunks
-from pcmklog.model import Line
 from pcmklog.parsers.software.facts import Software, Table, find_software
 from pcmklog.state.attributes.history import get_time, read_history, read_whole_history
 from pcmklog.state.host.logs.search import Hit, get_chunks, search_system_logs, search_text
 from pcmklog.state.host.logs.service_logs import find_service_logs
+from pcmklog.state.replication.copy_sign import CopySign, Shown
 from pcmklog.state.replication.databases import index_databases
 from pcmklog.state.resources.tables import IN_PLACE, list_outages
 from pcmklog.state.sequences.coverage import find_coverage
@@ -21,7 +21,6 @@ from pcmklog.store import Store, once
 if TYPE_CHECKING:
     from pcmklog.parsers.cib.model import Resource
 
-Shown = Literal["sync", "async", "behind", "primary", "unconfirmed", "stuck", "writing", "timeout", "released"]
 FOLLOWING = ("sync", "async")
 NOTICING_S = 120.0  # from a fault of a copy to the monitor that fails for it
 MAX_TAKEOVERS = 5  # the latest, for which a CIB is read
@@ -29,24 +28,6 @@ WINDOW_S = 3600.0
 """System logs are searched for so long before each of these takeovers and before the end; a service's own log whole."""
 RETOLD = re.compile(r"\b(?:pacemaker-(?:schedulerd|based)|pengine|cib)(?: *\[\d+\]|:)")
 """The daemons that repeat the reason of an old failure, also of one on another node."""
-
-
-class CopySign(NamedTuple):
-    """What a `quote` shows of the copy on a node; `docs/contribute/services.md` explains the values of `shows`.
-
-    A sign `is_stated` if the agent or a hook has set it as an attribute, and `is_refused` if it could not.  One that
-    `is_late` is from a CIB or status output, so its state began earlier.
-    """
-
-    ts: float
-    node: str
-    shows: Shown
-    proof: int | Line
-    quote: str
-    is_stated: bool = False
-    is_refused: bool = False
-    is_late: bool = False
-    is_stopped: bool = False  # it is the end of the instance
 
 
 @once

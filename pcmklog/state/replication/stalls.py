@@ -10,7 +10,8 @@ from typing import NamedTuple
 from pcmklog.database.rows import coalesce
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.onset import Onset
-from pcmklog.state.replication.signs import FOLLOWING, NOTICING_S, CopySign, index_signs
+from pcmklog.state.replication.copy_sign import CopySign
+from pcmklog.state.replication.signs import FOLLOWING, NOTICING_S, index_signs
 from pcmklog.state.resources.failures import find_failures
 from pcmklog.state.resources.tables import Run, list_runs
 from pcmklog.store import Store

@@ -7,10 +7,11 @@ from math import inf
 from typing import TYPE_CHECKING, Literal, NamedTuple
 
 from pcmklog.database.rows import coalesce
+from pcmklog.state.replication.copy_sign import CopySign
 from pcmklog.state.replication.databases import index_databases
 from pcmklog.state.replication.lags import DEATH_S, list_behind
 from pcmklog.state.replication.primaries import PROMOTION_S, SecondPrimary, list_second_primaries
-from pcmklog.state.replication.signs import FOLLOWING, NOTICING_S, CopySign, index_signs
+from pcmklog.state.replication.signs import FOLLOWING, NOTICING_S, index_signs
 from pcmklog.state.resources.tables import IN_PLACE, Outage, list_outages, list_runs
 from pcmklog.state.resources.witnesses import read_witnesses
 from pcmklog.state.sequences.coverage import find_coverage

@@ -53,6 +53,7 @@ MAX_SLOW_STOPS = 50  # the same for the effect of slow stops, of which few unpac
 MAX_SEARCH_S = 600.0
 SLOW_STOP_S = 3.0  # from the request for a stop to its effect; below that, the request dates the outage
 TAKEOVER_S = 30.0  # in a shorter wait for its start, a service has hardly run elsewhere and been stopped again
+WAKING_S = 2.0  # too short for a service to count as back after a pause
 PAUSE_SIGNS: Mapping[str, Sign] = {"machine": "pause", "all-silent": "silence"}
 
 Config = dict[str, dict[str, str]]
@@ -206,6 +207,9 @@ def _add_pause(services: list[Course], pause: Pause) -> None:
         role = service.promoted if service.promoted.known else service.running
         runs = (run for run in service.runs if run.role == role.name and run.covers(since) and run.covers(until))
         hosts = {*(run.node for run in runs), *(node for node, began in role.nodes.items() if began.ts <= since)}
+        for one in service.outages if pause.extent == "machine" else ():  # the node was fenced as it woke
+            if one.source == pause.node and one.onset.earliest == since and latest < one.onset.ts <= until + WAKING_S:
+                one.onset = one.onset._replace(ts=since, latest=latest, sign="pause")
         others = (one.onset for one in service.outages if not one.ended or one.ended.ts > since)
         if hosts == {pause.node} and all(coalesce(onset.earliest, onset.ts) > until for onset in others):
             onset = Onset(since, since, latest, PAUSE_SIGNS[pause.extent], event, noticed=until)

@@ -7,8 +7,8 @@ from tools.score.trials.episodes import Act, Episode
 from tools.score.trials.record import Record
 from tools.score.trials.statements import Statement
 
-COMMAND = re.compile(r"(?:(?<!still) ran|was asked to run|[Ii]n the history of \S+): (.+)")
-TASK = re.compile(r"(?:applied|was asked to apply(?: the module)?) \S+:")
+COMMAND = re.compile(r"(?:(?<!still) ran|began a task with the command|[Ii]n the history of \S+): (.+)")
+TASK = re.compile(r"(?:applied|began a task with the module) \S+:")
 CHANGE = re.compile(r"\b(?:changed|edited|added|written|replaced)\b")
 NEAR_S = 1.5  # a history and a file have whole seconds
 

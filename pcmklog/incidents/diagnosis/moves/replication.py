@@ -33,9 +33,10 @@ from pcmklog.state.hana.attributes import is_database
 from pcmklog.state.hana.takeover import SAME_FAILURE_S, list_failures
 from pcmklog.state.history.changes import read_change_history
 from pcmklog.state.replication import lags, stalls
+from pcmklog.state.replication.copy_sign import CopySign
 from pcmklog.state.replication.databases import index_databases
 from pcmklog.state.replication.primaries import PROMOTION_S, find_second_primary
-from pcmklog.state.replication.signs import CopySign, index_signs
+from pcmklog.state.replication.signs import index_signs
 from pcmklog.state.replication.takeovers import list_takeovers
 from pcmklog.state.resources.blocked import find_blockage
 from pcmklog.store import Store

@@ -43,10 +43,10 @@ class HostChange:
         """Return what was done, as a clause without its subject."""
         if self.command:
             return f"{choose_run_verb(self.tool)}: {self.command}"
-        verb = "was asked to apply the module" if self.tool in LOGS_REQUESTS else "applied"
+        verb = "began a task with the module" if self.tool in LOGS_REQUESTS else "applied"
         return f"{verb} {self.action}: {self.detail or ' '.join(self.targets)}"
 
 
 def choose_run_verb(tool: str) -> str:
     """Return the words before a command that a tool has logged."""
-    return "was asked to run" if tool in LOGS_REQUESTS else "ran"
+    return "began a task with the command" if tool in LOGS_REQUESTS else "ran"

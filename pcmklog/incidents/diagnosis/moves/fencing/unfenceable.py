@@ -19,6 +19,7 @@ from pcmklog.state.config.changes import read_changes
 from pcmklog.state.config.origins import find_origin
 from pcmklog.state.fencing.agents import is_fence_device
 from pcmklog.state.nodes.away import list_nodes_away
+from pcmklog.words import listing
 
 HOST_PARAMETERS = ("pcmk_host_list", "pcmk_host_map", "pcmk_host_check")
 PLUG_PARAMETERS = ("pcmk_host_map", "pcmk_host_argument", "plug", "port")
@@ -121,7 +122,10 @@ def _choose_remedy(setup: Setup, answer: Answer, target: str) -> Remedy:
     if answer.cause == "unlisted":
         hosts = list_shared_hosts(devices)
         entry = "extend-host-list" if hosts else "list-fence-target" if devices else "add-fence-device"
-        return make_remedy(entry, FENCE_DEVICE, values | {"nodes": " ".join((*hosts, target))})
+        misnamed = {name.partition(".")[0] for name in hosts}.intersection(setup.cluster_nodes).difference(hosts)
+        missing = sorted({target, *misnamed})
+        values |= {"nodes": " ".join((*hosts, *missing)), "missing": listing(missing)}
+        return make_remedy(entry, FENCE_DEVICE, values)
     role = setup.cib.resources[devices[0].id].meta.get("target-role") if devices else None
     if answer.cause == "unused" and role and role.value.lower() == "stopped" and role.owner in setup.cib.resources:
         entry = "enable-device" if role.owner == devices[0].id else "enable-device-parent"
