@@ -370,7 +370,7 @@ def _describe_effect(claim: concluded.EffectStands, at: str, on: str) -> str:
     state, part = fill_entry(claim.effect, "text", names), fill_entry("parts", claim.part, names)
     part = "" if claim.target.lower() == claim.user.lower() else part
     text = f' ("{claim.old}" became "{claim.new}")' if claim.old else f' ("{claim.new}" was added)'
-    doubt = ", if that task made a change" if claim.is_requested and claim.role == "candidate" else ""
+    doubt = " (the log shows the request, not its result)" if claim.is_requested and claim.role == "candidate" else ""
     on = f" on {listing(claim.nodes)}" if len(claim.nodes) > 1 else on
     return f"{state}{on}{at and f' at {at}'}{text if claim.new else ''}{doubt}{part and f'; {part}'}"
 

@@ -3,14 +3,17 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from math import inf
 
 from pcmklog.database.rows import group_rows
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.observed import EndState, NodeEndState, ServiceEndState
+from pcmklog.incidents.downtime import is_lasting
 from pcmklog.incidents.grouping import Incident
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance
+from pcmklog.rules.engine.causes import load_graph
 from pcmklog.state.membership.retired import find_retired_nodes
 from pcmklog.state.nodes.away import list_quorum_losses
 from pcmklog.state.nodes.presence import NodeState, find_node_states
@@ -22,6 +25,7 @@ from pcmklog.words import natural
 
 SAME_LOSS_S = 5.0  # between the loss of the quorum, its finding, and the leaving of the last voter
 RETURN_S = 600.0  # that a server may take to boot and rejoin
+SHUTDOWN_S = 60.0  # from the stop of a service to that of Pacemaker
 WORST_FIRST = ("down", "unpromoted", "unknown", "stopped", "removed", "running")
 
 
@@ -82,12 +86,14 @@ def _list_nodes(store: Store, incidents: Sequence[Incident], by_id: Mapping[str,
             incident.id
             for incident in incidents
             if any(absence.node == node for absence in incident.absences)
-            or (state.state == "no pacemaker" and node in incident.nodes and incident.covers(state.since))
+            or _lacks_pacemaker(state, incident, by_id)
+            or _has_left_service(state, incident)
             or _has_failed_to_return(state, (by_id[name] for name in incident.findings))
             or (_has_cost_quorum(state, losses, incident, by_id) and node not in find_retired_nodes(store))
         )
         if own and state.state != "unknown":
-            has_failed = state.state != "stopped" and _has_failed_to_return(state, by_id.values())
+            judge = _has_stopped_itself if state.state == "stopped" else _has_failed_to_return
+            has_failed = judge(state, by_id.values())
             basis = cite("inferred", None, state.since, node)
             yield NodeEndState(
                 name=node,
@@ -121,6 +127,29 @@ def _ends_too_soon(store: Store, state: NodeState) -> bool:
         return False
     extent = find_coverage(store).find_extent()
     return extent is not None and extent[1] - max(state.absence.left, state.absence.fenced or 0.0) < RETURN_S
+
+
+def _lacks_pacemaker(state: NodeState, incident: Incident, by_id: Mapping[str, Finding]) -> bool:
+    """Return whether the last Pacemaker of a node ended in an incident, or before one that is about that node."""
+    if state.state != "no pacemaker" or state.node not in incident.nodes:
+        return False
+    fault = by_id[incident.headline]
+    is_later = fault.node == state.node and not fault.resources and (fault.at or 0.0) > (state.since or inf)
+    return is_later or incident.covers(state.since)
+
+
+def _has_left_service(state: NodeState, incident: Incident) -> bool:
+    """Return whether a node is out since it stopped a service that is still down."""
+    left = state.since or (state.absence and state.absence.left)
+    own = (row for row in incident.outages if (row.source, row.cause, row.role) == (state.node, "stopped", "started"))
+    is_out = state.state in ("no pacemaker", "stopped", "down")
+    return is_out and any(is_lasting(row) and 0 <= (left or inf) - row.began <= SHUTDOWN_S for row in own)
+
+
+def _has_stopped_itself(state: NodeState, findings: Iterable[Finding]) -> bool:
+    """Return whether a fatal error led to the last stop of the cluster on a node."""
+    own = (one for one in findings if one.node == state.node and one.code in load_graph().fatal_stops)
+    return any(abs((state.since or inf) - (one.until or one.at or 0.0)) <= SAME_LOSS_S for one in own)
 
 
 def _has_failed_to_return(state: NodeState, findings: Iterable[Finding]) -> bool:

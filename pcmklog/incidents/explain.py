@@ -98,7 +98,8 @@ def _explain_cluster(
         of_databases = (*list_database_claims(store, incident, failed),)
         is_doubted = any(isinstance(one, NoOutage) and not one.are_services_logged for one in report.impact)
         is_vacuous = is_excerpt(store) or (is_doubted and bool(of_databases))  # its primary is known to have run
-        impact = (*(_mark_vacuous(report.impact) if is_vacuous else report.impact), *of_databases)
+        owners = _list_owners(incident, down, own) if down and diagnosis else ()
+        impact = (*_complete_impact(report.impact, owners, is_vacuous=is_vacuous), *of_databases)
         returns = tuple(replace(one, lacks_pacemaker=lacks_pacemaker(store, one.absence)) for one in report.returns)
         yield add_actions(store, replace(report, impact=impact, returns=returns, state=tuple(states[incident.id])))
 
@@ -124,5 +125,11 @@ def _make_line_reader(store: Store, findings: Iterable[Finding]) -> ReadLine:
     return read_line
 
 
-def _mark_vacuous(impact: Sequence[AnyClaim]) -> tuple[AnyClaim, ...]:
-    return tuple(replace(claim, is_vacuous=True) if isinstance(claim, NoOutage) else claim for claim in impact)
+def _list_owners(incident: Incident, down: Sequence[str], others: Sequence[Incident]) -> tuple[str, ...]:
+    """Return the incidents that have the outages during another one; none unless they have all that were `down`."""
+    owned = {one.id: list_down_meanwhile(one.outages, incident.began, incident.ended) for one in others}
+    return (*filter(owned.get, owned),) if set().union(*owned.values()) >= {*down} else ()
+
+
+def _complete_impact(impact: Sequence[AnyClaim], owners: tuple[str, ...], *, is_vacuous: bool) -> Iterator[AnyClaim]:
+    return (replace(one, owners=owners, is_vacuous=is_vacuous) if isinstance(one, NoOutage) else one for one in impact)

@@ -26,7 +26,7 @@ from pcmklog.model import SEVERITIES, Finding, Line
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.engine import causes
 from pcmklog.rules.engine.periods import Periods
-from pcmklog.state.disruptions import Disruptions, Harm, Recovery, find_disruptions, judge_restart
+from pcmklog.state.disruptions import RELAPSE_S, Disruptions, Harm, Recovery, find_disruptions, judge_restart
 from pcmklog.state.nodes.absences import Absence, list_absences
 from pcmklog.state.placement.history import find_input, load_cib
 from pcmklog.state.resources.places import ServiceHistory, read_service_history
@@ -193,9 +193,10 @@ class _Draft:
         incident = replace(_build_incident(self._findings, outages), began=began, ended=ended, absences=absences)
         until = -inf if _is_aside(self._findings) else min(owner.over, owner.ended + NEAR)
         judge = self._history.disruptions.judge_recovery
-        return replace(
-            incident, recovery=judge(owner.began, self._last, until, self._list_ends(incident), self._is_own)
-        )
+        recovery = judge(owner.began, self._last, until, self._list_ends(incident), self._is_own)
+        hung = (one for one in owner.faults if one.code in causes.load_graph().lasting and one.severity != "warning")
+        is_outlasted = not outages and any((one.until or 0.0) > (recovery.at or inf) + RELAPSE_S for one in hung)
+        return replace(incident, recovery=Recovery() if is_outlasted else recovery)
 
     def _list_ends(self, incident: Incident) -> list[float | None]:
         """Return when each thing that an incident took away was back, as `judge_recovery` takes it."""

@@ -90,7 +90,8 @@ def describe_for_customer(report: IncidentReport, title: str) -> str:
     clauses = [*dict.fromkeys(filter(None, map(name_cause, list_separate_changes(report))))]
     if len(clauses) > 1:
         return f"{title} There were separate causes: {'; '.join(clauses)}."
-    because = is_caused_by_change(report) and name_main_cause(report)
+    is_deeper = any(isinstance(one, RuleStates | concluded.Concluded) for one in report.select_graded("cause"))
+    because = (is_deeper or is_caused_by_change(report)) and name_main_cause(report)
     return f"{title} The cause: {because}." if because else title
 
 
@@ -161,6 +162,8 @@ def _name_conclusion(claim: AnyClaim) -> str:
         name = f"{claim.value.operation} {claim.value.name}".strip()
         return fill_entry(claim.value.kind, "because", {"target": claim.value.owner, "detail": name})
     fields = {name: listing(value) if name in LISTS else str(value) for name, value in vars(claim).items() if value}
+    if isinstance(claim, concluded.EffectStands) and claim.nodes[1:]:
+        fields["node"] = fields["nodes"]
     entry = claim.effect if isinstance(claim, concluded.EffectStands) else type(claim).__name__
     needed = PLACEHOLDER.findall(get_entry(entry).get("because", ""))
     return fill_entry(entry, "because", fields) if fields.keys() >= {*needed} and NOBODY not in fields.values() else ""

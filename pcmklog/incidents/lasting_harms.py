@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from math import inf
 from typing import TYPE_CHECKING, NamedTuple
 
-from pcmklog.incidents.claims.concluded import ParameterChanged
+from pcmklog.incidents.claims.concluded import EffectStands, ParameterChanged
 from pcmklog.incidents.downtime import is_lasting
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.sentences import capitalize_clause
@@ -55,14 +55,15 @@ def has_replication_gap(store: Store, report: IncidentReport) -> bool:
 def list_ways_back(store: Store, report: IncidentReport) -> Iterator[Harm]:
     """Yield the standby or ban that alone keeps a service from its last node, while it fails to start elsewhere.
 
-    There is none after a failed stop, which may block all starts, or with a wrong parameter, which all nodes share.
+    There is none after a failed stop, which may block all starts, or where that node has the cause too.
     """
     failures = [one for one in report.findings if one.resources and one.severity != "info"]
     if any(one.operation == "stop" for one in failures) or any(isinstance(c, ParameterChanged) for c in report.cause):
         return
     starts = {(strip_instance(one.resources[0]), one.node) for one in failures if one.operation == "start"}
     down = [row for row in report.incident.outages if is_lasting(row) and row.role == "started"]
-    for row in down:
+    harmed = {node for one in report.cause if isinstance(one, EffectStands) for node in one.nodes}
+    for row in (one for one in down if one.source not in harmed):
         nodes = {node for name, node in starts if name == row.resource}
         if nodes and row.source not in nodes and _has_run_well(store, row) and (last := _load_last_placement(store)):
             service = row.parent or row.resource

@@ -18,6 +18,7 @@ from pcmklog.incidents.diagnosis.log_limits import SYSTEM_LOG, has_service_log
 from pcmklog.incidents.diagnosis.result import Diagnosis
 from pcmklog.incidents.diagnosis.ruled_out import has_kernel_log, has_system_log
 from pcmklog.incidents.done_steps import clears_failure, find_step_done
+from pcmklog.incidents.downtime import is_lasting
 from pcmklog.incidents.end_states import find_fenced_off
 from pcmklog.incidents.failures.errors import is_killed
 from pcmklog.incidents.failures.reasons import classify_reason
@@ -93,6 +94,7 @@ CLEAR_MOVE_FIRST = (
 )
 START_IF_AWAY = "Start the cluster on <node>, which has not rejoined in these logs:\n@start-cluster"
 POWER_ON = f"If <node> is off, power it on. {START_IF_AWAY}"
+RETURN = "Once the work on <node> is finished and it is powered on, start the cluster there:\n@start-cluster"
 STILL_OFF = (
     "<node> was fenced (<action>) and has not come back; it must be powered on before you can run commands on it."
 )
@@ -269,14 +271,26 @@ def _make_whole(store: Store, report: IncidentReport, chosen: Sequence[Action]) 
         _advise_blocked_start(report, node.name) or _advise_start(store, node) for node in away[:MAX_STARTED_NODES]
     )
     actions += (Action(step, (node.name,)) for node, step in zip(away, starts, strict=False) if step)
+    actions += _advise_return(store, report, started)
     if any(one.restores and CLEAN_UPS.intersection(one.step.commands) for one in barriers):  # only after the repair
         actions[:1] = [one._replace(restores=one.restores or one.step.effect != "reads") for one in actions[:1]]
     closing = [*barriers]
-    is_apart = report.grade == "cause" and any(one not in away and one.name not in started for one in absent)
-    if (strays or ways_back or barriers or is_apart) and (step := _render(store, report.root, VERIFY, {})):
-        is_urgent = any(one.restores for one in (*actions, *barriers)) or not is_apart
+    is_unsure = report.grade == "cause" and any(one not in away and one.name not in started for one in absent)
+    is_unsure |= report.grade == "cause" and bool(started) and not report.state  # its daemons may hang
+    if (strays or ways_back or barriers or is_unsure) and (step := _render(store, report.root, VERIFY, {})):
+        is_urgent = any(one.restores for one in (*actions, *barriers)) or not is_unsure
         closing.append(Action(step, restores=is_urgent and not _is_over(store, report)))
     return [*actions, *closing]
+
+
+def _advise_return(store: Store, report: IncidentReport, started: Collection[str | None]) -> Iterator[Action]:
+    """Yield the start of each node that was stopped on purpose, and whose services are down since."""
+    sources = {row.source for row in report.incident.outages if is_lasting(row) and row.cause == "stopped"}
+    for one in report.state:
+        is_stopped = isinstance(one, NodeEndState) and one.is_well and one.state.state != "member"
+        if is_stopped and one.name in sources and one.name not in started and not is_excerpt(store):
+            step = _render(store, Finding(one.name, ""), RETURN, {"node": one.name})
+            yield from [Action(step, (one.name,), restores=False)] if step else ()
 
 
 def _undo_harms(store: Store, report: IncidentReport, harms: Iterable[Harm], chosen: Sequence[Action]) -> list[Action]:

@@ -159,6 +159,10 @@ def _describe_no_outage(claim: observed.NoOutage) -> str:
         return f"{who} left with no node to run on; these logs do not show when this began."
     if names := claim.down_meanwhile:
         who = f"{list_first(names, MAX_NODES)} {'were' if len(names) > 1 else 'was'}"
+        if claim.owners:
+            return (
+                f"{who} down at the same time; that outage belongs to incident {list_first(claim.owners, MAX_NODES)}."
+            )
         return f"{who} down during that time, but the logs do not show that this incident was the reason."
     if claim.is_vacuous:
         return ""
@@ -398,7 +402,7 @@ def _describe_node_state(state: NodeState, *, is_plural: bool) -> str:
     return {
         "member": ("are members again" if is_plural else "is a member again") + doubt,
         "booted": describe_return(state.absence, is_plural=is_plural),
-        "separated": f"{is_} running but {has} not rejoined the other nodes",
+        "separated": f"{is_} running but {has} not rejoined {'the full cluster' if is_plural else 'the other nodes'}",
         "stopped": f"stopped {its} cluster software at {clock(state.since)}",
         "no corosync": f"{has} had no Corosync running since {clock(state.since)}",
         "down": f"{has} not rejoined the cluster in these logs",

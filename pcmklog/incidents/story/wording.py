@@ -108,7 +108,7 @@ def name_harm(report: IncidentReport, *repeats: IncidentReport) -> str:
     if not rows:
         return _summarize_finding(next(one for one in report.findings if one.id == report.incident.headline))
     names = [*dict.fromkeys(row.resource for row in rows)]
-    state = "down" if rows[0].role == "started" else "not promoted"
+    state = "unable to write" if rows[0].cause == NO_WRITES else "down" if rows[0].role == "started" else "not promoted"
     doubt = "possibly " if all(row.sign == "silence" or row.is_partial for row in rows) else ""
     return f"{', '.join(names) if len(names) < MAX_SERVICES else f'{len(names)} services'} {doubt}{state}"
 

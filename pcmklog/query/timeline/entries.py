@@ -241,11 +241,12 @@ def resolve_time_range(
     span = store.one(SPAN_OF_LINES if of_all_lines else SPAN)
     if span is None or span.first is None:
         raise PcmklogError("No event of this bundle has a time, so no time range can be chosen.")
+    end = max([span.last, *(one.at for one in findings if one.at)])  # a service's own log may go on for longer
     if not (wanted.since or wanted.until or wanted.around):
-        return span.first, span.last
+        return span.first, end
     from pcmklog.query.timeline import time_parser
 
-    known = time_parser.TimeContext(span.first, span.last, {finding.id: finding.at for finding in findings}, store.zone)
+    known = time_parser.TimeContext(span.first, end, {finding.id: finding.at for finding in findings}, store.zone)
     since, until = known.first, known.last
     if wanted.around:
         middle = time_parser.parse_time(wanted.around, known)

@@ -77,6 +77,8 @@ def _write_story(report: Report, incident: Incident) -> Iterator[str]:
     yield f"# Post-mortem: {escape_markdown(subject)}"
     yield f"**{escape_markdown(full_stop(_get_text(incident['title'])))}**"
     yield write_unread(report["postmortem"])
+    if len(facts.get_rows(report, "incidents")) > 1 and not _is_one_story(report) and "attribution" not in incident:
+        yield f"This part is about incident {incident['id']} only; see also *Other incidents* below."
     yield escape_markdown(f"All times are {wording.get_zone_name()}. {report['postmortem']['assumed']}")
     yield from _write_part("Impact", [write_text(_get_text(entry)) for entry in incident["impact"]])
     yield from _write_part("Cause", _write_cause(incident))
@@ -90,6 +92,10 @@ def _write_story(report: Report, incident: Incident) -> Iterator[str]:
     yield from _write_part("Remarks", _write_entries(incident.get("remarks", ())))
 
 
+def _is_one_story(report: Report) -> bool:
+    return any(map(facts.get_section(report, "window").get, CHOICES))
+
+
 def _get_text(entry: Entry) -> str:
     return entry.get("for_customer", entry["text"])
 
@@ -101,8 +107,8 @@ def _write_part(heading: str, blocks: Iterable[str]) -> list[str]:
 def _write_cause(incident: Incident) -> Iterator[str]:
     """Yield the cause with its grounds, or what is known without one.  A headline may be the cause itself."""
     causes = select_entries(incident, "cause")
-    is_traced = any("for_customer" in one for one in causes)  # to an act, which then comes before its effect
-    effects = [one for one in causes if is_traced and one["finding"] and "for_customer" not in one]
+    acted = min((one["at"] or "" for one in causes if "for_customer" in one), default=None)  # an act comes first
+    effects = [one for one in causes if _is_effect(one, acted)]
     cited = [one for one in incident["evidence"] if one["basis"] == NOTES]
     if is_concluded(incident):
         yield from _write_entries([*causes, *cited])
@@ -120,6 +126,11 @@ def _write_cause(incident: Incident) -> Iterator[str]:
     if incident["suspects"] and (incident.get("not_established") or all(one["finding"] for one in causes)):
         yield "The following may have led to the incident, but the logs do not prove this."
         yield from _write_entries(incident["suspects"])
+
+
+def _is_effect(entry: Entry, acted: str | None) -> bool:
+    is_finding = entry["finding"] and "for_customer" not in entry
+    return bool(is_finding and acted is not None and (entry["at"] is None or acted < entry["at"]))
 
 
 def _write_paragraph(label: str, entries: Iterable[Entry]) -> str:
@@ -182,7 +193,7 @@ def _write_closing(report: Report, told: Sequence[Incident]) -> Iterator[str]:
             yield from (escape_markdown(request["text"]), format_code_block(request["commands"], "sh"))
     ids = [one["id"] for one in told]
     others = [row for row in facts.get_rows(report, "incidents") if row["id"] not in ids]
-    if any(map(facts.get_section(report, "window").get, CHOICES)):
+    if _is_one_story(report):
         lasting, left_out = [row["title"] for row in others if row.get("open")], len(others)
         yield from _write_part("Other incidents that are still open", [write_list(lasting[:MAX_OPEN])])
     else:
@@ -202,7 +213,9 @@ def _write_others(postmortem: Postmortem, rows: Sequence[Row]) -> Iterator[str]:
             continue
         yield f"**{escape_markdown(full_stop(_get_text(one['title'])))}**"
         yield _write_paragraph("Impact", one["impact"])
-        yield _write_paragraph("Cause", select_entries(one, "cause"))
+        yield _write_paragraph("Cause", [*select_entries(one, "cause"), *select_entries(one, "grounds")])
+        yield _write_paragraph("Trigger", one["trigger"])
+        yield _write_paragraph("State at the end of the logs", one["state"])
         yield from write_steps("**What to do:**", _list_steps(one))
 
 

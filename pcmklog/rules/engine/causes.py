@@ -109,6 +109,7 @@ class Graph(NamedTuple):
     service_ends: tuple[str, ...]
     quorum_losses: tuple[str, ...]
     pauses: tuple[str, ...]
+    fatal_stops: tuple[str, ...]
     left_running: tuple[str, ...]
     of_data: tuple[str, ...]
     of_copies: tuple[str, ...]

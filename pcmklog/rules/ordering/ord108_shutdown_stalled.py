@@ -108,7 +108,7 @@ DROP_IN = compile_lazily(r"/etc/systemd/system/pacemaker\.service\.d/[^/]+\.conf
 STOP_TIMEOUT = compile_lazily(r"Timeout(?:Stop)?Sec ?= ?\d[\w .]*")
 RAISE_TIMEOUT = """1. Make sure that no resource is left running on <node> outside the cluster. Then remove the stop
    timeout from <path>, or raise it above the sum of the resources' stop timeouts. Do the same on other nodes that have
-   this setting:
+   this setting, and in any configuration management that deploys the file:
    @remove-stop-timeout"""
 
 

@@ -290,8 +290,8 @@ def _lift_health(reason: Reason, cib: Cib) -> str:
             "[changes] Remove what the health agent complains about; it then resets the attribute", "@show-attributes"
         )
     sentence = (
-        "Repair what the health attribute reports, then delete it; a health agent cannot reset it while it is barred "
-        "from the node itself"
+        "Repair what the health attribute reports, if that problem still exists. Then delete the attribute; "
+        "no health agent can run on that node to reset it"
     )
     command = "@delete-transient-attribute" if attribute.owner == "status" else "@delete-node-attribute"
     return _write_step(sentence, command, node=node.name, name=attribute.name)

@@ -37,7 +37,14 @@ from pcmklog.incidents.diagnosis.suspects import (
     wrong_node,
 )
 from pcmklog.incidents.diagnosis.suspects.network import dead_links, tokens
-from pcmklog.incidents.diagnosis.suspects.ordering import absent_units, constraints, faults, host, late_nodes
+from pcmklog.incidents.diagnosis.suspects.ordering import (
+    absent_units,
+    constraints,
+    faults,
+    host,
+    late_nodes,
+    replaced_unit,
+)
 
 Source = Callable[[Any], Iterable[Suspect | Link]]
 
@@ -57,6 +64,7 @@ OF_FAILURES: tuple[Callable[[Failure], Iterable[Suspect | Link]], ...] = (
     holders.list_holders,
     owners.list_owners,
     changes.blame_changes,
+    replaced_unit.list_replaced_unit,
     agents.list_wrong_results,
     host.list_host_obstacles,
     constraints.list_early_stops,

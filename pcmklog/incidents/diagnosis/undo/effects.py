@@ -9,7 +9,7 @@ from dataclasses import replace
 from math import inf
 from typing import NamedTuple
 
-from pcmklog.incidents.diagnosis.catalogue import Remedy, get_step
+from pcmklog.incidents.diagnosis.catalogue import Remedy, get_entry, get_step
 from pcmklog.incidents.diagnosis.configuration import CONFIGURATION_FILE
 from pcmklog.incidents.diagnosis.undo.guard import Undo, make_undo
 from pcmklog.incidents.failures.footprints import Mount, Need
@@ -94,6 +94,8 @@ def _name_place(store: Store, damage: Damage) -> str:
     effect, mount = damage.effect, damage.mount
     if mount and mount.resource != damage.user and effect.kind in ON_SHARED_FILES:
         return f"the node that has {mount.resource} mounted"
+    if effect.node and not get_entry(effect.kind).get("restores", True):  # it has left nothing behind
+        return effect.node
     same = [other for other in read_effects(store) if (other.call, other.target) == (effect.call, effect.target)]
     last = {other.node: other for other in same if effect.kind in (other.kind, "not-executable", "unit-written")}
     standing = [other for other in (effect, *last.values()) if read_change_history(store).find_end(other).at == inf]
@@ -238,6 +240,9 @@ INVERTERS: Mapping[str, Callable[[Store, Damage], Undo]] = {
     "unmounted": _invert_umount,
     "masked": lambda _, damage: Undo("masked", "invert-runtime-mask" if damage.effect.detail else "invert-mask"),
     "unit-written": _invert_drop_in,
+    "account-removed": lambda _, damage: Undo(
+        "account-removed", "invert-cluster-account" * (damage.effect.target == "hacluster")
+    ),
     "uninstalled": _invert_uninstall,
     "link-down": lambda _, damage: invert_link_down(damage.effect),
 }
