@@ -24,7 +24,7 @@ BARRED = "Recorded failures keep <resource> from running on <barred>. Once the c
 WAY_BACK = "The quickest way to recover is to let <service> return to <node>, where it last ran."
 CLEAN_UP, CLEAN_UP_ON_NODE, CLEAR_MOVES = "@clean-up", "@clean-up-on-node", "@clear-moves"
 FAILED = ("fail-count", "hard-error", "fatal-error")
-SWITCHED_OFF = ("standby", "maintenance", "unmanaged", "target-role", "stop-all")
+SWITCHED_OFF = ("standby", "maintenance", "unmanaged", "target-role", "stop-all", "health")
 """Kinds of reasons: those that a cleanup lifts, and those that somebody has set for a while."""
 SLACK_S = 2.0  # between a scheduler input and the line about its transition
 

@@ -100,7 +100,9 @@ STILL_OFF = (
 )
 REPAIRED = "Nothing is left to undo: the repair was made at {time}."
 VERIFY = "[reads] Check that all nodes are online and all services are running:\n@show-status"
-START_PACEMAKER = "Start Pacemaker on <node>, once whatever caused it to stop is resolved:\n@start-pacemaker"
+START_PACEMAKER = (
+    "Start Pacemaker on <node>, once the repair or the planned work on that node is finished:\n@start-pacemaker"
+)
 STARTS = frozenset(
     {
         "start-cluster", "start-pacemaker", "start-all-nodes", "start-plugin-v1", "start-cman-stack",

@@ -1,8 +1,10 @@
 """A primary that runs may still fail its clients, and a replication may end without any error of the database."""
 
+from functools import partial
+
 import pytest
 
-from pcmklog.analyze import analyze
+from pcmklog.query.timeline import Wanted
 from tests.support.replicas import (
     DISCONNECTED,
     HEALTHY,
@@ -11,6 +13,7 @@ from tests.support.replicas import (
     QUIET,
     REDIS,
     add,
+    analyze_replicas,
     finish,
     list_steps,
 )
@@ -25,12 +28,7 @@ RECEIVER_TIMEOUT = "10:04:57 node2 postgres[5]: FATAL:  terminating walreceiver 
 
 @pytest.fixture
 def report_of(tmp_path):
-    def examine(log, cib=REDIS):
-        (tmp_path / "messages").write_text(log)
-        (tmp_path / "cib.xml").write_text(cib)
-        return analyze([tmp_path], page=False)
-
-    return examine
+    return partial(analyze_replicas, tmp_path)
 
 
 def list_outages(report):
@@ -52,6 +50,17 @@ def test_a_primary_is_down_from_its_first_failed_write_until_it_can_write_again(
 def test_a_primary_that_cannot_write_when_the_logs_end_has_not_recovered(report_of):
     report = report_of(add(HEALTHY, *(line.replace("10:08", "10:58") for line in NOT_SAVED)))
     assert list_outages(report) == [("no writes", "10:58:00", None)]
+
+
+def test_a_time_range_may_begin_after_the_last_line_of_the_cluster(report_of):
+    report = report_of(add(HEALTHY, *(line.replace("10:08", "10:58") for line in NOT_SAVED)), window=Wanted("10:57"))
+    assert list_outages(report) == [("no writes", "10:58:00", None)]
+
+
+def test_the_overview_does_not_call_a_primary_that_cannot_write_unpromoted(report_of):
+    early = (line.replace("10:08", "10:02") for line in NOT_SAVED)
+    rows = report_of(add(QUIET, *early))["postmortem"]["overview"]
+    assert rows[0]["harm"] == "db unable to write"
 
 
 def test_one_statement_that_found_no_space_is_no_outage(report_of):

@@ -1,8 +1,9 @@
 """A database is down while it has no primary, and each takeover says why, what may be lost, and what comes first."""
 
+from functools import partial
+
 import pytest
 
-from pcmklog.analyze import analyze
 from pcmklog.report.text.summary import render
 from tests.support.replicas import (
     CRASH,
@@ -15,6 +16,7 @@ from tests.support.replicas import (
     REDIS,
     SITE_MADE,
     add,
+    analyze_replicas,
     finish,
     list_steps,
     read_sample,
@@ -24,12 +26,7 @@ from tests.support.replicas import (
 
 @pytest.fixture
 def report_of(tmp_path):
-    def examine(log, cib=REDIS):
-        (tmp_path / "messages").write_text(log)
-        (tmp_path / "cib.xml").write_text(cib)
-        return analyze([tmp_path], page=False)
-
-    return examine
+    return partial(analyze_replicas, tmp_path)
 
 
 def tell(report):

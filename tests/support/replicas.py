@@ -1,5 +1,6 @@
 """The log and the CIB of a small replicated database, and the means to vary them."""
 
+from pcmklog.analyze import analyze
 from tests.support.paths import RULE_SAMPLES
 
 
@@ -15,6 +16,12 @@ HEALTHY = "".join(line for line in QUIET.splitlines(keepends=True) if " 10:10:" 
 NOT_PROMOTED = "".join(
     line for line in QUIET.splitlines(keepends=True) if "promote operation for db on node2" not in line
 )
+
+
+def analyze_replicas(folder, log, cib=REDIS, **options):
+    (folder / "messages").write_text(log)
+    (folder / "cib.xml").write_text(cib)
+    return analyze([folder], page=False, **options)
 
 
 def add(log, *lines):

@@ -60,7 +60,7 @@ def disk_full(store: Store) -> Iterator[Finding]:
     """Report each node on which a file system was full."""
     told = store.has("system.disk_full", "corosync.blackbox_unavailable") or store.one(NO_SPACE)
     for row in store.rows(QUERY) if told else ():
-        count = f", {times(row.count)}" if row.count > 1 else ""
+        count = f" (logged {times(row.count)})" if row.count > 1 else ""
         usage = next(measure_space(store, row.node), None)
         yield Finding(
             row.node,

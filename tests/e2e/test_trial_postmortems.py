@@ -1,0 +1,103 @@
+"""What a customer reads who sends the bundle before the repair, on recorded trials."""
+
+import json
+from datetime import UTC, datetime
+
+import pytest
+
+from pcmklog.analyze import analyze
+from pcmklog.query.timeline import Wanted
+from pcmklog.report import render
+from tests.support.paths import SAMPLES
+from tools.score.trials.views.rebuilt import list_asked
+
+pytestmark = pytest.mark.slow
+
+
+@pytest.fixture
+def read(tmp_path):
+    def read_postmortem(trial, number):
+        folder = SAMPLES / "trials" / trial
+        truth = json.loads((folder / "truth.json").read_text("utf-8"))
+        next(list_asked(folder, truth, tmp_path, [number]))
+        began = datetime.fromtimestamp(truth["episodes"][number - 1]["began"]["at"], UTC)
+        report = analyze([tmp_path / f"asked-{number}"], jobs=1, page=False, window=Wanted(f"{began:%F %T} +00:00"))
+        return render(report, "postmortem").replace("\\", "")
+
+    return read_postmortem
+
+
+def test_a_node_without_pacemaker_is_told_beside_the_outage_of_another_incident(read):
+    text = read("trio9102", 3)
+    assert "books-db went down between 13:16:57 and 13:17:05" in text  # not before its stop
+    assert "kyiv is out of the cluster because pacemaker was not enabled" in text
+    assert "that outage belongs to incident i3" in text
+
+
+def test_a_node_that_stopped_itself_is_started_after_the_repair(read):
+    assert "systemctl start corosync pacemaker" in read("trio9102", 4).partition("daemon-reload")[2]
+
+
+def test_a_killed_service_is_not_blamed_on_the_corosync_of_another_node(read):
+    first, _, other = read("trio9102", 9).partition("## Other incidents")
+    assert "shop-web" not in first
+    assert "shop-web was down for 15 s." in other
+
+
+def test_an_earlier_stop_on_another_node_is_not_asked_about(read):
+    assert "stopped directly on lima, and not" in read("trio9102", 10)
+
+
+def test_full_shared_memory_explains_why_pacemaker_keeps_failing(read):
+    assert "1. Enlarge /dev/shm" in read("trio9102", 11)
+
+
+def test_all_misnamed_nodes_are_listed_and_the_loss_of_a_node_is_examined(read):
+    text = read("trio9102", 14)
+    assert "doha.corp.example doha kyiv lima'" in text
+    assert "The reason for that is not known." in text
+    assert "Find out what reset doha" in text
+
+
+def test_a_stale_health_attribute_is_deleted_on_every_node(read):
+    assert read("trio9102", 15).count("'#health-backup' --delete") == 3
+
+
+def test_no_service_is_sent_back_to_a_node_with_the_same_fault(read):
+    text = read("pair9108", 4)
+    assert "was changed on kyiv and lima.**" in text
+    assert text.index("Comment out that line") < text.index("unstandby")
+
+
+def test_the_return_of_another_service_does_not_end_a_hung_shutdown(read):
+    text = read("pair9108", 8)
+    assert "had recovered" not in text
+    assert "Check that all nodes are online" in text
+
+
+def test_the_cluster_user_gets_the_id_of_its_files(read):
+    assert 'useradd -r -M -u "$(stat -c %u /var/lib/pacemaker/cib)" -g haclient' in read("pair9108", 10)
+
+
+def test_corosync_is_restarted_to_read_its_reverted_file(read):
+    assert "systemctl restart corosync pacemaker" in read("pair622", 2).partition("s|sha384|sha256|")[2]
+
+
+def test_a_replaced_unit_explains_the_wrong_order_of_a_shutdown(read):
+    text = read("pair622", 8)
+    assert "because the Pacemaker unit on prd7a lacks its dependency on Corosync" in text
+    assert "After=corosync.service and Requires=corosync.service" in text
+
+
+def test_pacemaker_gets_its_files_back(read):
+    assert "chown -R hacluster:haclient /var/lib/pacemaker" in read("pair622", 10)
+
+
+def test_separate_causes_are_told_apart_and_the_repair_comes_first(read):
+    text = read("pair622", 12)
+    assert "There were separate causes" in text
+    assert text.index("back to 100 s") < text.index("Ask why books-db")
+
+
+def test_the_node_whose_shutdown_exposed_a_ban_is_started_again(read):
+    assert "Once the work on prd7a is finished" in read("pair622", 13)
