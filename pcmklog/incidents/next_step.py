@@ -278,7 +278,8 @@ def _make_whole(store: Store, report: IncidentReport, chosen: Sequence[Action]) 
         actions[:1] = [one._replace(restores=one.restores or one.step.effect != "reads") for one in actions[:1]]
     closing = [*barriers]
     is_unsure = report.grade == "cause" and any(one not in away and one.name not in started for one in absent)
-    is_unsure |= report.grade == "cause" and bool(started) and not report.state  # its daemons may hang
+    is_fatal = any(one.code in causes.load_graph().fatal_stops for one in report.findings)
+    is_unsure |= is_fatal and bool(started) and not report.state  # its shutdown may hang
     if (strays or ways_back or barriers or is_unsure) and (step := _render(store, report.root, VERIFY, {})):
         is_urgent = any(one.restores for one in (*actions, *barriers)) or not is_unsure
         closing.append(Action(step, restores=is_urgent and not _is_over(store, report)))

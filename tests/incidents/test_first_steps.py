@@ -45,7 +45,7 @@ def write_cib(attributes, constraints):
 def test_the_node_where_a_service_ran_well_is_the_first_way_back(tmp_path, attributes, constraints, lines, is_way):
     report = analyze_shop(tmp_path, *FAILED_MOVE, *lines, more={"n2/cib.xml": write_cib(attributes, constraints)})
     steps = report["postmortem"]["incidents"][0]["actions"]
-    assert steps[0].startswith("shop last ran on n1") is is_way, steps
+    assert steps[0].startswith("The quickest way to recover is to let shop return to n1") is is_way, steps
 
 
 @pytest.mark.parametrize(("lines", "off"), [(OFF, {"n1": "off"}), (LOST, {}), ([*OFF, *boot(400)], {})])

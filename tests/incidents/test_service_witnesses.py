@@ -175,6 +175,14 @@ def test_a_pause_is_an_outage_as_far_as_the_whole_node_stood_still(analyze, time
     assert [expected in text for text in texts(report)] == ([True] if expected else [])
 
 
+def test_a_node_that_was_fenced_as_it_woke_was_down_since_its_pause(analyze):
+    paused = "[MAIN  ] Corosync main process was not scheduled for 22400.0000 ms (threshold is 8000.0000 ms)."
+    orders = ((at, "n1", f"shopd[7]: order {at} paid") for at in range(15, 300, 3))
+    woke = corosync(322.4, "n1", f"{paused} Consider token timeout increase.")
+    (row,) = analyze(*orders, woke, *LOST, *start_shop(326, "n2"))["impact"]
+    assert (row["down"][11:19], row["down_latest"][11:19]) == ("10:05:00", "10:05:03")
+
+
 def test_a_node_that_booted_before_its_peer_dropped_it_served_no_longer_than_until_that_boot(analyze):
     (row,) = analyze(*boot(315), *LOST[1:], *start_shop(326, "n2"))["impact"]
     assert row["down_latest"][11:19] <= "10:05:15"

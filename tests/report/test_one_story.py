@@ -154,7 +154,7 @@ def test_the_post_mortem_of_a_whole_bundle_has_a_section_for_each_other_incident
 def test_the_post_mortem_of_a_time_only_counts_the_other_incidents(trio, whole):
     text = render(choose(trio, Wanted(around=MASKED, within="6min")), "postmortem")
     assert "### Incident" not in text
-    assert f"leaves out {len(whole['incidents']) - 1} other incidents" in text
+    assert f"also show {len(whole['incidents']) - 1} other incidents" in text
 
 
 def test_the_overview_has_whole_causes_and_the_figures_of_the_headlines(whole):
@@ -168,14 +168,15 @@ def test_the_overview_has_whole_causes_and_the_figures_of_the_headlines(whole):
 
 
 @pytest.mark.parametrize("cause", ["was in maintenance mode", "with its former password"])
-def test_no_command_is_advised_for_what_has_been_corrected(whole, cause):
+def test_no_repair_is_advised_for_what_has_been_corrected(whole, cause):
     every = whole["postmortem"]["incidents"] + whole["postmortem"]["other_incidents"]
-    (step,) = next(one["actions"] for one in every if one["id"] == find_id(whole, cause))
+    step, *others = next(one["actions"] for one in every if one["id"] == find_id(whole, cause))
+    assert all(one.startswith("Find out what reset") for one in others)  # the trigger is still unexplained
     assert step.startswith("Nothing is left to undo")
 
 
 def test_notes_choose_the_story_and_nothing_contradicts_them(trio, whole):
-    name, twin = next(row["ids"] for row in whole["postmortem"]["overview"] if "stopped outside" in row["cause"])
+    name, twin = next(row["ids"] for row in whole["postmortem"]["overview"] if "through systemd" in row["cause"])
     notes = f"## {name}\nCause: The licence had expired.\nRejected: Nobody did that.\nFix: Renew it."
     report = choose(trio, Wanted(until="02:09"), notes=notes)
     text = render(report, "postmortem")

@@ -58,7 +58,7 @@ def test_the_demo_has_impact_trigger_cause_fix_and_prevention():
     (cause,) = incident["cause"]
     assert cause["text"] == "A file or directory was missing. nginx on web2 logged at 19:23:02:"
     assert "shop-2027.pem" in cause["quote"]
-    assert incident["actions"][0].startswith("shop last ran on web1")
+    assert incident["actions"][0].startswith("The quickest way to recover is to let shop return to web1")
     assert incident["actions"][1].startswith("First confirm that /etc/ssl/shop/shop-2027.pem is missing on web2")
     assert "Restore" in incident["actions"][1]
     assert incident["prevention"][0].startswith("Deploy the service's files to all nodes")

@@ -183,6 +183,7 @@ def find_main_cause(report: IncidentReport) -> AnyClaim | None:
     """Return the first claim on the cause, else the first fault, unless that is known to be only a symptom."""
     causes = (claim for claim in report.select_graded("cause") if claim.role == "cause" and claim.basis != "same time")
     is_open = _was_sought_in_vain(report) or report.root.code in load_graph().seldom or is_symptom(report.root)
+    is_open |= report.diagnosis is not None and report.grade != "cause"
     return next(causes, None if is_open else cite_finding(report.root))
 
 

@@ -39,7 +39,7 @@ def advise(tmp_path_factory):
 @pytest.mark.parametrize(
     ("reference", "failure"),
     [
-        ("@set-host-list fence_device=ipmi nodes='a b'", "c is in the host list or map of no fence device"),
+        ("@set-host-list fence_device=ipmi nodes='a b'", "the name c is not in the host list or map"),
         ("@set-property property=stonith-enabled value=false", "Fencing is disabled"),
         ("@order-start first=web resource=fs", "db, fs and web wait for each other"),
         ("@move-to-end-of-group group=shop resource=db last=web", "db and web wait for each other"),
@@ -151,4 +151,4 @@ def test_an_edit_copes_with_a_rule_that_refers_to_itself_and_with_the_new_names_
 
 
 def test_clearing_the_move_of_a_running_service_has_a_caution(advise):
-    assert "Caution: this can move the service" in advise("@clear-moves resource=db").text
+    assert "Caution: this lets the cluster move the service" in advise("@clear-moves resource=db").text

@@ -30,7 +30,7 @@ def test_each_trap_of_a_cluster_with_an_sbd_disk_is_found_with_its_line(tmp_path
     }
     failed = by_status(check(write(tmp_path, files)), "failed")
     assert {name: [trap["text"] for trap in one["traps"]] for name, one in failed.items()} == {
-        "fence-targets": ["c is in the host list or map of no fence device (sbd)."],
+        "fence-targets": ["the name c is not in the host list or map of sbd."],
         "sbd-fencing-timeout": ["For sbd, the fencing timeout is 60 s and msgwait 90 s."],
         "sbd-msgwait": ["msgwait is 90 s and watchdog 60 s."],
         "sbd-start-delay": ["SBD_DELAY_START delays the start by 80 s, and a fencing can take 99 s."],

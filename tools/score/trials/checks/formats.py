@@ -19,6 +19,7 @@ from tools.score.trials.times import Span, measure_union, read_time
 from tools.score.trials.verdicts import Result, Topic, Verdict, judge_claim
 
 MOMENT_S = 2.0  # bounds that are closer may be shown as one length
+RESULT = re.compile(r"(?im)^(?! ).*\b(?:faults?|warnings) found")
 STATES = {"open": "still open", "recovered": "recovered", "unknown": "not known"}
 
 
@@ -51,7 +52,9 @@ def _check_outlines(
     at, screen, count = case.span.since, case.output.screen, len(case.list_rows("incidents"))
     if count and not summary:
         yield Result(Topic.FORMATS, Verdict.MISSING, at, "the summary has no incident")
-    if screen and not shows_text(screen, result := case.postmortem.get("result", "")):
+    result = case.postmortem.get("result", "")
+    is_implied = summary and result.startswith("Faults found") and not RESULT.search(screen)  # by its incidents
+    if screen and not (is_implied or shows_text(screen, result)):
         yield Result(Topic.FORMATS, Verdict.FALSE, at, f'the result in the summary is not "{result}"')
     if (found := re.search(r"(?m)^(\d+) incidents in ", screen)) and int(found[1]) != count:
         yield Result(Topic.FORMATS, Verdict.FALSE, at, f"the summary has {found[1]} incidents, the JSON {count}")
