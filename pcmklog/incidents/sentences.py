@@ -39,7 +39,7 @@ MAX_DESCRIBED = 1  # known problems of which the cause says more than their titl
 NO_PLACE_EFFECTS = {
     "blocked": "",
     "blocked later": "a further reason came later: ",
-    "no recovery": "the cluster did not act on it: ",
+    "no recovery": "the cluster did not recover the service: ",
     "no failover": "no other node could take over: ",
 }
 OLDER_THAN_LOGS = "; that failure is older than the logs of that node, and no new start was tried"

@@ -146,6 +146,7 @@ def _write_entries(entries: Iterable[Entry]) -> Iterator[str]:
         if entry.get("basis") == NOTES and message:
             yield f"- {format_code_span(message)} {source} {text}".rstrip()
         elif source:
+            text = text or "The log also has:"
             yield " ".join(filter(None, (text.removesuffix("."), format_code_span(message), f"{source}.")))
         else:
             yield " ".join(filter(None, (text, format_code_span(message))))
