@@ -35,10 +35,11 @@ def make_inputs(folder: Path) -> None:
 
 
 def read_answer(file: Path) -> list[object]:
-    """Return the findings of a JSON report, and the title and diagnosis, with its steps, of each incident."""
+    """Return the findings of a JSON report and the statements of its diagnoses, without their wording."""
     report = json.loads(file.read_text("utf-8"))
-    findings = [(one["code"], one["node"], one["title"]) for one in report["findings"]]
-    return [findings, *((one["title"], one["diagnosis"]) for one in report["incidents"])]
+    findings = [(one["code"], one["node"], one["at"]) for one in report["findings"]]
+    statements = (row for one in report["incidents"] for row in one["diagnosis"]["statements"])
+    return [findings, *(row | {"text": "", "grounds": ""} for row in statements)]
 
 
 def show_ratio(name: str, pair: Iterable[Usage]) -> None:

@@ -12,6 +12,7 @@ from pcmklog.store import Row
 
 REACTION_S = 3.0  # from a finding to the stop that it leads to
 MOMENT_S = 2.0  # what is shorter has one time, and bounds that are closer are not told
+RESTART_S = 60.0
 WAITING_S = 5.0  # the cluster plans a start in less
 
 
@@ -29,6 +30,13 @@ def list_down_meanwhile(outages: Iterable[Outage], since: float | None, until: f
     rows = (row for row in outages if row.form not in NO_SERVICES and row.cause != "removed" and row.began <= until)
     near = (row for row in rows if coalesce(row.ended, row.latest if row.is_removed else inf) >= since)
     return tuple(dict.fromkeys(row.parent or row.resource for row in near))
+
+
+def list_moves_before(outages: Iterable[Outage], node: str | None, at: float) -> list[Outage]:
+    """Return the orderly moves of services away from a node, in the time that its restart takes."""
+    own = (row for row in outages if (row.source, row.cause) == (node, "stopped") and row.form not in NO_SERVICES)
+    done = (row for row in own if row.ended and row.is_end_seen and row.target != node and not row.is_partial)
+    return [row for row in done if 0 <= at - row.began <= RESTART_S and (row.seconds or 0.0) <= RESTART_S]
 
 
 def is_lasting(outage: Row) -> bool:

@@ -15,11 +15,12 @@ from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.engine.causes import load_graph
 from pcmklog.state.membership.retired import find_retired_nodes
-from pcmklog.state.nodes.away import list_quorum_losses
+from pcmklog.state.nodes.away import find_last_run, list_quorum_losses
 from pcmklog.state.nodes.presence import NodeState, find_node_states
 from pcmklog.state.resources.places import Place, find_places, find_requested_stops
 from pcmklog.state.resources.tables import NO_SERVICES
 from pcmklog.state.sequences.coverage import find_coverage
+from pcmklog.state.sequences.daemon_run import MCP
 from pcmklog.store import Store
 from pcmklog.words import natural
 
@@ -97,7 +98,7 @@ def _list_nodes(store: Store, incidents: Sequence[Incident], by_id: Mapping[str,
             basis = cite("inferred", None, state.since, node)
             yield NodeEndState(
                 name=node,
-                state=state,
+                state=_doubt_pacemaker(store, state, by_id.values()),
                 incidents=own,
                 is_premature=_ends_too_soon(store, state),
                 has_failed=has_failed,
@@ -127,6 +128,14 @@ def _ends_too_soon(store: Store, state: NodeState) -> bool:
         return False
     extent = find_coverage(store).find_extent()
     return extent is not None and extent[1] - max(state.absence.left, state.absence.fenced or 0.0) < RETURN_S
+
+
+def _doubt_pacemaker(store: Store, state: NodeState, findings: Iterable[Finding]) -> NodeState:
+    """Return the state of a member with a reservation, if a daemon kept failing in its last run of Pacemaker."""
+    own = (one for one in findings if one.node == state.node and one.code in load_graph().respawns)
+    failed = max((one.until or one.at or 0.0 for one in own if one.severity == "critical"), default=None)
+    run = find_last_run(store, state.node, MCP, inf) if failed and state.state == "member" else None
+    return state._replace(is_pacemaker_unseen=True) if run and failed and (run.began or 0.0) <= failed else state
 
 
 def _lacks_pacemaker(state: NodeState, incident: Incident, by_id: Mapping[str, Finding]) -> bool:

@@ -8,10 +8,9 @@ from math import inf
 
 from pcmklog.database.rows import coalesce
 from pcmklog.incidents.assessment import ReadLine
-from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.observed import EndState, NoOutage
 from pcmklog.incidents.diagnosis.kept import Diagnoses
-from pcmklog.incidents.downtime import list_down_meanwhile
+from pcmklog.incidents.downtime import list_down_meanwhile, list_moves_before, merge_outages
 from pcmklog.incidents.end_states import find_end_states
 from pcmklog.incidents.findings.clusters import Cluster
 from pcmklog.incidents.grouping import Incident
@@ -89,7 +88,10 @@ def _explain_cluster(
     for place, incident in enumerate(one for one in wanted if one.root in by_id):
         has_leads = place < MIN_DIAGNOSED and not is_excerpt(store)
         diagnosis = diagnoses.find(incident, by_id, has_leads=has_leads) if incident.id in diagnosed else None
-        down = () if incident.outages else list_down_meanwhile(list_outages(store), incident.began, incident.ended)
+        others = () if incident.outages else list_outages(store)
+        moves = list_moves_before(others, by_id[incident.headline].node, incident.began or inf) if diagnosis else []
+        moves = [row for row in moves if not any(row in one.outages for one in own)]
+        down = list_down_meanwhile((row for row in others if row not in moves), incident.began, incident.ended)
         is_known = are_services_logged and not incident.outages and _would_show_outage(store, incident)
         report = arrange_claims(
             incident, by_id, diagnosis, read_line, are_services_logged=is_known, down_meanwhile=down
@@ -99,7 +101,12 @@ def _explain_cluster(
         is_doubted = any(isinstance(one, NoOutage) and not one.are_services_logged for one in report.impact)
         is_vacuous = is_excerpt(store) or (is_doubted and bool(of_databases))  # its primary is known to have run
         owners = _list_owners(incident, down, own) if down and diagnosis else ()
-        impact = (*_complete_impact(report.impact, owners, is_vacuous=is_vacuous), *of_databases)
+        impact = tuple(
+            replace(one, moves=(*merge_outages(moves),), owners=owners, is_vacuous=is_vacuous)
+            if isinstance(one, NoOutage)
+            else one
+            for one in (*report.impact, *of_databases)
+        )
         returns = tuple(replace(one, lacks_pacemaker=lacks_pacemaker(store, one.absence)) for one in report.returns)
         yield add_actions(store, replace(report, impact=impact, returns=returns, state=tuple(states[incident.id])))
 
@@ -129,7 +136,3 @@ def _list_owners(incident: Incident, down: Sequence[str], others: Sequence[Incid
     """Return the incidents that have the outages during another one; none unless they have all that were `down`."""
     owned = {one.id: list_down_meanwhile(one.outages, incident.began, incident.ended) for one in others}
     return (*filter(owned.get, owned),) if set().union(*owned.values()) >= {*down} else ()
-
-
-def _complete_impact(impact: Sequence[AnyClaim], owners: tuple[str, ...], *, is_vacuous: bool) -> Iterator[AnyClaim]:
-    return (replace(one, owners=owners, is_vacuous=is_vacuous) if isinstance(one, NoOutage) else one for one in impact)

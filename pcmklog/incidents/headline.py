@@ -90,7 +90,10 @@ def describe_for_customer(report: IncidentReport, title: str) -> str:
     clauses = [*dict.fromkeys(filter(None, map(name_cause, list_separate_changes(report))))]
     if len(clauses) > 1:
         return f"{title} There were separate causes: {'; '.join(clauses)}."
-    is_deeper = any(isinstance(one, RuleStates | concluded.Concluded) for one in report.select_graded("cause"))
+    is_deeper = any(
+        isinstance(one, RuleStates | concluded.Conclusion) and not isinstance(one, CHANGES)
+        for one in report.select_graded("cause")
+    )
     because = (is_deeper or is_caused_by_change(report)) and name_main_cause(report)
     return f"{title} The cause: {because}." if because else title
 

@@ -277,13 +277,22 @@ def _make_whole(store: Store, report: IncidentReport, chosen: Sequence[Action]) 
     if any(one.restores and CLEAN_UPS.intersection(one.step.commands) for one in barriers):  # only after the repair
         actions[:1] = [one._replace(restores=one.restores or one.step.effect != "reads") for one in actions[:1]]
     closing = [*barriers]
-    is_unsure = report.grade == "cause" and any(one not in away and one.name not in started for one in absent)
-    is_fatal = any(one.code in causes.load_graph().fatal_stops for one in report.findings)
-    is_unsure |= is_fatal and bool(started) and not report.state  # its shutdown may hang
+    is_unsure = _is_end_unsure(report, actions, started)
     if (strays or ways_back or barriers or is_unsure) and (step := _render(store, report.root, VERIFY, {})):
         is_urgent = any(one.restores for one in (*actions, *barriers)) or not is_unsure
         closing.append(Action(step, restores=is_urgent and not _is_over(store, report)))
     return [*actions, *closing]
+
+
+def _is_end_unsure(report: IncidentReport, actions: Sequence[Action], started: Collection[str | None]) -> bool:
+    """Return whether something is left to come back by itself: a node that is apart or may hang, or a service."""
+    nodes = (one for one in report.state if isinstance(one, NodeEndState) and one.name not in started)
+    is_apart = any(one.state.state == "separated" for one in nodes)
+    may_hang = (
+        started and not report.state and any(one.code in causes.load_graph().fatal_stops for one in report.findings)
+    )
+    is_down = any(map(is_lasting, report.incident.outages)) and not any(one.restores for one in actions)
+    return bool(may_hang or (report.grade == "cause" and (is_apart or is_down)))
 
 
 def _advise_return(store: Store, report: IncidentReport, started: Collection[str | None]) -> Iterator[Action]:

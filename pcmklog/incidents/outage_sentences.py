@@ -94,6 +94,15 @@ def describe_outage_briefly(claim: observed.ServiceDown) -> str:
     return f"{went}, and {back} at {clock(row.ended)} (after {format_outage_length(row)})."
 
 
+def describe_moves(rows: Sequence[Row]) -> str:
+    """Return what the orderly moves away from one node cost, before its fault."""
+    lengths = [f"{row.resource} for {format_outage_length(row)}" for row in rows]
+    if not lengths:
+        return ""
+    move = f"the orderly move away from {rows[0].source} at {clock(min(row.began for row in rows))}"
+    return f"Before the fault, {move} interrupted {list_first(lengths, MAX_NODES)}."
+
+
 def _carries(role: Row, service: Row) -> bool:
     """Return whether a promoted role came back within the outage of a group, as storage below it does."""
     is_within = role.ended is not None and service.began <= role.began and role.ended <= (service.ended or inf)

@@ -12,7 +12,7 @@ from pcmklog.incidents.claims.observed import EndState
 from pcmklog.incidents.conclusions import describe_conclusion
 from pcmklog.incidents.impact import describe_effect
 from pcmklog.incidents.lessons import find_lesson, find_reason_lesson
-from pcmklog.incidents.outage_sentences import MAX_MEMBERS, MAX_NODES, describe_outage
+from pcmklog.incidents.outage_sentences import MAX_MEMBERS, MAX_NODES, describe_moves, describe_outage
 from pcmklog.incidents.takeover_sentences import describe_data, describe_lone_primary
 from pcmklog.model import Evidence
 from pcmklog.state.host.changes.as_activities import TOOLS
@@ -103,7 +103,7 @@ def describe_claim(claim: AnyClaim) -> str:  # noqa: C901, PLR0911, PLR0912 - on
         case observed.ServiceDown():
             return describe_outage(claim.outage, is_only_started=claim.is_only_started)
         case observed.NoOutage():
-            return f"{claim.effect} {_describe_no_outage(claim)}".strip()
+            return " ".join(filter(None, (claim.effect, _describe_no_outage(claim), describe_moves(claim.moves))))
         case observed.PrimaryLost():
             return describe_data(claim)
         case observed.SecondaryMissing():
@@ -398,7 +398,7 @@ def _describe_node_state(state: NodeState, *, is_plural: bool) -> str:
     is_, has, its = ("are", "have", "their") if is_plural else ("is", "has", "its")
     if state.state == "no pacemaker" or state.absence is None:
         return f"{has} had no Pacemaker running since {clock(state.since)}"
-    doubt = f", but these logs do not show {its} Pacemaker" if state.is_pacemaker_unseen else ""
+    doubt = f", but these logs do not show {its} Pacemaker working" if state.is_pacemaker_unseen else ""
     return {
         "member": ("are members again" if is_plural else "is a member again") + doubt,
         "booted": describe_return(state.absence, is_plural=is_plural),

@@ -183,6 +183,16 @@ def test_a_node_that_was_fenced_as_it_woke_was_down_since_its_pause(analyze):
     assert (row["down"][11:19], row["down_latest"][11:19]) == ("10:05:00", "10:05:03")
 
 
+def test_a_pacemaker_whose_first_line_comes_after_its_exit_does_not_run(tmp_path):
+    lines = (
+        (400.0, "n1", "systemd[1]: pacemaker.service: Main process exited, code=exited, status=67/NOUSER"),
+        (400.1, "n1", "pacemakerd[1244]:  notice: Starting Pacemaker 3.0.0"),
+        (401.3, "n1", "systemd[1]: Failed to start pacemaker.service - Pacemaker High Availability Cluster Manager."),
+    )
+    store = examine_shop(tmp_path, *LOST, *boot(390), *lines, corosync(404, "n2", "[QUORUM] Members[2]: 1 2")).store
+    assert find_node_states(store)["n1"].state == "no pacemaker"
+
+
 def test_a_node_that_booted_before_its_peer_dropped_it_served_no_longer_than_until_that_boot(analyze):
     (row,) = analyze(*boot(315), *LOST[1:], *start_shop(326, "n2"))["impact"]
     assert row["down_latest"][11:19] <= "10:05:15"

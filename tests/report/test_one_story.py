@@ -176,7 +176,7 @@ def test_no_repair_is_advised_for_what_has_been_corrected(whole, cause):
 
 
 def test_notes_choose_the_story_and_nothing_contradicts_them(trio, whole):
-    name, twin = next(row["ids"] for row in whole["postmortem"]["overview"] if "through systemd" in row["cause"])
+    name, twin = next(row["ids"] for row in whole["postmortem"]["overview"] if "stopped outside" in row["cause"])
     notes = f"## {name}\nCause: The licence had expired.\nRejected: Nobody did that.\nFix: Renew it."
     report = choose(trio, Wanted(until="02:09"), notes=notes)
     text = render(report, "postmortem")

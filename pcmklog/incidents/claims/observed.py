@@ -202,6 +202,7 @@ class NoOutage(Claim):
     unplaced: tuple[str, ...] = ()  # the services that the CIB shows without a place
     effect: str = ""
     down_meanwhile: tuple[str, ...] = ()
+    moves: tuple[Row, ...] = ()  # the orderly outages with which its node left just before
     owners: tuple[str, ...] = ()  # the incidents that have all those outages
     is_vacuous: bool = False
 

@@ -50,6 +50,7 @@ from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.engine import causes
 from pcmklog.rules.engine.user_causes import USER_CAUSES
+from pcmklog.state.fencing.agents import is_fence_device
 from pcmklog.state.host.actions.activities import read_activities
 from pcmklog.state.host.changes.as_activities import TOOLS
 from pcmklog.state.host.measurements.gather import read_measurements
@@ -76,6 +77,8 @@ def diagnose_incident(
     first = _ask_why_down(case)
     start, restart = _ask_why_not_restarted(case, first)
     takeover = [*follow_chain(case, WhyRedundancyFailed()), *follow_chain(case, WhyNoTakeover())]
+    if start and is_fence_device(store, start.resources[0]) and any(map(is_root_cause, _list_claims(takeover))):
+        restart = _drop_candidates(restart)
     first, apart, worsening = _ask_other_harms(case, first, [*restart, *takeover])
     apart += follow_chain(case, WhyFenced())
     found = Chains(
@@ -280,8 +283,12 @@ def _ask_other_harms(
         ):
             chain.append(answer._replace(links=(*links,)))
     if _has_tested_cause(chain):
-        chain = [one._replace(links=(*select_links(one.links, is_explained=True),)) for one in chain]
+        chain = _drop_candidates(chain)
     return chain, later, worsening
+
+
+def _drop_candidates(chain: Iterable[Answer]) -> list[Answer]:
+    return [one._replace(links=(*select_links(one.links, is_explained=True),)) for one in chain]
 
 
 def _has_tested_cause(answers: Iterable[Answer]) -> bool:

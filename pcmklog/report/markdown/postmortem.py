@@ -119,7 +119,7 @@ def _write_cause(incident: Incident) -> Iterator[str]:
     yield _write_paragraph("Trigger", incident["trigger"])
     failures = sorted(failures, key=lambda one: one["at"] or "")[:MAX_FAILURES]
     yield _write_paragraph(
-        "What followed" if incident.get("grade") == "cause" else "What failed",
+        ("What followed" if incident.get("grade") == "cause" else "What failed") if failures else "",
         [*failures, *incident.get("reactions", ())],
     )
     yield _write_paragraph("Made worse by", incident["worse"])

@@ -287,6 +287,10 @@ def _write_states(report: IncidentReport, *, is_alone: bool) -> list[Entry]:
     entries = _limit([*map(make_entry, texts)], MAX_STATES, "entry")
     if out := [one.name for one in known if isinstance(one, NodeEndState) and not one.is_well]:
         entries[-1]["for_customer"] = f"{entries[-1]['text']} In this state, {listing(out)} cannot take over services."
+    elif entries and (unknown := [one.name for one in report.state if one not in known]):
+        entries[-1]["for_customer"] = (
+            f"{entries[-1]['text']} The logs do not show whether {listing(unknown)} came back."
+        )
     incident = report.incident
     if not (report.state or report.outages) and incident.recovery.fact.is_yes and incident.recovered:
         return [make_entry(f"The cluster had recovered by {clock(incident.recovered)}.")]

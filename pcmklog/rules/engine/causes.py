@@ -110,6 +110,7 @@ class Graph(NamedTuple):
     quorum_losses: tuple[str, ...]
     pauses: tuple[str, ...]
     fatal_stops: tuple[str, ...]
+    respawns: tuple[str, ...]
     left_running: tuple[str, ...]
     of_data: tuple[str, ...]
     of_copies: tuple[str, ...]

@@ -35,7 +35,7 @@ from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.state.sequences.daemon_run import read_runs
 from pcmklog.state.status.status_facts import list_status_facts
 from pcmklog.store import Query, Store
-from pcmklog.words import clock, duration, times
+from pcmklog.words import clock, duration
 
 EPISODE = 120.0  # seconds: attempts that follow each other so closely are one story
 PATIENCE = 2.0  # seconds of waiting that are normal: the first retry comes after one second
@@ -214,7 +214,7 @@ def _waited(store: Store, group: list[Event]) -> Finding | None:
         variant = ""
         outcome = f"could not connect to Corosync and gave up{_describe_tries(group)}"
     elif ends:
-        again = f" ({times(len(ends))})" if len(ends) > 1 else ""
+        again = f" ({len(ends)} starts in all)" if len(ends) > 1 else ""
         outcome = f"found no running Corosync and gave up{_describe_tries(group)}{again}"
     else:
         outcome = f"had to wait {duration(alone)} for Corosync"

@@ -51,7 +51,9 @@ def test_an_outage_that_has_ended_is_explained_by_the_input_of_its_time(silent):
 
 
 def test_a_service_that_dies_in_maintenance_is_told(silent):
-    (incident,) = [one for one in silent["incidents"] if "did not recover the service" in said(one["diagnosis"], "cause")]
+    (incident,) = [
+        one for one in silent["incidents"] if "did not recover the service" in said(one["diagnosis"], "cause")
+    ]
     assert said(incident["diagnosis"], "before") == "ops ran: pcs property set maintenance-mode=true"
 
 

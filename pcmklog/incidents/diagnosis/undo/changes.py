@@ -147,7 +147,8 @@ def _advise_undo(failure: Failure, harm: Harm, hit: Hit) -> Iterable[Remedy]:
     change, finding = hit.change, failure.finding
     values = {"target": change.target, "user": harm.name, "word": hit.word, "change": change.activity.text}
     if change.kind == "written":
-        return _advise_edit(failure, harm, hit, values)
+        lesson = get_entry(f"edit-of-{harm.name.lower()}").get("prevent")
+        return [replace(one, prevention=lesson or one.prevention) for one in _advise_edit(failure, harm, hit, values)]
     if change.kind == "setting":
         form = find_software(change.target).settings
         folder = next((need.name for need in harm.needs if need.source == form.get("folder")), "")

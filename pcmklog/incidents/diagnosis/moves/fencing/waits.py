@@ -7,9 +7,10 @@ from collections.abc import Sequence
 from math import inf
 
 from pcmklog.incidents.claims.base import Ground, cite
-from pcmklog.incidents.claims.concluded import Concluded, NotInstalled, RecoveryWaited
+from pcmklog.incidents.claims.concluded import AgentNotRun, Concluded, NotInstalled, RecoveryWaited
 from pcmklog.incidents.claims.observed import ProgramLogged
 from pcmklog.incidents.diagnosis.catalogue import FENCE_DEVICE, make_remedy
+from pcmklog.incidents.diagnosis.citations import cite_activity
 from pcmklog.incidents.diagnosis.judge import find_repair
 from pcmklog.incidents.diagnosis.questions import Case, Link, WhyNoTakeover
 from pcmklog.incidents.diagnosis.suspects.changes import find_change_of_device
@@ -72,7 +73,8 @@ def find_failed_fencing(case: Case, _question: WhyNoTakeover) -> Link | None:
             **cite("logged", next(iter(first.events), None), first.ended),
         )
         devices = [device] if device else [one.id for one in usable]
-        link = _find_missing_agent(case, claim, first) or limits.blame_time_limit(case, claim, first, devices)
+        link = _find_missing_agent(case, claim, first) or _find_broken_agent(case, claim, first)
+        link = link or limits.blame_time_limit(case, claim, first, devices)
         if not link and claim.failing_since and (changed := find_change_of_device(case, device, began)):
             link = Link((claim, *changed.claims), remedies=changed.remedies)
         if link := link or (_blame_former_value(claim, repair) if repair else None):
@@ -117,6 +119,22 @@ def _find_missing_agent(case: Case, wait: RecoveryWaited, attempt: FencingRow) -
     claim = NotInstalled(role="cause", resource=wait.device, part="fence agent", name=agent, **support)
     values = {"fence device": wait.device, "node": wait.target, "peer": claim.node or "", "name": agent}
     return Link((wait, claim), remedies=(make_remedy("install-fence-agent", FENCE_DEVICE, values),))
+
+
+def _find_broken_agent(case: Case, wait: RecoveryWaited, attempt: FencingRow) -> Link | None:
+    """Return that the fencer could not execute the file of the agent, with the last change of that file."""
+    agent, since = _name_agent(case, wait), attempt.wanted or attempt.tried or inf
+    events = (one for one in case.store.events("executor.action_failed") if (one.ts or 0.0) >= since)
+    own = (one for one in events if one.fields.get("what", "").startswith(f"{agent}_"))
+    if not agent or (event := next((one for one in own if _is_earlier(one.node, one.ts, attempt)), None)) is None:
+        return None
+    path, support = f"/usr/sbin/{agent}", cite("logged", event.id, event.ts, event.node)
+    claim = AgentNotRun(role="cause", resource=wait.device, path=path, error=event.fields.get("reason", ""), **support)
+    changes = read_change_history(case.store).list_between(since - DAY_S, since)
+    acts = [one.activity for one in changes if (one.node, one.target) == (event.node, path)]
+    before = (cite_activity(one, "before", "inferred") for one in acts[-1:])
+    values = {"fence device": wait.device, "node": wait.target, "peer": event.node or "", "path": path}
+    return Link((claim, *before), remedies=(make_remedy("restore-fence-agent", FENCE_DEVICE, values),))
 
 
 def _quote_earlier_error(case: Case, wait: RecoveryWaited, attempt: FencingRow) -> list[ProgramLogged]:

@@ -24,7 +24,7 @@ DEPENDENCY = re.compile(r"(?:After|Requires|Wants|BindsTo) ?=.*\bcorosync\.servi
 def list_replaced_unit(failure: Failure) -> Iterator[Suspect]:
     """Yield such a unit, if Pacemaker started without Corosync, or a shutdown of the host stopped Corosync first."""
     store, node, finding, harms = failure.store, failure.node, failure.finding, load_footprints()["harms"]
-    is_stop = finding.code in harms["corosync run"] and finding.variant == "stopped"
+    is_stop = finding.code in harms["corosync run"] and not finding.quote
     if not (
         node and (finding.code in harms["corosync boot"] or (is_stop and find_host_shutdown(store, node, failure.at)))
     ):
