@@ -39,7 +39,7 @@ def read_answer(file: Path) -> list[object]:
     report = json.loads(file.read_text("utf-8"))
     findings = [(one["code"], one["node"], one["at"]) for one in report["findings"]]
     statements = (row for one in report["incidents"] for row in one["diagnosis"]["statements"])
-    return [findings, *(row | {"text": "", "grounds": ""} for row in statements)]
+    return [findings, *(row | {"text": ""} for row in statements)]
 
 
 def show_ratio(name: str, pair: Iterable[Usage]) -> None:

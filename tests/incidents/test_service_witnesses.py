@@ -193,6 +193,13 @@ def test_a_pacemaker_whose_first_line_comes_after_its_exit_does_not_run(tmp_path
     assert find_node_states(store)["n1"].state == "no pacemaker"
 
 
+def test_a_silent_node_is_down_although_its_peer_was_reset_while_fencing_it(analyze):
+    reset = [(at, "n2", text) for at, _, text in boot(345)]
+    lines = controller(299, "n1", "State transition S_TRANSITION_ENGINE -> S_IDLE"), *LOST[:5], *reset
+    (row,) = analyze(*lines, corosync(350, "n2", "[QUORUM] Members[1]: 2"))["impact"]
+    assert (row["from"], row["up"]) == ("n1", None)
+
+
 def test_a_node_that_booted_before_its_peer_dropped_it_served_no_longer_than_until_that_boot(analyze):
     (row,) = analyze(*boot(315), *LOST[1:], *start_shop(326, "n2"))["impact"]
     assert row["down_latest"][11:19] <= "10:05:15"

@@ -89,7 +89,11 @@ def list_departures(store: Store) -> list[Departure]:
     ends += [(boot.node, boot.last) for boot in store.table("boot")]
     resets = TimeIndex(make_row(id=0, node=node, ts=ts) for node, ts in ends)
     returns = TimeIndex(make_row(id=0, node=row.node, ts=row.back) for row in listed if row.back)
-    found = [row for row in found if row.is_planned or not _is_seen_by_loser(row, resets, returns)]
+    found = [
+        row
+        for row in found
+        if row.is_planned or not _is_seen_by_loser(row, resets, returns) or _stayed_silent(store, row)
+    ]
     return sorted([*found, *_list_remote_losses(store)], key=lambda row: (row.ts, row.observer))
 
 
@@ -143,6 +147,15 @@ def _is_seen_by_loser(departure: Departure, resets: TimeIndex, returns: TimeInde
     joined = returns.last(departure.node, ts - SAME_LOSS_S)  # a reset before that is another story
     is_reset = resets.has(departure.node, max(ts - FENCING_S, joined.ts if joined else -inf), min(back, ts + FENCING_S))
     return resets.has(departure.observer, ts, min(back, ts + REBOOT_S)) and not is_reset
+
+
+def _stayed_silent(store: Store, departure: Departure) -> bool:
+    """Return whether the log of a node ends just before its loss, and its observer did not find it after a restart."""
+    last = next((row.last_ts for row in store.table("node") if row.name == departure.node), None)
+    views = group_intervals(store, "members").get(departure.observer, ())
+    later = [view.value for view in views if view.since > departure.ts + SAME_LOSS_S and view.value not in NO_VALUE]
+    is_missed = bool(later) and not any(departure.node in members.split(", ") for members in later)
+    return is_missed and SAME_LOSS_S <= departure.ts - coalesce(last, inf) <= TRAIL_S
 
 
 def _mark_planned(store: Store, departures: Sequence[Departure]) -> Iterator[Departure]:
