@@ -16,9 +16,7 @@ STORED = ROOT / "sample_logs/stored"
 BUNDLE = ROOT / "sample_logs/rules/FEN601/bad"
 
 
-@pytest.mark.parametrize(
-    "name", ["0.1.0/baseline.toml", "0.1.0/baseline.json.gz", "0.4.0/baseline.json.gz", "0.5.0/baseline.json.gz"]
-)
+@pytest.mark.parametrize("name", ["0.1.0/baseline.toml", *(f"0.{minor}.0/baseline.json.gz" for minor in (1, 4, 5, 6))])
 def test_a_baseline_still_accepts_its_finding(tmp_path, name):
     content, path = (STORED / name).read_bytes(), tmp_path / Path(name).name.removesuffix(".gz")
     path.write_bytes(gzip.decompress(content) if name.endswith(".gz") else content)
@@ -63,7 +61,7 @@ def test_notes_still_open_whole(run):
     check_notes(json.loads(run("analyze", BUNDLE, *options).stdout)["case_notes"])
 
 
-@pytest.mark.parametrize("release", ["0.4.0", "0.5.0"])
+@pytest.mark.parametrize("release", ["0.4.0", "0.5.0", "0.6.0"])
 def test_a_fleet_archive_still_has_its_notes(run, tmp_path, release):
     unpack_sample(STORED / release / "fleet.tar.gz", tmp_path)
     question = "select case_notes from bundles where case_notes is not null"
