@@ -11,7 +11,7 @@ from pcmklog.incidents.claims.observed import EndState, NodeEndState, ServiceEnd
 from pcmklog.incidents.downtime import is_lasting
 from pcmklog.incidents.grouping import Incident
 from pcmklog.ingest.files.excerpts import is_excerpt
-from pcmklog.model import Finding
+from pcmklog.model import GRAVE, Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.engine.causes import load_graph
 from pcmklog.state.membership.retired import find_retired_nodes
@@ -83,12 +83,14 @@ def _list_nodes(store: Store, incidents: Sequence[Incident], by_id: Mapping[str,
     """Yield the state of the nodes that were absent during an incident, or that one has kept out of the cluster."""
     losses = list_quorum_losses(store) if incidents else []
     for node, state in find_node_states(store).items():
+        failed = _list_last_failures(store, state, by_id.values())
         own = tuple(
             incident.id
             for incident in incidents
             if any(absence.node == node for absence in incident.absences)
             or _lacks_pacemaker(state, incident, by_id)
             or _has_left_service(state, incident)
+            or not failed.isdisjoint(incident.findings)
             or _has_failed_to_return(state, (by_id[name] for name in incident.findings))
             or (_has_cost_quorum(state, losses, incident, by_id) and node not in find_retired_nodes(store))
         )
@@ -98,7 +100,7 @@ def _list_nodes(store: Store, incidents: Sequence[Incident], by_id: Mapping[str,
             basis = cite("inferred", None, state.since, node)
             yield NodeEndState(
                 name=node,
-                state=_doubt_pacemaker(store, state, by_id.values()),
+                state=state._replace(is_pacemaker_unseen=True) if failed else state,
                 incidents=own,
                 is_premature=_ends_too_soon(store, state),
                 has_failed=has_failed,
@@ -130,12 +132,12 @@ def _ends_too_soon(store: Store, state: NodeState) -> bool:
     return extent is not None and extent[1] - max(state.absence.left, state.absence.fenced or 0.0) < RETURN_S
 
 
-def _doubt_pacemaker(store: Store, state: NodeState, findings: Iterable[Finding]) -> NodeState:
-    """Return the state of a member with a reservation, if a daemon kept failing in its last run of Pacemaker."""
-    own = (one for one in findings if one.node == state.node and one.code in load_graph().respawns)
-    failed = max((one.until or one.at or 0.0 for one in own if one.severity == "critical"), default=None)
-    run = find_last_run(store, state.node, MCP, inf) if failed and state.state == "member" else None
-    return state._replace(is_pacemaker_unseen=True) if run and failed and (run.began or 0.0) <= failed else state
+def _list_last_failures(store: Store, state: NodeState, findings: Iterable[Finding]) -> set[str]:
+    """Return the findings with which the last run of Pacemaker on a member gave up on one of its daemons."""
+    codes = *load_graph().respawns, *load_graph().fatal_stops
+    own = [one for one in findings if one.node == state.node and one.code in codes and one.severity in GRAVE]
+    run = find_last_run(store, state.node, MCP, inf) if own and state.state == "member" else None
+    return {one.id for one in own if run and (run.began or inf) <= (one.until or one.at or 0.0)}
 
 
 def _lacks_pacemaker(state: NodeState, incident: Incident, by_id: Mapping[str, Finding]) -> bool:

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.concluded import NodeUnavailable
-from pcmklog.incidents.claims.observed import NodeEndState, ProgramLogged
+from pcmklog.incidents.claims.observed import EndState, NodeEndState, ProgramLogged
 from pcmklog.incidents.diagnosis.catalogue import FENCE_DEVICE, Remedy, get_step
 from pcmklog.incidents.diagnosis.citations import cite_activity, read_typed_commands
 from pcmklog.incidents.diagnosis.configuration import list_service_logs
@@ -284,13 +284,15 @@ def _make_whole(store: Store, report: IncidentReport, chosen: Sequence[Action]) 
     return [*actions, *closing]
 
 
+def _is_doubted(claim: EndState) -> bool:
+    return isinstance(claim, NodeEndState) and claim.state.is_pacemaker_unseen
+
+
 def _is_end_unsure(report: IncidentReport, actions: Sequence[Action], started: Collection[str | None]) -> bool:
     """Return whether something is left to come back by itself: a node that is apart or may hang, or a service."""
     nodes = (one for one in report.state if isinstance(one, NodeEndState) and one.name not in started)
     is_apart = any(one.state.state == "separated" for one in nodes)
-    may_hang = (
-        started and not report.state and any(one.code in causes.load_graph().fatal_stops for one in report.findings)
-    )
+    may_hang = any(_is_doubted(one) and one.name in started for one in report.state)
     is_down = any(map(is_lasting, report.incident.outages)) and not any(one.restores for one in actions)
     return bool(may_hang or (report.grade == "cause" and (is_apart or is_down)))
 
@@ -471,7 +473,7 @@ def _list_error_signs(report: IncidentReport, finding: Finding) -> Iterator[str]
 def _needs_start(report: IncidentReport, failure: Finding) -> bool:
     """Return whether a node is out; one that left on purpose counts if it was missed afterwards."""
     missed = (claim.node for claim in report.cause if isinstance(claim, NodeUnavailable) and claim.away.is_lasting)
-    own = [claim.is_well for claim in report.state if claim.name == failure.node]
+    own = [claim.is_well and not _is_doubted(claim) for claim in report.state if claim.name == failure.node]
     may_be_out = bool(own) or not (failure.code.startswith(causes.load_graph().beside_stack) or failure.node == NOBODY)
     return failure.node in missed or (may_be_out and not (any(own) or report.incident.recovery.fact.is_yes))
 

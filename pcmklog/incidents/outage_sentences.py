@@ -100,7 +100,7 @@ def describe_moves(rows: Sequence[Row]) -> str:
     if not lengths:
         return ""
     move = f"the orderly move away from {rows[0].source} at {clock(min(row.began for row in rows))}"
-    return f"Before the fault, {move} interrupted {list_first(lengths, MAX_NODES)}."
+    return f"Apart from this incident, {move} interrupted {list_first(lengths, MAX_NODES)}."
 
 
 def _carries(role: Row, service: Row) -> bool:

@@ -72,6 +72,7 @@ def test_no_service_is_sent_back_to_a_node_with_the_same_fault(read):
 def test_the_return_of_another_service_does_not_end_a_hung_shutdown(read):
     text = read("pair9108", 8)
     assert "had recovered" not in text
+    assert "do not show its Pacemaker working" in text
     assert "Check that all nodes are online" in text
 
 

@@ -139,7 +139,7 @@ def diagnose_incident(
         root=root,
         is_trigger=is_trigger,
         is_asked_for=is_asked_for,
-        remedies=(*_append_remedies(remedies, afterwards), *_advise_tools([*first, *second, *proven])),
+        remedies=(*_append_remedies(remedies, afterwards), *_advise_tools([*first, *second, *proven], root)),
         tests=tuple(
             (link.claims[0], link.remedies[0]) for link in leads if link.remedies and not link.has_role("cause")
         ),
@@ -179,14 +179,17 @@ def _list_guesses(answers: Sequence[Answer]) -> list[AnyClaim]:
     return [claim for link in links if not link.has_role("cause") for claim in link.claims]
 
 
-def _advise_tools(answers: Sequence[Answer]) -> Iterator[Remedy]:
+def _advise_tools(answers: Sequence[Answer], root: Finding) -> Iterator[Remedy]:
     """Yield that the tool which made the cause has to be corrected too."""
     is_known = _has_role(answers, "cause")
     links = ((answer.question, link) for answer in answers for link in answer.links)
     own = (
         link for asked, link in links if link.has_role("cause") or (is_known and isinstance(asked, WhoSet | WhoRanUnit))
     )
-    proven = (claim for link in own for claim in link.claims)
+    proven = [claim for link in own for claim in link.claims]
+    if causes.is_setting(root) or any(map(is_root_cause, _list_claims(answers))):  # then its earlier acts are told too
+        settled = (link for answer in answers for link in answer.links if not link.has_role("candidate"))
+        proven += (claim for link in settled for claim in link.claims if claim.role == "before")
     for tool in sorted({getattr(claim, "tool", "") for claim in proven} & AUTOMATION.keys()):
         values = {"tool": TOOLS[tool], "source": AUTOMATION[tool]}
         yield replace(make_remedy("correct-automation", tool, values), is_addition=True)

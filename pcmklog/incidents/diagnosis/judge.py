@@ -208,7 +208,7 @@ class _Trial:
         )
         if first and is_sure and restores(change, first):
             return verdict._replace(refutation="restored")
-        if first and first.value and change.value:
+        if first and first.value and change.value and (first.value.old or change.kind != "operation"):
             value = change.value._replace(old=first.value.old, is_added=first.value.is_added)
             return verdict._replace(change=change._replace(value=value))
         if self.harm.kind not in ("start", "stop") or self.is_undated:

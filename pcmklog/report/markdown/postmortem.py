@@ -199,12 +199,13 @@ def _write_closing(report: Report, told: Sequence[Incident]) -> Iterator[str]:
         yield from _write_part("Other incidents that are still open", [write_list(lasting[:MAX_OPEN])])
     else:
         left_out = 0
-        yield from _write_part("Other incidents", _write_others(postmortem, others))
+        yield from _write_part("Other incidents", _write_others(report, others))
     yield from ("---", f"*{escape_markdown(' '.join(_describe_basis(report, told, left_out)))}*")
 
 
-def _write_others(postmortem: Postmortem, rows: Sequence[Row]) -> Iterator[str]:
+def _write_others(report: Report, rows: Sequence[Row]) -> Iterator[str]:
     """Yield a short section for each incident, in order of time."""
+    postmortem: Postmortem = report["postmortem"]
     written = {one["id"]: one for one in (*postmortem["incidents"], *postmortem.get("other_incidents", ()))}
     for row in sorted(rows, key=lambda row: row["began"] or ""):
         began = row["began"] and wording.format_timestamp(row["began"]).partition(".")[0]
@@ -218,6 +219,7 @@ def _write_others(postmortem: Postmortem, rows: Sequence[Row]) -> Iterator[str]:
         yield _write_paragraph("Trigger", one["trigger"])
         yield _write_paragraph("State at the end of the logs", one["state"])
         yield from write_steps("**What to do:**", _list_steps(one))
+        yield describe_command_zone(report, COMMAND.findall("".join(_list_steps(one))))
 
 
 def _list_steps(incident: Incident) -> list[str]:

@@ -8,7 +8,7 @@ from datetime import datetime
 from math import inf
 
 from pcmklog.incidents.claims import AnyClaim
-from pcmklog.incidents.claims.concluded import Conclusion, EffectStands, NotRuledOut
+from pcmklog.incidents.claims.concluded import Conclusion, EffectStands, KnownProblem, NotRuledOut
 from pcmklog.incidents.claims.observed import (
     EndState,
     Found,
@@ -196,6 +196,8 @@ def _make_entry(report: IncidentReport, claim: AnyClaim, sentence: Sentence, *, 
     if isinstance(claim, NoPlace) and claim.reason.ids:  # only the page has ids of the CIB
         plain = replace(claim, reason=claim.reason._replace(ids=()))
         entry["for_customer"] = entry["brief"] = introduce_claim(plain).text
+    elif isinstance(claim, KnownProblem) and claim.role == "cause":  # its id is for `explain`
+        entry["for_customer"] = f"{state_claim(claim)} {claim.match.problem.what}"
     elif isinstance(claim, RuleStates) and claim.role == "cause":
         entry["for_customer"] = entry["brief"] = state_claim(replace(claim, at=None))
     return entry

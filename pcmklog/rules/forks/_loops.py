@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from bisect import bisect, insort
 from collections import defaultdict
 from dataclasses import dataclass, field
 
@@ -9,12 +10,14 @@ from pcmklog.model import Event
 from pcmklog.parsers import daemons
 from pcmklog.rules.forks._ending import Ending, find_daemon_by_unit
 from pcmklog.rules.forks._endings import group_episodes, list_endings
+from pcmklog.state.sequences.daemon_run import read_runs
 from pcmklog.store import Store, once
 
 GAP = 60.0  # seconds between two ends of one daemon that belong to one loop
 OFTEN = 5  # ends of one daemon; four may be an operator's test of each daemon
 RESTARTS = 3  # restarts by systemd
 RESTART_GAP = 180.0
+GOOD_RUN_S = 60.0
 
 
 @dataclass
@@ -73,13 +76,13 @@ def _children(store: Store) -> list[RespawnLoop]:
 
 
 def _units(store: Store) -> list[RespawnLoop]:
-    kept: dict[tuple[str, str], list[Event]] = defaultdict(list)
+    kept: dict[tuple[str, str, int], list[Event]] = defaultdict(list)
     for event in store.events("unit.restart_scheduled", "unit.start_limit_hit"):
         name = find_daemon_by_unit(event.fields.get("unit", ""))
         if name and event.node is not None and event.ts is not None:
-            kept[event.node, name].append(event)
+            kept[event.node, name, bisect(_list_good_ends(store)[event.node, name], event.ts)].append(event)
     found = []
-    for (node, name), events in sorted(kept.items()):
+    for (node, name, _), events in sorted(kept.items()):
         for group in group_episodes(((event.ts or 0.0, event) for event in events), RESTART_GAP):
             limit = [event for event in group if event.kind == "unit.start_limit_hit"]
             restarts = [event for event in group if event.kind == "unit.restart_scheduled"]
@@ -88,6 +91,16 @@ def _units(store: Store) -> list[RespawnLoop]:
                     RespawnLoop(node, name, daemons.get_role(name), _deaths(store, node, name, group), restarts, limit)
                 )
     return found
+
+
+@once
+def _list_good_ends(store: Store) -> dict[tuple[str, str], list[float]]:
+    """Return when each daemon was stopped in order after it had run for a while; no loop goes on across that."""
+    ends: dict[tuple[str, str], list[float]] = defaultdict(list)
+    for run in read_runs(store):
+        if run.how == "stopped" and run.began and run.ended and run.ended - run.began >= GOOD_RUN_S:
+            insort(ends[run.node, run.daemon], run.ended)
+    return ends
 
 
 def _deaths(store: Store, node: str, name: str, group: list[Event]) -> list[Ending]:

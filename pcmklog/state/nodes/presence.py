@@ -51,7 +51,7 @@ def find_node_states(store: Store) -> dict[str, NodeState]:
         absence, fact = absences.get(node), shown.get(node)
         layers = runs[node, "messaging"] or runs[node, "heartbeat"], runs[node, "mcp"]
         corosync, pacemaker = (own[-1] if own else None for own in layers)
-        pacemaker = pacemaker and _end_if_failed(store, pacemaker)
+        pacemaker = pacemaker and _end_if_failed(store, pacemaker, runs[node, "controller"])
         if absence and absence.rejoined is None:
             is_online = fact is not None and fact.state in ONLINE
             is_later = fact and coalesce(fact.taken, -inf) > coalesce(absence.fenced, absence.left) + REBOOT_S
@@ -81,8 +81,10 @@ def find_node_states(store: Store) -> dict[str, NodeState]:
     return found
 
 
-def _end_if_failed(store: Store, run: DaemonRunRow) -> DaemonRunRow:
+def _end_if_failed(store: Store, run: DaemonRunRow, controllers: list[DaemonRunRow]) -> DaemonRunRow:
     """Return the last run of pacemakerd; systemd may log its end before syslog has its first line."""
+    if controllers and controllers[-1].how == "running":
+        return run
     is_brief = run.how == "running" and coalesce(run.last, inf) - coalesce(run.began, -inf) <= SLACK_S
     failure = find_failed_start(store, run.node, coalesce(run.last, inf)) if is_brief else None
     return run._replace(how="failed", ended=run.last) if failure and failure.name == "Pacemaker" else run

@@ -25,7 +25,7 @@ def advise_restore(value: ValueChange, finding: Finding, cib: Cib | None, *, is_
 
 def _choose_undo(value: ValueChange, cib: Cib | None) -> str:
     if value.kind != "parameter":
-        return "restore-timeout" if value.kind == "operation" else "restore-meta" if value.old else "check-change"
+        return "check-change" if not value.old else "restore-timeout" if value.kind == "operation" else "restore-meta"
     is_secret = value.old == HIDDEN
     if cib and value.owner in cib.resources and cib.resources[value.owner].is_fence_device:  # pcs has its own command
         return "restore-device-secret" if is_secret else "restore-device-parameter" if value.old else "check-change"

@@ -100,7 +100,8 @@ def test_a_new_password_of_the_refused_account_is_the_cause(tmp_path):
     assert "Set the new password of the account orders" in told.steps
 
 
-def test_a_shortened_timeout_is_set_back(tmp_path):
+@pytest.mark.parametrize("earlier", [STARTED, ()], ids=["it has worked", "it was never tried"])
+def test_a_shortened_timeout_is_set_back(tmp_path, earlier):
     operations = "/cib/configuration/resources/primitive[@id='shop']/operations"
 
     def change(second, edit):
@@ -110,7 +111,7 @@ def test_a_shortened_timeout_is_set_back(tmp_path):
 
     added = change(50, f'++ {operations}:  <op id="shop-start" name="start" interval="0" timeout="2min"/>')
     shortened = change(500, f"+  {operations}/op[@id='shop-start']:  @timeout=5s")
-    told = tell(tmp_path, *added, *STARTED, *shortened, *operate(2000, "start", "Timed Out after 5s"))
+    told = tell(tmp_path, *added, *earlier, *shortened, *operate(2000, "start", "Timed Out after 5s"))
     assert "Set the start timeout of shop back to 120 s" in told.steps
 
 
