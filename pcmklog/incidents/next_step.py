@@ -37,7 +37,7 @@ from pcmklog.rules.advice.arguments import Arguments, EvidenceEvents
 from pcmklog.rules.advice.environment import detect_environment
 from pcmklog.rules.advice.guard import continue_sentence
 from pcmklog.rules.advice.next_step import find_first_safe_step, list_safe_steps
-from pcmklog.rules.advice.render import render_steps
+from pcmklog.rules.advice.render import PLACEHOLDER, render_steps
 from pcmklog.rules.advice.signs import list_signs
 from pcmklog.rules.advice.table import load_commands
 from pcmklog.rules.engine import causes
@@ -347,7 +347,8 @@ def _choose_actions(store: Store, report: IncidentReport) -> Iterator[Action]:
     if remedies and not own and (trigger := report.open_trigger):
         subject = describe_subject(store, trigger.finding)
         step = _advise_without_cause(store, trigger.finding, subject, is_over=True, is_told=False)
-        yield from [Action(step, restores=False)] if step and step.effect == "reads" else ()
+        if step and step.effect == "reads" and not any(map(PLACEHOLDER.search, step.command_lines)):
+            yield Action(step, restores=False)
 
 
 def _only_asks(step: AdviceStep) -> bool:

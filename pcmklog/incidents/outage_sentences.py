@@ -99,8 +99,8 @@ def describe_moves(rows: Sequence[Row]) -> str:
     lengths = [f"{row.resource} for {format_outage_length(row)}" for row in rows]
     if not lengths:
         return ""
-    move = f"the orderly move away from {rows[0].source} at {clock(min(row.began for row in rows))}"
-    return f"Apart from this incident, {move} interrupted {list_first(lengths, MAX_NODES)}."
+    move = f"The orderly move away from {rows[0].source} at {clock(min(row.began for row in rows))}"
+    return f"{move} interrupted {list_first(lengths, MAX_NODES)}."
 
 
 def _carries(role: Row, service: Row) -> bool:

@@ -103,7 +103,7 @@ def describe_claim(claim: AnyClaim) -> str:  # noqa: C901, PLR0911, PLR0912 - on
         case observed.ServiceDown():
             return describe_outage(claim.outage, is_only_started=claim.is_only_started)
         case observed.NoOutage():
-            return " ".join(filter(None, (claim.effect, _describe_no_outage(claim), describe_moves(claim.moves))))
+            return " ".join(filter(None, (claim.effect, describe_moves(claim.moves), _describe_no_outage(claim))))
         case observed.PrimaryLost():
             return describe_data(claim)
         case observed.SecondaryMissing():
@@ -166,6 +166,8 @@ def _describe_no_outage(claim: observed.NoOutage) -> str:
         return f"{who} down during that time, but the logs do not show that this incident was the reason."
     if claim.is_vacuous:
         return ""
+    if claim.moves:
+        return "These logs record no other downtime in this incident." * claim.are_services_logged
     return NO_OUTAGE if claim.are_services_logged else NO_SERVICES
 
 

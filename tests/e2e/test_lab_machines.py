@@ -78,7 +78,7 @@ def test_a_group_that_is_stopped_for_its_first_member_is_the_impact_of_that_inci
         ("shutdown/pacemaker_stop_cut_short", "TimeoutStopSec=15", "no reason was found"),
         (
             "shutdown/pacemaker_stop_cut_short",
-            "because systemd did not wait for cedar-app to stop",
+            "was too short for the stop of cedar-app",
             "root was logged in",
         ),
         ("service_start/strict_overcommit", "because elm2 does not overcommit memory", "Suspects"),

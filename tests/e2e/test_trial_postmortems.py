@@ -106,7 +106,7 @@ def test_the_node_whose_shutdown_exposed_a_ban_is_started_again(read):
 
 def test_the_move_before_a_failed_restart_has_its_length_and_corosync_its_own_prevention(read):
     text = read("pair9113", 1)
-    assert "the orderly move away from prd7a at 16:07:23 interrupted cache for 11 s" in text
+    assert "The orderly move away from prd7a at 16:07:23 interrupted cache for 11 s" in text
     assert "Keep the configuration of Corosync the same" in text
 
 

@@ -20,7 +20,7 @@ from pcmklog.state.config.changes import Change, Difference
 from pcmklog.state.config.edit_wording import describe_edit
 from tests.support.diagnosis import line, start
 from tests.support.paths import ROOT
-from tests.support.reports import sample_report
+from tests.support.reports import render_details, sample_report
 
 SAMPLES = ROOT / "sample_logs"
 BUNDLES = [
@@ -49,7 +49,7 @@ def list_claims(report):
 
 
 def read_view(report, fmt):
-    text = reports.render(report, fmt)
+    text = render_details(report) if fmt == "text" else reports.render(report, fmt)
     if fmt == "html":
         text = html.unescape(
             re.sub(r"<[^>]*>", "", text.partition('<section id="verdict"')[2].partition("</section")[0])

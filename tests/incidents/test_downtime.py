@@ -241,4 +241,4 @@ def test_a_monitor_that_was_cancelled_is_no_pause_of_another(analyze):
 @pytest.mark.slow
 def test_a_service_whose_start_failed_on_a_node_did_not_recover_there_when_that_was_fenced():
     (text,) = texts(sample_report(SAMPLES / "outages/fenced-in-turn.tar.xz"))
-    assert "has been unavailable since some time between 18:16:24 and 18:16:34" in text
+    assert "has been unavailable since some time between 18:16:29 and 18:16:34" in text

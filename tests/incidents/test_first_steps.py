@@ -16,7 +16,7 @@ ONLINE = '<node_state id="{0}" uname="n{0}" in_ccm="true" crmd="online" join="me
 FAILED_MOVE = [*stop(100, "n1", "vip"), *stop(101, "n1", "db"), result(105, "n2", "start", "db", 1)]
 OFF = [(at, node, text.replace("(reboot)", "(off)")) for at, node, text in LOST]
 SCREENS = {
-    "storage/iscsi_startup_manual": ["last ran on plans1", "--cleanup"],
+    "storage/iscsi_startup_manual": ["return to plans1", "--cleanup"],
     "storage/drbd_split_brain": ["1. Back up both copies"],
     "storage/all_paths_lost": ["1. scans1 was fenced (off)", "multipath -ll", "power it on"],
 }

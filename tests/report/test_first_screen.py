@@ -15,7 +15,7 @@ KILLED = SAMPLES / "bundles/corosync3-killed-and-fenced.tar.gz"
 CERTIFICATE = SAMPLES / "bundles/corosync3-missing-certificate.tar.xz"
 
 
-@pytest.mark.parametrize("bundle", [MASKED, RESET, KILLED], ids=lambda path: path.name)
+@pytest.mark.parametrize("bundle", [MASKED, RESET, KILLED, CERTIFICATE], ids=lambda path: path.name)
 def test_a_single_fault_has_25_lines_with_its_proof_and_one_list_of_steps(bundle):
     screen = render(sample_report(bundle), "text")
     assert len(screen.splitlines()) <= 25
@@ -39,7 +39,7 @@ def test_details_are_left_to_the_longer_views(detail):
     assert detail in render(report, "md").replace("\\", "")
 
 
-def test_a_long_repair_behind_the_way_back_is_shown_although_it_needs_more_lines():
+def test_a_long_repair_behind_the_way_back_is_shown():
     assert "Restore /etc/ssl/shop/shop-2027.pem" in render(sample_report(CERTIFICATE), "text")
 
 

@@ -211,7 +211,7 @@ def _write_claim(report: IncidentReport, claim: AnyClaim, *, has_line: bool = Fa
 def _write_impact(report: IncidentReport) -> list[Entry]:
     # Services that went down in the same second waited for the same things.
     firsts = {int(claim.outage.began): claim for claim in reversed(report.outages)}.values()
-    outages = []
+    outages: list[Entry] = []
     for claim in report.outages:
         parts = describe_parts(claim.outage) if claim in firsts else ""
         lead = EARLIER * claim.is_earlier
@@ -295,7 +295,7 @@ def _write_states(report: IncidentReport, *, is_alone: bool) -> list[Entry]:
         )
     incident = report.incident
     if not (report.state or report.outages) and incident.recovery.fact.is_yes and incident.recovered:
-        return [make_entry(f"The cluster had recovered by {clock(incident.recovered)}.")]
+        return [make_entry(f"The cluster had recovered from this incident by {clock(incident.recovered)}.")]
     return [entry | {"brief": "" if at else news} for at, entry in enumerate(entries)]
 
 

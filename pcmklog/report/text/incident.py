@@ -144,9 +144,10 @@ class IncidentWriter:
         return [f"{READ_EVIDENCE}\n`pcmklog evidence <bundle> {incident['id']}`"]
 
     def _write_steps(self) -> Iterator[LineBlock]:
-        """Yield the numbered steps.  None is shown without those before it."""
-        number, before = 0, self.title
+        """Yield the numbered steps.  The fix of the cause gets room before the third step that restores."""
+        number, first = 0, self.title
         for steps, urgent in ((self.incident["now"], 2), (self.incident["fix"], 1), (self._list_tests(), 0)):
+            before = first
             for at, step in enumerate(steps):
                 number += 1
                 mark = f"{INDENT}{number}. "
@@ -154,7 +155,7 @@ class IncidentWriter:
                 if number == 1:
                     lines = [(StyledText(f"{INDENT}What to do", "head"),), *lines]
                     leader = None if self.position == "minor" else self.title
-                    before = LineBlock(ALWAYS if leader else FOURTH, lines, before, leader, is_step=True)
+                    first = before = LineBlock(ALWAYS if leader else FOURTH, lines, before, leader, is_step=True)
                 else:
                     rank = FOURTH if not self.is_first else FIRST if at < urgent else SECOND
                     if at == 1 and rank == FIRST and self.has_cause and not self.details:  # often the repair

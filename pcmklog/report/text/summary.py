@@ -206,9 +206,7 @@ class _Screen(ParagraphWriter):
         """Yield whose logs these are, from when to when, and the result in a few words."""
         bundle = facts.get_section(self.report, "bundle")
         first, last = bundle.get("span") or (None, None)
-        span = (
-            f", logs of {wording.format_short_range(first, last)} {wording.get_zone_name()}" if first and last else ""
-        )
+        span = f", {wording.format_short_range(first, last)} {wording.get_zone_name()}" if first and last else ""
         span = span or (f", {date}" if (date := wording.find_single_date(self.report)) else "")
         name = self.wrap(f"{bundle.get('name') or 'bundle'}{span}", indent="", style="head")
         unread = self.postmortem.get("unread")

@@ -30,7 +30,7 @@ def altered(tmp_path, sample, old, new):
 @pytest.mark.slow
 def test_a_unit_that_is_enabled_at_boot_is_the_cause_and_is_to_be_disabled():
     report = sample_report(SAMPLES / BOOT)
-    assert said(report, "cause")[0].startswith("nginx is enabled at boot")
+    assert said(report, "cause")[0].startswith("nginx was started by systemd, not by the cluster")
     assert report["verdict"]["next"].endswith("On node2:\n`systemctl disable nginx`")
 
 
@@ -38,7 +38,9 @@ def test_a_unit_that_is_enabled_at_boot_is_the_cause_and_is_to_be_disabled():
 def test_a_service_that_was_stopped_by_hand_has_the_command_as_its_trigger():
     report = sample_report(SAMPLES / STOP)
     assert said(report, "trigger") == ["ops ran: systemctl stop nginx"]
-    assert said(report, "cause") == ["nginx was stopped outside the cluster, which manages it as web"]
+    assert said(report, "cause") == [
+        "nginx was stopped outside the cluster; it is the systemd unit of the resource web"
+    ]
 
 
 def test_a_network_that_came_late_is_the_cause():

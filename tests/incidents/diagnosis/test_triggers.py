@@ -80,7 +80,7 @@ def test_a_stop_that_times_out_is_counted_with_the_time_it_cost(tmp_path):
     asked = line(2000, f"{CONTROLLER}Requesting local execution of stop operation for shop on n2")
     result = line(2090, "pacemaker-controld[117]:  error: Result of stop operation for shop on n2: Timed Out after 90s")
     (text,) = said(report_of(tmp_path, asked, result), "worse")
-    assert text == "the cluster waited 90 s for the stop of shop to time out"
+    assert text == "the stop of shop timed out after 90 s"
 
 
 @pytest.mark.slow

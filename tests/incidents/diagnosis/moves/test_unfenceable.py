@@ -34,8 +34,8 @@ def make_device(hosts, meta=None):
     [
         (make_device("n1 n2", {"target-role": "Stopped"}), "", "pdu is disabled", "--parameter-value Started"),
         (make_device("n1 n2"), ban("pdu", "n1", "away"), "pdu may not be used by n1 (away)", 'id="away"'),
-        (make_device("n1 n3"), "", "host list or map of no fence device", "'n1 n3 n2'"),
-        (make_device("n1"), "", "host list or map of no fence device", "of the device that can fence it"),
+        (make_device("n1 n3"), "", "n2 is not in the host list or map", "'n1 n3 n2'"),
+        (make_device("n1"), "", "n2 is not in the host list or map", "of the device that can fence it"),
         (make_device(""), "", "the fencing of n2 failed", "pcmk_host_map=n2:PLUG"),
         ("", "", "there is no fence device", "Configure a fence device for n2"),
     ],

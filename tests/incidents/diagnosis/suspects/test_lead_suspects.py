@@ -86,7 +86,7 @@ def test_the_log_of_a_namesake_does_not_outweigh_the_executor(tmp_path):
 def test_a_change_by_ansible_is_undone_and_the_playbook_is_named():
     steps = load_case("startup/service_enabled_at_boot")["actions"]
     assert "systemctl disable redis-server" in steps[0]
-    assert "the playbook, correct that too" in steps[1]
+    assert "a playbook, correct it there" in steps[1]
 
 
 def test_a_proven_lead_takes_the_place_of_the_guesses():
