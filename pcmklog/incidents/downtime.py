@@ -12,7 +12,7 @@ from pcmklog.store import Row
 
 REACTION_S = 3.0  # from a finding to the stop that it leads to
 MOMENT_S = 2.0  # what is shorter has one time, and bounds that are closer are not told
-RESTART_S = 60.0
+RESTART_S = 60.0  # from the stop of the cluster on a node to its next start
 WAITING_S = 5.0  # the cluster plans a start in less
 
 

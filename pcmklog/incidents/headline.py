@@ -7,6 +7,7 @@ from dataclasses import replace
 from pcmklog.incidents.claims import AnyClaim, concluded
 from pcmklog.incidents.claims.observed import Found, NodeEndState, NoPlace, ProgramLogged, RuleStates
 from pcmklog.incidents.diagnosis.catalogue import fill_entry, get_entry
+from pcmklog.incidents.downtime import REACTION_S
 from pcmklog.incidents.failures.reasons import classify_reason, extract_arguments
 from pcmklog.incidents.grades import is_meaning_of_line
 from pcmklog.incidents.impact import describe_effect, get_impact
@@ -72,13 +73,20 @@ def describe_harm_and_cause(report: IncidentReport) -> str:
 def _describe_fault_and_cause(report: IncidentReport, because: str) -> str:
     """Return the headline of an incident without a known downtime; empty if its finding says enough."""
     finding = report.headline.finding
-    out = [one.name for one in report.state if isinstance(one, NodeEndState) and not one.is_well]
+    out = [one.name for one in report.state if isinstance(one, NodeEndState) and _has_stayed_out(one, report)]
     if len(out) == 1 and not report.outages and is_caused_by_change(report) and not finding.resources:
         return f"{out[0]} is out of the cluster because {because}."
     is_mismatched = any(map(is_mismatch, report.findings)) and is_setting(report.root)
     if not is_setting(finding) and (is_mismatched or _belongs_in_headline(report)):
         return f"{describe_effect([finding], is_opening=True)}, because {because}."
     return ""
+
+
+def _has_stayed_out(node: NodeEndState, report: IncidentReport) -> bool:
+    """Return whether a node has been out ever since an incident, and not since a later one."""
+    left = node.state.since or (node.state.absence and node.state.absence.left)
+    is_own = bool(left and left <= (report.incident.ended or 0.0) + REACTION_S)
+    return is_own and not (node.is_well or node.is_premature)
 
 
 def describe_for_customer(report: IncidentReport, title: str) -> str:

@@ -274,7 +274,8 @@ def _make_whole(store: Store, report: IncidentReport, chosen: Sequence[Action]) 
     )
     actions += (Action(step, (node.name,)) for node, step in zip(away, starts, strict=False) if step)
     actions += _advise_return(store, report, started)
-    if any(one.restores and CLEAN_UPS.intersection(one.step.commands) for one in barriers):  # only after the repair
+    can_wait = not any(map(is_lasting, report.incident.outages))  # then no move is risked before the repair
+    if any(one.restores and (can_wait or CLEAN_UPS.intersection(one.step.commands)) for one in barriers):
         actions[:1] = [one._replace(restores=one.restores or one.step.effect != "reads") for one in actions[:1]]
     closing = [*barriers]
     is_unsure = _is_end_unsure(report, actions, started)

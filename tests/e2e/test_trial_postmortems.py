@@ -16,11 +16,11 @@ pytestmark = pytest.mark.slow
 
 @pytest.fixture
 def read(tmp_path):
-    def read_postmortem(trial, number):
+    def read_postmortem(trial, number, since=None):
         folder = SAMPLES / "trials" / trial
         truth = json.loads((folder / "truth.json").read_text("utf-8"))
         next(list_asked(folder, truth, tmp_path, [number]))
-        began = datetime.fromtimestamp(truth["episodes"][number - 1]["began"]["at"], UTC)
+        began = datetime.fromtimestamp(truth["episodes"][(since or number) - 1]["began"]["at"], UTC)
         report = analyze([tmp_path / f"asked-{number}"], jobs=1, page=False, window=Wanted(f"{began:%F %T} +00:00"))
         return render(report, "postmortem").replace("\\", "")
 
@@ -118,3 +118,9 @@ def test_a_fence_agent_that_cannot_be_executed_is_restored(read):
     text = read("pair9113", 10)
     assert "dest=/usr/sbin/fence_pdu" in text
     assert "1. Restore /usr/sbin/fence_pdu on prd7a" in text
+
+
+def test_an_old_change_is_not_why_a_node_is_out_after_a_later_fault(read):
+    text = read("trio9102", 14, since=4)
+    assert "Pacemaker on doha stayed down after a fatal error at 13:18:40" in text
+    assert "is out of the cluster because" not in text
