@@ -19,7 +19,6 @@ from tools.score.trials.times import Span, measure_union, read_time
 from tools.score.trials.verdicts import Result, Topic, Verdict, judge_claim
 
 MOMENT_S = 2.0  # bounds that are closer may be shown as one length
-RESULT = re.compile(r"(?im)^(?! ).*\b(?:faults?|warnings) found")
 STATES = {"open": "still open", "recovered": "recovered", "unknown": "not known"}
 
 
@@ -53,7 +52,8 @@ def _check_outlines(
     if count and not summary:
         yield Result(Topic.FORMATS, Verdict.MISSING, at, "the summary has no incident")
     result = case.postmortem.get("result", "")
-    is_implied = summary and result.startswith("Faults found") and not RESULT.search(screen)  # by its incidents
+    has_result = " found" in screen.partition("\n\n")[0]
+    is_implied = summary and result.startswith("Faults found") and not has_result  # by its incidents
     if screen and not (is_implied or shows_text(screen, result)):
         yield Result(Topic.FORMATS, Verdict.FALSE, at, f'the result in the summary is not "{result}"')
     if (found := re.search(r"(?m)^(\d+) incidents in ", screen)) and int(found[1]) != count:
