@@ -7,7 +7,7 @@ diagnosis/           asks why, from the harm (`failures/`) back to trigger and c
 assessment.py        decides what is told as trigger, cause, suspect or worse; `grades.py` tells a cause from a symptom
 incident_report.py   all claims (`claims/`) on an incident, each in one part
 end_states.py        the state of services and nodes when the logs end
-lasting_harms.py     what keeps the cluster from being whole when the logs end
+steps/               the sources of those steps: remedies, and what keeps the cluster from being whole
 next_step.py         what to do
 sentences.py         claims -> words, with `conclusions.py`, `outage_sentences.py` and `headline.py`
 story/               the timeline of an incident

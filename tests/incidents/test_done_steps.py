@@ -2,7 +2,7 @@
 
 import pytest
 
-from pcmklog.incidents.done_steps import find_step_done
+from pcmklog.incidents.steps.done import find_step_done
 from pcmklog.model import Line
 from pcmklog.rules.advice.environment import Environment
 from pcmklog.rules.advice.render import render_steps

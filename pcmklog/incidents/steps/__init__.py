@@ -1,0 +1,1 @@
+"""The sources of the steps that `next_step.py` puts together."""

@@ -1,0 +1,80 @@
+"""A step of advice for an incident, and what all who choose steps need to know of it."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping, Sequence
+from itertools import chain
+from typing import NamedTuple
+
+from pcmklog.incidents.claims.concluded import NodeUnavailable
+from pcmklog.incidents.claims.observed import EndState, NodeEndState
+from pcmklog.incidents.incident_report import IncidentReport
+from pcmklog.incidents.steps.lasting_harms import has_replication_gap
+from pcmklog.model import AdviceStep, Finding
+from pcmklog.rules.advice.arguments import Arguments, EvidenceEvents
+from pcmklog.rules.advice.environment import detect_environment
+from pcmklog.rules.advice.next_step import find_first_safe_step
+from pcmklog.rules.advice.render import render_steps
+from pcmklog.rules.advice.signs import list_signs
+from pcmklog.rules.advice.table import load_commands
+from pcmklog.store import Store
+
+STARTS = frozenset(
+    {
+        "start-cluster", "start-pacemaker", "start-all-nodes", "start-plugin-v1", "start-cman-stack",
+        "restart-cluster", "restart-pacemaker", "restart-plugin-v1", "restart-proxmox-cluster",
+    }
+)  # fmt: skip
+"""Entries of the table of commands that bring a node back."""
+PLAIN_STARTS = ("start-cluster", "start-pacemaker")  # done, once Pacemaker has come up
+CLEAN_UPS = frozenset({"clean-up", "clean-up-on-node"})
+
+
+class Action(NamedTuple):
+    """A step for a finding and its nodes; it `restores` the service or the redundancy, or else only removes a cause."""
+
+    step: AdviceStep
+    nodes: tuple[str | None, ...] = ()
+    restores: bool = True
+    is_stopgap: bool = False  # it repairs nothing
+    guards_data: bool = False  # it answers the refusal of an agent
+
+
+def is_doubted(claim: EndState) -> bool:
+    """Return whether a node is a member whose Pacemaker is not known to work."""
+    return isinstance(claim, NodeEndState) and claim.state.is_pacemaker_unseen
+
+
+def is_restored(store: Store, report: IncidentReport) -> bool:
+    """Return whether nothing is left to restore: the cluster recovered, and in the end lacks no node or copy."""
+    is_short = any(isinstance(claim, NodeUnavailable) and claim.away.is_lasting for claim in report.cause)
+    is_short = is_short or (report.diagnosis is not None and has_replication_gap(store, report))
+    recovered = report.incident.recovery.fact
+    is_known = recovered.is_yes or (recovered.is_unknown and bool(report.state))
+    return is_known and not is_short and all(claim.is_well for claim in report.state)
+
+
+def list_reading_commands() -> list[str]:
+    """Return the entries of the table of commands that change nothing."""
+    return [name for name, entry in load_commands().items() if entry.default.effect == "reads"]
+
+
+def only_runs(step: AdviceStep | None, names: Collection[str]) -> bool:
+    """Return whether a step has commands, and all are among these entries of the table."""
+    return step is not None and bool(step.commands) and all(name in names for name in step.commands)
+
+
+def render_step(
+    store: Store, finding: Finding, step: str, values: Mapping[str, str], signs: Sequence[str] = ()
+) -> AdviceStep | None:
+    """Return a template as a step for the release and tools of a finding, unless it is unsafe there."""
+    arguments = Arguments(EvidenceEvents(store, [finding]), finding)
+    environment = detect_environment(store, finding)
+    return find_first_safe_step(
+        render_steps(
+            f"1. {step}",
+            environment,
+            lambda name: values.get(name) or arguments.get(name),
+            lambda: chain(signs, list_signs(arguments)),
+        )
+    )

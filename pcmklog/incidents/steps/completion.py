@@ -1,0 +1,122 @@
+"""Add the steps that make a cluster whole once the cause is removed."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable, Iterator, Sequence
+from itertools import islice
+
+from pcmklog.incidents.claims.observed import NodeEndState
+from pcmklog.incidents.downtime import is_lasting
+from pcmklog.incidents.incident_report import IncidentReport
+from pcmklog.incidents.steps.action import (
+    CLEAN_UPS,
+    STARTS,
+    Action,
+    is_doubted,
+    is_restored,
+    render_step,
+)
+from pcmklog.incidents.steps.lasting_harms import Harm, list_barriers, list_stray_copies, list_ways_back
+from pcmklog.ingest.files.excerpts import is_excerpt
+from pcmklog.model import AdviceStep, Finding
+from pcmklog.rules.advice.environment import detect_environment
+from pcmklog.rules.advice.next_step import find_first_safe_step
+from pcmklog.rules.advice.render import render_steps
+from pcmklog.rules.engine import causes
+from pcmklog.store import Store
+
+START_IF_AWAY = "Start the cluster on <node>, which has not rejoined in these logs:\n@start-cluster"
+POWER_ON = f"If <node> is off, power it on. {START_IF_AWAY}"
+RETURN = "Once the work on <node> is finished and it is powered on, start the cluster there:\n@start-cluster"
+VERIFY = "[reads] Check that all nodes are online and all services are running:\n@show-status"
+START_PACEMAKER = (
+    "Start Pacemaker on <node>, once the repair or the planned work on that node is finished:\n@start-pacemaker"
+)
+LACKS_VOTE = ("qnetd-unreachable", "qdevice-ended")  # variants; they are errors if they last
+QDEVICE_STARTS = (("start-qnetd",), ("start-qdevice",))
+MAX_STARTED_NODES = 8
+MAX_HARMS = 4  # of each sort
+
+
+def complete_actions(store: Store, report: IncidentReport, chosen: Sequence[Action]) -> list[Action]:
+    """Return the actions with those that they leave to do: stop strays, start nodes, lift barriers, and verify.
+
+    What brings a service back without a repair comes first, unless a stray copy of it runs.
+    That is stopped before any cleanup, whose probe would find it and restart the service.
+    """
+    strays = _undo_harms(store, report, list_stray_copies(store, report), chosen)
+    ways_back = [] if strays else _undo_harms(store, report, list_ways_back(store, report), chosen[:1])
+    given = [one.step.command_lines for one in ways_back if one.step.commands]
+    chosen = [one for one in chosen if one.step.command_lines not in given]
+    barriers = _undo_harms(store, report, list_barriers(store, report), [*ways_back, *chosen])
+    place = next((at for at, one in enumerate(chosen) if CLEAN_UPS.intersection(one.step.commands)), len(chosen))
+    if place < len(chosen) and chosen[place].restores:
+        strays = [one._replace(restores=True) for one in strays]
+    actions = [*(one._replace(is_stopgap=True) for one in ways_back), *chosen[:place], *strays, *chosen[place:]]
+    lacking = (one for one in report.findings if one.variant in LACKS_VOTE and one.severity == "error")
+    if not any(one.step.commands[:1] in QDEVICE_STARTS for one in actions):
+        actions += [Action(step) for one in lacking if (step := find_first_safe_step(one.steps))][:1]
+    started = {node for one in actions if not STARTS.isdisjoint(one.step.commands) for node in one.nodes}
+    absent = [one for one in report.state if isinstance(one, NodeEndState) and not (one.is_well or one.is_premature)]
+    away = [one for one in absent if one.state.state != "separated" and one.name not in started]
+    starts = (
+        _advise_blocked_start(report, node.name) or _advise_start(store, node) for node in away[:MAX_STARTED_NODES]
+    )
+    actions += (Action(step, (node.name,)) for node, step in zip(away, starts, strict=False) if step)
+    actions += _advise_return(store, report, started)
+    can_wait = not any(map(is_lasting, report.incident.outages))  # then no move is risked before the repair
+    if any(one.restores and (can_wait or CLEAN_UPS.intersection(one.step.commands)) for one in barriers):
+        actions[:1] = [one._replace(restores=one.restores or one.step.effect != "reads") for one in actions[:1]]
+    closing = [*barriers]
+    is_unsure = _is_end_unsure(report, actions, started)
+    if (strays or ways_back or barriers or is_unsure) and (step := render_step(store, report.root, VERIFY, {})):
+        is_urgent = any(one.restores for one in (*actions, *barriers)) or not is_unsure
+        closing.append(Action(step, restores=is_urgent and not is_restored(store, report)))
+    return [*actions, *closing]
+
+
+def _is_end_unsure(report: IncidentReport, actions: Sequence[Action], started: Collection[str | None]) -> bool:
+    """Return whether something is left to come back by itself: a node that is apart or may hang, or a service."""
+    nodes = (one for one in report.state if isinstance(one, NodeEndState) and one.name not in started)
+    is_apart = any(one.state.state == "separated" for one in nodes)
+    may_hang = any(is_doubted(one) and one.name in started for one in report.state)
+    is_down = any(map(is_lasting, report.incident.outages)) and not any(one.restores for one in actions)
+    return bool(may_hang or (report.grade == "cause" and (is_apart or is_down)))
+
+
+def _advise_return(store: Store, report: IncidentReport, started: Collection[str | None]) -> Iterator[Action]:
+    """Yield the start of each node that was stopped on purpose, and whose services are down since."""
+    sources = {row.source for row in report.incident.outages if is_lasting(row) and row.cause == "stopped"}
+    for one in report.state:
+        is_stopped = isinstance(one, NodeEndState) and one.is_well and one.state.state != "member"
+        if is_stopped and one.name in sources and one.name not in started and not is_excerpt(store):
+            step = render_step(store, Finding(one.name, ""), RETURN, {"node": one.name})
+            yield from [Action(step, (one.name,), restores=False)] if step else ()
+
+
+def _undo_harms(store: Store, report: IncidentReport, harms: Iterable[Harm], chosen: Sequence[Action]) -> list[Action]:
+    """Return a step for each harm whose commands are not among those of the chosen actions."""
+    given = {line for one in chosen for line in one.step.command_lines}
+    actions = []
+    for harm in islice(harms, MAX_HARMS):
+        templates = (harm.step, *(f"Or:\n{reference}" for reference in harm.equivalents))
+        step, *others = (render_step(store, report.root, text, harm.values) for text in templates)
+        if step and not any(one and one.commands and given.issuperset(one.command_lines) for one in (step, *others)):
+            actions.append(Action(step, restores=not is_restored(store, report)))
+            given.update(step.command_lines)
+    return actions
+
+
+def _advise_blocked_start(report: IncidentReport, node: str) -> AdviceStep | None:
+    """Return the step for the fault that kept systemd from starting the cluster on a node, if that also starts it."""
+    refusals = (finding for finding in report.findings if finding.code in causes.load_graph().refused_starts)
+    blockers = {name for finding in refusals if finding.node == node for name in finding.caused_by}
+    steps = (find_first_safe_step(finding.steps) for finding in report.findings if finding.id in blockers)
+    return next((step for step in steps if step and STARTS.intersection(step.commands)), None)
+
+
+def _advise_start(store: Store, node: NodeEndState) -> AdviceStep | None:
+    """Return the step that brings a node back, with the command for its stack."""
+    step = {"no pacemaker": START_PACEMAKER, "down": POWER_ON}.get(node.state.state, START_IF_AWAY)
+    environment = detect_environment(store, Finding(node.name, ""))
+    return find_first_safe_step(render_steps(f"1. {step}", environment, {"node": node.name}.get))

@@ -1,0 +1,154 @@
+"""Turn the remedy of a cause into a step, with the restart or cleanup that has to follow it."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from math import inf, nextafter
+from typing import TYPE_CHECKING
+
+from pcmklog.incidents.claims.concluded import NodeUnavailable
+from pcmklog.incidents.claims.observed import ProgramLogged
+from pcmklog.incidents.diagnosis.catalogue import Remedy
+from pcmklog.incidents.diagnosis.citations import read_typed_commands
+from pcmklog.incidents.diagnosis.log_limits import SYSTEM_LOG
+from pcmklog.incidents.diagnosis.result import Diagnosis
+from pcmklog.incidents.failures.reasons import classify_reason
+from pcmklog.incidents.failures.subjects import BLOCKING, is_operation
+from pcmklog.incidents.incident_report import IncidentReport
+from pcmklog.incidents.steps.action import (
+    Action,
+    is_doubted,
+    is_restored,
+    only_runs,
+    render_step,
+)
+from pcmklog.incidents.steps.done import clears_failure
+from pcmklog.model import Finding
+from pcmklog.parsers.resource_names import strip_instance
+from pcmklog.rules.advice.guard import continue_sentence
+from pcmklog.rules.advice.next_step import find_first_safe_step
+from pcmklog.rules.engine import causes
+from pcmklog.state.config.origins import find_origin
+from pcmklog.state.disruptions import judge_restart
+from pcmklog.state.nodes.run_index import has_pacemaker_started
+from pcmklog.state.placement.history import find_input, load_cib
+from pcmklog.state.resources.places import read_service_history
+from pcmklog.store import Store
+from pcmklog.words import NOBODY, listing
+
+if TYPE_CHECKING:
+    from pcmklog.parsers.cib.model import Location
+
+FENCED = "Before the next stop or move,"
+START_CLUSTER = "If the cluster is not running on <node>, start it:\n@start-cluster"
+RESTART_CLUSTER = "Then restart the cluster on <node>, so that Corosync reads the file again:\n@restart-cluster"
+COROSYNC_FILES = "/etc/corosync/"
+CLEAN_UP = "Then clear the failure, so that the cluster tries again:\n@clean-up"
+ALLOW = "Then clear the failure, so that <node> may run the resource again:\n@clean-up-on-node"
+CLEAR_MOVE = (
+    "An earlier move of <moved> left the constraint <constraint> in place; "
+    "remove it once everything works:\n@clear-moves resource=<moved>"
+)
+CLEAR_MOVE_FIRST = (
+    "Remove the constraint <constraint>, which an earlier move left behind; "
+    "otherwise clearing the failure repeats that move:\n@clear-moves resource=<moved>"
+)
+DATA_GUARD = "error:data guard"
+MOVE_S = 600.0  # from a move to the operation that fails
+
+
+def apply_remedy(store: Store, report: IncidentReport, remedy: Remedy) -> Iterator[Action]:
+    """Yield a remedy as a step, with what has to follow it in the last known state.
+
+    The resource of a failure may have failed again, and on other nodes.
+    """
+    finding, steps, values = remedy.failure or report.root, [remedy.step], dict(remedy.values)
+    restores = remedy.restores and not is_restored(store, report)
+    left = _find_leftover(store, finding) if remedy.failure else None
+    if remedy.failure is not None:
+        if not remedy.is_specific and not only_runs(find_first_safe_step(finding.steps), SYSTEM_LOG):
+            return  # the rule's advice says more
+        own = [one for one in report.findings if is_operation(finding) and one.resources[:1] == finding.resources[:1]]
+        blocked = [one for one in own if one.operation in BLOCKING and one.node and one.severity != "warning"]
+        values = {
+            "node": listing(dict.fromkeys(one.node for one in (finding, *blocked) if one.node not in (None, NOBODY))),
+            **values,
+        }
+        if _was_ended_by_fencing(store, finding):
+            steps, restores = (
+                [continue_sentence(FENCED, remedy.step)] if remedy.restores else steps,
+                False,
+            )
+        elif is_operation(finding):
+            steps += advise_recovery(store, blocked) if remedy.is_proven else ()
+            restores |= len(steps) > 1
+            if left and steps[-1] == ALLOW:  # else the cleanup would move the service
+                steps.insert(-1, CLEAR_MOVE_FIRST)
+                values, left = values | {"constraint": left.id, "moved": left.resource}, None
+        elif finding.node and _needs_start(report, finding) and "@restart-" not in remedy.step:
+            is_loaded = values.get("path", "").startswith(COROSYNC_FILES) and has_pacemaker_started(
+                store, finding.node, finding.at
+            )
+            steps.append(RESTART_CLUSTER if is_loaded else START_CLUSTER)
+    signs = *remedy.signs, *_list_error_signs(report, finding)
+    if step := render_step(store, finding, "\n".join(steps), values, signs):
+        nodes = remedy.values.get("node") or finding.node, *finding.nodes * bool(remedy.failure)
+        yield Action(step, nodes, restores, guards_data=DATA_GUARD in signs and finding.operation == "start")
+    if left:
+        step = render_step(store, finding, CLEAR_MOVE, {"constraint": left.id, "moved": left.resource})
+        yield from [Action(step, restores=False)] if step else ()
+
+
+def _list_error_signs(report: IncidentReport, finding: Finding) -> Iterator[str]:
+    """Yield the classes of what a failure said, and of the errors that the diagnosis ties to it."""
+    tied = (report.diagnosis or Diagnosis()).select("cause")
+    quotes = finding.quote, *(claim.quote for claim in tied if isinstance(claim, ProgramLogged))
+    return (f"error:{reason.name}" for reason in map(classify_reason, filter(None, quotes)) if reason)
+
+
+def _needs_start(report: IncidentReport, failure: Finding) -> bool:
+    """Return whether a node is out; one that left on purpose counts if it was missed afterwards."""
+    missed = (claim.node for claim in report.cause if isinstance(claim, NodeUnavailable) and claim.away.is_lasting)
+    own = [claim.is_well and not is_doubted(claim) for claim in report.state if claim.name == failure.node]
+    may_be_out = bool(own) or not (failure.code.startswith(causes.load_graph().beside_stack) or failure.node == NOBODY)
+    return failure.node in missed or (may_be_out and not (any(own) or report.incident.recovery.fact.is_yes))
+
+
+def _find_leftover(store: Store, failure: Finding) -> Location | None:
+    """Return the constraint of a move or ban that came shortly before a failed operation and is still there."""
+    newest = find_input(store) if is_operation(failure) else None
+    if newest is None or failure.at is None or (cib := load_cib(store, newest.source)) is None:
+        return None
+    from pcmklog.rules.checks.resources import list_leftovers  # noqa: PLC0415 - only a bundle with a CIB needs it
+
+    for left in (one for one in list_leftovers(cib) if strip_instance(failure.resources[0]) in cib.units(one.resource)):
+        change = find_origin(store, [left.id], failure.at)
+        if change and change.ts >= failure.at - MOVE_S:
+            return left
+    return None
+
+
+def _was_ended_by_fencing(store: Store, finding: Finding) -> bool:
+    """Return whether the node of a failed stop was fenced afterwards, so that nothing is left to look at there."""
+    fenced = (row.ended for row in store.table("fencing") if row.target == finding.node and row.outcome == "succeeded")
+    return finding.operation == "stop" and any(at and finding.at and at >= finding.at for at in fenced)
+
+
+def advise_recovery(store: Store, blocked: Sequence[Finding]) -> Iterator[str]:
+    """Yield how to bring a resource back after these failed starts, unless it has run on their nodes since."""
+    if not blocked:
+        return
+    resource = strip_instance(blocked[0].resources[0])
+
+    def has_run(failure: Finding, node: str | None) -> bool:
+        span = nextafter(failure.until or failure.at or 0.0, inf), inf
+        return judge_restart(read_service_history(store), resource, span, failure.operation, node).fact.is_yes
+
+    names = {resource, *(row.parent for row in store.table("service") if row.resource == resource and row.parent)}
+
+    def is_cleared(failure: Finding) -> bool:
+        later = read_typed_commands(store, failure.until or failure.at or inf, inf, None) if failure.at else ()
+        return any(clears_failure(one.subject, {*names, failure.node or ""}) for one in later)
+
+    if left := [one for one in blocked if not (has_run(one, one.node) or (has_run(one, None) and is_cleared(one)))]:
+        yield ALLOW if len({one.node for one in blocked}) == 1 and has_run(left[-1], None) else CLEAN_UP

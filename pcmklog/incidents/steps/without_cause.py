@@ -1,0 +1,105 @@
+"""Choose the step for a failure whose cause is open; never ask for what the bundle has."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from pcmklog.incidents.diagnosis.catalogue import get_step
+from pcmklog.incidents.diagnosis.configuration import list_service_logs
+from pcmklog.incidents.diagnosis.log_limits import SYSTEM_LOG, has_service_log
+from pcmklog.incidents.diagnosis.ruled_out import has_kernel_log, has_system_log
+from pcmklog.incidents.failures.errors import is_killed
+from pcmklog.incidents.failures.subjects import Subject
+from pcmklog.incidents.steps.action import (
+    PLAIN_STARTS,
+    list_reading_commands,
+    only_runs,
+    render_step,
+)
+from pcmklog.ingest.files.excerpts import is_excerpt
+from pcmklog.model import AdviceStep, Finding
+from pcmklog.parsers.resource_names import strip_instance
+from pcmklog.rules.advice.next_step import list_safe_steps
+from pcmklog.state.host.boots.machine_history import read_machine_history
+from pcmklog.state.nodes.run_index import has_pacemaker_started
+from pcmklog.state.placement.history import find_input, load_cib
+from pcmklog.store import Store
+
+KERNEL_LOG = ("read-kernel-log", "search-kernel-log")
+FENCING = ("show-fencing-history",)
+BOOTS = ("list-boots",)
+PRESENT_STATE = ("show-links", "show-quorum", "show-status", "show-cluster-services")
+BMC_LOG = ("show-bmc-events",)
+"""Entries of the table of commands whose output the bundle may have already, or that show what has recovered."""
+COMMAND_BY_TOOL = {
+    **dict.fromkeys(("crm_mon", "pcs status", "crm status", "clustat", "ha-manager status"), "show-status"),
+    **dict.fromkeys(("corosync-quorumtool", "pvecm status"), "show-quorum"),
+    "corosync-cfgtool": "show-links",
+    "corosync-qdevice-tool": "show-qdevice",
+    "stonith_admin --history": "show-fencing-history",
+    "drbdadm status": "show-drbd",
+}
+
+FIND_SIGNAL = (
+    "[reads] A signal terminated <resource> on <node>, and these logs do not show who sent it. Ask who or which script "
+    "was active on that node, and check for a crash or a memory shortage:\n@read-kernel-log"
+)
+CORRECT = "[changes] Fix the problem on <node> that this error reports."
+
+
+def advise_without_cause(
+    store: Store, finding: Finding, subject: Subject | None, *, is_over: bool, is_told: bool
+) -> AdviceStep | None:
+    """Return the first safe step of a finding's advice; if the bundle answers it, one that it does not, or none.
+
+    Where the reason `is_told` in the words of what failed, the step is to correct that.
+    """
+    answered = [*_list_answered(store, subject)] if subject else []
+    steps = list_safe_steps(finding.steps)
+    has_start = any(only_runs(step, PLAIN_STARTS) for step in steps)
+    is_started = has_start and has_pacemaker_started(store, finding.node, finding.at)
+    done = [*PRESENT_STATE * is_over, *PLAIN_STARTS * is_started, *(_list_pasted(store) if subject else ())]
+    steps = [step for step in steps if not only_runs(step, done)] or steps
+    if is_told and steps and only_runs(steps[0], SYSTEM_LOG):
+        return render_step(store, finding, CORRECT, {})
+    if not subject or not steps or not only_runs(steps[0], answered):
+        return next(iter(steps), None)
+    if subject.is_operation and is_killed(finding.quote):
+        return render_step(store, finding, FIND_SIGNAL, {})
+    if subject.is_operation:
+        is_missing = subject.software.has_own_log and not has_service_log(store, subject)
+        return _ask_for_service_log(store, subject) if is_missing else None
+    # Later steps that change something, or have no command, presuppose what the first one would have shown.
+    reading = (step for step in steps if step.effect == "reads" and only_runs(step, list_reading_commands()))
+    unanswered = (step for step in reading if not only_runs(step, answered))
+    return next(unanswered, None)
+
+
+def _ask_for_service_log(store: Store, subject: Subject) -> AdviceStep | None:
+    cib = load_cib(store, newest.source) if (newest := find_input(store)) else None
+    resource = cib.resources.get(strip_instance(subject.finding.resources[0])) if cib else None
+    logs = " or ".join(list_service_logs(subject.software, resource))
+    return render_step(store, subject.finding, get_step("ask-for-named-log" if logs else "ask-for-log"), {"logs": logs})
+
+
+def _list_pasted(store: Store) -> list[str]:
+    """Return the commands whose output is in an excerpt."""
+    rows = store.table("snapshot") if is_excerpt(store) else ()
+    return [COMMAND_BY_TOOL[row.tool] for row in rows if row.tool in COMMAND_BY_TOOL]
+
+
+def _list_answered(store: Store, subject: Subject) -> Iterator[str]:
+    """Yield the commands whose output is in the bundle."""
+    node = subject.finding.node
+    if has_system_log(store, subject):
+        yield from SYSTEM_LOG
+        if any(
+            (event.ts or 0.0) > subject.began for event in store.events("system.booted", "kernel.booted", node=node)
+        ):
+            yield from BOOTS
+    if any(one.kind == "power" and one.node == node for one in read_machine_history(store)):
+        yield from BMC_LOG
+    if has_kernel_log(store, subject):
+        yield from KERNEL_LOG
+    if any(row.target == node and row.outcome != "no result" for row in store.table("fencing")):
+        yield from FENCING
