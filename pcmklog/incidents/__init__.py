@@ -6,9 +6,8 @@ explain.py           incidents -> IncidentReport, by the next five
 diagnosis/           asks why, from the harm (`failures/`) back to trigger and cause, also of the `leads/`
 assessment.py        decides what is told as trigger, cause, suspect or worse; `grades.py` tells a cause from a symptom
 incident_report.py   all claims (`claims/`) on an incident, each in one part
-end_states.py        the state of services and nodes when the logs end
-steps/               the sources of those steps: remedies, and what keeps the cluster from being whole
-next_step.py         what to do
+end_states.py        the state of services and nodes when the logs end; `stuck_nodes.py` says why a node is out
+next_step.py         what to do, from the sources in `steps/`
 sentences.py         claims -> words, with `conclusions.py`, `outage_sentences.py` and `headline.py`
 story/               the timeline of an incident
 verdict.py           the paragraph on a whole cluster

@@ -25,7 +25,7 @@ from pcmklog.incidents.claims.concluded import (
     TookOverUnfenced,
     goes_deeper,
 )
-from pcmklog.incidents.claims.observed import Found, NoPlace, ProgramLogged
+from pcmklog.incidents.claims.observed import Found, NoPlace, ProgramLogged, StopTimedOut
 from pcmklog.incidents.diagnosis.result import Diagnosis
 from pcmklog.incidents.failures.line_ties import load_vocabulary
 from pcmklog.incidents.failures.reasons import classify_reason
@@ -140,10 +140,17 @@ def _make_triggers(claims: Sequence[AnyClaim]) -> list[AnyClaim]:
 
 
 def _drop_bystanders(claims: Sequence[AnyClaim]) -> list[AnyClaim]:
-    """Return the claims without the lines near an address that was taken away; its agent logs no error then."""
-    changes = (claim for claim in claims if isinstance(claim, EffectStands) and claim.role == "cause")
-    is_taken = any(claim.part in ("carrier", "address") for claim in changes)
-    return [claim for claim in claims if not (is_taken and isinstance(claim, ProgramLogged))]
+    """Return the claims without the lines near a cause that gives the service no error.
+
+    None counts beside an address that was taken away, and no mere clue beside a signal or a shortened timeout.
+    """
+    proven = [claim for claim in claims if claim.role == "cause"]
+    parts = {claim.part for claim in proven if isinstance(claim, EffectStands)}
+    if parts & {"carrier", "address"}:
+        return [claim for claim in claims if not isinstance(claim, ProgramLogged)]
+    if parts & {"pid", "process"} or any(isinstance(one, ParameterChanged) and one.value.operation for one in proven):
+        return [claim for claim in claims if not (isinstance(claim, ProgramLogged) and claim.role == "clue")]
+    return [*claims]
 
 
 def drop_guesses(claims: Sequence[AnyClaim], guesses: Sequence[AnyClaim], known: Sequence[AnyClaim]) -> list[AnyClaim]:
@@ -213,17 +220,25 @@ class Assessment:
         is_shared = any(set(claim.evidence) & set(self.root.evidence) for claim in restating)
         is_change = any(isinstance(claim, ParameterChanged) for claim in conclusions) and causes.is_setting(self.root)
         is_standing = diagnosis.is_trigger and self._is_root_older_than_outages()
-        self.is_root_restated = is_shared or is_change or is_standing
+        self.is_root_restated = is_shared or is_change or is_standing or is_refuted_loss(self.root, self.causes)
         self.is_coincidence = causes.is_coincidence(self.root) and self.root is not self.headline
         is_stated = any(not isinstance(claim, ProgramLogged) for claim in self.causes)
         prolonging = (one for one in self.findings if one is not self.root and find_lesson(one, "in_cause"))
         self.prolonging = next(prolonging, None) if is_stated else None
         restarts = (one for one in self.findings if causes.is_failed_restart(self.headline, one))
         self.restart = next(restarts, None) if self.root is self.headline else None
+        self.failed_stop = self._find_failed_stop()
         self.trigger, self.worse = (*self._list_triggers(),), (*self._list_worse(),)
         self.cause, self.nearby = map(tuple, self._split_causes())
         self.grades = (*grade_claims(self.cause),)
         self.grade = self._grade_incident()
+
+    def _find_failed_stop(self) -> Finding | None:
+        """Return the stop that led to the headline, if it is the first failure of its resource and has a cause."""
+        chain = [one for one in self.ancestors if one.operation and not causes.is_setting(one)]
+        stop = next((one for one in chain if one.operation == "stop"), None)
+        is_first = stop and not any(one is not stop and one.resources == stop.resources for one in chain)
+        return stop if is_first and stop is not self.root and _has_cause(self.causes) else None
 
     def _grade_incident(self) -> Grade:
         """Return what is known: the cause, a suspect, or only the failure.  A headline may give the cause itself."""
@@ -275,6 +290,8 @@ class Assessment:
         """
         claims = self.diagnosis.select("cause", "candidate", "before", "clue")
         claims += [self.diagnosis.nothing_found] if self.diagnosis.nothing_found else []
+        if self.failed_stop:
+            claims.append(replace(self.cite_finding(self.failed_stop), role="cause", omits_quote=True))
         if self.diagnosis.is_trigger:
             claims = [*self._cite_restart("cause"), *claims]
         if self.is_root_on_absent_node and self.root is not self.headline:  # it tells why that node was missing
@@ -311,9 +328,11 @@ class Assessment:
     def _list_worse(self) -> Iterator[AnyClaim]:
         """Yield what made it worse; a claim and a finding that share a line are the same."""
         others = [one for one in self.findings if one is not self.root and one is not self.headline]
-        codes = {self.root.code, self.headline.code}
+        codes = {one.code for one in (self.root, self.headline, self.failed_stop) if one}
         codes |= {claim.finding.code for claim in self.causes if isinstance(claim, TookOverUnfenced) and claim.finding}
         for claim in self.diagnosis.select("worse"):
+            if isinstance(claim, StopTimedOut) and self.failed_stop and claim.resource in self.failed_stop.resources:
+                continue
             same = next((one for one in others if self._shares_line(claim, one)), None)
             codes |= {same.code} if same else set()
             yield replace(claim, finding=same) if same else claim
@@ -329,6 +348,12 @@ class Assessment:
         line = self.read_line(claim.evidence[0]) if claim.evidence else None
         own = map(self.read_line, finding.evidence[: MAX_EVIDENCE if find_lesson(finding, "repair") else 1])
         return line is not None and any(one and (one.file, one.line) == (line.file, line.line) for one in own)
+
+
+def is_refuted_loss(finding: Finding, claims: Sequence[AnyClaim]) -> bool:
+    """Return whether a finding takes a silent node for down, of which only a process was frozen."""
+    frozen = (one.node for one in claims if isinstance(one, EffectStands) and one.effect == "frozen")
+    return finding.node in frozen and bool(find_lesson(finding, "silent"))
 
 
 def grade_claims(claims: Sequence[AnyClaim]) -> list[Grade | None]:

@@ -206,7 +206,8 @@ def describe_conclusion(claim: Conclusion) -> str:  # noqa: C901, PLR0911, PLR09
             ran = f"; it has run on {claim.peer}" * bool(claim.peer)
             return f"the {claim.part} {claim.name} is not installed{on}, so {claim.resource} cannot run there{ran}"
         case concluded.AgentNotRun():
-            return f"the agent of {claim.resource}, {claim.path}, cannot be executed{on}: {claim.error}"
+            lack = " (the file, or the interpreter in its first line)" * claim.error.startswith("No such file")
+            return f"the agent of {claim.resource}, {claim.path}, cannot be executed{on}: {claim.error}{lack}"
         case concluded.LinkWasDown():
             return _describe_dead_link(claim, at)
         case concluded.WrongNodeFenced():
@@ -349,9 +350,10 @@ def describe_reactions(findings: Sequence[Finding]) -> list[str]:
     """Return why the cluster answers these faults as it did, for a reader who does not know Pacemaker."""
     codes = {one.id: one.code for one in findings}
     links = {f"{codes.get(cause)} {one.code}" for one in findings for cause in one.caused_by}
-    links |= {*codes.values()}
+    links |= {*codes.values(), *(f"{one.code}:{one.variant}" for one in findings)}
     reactions = packaged.table("pcmklog.incidents.story", "story.toml")["reactions"]
-    return [one["text"] for one in reactions.values() if links.intersection(one["links"])]
+    fitting = (one for one in reactions.values() if links.intersection(one["links"]))
+    return [one["text"] for one in fitting if links.isdisjoint(one.get("unless", ()))]
 
 
 def describe_grounds(claim: Claim) -> str:
@@ -369,7 +371,7 @@ def _describe_effect(claim: concluded.EffectStands, at: str, on: str) -> str:
     names["it"] = "it" if claim.need == claim.target or not claim.need.startswith("/") else claim.need
     state, part = fill_entry(claim.effect, "text", names), fill_entry("parts", claim.part, names)
     part = "" if claim.target.lower() == claim.user.lower() else part
-    text = f' ("{claim.old}" became "{claim.new}")' if claim.old else f' ("{claim.new}" was added)'
+    text = f' ("{claim.old}" became "{claim.new}")' if claim.old else f' ("{claim.new}" is new)'
     doubt = " (the log shows the request, not its result)" if claim.is_requested and claim.role == "candidate" else ""
     on = f" on {listing(claim.nodes)}" if len(claim.nodes) > 1 else on
     return f"{state}{on}{at and f' at {at}'}{text if claim.new else ''}{doubt}{part and f'; {part}'}"

@@ -12,7 +12,7 @@ from pcmklog.store import Row
 
 REACTION_S = 3.0  # from a finding to the stop that it leads to
 MOMENT_S = 2.0  # what is shorter has one time, and bounds that are closer are not told
-RESTART_S = 60.0  # from the stop of the cluster on a node to its next start
+DYING_S = 15.0  # from the kill or stop of a process to the line about the end of its unit
 WAITING_S = 5.0  # the cluster plans a start in less
 
 
@@ -32,20 +32,16 @@ def list_down_meanwhile(outages: Iterable[Outage], since: float | None, until: f
     return tuple(dict.fromkeys(row.parent or row.resource for row in near))
 
 
-def list_moves_before(outages: Iterable[Outage], node: str | None, at: float) -> list[Outage]:
-    """Return the orderly moves of services away from a node, in the time that its restart takes."""
-    own = (row for row in outages if (row.source, row.cause) == (node, "stopped") and row.form not in NO_SERVICES)
-    done = (row for row in own if row.ended and row.is_end_seen and row.target != node and not row.is_partial)
-    return [row for row in done if 0 <= at - row.began <= RESTART_S and (row.seconds or 0.0) <= RESTART_S]
-
-
 def is_lasting(outage: Row) -> bool:
     """Return whether a service is known to be still down when the logs end."""
     return outage.ended is None and not (outage.is_removed or outage.is_partial)
 
 
-def bound_by_cause(outage: Row, caused: Iterable[float]) -> Row:
-    """Return an outage that a monitor found, begun no earlier than the first act that `caused` it."""
+def bound_by_cause(outage: Row, caused: Iterable[float], ended: Iterable[float] = ()) -> Row:
+    """Return an outage that may have begun with the act that `ended` its process, but not before it was `caused`."""
+    earliest = coalesce(outage.earliest, -inf)
+    if outage.cause == "failed" and (acts := [at for at in ended if MOMENT_S < earliest - at <= DYING_S]):
+        return outage._replace(earliest=max(acts))
     at = min(caused, default=-inf)
     if outage.sign != "monitor" or not coalesce(outage.earliest, inf) < at <= outage.latest:
         return outage

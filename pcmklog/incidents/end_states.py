@@ -10,22 +10,23 @@ from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.observed import EndState, NodeEndState, ServiceEndState
 from pcmklog.incidents.downtime import is_lasting
 from pcmklog.incidents.grouping import Incident
+from pcmklog.incidents.stuck_nodes import find_lasting_faults
 from pcmklog.ingest.files.excerpts import is_excerpt
-from pcmklog.model import GRAVE, Finding
+from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance
-from pcmklog.rules.engine.causes import load_graph
 from pcmklog.state.membership.retired import find_retired_nodes
+from pcmklog.state.nodes.absences import Absence
 from pcmklog.state.nodes.away import find_last_run, list_quorum_losses
-from pcmklog.state.nodes.presence import NodeState, find_node_states
+from pcmklog.state.nodes.presence import NodeState, find_node_states, lacks_pacemaker
 from pcmklog.state.resources.places import Place, find_places, find_requested_stops
 from pcmklog.state.resources.tables import NO_SERVICES
 from pcmklog.state.sequences.coverage import find_coverage
-from pcmklog.state.sequences.daemon_run import MCP
 from pcmklog.store import Store
 from pcmklog.words import natural
 
 SAME_LOSS_S = 5.0  # between the loss of the quorum, its finding, and the leaving of the last voter
 RETURN_S = 600.0  # that a server may take to boot and rejoin
+JOIN_S = 20.0
 SHUTDOWN_S = 60.0  # from the stop of a service to that of Pacemaker
 WORST_FIRST = ("down", "unpromoted", "unknown", "stopped", "removed", "running")
 
@@ -82,30 +83,37 @@ def _list_services(
 def _list_nodes(store: Store, incidents: Sequence[Incident], by_id: Mapping[str, Finding]) -> Iterator[NodeEndState]:
     """Yield the state of the nodes that were absent during an incident, or that one has kept out of the cluster."""
     losses = list_quorum_losses(store) if incidents else []
+    lasting = find_lasting_faults(store, by_id.values())
     for node, state in find_node_states(store).items():
-        failed = _list_last_failures(store, state, by_id.values())
         own = tuple(
             incident.id
             for incident in incidents
-            if any(absence.node == node for absence in incident.absences)
-            or _lacks_pacemaker(state, incident, by_id)
-            or _has_left_service(state, incident)
-            or not failed.isdisjoint(incident.findings)
-            or _has_failed_to_return(state, (by_id[name] for name in incident.findings))
+            if not lasting.get(node, set()).isdisjoint(incident.findings)
+            or _has_left_in(state, incident)
             or (_has_cost_quorum(state, losses, incident, by_id) and node not in find_retired_nodes(store))
         )
         if own and state.state != "unknown":
-            judge = _has_stopped_itself if state.state == "stopped" else _has_failed_to_return
-            has_failed = judge(state, by_id.values())
-            basis = cite("inferred", None, state.since, node)
             yield NodeEndState(
                 name=node,
-                state=state._replace(is_pacemaker_unseen=True) if failed else state,
+                state=state._replace(state="broken pacemaker")
+                if node in lasting and state.state == "member"
+                else state,
                 incidents=own,
                 is_premature=_ends_too_soon(store, state),
-                has_failed=has_failed,
-                **basis,
+                has_failed=node in lasting,
+                may_be_joining=_has_just_booted(store, state),
+                **cite("inferred", None, state.since, node),
             )
+
+
+def is_without_pacemaker(store: Store, absence: Absence, states: Iterable[EndState]) -> bool:
+    """Return whether only Corosync came back after an absence: Pacemaker did not start, or failed at once."""
+    own = (
+        one.state for one in states if isinstance(one, NodeEndState) and one.has_failed and one.state.absence == absence
+    )
+    is_broken = any(one.state in ("broken pacemaker", "no pacemaker") for one in own)
+    run = find_last_run(store, absence.node, "controller", inf) if is_broken else None
+    return (is_broken and not (run and (run.ready or -inf) > absence.left)) or lacks_pacemaker(store, absence)
 
 
 def find_fenced_off(store: Store, primaries: Collection[str] = ()) -> dict[str, str]:
@@ -132,45 +140,25 @@ def _ends_too_soon(store: Store, state: NodeState) -> bool:
     return extent is not None and extent[1] - max(state.absence.left, state.absence.fenced or 0.0) < RETURN_S
 
 
-def _list_last_failures(store: Store, state: NodeState, findings: Iterable[Finding]) -> set[str]:
-    """Return the findings with which the last run of Pacemaker on a member gave up on one of its daemons."""
-    codes = *load_graph().respawns, *load_graph().fatal_stops
-    own = [one for one in findings if one.node == state.node and one.code in codes and one.severity in GRAVE]
-    run = find_last_run(store, state.node, MCP, inf) if own and state.state == "member" else None
-    return {one.id for one in own if run and (run.began or inf) <= (one.until or one.at or 0.0)}
+def _has_just_booted(store: Store, state: NodeState) -> bool:
+    """Return whether the logs end before the new Corosync of a fenced node can have found its peers."""
+    booted = state.absence.booted if state.absence and state.absence.fenced and state.state == "separated" else None
+    return booted is not None and not find_coverage(store).covers(booted, JOIN_S)
 
 
-def _lacks_pacemaker(state: NodeState, incident: Incident, by_id: Mapping[str, Finding]) -> bool:
-    """Return whether the last Pacemaker of a node ended in an incident, or before one that is about that node."""
-    if state.state != "no pacemaker" or state.node not in incident.nodes:
-        return False
-    fault = by_id[incident.headline]
-    is_later = fault.node == state.node and not fault.resources and (fault.at or 0.0) > (state.since or inf)
-    return is_later or incident.covers(state.since)
+def _has_left_in(state: NodeState, incident: Incident) -> bool:
+    """Return whether a node, or its last Pacemaker, left in an incident."""
+    if state.state == "no pacemaker" and state.node in incident.nodes and incident.covers(state.since):
+        return True
+    return any(absence.node == state.node for absence in incident.absences) or has_left_service(state, incident)
 
 
-def _has_left_service(state: NodeState, incident: Incident) -> bool:
+def has_left_service(state: NodeState, incident: Incident) -> bool:
     """Return whether a node is out since it stopped a service that is still down."""
     left = state.since or (state.absence and state.absence.left)
     own = (row for row in incident.outages if (row.source, row.cause, row.role) == (state.node, "stopped", "started"))
     is_out = state.state in ("no pacemaker", "stopped", "down")
     return is_out and any(is_lasting(row) and 0 <= (left or inf) - row.began <= SHUTDOWN_S for row in own)
-
-
-def _has_stopped_itself(state: NodeState, findings: Iterable[Finding]) -> bool:
-    """Return whether a fatal error led to the last stop of the cluster on a node."""
-    own = (one for one in findings if one.node == state.node and one.code in load_graph().fatal_stops)
-    return any(abs((state.since or inf) - (one.until or one.at or 0.0)) <= SAME_LOSS_S for one in own)
-
-
-def _has_failed_to_return(state: NodeState, findings: Iterable[Finding]) -> bool:
-    """Return whether a node that is still out has had a fault since it left, as one in its startup."""
-    if state.absence is None or state.absence.rejoined is not None or state.state == "member":
-        return False
-    if state.state == "separated" and state.absence.booted is None:  # it never went away to come back
-        return False
-    faults = (one for one in findings if one.node == state.node and one.severity in ("critical", "error"))
-    return any(one.at is not None and one.at > state.absence.left for one in faults)
 
 
 def _has_cost_quorum(

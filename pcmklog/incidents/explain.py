@@ -6,22 +6,23 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from math import inf
 
-from pcmklog.database.rows import coalesce
+from pcmklog.database.rows import coalesce, group_rows
 from pcmklog.incidents.assessment import ReadLine
-from pcmklog.incidents.claims.observed import EndState, NoOutage
+from pcmklog.incidents.claims.base import cite
+from pcmklog.incidents.claims.observed import EndState, NoOutage, ServicesMoved
 from pcmklog.incidents.diagnosis.kept import Diagnoses
-from pcmklog.incidents.downtime import list_down_meanwhile, list_moves_before, merge_outages
-from pcmklog.incidents.end_states import find_end_states
+from pcmklog.incidents.downtime import list_down_meanwhile, merge_outages
+from pcmklog.incidents.end_states import find_end_states, is_without_pacemaker
 from pcmklog.incidents.findings.clusters import Cluster
 from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.incident_report import IncidentReport, arrange_claims
 from pcmklog.incidents.next_step import add_actions
+from pcmklog.incidents.orderly_moves import list_absences_at_begin, list_orderly_moves
 from pcmklog.incidents.takeover_claims import list_database_claims
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Evidence, Finding, Line
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.engine.limit import MAX_EVIDENCE
-from pcmklog.state.nodes.presence import lacks_pacemaker
 from pcmklog.state.resources.tables import NO_SERVICES, list_outages
 from pcmklog.state.resources.witnesses import read_witnesses
 from pcmklog.store import Store
@@ -89,7 +90,7 @@ def _explain_cluster(
         has_leads = place < MIN_DIAGNOSED and not is_excerpt(store)
         diagnosis = diagnoses.find(incident, by_id, has_leads=has_leads) if incident.id in diagnosed else None
         others = () if incident.outages else list_outages(store)
-        moves = list_moves_before(others, by_id[incident.headline].node, incident.began or inf) if diagnosis else []
+        moves = list_orderly_moves(store, incident, by_id[incident.headline].node) if diagnosis else []
         moves = [row for row in moves if not any(row in one.outages for one in own)]
         down = list_down_meanwhile((row for row in others if row not in moves), incident.began, incident.ended)
         is_known = are_services_logged and not incident.outages and _would_show_outage(store, incident)
@@ -101,13 +102,21 @@ def _explain_cluster(
         is_doubted = any(isinstance(one, NoOutage) and not one.are_services_logged for one in report.impact)
         is_vacuous = is_excerpt(store) or (is_doubted and bool(of_databases))  # its primary is known to have run
         owners = _list_owners(incident, down, own) if down and diagnosis else ()
+        absences = () if incident.outages or not diagnosis else (*list_absences_at_begin(store, incident),)
+        moved = [
+            ServicesMoved(outages=(*merge_outages(rows),), **cite("logged", rows[0].began_event))
+            for rows in group_rows(moves, "source").values()
+        ]
         impact = tuple(
-            replace(one, moves=(*merge_outages(moves),), owners=owners, is_vacuous=is_vacuous)
+            replace(one, has_moves=bool(moves), absences=absences, owners=owners, is_vacuous=is_vacuous)
             if isinstance(one, NoOutage)
             else one
-            for one in (*report.impact, *of_databases)
+            for one in (*moved, *report.impact, *of_databases)
         )
-        returns = tuple(replace(one, lacks_pacemaker=lacks_pacemaker(store, one.absence)) for one in report.returns)
+        returns = tuple(
+            replace(one, lacks_pacemaker=is_without_pacemaker(store, one.absence, states[incident.id]))
+            for one in report.returns
+        )
         yield add_actions(store, replace(report, impact=impact, returns=returns, state=tuple(states[incident.id])))
 
 

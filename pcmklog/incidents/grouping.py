@@ -22,11 +22,14 @@ from typing import TYPE_CHECKING, NamedTuple
 from pcmklog.incidents.downtime import is_lasting
 from pcmklog.incidents.impact import get_impact
 from pcmklog.incidents.outage_owners import Owner, assign_outages, list_halts, select_shut_down
+from pcmklog.incidents.stuck_nodes import find_lasting_faults
+from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import SEVERITIES, Finding, Line
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.engine import causes
 from pcmklog.rules.engine.periods import Periods
 from pcmklog.state.disruptions import RELAPSE_S, Disruptions, Harm, Recovery, find_disruptions, judge_restart
+from pcmklog.state.fact import Fact
 from pcmklog.state.nodes.absences import Absence, list_absences
 from pcmklog.state.placement.history import find_input, load_cib
 from pcmklog.state.resources.places import ServiceHistory, read_service_history
@@ -103,6 +106,7 @@ class History(NamedTuple):
     list_absences: Callable[[Iterable[str], float, float], list[Absence]] = lambda *_: []
     load_ties: Callable[[], Ties] = dict
     load_services: Callable[[], ServiceHistory] = lambda: ServiceHistory({}, {})
+    lasting: frozenset[str] = frozenset()  # the findings that keep a node out up to the end
 
 
 def find_incidents(store: Store, findings: Sequence[Finding]) -> list[Incident]:
@@ -111,7 +115,8 @@ def find_incidents(store: Store, findings: Sequence[Finding]) -> list[Incident]:
     absences, ties = partial(list_absences, store), cache(partial(_load_ties, store))
     services = partial(read_service_history, store)
     history = History(find_disruptions(store), outages, select_shut_down(store, outages), absences, ties, services)
-    return group_findings(findings, history)
+    lasting = {} if is_excerpt(store) else find_lasting_faults(store, findings)
+    return group_findings(findings, history._replace(lasting=frozenset().union(*lasting.values())))
 
 
 def _load_ties(store: Store) -> Ties:
@@ -191,6 +196,8 @@ class _Draft:
         near = self._history.list_absences(nodes, began - BEFORE, min(ended + NEAR, max(owner.over, ended)))
         absences = tuple(one for one in near if not one.is_planned or one.left <= ended + 1)
         incident = replace(_build_incident(self._findings, outages), began=began, ended=ended, absences=absences)
+        if not self._history.lasting.isdisjoint(incident.findings):
+            return replace(incident, recovery=Recovery(Fact.no()))
         until = -inf if _is_aside(self._findings) else min(owner.over, owner.ended + NEAR)
         judge = self._history.disruptions.judge_recovery
         recovery = judge(owner.began, self._last, until, self._list_ends(incident), self._is_own)
@@ -253,7 +260,7 @@ def _only_shows_halt(group: Sequence[Finding], other: Sequence[Finding]) -> bool
 
 
 def order_incidents(incidents: Iterable[Incident], findings: Sequence[Finding]) -> list[Incident]:
-    """Sort and number incidents: the open ones before those that are over, then the gravest, then the latest.
+    """Sort and number incidents: the open ones, first those with a service down, then the gravest, then the latest.
 
     One that is only a state without a cause, and took no service down, comes after its equals.  A fault comes before
     the loss of quorum with which its cluster was shut down.
@@ -264,10 +271,11 @@ def order_incidents(incidents: Iterable[Incident], findings: Sequence[Finding]) 
 
     fatal = {finding.id for finding in findings if finding.variant == FATAL}
 
-    def rank(one: Incident) -> tuple[bool, int, bool, bool, float]:
+    def rank(one: Incident) -> tuple[bool, bool, int, bool, bool, float]:
         is_mere_state, is_over = one.root in states and not one.outages, bans.isdisjoint(one.findings)
         return (
             not one.is_open and (one.headline not in fatal or one.recovery.fact.is_yes),
+            not (one.is_open and any(map(is_lasting, one.outages))),
             -SEVERITIES.index(one.severity),
             is_mere_state,
             is_over and bool(bans) and not one.outages,

@@ -8,18 +8,19 @@ from pcmklog.incidents.claims import AnyClaim, concluded
 from pcmklog.incidents.claims.observed import Found, NodeEndState, NoPlace, ProgramLogged, RuleStates
 from pcmklog.incidents.diagnosis.catalogue import fill_entry, get_entry
 from pcmklog.incidents.downtime import REACTION_S
+from pcmklog.incidents.end_states import has_left_service
 from pcmklog.incidents.failures.reasons import classify_reason, extract_arguments
 from pcmklog.incidents.grades import is_meaning_of_line
 from pcmklog.incidents.impact import describe_effect, get_impact
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.lessons import find_reason_lesson
+from pcmklog.incidents.open_failures import OF_ONE_RESOURCE
 from pcmklog.incidents.outage_sentences import describe_harm
 from pcmklog.rules.advice.render import PLACEHOLDER
 from pcmklog.rules.engine.causes import is_mismatch, is_setting, load_graph
-from pcmklog.words import NOBODY, listing
+from pcmklog.words import NOBODY, listing, natural
 
 LISTS = ("nodes", "missing", "targets")  # the fields that a headline enumerates
-OF_ONE_RESOURCE = ("address", "pid", "process")  # needs that no two resources share
 CHANGES = (concluded.EffectStands, concluded.ParameterChanged)
 GENERAL = (concluded.NodeUnavailable, RuleStates, NoPlace, Found)
 """The claims that say less than any other on the same cause, the least telling last."""
@@ -85,25 +86,77 @@ def _describe_fault_and_cause(report: IncidentReport, because: str) -> str:
 def _has_stayed_out(node: NodeEndState, report: IncidentReport) -> bool:
     """Return whether a node has been out ever since an incident, and not since a later one."""
     left = node.state.since or (node.state.absence and node.state.absence.left)
-    is_own = bool(left and left <= (report.incident.ended or 0.0) + REACTION_S)
+    is_own = node.state.state == "broken pacemaker" or bool(
+        left and left <= (report.incident.ended or 0.0) + REACTION_S
+    )
     return is_own and not (node.is_well or node.is_premature)
 
 
 def describe_for_customer(report: IncidentReport, title: str) -> str:
     """Return a headline with what a reader of nothing else would miss: an unexplained trigger, or the causes."""
+    if report.locked_out or report.open_failures:
+        return _describe_each_fault(report)
     if describe_harm_and_cause(report):
-        trigger = report.open_trigger
-        is_named = trigger and get_impact(trigger.finding.code).text
-        return f"{describe_effect([trigger.finding], is_opening=True)}. {title}" if trigger and is_named else title
+        return f"{_describe_occasion(report)} {title}".lstrip()
     clauses = [*dict.fromkeys(filter(None, map(name_cause, list_separate_changes(report))))]
+    harm = describe_harm(report.outages, report.state)
     if len(clauses) > 1:
         return f"{title} There were separate causes: {'; '.join(clauses)}."
+    if harm and (barriers := _name_barriers(report)):
+        return f"{_describe_occasion(report)} {harm} No node was left to run on: {barriers}.".lstrip()
     is_deeper = any(
         isinstance(one, RuleStates | concluded.Conclusion) and not isinstance(one, CHANGES)
         for one in report.select_graded("cause")
     )
     because = (is_deeper or is_caused_by_change(report)) and name_main_cause(report)
     return f"{title} The cause: {because}." if because else title
+
+
+def _name_barriers(report: IncidentReport) -> str:
+    """Return what kept a service from each of several nodes, if nothing else is the cause."""
+    reasons = [one.reason for one in report.select_graded("cause") if isinstance(one, NoPlace) and not one.reason.after]
+    nodes = sorted({one.node for one in reasons if one.node}, key=natural)
+    if len(nodes) < max(2, len(reasons)) or name_main_cause(report):
+        return ""
+    if all(one.kind == "health" for one in reasons):
+        attributes = listing(sorted({name for one in reasons for name in one.attributes}))
+        return f"node-health-strategy bars {listing(nodes)} because of the value of {attributes}"
+    return "; ".join(one.text for one in reasons)
+
+
+def _describe_occasion(report: IncidentReport) -> str:
+    """Return what took a service down that the cause then kept from coming back."""
+    if (trigger := report.open_trigger) and get_impact(trigger.finding.code).text:
+        return f"{describe_effect([trigger.finding], is_opening=True)}."
+    nodes = (one for one in report.state if isinstance(one, NodeEndState) and not one.has_failed)
+    stopped = [one.name for one in nodes if has_left_service(one.state, report.incident)]
+    is_barred = any(isinstance(one, NoPlace) for one in report.select_graded("cause"))
+    return f"Pacemaker was stopped on {listing(stopped)}." if stopped and is_barred else ""
+
+
+def _describe_each_fault(report: IncidentReport) -> str:
+    """Return what each change did to its resource, and which failures are left without a cause."""
+    changes = (
+        one
+        for one in (*report.cause, *report.nearby)
+        if isinstance(one, concluded.EffectStands) and one.role == "cause"
+    )
+    sentences = [
+        f"The cluster could not log in to {one.user}, and treated it as failed, because {name_cause(one)}."
+        if one.user == report.locked_out
+        else f"{one.user} failed because {name_cause(replace(one, user='it'))}."
+        for one in changes
+    ]
+    if failures := name_open_failures(report):
+        sentences.append(f"Separately, {failures}; the reason for that is not known.")
+    return " ".join(sentences)
+
+
+def name_open_failures(report: IncidentReport) -> str:
+    """Return the failures that the cause does not explain, as a clause."""
+    return listing(
+        f"{one.resources[0]} failed" if one.resources else describe_effect([one]) for one in report.open_failures
+    )
 
 
 def list_separate_changes(report: IncidentReport) -> list[AnyClaim]:
@@ -129,6 +182,8 @@ def _belongs_in_headline(report: IncidentReport) -> bool:
 
 def has_several_harms(report: IncidentReport) -> bool:
     """Return whether no one cause explains all: changes hit several things, or one service beside a lost node."""
+    if report.open_failures:
+        return True
     causes = [claim for claim in report.select_graded("cause") if claim.role == "cause"]
     users = {claim.user.lower() for claim in causes if isinstance(claim, concluded.EffectStands)}
     if users:
@@ -167,6 +222,8 @@ def name_cause(claim: AnyClaim) -> str:
 def _name_conclusion(claim: AnyClaim) -> str:
     if isinstance(claim, concluded.Concluded):
         return fill_entry(claim.kind, "because", dict(claim.values))
+    if isinstance(claim, concluded.FileDiffers) and claim.node:
+        return f"{claim.path} on {claim.node} {'lacks a' if claim.is_missing else 'has a wrong'} line"
     if isinstance(claim, concluded.NodeUnavailable):
         return f"the cluster was not running on {claim.node}"
     if isinstance(claim, concluded.ParameterChanged):

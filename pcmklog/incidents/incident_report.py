@@ -9,7 +9,7 @@ from dataclasses import dataclass, field, replace
 from pcmklog.incidents.assessment import Assessment, ReadLine, grade_claims
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Claim, LogSpan, cite
-from pcmklog.incidents.claims.concluded import EffectStands, KnownProblem, goes_deeper
+from pcmklog.incidents.claims.concluded import EffectStands, KnownProblem, WrongNodeFenced, goes_deeper
 from pcmklog.incidents.claims.observed import (
     EndState,
     Found,
@@ -25,6 +25,7 @@ from pcmklog.incidents.grades import Grade, is_symptom
 from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.impact import get_impact
 from pcmklog.incidents.lessons import describe_risk, find_lesson
+from pcmklog.incidents.open_failures import list_open_failures
 from pcmklog.model import GRAVE, AdviceStep, Evidence, Finding
 from pcmklog.state.resources.blocked import REPORTING_VARIANTS
 from pcmklog.store import Row
@@ -32,6 +33,7 @@ from pcmklog.words import natural, told_on
 
 MAX_PREVENTION = 3
 MAX_RISKS = 3
+ENDINGS = ("killed", "stopped")
 NETWORK_PARTS = ("carrier", "interface")
 EARLIER_S = 1.0  # by which an outage ended before a fault, if it is not its impact
 
@@ -109,7 +111,22 @@ class IncidentReport:
     def open_trigger(self) -> Found | None:
         """The failure that exposed the cause, if nothing explains that failure itself."""
         only = self.trigger[0] if len(self.trigger) == 1 else None
+        if not self.trigger and any(
+            isinstance(one, WrongNodeFenced) and one.target == self.root.node for one in self.cause
+        ):
+            only = self.headline if self.headline.finding is self.root else None
         return only if isinstance(only, Found) and is_symptom(only.finding) and not only.finding.quote else None
+
+    @property
+    def open_failures(self) -> list[Finding]:
+        """The failures beside those that the cause explains."""
+        return [*list_open_failures(self.root, self.findings, [*self.cause, *self.nearby], self.incident.outages)]
+
+    @property
+    def locked_out(self) -> str:
+        """The resource that may be well, and only refuses the login of its agent; empty if there is none."""
+        edits = (one for one in self.cause if isinstance(one, EffectStands) and one.role == "cause")
+        return next((one.user for one in edits if one.part == "login rules"), "")
 
     def bind_day(self) -> AbstractContextManager[None]:
         """Return the context in which to word its claims: times of other days than the headline's get their date."""
@@ -184,7 +201,7 @@ class _Parts:
                 is_earlier=self._is_before_fault(row.ended, is_clean=row.cause == "stopped"),
                 **cite("logged" if row.basis == "seen" else "inferred", row.began_event, row.began, row.source),
             )
-            for row in merge_outages(bound_by_cause(one, self._date_causes(one)) for one in self.incident.outages)
+            for row in merge_outages(map(self._bound_by_acts, self.incident.outages))
         ]
         yield from sorted(outages, key=lambda claim: claim.is_earlier)
         if not outages:
@@ -201,11 +218,12 @@ class _Parts:
         for text, finding in [*risks.items()][:MAX_RISKS]:
             yield RuleStates(text=text, **cite("inferred", next(iter(finding.evidence), None)))
 
-    def _date_causes(self, outage: Row) -> Iterator[float]:
-        """Yield the times of the acts that hit a resource, or the network of its node."""
-        for claim in self.told.causes:
-            if isinstance(claim, EffectStands) and claim.at is not None and claim.node == outage.source:
-                yield from [claim.at] * (claim.user == outage.resource or claim.part in NETWORK_PARTS)
+    def _bound_by_acts(self, outage: Row) -> Row:
+        """Return an outage as the acts bound it that hit its resource, or the network of its node."""
+        acts = [one for one in self.told.causes if isinstance(one, EffectStands) and one.node == outage.source]
+        caused = (one.at for one in acts if one.user == outage.resource or one.part in NETWORK_PARTS)
+        ended = (one.at for one in acts if one.user == outage.resource and one.effect in ENDINGS)
+        return bound_by_cause(outage, filter(None, caused), filter(None, ended))
 
     def _is_before_fault(self, ended: float | None, *, is_clean: bool) -> bool:
         """Return whether an outage was over before the fault; a clean move may end in the moment that begins it."""
@@ -217,7 +235,7 @@ class _Parts:
         told = self.told
         is_left = told.is_coincidence and told.diagnosis.select("cause", "candidate")
         root = None if told.is_root_restated or is_left else self.root
-        placed = {one.id for one in (root, self.headline, told.prolonging, told.restart) if one}
+        placed = {one.id for one in (root, self.headline, told.prolonging, told.restart, told.failed_stop) if one}
         placed |= {claim.finding.id for claim in (*told.causes, *told.worse) if claim.finding}
         rest = (one for one in self.findings if one.id not in placed and one.severity != "info")
         return map(told.cite_finding, (*told.earlier, *rest))
@@ -225,7 +243,8 @@ class _Parts:
     def list_prevention(self) -> tuple[str, ...]:
         """Return how to prevent it; where the cause is known, what a rule says of its symptom is beside the point."""
         by_chain = [remedy.prevention for remedy in self.told.diagnosis.remedies if remedy.prevention]
-        findings = [*(() if by_chain else (self.told.prolonging, self.root)), *(one.finding for one in self.told.worse)]
+        findings = [] if by_chain else [self.told.prolonging, self.root, self.told.failed_stop]
+        findings += (one.finding for one in self.told.worse if not (by_chain and one.finding is self.told.restart))
         is_symptom = by_chain and self.headline is self.root
         findings += [self.headline] if find_lesson(self.headline, "repair") and not is_symptom else []
         lessons = (*by_chain, *(find_lesson(one, "prevent") for one in findings if one))

@@ -204,11 +204,14 @@ def _choose_actions(store: Store, report: IncidentReport) -> Iterator[Action]:
     yield from (*additions, *own) if is_only_search else (*own, *additions)
     yield from remedies
     yield from _repair_absent_nodes(report, remedies) if remedies else ()
-    if remedies and not own and (trigger := report.open_trigger):
-        subject = describe_subject(store, trigger.finding)
-        step = advise_without_cause(store, trigger.finding, subject, is_over=True, is_told=False)
+    unexplained = [*report.open_failures, *([trigger.finding] if (trigger := report.open_trigger) else ())]
+    for finding in unexplained if remedies and not own else ():
+        is_first = finding is report.root and not (trigger or is_restored(store, report))  # before a node is started
+        step = advise_without_cause(
+            store, finding, describe_subject(store, finding), is_over=not is_first, is_told=False
+        )
         if step and step.effect == "reads" and not any(map(PLACEHOLDER.search, step.command_lines)):
-            yield Action(step, restores=False)
+            yield Action(step, restores=is_first)
 
 
 def _only_asks(step: AdviceStep) -> bool:

@@ -103,7 +103,9 @@ def describe_claim(claim: AnyClaim) -> str:  # noqa: C901, PLR0911, PLR0912 - on
         case observed.ServiceDown():
             return describe_outage(claim.outage, is_only_started=claim.is_only_started)
         case observed.NoOutage():
-            return " ".join(filter(None, (claim.effect, describe_moves(claim.moves), _describe_no_outage(claim))))
+            return " ".join(filter(None, (claim.effect, _describe_no_outage(claim))))
+        case observed.ServicesMoved():
+            return describe_moves(claim.outages)
         case observed.PrimaryLost():
             return describe_data(claim)
         case observed.SecondaryMissing():
@@ -160,13 +162,12 @@ def _describe_no_outage(claim: observed.NoOutage) -> str:
     if names := claim.down_meanwhile:
         who = f"{list_first(names, MAX_NODES)} {'were' if len(names) > 1 else 'was'}"
         if claim.owners:
-            return (
-                f"{who} down at the same time; that outage belongs to incident {list_first(claim.owners, MAX_NODES)}."
-            )
+            owners = list_first(claim.owners, MAX_NODES)
+            return f"A separate outage of {list_first(names, MAX_NODES)} belongs to incident {owners}."
         return f"{who} down during that time, but the logs do not show that this incident was the reason."
     if claim.is_vacuous:
         return ""
-    if claim.moves:
+    if claim.has_moves:
         return "These logs record no other downtime in this incident." * claim.are_services_logged
     return NO_OUTAGE if claim.are_services_logged else NO_SERVICES
 
@@ -348,7 +349,7 @@ def describe_returns(returns: Iterable[observed.NodeReturned]) -> Iterator[str]:
         alike.setdefault((*times, claim.lacks_pacemaker), []).append(claim)
     for same in alike.values():
         nodes = {claim.absence.node: None for claim in same}
-        lack = ", but Pacemaker did not start" * same[0].lacks_pacemaker
+        lack = " with Corosync only: Pacemaker did not start" * same[0].lacks_pacemaker
         yield f"{listing(nodes)} {describe_return(same[0].absence, is_plural=len(nodes) > 1)}{lack}."
 
 
@@ -398,6 +399,8 @@ def _describe_place(place: Place, *, is_plural: bool) -> str:
 
 def _describe_node_state(state: NodeState, *, is_plural: bool) -> str:
     is_, has, its = ("are", "have", "their") if is_plural else ("is", "has", "its")
+    if state.state == "broken pacemaker":
+        return f"{has} Corosync running, but no working Pacemaker"
     if state.state == "no pacemaker" or state.absence is None:
         return f"{has} had no Pacemaker running since {clock(state.since)}"
     doubt = f", but these logs do not show {its} Pacemaker working" if state.is_pacemaker_unseen else ""

@@ -27,11 +27,13 @@ def read(tmp_path):
     return read_postmortem
 
 
-def test_a_node_without_pacemaker_is_told_beside_the_outage_of_another_incident(read):
+def test_a_node_without_pacemaker_is_told_before_the_finished_outage_of_another_incident(read):
     text = read("trio9102", 3)
     assert "books-db went down between 13:16:57 and 13:17:05" in text  # not before its stop
-    assert "kyiv is out of the cluster because pacemaker was not enabled" in text
-    assert "that outage belongs to incident i3" in text
+    assert "kyiv is out of the cluster because pacemaker was not enabled" in text.partition("##")[0]
+    assert "A separate outage of books belongs to incident i4" in text
+    assert "no service can fail over to kyiv" in text
+    assert "interrupted shop for 11 s and books for 5.6 s" in text
 
 
 def test_a_node_that_stopped_itself_is_started_after_the_repair(read):
@@ -42,6 +44,7 @@ def test_a_killed_service_is_not_blamed_on_the_corosync_of_another_node(read):
     first, _, other = read("trio9102", 9).partition("## Other incidents")
     assert "shop-web" not in first
     assert "shop-web was down for 15 s." in other
+    assert "Stop Pacemaker first, and Corosync only after it" in first
 
 
 def test_an_earlier_stop_on_another_node_is_not_asked_about(read):
@@ -49,7 +52,9 @@ def test_an_earlier_stop_on_another_node_is_not_asked_about(read):
 
 
 def test_full_shared_memory_explains_why_pacemaker_keeps_failing(read):
-    assert "1. Enlarge /dev/shm" in read("trio9102", 11)
+    text = read("trio9102", 11)
+    assert "/dev/shm was remounted with a size of only 12M" in text
+    assert text.index("mount -o remount,size=50% /dev/shm") < text.index("systemctl start")
 
 
 def test_all_misnamed_nodes_are_listed_and_the_loss_of_a_node_is_examined(read):
@@ -60,7 +65,10 @@ def test_all_misnamed_nodes_are_listed_and_the_loss_of_a_node_is_examined(read):
 
 
 def test_a_stale_health_attribute_is_deleted_on_every_node(read):
-    assert read("trio9102", 15).count("'#health-backup' --delete") == 3
+    text = read("trio9102", 15)
+    assert text.count("'#health-backup' --delete") == 3
+    assert text.count("repair what the health attribute reports") == 1
+    assert "**Trigger:** At 13:38:38" in text  # the attributes did nothing before
 
 
 def test_no_service_is_sent_back_to_a_node_with_the_same_fault(read):
@@ -72,7 +80,8 @@ def test_no_service_is_sent_back_to_a_node_with_the_same_fault(read):
 def test_the_return_of_another_service_does_not_end_a_hung_shutdown(read):
     text = read("pair9108", 8)
     assert "had recovered" not in text
-    assert "do not show its Pacemaker working" in text
+    assert "lima has Corosync running, but no working Pacemaker" in text
+    assert "systemctl restart pacemaker" in text  # a start would do nothing
     assert "Check that all nodes are online" in text
 
 
@@ -97,6 +106,7 @@ def test_pacemaker_gets_its_files_back(read):
 def test_separate_causes_are_told_apart_and_the_repair_comes_first(read):
     text = read("pair622", 12)
     assert "There were separate causes" in text
+    assert "Made worse by" not in text  # the stop that timed out is the failure
     assert text.index("back to 100 s") < text.index("Ask why books-db")
 
 
@@ -124,3 +134,42 @@ def test_an_old_change_is_not_why_a_node_is_out_after_a_later_fault(read):
     text = read("trio9102", 14, since=4)
     assert "Pacemaker on doha stayed down after a fatal error at 13:18:40" in text
     assert "is out of the cluster because" not in text
+
+
+def test_an_outage_may_begin_with_the_stop_whose_unit_ends_later(read):
+    text = read("pair9108", 3)
+    assert "shop-web went down between 13:13:52 and 13:13:57" in text
+    assert "nrpe" not in text
+
+
+def test_the_move_of_a_reboot_is_told_beside_the_outage_that_its_boot_caused(read):
+    assert "The orderly move away from kyiv at 13:19:5" in read("trio9102", 5)
+
+
+def test_a_boot_comes_before_the_start_that_failed_in_it(read):
+    text = read("pair9113", 9)
+    assert "prd7a booted at 16:20:51" in text
+    assert "if a name in corosync.conf does not resolve" in text
+
+
+def test_a_node_that_had_a_newer_release_may_have_booted_an_old_image(read):
+    text = read("pair9113", 15)
+    assert "started with Pacemaker 2.1.5, although it had run 3.0.0 before" in text
+    assert "Upgrade the schema" not in text
+
+
+def test_a_recovery_that_waited_for_another_service_says_so(read):
+    assert "The recovery of cache-kv waited until the start of portal-httpd timed out" in read("pair9113", 19)
+
+
+def test_of_two_edits_only_that_of_the_login_rules_explains_a_refused_login(read):
+    text = read("pair9121", 4)
+    assert "authentication_timeout" not in text
+    assert "Revert the edit of /srv/books/data/pg_hba.conf on the node that has books-fs mounted (last: prd7a)" in text
+    assert "Clients may have been served" in text
+
+
+def test_the_removed_address_of_a_service_does_not_explain_a_partition(read):
+    text = read("pair9121", 11)
+    assert "Separately, a network link" in text.partition("##")[0]
+    assert text.index("Find what took the link down") < text.index("Start the cluster on prd7b")

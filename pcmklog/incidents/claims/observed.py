@@ -202,9 +202,16 @@ class NoOutage(Claim):
     unplaced: tuple[str, ...] = ()  # the services that the CIB shows without a place
     effect: str = ""
     down_meanwhile: tuple[str, ...] = ()
-    moves: tuple[Row, ...] = ()  # the orderly outages with which its node left just before
+    has_moves: bool = False
+    absences: tuple[Absence, ...] = ()  # with which it began
     owners: tuple[str, ...] = ()  # the incidents that have all those outages
     is_vacuous: bool = False
+
+
+class ServicesMoved(Claim):
+    """The orderly `outages` with which services left one node, as rows of `merge_outages`."""
+
+    outages: tuple[Row, ...]
 
 
 class PrimaryLost(Claim):
@@ -253,6 +260,7 @@ class NodeEndState(Claim):
     incidents: tuple[str, ...]
     is_premature: bool = False
     has_failed: bool = False  # since it left
+    may_be_joining: bool = False  # the logs end just after its boot
 
     @property
     def is_well(self) -> bool:
@@ -284,5 +292,5 @@ Observation = (
     | FencingRequested | ShutdownRequested | PacemakerStarted | MovedOffFencedNode | Recovering | CleanedUp
     | FencingDelayed | StopTimedOut | NoPlace | ServiceDown | NoOutage | NodeReturned | EndState
     | NothingStandsOut | KernelFaultsAbsent | NodeBooted | ConsumerStarted | UnreadJobBegan | FilterDrops
-    | MountUserRan | PrimaryLost | SecondaryMissing
+    | MountUserRan | PrimaryLost | SecondaryMissing | ServicesMoved
 )  # fmt: skip

@@ -3,27 +3,33 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from itertools import islice
 from operator import itemgetter
 
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import cite
+from pcmklog.incidents.claims.concluded import Concluded
 from pcmklog.incidents.claims.observed import FencingDelayed, StopTimedOut
 from pcmklog.incidents.diagnosis.stated import list_stated
 from pcmklog.incidents.failures.subjects import find_beginning
 from pcmklog.incidents.grouping import Incident
 from pcmklog.model import Finding
+from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.fencing.requests import FencingRow, read_fencings
 from pcmklog.state.resources.failures import find_failures
 from pcmklog.store import Store
+from pcmklog.words import clock
 
 MAX_CLAIMS = 3
 SLACK_S = 2.0
+QUEUED_S, RESUMED_S = 15.0, 8.0  # the least wait of a recovery, and the most from its end to the start
 SHORTEST_S = 2.0  # a delay below this is not worth a sentence
 
 
 def find_aggravations(store: Store, incident: Incident, findings: Sequence[Finding]) -> list[AnyClaim]:
     """Return the first few things that made an incident worse; `findings` are its own."""
     found = [*_find_failed_fencing(store, incident), *_find_stop_timeouts(store, findings)]
+    found += islice(_find_queued_recoveries(store, incident), 1)
     found += (claim for finding in findings for claim in list_stated(store, finding, "worse"))
     return sorted(found, key=lambda claim: claim.at or 0.0)[:MAX_CLAIMS]
 
@@ -61,3 +67,21 @@ def _find_stop_timeouts(store: Store, findings: Sequence[Finding]) -> Iterator[A
         if began is not None and failure.ts - began >= SHORTEST_S:
             support = cite("logged", failure.events[0], began, failure.node)
             yield StopTimedOut(role="worse", resource=failure.rsc, seconds=failure.ts - began, **support)
+
+
+def _find_queued_recoveries(store: Store, incident: Incident) -> Iterator[AnyClaim]:
+    """Yield the hanging operations of other services: the DC plans anew only when all that it has begun is over."""
+    own = [row for row in incident.outages if row.cause == "failed" and row.fenced is None]
+    for row in own:
+        if not (row.noticed and row.requested) or row.requested - row.noticed < QUEUED_S:
+            continue
+        since = max(row.noticed + QUEUED_S, row.requested - RESUMED_S)
+        for one in find_failures(store):
+            is_other = one.timed_out and one.task != "monitor" and strip_instance(one.rsc) != row.resource
+            if not (is_other and one.ts and since <= one.ts <= row.requested):
+                continue
+            began = find_beginning(store, one.rsc, one.task, one.node, one.ts)
+            if began is not None and began <= row.noticed + RESUMED_S:
+                values = {"resource": row.resource, "operation": one.task, "first": one.rsc, "time": clock(one.ts)}
+                support = cite("inferred", one.events[0], one.ts, one.node)
+                yield Concluded(role="worse", kind="recovery-queued", values=(*values.items(),), **support)

@@ -46,6 +46,7 @@ from pcmklog.incidents.failures.subjects import BLOCKING, Subject, describe_subj
 from pcmklog.incidents.grades import ACTS, is_meaning_of_line, is_root_cause, is_symptom, quotes_program
 from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.leads.collect import Leads
+from pcmklog.incidents.open_failures import OF_ONE_RESOURCE
 from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.engine import causes
@@ -273,10 +274,11 @@ def _ask_other_harms(
         links = [link for link in links if not link.claims or link.claims[0].evidence not in acts]
         if proven := [link for link in links if link.has_role("cause")]:
             suspected = {_name_change(claim) for claim in _list_claims(chain) if claim.role == "candidate"}
+            is_apart |= not case.by_id[case.incident.root].resources and _is_confined(proven[0], finding)
             if (is_first and not is_apart) or (is_open and _name_change(proven[0].claims[0]) in suspected):
                 chain.append(answer._replace(links=(*proven,)))
             elif is_apart or (finding.operation == "monitor" and _has_role(chain, "cause")):
-                later.append(answer._replace(links=(*proven,)))
+                later += (answer._replace(links=(*proven,)), *_ask_why_stopped(case, finding))
             else:
                 worsening.append(answer._replace(links=(*proven,)))
         elif (
@@ -288,6 +290,19 @@ def _ask_other_harms(
     if _has_tested_cause(chain):
         chain = _drop_candidates(chain)
     return chain, later, worsening
+
+
+def _ask_why_stopped(case: Case, finding: Finding) -> Iterator[Answer]:
+    if finding.operation == "stop" and finding.node and finding.at is not None:
+        yield from follow_chain(
+            case, WhyPlanned(strip_instance(finding.resources[0]), "stop", finding.node, finding.at)
+        )
+
+
+def _is_confined(link: Link, finding: Finding) -> bool:
+    """Return whether a change hit a resource in a way that no node or link feels."""
+    state = link.claims[0]
+    return is_operation(finding) and isinstance(state, EffectStands) and state.part in OF_ONE_RESOURCE
 
 
 def _drop_candidates(chain: Iterable[Answer]) -> list[Answer]:

@@ -95,6 +95,8 @@ def _list_of_operation(failure: Failure) -> Iterator[Harm]:
     mounts = {one.resource: one for one in failure.mounts if one.resource != name}
     needs = [*(_list_running_needs(failure, at) if alive else ()), *failure.needs, *_list_own_names(failure)]
     needs += footprints.list_storage_needs([*needs, *footprints.list_error_needs(errors)], mounts.values())
+    if failure.reason == "login refused":
+        needs[:0] = (Need("login rules", file) for file in failure.subject.software.login_rules)
     runs = (run for run in list_runs(store) if run.resource in mounts)
     yield Harm(
         kind=kind,

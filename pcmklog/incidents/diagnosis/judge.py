@@ -261,7 +261,8 @@ class _Trial:
         if change.activity.tool in LOGS_REQUESTS and not (ties.repaired or self.entry.get("is_sudden")):
             accounts = {need.name for need in harm.needs if need.part == "account"}
             is_of_access = hit.change.kind in ("mode", "owner") and harm.reason != "owner or mode"
-            is_shown = ties.fits and (not is_of_access or bool(denies_access(self.act, accounts)))
+            is_closed = ties.followed and hit.is_explained and change.kind == "mode" and change.detail.endswith("00")
+            is_shown = ties.fits and (not is_of_access or is_closed or bool(denies_access(self.act, accounts)))
             return verdict._replace(is_witnessed=is_shown or (verdict.is_witnessed and change.call.program == "tee"))
         return (
             verdict._replace(is_witnessed=ties.followed and harm.alive is not None)

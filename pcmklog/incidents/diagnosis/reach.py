@@ -24,6 +24,7 @@ from pcmklog.state.host.commands.sweeps import may_sweep
 from pcmklog.state.host.filters.rules import is_in_network
 
 EXECUTED = ("agent", "program")
+BY_FILE_NAME = ("named", "login rules")
 OF_OPERATIONS = ("start", "stop", "run")  # the harms that a change `hits`, unless its entry names others
 OF_ANY_CHANGE = (
     None, "syntax", "login refused", "timeout", "missing module", "key mismatch", "certificate dates", "unusable key",
@@ -101,7 +102,7 @@ def _is_named(change: Change, need: Need) -> bool:
 def _covers(change: Change, need: Need) -> bool:
     """Return whether a change is on what is needed, or on a folder above it in a way that reaches it."""
     if not need.name.startswith("/") or not is_within(need.name, change.target):
-        return need.part == "named" and need.name == posixpath.basename(change.target) and "." in need.name
+        return need.part in BY_FILE_NAME and need.name == posixpath.basename(change.target) and "." in need.name
     depth = need.name.count("/") - change.target.count("/")
     if get_entry(change.kind).get("below") or change.is_recursive or depth == 0:
         return True

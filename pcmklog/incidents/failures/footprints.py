@@ -131,9 +131,8 @@ def list_daemon_needs(store: Store, unit: str, node: str | None) -> Iterator[Nee
     table = load_footprints()["daemon"][unit]
     yield Need("unit", unit)
     yield from _list_unit_files(unit)
-    yield from (
-        Need(part, name) for part in ("program", "file", "own", "package", "account") for name in table.get(part, ())
-    )
+    parts = "program", "file", "own", "package", "account", "shared memory"
+    yield from (Need(part, name) for part in parts for name in table.get(part, ()))
     if unit == "corosync":  # exec/logconfig.c: it does not start if it cannot open its log file
         rows = store.settings("corosync.conf", "logging.%", node) or store.settings("corosync.conf", "logging.%")
         logging = {row.path: row.value for row in rows}

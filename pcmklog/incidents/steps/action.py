@@ -54,6 +54,11 @@ def is_restored(store: Store, report: IncidentReport) -> bool:
     return is_known and not is_short and all(claim.is_well for claim in report.state)
 
 
+def is_broken(claim: EndState) -> bool:
+    """Return whether the Pacemaker of a node has failed without ending, so that a start would do nothing."""
+    return isinstance(claim, NodeEndState) and claim.state.state == "broken pacemaker"
+
+
 def list_reading_commands() -> list[str]:
     """Return the entries of the table of commands that change nothing."""
     return [name for name, entry in load_commands().items() if entry.default.effect == "reads"]

@@ -6,12 +6,15 @@ from collections.abc import Collection, Iterable, Iterator, Sequence
 from itertools import islice
 
 from pcmklog.incidents.claims.observed import NodeEndState
+from pcmklog.incidents.diagnosis.catalogue import get_step
 from pcmklog.incidents.downtime import is_lasting
+from pcmklog.incidents.end_states import has_left_service
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.steps.action import (
     CLEAN_UPS,
     STARTS,
     Action,
+    is_broken,
     is_doubted,
     is_restored,
     render_step,
@@ -71,6 +74,7 @@ def complete_actions(store: Store, report: IncidentReport, chosen: Sequence[Acti
     is_unsure = _is_end_unsure(report, actions, started)
     if (strays or ways_back or barriers or is_unsure) and (step := render_step(store, report.root, VERIFY, {})):
         is_urgent = any(one.restores for one in (*actions, *barriers)) or not is_unsure
+        is_urgent &= not any(one.step.commands and one.step.effect != "reads" and not one.restores for one in actions)
         closing.append(Action(step, restores=is_urgent and not is_restored(store, report)))
     return [*actions, *closing]
 
@@ -79,17 +83,16 @@ def _is_end_unsure(report: IncidentReport, actions: Sequence[Action], started: C
     """Return whether something is left to come back by itself: a node that is apart or may hang, or a service."""
     nodes = (one for one in report.state if isinstance(one, NodeEndState) and one.name not in started)
     is_apart = any(one.state.state == "separated" for one in nodes)
-    may_hang = any(is_doubted(one) and one.name in started for one in report.state)
+    may_hang = any((is_doubted(one) or is_broken(one)) and one.name in started for one in report.state)
     is_down = any(map(is_lasting, report.incident.outages)) and not any(one.restores for one in actions)
     return bool(may_hang or (report.grade == "cause" and (is_apart or is_down)))
 
 
 def _advise_return(store: Store, report: IncidentReport, started: Collection[str | None]) -> Iterator[Action]:
     """Yield the start of each node that was stopped on purpose, and whose services are down since."""
-    sources = {row.source for row in report.incident.outages if is_lasting(row) and row.cause == "stopped"}
     for one in report.state:
-        is_stopped = isinstance(one, NodeEndState) and one.is_well and one.state.state != "member"
-        if is_stopped and one.name in sources and one.name not in started and not is_excerpt(store):
+        is_stopped = isinstance(one, NodeEndState) and one.is_well and has_left_service(one.state, report.incident)
+        if is_stopped and one.name not in started and not is_excerpt(store):
             step = render_step(store, Finding(one.name, ""), RETURN, {"node": one.name})
             yield from [Action(step, (one.name,), restores=False)] if step else ()
 
@@ -117,6 +120,7 @@ def _advise_blocked_start(report: IncidentReport, node: str) -> AdviceStep | Non
 
 def _advise_start(store: Store, node: NodeEndState) -> AdviceStep | None:
     """Return the step that brings a node back, with the command for its stack."""
-    step = {"no pacemaker": START_PACEMAKER, "down": POWER_ON}.get(node.state.state, START_IF_AWAY)
+    steps = {"no pacemaker": START_PACEMAKER, "broken pacemaker": get_step("restart-pacemaker"), "down": POWER_ON}
+    step = steps.get(node.state.state, START_IF_AWAY)
     environment = detect_environment(store, Finding(node.name, ""))
     return find_first_safe_step(render_steps(f"1. {step}", environment, {"node": node.name}.get))

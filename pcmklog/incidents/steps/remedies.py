@@ -8,15 +8,17 @@ from typing import TYPE_CHECKING
 
 from pcmklog.incidents.claims.concluded import NodeUnavailable
 from pcmklog.incidents.claims.observed import ProgramLogged
-from pcmklog.incidents.diagnosis.catalogue import Remedy
+from pcmklog.incidents.diagnosis.catalogue import Remedy, get_step
 from pcmklog.incidents.diagnosis.citations import read_typed_commands
 from pcmklog.incidents.diagnosis.log_limits import SYSTEM_LOG
 from pcmklog.incidents.diagnosis.result import Diagnosis
+from pcmklog.incidents.downtime import is_lasting
 from pcmklog.incidents.failures.reasons import classify_reason
 from pcmklog.incidents.failures.subjects import BLOCKING, is_operation
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.steps.action import (
     Action,
+    is_broken,
     is_doubted,
     is_restored,
     only_runs,
@@ -46,11 +48,11 @@ COROSYNC_FILES = "/etc/corosync/"
 CLEAN_UP = "Then clear the failure, so that the cluster tries again:\n@clean-up"
 ALLOW = "Then clear the failure, so that <node> may run the resource again:\n@clean-up-on-node"
 CLEAR_MOVE = (
-    "An earlier move of <moved> left the constraint <constraint> in place; "
+    "The move of <moved> left the constraint <constraint> in place; "
     "remove it once everything works:\n@clear-moves resource=<moved>"
 )
 CLEAR_MOVE_FIRST = (
-    "Remove the constraint <constraint>, which an earlier move left behind; "
+    "Next, remove the constraint <constraint>, which the move of <moved> left behind; "
     "otherwise clearing the failure repeats that move:\n@clear-moves resource=<moved>"
 )
 DATA_GUARD = "error:data guard"
@@ -82,14 +84,15 @@ def apply_remedy(store: Store, report: IncidentReport, remedy: Remedy) -> Iterat
         elif is_operation(finding):
             steps += advise_recovery(store, blocked) if remedy.is_proven else ()
             restores |= len(steps) > 1
-            if left and steps[-1] == ALLOW:  # else the cleanup would move the service
-                steps.insert(-1, CLEAR_MOVE_FIRST)
+            if left and len(steps) > 1 and (steps[-1] == ALLOW or not any(map(is_lasting, report.incident.outages))):
+                steps.insert(-1, CLEAR_MOVE_FIRST)  # else the cleanup would move the service
                 values, left = values | {"constraint": left.id, "moved": left.resource}, None
         elif finding.node and _needs_start(report, finding) and "@restart-" not in remedy.step:
             is_loaded = values.get("path", "").startswith(COROSYNC_FILES) and has_pacemaker_started(
                 store, finding.node, finding.at
             )
-            steps.append(RESTART_CLUSTER if is_loaded else START_CLUSTER)
+            is_hung = any(is_broken(one) and one.name == finding.node for one in report.state)
+            steps.append(RESTART_CLUSTER if is_loaded else get_step("restart-pacemaker") if is_hung else START_CLUSTER)
     signs = *remedy.signs, *_list_error_signs(report, finding)
     if step := render_step(store, finding, "\n".join(steps), values, signs):
         nodes = remedy.values.get("node") or finding.node, *finding.nodes * bool(remedy.failure)

@@ -20,6 +20,7 @@ from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import AdviceStep, Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.advice.next_step import list_safe_steps
+from pcmklog.rules.engine.causes import is_service_end
 from pcmklog.state.host.boots.machine_history import read_machine_history
 from pcmklog.state.nodes.run_index import has_pacemaker_started
 from pcmklog.state.placement.history import find_input, load_cib
@@ -44,6 +45,10 @@ FIND_SIGNAL = (
     "[reads] A signal terminated <resource> on <node>, and these logs do not show who sent it. Ask who or which script "
     "was active on that node, and check for a crash or a memory shortage:\n@read-kernel-log"
 )
+ASK_ABOUT_END = (
+    "[reads] These logs do not show what ended <resource> on <node>. Ask who or which script was active there."
+)
+CHECK_KERNEL = "Also check for a crash or a memory shortage:\n@read-kernel-log"
 CORRECT = "[changes] Fix the problem on <node> that this error reports."
 
 
@@ -67,12 +72,20 @@ def advise_without_cause(
     if subject.is_operation and is_killed(finding.quote):
         return render_step(store, finding, FIND_SIGNAL, {})
     if subject.is_operation:
-        is_missing = subject.software.has_own_log and not has_service_log(store, subject)
-        return _ask_for_service_log(store, subject) if is_missing else None
+        return _advise_on_operation(store, subject)
     # Later steps that change something, or have no command, presuppose what the first one would have shown.
     reading = (step for step in steps if step.effect == "reads" and only_runs(step, list_reading_commands()))
     unanswered = (step for step in reading if not only_runs(step, answered))
     return next(unanswered, None)
+
+
+def _advise_on_operation(store: Store, subject: Subject) -> AdviceStep | None:
+    """Return the request for the log of a service; if the bundle has that, for who or what ended it."""
+    if subject.software.has_own_log and not has_service_log(store, subject):
+        return _ask_for_service_log(store, subject)
+    step = ASK_ABOUT_END if has_kernel_log(store, subject) else f"{ASK_ABOUT_END} {CHECK_KERNEL}"
+    is_gone = is_service_end(subject.finding) and subject.software.has_own_log
+    return render_step(store, subject.finding, step, {}) if is_gone else None
 
 
 def _ask_for_service_log(store: Store, subject: Subject) -> AdviceStep | None:

@@ -6,14 +6,17 @@ from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import replace
 from math import inf
 
+from pcmklog.incidents.assessment import is_refuted_loss
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import cite
-from pcmklog.incidents.claims.concluded import NotRuledOut, RecoveryWaited
+from pcmklog.incidents.claims.concluded import NotRuledOut, RecoveryWaited, WrongNodeFenced
 from pcmklog.incidents.claims.observed import CommandRun, Found, NodeReturned
 from pcmklog.incidents.diagnosis.citations import cite_change, read_typed_commands
+from pcmklog.incidents.end_states import is_without_pacemaker
 from pcmklog.incidents.grades import ACTS
 from pcmklog.incidents.impact import get_time_of_effect
 from pcmklog.incidents.incident_report import IncidentReport
+from pcmklog.incidents.orderly_moves import LEAVING_S, REJOINED_S, RESTART_S, list_absences_at_begin
 from pcmklog.incidents.story.entry import (
     CameBack,
     Consequences,
@@ -30,7 +33,7 @@ from pcmklog.rules.engine.causes import is_coincidence
 from pcmklog.state.config.changes import read_changes
 from pcmklog.state.config.origins import find_next_change
 from pcmklog.state.host.commands.kinds import is_command_of_kind
-from pcmklog.state.nodes.absences import Absence, read_absences
+from pcmklog.state.nodes.absences import Absence
 from pcmklog.state.nodes.returns import read_returns
 from pcmklog.state.resources.tables import NO_WRITES
 from pcmklog.store import Row, Store
@@ -38,8 +41,7 @@ from pcmklog.store import Row, Store
 # Weights.
 CHAIN, OUTAGE, CLUE, RETURN, CONSEQUENCES, LAST_START = 120, 100, 90, 80, 75, 70
 BY_SEVERITY = {"critical": 90, "error": 80, "warning": 65}
-EVENTS = (*ACTS, NodeReturned, RecoveryWaited)
-LEAVING_S, RESTART_S, REJOINED_S = 30.0, 180.0, 15.0  # how near the begin of an incident a node leaves and is back
+EVENTS = (*ACTS, NodeReturned, RecoveryWaited, WrongNodeFenced)
 SAME_ROW_S = 30.0  # within which consequences share an entry
 LAST_RUN = """
 select since, since_event from resource_run where resource = ? and role = ? and node = ? and since <= ?
@@ -70,9 +72,7 @@ def list_links(store: Store, report: IncidentReport) -> list[StoryEntry]:
 def _list_node_events(store: Store, report: IncidentReport, told: Collection[object]) -> Iterator[StoryEntry]:
     """Yield the orderly stops in or after which the incident began, and the returns of its nodes."""
     incident = report.incident
-    began, nodes = incident.began or inf, {*incident.nodes, *(row.source for row in incident.outages)}
-    near = (one for one in read_absences(store) if one.node in nodes and -LEAVING_S <= began - one.left <= RESTART_S)
-    own = [one for one in near if (one.rejoined or inf) >= began - REJOINED_S]
+    began, own = incident.began or inf, list_absences_at_begin(store, incident)
     planned = [one for one in own if one.is_planned]
     for away in own:
         typed = read_typed_commands(
@@ -84,9 +84,13 @@ def _list_node_events(store: Store, report: IncidentReport, told: Collection[obj
             yield StoryEntry(at, away.node, "left", NodeLeft(away.node, order, away.is_planned), proof, RETURN)
     returns = {one.absence: one for one in report.returns}
     for away in (one for one in planned if one.rejoined and one.rejoined > began and one not in returns):
-        returns[away] = NodeReturned(absence=away, **cite("logged", None, away.rejoined, away.node))
+        is_bare = is_without_pacemaker(store, away, report.state)
+        returns[away] = NodeReturned(
+            absence=away, lacks_pacemaker=is_bare, **cite("logged", None, away.rejoined, away.node)
+        )
     for away, claim in returns.items():
-        is_later_start = away.rejoined and (away.booted or inf) <= began  # the start of that boot is what failed
+        # The start of that boot is what failed, and the boot may be logged only after it.
+        is_later_start = away.rejoined and (away.left if away.is_planned else away.booted or inf) <= began
         yield _cite_return(store, replace(claim, absence=away._replace(booted=None)) if is_later_start else claim)
     if incident.recovered and incident.recovered > began + 1 and not (returns or incident.outages):
         yield StoryEntry(incident.recovered, None, "up", Recovered(), None, RETURN)
@@ -118,7 +122,7 @@ def _list_chains(report: IncidentReport) -> Iterator[StoryEntry]:
             is_link = claim.basis != "same time" and (kind != "cause" or claim.role == "cause" or claim in causes)
             yield _cite(claim, "fault" if claim in failures else kind, CHAIN) if is_link else _cite_unlinked(claim)
     yield from map(_cite_unlinked, report.nearby)
-    faults = (cite_finding(one) for one in (report.root, report.prolonging) if one)
+    faults = (cite_finding(one) for one in (report.root, report.prolonging) if one and not is_refuted_loss(one, causes))
     yield from (_cite(claim, "fault", CHAIN) for claim in (report.headline, *faults))
 
 

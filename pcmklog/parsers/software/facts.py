@@ -42,6 +42,7 @@ class Software:
     account: Mapping[str, str] = field(default_factory=dict)
     configuration: Sequence[str] = ()
     settings: Mapping[str, str] = field(default_factory=dict)
+    login_rules: Sequence[str] = ()
     folders: Sequence[str] = ()
     logs: Sequence[str] = ()
     log_path: str = ""

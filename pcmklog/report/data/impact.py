@@ -63,7 +63,7 @@ def _describe_node(claim: NodeEndState) -> Section:
     absence = claim.state.absence
     return {
         "node": claim.name,
-        "state": claim.state.state,
+        "state": "no pacemaker" if claim.state.state == "broken pacemaker" else claim.state.state,
         "booted": format_iso(absence and absence.booted),
         "rejoined": format_iso(absence and absence.rejoined),
         "well": claim.is_well,

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import islice
+from operator import itemgetter
 from pathlib import PurePosixPath
 
 from pcmklog.report import facts, wording
@@ -81,7 +82,7 @@ def _write_story(report: Report, incident: Incident) -> Iterator[str]:
         yield f"This part is about incident {incident['id']} only; see also *Other incidents* below."
     yield escape_markdown(f"All times are {wording.get_zone_name()}. {report['postmortem']['assumed']}")
     yield from _write_part("Impact", [write_text(_get_text(entry)) for entry in incident["impact"]])
-    yield from _write_part("Cause", _write_cause(incident))
+    yield from _write_part("Cause", [*_write_cause(incident), *_write_suspects(incident)])
     yield from _write_part("Timeline", _write_timeline(incident))
     yield from _write_part("State at the end of the logs", [write_text(" ".join(map(_get_text, incident["state"])))])
     steps = _list_steps(incident)
@@ -104,7 +105,7 @@ def _write_part(heading: str, blocks: Iterable[str]) -> list[str]:
     return [f"## {heading}", *own] if (own := [*filter(None, blocks)]) else []
 
 
-def _write_cause(incident: Incident) -> Iterator[str]:
+def _write_cause(incident: Incident, label: str = "") -> Iterator[str]:
     """Yield the cause with its grounds, or what is known without one.  A headline may be the cause itself."""
     causes = select_entries(incident, "cause")
     acted = min((one["at"] or "" for one in causes if "for_customer" in one), default=None)  # an act comes first
@@ -113,19 +114,34 @@ def _write_cause(incident: Incident) -> Iterator[str]:
     if is_concluded(incident):
         yield from _write_entries([*causes, *cited])
         return
-    yield _write_paragraph("", [*(one for one in causes if one not in effects), *select_entries(incident, "grounds")])
+    yield _write_paragraph(
+        label, [*(one for one in causes if one not in effects), *select_entries(incident, "grounds")]
+    )
     yield from _write_entries(cited)
     failures = [one for one in (*effects, *incident.get("failure", ())) if one.get("brief") != ""]
     yield _write_paragraph("Trigger", incident["trigger"])
-    failures = sorted(failures, key=lambda one: one["at"] or "")[:MAX_FAILURES]
+    failures = _sort_by_time(failures)[:MAX_FAILURES]
     yield _write_paragraph(
-        ("What followed" if incident.get("grade") == "cause" else "What failed") if failures else "",
+        "What failed" if failures else "",
         [*failures, *incident.get("reactions", ())],
     )
     yield _write_paragraph("Made worse by", incident["worse"])
-    if incident["suspects"] and (incident.get("not_established") or all(one["finding"] for one in causes)):
+
+
+def _write_suspects(incident: Incident) -> Iterator[str]:
+    is_open = incident.get("not_established") or all(one["finding"] for one in select_entries(incident, "cause"))
+    if incident["suspects"] and is_open and not is_concluded(incident):
         yield "The following may have led to the incident, but the logs do not prove this."
         yield from _write_entries(incident["suspects"])
+
+
+def _sort_by_time(entries: Iterable[Entry]) -> list[Entry]:
+    """Sort entries; one without a time, such as the second line of a quotation, stays behind the one before it."""
+    at, dated = "", []
+    for entry in entries:
+        at = entry["at"] or at
+        dated.append((at, entry))
+    return [entry for _, entry in sorted(dated, key=itemgetter(0))]
 
 
 def _is_effect(entry: Entry, acted: str | None) -> bool:
@@ -156,7 +172,8 @@ def _write_entries(entries: Iterable[Entry]) -> Iterator[str]:
 def _name_source(line: Row) -> str:
     """Return the place of a line as its reader finds it on the node; the page has the path in the bundle."""
     name = PurePosixPath(line["file"] or "").name
-    return escape_markdown(f"{name}{f' of {node}' if (node := line.get('node')) else ''}, line {line['line']}")
+    number = "" if line["line"] == 1 else f", line {line['line']}"  # the first one may stand for the whole file
+    return escape_markdown(f"{name}{f' of {node}' if (node := line.get('node')) else ''}{number}")
 
 
 def _write_timeline(incident: Incident) -> Iterator[str]:
@@ -215,11 +232,11 @@ def _write_others(report: Report, rows: Sequence[Row]) -> Iterator[str]:
             continue
         yield f"**{escape_markdown(full_stop(_get_text(one['title'])))}**"
         yield _write_paragraph("Impact", one["impact"])
-        yield _write_paragraph("Cause", [*select_entries(one, "cause"), *select_entries(one, "grounds")])
-        yield _write_paragraph("Trigger", one["trigger"])
+        yield from _write_cause(one, "Cause")
         yield _write_paragraph("State at the end of the logs", one["state"])
         yield from write_steps("**What to do:**", _list_steps(one))
         yield describe_command_zone(report, COMMAND.findall("".join(_list_steps(one))))
+        yield from write_steps("**How to prevent it:**", one["prevention"])
 
 
 def _list_steps(incident: Incident) -> list[str]:
@@ -252,6 +269,6 @@ def _describe_gaps(report: Report, told: Sequence[Incident]) -> Iterator[str]:
     """Yield what the logs lack of the time of the story."""
     times = [at for one in told for row in (one["title"], *_select_rows(one)) if (at := row["at"])]
     for row in facts.get_rows(report, "findings") if times else ():
-        is_gap = facts.is_log_gap(row) and row["at"] and not row["caused_by"]
+        is_gap = facts.is_log_gap(row) and row["at"] and not row["caused_by"] and row["severity"] != "info"
         if is_gap and row["at"] <= max(times) and min(times) <= (row["until"] or row["at"]):
             yield row["title"]

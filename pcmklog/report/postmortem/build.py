@@ -14,7 +14,8 @@ from pcmklog.model import GRAVE
 from pcmklog.report import facts, order, wording
 from pcmklog.report.facts import Report, Row
 from pcmklog.report.postmortem.anchors import resolve_heading
-from pcmklog.report.postmortem.incident import MAX_STATES, select_known_states, write_incident
+from pcmklog.report.postmortem.effects import MAX_STATES, select_known_states
+from pcmklog.report.postmortem.incident import write_incident
 from pcmklog.report.postmortem.overview import build_overview
 from pcmklog.report.postmortem.picture import PictureBuilder
 from pcmklog.report.postmortem.scope import (

@@ -5,37 +5,30 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
 from datetime import datetime
-from math import inf
 
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.concluded import Conclusion, EffectStands, KnownProblem, NotRuledOut
 from pcmklog.incidents.claims.observed import (
-    EndState,
     Found,
     HostRecorded,
-    NodeEndState,
     NoPlace,
-    PrimaryLost,
     RuleStates,
-    ServiceDown,
-    ServiceEndState,
 )
 from pcmklog.incidents.conclusions import describe_grounds, describe_mechanism, describe_reactions
 from pcmklog.incidents.grades import ACTS
 from pcmklog.incidents.headline import (
     describe_for_customer,
     describe_harm_and_cause,
-    has_several_harms,
     list_separate_changes,
     name_cause,
     name_main_cause,
+    name_open_failures,
 )
 from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.incidents.outage_sentences import describe_harm, describe_outage_briefly, describe_parts
+from pcmklog.incidents.outage_sentences import describe_harm
 from pcmklog.incidents.sentences import (
     Sentence,
     describe_claim,
-    describe_end_states,
     introduce_causes,
     introduce_claim,
     introduce_suspect,
@@ -43,23 +36,20 @@ from pcmklog.incidents.sentences import (
 )
 from pcmklog.model import SEVERITIES
 from pcmklog.report import wording
+from pcmklog.report.postmortem.effects import count_rest, write_impact, write_states
 from pcmklog.report.postmortem.numbers import describe_numbers
 from pcmklog.report.postmortem.types import Entry, Incident, make_entry
 from pcmklog.rules.advice.next_step import find_first_safe_step
 from pcmklog.state.resources.blocked import REPORTING_VARIANTS
-from pcmklog.state.resources.tables import Outage
-from pcmklog.store import Row
-from pcmklog.words import clock, day, format_iso, listing, local
+from pcmklog.words import day, format_iso, local
 
-MAX_OUTAGES = 6
 MAX_RELATED = 6
-MAX_STATES = 8
 MAX_SUSPECTS, SUSPECT_ROLES = 3, ("cause", "candidate", "before", "clue")
 DOUBTS = ("typed then", "undated", "only")  # grounds that say how well a cause is known
-LINKING_PARTS = ("agent", "parameter", "folder", "runtime", "configured", "storage", "firewall")
+LINKING_PARTS = ("agent", "parameter", "folder", "runtime", "configured", "storage", "firewall", "login rules")
 """Parts that say why a changed thing matters, which its name does not show."""
 OPEN_TRIGGER = "The reason for that is not known."
-EARLIER = "Before this fault, "
+OPEN_FAILURE = "It is not established why {failures}; treat that as a separate fault."
 
 
 def write_incident(report: IncidentReport, number: int, local_time: str | None, *, is_alone: bool) -> Incident:
@@ -103,13 +93,13 @@ def _write_parts(report: IncidentReport, number: int, local_time: str | None, *,
         "cluster": report.cluster,
         "date": "" if headline.finding.at is None else day(headline.finding.at),
         "title": heading,
-        "impact": _write_impact(report),
+        "impact": write_impact(report),
         "trigger": _write_triggers(report),
         "grade": report.grade,
         "failure": [*failure, *(entry.copy() for entry in cause if entry["grade"] == "failure")],
         "cause": cause,
         "not_established": _describe_lack(report),
-        "grounds": _write_grounds(report),
+        "grounds": [*_write_grounds(report), *_write_open_failures(report)],
         "reactions": [make_entry(text, basis="inferred") for text in describe_reactions(report.findings)],
         "suspects": [*_write_suspects(report, proof)],
         "evidence": evidence,
@@ -117,7 +107,7 @@ def _write_parts(report: IncidentReport, number: int, local_time: str | None, *,
         "worse": [_write_claim(report, claim) for claim in report.worse],
         "related": _write_related(report),
         "ruled_out": [_write_claim(report, claim) | {"at": None} for claim in report.ruled_out],
-        "state": _write_states(report, is_alone=is_alone),
+        "state": write_states(report, is_alone=is_alone),
         "actions": [step.text for step in report.actions],
         "steps_of": (headline.finding if is_about_headline else report.root).id,
         "now": [step.text for step in report.now],
@@ -136,7 +126,7 @@ def _write_parts(report: IncidentReport, number: int, local_time: str | None, *,
 
 def _write_triggers(report: IncidentReport) -> list[Entry]:
     entries = [_write_claim(report, claim, has_line=True) for claim in report.trigger]
-    if report.open_trigger:
+    if report.open_trigger and entries:
         entries.append(make_entry(OPEN_TRIGGER, basis="not in the logs"))
     return entries
 
@@ -147,10 +137,17 @@ def _write_grounds(report: IncidentReport) -> list[Entry]:
     first = next((claim for claim in causes if claim.basis == "inferred" and claim.role == "cause"), None)
     if first is None:
         return []
-    mechanism = "" if has_several_harms(report) else describe_mechanism(first)  # it would seem to be of the last
+    mechanism = (
+        "" if list_separate_changes(report)[1:] else describe_mechanism(first)
+    )  # it would seem to be of the last
     doubts = describe_grounds(replace(first, grounds=tuple(one for one in first.grounds if one.kind in DOUBTS)))
     text, brief = (f"{mechanism} {tests}".strip() for tests in (describe_grounds(first), doubts))
     return [make_entry(text) | {"for_customer": brief, "brief": brief}] if text else []
+
+
+def _write_open_failures(report: IncidentReport) -> list[Entry]:
+    failures = name_open_failures(report)
+    return [make_entry(OPEN_FAILURE.format(failures=failures), basis="not in the logs")] if failures else []
 
 
 def _describe_lack(report: IncidentReport) -> str:
@@ -208,30 +205,6 @@ def _write_claim(report: IncidentReport, claim: AnyClaim, *, has_line: bool = Fa
     return _make_entry(report, claim, sentence, has_line=has_line)
 
 
-def _write_impact(report: IncidentReport) -> list[Entry]:
-    # Services that went down in the same second waited for the same things.
-    firsts = {int(claim.outage.began): claim for claim in reversed(report.outages)}.values()
-    outages: list[Entry] = []
-    for claim in report.outages:
-        parts = describe_parts(claim.outage) if claim in firsts else ""
-        lead = EARLIER * claim.is_earlier
-        own = (one for one in report.takeovers if _is_part_of(one.takeover.outage, claim.outage))
-        data = [*filter(None, map(describe_claim, own))]
-        full = " ".join(filter(None, (lead + describe_claim(claim), parts, *data)))
-        brief = " ".join((lead + describe_outage_briefly(claim), *data))
-        words: Entry = make_entry(full, basis=claim.basis) | {"for_customer": brief, "brief": brief}
-        outages.append(words | {"is_minor": True} if outages and not data else words)
-    others = (claim for claim in report.impact if not isinstance(claim, ServiceDown | PrimaryLost))
-    return [
-        *_limit(outages, MAX_OUTAGES, "outage"),
-        *(make_entry(text, basis=one.basis) for one in others if (text := describe_claim(one))),
-    ]
-
-
-def _is_part_of(outage: Outage, merged: Row) -> bool:
-    return outage.resource in merged.resources and bool(merged.began <= outage.began <= (merged.ended or inf))
-
-
 def _write_causes(report: IncidentReport, claims: Sequence[AnyClaim], *, is_nearby: bool) -> Iterator[Entry]:
     diagnosis = report.diagnosis
     shows_root = report.prolonging is not None or not (diagnosis and diagnosis.select("cause"))
@@ -277,46 +250,7 @@ def _repeats_headline(claim: AnyClaim, because: str, commands: Collection[object
 def _write_related(report: IncidentReport) -> list[Entry]:
     gravest = sorted(report.related, key=lambda claim: -SEVERITIES.index(claim.finding.severity or "info"))
     entries = [_write_claim(report, claim) for claim in gravest[:MAX_RELATED]]
-    return [*sorted(entries, key=lambda entry: entry["at"] or ""), *_count_rest(len(gravest) - MAX_RELATED, "finding")]
-
-
-def _write_states(report: IncidentReport, *, is_alone: bool) -> list[Entry]:
-    """Return the last states; they share sentences only where no other incident may have named one of them."""
-    known = select_known_states(report.state)
-    is_whole = is_alone and len(known) == len(report.state)
-    texts = describe_end_states(report.state) if is_whole else map(describe_claim, known)
-    news = " ".join(describe_end_states([one for one in known if not _is_in_impact(one, report)][:MAX_STATES]))
-    entries = _limit([*map(make_entry, texts)], MAX_STATES, "entry")
-    if out := [one.name for one in known if isinstance(one, NodeEndState) and not one.is_well]:
-        entries[-1]["for_customer"] = f"{entries[-1]['text']} In this state, {listing(out)} cannot take over services."
-    elif entries and (unknown := [one.name for one in report.state if one not in known]):
-        entries[-1]["for_customer"] = (
-            f"{entries[-1]['text']} The logs do not show whether {listing(unknown)} came back."
-        )
-    incident = report.incident
-    if not (report.state or report.outages) and incident.recovery.fact.is_yes and incident.recovered:
-        return [make_entry(f"The cluster had recovered from this incident by {clock(incident.recovered)}.")]
-    return [entry | {"brief": "" if at else news} for at, entry in enumerate(entries)]
-
-
-def _is_in_impact(state: EndState, report: IncidentReport) -> bool:
-    """Return whether a service is in the end as one of its outages left it."""
-    if not isinstance(state, ServiceEndState):
-        return False
-    rows = [claim.outage for claim in report.outages if not {*claim.outage.resources}.isdisjoint(state.resources)]
-    if any(row.ended is None for row in rows):
-        return state.place.state == "down" or (state.is_well and all(len(row.resources) > 1 for row in rows))
-    return state.is_well and any([row.target] == [*(state.place.promoted or state.place.nodes)] for row in rows)
-
-
-def select_known_states(states: Sequence[EndState]) -> list[EndState]:
-    """Return the states to name, those that are not well first; of an unknown one, the impact says all there is."""
-    known = (
-        one
-        for one in states
-        if not (one.place.state == "unknown" if isinstance(one, ServiceEndState) else one.is_premature)
-    )
-    return sorted(known, key=lambda claim: claim.is_well)
+    return [*sorted(entries, key=lambda entry: entry["at"] or ""), *count_rest(len(gravest) - MAX_RELATED, "finding")]
 
 
 def _format_local_time(at: float | None, local_time: str | None) -> str:
@@ -325,11 +259,3 @@ def _format_local_time(at: float | None, local_time: str | None) -> str:
     if at is None or zone is None or (there := datetime.fromtimestamp(at, zone)).utcoffset() == local(at).utcoffset():
         return ""
     return f"{there:%H:%M:%S}"
-
-
-def _limit(entries: Sequence[Entry], most: int, noun: str) -> list[Entry]:
-    return [*entries[:most], *_count_rest(len(entries) - most, noun)]
-
-
-def _count_rest(left: int, noun: str) -> list[Entry]:
-    return [make_entry(f"The full report has {wording.format_count(left, f'more {noun}')}.")] if left > 0 else []

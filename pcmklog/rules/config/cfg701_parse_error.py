@@ -54,6 +54,7 @@ OTHERS = compile_lazily(
     r"|node ?name|no nodeid in cluster\.conf|No nodeid specified|resolves to localhost|Received config version",
     re.IGNORECASE,
 )
+HOST_NAME = compile_lazily(r"[A-Za-z][\w.-]*")
 ECHOES = """
 select id, node, ts from event
 where (kind = 'corosync.failed' and fields->>'status' <> '18')
@@ -102,6 +103,7 @@ def parse_error(store: Store) -> Iterator[Finding]:
             f"{clock(first.ts)}: {_reason(first)}.",
             at=first.ts,
             evidence=(*(event.id for event in group), *(row.id for row in echoes if row.id != first.id)),
+            variant="unresolved" if HOST_NAME.fullmatch(first.fields.get("address", "")) else "",
             advice=NO_KEY if first.kind == "corosync.key_unreadable" else "",
         )
         yield add_recovery(store, finding, [first])

@@ -269,6 +269,9 @@ def _difference(own: dict[str, Facts], key: str) -> str:
     held: dict[str, list[str]] = {}
     for node, facts in own.items():
         held.setdefault(facts[key][0] if key in facts else "not set", []).append(node)
+    if key.endswith(" addresses"):
+        values = (f"{value} in the file of {listing(nodes)}" for value, nodes in held.items())
+        return f"the address of {key.removesuffix(' addresses')} is {', '.join(values)}"
     return f"{key} {', '.join(f'{value} on {listing(nodes)}' for value, nodes in held.items())}"
 
 

@@ -13,8 +13,8 @@ With a single link the node drops out of the cluster as soon as the token times 
 continues, but the next failure may separate the nodes.
 
 ## What to do
-1. [reads] Find what took the link down: its interface, cable, switch port or a firewall rule for its UDP port. Check
-   which links are down:
+1. [reads] Find what took the link down: its interface, cable, switch port, a route or a firewall rule for its UDP
+   port. Check which links are down:
    @show-links on=each
 2. [reads] Check the interface that has the address of that link, and its cable, switch port and bond:
    @show-interface-counters

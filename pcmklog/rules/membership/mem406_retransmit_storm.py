@@ -2,7 +2,7 @@
 
 ## What it finds
 Eight or more `Retransmit List` lines on one node within a minute, or `FAILED TO RECEIVE`. A single line is normal
-under load or when another node starts.
+under load or when another node starts; a burst within seconds of its return is only information.
 
 ## Why it matters
 The network between the nodes loses packets. Each node logs what any of them has missed, so the one that logs it need
@@ -28,11 +28,13 @@ from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
 from pcmklog.state.episodes import count_repeats
+from pcmklog.state.nodes.absences import read_absences
 from pcmklog.store import Store
 from pcmklog.words import clock, duration, times
 
 MANY = 8
 WITHIN = 60.0
+JOIN_S = 5.0  # in which a new membership settles
 CHOSEN = 3600.0  # seconds between lines that somebody chose because they come again and again
 
 
@@ -74,5 +76,11 @@ def retransmit_storm(store: Store) -> Iterator[Finding]:
                 evidence=tuple(
                     event.id for event in sorted(group, key=lambda e: e.kind != "totem.failed_to_receive")[:20]
                 ),
-                severity="error" if deaf else None,
+                severity="error" if deaf else "info" if _is_in_join(store, first, last) else None,
             )
+
+
+def _is_in_join(store: Store, first: float, last: float) -> bool:
+    """Return whether a burst began and ended within seconds of a node's return."""
+    returns = () if is_excerpt(store) else (one.rejoined for one in read_absences(store))
+    return any(at and at - JOIN_S <= first and last <= at + JOIN_S for at in returns)

@@ -106,9 +106,9 @@ _steps = index_by_time(STEPS)
 MOST_STEPS = 15
 DROP_IN = compile_lazily(r"/etc/systemd/system/pacemaker\.service\.d/[^/]+\.conf")
 STOP_TIMEOUT = compile_lazily(r"Timeout(?:Stop)?Sec ?= ?\d[\w .]*")
-RAISE_TIMEOUT = """1. Make sure that no resource is left running on <node> outside the cluster. Then remove the stop
-   timeout from <path>, or raise it above the sum of the resources' stop timeouts. Do the same on other nodes that have
-   this setting, and in any configuration management that deploys the file:
+RAISE_TIMEOUT = """1. Unless <node> has rebooted since, make sure that no resource is left running there outside the
+   cluster. Remove the stop timeout from <path>, or raise it above the sum of the resources' stop timeouts. Do the same
+   on other nodes that have this setting, and in any configuration management that deploys the file:
    @remove-stop-timeout"""
 
 
@@ -164,10 +164,11 @@ def _name_obstacle(store: Store, found: Finding, stop: Row, signs: list[Row]) ->
     running = find_running_stop(store, node, stop.stopping, until)
     is_killed = any(sign.kind.startswith("unit.") for sign in signs)
     if running and running.ts is not None and (is_killed or until - running.ts >= SLOW):
+        verb = "was cut short" if is_killed else "hung"
         end = "when systemd's stop timeout expired" if is_killed else f"after {duration(until - running.ts)}"
         return replace(
             found,
-            title=f"Shutdown of Pacemaker on {node} at {clock(stop.stopping)} hung: "
+            title=f"Shutdown of Pacemaker on {node} at {clock(stop.stopping)} {verb}: "
             f"the stop of {running.resource} had not finished {end}.",
             evidence=tuple(dict.fromkeys((*found.evidence[:1], running.proof, *found.evidence))),
             extra={"resource": running.resource},

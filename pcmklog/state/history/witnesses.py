@@ -10,7 +10,7 @@ from math import inf
 from pcmklog import packaged
 from pcmklog.parsers.software.facts import list_other_names
 from pcmklog.state.history.change import ANY, Change, is_on, is_within
-from pcmklog.state.history.changes import ChangeHistory, get_time
+from pcmklog.state.history.changes import ChangeHistory, get_time, read_change_history
 from pcmklog.state.host.actions.activity import Activity
 from pcmklog.state.host.actions.job_effects import list_job_effects, list_last_runs
 from pcmklog.state.host.actions.logged_activities import is_of_boot_or_shutdown, list_denials
@@ -58,6 +58,13 @@ def list_logged_changes(
     for node in nodes:
         yield from _list_network_changes(store, known, node, since, until + AROUND_S)
         yield from _list_met_denials(store, node, since, until)
+
+
+def list_twins(store: Store, change: Change) -> list[Change]:
+    """Return the like changes on other nodes; where only the time of a file shows one, by the times of theirs."""
+    history = read_change_history(store)
+    is_of_file = change.activity.kind == "file" and change.new != ANY
+    return (history.add(_list_written_files(store, history)) if is_of_file else history).list_twins(change)
 
 
 def _list_network_changes(store: Store, known: ChangeHistory, node: str, since: float, until: float) -> list[Change]:

@@ -139,7 +139,9 @@ def _follow_node(leaves: Sequence[_Leave], joins: TimeIndex, returns: Returns) -
         boot, joined = returns.find_boot(since, until + LATE_SYSLOG_S, fenced), until
         kind = _judge_kind(lost, fenced, is_orderly=is_orderly)
         observers = tuple(dict.fromkeys(one.observer for one in departures))
-        yield Absence(node, kind, left, lost, fenced, boot and boot.ts, join and join.ts, observers, number)
+        yield Absence(
+            node, kind, left, lost, fenced, boot and boot.date_boot(left), join and join.ts, observers, number
+        )
         first = own.after(node, end) if join else None
 
 

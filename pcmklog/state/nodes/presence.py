@@ -18,7 +18,10 @@ from pcmklog.state.sequences.readiness import is_pacemaker_seen_by_peer
 from pcmklog.state.status.status_facts import list_status_facts
 from pcmklog.store import Store, once
 
-State = Literal["member", "no pacemaker", "booted", "separated", "stopped", "no corosync", "down", "unknown"]
+State = Literal[
+    "member", "no pacemaker", "broken pacemaker", "booted", "separated", "stopped", "no corosync", "down", "unknown"
+]
+"""Only findings tell that the Pacemaker of a member is broken; see `incidents/stuck_nodes.py`."""
 ONLINE = ("online", "standby", "maintenance")
 # These daemons learn of a member from its own daemon; the controller hears of it from Corosync alone.
 GREETINGS = """

@@ -12,6 +12,7 @@ from math import inf, nextafter
 from operator import attrgetter
 from typing import Literal, NamedTuple
 
+from pcmklog.database.near import TimeIndex
 from pcmklog.database.once import once_per_bundle
 from pcmklog.database.stamps import load_event_times
 from pcmklog.model import Event
@@ -41,6 +42,12 @@ class Sign(NamedTuple):
     observer: str | None = None
     took: float = 0.0  # of a boot: how long before this line it began
     silent_since: float = -inf  # of a boot: the last line of the node before it
+    failed: float = inf  # of a boot: when Corosync refused to start, before syslog was up
+
+    def date_boot(self, left: float) -> float:
+        """Return when a node booted after it `left`; of a slow boot, only the last line may be known."""
+        began = self.ts - self.took
+        return began if self.took > EARLY_LINES_S and began > left else min(self.ts, self.failed)
 
 
 class Returns:
@@ -111,13 +118,20 @@ def name_member(event: Event, known: dict[str, str]) -> str:
 
 
 def _list_starts(store: Store) -> Iterator[tuple[str, Sign]]:
+    refusals = TimeIndex(store.events("corosync.config_error"))
     begins: dict[str, float] = {}  # of the next boot; only its last line says when it began
     for event in reversed([*store.events("kernel.booted", "system.booted", "syslog.started")]):
         if event.node and event.ts is not None:
             took = parse_boot_duration(event.fields.get("duration", ""))
             begins[event.node] = min(begins.get(event.node, inf), event.ts - max(took + SLACK_S, EARLY_LINES_S))
             last = load_event_times(store)[event.node].last(before=begins[event.node])
-            yield event.node, Sign(event.ts, event.id, "boot", took=took, silent_since=last or -inf)
+            early = next(iter(refusals.between([event.node], event.ts - SLACK_S, event.ts)), None)
+            yield (
+                event.node,
+                Sign(
+                    event.ts, event.id, "boot", took=took, silent_since=last or -inf, failed=early.ts if early else inf
+                ),
+            )
     for run in read_runs(store):
         if run.role in (MESSAGING, MCP) and run.began is not None and run.began_event is not None:
             yield run.node, Sign(run.began, run.began_event, "pacemaker" if run.role == MCP else "corosync")

@@ -278,7 +278,10 @@ def _lift_utilization(reason: Reason, cib: Cib) -> str:
     guests.update(one for one, state in placement.resources.items() if node in state.running_on)
     needed = sum(cib.resources[one].utilization.number(name) for one in guests)
     is_enough = needed > cib.nodes[node].utilization.number(name)
-    sentence = "Raise the capacity of the node, or lower the resources' requirements"
+    sentence = (
+        "If the resources' requirements or placement-strategy were set by mistake, correct those. "
+        "Otherwise raise the capacity"
+    )
     return _write_step(sentence, "@set-node-capacity", node=node, name=name, value=str(needed) * is_enough)
 
 
@@ -290,8 +293,8 @@ def _lift_health(reason: Reason, cib: Cib) -> str:
             "[changes] Remove what the health agent complains about; it then resets the attribute", "@show-attributes"
         )
     sentence = (
-        "Repair what the health attribute reports, if that problem still exists. Then delete the attribute; "
-        "no health agent can run on that node to reset it"
+        "If node-health-strategy was changed by mistake, set it back (the default is none). Otherwise repair what "
+        "the health attribute reports, and delete it; no health agent can run on an unhealthy node to reset it"
     )
     command = "@delete-transient-attribute" if attribute.owner == "status" else "@delete-node-attribute"
     return _write_step(sentence, command, node=node.name, name=attribute.name)

@@ -151,7 +151,7 @@ def advise_on_unknown_stop(case: Case, question: WhyFound) -> Link | None:
 def find_file_edit(case: Case, question: WhyFound) -> Link | None:
     """Return the last command that wrote the file of its node in which a finding shows a wrong setting."""
     finding = question.finding
-    if not causes.is_setting(finding) or finding.at is None:
+    if not (causes.is_setting(finding) or "path" in finding.extra) or finding.at is None:
         return None
     cited = {proof.source for proof in finding.evidence if isinstance(proof, Line)}
     paths = tuple(f"/{row.path}" for row in case.store.table("source") if row.id in cited and row.node == finding.node)

@@ -15,7 +15,7 @@ from typing import Any, NamedTuple
 from pcmklog import packaged
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Role, Support, cite
-from pcmklog.incidents.claims.concluded import NotRuledOut, ReleasesDiffer, ReleaseTooOld, UsualReason
+from pcmklog.incidents.claims.concluded import Concluded, NotRuledOut, ReleasesDiffer, ReleaseTooOld, UsualReason
 from pcmklog.incidents.diagnosis.catalogue import Remedy, make_remedy
 from pcmklog.incidents.diagnosis.questions import SLACK_S, Case, Link, WhyFound
 from pcmklog.incidents.diagnosis.rulings import POSSIBLE, Suspect, link_suspect
@@ -109,9 +109,22 @@ def _explain_schema(store: Store, finding: Finding) -> Link | None:
     values = {"node": node or "that node", "target": f"{since} or later" if since else "the release of the other nodes"}
     last = (one.release for one in list_releases(store, "pacemaker") if one.node == node)
     is_done = own and since and any(version_key(one) >= version_key(since) for one in last)
+    if own and not is_done and (back := _explain_downgrade(store, node, own, finding)):
+        return replace(back, claims=(*back.claims, claim))
     return Link(
         (claim,), remedies=(make_remedy("schema-known-now" if is_done else "upgrade-for-schema", ABOUT, values),)
     )
+
+
+def _explain_downgrade(store: Store, node: str | None, release: str, finding: Finding) -> Link | None:
+    """Return that a node had run a newer Pacemaker before it started with this release."""
+    starts = (one for one in store.events("pacemakerd.started", node=node) if (one.ts or inf) < (finding.at or 0.0))
+    newer = [one for one in starts if version_key(one.fields.get("version")) > version_key(release)]
+    if not (node and newer):
+        return None
+    values = {"node": node, "old": release, "new": newer[-1].fields["version"]}
+    claim = Concluded(role="cause", kind="downgraded", values=(*values.items(),), **cite("inferred", newer[-1].id))
+    return Link((claim,), remedies=(make_remedy("downgraded", ABOUT, values),))
 
 
 def _plan_upgrade(store: Store, mismatch: Mismatch) -> Iterator[Remedy]:

@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
+import posixpath
 import re
 from collections.abc import Sequence
 from dataclasses import replace
 from itertools import islice
-from math import inf
 from typing import TYPE_CHECKING
 
 from pcmklog.incidents.claims.base import cite
@@ -44,8 +44,8 @@ from pcmklog.incidents.failures.reasons import (
 from pcmklog.incidents.failures.subjects import LOOK_BACK_S, Subject, describe_subject, is_operation
 from pcmklog.incidents.failures.successes import find_good_peer
 from pcmklog.incidents.lessons import find_reason_lesson
+from pcmklog.incidents.stuck_nodes import is_given_up
 from pcmklog.model import Finding
-from pcmklog.parsers import daemons
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.advice.arguments import is_valid
 from pcmklog.rules.engine import causes
@@ -53,11 +53,9 @@ from pcmklog.rules.engine.causes import is_service_end
 from pcmklog.state.host.collected.collection import has_original_lines
 from pcmklog.state.host.logs.lines import LogLine, read_lines
 from pcmklog.state.host.measurements.space import measure_space
-from pcmklog.state.nodes.away import find_last_run
 from pcmklog.state.resources.blocked import find_blockage
 from pcmklog.state.resources.failures import find_failures
 from pcmklog.state.resources.tables import list_runs
-from pcmklog.state.sequences.daemon_run import MCP
 
 if TYPE_CHECKING:
     from pcmklog.parsers.cib.model import Resource
@@ -72,6 +70,7 @@ OF_SETTINGS = ("address missing", "name lookup", "timeout", "syntax", None)
 OF_NAMES = ("missing file", "missing or unreadable", "missing module")
 """Those that are about something which the configuration names."""
 OF_ACCESS = ("permission", "owner or mode")
+OF_EXITS = (*OF_ACCESS, "no space", "key mismatch")  # a server that cannot get at its files ends at once
 PACEMAKER_FILES = "/var/lib/pacemaker/"
 DEMANDED_OWNER = re.compile(
     r"\bbe owned (?:and \w+ )?by (?:either )?(?:the )?(?:user \W?|(?=root\b))(?!that|who)([a-z_][\w-]*)"
@@ -201,10 +200,10 @@ def advise_on_line(case: Case, subject: Subject, lines: Sequence[Telling]) -> Re
     elif is_open and is_unplaced:
         further, arguments = _advise_search(case, subject, cause)
         steps, values = [*steps, *further], values | arguments
-    steps += [get_step("end-leftover")] * _is_timed_out_start(case, finding)
-    is_given_up = _is_given_up(case, finding)
-    steps += [get_step("restart-pacemaker")] * is_given_up
-    prevention, is_specific = find_reason_lesson(name, "prevent"), bool(known) or is_given_up
+    steps += [get_step("end-leftover")] * (name not in OF_EXITS and _is_timed_out_start(case, finding))
+    is_stuck = is_given_up(case.store, finding)
+    steps += [get_step("restart-pacemaker")] * is_stuck
+    prevention, is_specific = find_reason_lesson(name, "prevent"), bool(known) or is_stuck
     return Remedy(name_subject(finding), "\n".join(steps), values, prevention, finding, is_specific=is_specific)
 
 
@@ -218,6 +217,8 @@ def _choose_precise_step(
         return "give-to-owner", {"name": owner[1]}
     if reason == "no space" and (usage := next(measure_space(case.store, finding.node), None)):
         return "free-listed-space", {"usage": usage.text}
+    if reason == "no space" and path.count("/") > 1 and is_valid("files", path):
+        return "free-space-at-path", {"files": posixpath.dirname(path)}
     return None
 
 
@@ -238,16 +239,6 @@ def _is_timed_out_start(case: Case, finding: Finding) -> bool:
     cib = case.load_cib() if is_timeout else None
     resource = cib.resources.get(strip_instance(finding.resources[0])) if cib else None
     return bool(resource and has_configuration(resource) and not resource.agent.startswith("systemd:"))
-
-
-def _is_given_up(case: Case, finding: Finding) -> bool:
-    """Return whether the Pacemaker of a failure still runs when the logs end, without the daemon that failed."""
-    if not finding.node or finding.at is None or daemons.get_family(finding.daemon or "") != "pacemaker":
-        return False
-    roles = (MCP, daemons.get_role(finding.daemon or ""))
-    parent, child = (find_last_run(case.store, finding.node, role, inf) for role in roles)
-    is_running = parent is not None and parent.how == "running" and (parent.began or -inf) <= finding.at
-    return is_running and child is not None and child.ended is not None
 
 
 def _find_service(case: Case, subject: Subject) -> Resource | None:

@@ -18,6 +18,7 @@ from pcmklog.incidents.claims.observed import AttributeChanged, Found, NoPlace, 
 from pcmklog.incidents.diagnosis.catalogue import Remedy, get_step, make_remedy
 from pcmklog.incidents.diagnosis.citations import cite_activity
 from pcmklog.incidents.diagnosis.moves.attributes import cite_assignment, find_wiped_value, trace_lacking_attribute
+from pcmklog.incidents.diagnosis.moves.commands import PROPERTY_SET
 from pcmklog.incidents.diagnosis.moves.pings import find_silent_targets
 from pcmklog.incidents.diagnosis.moves.votes import (
     blame_pair,
@@ -77,6 +78,7 @@ if TYPE_CHECKING:
 
 MAX_BLOCKAGES, MAX_ROOTS, MAX_LINKS, MAX_NODES = 2, 3, 2, 3
 REVERSIBLE = ("standby",)  # a blocker that was set on purpose, and may be taken back at no risk
+OF_ALL_NODES = ("health", "utilization")  # blockers that one step lifts on several nodes
 STRANDED = "stranded"  # the variant of a finding that gives no reason why no node took over
 BARS_NODE = ("fail-count", "hard-error")
 SETTLE_S = 5.0  # after the begin of an outage, by when the node that it left is seen as gone
@@ -137,7 +139,7 @@ def _explain_blockage(case: Case, blockage: Blockage, *, has_older_cause: bool) 
     links = [reason for reason in blockage.chain if reason.after][-MAX_LINKS:] if causes else []
     role: Role = "trigger" if has_older_cause and recent and not older else "cause"
     claims: list[AnyClaim] = [_cite_reason(store, blockage, reason, role) for reason in (*causes, *links)]
-    claims += _trace_attribute(case, blockage)
+    claims += () if any(_was_dormant(store, blockage, one) for one in causes) else _trace_attribute(case, blockage)
     for reason in [reason for reason in blockage.later if reason.kind not in NODE_GONE][:1]:
         support = cite("inferred", locate_reason(store, blockage, reason))
         claims.append(NoPlace(role="worse", reason=reason, effect="blocked later", **support))
@@ -148,7 +150,11 @@ def _explain_blockage(case: Case, blockage: Blockage, *, has_older_cause: bool) 
     if pings.claims:  # the rule worked as it was meant to
         return Link((*claims, *pings.claims), pings.questions, pings.remedies)
     by_hand = (reason for reason in roots if reason.kind != "no-promotion-score")
-    origins = (WhoSet(reason.ids, blockage.at, blockage.at) for reason in by_hand if reason in (*causes, *recent))
+    origins = (
+        WhoSet(reason.ids, blockage.at, None if _was_dormant(store, blockage, reason) else blockage.at)
+        for reason in by_hand
+        if reason in (*causes, *recent)
+    )
     triggers = [reason for reason in roots if reason in recent and reason not in causes]
     ties = [
         one.ids[0]
@@ -218,6 +224,9 @@ def _lift_reasons(
     if len(liftable) > 1 and all(reason.subject.startswith("cli-ban-") for _, reason in liftable):
         commands = (found for step, _ in liftable for found in REFERENCE.findall(step))
         liftable = [("\n".join((get_step("clear-bans"), *commands)), liftable[0][1])]
+    elif len({step.partition("\n")[0] for step, _ in liftable}) == 1 and liftable[0][1].kind in OF_ALL_NODES:
+        further = (found for step, _ in liftable[1:] for found in REFERENCE.findall(step))
+        liftable = [("\n".join((liftable[0][0], *further)), liftable[0][1])]
     can_undo = any(reason in triggers for _, reason in liftable)
     for step, reason in liftable:
         is_first = reason == liftable[0][1]
@@ -247,7 +256,14 @@ def _is_still_configured(case: Case, then: Cib, reason: Reason) -> bool:
 
 def _date_reason(store: Store, blockage: Blockage, reason: Reason) -> float | None:
     change = find_origin(store, reason.ids, blockage.at) if reason.ids else None
-    return change.ts if change else reason.at
+    return None if _was_dormant(store, blockage, reason) else change.ts if change else reason.at
+
+
+def _was_dormant(store: Store, blockage: Blockage, reason: Reason) -> bool:
+    """Return whether a health attribute did nothing until the strategy was changed; then it is no trigger."""
+    ids = (f"{PROPERTY_SET}-node-health-strategy",)
+    change = find_origin(store, ids, blockage.at) if reason.kind == "health" else None
+    return change is not None and abs((blockage.at or inf) - change.ts) <= SETTLE_S
 
 
 def _cite_reason(store: Store, blockage: Blockage, reason: Reason, role: Role) -> NoPlace:

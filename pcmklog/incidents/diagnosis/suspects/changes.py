@@ -11,7 +11,7 @@ from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Ground, Role, Support, cite
 from pcmklog.incidents.claims.concluded import Concluded, EffectStands, OldValueUsed, ParameterChanged, RuledOut
 from pcmklog.incidents.claims.observed import FilterDrops
-from pcmklog.incidents.diagnosis.catalogue import FENCE_DEVICE, get_entry, get_step
+from pcmklog.incidents.diagnosis.catalogue import FENCE_DEVICE, fill_entry, get_entry, get_step
 from pcmklog.incidents.diagnosis.citations import cite_activity, cite_change
 from pcmklog.incidents.diagnosis.failure import Failure
 from pcmklog.incidents.diagnosis.harms import describe_link_loss, list_harms
@@ -26,7 +26,7 @@ from pcmklog.parsers.timestamps.finder import DAY_S
 from pcmklog.state.config.changes import read_changes
 from pcmklog.state.history.change import Change
 from pcmklog.state.history.changes import ChangeHistory, read_change_history
-from pcmklog.state.history.witnesses import list_job_changes, list_logged_changes
+from pcmklog.state.history.witnesses import list_job_changes, list_logged_changes, list_twins
 from pcmklog.state.host.changes.change import LOGS_REQUESTS
 from pcmklog.state.host.filters.rules import DROPS, Edit
 from pcmklog.state.host.peers.peer_files import read_etc_files
@@ -98,7 +98,7 @@ def _list_claims(store: Store, harm: Harm, verdicts: Sequence[Verdict]) -> Itera
     if best.hit is None or change.kind == "ran":
         yield _cite_act(store, change, "candidate")
         return
-    twins = read_change_history(store).list_twins(change) if harm.kind == "start" else ()
+    twins = list_twins(store, change) if harm.kind == "start" else ()
     nodes = sorted({one.node or "" for one in (*twins, *(verdict.change for verdict in verdicts))}, key=natural)
     undo = best.repair.by if best.role == "cause" and best.repair.state == "gone" else None
     repair = replace(_cite_act(store, undo, "clue"), at=undo.ts) if undo and not undo.activity.is_undated else None
@@ -106,7 +106,8 @@ def _list_claims(store: Store, harm: Harm, verdicts: Sequence[Verdict]) -> Itera
     yield replace(state, role=best.role, grounds=(*_list_grounds(harm, best),), repair=repair)
     role: Role = "cause" if best.role == "cause" else "before"
     if change.value:
-        role = "trigger" if harm.at - change.ts <= REACTION_S and best.role == "cause" else "before"
+        is_prompt = harm.at - change.ts <= REACTION_S and change.value.operation in ("", "monitor")
+        role = "trigger" if is_prompt and best.role == "cause" else "before"
     acts = [*{one.change.activity: one.change for one in verdicts}.values()][:MAX_COMMANDS]
     yield from (_cite_act(store, one, role) for one in reversed(acts) if one.activity.kind != "file")
     yield from _cite_dropping_rule(store, best.hit) if best.role == "cause" and change.kind == "filtered" else ()
@@ -156,8 +157,14 @@ def _cite_unit_settings(store: Store, change: Change) -> Iterator[AnyClaim]:
     lines = read_etc_files(store, change.node, change.target.__eq__).get(change.target, ()) if is_same else ()
     own = [one for one in lines if UNIT_SETTING.fullmatch(one.text.strip())]
     if own and len(lines) <= MAX_COMMANDS + 1:
-        values = (("settings", listing(one.text.strip() for one in own)),)
+        values = (("settings", listing(_explain_setting(one.text.strip()) for one in own)),)
         yield Concluded(role="cause", kind="unit-sets", values=values, **cite("inferred", own[0].proof))
+
+
+def _explain_setting(line: str) -> str:
+    name, _, value = line.partition("=")
+    meaning = fill_entry("unit-settings", name if value.isdecimal() else line, {"value": value})
+    return f"{line} ({meaning})" if meaning else line
 
 
 def _find_loaded_edit(store: Store, load: Change) -> Change | None:

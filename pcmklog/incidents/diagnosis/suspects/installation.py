@@ -73,9 +73,14 @@ def list_missing_software(failure: Failure) -> Iterator[Suspect]:
 
 def find_execution_error(failure: Failure) -> Event | None:
     """Return the line in which the executor says that it could not run the agent of a failed operation."""
-    events = failure.store.events("executor.action_failed", node=failure.node) if failure.is_operation else ()
-    inside = (event for event in events if failure.subject.began <= (event.ts or 0.0) <= failure.subject.until)
-    return next((event for event in inside if event.fields.get("what", "").startswith(f"{failure.name}_")), None)
+    events = list_execution_errors(failure.store, failure.name) if failure.is_operation else ()
+    own = (event for event in events if failure.node in (None, event.node))
+    return next((event for event in own if failure.subject.began <= (event.ts or 0.0) <= failure.subject.until), None)
+
+
+def list_execution_errors(store: Store, name: str) -> Iterator[Event]:
+    """Yield the lines on operations of a resource or a fence agent whose file could not be executed."""
+    return (one for one in store.events("executor.action_failed") if one.fields.get("what", "").startswith(f"{name}_"))
 
 
 def _suspect_agent_file(failure: Failure, event: Event, path: str) -> Suspect:
@@ -83,9 +88,7 @@ def _suspect_agent_file(failure: Failure, event: Event, path: str) -> Suspect:
     claim = AgentNotRun(resource=failure.name, path=path, error=error, **cite("logged", event.id, event.ts, event.node))
     undo = Undo("not-executable", "invert-not-executable") if "denied" in error else Undo("restore-agent")
     nodes = (
-        other.node
-        for other in failure.store.events(event.kind)
-        if other.fields.get("reason") == error and other.fields.get("what", "").startswith(f"{failure.name}_")
+        one.node for one in list_execution_errors(failure.store, failure.name) if one.fields.get("reason") == error
     )
     place = listing(sorted({*filter(None, nodes)})) or "the node"
     return Suspect(PROVEN, [claim], [make_undo(undo, failure.finding, {"path": path, "place": place})])

@@ -14,7 +14,7 @@ from pcmklog.incidents.diagnosis.judge import Verdict
 from pcmklog.incidents.diagnosis.questions import Case
 from pcmklog.incidents.diagnosis.reach import Hit, Strength, find_hit
 from pcmklog.incidents.diagnosis.undo.edits import advise_commenting, advise_revert
-from pcmklog.incidents.diagnosis.undo.effects import Damage, advise_undo
+from pcmklog.incidents.diagnosis.undo.effects import Damage, advise_undo, name_place
 from pcmklog.incidents.diagnosis.undo.guard import is_exact, make_undo
 from pcmklog.incidents.diagnosis.undo.network import invert_network_change
 from pcmklog.incidents.diagnosis.undo.values import advise_following, advise_restore
@@ -23,7 +23,7 @@ from pcmklog.incidents.failures.harm import Harm
 from pcmklog.model import Finding
 from pcmklog.parsers.software.facts import find_software
 from pcmklog.rules.advice.guard import PATH_MISSED, continue_sentence
-from pcmklog.state.history.changes import read_change_history
+from pcmklog.state.history.witnesses import list_twins
 from pcmklog.state.host.actions.job_effects import list_job_effects, list_last_runs
 from pcmklog.state.host.commands.effects import list_effects
 from pcmklog.state.host.commands.substitutions import parse_substitution
@@ -63,7 +63,9 @@ def advise_change(case: Case, harm: Harm, verdicts: Sequence[Verdict], failure: 
     elif is_cause and (best.end.at == inf or best.end.by or get_entry(change.kind).get("is_sudden")):
         left = next((one for one in verdicts if one.repair.state != "gone"), best)
         hit = left.hit or hits[0]
-        yield from (_mention_repair(_mark_missed(one, hit), left, harm) for one in _advise_undo(failure, harm, hit))
+        lesson = get_entry(f"{hit.change.kind}-{harm.name.lower()}").get("prevent")
+        for one in _advise_undo(failure, harm, hit):
+            yield _mention_repair(_mark_missed(replace(one, prevention=lesson or one.prevention), hit), left, harm)
     elif best.end.at == inf and hits[0].strength > Strength.TOUCHES and change.kind != "installed":
         check = make_remedy("check-effect", about, values)
         yield replace(check, step=get_entry(hits[0].change.kind).get("test", check.step))
@@ -103,6 +105,7 @@ def _advise_network(case: Case, harm: Harm, verdicts: Sequence[Verdict], failure
         return make_remedy(change.kind, "network", own)
     if harm.name == "Corosync":
         entry = "undo-network-change" if is_cause else "check-network-change"
+        entry = "undo-route-or-address" if is_cause and change.kind in ("routed", "address-added") else entry
         values |= {"ports": f"UDP port {ports}", "traffic": f"UDP port {ports} between the nodes"}
         if is_cause and ended == inf and harm.ended < inf:
             entry = "filter-outlived" if change.kind == "filtered" else "link-came-back"
@@ -147,8 +150,7 @@ def _advise_undo(failure: Failure, harm: Harm, hit: Hit) -> Iterable[Remedy]:
     change, finding = hit.change, failure.finding
     values = {"target": change.target, "user": harm.name, "word": hit.word, "change": change.activity.text}
     if change.kind == "written":
-        lesson = get_entry(f"edit-of-{harm.name.lower()}").get("prevent")
-        return [replace(one, prevention=lesson or one.prevention) for one in _advise_edit(failure, harm, hit, values)]
+        return _advise_edit(failure, harm, hit, values)
     if change.kind == "setting":
         form = find_software(change.target).settings
         folder = next((need.name for need in harm.needs if need.source == form.get("folder")), "")
@@ -178,16 +180,21 @@ def _advise_undo(failure: Failure, harm: Harm, hit: Hit) -> Iterable[Remedy]:
 def _advise_edit(failure: Failure, harm: Harm, hit: Hit, values: dict[str, str]) -> Iterable[Remedy]:
     """Return how to take an edit back, unless the program itself says better what to correct."""
     change, folder = hit.change, posixpath.dirname(hit.change.target)
+    if hit.need.part == "login rules":
+        place = name_place(failure.store, Damage(change, hit.need, harm.name, mounts=failure.mounts))
+        return [make_remedy("revert-login-rules", failure.finding, values | {"place": place})]
     named = footprints.list_absolute_paths(harm.errors[:1] if harm.has_spoken and harm.reason in OF_PAIRS else ())
     beside = [path for path in named if posixpath.dirname(path) == folder != "/etc" and change.target not in named]
     if parse_substitution(change.activity.subject).new or not (hit.word or beside):
         has_reason = harm.reason is not None and not hit.word
         return advise_revert(failure.store, failure.finding, change, harm.errors, has_reason=has_reason)
     if hit.word:
-        words = make_remedy("remove-written", failure.finding, values | {"files": change.target})
+        words = make_remedy(
+            "restore-written" if change.old else "remove-written", failure.finding, values | {"files": change.target}
+        )
         if change.old or not is_edit_shown(failure.store, change.activity.subject):
             return [words]
-        nodes = {one.node or "" for one in (change, *read_change_history(failure.store).list_twins(change))}
+        nodes = {one.node or "" for one in (change, *list_twins(failure.store, change))}
         return [advise_commenting(failure.store, words, change.target, change.new, sorted(nodes))]
     copied = COPIED_FROM.search(change.activity.subject)
     values |= {"path": beside[0], "source": copied[1] if copied else "the place that it came from"}

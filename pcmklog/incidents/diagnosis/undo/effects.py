@@ -23,6 +23,7 @@ from pcmklog.state.host.commands.copies import has_target_folder, is_new_name
 from pcmklog.state.host.commands.effects import ON_SHARED_FILES
 from pcmklog.state.host.commands.mounts import parse_fstab_line, parse_mount
 from pcmklog.state.host.peers.peer_files import read_etc_files
+from pcmklog.state.resources.places import find_places
 from pcmklog.store import Store
 from pcmklog.words import listing
 
@@ -78,7 +79,7 @@ def advise_undo(store: Store, finding: Finding, damage: Damage) -> Remedy:
         "others": listing(others),
         "user": damage.user,
         "source": damage.need.source,
-        "place": _name_place(store, damage),
+        "place": name_place(store, damage),
     }
     remedy = make_undo(undo, finding, values)
     steps = [remedy.step.replace("<below>", f" and all below {'them' if is_plural else 'it'}" * effect.is_recursive)]
@@ -89,11 +90,12 @@ def advise_undo(store: Store, finding: Finding, damage: Damage) -> Remedy:
     return replace(remedy, step="\n".join(steps))
 
 
-def _name_place(store: Store, damage: Damage) -> str:
+def name_place(store: Store, damage: Damage) -> str:
     """Return the nodes on which the same command has left the same; shared files go with their file system."""
     effect, mount = damage.effect, damage.mount
     if mount and mount.resource != damage.user and effect.kind in ON_SHARED_FILES:
-        return f"the node that has {mount.resource} mounted"
+        hosts = place.nodes if (place := find_places(store).get(mount.resource)) else ()
+        return f"the node that has {mount.resource} mounted" + f" (last: {listing(hosts)})" * bool(hosts)
     if effect.node and not get_entry(effect.kind).get("restores", True):  # it has left nothing behind
         return effect.node
     same = [other for other in read_effects(store) if (other.call, other.target) == (effect.call, effect.target)]
@@ -238,6 +240,7 @@ INVERTERS: Mapping[str, Callable[[Store, Damage], Undo]] = {
     "immutable": _invert_flag,
     "read-only": _invert_remount,
     "unmounted": _invert_umount,
+    "shrunk": lambda _, damage: Undo("shrunk", "invert-shrunk-memory" * (damage.need.part == "shared memory")),
     "masked": lambda _, damage: Undo("masked", "invert-runtime-mask" if damage.effect.detail else "invert-mask"),
     "unit-written": _invert_drop_in,
     "account-removed": lambda _, damage: Undo(

@@ -26,7 +26,7 @@ ON_SHARED_FILES = (
     "removed", "moved", "written", "created", "filled", "mode", "opened", "owner", "immutable", "mutable",
 )  # fmt: skip
 """The effects that go with a file system to the next node."""
-ON_PATHS = (*ON_SHARED_FILES, "swept", "read-only", "writable", "mounted", "unmounted", "entered")
+ON_PATHS = (*ON_SHARED_FILES, "swept", "read-only", "writable", "mounted", "unmounted", "entered", "shrunk", "enlarged")
 SHELLS = frozenset({"sh", "bash", "dash", "ksh", "zsh", "su"})
 REMOTE_PATH = re.compile(r"(?:[^@/:]+@)?([\w.-]+):(/(?!/).*)")
 VARIABLE = re.compile(r"\w+=")
@@ -159,6 +159,8 @@ def _meets_conditions(entry: Mapping[str, Any], call: Call, at: float) -> bool:
 def _apply_entry(entry: Mapping[str, Any], call: Call, verb: str, place: _Place) -> Iterator[Change]:
     kind, which = entry["effect"], entry.get("detail", "")
     detail = call.text if which == "command" else verb if which == "verb" else call.get_value(which)
+    if found := re.search(entry.get("when", ""), " ".join(call.arguments)):
+        detail = found.groupdict().get("detail", detail)
     moves = dict(list_copies(call)) if kind == "moved" else {}
     old, new = read_sed_texts(call) if call.program == "sed" else (ANY, ANY)
     if "setting" in entry and (setting := re.search(entry["setting"], " ".join(call.arguments))):

@@ -14,6 +14,7 @@ from pcmklog.incidents.diagnosis.citations import cite_activity
 from pcmklog.incidents.diagnosis.judge import find_repair
 from pcmklog.incidents.diagnosis.questions import Case, Link, WhyNoTakeover
 from pcmklog.incidents.diagnosis.suspects.changes import find_change_of_device
+from pcmklog.incidents.diagnosis.suspects.installation import list_execution_errors
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.fencing.agents import SPECIFIC, list_agent_errors
 from pcmklog.state.fencing.requests import FencingRow, read_fencings
@@ -124,8 +125,7 @@ def _find_missing_agent(case: Case, wait: RecoveryWaited, attempt: FencingRow) -
 def _find_broken_agent(case: Case, wait: RecoveryWaited, attempt: FencingRow) -> Link | None:
     """Return that the fencer could not execute the file of the agent, with the last change of that file."""
     agent, since = _name_agent(case, wait), attempt.wanted or attempt.tried or inf
-    events = (one for one in case.store.events("executor.action_failed") if (one.ts or 0.0) >= since)
-    own = (one for one in events if one.fields.get("what", "").startswith(f"{agent}_"))
+    own = (one for one in list_execution_errors(case.store, agent) if (one.ts or 0.0) >= since)
     if not agent or (event := next((one for one in own if _is_earlier(one.node, one.ts, attempt)), None)) is None:
         return None
     path, support = f"/usr/sbin/{agent}", cite("logged", event.id, event.ts, event.node)

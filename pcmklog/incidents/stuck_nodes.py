@@ -1,0 +1,53 @@
+"""Find the faults that still keep a node from its work when the logs end."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+from math import inf
+
+from pcmklog.model import GRAVE, Finding
+from pcmklog.parsers import daemons
+from pcmklog.rules.engine.causes import load_graph
+from pcmklog.state.nodes.away import find_last_run
+from pcmklog.state.nodes.presence import NodeState, find_node_states
+from pcmklog.state.sequences.daemon_run import MCP
+from pcmklog.store import Store
+
+SAME_STOP_S = 5.0  # between a fatal error and the stop that it leads to
+
+
+def find_lasting_faults(store: Store, findings: Iterable[Finding]) -> dict[str, set[str]]:
+    """Return the ids of those findings for each node that has any."""
+    grave = [one for one in findings if one.severity in GRAVE and one.at is not None and one.node]
+    found = {
+        node: {one.id for one in _select_lasting(store, state, [one for one in grave if one.node == node])}
+        for node, state in (find_node_states(store) if grave else {}).items()
+    }
+    return {node: ids for node, ids in found.items() if ids}
+
+
+def _select_lasting(store: Store, state: NodeState, own: Sequence[Finding]) -> Iterator[Finding]:
+    graph, absence, since = load_graph(), state.absence, state.since or inf
+    if state.state == "member":
+        codes = *graph.respawns, *graph.fatal_stops
+        yield from (one for one in own if one.code in codes and is_given_up(store, one))
+    elif state.state == "no pacemaker":
+        yield from (one for one in own if not one.resources and _get_end(one) >= since)
+    elif state.state == "stopped":
+        yield from (one for one in own if one.code in graph.fatal_stops and abs(since - _get_end(one)) <= SAME_STOP_S)
+    elif absence and state.state != "unknown" and (state.state != "separated" or absence.booted or absence.is_planned):
+        yield from (one for one in own if (one.at or 0.0) > absence.left)  # it went away, and failed to come back
+
+
+def is_given_up(store: Store, finding: Finding) -> bool:
+    """Return whether the Pacemaker of a failure still runs when the logs end, without the daemon that failed."""
+    if not finding.node or finding.at is None or daemons.get_family(finding.daemon or "") != "pacemaker":
+        return False
+    roles = (MCP, daemons.get_role(finding.daemon or ""))
+    parent, child = (find_last_run(store, finding.node, role, inf) for role in roles)
+    is_running = parent is not None and parent.how == "running" and (parent.began or -inf) <= finding.at
+    return is_running and (finding.code in load_graph().fatal_stops or (child is not None and child.ended is not None))
+
+
+def _get_end(finding: Finding) -> float:
+    return finding.until or finding.at or 0.0

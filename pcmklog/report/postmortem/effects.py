@@ -1,0 +1,142 @@
+"""Write what an incident did to services and nodes, and in which state it left them."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from itertools import islice
+from math import inf
+
+from pcmklog.incidents.claims.observed import (
+    EndState,
+    NodeEndState,
+    NoOutage,
+    PrimaryLost,
+    ServiceDown,
+    ServiceEndState,
+    ServicesMoved,
+)
+from pcmklog.incidents.incident_report import IncidentReport
+from pcmklog.incidents.outage_sentences import describe_outage_briefly, describe_parts
+from pcmklog.incidents.sentences import (
+    describe_claim,
+    describe_end_states,
+)
+from pcmklog.report import wording
+from pcmklog.report.postmortem.types import Entry, make_entry
+from pcmklog.rules.advice.table import load_commands
+from pcmklog.state.resources.tables import Outage
+from pcmklog.store import Row
+from pcmklog.words import clock, listing
+
+MAX_OUTAGES = 6
+MAX_STATES = 8
+LOST_REDUNDANCY = "The cluster has lost redundancy: no service can fail over to {nodes}."
+CLUSTERS_VIEW = "Clients may have been served by {resource} between its restarts. As the cluster saw it,"
+EARLIER = "Before this fault, "
+
+
+def write_impact(report: IncidentReport) -> list[Entry]:
+    """Return the outages, and then what else the incident cost."""
+    # Services that went down in the same second waited for the same things.
+    firsts = {int(claim.outage.began): claim for claim in reversed(report.outages)}.values()
+    outages: list[Entry] = []
+    for claim in report.outages:
+        parts = describe_parts(claim.outage) if claim in firsts else ""
+        lead = EARLIER * claim.is_earlier
+        own = (one for one in report.takeovers if _is_part_of(one.takeover.outage, claim.outage))
+        data = [*filter(None, map(describe_claim, own))]
+        full = " ".join(filter(None, (lead + describe_claim(claim), parts, *data)))
+        brief = " ".join((lead + describe_outage_briefly(claim), *data))
+        words: Entry = make_entry(full, basis=claim.basis) | {"for_customer": brief, "brief": brief}
+        outages.append(words | {"is_minor": True} if outages and not data else words)
+    entries = _limit(outages, MAX_OUTAGES, "outage")
+    for one in report.impact:
+        if not isinstance(one, ServiceDown | PrimaryLost) and (text := describe_claim(one)):
+            entry = make_entry(text, basis=one.basis)
+            entries.append(entry | {"is_minor": True} if outages and isinstance(one, ServicesMoved) else entry)
+    if outages and report.locked_out:
+        entries[0]["for_customer"] = f"{CLUSTERS_VIEW.format(resource=report.locked_out)} {entries[0]['for_customer']}"
+    elif entries and not outages and (lack := _describe_lost_redundancy(report)):
+        entries[0]["for_customer"] = f"{lack} {entries[0]['text']}"
+    return entries
+
+
+def _describe_lost_redundancy(report: IncidentReport) -> str:
+    incident = report.incident
+    if incident.is_open and (out := _list_nodes_out(report.state)):
+        return LOST_REDUNDANCY.format(nodes=listing(out))
+    earlier = (away for one in report.impact if isinstance(one, NoOutage) for away in one.absences)
+    over = [
+        one
+        for one in dict.fromkeys((*earlier, *incident.absences))
+        if one.rejoined and one.rejoined > (incident.began or inf)
+    ]
+    spans = (f"{one.node} was out of the cluster from {clock(one.left)} to {clock(one.rejoined)}." for one in over)
+    return " ".join(islice(spans, MAX_OUTAGES))
+
+
+def _list_nodes_out(states: Sequence[EndState]) -> list[str]:
+    return [one.name for one in select_known_states(states) if isinstance(one, NodeEndState) and not one.is_well]
+
+
+def _is_part_of(outage: Outage, merged: Row) -> bool:
+    return outage.resource in merged.resources and bool(merged.began <= outage.began <= (merged.ended or inf))
+
+
+def write_states(report: IncidentReport, *, is_alone: bool) -> list[Entry]:
+    """Return the last states; they share sentences only where no other incident may have named one of them."""
+    known = select_known_states(report.state)
+    is_whole = is_alone and len(known) == len(report.state)
+    texts = describe_end_states(report.state) if is_whole else map(describe_claim, known)
+    news = " ".join(describe_end_states([one for one in known if not _is_in_impact(one, report)][:MAX_STATES]))
+    entries = _limit([*map(make_entry, texts)], MAX_STATES, "entry")
+    if entries and (remarks := [*_explain_states(report)]):
+        entries[-1]["for_customer"] = " ".join((entries[-1]["text"], *remarks))
+    incident = report.incident
+    if not (report.state or report.outages) and incident.recovery.fact.is_yes and incident.recovered:
+        return [make_entry(f"The cluster had recovered from this incident by {clock(incident.recovered)}.")]
+    return [entry | {"brief": "" if at else news} for at, entry in enumerate(entries)]
+
+
+def _explain_states(report: IncidentReport) -> Iterator[str]:
+    """Yield what the last states mean to a customer."""
+    known = select_known_states(report.state)
+    nodes = [one for one in known if isinstance(one, NodeEndState)]
+    if joining := [one.name for one in nodes if one.may_be_joining]:
+        yield f"The logs end seconds after the boot of {listing(joining)}, which may have rejoined since."
+    elif (out := _list_nodes_out(known)) and (report.outages or not report.incident.is_open):
+        yield f"In this state, {listing(out)} cannot take over services."
+    if unknown := [one.name for one in report.state if one not in known]:
+        yield f"The logs do not show whether {listing(unknown)} came back."
+    entries = filter(None, (load_commands().get(name) for step in report.actions for name in step.commands))
+    if any(one.state.state != "member" for one in nodes) and any(one.default.on == "any" for one in entries):
+        yield 'Where a step says "any node", use one on which the cluster is running.'
+
+
+def _is_in_impact(state: EndState, report: IncidentReport) -> bool:
+    """Return whether a service is in the end as one of its outages left it."""
+    if not isinstance(state, ServiceEndState):
+        return False
+    rows = [claim.outage for claim in report.outages if not {*claim.outage.resources}.isdisjoint(state.resources)]
+    if any(row.ended is None for row in rows):
+        return state.place.state == "down" or (state.is_well and all(len(row.resources) > 1 for row in rows))
+    return state.is_well and any([row.target] == [*(state.place.promoted or state.place.nodes)] for row in rows)
+
+
+def select_known_states(states: Sequence[EndState]) -> list[EndState]:
+    """Return the states to name, those that are not well first; of an unknown one, the impact says all there is."""
+    known = (
+        one
+        for one in states
+        if not (one.place.state == "unknown" if isinstance(one, ServiceEndState) else one.is_premature)
+    )
+    return sorted(known, key=lambda claim: claim.is_well)
+
+
+def _limit(entries: Sequence[Entry], most: int, noun: str) -> list[Entry]:
+    return [*entries[:most], *count_rest(len(entries) - most, noun)]
+
+
+def count_rest(left: int, noun: str) -> list[Entry]:
+    """Return the entry that counts what is left out, if anything is."""
+    return [make_entry(f"The full report has {wording.format_count(left, f'more {noun}')}.")] if left > 0 else []
