@@ -128,7 +128,7 @@ def test_the_mark_between_two_boots_is_no_last_line():
 def test_a_node_whose_pacemaker_did_not_start_has_not_recovered():
     (incident,) = load_report("startup/sbd_startmode_clean")["postmortem"]["incidents"]
     (row,) = (row for row in incident["timeline"] if "maple1 booted" in row["text"])
-    assert row["text"].endswith("but Pacemaker did not start.")
+    assert row["text"].endswith("with Corosync only: Pacemaker did not start.")
     assert row["kind"] == "booted"
 
 

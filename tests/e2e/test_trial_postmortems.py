@@ -53,7 +53,7 @@ def test_an_earlier_stop_on_another_node_is_not_asked_about(read):
 
 def test_full_shared_memory_explains_why_pacemaker_keeps_failing(read):
     text = read("trio9102", 11)
-    assert "/dev/shm was remounted with a size of only 12M" in text
+    assert "file system /dev/shm was remounted with a size of only 12M" in text
     assert text.index("mount -o remount,size=50% /dev/shm") < text.index("systemctl start")
 
 
@@ -165,6 +165,7 @@ def test_a_recovery_that_waited_for_another_service_says_so(read):
 def test_of_two_edits_only_that_of_the_login_rules_explains_a_refused_login(read):
     text = read("pair9121", 4)
     assert "authentication_timeout" not in text
+    assert "s/trust/scram-sha-256/" in text  # a method is no secret
     assert "Revert the edit of /srv/books/data/pg_hba.conf on the node that has books-fs mounted (last: prd7a)" in text
     assert "Clients may have been served" in text
 

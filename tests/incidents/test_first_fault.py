@@ -242,7 +242,7 @@ def test_the_log_of_a_service_is_asked_for_only_if_it_is_missing(tmp_path, has_l
     report = analyze_shop(
         tmp_path, *fail_and_restart(""), *made.QUIET, more={"n2/cib.xml": CIB, **(log if has_log else {})}
     )
-    assert any("request " in step.lower() for step in first(report)["actions"]) != has_log
+    assert any("collect " in step.lower() for step in first(report)["actions"]) != has_log
 
 
 def test_no_step_asks_to_read_the_error_that_is_quoted(tmp_path):

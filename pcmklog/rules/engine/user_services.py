@@ -52,7 +52,7 @@ def check_service(data: Mapping[str, Any], where: str, *, is_of_user: bool = Fal
         table.regexes("wordings")
         if not all(port.isascii() and port.isdecimal() for port in data.get("ports", ())):
             raise table.error("the keys of `ports` must be numbers")
-        for key in ("configuration", "login_rules", "folders", "logs"):
+        for key in ("configuration", "folders", "logs"):
             if not all(map(PATH_PATTERN.fullmatch, lists[key])):
                 raise table.error(f"each of `{key}` must be an absolute path, or begin with a {{parameter}}")
         _check_step(table, f"@{texts['test']}" * bool(texts["test"]))

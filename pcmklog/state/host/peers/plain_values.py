@@ -111,7 +111,7 @@ def is_plain_value(value: str, is_public: IsPublic = lambda _: False) -> bool:
 def _is_plain_part(part: str, is_public: IsPublic) -> bool:
     if _is_never_secret(part) or NUMBER.fullmatch(part) or (part.isdecimal() and int(part) % 1024 == 0):
         return True
-    if INTERFACE.fullmatch(part) or BONDING_MODE.fullmatch(part):
+    if INTERFACE.fullmatch(part) or BONDING_MODE.fullmatch(part) or part.lower() in _load_words("words"):
         return True
     if {*re.split("[-_]", part.lower().strip("_:"))} <= _load_words("words") | _load_words("switches"):
         return True

@@ -88,7 +88,7 @@ def test_a_hidden_value_is_not_put_back_by_a_command(tmp_path):
     ("command", "step"),
     [
         ("umount /srv/shop", "belongs to the resource volume, so do not mount it by hand"),
-        ("mv /srv/shop/data /srv/shop/data.old", "back on the node that has volume mounted:\n`mv -nT"),
+        ("mv /srv/shop/data /srv/shop/data.old", "back on the node that has volume mounted (last: n2):\n`mv -nT"),
     ],
 )
 def test_a_file_system_of_the_cluster_is_left_to_it(tmp_path, command, step):
