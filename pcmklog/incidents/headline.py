@@ -7,7 +7,7 @@ from dataclasses import replace
 from pcmklog.incidents.claims import AnyClaim, concluded
 from pcmklog.incidents.claims.observed import Found, NodeEndState, NoPlace, ProgramLogged, RuleStates
 from pcmklog.incidents.diagnosis.catalogue import fill_entry, get_entry
-from pcmklog.incidents.downtime import REACTION_S
+from pcmklog.incidents.downtime import REACTION_S, is_lasting
 from pcmklog.incidents.end_states import has_left_service
 from pcmklog.incidents.failures.reasons import classify_reason, extract_arguments
 from pcmklog.incidents.grades import is_meaning_of_line
@@ -16,6 +16,7 @@ from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.lessons import find_reason_lesson
 from pcmklog.incidents.open_failures import OF_ONE_RESOURCE
 from pcmklog.incidents.outage_sentences import describe_harm
+from pcmklog.incidents.sentences import capitalize_clause
 from pcmklog.rules.advice.render import PLACEHOLDER
 from pcmklog.rules.engine.causes import is_mismatch, is_setting, load_graph
 from pcmklog.words import NOBODY, listing, natural
@@ -109,6 +110,12 @@ def describe_for_customer(report: IncidentReport, title: str) -> str:
         for one in report.select_graded("cause")
     )
     because = (is_deeper or is_caused_by_change(report)) and name_main_cause(report)
+    if because and not harm and (lasting := [one.outage.resource for one in report.outages if is_lasting(one.outage)]):
+        title = f"{listing(lasting)} went down, and the logs show no recovery. {title}"
+    elif (
+        because and not harm and report.root.code in load_graph().pauses and report.root is not report.headline.finding
+    ):
+        return f"{capitalize_clause(because)}. {title}"
     return f"{title} The cause: {because}." if because else title
 
 

@@ -45,7 +45,7 @@ def is_given_up(store: Store, finding: Finding) -> bool:
         return False
     roles = (MCP, daemons.get_role(finding.daemon or ""))
     parent, child = (find_last_run(store, finding.node, role, inf) for role in roles)
-    is_running = parent is not None and parent.how == "running" and (parent.began or -inf) <= finding.at
+    is_running = parent is not None and parent.how == "running" and (parent.began or -inf) <= _get_end(finding)
     return is_running and (finding.code in load_graph().fatal_stops or (child is not None and child.ended is not None))
 
 

@@ -11,6 +11,7 @@ from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import Concluded
 from pcmklog.incidents.claims.observed import FencingDelayed, StopTimedOut
 from pcmklog.incidents.diagnosis.stated import list_stated
+from pcmklog.incidents.downtime import is_lasting
 from pcmklog.incidents.failures.subjects import find_beginning
 from pcmklog.incidents.grouping import Incident
 from pcmklog.model import Finding
@@ -30,6 +31,7 @@ def find_aggravations(store: Store, incident: Incident, findings: Sequence[Findi
     """Return the first few things that made an incident worse; `findings` are its own."""
     found = [*_find_failed_fencing(store, incident), *_find_stop_timeouts(store, findings)]
     found += islice(_find_queued_recoveries(store, incident), 1)
+    found += islice(_find_blocked_restarts(store, incident), 1)
     found += (claim for finding in findings for claim in list_stated(store, finding, "worse"))
     return sorted(found, key=lambda claim: claim.at or 0.0)[:MAX_CLAIMS]
 
@@ -85,3 +87,13 @@ def _find_queued_recoveries(store: Store, incident: Incident) -> Iterator[AnyCla
                 values = {"resource": row.resource, "operation": one.task, "first": one.rsc, "time": clock(one.ts)}
                 support = cite("inferred", one.events[0], one.ts, one.node)
                 yield Concluded(role="worse", kind="recovery-queued", values=(*values.items(),), **support)
+
+
+def _find_blocked_restarts(store: Store, incident: Incident) -> Iterator[AnyClaim]:
+    """Yield the fencing of an uninvolved node that still fails: by default, every start waits for it."""
+    for row in (one for one in incident.outages if one.cause == "failed" and is_lasting(one) and not one.requested):
+        for last in {one.target: one for one in read_fencings(store) if one.ended}.values():
+            if last.outcome == "failed" and last.target not in incident.nodes and incident.covers(last.ended):
+                values = {"resource": row.resource, "target": last.target}
+                support = cite("inferred", next(iter(last.events), None), last.ended)
+                yield Concluded(role="worse", kind="restart-awaits-fencing", values=(*values.items(),), **support)

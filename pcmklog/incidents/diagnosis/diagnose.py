@@ -283,6 +283,7 @@ def _ask_other_harms(
                 worsening.append(answer._replace(links=(*proven,)))
         elif (
             is_first
+            and not causes.is_setting(_find_first_fault(case))
             and not _has_role(chain, "cause", "candidate")
             and not any(map(is_root_cause, _list_claims(second)))
         ):

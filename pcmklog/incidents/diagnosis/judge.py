@@ -261,7 +261,10 @@ class _Trial:
         if change.activity.tool in LOGS_REQUESTS and not (ties.repaired or self.entry.get("is_sudden")):
             accounts = {need.name for need in harm.needs if need.part == "account"}
             is_of_access = hit.change.kind in ("mode", "owner") and harm.reason != "owner or mode"
-            is_closed = ties.followed and hit.is_explained and change.kind == "mode" and change.detail.endswith("00")
+            is_closed = (
+                ties.followed and hit.is_explained and change.kind == "mode" and change.detail[-3:] in ("600", "400")
+            )
+            is_closed &= change.target.startswith("/etc/")  # which mostly belongs to root, unlike data
             is_shown = ties.fits and (not is_of_access or is_closed or bool(denies_access(self.act, accounts)))
             return verdict._replace(is_witnessed=is_shown or (verdict.is_witnessed and change.call.program == "tee"))
         return (

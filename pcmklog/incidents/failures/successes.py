@@ -68,9 +68,10 @@ def list_daemon_successes(store: Store, unit: str, kind: Kind, findings: Iterabl
     else:
         found = _list_unit_starts(store, unit)
     faults = [
-        (one.node, one.at)
+        (one.node, at)
         for one in findings
-        if one.at and one.severity != "info" and one.code in table["harms"].get(wrong, ())
+        for at in (one.at, one.until if kind == "start" else None)
+        if at and one.severity != "info" and one.code in table["harms"].get(wrong, ())
     ]
     return [
         one

@@ -9,6 +9,7 @@ from pcmklog.incidents.claims.observed import NodeEndState
 from pcmklog.incidents.diagnosis.catalogue import get_step
 from pcmklog.incidents.downtime import is_lasting
 from pcmklog.incidents.end_states import has_left_service
+from pcmklog.incidents.impact import get_impact
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.steps.action import (
     CLEAN_UPS,
@@ -84,7 +85,8 @@ def _is_end_unsure(report: IncidentReport, actions: Sequence[Action], started: C
     nodes = (one for one in report.state if isinstance(one, NodeEndState) and one.name not in started)
     is_apart = any(one.state.state == "separated" for one in nodes)
     may_hang = any((is_doubted(one) or is_broken(one)) and one.name in started for one in report.state)
-    is_down = any(map(is_lasting, report.incident.outages)) and not any(one.restores for one in actions)
+    is_indirect = get_impact(report.headline.finding.code).blocks_recovery or not any(one.restores for one in actions)
+    is_down = any(map(is_lasting, report.incident.outages)) and is_indirect
     return bool(may_hang or (report.grade == "cause" and (is_apart or is_down)))
 
 

@@ -11,6 +11,7 @@ from pcmklog.incidents.downtime import is_lasting
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.sentences import capitalize_clause
 from pcmklog.parsers.resource_names import strip_instance
+from pcmklog.state.fencing.requests import read_fencings
 from pcmklog.state.placement.history import find_input, load_placement
 from pcmklog.state.resources.outside.strays import list_strays
 from pcmklog.store import Row, Store, once
@@ -108,9 +109,16 @@ def list_barriers(store: Store, report: IncidentReport) -> Iterator[Harm]:
         failures = [one for one in roots if one.resource == name and one.kind in FAILED and (one.at or 0.0) <= over]
         # The failures of a node that has left are forgotten when it joins.
         nodes = [node for node, state in placement.nodes.items() if state.is_online and not state.is_shutting_down]
+        failures = [one for one in failures if not _was_fenced_since(store, one)]
         if barred := [node for node in nodes if any(one.node in (node, None) for one in failures)]:
             values = {"resource": name, "node": barred[0], "barred": listing(barred)}
             yield Harm(BARRED + (CLEAN_UP if barred[1:] else CLEAN_UP_ON_NODE), values, (CLEAN_UP,))
+
+
+def _was_fenced_since(store: Store, failure: Reason) -> bool:
+    """Return whether a fencing has erased a failure; the newest CIB may be that of the node which was cut off."""
+    own = (row for row in read_fencings(store) if row.target == failure.node and row.is_done)
+    return any((row.ended or 0.0) >= (failure.at or inf) - SLACK_S for row in own)
 
 
 def _list_settings(placement: Placement, roots: Sequence[Reason]) -> Iterator[Harm]:

@@ -7,7 +7,7 @@ from math import inf, nextafter
 from typing import TYPE_CHECKING
 
 from pcmklog.incidents.claims.concluded import NodeUnavailable
-from pcmklog.incidents.claims.observed import ProgramLogged
+from pcmklog.incidents.claims.observed import NodeEndState, ProgramLogged
 from pcmklog.incidents.diagnosis.catalogue import Remedy, get_step
 from pcmklog.incidents.diagnosis.citations import read_typed_commands
 from pcmklog.incidents.diagnosis.log_limits import SYSTEM_LOG
@@ -42,6 +42,10 @@ if TYPE_CHECKING:
     from pcmklog.parsers.cib.model import Location
 
 FENCED = "Before the next stop or move,"
+AFTER_RESET = (
+    "{node} was fenced; if it is off, power it on. "
+    "Use its console, and skip the rest of this step if the reboot has undone the change."
+)
 START_CLUSTER = "If the cluster is not running on <node>, start it:\n@start-cluster"
 RESTART_CLUSTER = "Then restart the cluster on <node>, so that Corosync reads the file again:\n@restart-cluster"
 COROSYNC_FILES = "/etc/corosync/"
@@ -52,7 +56,7 @@ CLEAR_MOVE = (
     "remove it once everything works:\n@clear-moves resource=<moved>"
 )
 CLEAR_MOVE_FIRST = (
-    "Next, remove the constraint <constraint>, which the move of <moved> left behind; "
+    "Next, remove the constraint <constraint>, which the manual move of <moved> left behind; "
     "otherwise clearing the failure repeats that move:\n@clear-moves resource=<moved>"
 )
 DATA_GUARD = "error:data guard"
@@ -95,11 +99,23 @@ def apply_remedy(store: Store, report: IncidentReport, remedy: Remedy) -> Iterat
             steps.append(RESTART_CLUSTER if is_loaded else get_step("restart-pacemaker") if is_hung else START_CLUSTER)
     signs = *remedy.signs, *_list_error_signs(report, finding)
     if step := render_step(store, finding, "\n".join(steps), values, signs):
+        if (
+            remedy.about == "network"
+            and remedy.is_proven
+            and remedy.restores
+            and _is_being_reset(report, values.get("place"))
+        ):
+            step = step._replace(text=f"{AFTER_RESET.format(node=values['place'])} {step.text}")
         nodes = remedy.values.get("node") or finding.node, *finding.nodes * bool(remedy.failure)
         yield Action(step, nodes, restores, guards_data=DATA_GUARD in signs and finding.operation == "start")
     if left:
         step = render_step(store, finding, CLEAR_MOVE, {"constraint": left.id, "moved": left.resource})
         yield from [Action(step, restores=False)] if step else ()
+
+
+def _is_being_reset(report: IncidentReport, node: str | None) -> bool:
+    own = (one.state for one in report.state if isinstance(one, NodeEndState) and one.name == node)
+    return any(one.state == "down" and one.absence and one.absence.fenced for one in own)
 
 
 def _list_error_signs(report: IncidentReport, finding: Finding) -> Iterator[str]:

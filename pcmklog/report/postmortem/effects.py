@@ -15,8 +15,9 @@ from pcmklog.incidents.claims.observed import (
     ServiceEndState,
     ServicesMoved,
 )
+from pcmklog.incidents.downtime import is_lasting
 from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.incidents.outage_sentences import describe_outage_briefly, describe_parts
+from pcmklog.incidents.outage_sentences import describe_harm, describe_outage_briefly, describe_parts
 from pcmklog.incidents.sentences import (
     describe_claim,
     describe_end_states,
@@ -48,7 +49,8 @@ def write_impact(report: IncidentReport) -> list[Entry]:
         full = " ".join(filter(None, (lead + describe_claim(claim), parts, *data)))
         brief = " ".join((lead + describe_outage_briefly(claim), *data))
         words: Entry = make_entry(full, basis=claim.basis) | {"for_customer": brief, "brief": brief}
-        outages.append(words | {"is_minor": True} if outages and not data else words)
+        is_told = not is_lasting(claim.outage) or describe_harm(report.outages, report.state)  # by the headline
+        outages.append(words | {"is_minor": True} if outages and is_told and not data else words)
     entries = _limit(outages, MAX_OUTAGES, "outage")
     for one in report.impact:
         if not isinstance(one, ServiceDown | PrimaryLost) and (text := describe_claim(one)):
@@ -106,6 +108,8 @@ def _explain_states(report: IncidentReport) -> Iterator[str]:
         yield f"The logs end seconds after the boot of {listing(joining)}, which may have rejoined since."
     elif (out := _list_nodes_out(known)) and (report.outages or not report.incident.is_open):
         yield f"In this state, {listing(out)} cannot take over services."
+    if report.locked_out and not all(one.is_well for one in known):
+        yield f"That is the cluster's view: {report.locked_out} may be up, in a start that the cluster cannot confirm."
     if unknown := [one.name for one in report.state if one not in known]:
         yield f"The logs do not show whether {listing(unknown)} came back."
     entries = filter(None, (load_commands().get(name) for step in report.actions for name in step.commands))

@@ -137,9 +137,7 @@ def _write_grounds(report: IncidentReport) -> list[Entry]:
     first = next((claim for claim in causes if claim.basis == "inferred" and claim.role == "cause"), None)
     if first is None:
         return []
-    mechanism = (
-        "" if list_separate_changes(report)[1:] else describe_mechanism(first)
-    )  # it would seem to be of the last
+    mechanism = " ".join(filter(None, map(describe_mechanism, list_separate_changes(report) or [first])))
     doubts = describe_grounds(replace(first, grounds=tuple(one for one in first.grounds if one.kind in DOUBTS)))
     text, brief = (f"{mechanism} {tests}".strip() for tests in (describe_grounds(first), doubts))
     return [make_entry(text) | {"for_customer": brief, "brief": brief}] if text else []

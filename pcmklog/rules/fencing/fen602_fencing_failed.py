@@ -49,6 +49,7 @@ NO_DEVICE = """
 3. [loses-data: unfenced-node] If no device can do it, power the node off yourself, and confirm this to the cluster:
    @confirm-fencing
 """.strip()
+NOT_RUN = ("Not installed (complete)", "Not installed (Done)")
 NOT_TOLD = """
 1. [interrupts] Upgrade Pacemaker to 1.1.6 or later: older controllers are not permitted to connect to CMAN.
 2. [loses-data: untold-cman] Until then, confirm the fencing to CMAN by hand:
@@ -73,10 +74,11 @@ def fencing_failed(store: Store) -> Iterator[Finding]:
             or next(filter(None, results), "")
         )
         no_device = any(words in why for words in ("No fence device", "No such device")) and not said
+        shown = "the fence agent could not be run" if why in NOT_RUN else why
         lead = f"Fencing of {episode.target} failed at {clock(first)}{_count(episode)}"
         yield Finding(
             episode.target,
-            f"{lead}{f': {why}' if why else ''}{_then(episode)}.",
+            f"{lead}{f': {shown}' if shown else ''}{_then(episode)}.",
             quote=why,
             lead=f"{lead}.",
             at=first,

@@ -34,7 +34,7 @@ from pcmklog.rules.forks._endings import split_series
 from pcmklog.store import Store
 from pcmklog.words import clock, listing
 
-EPISODE = 30.0
+EPISODE, SAME_START_S = 30.0, 2.0
 PROPERTY = re.compile(r"\b\w+-watchdog-timeout\b")
 PARENT = ("child.fatal", "child.respawn_inhibited", "sbd.watchdog_refused")
 
@@ -64,7 +64,7 @@ def _finding(node: str, group: list[Event]) -> Iterator[Finding]:
         return
     proofs = [*told, *exits]
     names = [event.fields.get("child") or event.daemon for event in sorted(proofs, key=lambda e: (e.ts or 0.0, e.id))]
-    first = min(event.ts or 0.0 for event in proofs)
+    first, last = (pick(event.ts or 0.0 for event in proofs) for pick in (min, max))
     down = any(
         event.kind == "sbd.watchdog_refused" or (event.daemon == "pacemakerd" and "hut" in event.text) for event in told
     )
@@ -78,6 +78,7 @@ def _finding(node: str, group: list[Event]) -> Iterator[Finding]:
         quote=quote,
         lead=f"{lead}.",
         at=first,
+        until=last if last - first > SAME_START_S else None,
         evidence=tuple(event.id for event in (*proofs, *(event for event in group if event not in proofs))),
         daemon=names[0],
         variant="watchdog-too-short" if "too short" in why else "no-sbd" if why else "",

@@ -73,10 +73,11 @@ def _finding(store: Store, group: list[Event], first: float, last: float) -> Fin
         loss.observer in (*nodes, "") for loss in select_losses(list_member_losses(store), first, last + NEW_RING)
     )
     complete = not lost and bool(_complete(store).between(nodes, first, last + NEW_RING))
+    at = ", first at" if complete and last - first > 1 else " at"  # a node that was paused logs it afterwards
     late = [row.id for row in _late(store).between(nodes, first - BEFORE, last)]
     return Finding(
         None,
-        f"Token timeout{after}{where} at {clock(get_real_time(first))}{again}"
+        f"Token timeout{after}{where}{at} {clock(get_real_time(first))}{again}"
         f"{'; no node dropped out of the cluster' if complete else ''}.",
         at=get_real_time(first),
         until=get_real_time(last) if last - first > 1 else None,

@@ -206,7 +206,8 @@ def _finding(node: str, runs: list[tuple[Row, list[Row]]], longest: float) -> Fi
     again = f", {len(runs)} startups" if len(runs) > 1 else ""
     return Finding(
         node,
-        f"{node} had no quorum after its startup at {clock(runs[0][0].began)} ({duration(longest)}{again}{counted}).",
+        f"{node} had no quorum after its startup at {clock(runs[0][0].began)} "
+        f"(still none after {duration(longest)}{again}{counted}).",
         at=runs[0][0].began,
         until=runs[-1][0].ended,
         evidence=(

@@ -7,6 +7,7 @@ from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from dataclasses import replace
 from typing import NamedTuple
 
+from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import ONLY_QUOTED, Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.engine.limit import MAX_COURSE_LINES
@@ -44,6 +45,7 @@ HEALTHY_S = 30.0  # a resource that fails sooner after its recovery has hardly p
 NAMED = 3  # resources that a title names
 LONGEST = 160  # characters of a reason in a title: as many as are kept of an agent's line
 LONGEST_OF_TWO = 80
+PROCESS_PROBE = compile_lazily(r"command failed: .*\bkill -(?:s )?0 (\d+) ")  # signal 0 kills nothing
 UNPROVED = 0.5  # confidence where the agent's complaint is all there is
 # What became of a resource whose operation failed, and what the operation is called.
 FAILED = {
@@ -187,6 +189,8 @@ class Episode(NamedTuple):
         if role := describe_other_role(self.failures[0].task, quote):
             return f"{self._lead}: {role}."
         has_two = quote != _short(self._reason)
+        if not has_two and (probe := PROCESS_PROBE.match(quote)):
+            return f"{self._lead}: the agent did not find its process {probe[1]}."
         why = f" ({quote})" if has_two else f": {quote}" if quote else ""
         return f"{self._lead}{why}{'' if why.endswith('…') else '.'}"
 

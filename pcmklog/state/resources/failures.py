@@ -54,6 +54,7 @@ group by node
 """
 DECLARED = "asyncmon"
 """The operation that the controller makes up where `crm_resource --fail` tells it that a resource has failed."""
+OF_TIMEOUTS = ("Resource agent did not", "Investigate reason for timeout")  # exit reasons that the executor makes up
 SIMULATED = "Simulated failure"  # its exit reason
 SAME_COMPLAINT_S = 60.0  # seconds
 FAILED_IN_STATUS = (
@@ -287,7 +288,7 @@ def _explain_failures(store: Store, told: Sequence[tuple[str, _Group]]) -> Itera
     }
     for n, (node, group) in enumerate(told):
         first, rows = group.rows[0], group.rows
-        given = next((r.reason for r in rows if r.reason and not r.reason.startswith("Resource agent did not")), "")
+        given = next((r.reason for r in rows if r.reason and not r.reason.startswith(OF_TIMEOUTS)), "")
         result = next((r.status for r in rows if r.status not in GENERIC_STATUSES and not r.status.isdigit()), "") or (
             "not running" if any(r.kind == "resource.not_running" for r in rows) else ""
         )

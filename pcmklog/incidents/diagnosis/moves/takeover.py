@@ -79,6 +79,7 @@ if TYPE_CHECKING:
 MAX_BLOCKAGES, MAX_ROOTS, MAX_LINKS, MAX_NODES = 2, 3, 2, 3
 REVERSIBLE = ("standby",)  # a blocker that was set on purpose, and may be taken back at no risk
 OF_ALL_NODES = ("health", "utilization")  # blockers that one step lifts on several nodes
+MAX_ALIKE = 8
 STRANDED = "stranded"  # the variant of a finding that gives no reason why no node took over
 BARS_NODE = ("fail-count", "hard-error")
 SETTLE_S = 5.0  # after the begin of an outage, by when the node that it left is seen as gone
@@ -135,7 +136,8 @@ def _explain_blockage(case: Case, blockage: Blockage, *, has_older_cause: bool) 
     ]
     recent, older = ([one.what for one in part] for part in split_blockers(liftable, blockage.at))
     is_stated = bool(liftable) or not list_nodes_away(store, blockage.at or inf)
-    causes = [reason for reason in roots if reason in (older or recent or roots) and is_stated][:MAX_ROOTS]
+    causes = [reason for reason in roots if reason in (older or recent or roots) and is_stated]
+    del causes[MAX_ALIKE if all(one.kind in OF_ALL_NODES for one in causes) else MAX_ROOTS :]
     links = [reason for reason in blockage.chain if reason.after][-MAX_LINKS:] if causes else []
     role: Role = "trigger" if has_older_cause and recent and not older else "cause"
     claims: list[AnyClaim] = [_cite_reason(store, blockage, reason, role) for reason in (*causes, *links)]

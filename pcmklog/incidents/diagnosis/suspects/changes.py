@@ -168,7 +168,11 @@ def _explain_setting(line: str) -> str:
 
 
 def _find_loaded_edit(store: Store, load: Change) -> Change | None:
-    """Return the last edit of a file of the unit or tool that loaded unknown settings of the network."""
+    """Return the last edit of a file of the unit or tool that loaded unknown settings of the network, or stopped it."""
+    if load.kind == "network-stopped-first":
+        changes = reversed(read_change_history(store).list_between(-inf, load.ts))
+        own = (one for one in changes if (one.kind, one.node) == ("written", load.node))
+        return next((one for one in own if one.target.endswith(f"/{load.detail}")), None)
     if load.kind != "network-restarted" and load.edits != (Edit("load"),):
         return None
     stems = find_stems(" ".join(load.call.operands[1:]) if load.call.program == "systemctl" else load.call.program)

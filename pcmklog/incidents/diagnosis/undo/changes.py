@@ -97,7 +97,8 @@ def _advise_network(case: Case, harm: Harm, verdicts: Sequence[Verdict], failure
     ended = max(one.repair.at if one.repair.state == "gone" else inf for one in verdicts)
     if is_cause and ended < inf and case.incident.recovery.fact.is_yes and harm.name == "Corosync":
         traffic = f"UDP port {ports} between the nodes" if change.kind == "filtered" else "that network"
-        return make_remedy("has-ended", "network", values | {"time": clock(ended), "traffic": traffic})
+        entry = "ended-by-boot" if all(one.end.at == ended and not one.end.by for one in verdicts) else "has-ended"
+        return make_remedy(entry, "network", values | {"time": clock(ended), "traffic": traffic})
     if is_cause and ended < inf and verdicts[0].ties.repaired:
         return make_remedy("was-undone", "network", {"target": "the network", "time": clock(ended)})
     if is_cause and act.kind == "network":  # no command is known that could be undone
