@@ -142,7 +142,8 @@ def _ends_too_soon(store: Store, state: NodeState) -> bool:
 
 def _has_just_booted(store: Store, state: NodeState) -> bool:
     """Return whether the logs end before the new Corosync of a fenced node can have found its peers."""
-    booted = state.absence.booted if state.absence and state.absence.fenced and state.state == "separated" else None
+    is_up = state.state in ("separated", "booted")
+    booted = state.absence.booted if state.absence and state.absence.fenced and is_up else None
     return booted is not None and not find_coverage(store).covers(booted, JOIN_S)
 
 

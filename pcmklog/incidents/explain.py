@@ -17,7 +17,7 @@ from pcmklog.incidents.findings.clusters import Cluster
 from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.incident_report import IncidentReport, arrange_claims
 from pcmklog.incidents.next_step import add_actions
-from pcmklog.incidents.orderly_moves import list_absences_at_begin, list_orderly_moves
+from pcmklog.incidents.planned_work import list_absences_at_begin, list_orderly_moves, was_started_by_hand
 from pcmklog.incidents.takeover_claims import list_database_claims
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Evidence, Finding, Line
@@ -103,12 +103,20 @@ def _explain_cluster(
         is_vacuous = is_excerpt(store) or (is_doubted and bool(of_databases))  # its primary is known to have run
         owners = _list_owners(incident, down, own) if down and diagnosis else ()
         absences = () if incident.outages or not diagnosis else (*list_absences_at_begin(store, incident),)
+        started = tuple(one.node for one in absences if was_started_by_hand(store, one, incident.began))
         moved = [
             ServicesMoved(outages=(*merge_outages(rows),), **cite("logged", rows[0].began_event))
             for rows in group_rows(moves, "source").values()
         ]
         impact = tuple(
-            replace(one, has_moves=bool(moves), absences=absences, owners=owners, is_vacuous=is_vacuous)
+            replace(
+                one,
+                has_moves=bool(moves),
+                absences=absences,
+                started_by_hand=started,
+                owners=owners,
+                is_vacuous=is_vacuous,
+            )
             if isinstance(one, NoOutage)
             else one
             for one in (*moved, *report.impact, *of_databases)

@@ -99,10 +99,12 @@ def describe_for_customer(report: IncidentReport, title: str) -> str:
         return _describe_each_fault(report)
     if describe_harm_and_cause(report):
         return f"{_describe_occasion(report)} {title}".lstrip()
-    clauses = [*dict.fromkeys(filter(None, map(name_cause, list_separate_changes(report))))]
+    clauses = [
+        *dict.fromkeys(_describe_change(report, one) for one in list_separate_changes(report) if name_cause(one))
+    ]
     harm = describe_harm(report.outages, report.state)
     if len(clauses) > 1:
-        return f"{title} There were separate causes: {'; '.join(clauses)}."
+        return f"{harm or title} There were separate causes. {' '.join(clauses)}"
     if harm and (barriers := _name_barriers(report)):
         return f"{_describe_occasion(report)} {harm} No node was left to run on: {barriers}.".lstrip()
     is_deeper = any(
@@ -148,15 +150,28 @@ def _describe_each_fault(report: IncidentReport) -> str:
         for one in (*report.cause, *report.nearby)
         if isinstance(one, concluded.EffectStands) and one.role == "cause"
     )
-    sentences = [
-        f"The cluster could not log in to {one.user}, and treated it as failed, because {name_cause(one)}."
-        if one.user == report.locked_out
-        else f"{one.user} failed because {name_cause(replace(one, user='it'))}."
-        for one in changes
-    ]
+    sentences = [_describe_change(report, one) for one in changes]
     if failures := name_open_failures(report):
         sentences.append(f"Separately, {failures}; the reason for that is not known.")
     return " ".join(sentences)
+
+
+def _describe_change(report: IncidentReport, change: AnyClaim) -> str:
+    """Return what one of several changes did, with the fencing if it is the one that led there."""
+    if isinstance(change, concluded.ParameterChanged):
+        value, because = change.value, name_cause(change)
+        what = f"The {value.operation} of {value.owner}" if value.operation else value.owner
+        is_of_node = value.operation == "stop"
+    elif isinstance(change, concluded.EffectStands):
+        what, because = change.user, name_cause(replace(change, user="it"))
+        is_of_node = what.lower() == "corosync"
+    else:
+        return ""
+    if what == report.locked_out:
+        return f"The cluster could not log in to {what}, and treated it as failed, because {because}."
+    fault = report.headline.finding
+    is_fenced = is_of_node and fault.code in load_graph().fencings and bool(fault.caused_by)
+    return f"{what} failed because {because}{f'; then {describe_effect([fault])}' if is_fenced else ''}."
 
 
 def name_open_failures(report: IncidentReport) -> str:

@@ -42,7 +42,8 @@ def test_a_node_that_stopped_itself_is_started_after_the_repair(read):
 
 def test_a_killed_service_is_not_blamed_on_the_corosync_of_another_node(read):
     first, _, other = read("trio9102", 9).partition("## Other incidents")
-    assert "shop-web" not in first
+    assert "has a second one: shop-web was down" in first
+    assert first.count("shop-web") == first.partition("has a second one")[2].partition("\n")[0].count("shop-web")
     assert "shop-web was down for 15 s." in other
     assert "Stop Pacemaker first, and Corosync only after it" in first
 
@@ -67,7 +68,8 @@ def test_all_misnamed_nodes_are_listed_and_the_loss_of_a_node_is_examined(read):
 def test_a_stale_health_attribute_is_deleted_on_every_node(read):
     text = read("trio9102", 15)
     assert text.count("'#health-backup' --delete") == 3
-    assert text.count("repair what the health attribute reports") == 1
+    assert text.count("Repair what the health attribute reports") == 1
+    assert text.index("switch the new health strategy off") < text.index("--delete")
     assert "**Trigger:** At 13:38:38" in text  # the attributes did nothing before
 
 
@@ -167,6 +169,7 @@ def test_of_two_edits_only_that_of_the_login_rules_explains_a_refused_login(read
     assert "authentication_timeout" not in text
     assert "s/trust/scram-sha-256/" in text  # a method is no secret
     assert "Revert the edit of /srv/books/data/pg_hba.conf on the node that has books-fs mounted (last: prd7a)" in text
+    assert 'change "scram-sha-256" back to "trust"' in text
     assert "Clients may have been served" in text
 
 

@@ -204,6 +204,7 @@ class NoOutage(Claim):
     down_meanwhile: tuple[str, ...] = ()
     has_moves: bool = False
     absences: tuple[Absence, ...] = ()  # with which it began
+    started_by_hand: tuple[str, ...] = ()  # the nodes of those that a command ended
     owners: tuple[str, ...] = ()  # the incidents that have all those outages
     is_vacuous: bool = False
 

@@ -85,14 +85,16 @@ def _advise_on_operation(store: Store, subject: Subject) -> AdviceStep | None:
         return _ask_for_service_log(store, subject)
     step = ASK_ABOUT_END if has_kernel_log(store, subject) else f"{ASK_ABOUT_END} {CHECK_KERNEL}"
     is_gone = is_service_end(subject.finding) and subject.software.has_own_log
-    return render_step(store, subject.finding, step, {}) if is_gone else None
+    values = {"resource": strip_instance(subject.finding.resources[0])}  # a finding may have the lines of several
+    return render_step(store, subject.finding, step, values) if is_gone else None
 
 
 def _ask_for_service_log(store: Store, subject: Subject) -> AdviceStep | None:
     cib = load_cib(store, newest.source) if (newest := find_input(store)) else None
     resource = cib.resources.get(strip_instance(subject.finding.resources[0])) if cib else None
     logs = " or ".join(list_service_logs(subject.software, resource))
-    return render_step(store, subject.finding, get_step("ask-for-named-log" if logs else "ask-for-log"), {"logs": logs})
+    values = {"logs": logs, "resource": strip_instance(subject.finding.resources[0])}
+    return render_step(store, subject.finding, get_step("ask-for-named-log" if logs else "ask-for-log"), values)
 
 
 def _list_pasted(store: Store) -> list[str]:

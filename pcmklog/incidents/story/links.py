@@ -16,7 +16,7 @@ from pcmklog.incidents.end_states import is_without_pacemaker
 from pcmklog.incidents.grades import ACTS
 from pcmklog.incidents.impact import get_time_of_effect
 from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.incidents.orderly_moves import LEAVING_S, REJOINED_S, RESTART_S, list_absences_at_begin
+from pcmklog.incidents.planned_work import LEAVING_S, REJOINED_S, RESTART_S, list_absences_at_begin
 from pcmklog.incidents.story.entry import (
     CameBack,
     Consequences,

@@ -79,7 +79,7 @@ def _write_story(report: Report, incident: Incident) -> Iterator[str]:
     yield f"**{escape_markdown(full_stop(_get_text(incident['title'])))}**"
     yield write_unread(report["postmortem"])
     if len(facts.get_rows(report, "incidents")) > 1 and not _is_one_story(report) and "attribution" not in incident:
-        yield f"This part is about incident {incident['id']} only; see also *Other incidents* below."
+        yield _point_to_others(report["postmortem"], incident)
     yield escape_markdown(f"All times are {wording.get_zone_name()}. {report['postmortem']['assumed']}")
     yield from _write_part("Impact", [write_text(_get_text(entry)) for entry in incident["impact"]])
     yield from _write_part("Cause", [*_write_cause(incident), *_write_suspects(incident)])
@@ -91,6 +91,15 @@ def _write_story(report: Report, incident: Incident) -> Iterator[str]:
     yield from write_steps("## How to prevent it", incident["prevention"])
     yield from _write_part("Actions", _write_entries(incident.get("done", ())))
     yield from _write_part("Remarks", _write_entries(incident.get("remarks", ())))
+
+
+def _point_to_others(postmortem: Postmortem, incident: Incident) -> str:
+    """Return that there are other incidents; a single one is named."""
+    pointer = f"This part is about incident {incident['id']} only"
+    others = [one for one in (*postmortem["incidents"], *postmortem.get("other_incidents", ())) if one is not incident]
+    if len(others) == 1:
+        return f"{pointer}. *Other incidents*, below, has a second one: {write_text(_get_text(others[0]['title']))}"
+    return f"{pointer}; see also *Other incidents* below."
 
 
 def _is_one_story(report: Report) -> bool:
@@ -119,13 +128,24 @@ def _write_cause(incident: Incident, label: str = "") -> Iterator[str]:
     )
     yield from _write_entries(cited)
     failures = [one for one in (*effects, *incident.get("failure", ())) if one.get("brief") != ""]
-    yield _write_paragraph("Trigger", incident["trigger"])
+    yield _write_paragraph("Trigger", incident["trigger"]) or _write_stop_before(incident)
     failures = _sort_by_time(failures)[:MAX_FAILURES]
     yield _write_paragraph(
         "What failed" if failures else "",
         [*failures, *incident.get("reactions", ())],
     )
     yield _write_paragraph("Made worse by", incident["worse"])
+
+
+def _write_stop_before(incident: Incident) -> str:
+    """Return the stop or reboot of a node in or after which the fault showed."""
+    at = incident["title"]["at"] or ""
+    rows = [row for row in incident["timeline"] if row["kind"] == "left" and row["at"] and row["at"] <= at]
+    stops = (
+        f"**Before the failure:** {escape_markdown(one.text.removesuffix('.'))} ({one.time})."
+        for one in format_timeline(rows[-1:], incident["date"])
+    )
+    return next(stops, "")
 
 
 def _write_suspects(incident: Incident) -> Iterator[str]:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from itertools import islice
 from math import inf
 
 from pcmklog.incidents.claims.observed import (
@@ -32,6 +31,7 @@ from pcmklog.words import clock, listing
 MAX_OUTAGES = 6
 MAX_STATES = 8
 LOST_REDUNDANCY = "The cluster has lost redundancy: no service can fail over to {nodes}."
+BY_HAND = "; it rejoined only after the cluster was started on it by hand"
 CLUSTERS_VIEW = "Clients may have been served by {resource} between its restarts. As the cluster saw it,"
 EARLIER = "Before this fault, "
 
@@ -60,6 +60,8 @@ def write_impact(report: IncidentReport) -> list[Entry]:
         entries[0]["for_customer"] = f"{CLUSTERS_VIEW.format(resource=report.locked_out)} {entries[0]['for_customer']}"
     elif entries and not outages and (lack := _describe_lost_redundancy(report)):
         entries[0]["for_customer"] = f"{lack} {entries[0]['text']}"
+    elif outages and not report.incident.is_open and (lack := _describe_lost_redundancy(report)):
+        entries[-1]["for_customer"] = f"{entries[-1].get('for_customer', entries[-1]['text'])} {lack}"
     return entries
 
 
@@ -73,8 +75,12 @@ def _describe_lost_redundancy(report: IncidentReport) -> str:
         for one in dict.fromkeys((*earlier, *incident.absences))
         if one.rejoined and one.rejoined > (incident.began or inf)
     ]
-    spans = (f"{one.node} was out of the cluster from {clock(one.left)} to {clock(one.rejoined)}." for one in over)
-    return " ".join(islice(spans, MAX_OUTAGES))
+    by_hand = {node for one in report.impact if isinstance(one, NoOutage) for node in one.started_by_hand}
+    return " ".join(
+        f"{one.node} was {'fenced, and was ' * bool(one.fenced)}out of the cluster from {clock(one.left)} to "
+        f"{clock(one.rejoined)}{BY_HAND * (one.node in by_hand)}."
+        for one in over[:MAX_OUTAGES]
+    )
 
 
 def _list_nodes_out(states: Sequence[EndState]) -> list[str]:

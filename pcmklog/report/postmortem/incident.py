@@ -137,7 +137,9 @@ def _write_grounds(report: IncidentReport) -> list[Entry]:
     first = next((claim for claim in causes if claim.basis == "inferred" and claim.role == "cause"), None)
     if first is None:
         return []
-    mechanism = " ".join(filter(None, map(describe_mechanism, list_separate_changes(report) or [first])))
+    mechanism = (
+        "" if list_separate_changes(report)[1:] else describe_mechanism(first)
+    )  # it would seem to be of the last
     doubts = describe_grounds(replace(first, grounds=tuple(one for one in first.grounds if one.kind in DOUBTS)))
     text, brief = (f"{mechanism} {tests}".strip() for tests in (describe_grounds(first), doubts))
     return [make_entry(text) | {"for_customer": brief, "brief": brief}] if text else []

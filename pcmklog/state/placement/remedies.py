@@ -293,8 +293,8 @@ def _lift_health(reason: Reason, cib: Cib) -> str:
             "[changes] Remove what the health agent complains about; it then resets the attribute", "@show-attributes"
         )
     sentence = (
-        "If node-health-strategy was changed by mistake, set it back (the default is none). Otherwise repair what "
-        "the health attribute reports, and delete it; no health agent can run on an unhealthy node to reset it"
+        "Repair what the health attribute reports, if that problem still exists. Then delete the attribute; "
+        "no health agent can run on an unhealthy node to reset it"
     )
     command = "@delete-transient-attribute" if attribute.owner == "status" else "@delete-node-attribute"
     return _write_step(sentence, command, node=node.name, name=attribute.name)

@@ -169,7 +169,14 @@ def _explain_blockage(case: Case, blockage: Blockage, *, has_older_cause: bool) 
     failed = _follow_failures(case, blockage, causes)
     lifts = _lift_reasons(case, blockage, causes, triggers, older)
     lack = trace_lacking_attribute(store, cib, blockage, causes) if cib else Link()
-    remedies = (*failed.remedies, *lifts, *loosen, *lack.remedies)
+    is_new = blockage.is_present and any(_was_dormant(store, blockage, one) for one in causes)
+    remedies = (
+        *[make_remedy("undo-health-strategy", "health")] * is_new,
+        *failed.remedies,
+        *lifts,
+        *loosen,
+        *lack.remedies,
+    )
     told = {one.evidence for one in lack.claims}
     claims = [one for one in claims if not (isinstance(one, AttributeChanged) and one.evidence in told)]
     return Link((*claims, *lack.claims), (*origins, *failed.questions, *said.questions), remedies)

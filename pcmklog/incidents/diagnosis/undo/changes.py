@@ -26,7 +26,7 @@ from pcmklog.rules.advice.guard import PATH_MISSED, continue_sentence
 from pcmklog.state.history.witnesses import list_twins
 from pcmklog.state.host.actions.job_effects import list_job_effects, list_last_runs
 from pcmklog.state.host.commands.effects import list_effects
-from pcmklog.state.host.commands.substitutions import parse_substitution
+from pcmklog.state.host.commands.substitutions import parse_substitution, read_replaced_word
 from pcmklog.state.host.filters.rules import ADDITIONS
 from pcmklog.state.host.peers.named_values import is_edit_shown
 from pcmklog.words import clock, listing
@@ -34,6 +34,7 @@ from pcmklog.words import clock, listing
 DENIED_USER = re.compile(r"not (?:writ|read)able by (?:user )?([a-z_][\w-]*)$")
 PLAIN_PATH = re.compile(r"[\w./-]+")
 COPIED_FROM = re.compile(r"\b(?:cp|mv|install) (?:[^/;&|]* )?(/[\w./-]+)/[\w.-]+ /")
+ROUTING = ("routed", "address-added")
 OF_PAIRS = (None, "key mismatch")
 """The classes of errors about one file that the change of another beside it may lead to."""
 
@@ -95,8 +96,9 @@ def _advise_network(case: Case, harm: Harm, verdicts: Sequence[Verdict], failure
     values = {"node": listing(sorted({one.change.node or "" for one in verdicts})), "path": change.target}
     values |= {"command": act.text if act.is_equivalent else act.subject, "user": harm.name}
     ended = max(one.repair.at if one.repair.state == "gone" else inf for one in verdicts)
-    if is_cause and ended < inf and case.incident.recovery.fact.is_yes and harm.name == "Corosync":
-        traffic = f"UDP port {ports} between the nodes" if change.kind == "filtered" else "that network"
+    is_over = case.incident.recovery.fact.is_yes or change.kind in ROUTING
+    if is_cause and ended < inf and is_over and harm.name == "Corosync":
+        traffic = f"UDP port {ports} between the nodes" if change.kind == "filtered" else "to reach its peers"
         entry = "ended-by-boot" if all(one.end.at == ended and not one.end.by for one in verdicts) else "has-ended"
         return make_remedy(entry, "network", values | {"time": clock(ended), "traffic": traffic})
     if is_cause and ended < inf and verdicts[0].ties.repaired:
@@ -106,7 +108,7 @@ def _advise_network(case: Case, harm: Harm, verdicts: Sequence[Verdict], failure
         return make_remedy(change.kind, "network", own)
     if harm.name == "Corosync":
         entry = "undo-network-change" if is_cause else "check-network-change"
-        entry = "undo-route-or-address" if is_cause and change.kind in ("routed", "address-added") else entry
+        entry = "undo-route-or-address" if is_cause and change.kind in ROUTING else entry
         values |= {"ports": f"UDP port {ports}", "traffic": f"UDP port {ports} between the nodes"}
         if is_cause and ended == inf and harm.ended < inf:
             entry = "filter-outlived" if change.kind == "filtered" else "link-came-back"
@@ -183,7 +185,13 @@ def _advise_edit(failure: Failure, harm: Harm, hit: Hit, values: dict[str, str])
     change, folder = hit.change, posixpath.dirname(hit.change.target)
     if hit.need.part == "login rules":
         place = name_place(failure.store, Damage(change, hit.need, harm.name, mounts=failure.mounts))
-        return [make_remedy("revert-login-rules", failure.finding, values | {"place": place})]
+        old, new = (
+            read_replaced_word(change.call) if is_edit_shown(failure.store, change.activity.subject) else ("", "")
+        )
+        how = (
+            f'change "{new}" back to "{old}" in the edited lines' if old else "give the edited lines their former text"
+        )
+        return [make_remedy("revert-login-rules", failure.finding, values | {"place": place, "change": how})]
     named = footprints.list_absolute_paths(harm.errors[:1] if harm.has_spoken and harm.reason in OF_PAIRS else ())
     beside = [path for path in named if posixpath.dirname(path) == folder != "/etc" and change.target not in named]
     if parse_substitution(change.activity.subject).new or not (hit.word or beside):

@@ -1,11 +1,13 @@
-"""Find the orderly moves that came with an incident: no fault made them, but clients felt them."""
+"""Find the planned work around an incident: the restart of a node, and the orderly moves that clients felt."""
 
 from __future__ import annotations
 
 from bisect import bisect_left, bisect_right
 from operator import attrgetter
 
+from pcmklog.incidents.diagnosis.citations import read_typed_commands
 from pcmklog.incidents.grouping import Incident
+from pcmklog.state.host.commands.kinds import is_command_of_kind
 from pcmklog.state.nodes.absences import Absence, read_absences
 from pcmklog.state.nodes.shutdowns import find_shutdown
 from pcmklog.state.resources.tables import NO_SERVICES, Outage, list_outages
@@ -21,6 +23,14 @@ def list_absences_at_begin(store: Store, incident: Incident) -> list[Absence]:
     began, nodes = incident.began or 0.0, {*incident.nodes, *(row.source for row in incident.outages)}
     near = (one for one in read_absences(store) if one.node in nodes and -LEAVING_S <= began - one.left <= RESTART_S)
     return [one for one in near if one.rejoined is None or one.rejoined >= began - REJOINED_S]
+
+
+def was_started_by_hand(store: Store, absence: Absence, failed: float | None) -> bool:
+    """Return whether somebody started the cluster on a node after its fault, and just before it rejoined."""
+    if not (failed and absence.rejoined):
+        return False
+    typed = read_typed_commands(store, max(failed, absence.rejoined - LEAVING_S), absence.rejoined, {absence.node})
+    return any(is_command_of_kind(one.subject, "starts_cluster") for one in typed)
 
 
 def list_orderly_moves(store: Store, incident: Incident, node: str | None) -> list[Outage]:
