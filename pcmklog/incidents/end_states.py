@@ -26,7 +26,7 @@ from pcmklog.words import natural
 
 SAME_LOSS_S = 5.0  # between the loss of the quorum, its finding, and the leaving of the last voter
 RETURN_S = 600.0  # that a server may take to boot and rejoin
-JOIN_S = 20.0
+JOIN_S = 20.0  # from a boot to the new membership
 SHUTDOWN_S = 60.0  # from the stop of a service to that of Pacemaker
 WORST_FIRST = ("down", "unpromoted", "unknown", "stopped", "removed", "running")
 

@@ -7,8 +7,7 @@ from dataclasses import replace
 from pcmklog.incidents.claims import AnyClaim, concluded
 from pcmklog.incidents.claims.observed import Found, NodeEndState, NoPlace, ProgramLogged, RuleStates
 from pcmklog.incidents.diagnosis.catalogue import fill_entry, get_entry
-from pcmklog.incidents.downtime import REACTION_S, is_lasting
-from pcmklog.incidents.end_states import has_left_service
+from pcmklog.incidents.downtime import REACTION_S
 from pcmklog.incidents.failures.reasons import classify_reason, extract_arguments
 from pcmklog.incidents.grades import is_meaning_of_line
 from pcmklog.incidents.impact import describe_effect, get_impact
@@ -16,10 +15,9 @@ from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.lessons import find_reason_lesson
 from pcmklog.incidents.open_failures import OF_ONE_RESOURCE
 from pcmklog.incidents.outage_sentences import describe_harm
-from pcmklog.incidents.sentences import capitalize_clause
 from pcmklog.rules.advice.render import PLACEHOLDER
 from pcmklog.rules.engine.causes import is_mismatch, is_setting, load_graph
-from pcmklog.words import NOBODY, listing, natural
+from pcmklog.words import NOBODY, listing
 
 LISTS = ("nodes", "missing", "targets")  # the fields that a headline enumerates
 CHANGES = (concluded.EffectStands, concluded.ParameterChanged)
@@ -69,7 +67,7 @@ def describe_harm_and_cause(report: IncidentReport) -> str:
         return f"{describe_effect([finding, *report.headline.also_on])} because {because}."
     if _is_fault_in_move(report) and (harm := describe_harm(report.outages, report.state)):
         return f"{harm} During the stop, {describe_effect([finding])} because {because}."
-    return describe_harm(report.outages, report.state, because) or _describe_fault_and_cause(report, because)
+    return describe_harm(report.main_outages, report.state, because) or _describe_fault_and_cause(report, because)
 
 
 def _describe_fault_and_cause(report: IncidentReport, because: str) -> str:
@@ -91,94 +89,6 @@ def _has_stayed_out(node: NodeEndState, report: IncidentReport) -> bool:
         left and left <= (report.incident.ended or 0.0) + REACTION_S
     )
     return is_own and not (node.is_well or node.is_premature)
-
-
-def describe_for_customer(report: IncidentReport, title: str) -> str:
-    """Return a headline with what a reader of nothing else would miss: an unexplained trigger, or the causes."""
-    if report.locked_out or report.open_failures:
-        return _describe_each_fault(report)
-    if describe_harm_and_cause(report):
-        return f"{_describe_occasion(report)} {title}".lstrip()
-    clauses = [
-        *dict.fromkeys(_describe_change(report, one) for one in list_separate_changes(report) if name_cause(one))
-    ]
-    harm = describe_harm(report.outages, report.state)
-    if len(clauses) > 1:
-        return f"{harm or title} There were separate causes. {' '.join(clauses)}"
-    if harm and (barriers := _name_barriers(report)):
-        return f"{_describe_occasion(report)} {harm} No node was left to run on: {barriers}.".lstrip()
-    is_deeper = any(
-        isinstance(one, RuleStates | concluded.Conclusion) and not isinstance(one, CHANGES)
-        for one in report.select_graded("cause")
-    )
-    because = (is_deeper or is_caused_by_change(report)) and name_main_cause(report)
-    if because and not harm and (lasting := [one.outage.resource for one in report.outages if is_lasting(one.outage)]):
-        title = f"{listing(lasting)} went down, and the logs show no recovery. {title}"
-    elif (
-        because and not harm and report.root.code in load_graph().pauses and report.root is not report.headline.finding
-    ):
-        return f"{capitalize_clause(because)}. {title}"
-    return f"{title} The cause: {because}." if because else title
-
-
-def _name_barriers(report: IncidentReport) -> str:
-    """Return what kept a service from each of several nodes, if nothing else is the cause."""
-    reasons = [one.reason for one in report.select_graded("cause") if isinstance(one, NoPlace) and not one.reason.after]
-    nodes = sorted({one.node for one in reasons if one.node}, key=natural)
-    if len(nodes) < max(2, len(reasons)) or name_main_cause(report):
-        return ""
-    if all(one.kind == "health" for one in reasons):
-        attributes = listing(sorted({name for one in reasons for name in one.attributes}))
-        return f"node-health-strategy bars {listing(nodes)} because of the value of {attributes}"
-    return "; ".join(one.text for one in reasons)
-
-
-def _describe_occasion(report: IncidentReport) -> str:
-    """Return what took a service down that the cause then kept from coming back."""
-    if (trigger := report.open_trigger) and get_impact(trigger.finding.code).text:
-        return f"{describe_effect([trigger.finding], is_opening=True)}."
-    nodes = (one for one in report.state if isinstance(one, NodeEndState) and not one.has_failed)
-    stopped = [one.name for one in nodes if has_left_service(one.state, report.incident)]
-    is_barred = any(isinstance(one, NoPlace) for one in report.select_graded("cause"))
-    return f"Pacemaker was stopped on {listing(stopped)}." if stopped and is_barred else ""
-
-
-def _describe_each_fault(report: IncidentReport) -> str:
-    """Return what each change did to its resource, and which failures are left without a cause."""
-    changes = (
-        one
-        for one in (*report.cause, *report.nearby)
-        if isinstance(one, concluded.EffectStands) and one.role == "cause"
-    )
-    sentences = [_describe_change(report, one) for one in changes]
-    if failures := name_open_failures(report):
-        sentences.append(f"Separately, {failures}; the reason for that is not known.")
-    return " ".join(sentences)
-
-
-def _describe_change(report: IncidentReport, change: AnyClaim) -> str:
-    """Return what one of several changes did, with the fencing if it is the one that led there."""
-    if isinstance(change, concluded.ParameterChanged):
-        value, because = change.value, name_cause(change)
-        what = f"The {value.operation} of {value.owner}" if value.operation else value.owner
-        is_of_node = value.operation == "stop"
-    elif isinstance(change, concluded.EffectStands):
-        what, because = change.user, name_cause(replace(change, user="it"))
-        is_of_node = what.lower() == "corosync"
-    else:
-        return ""
-    if what == report.locked_out:
-        return f"The cluster could not log in to {what}, and treated it as failed, because {because}."
-    fault = report.headline.finding
-    is_fenced = is_of_node and fault.code in load_graph().fencings and bool(fault.caused_by)
-    return f"{what} failed because {because}{f'; then {describe_effect([fault])}' if is_fenced else ''}."
-
-
-def name_open_failures(report: IncidentReport) -> str:
-    """Return the failures that the cause does not explain, as a clause."""
-    return listing(
-        f"{one.resources[0]} failed" if one.resources else describe_effect([one]) for one in report.open_failures
-    )
 
 
 def list_separate_changes(report: IncidentReport) -> list[AnyClaim]:

@@ -21,11 +21,11 @@ from pcmklog.incidents.claims.observed import (
 )
 from pcmklog.incidents.diagnosis.result import Diagnosis
 from pcmklog.incidents.downtime import bound_by_cause, merge_outages
-from pcmklog.incidents.grades import Grade, is_symptom
+from pcmklog.incidents.grades import ACTS, Grade, is_symptom
 from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.impact import get_impact
 from pcmklog.incidents.lessons import describe_risk, find_lesson
-from pcmklog.incidents.open_failures import list_open_failures
+from pcmklog.incidents.open_failures import list_open_failures, list_relapses
 from pcmklog.model import GRAVE, AdviceStep, Evidence, Finding
 from pcmklog.state.resources.blocked import REPORTING_VARIANTS
 from pcmklog.store import Row
@@ -121,6 +121,22 @@ class IncidentReport:
     def open_failures(self) -> list[Finding]:
         """The failures beside those that the cause explains."""
         return [*list_open_failures(self.root, self.findings, [*self.cause, *self.nearby], self.incident.outages)]
+
+    @property
+    def relapses(self) -> list[Finding]:
+        """The failures after a good failover, which the cause does not explain."""
+        return [*list_relapses(self.root, self.findings, self.cause, self.incident.outages)]
+
+    @property
+    def main_outages(self) -> list[ServiceDown]:
+        """The outages without those of relapses that are over."""
+        again = {(name, one.node) for one in self.relapses for name in one.resources}
+        rows = ((claim, claim.outage) for claim in self.outages)
+        return [
+            claim
+            for claim, row in rows
+            if not (row.ended and any((name, row.source) in again for name in row.resources))
+        ]
 
     @property
     def locked_out(self) -> str:
@@ -223,6 +239,8 @@ class _Parts:
         acts = [one for one in self.told.causes if isinstance(one, EffectStands) and one.node == outage.source]
         caused = (one.at for one in acts if one.user == outage.resource or one.part in NETWORK_PARTS)
         ended = (one.at for one in acts if one.user == outage.resource and one.effect in ENDINGS)
+        if self.root.variant == "died-unmanaged":
+            ended = (one.at for one in self.told.trigger if isinstance(one, ACTS) and one.node == outage.source)
         return bound_by_cause(outage, filter(None, caused), filter(None, ended))
 
     def _is_before_fault(self, ended: float | None, *, is_clean: bool) -> bool:

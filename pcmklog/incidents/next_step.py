@@ -204,7 +204,11 @@ def _choose_actions(store: Store, report: IncidentReport) -> Iterator[Action]:
     yield from (*additions, *own) if is_only_search else (*own, *additions)
     yield from remedies
     yield from _repair_absent_nodes(report, remedies) if remedies else ()
-    unexplained = [*report.open_failures, *([trigger.finding] if (trigger := report.open_trigger) else ())]
+    unexplained = [
+        *report.open_failures,
+        *report.relapses,
+        *([trigger.finding] if (trigger := report.open_trigger) else ()),
+    ]
     for finding in unexplained if remedies and not own else ():
         is_first = finding is report.root and not (trigger or is_restored(store, report))  # before a node is started
         step = advise_without_cause(

@@ -9,6 +9,7 @@ from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.concluded import EffectStands
 from pcmklog.incidents.grades import is_root_cause, is_symptom
 from pcmklog.model import Finding
+from pcmklog.rules.engine.causes import is_service_end
 from pcmklog.store import Row
 
 OF_ONE_RESOURCE = ("address", "pid", "process", "login rules")  # needs that no two resources share
@@ -31,3 +32,16 @@ def list_open_failures(
         for name in (name for name in one.resources if name in services and services[name] not in hit):
             hit.add(services[name])
             yield replace(one, resources=(name,), quote="") if one.resources[1:] else one
+
+
+def list_relapses(
+    root: Finding, findings: Sequence[Finding], causes: Sequence[AnyClaim], outages: Sequence[Row]
+) -> Iterator[Finding]:
+    """Yield the ends of services that had failed over well, if the cause lies only on the node that they left."""
+    places = {one.node for one in filter(is_root_cause, causes)}
+    if root.resources or not places or None in places:
+        return
+    for one in (one for one in findings if is_service_end(one) and not one.caused_by and one.node not in places):
+        arrivals = (row for row in outages if row.resource in one.resources and row.source != one.node == row.target)
+        if is_symptom(one) and any(row.ended and row.ended < (one.at or 0.0) for row in arrivals):
+            yield one

@@ -30,6 +30,7 @@ from pcmklog.rules.engine import causes
 from pcmklog.store import Store
 
 START_IF_AWAY = "Start the cluster on <node>, which has not rejoined in these logs:\n@start-cluster"
+START_IF_LATE = "If <node> has not rejoined by itself, start the cluster there:\n@start-cluster"
 POWER_ON = f"If <node> is off, power it on. {START_IF_AWAY}"
 RETURN = "Once the work on <node> is finished and it is powered on, start the cluster there:\n@start-cluster"
 VERIFY = "[reads] Check that all nodes are online and all services are running:\n@show-status"
@@ -123,6 +124,6 @@ def _advise_blocked_start(report: IncidentReport, node: str) -> AdviceStep | Non
 def _advise_start(store: Store, node: NodeEndState) -> AdviceStep | None:
     """Return the step that brings a node back, with the command for its stack."""
     steps = {"no pacemaker": START_PACEMAKER, "broken pacemaker": get_step("restart-pacemaker"), "down": POWER_ON}
-    step = steps.get(node.state.state, START_IF_AWAY)
+    step = steps.get(node.state.state, START_IF_LATE if node.may_be_joining else START_IF_AWAY)
     environment = detect_environment(store, Finding(node.name, ""))
     return find_first_safe_step(render_steps(f"1. {step}", environment, {"node": node.name}.get))

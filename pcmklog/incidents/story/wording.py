@@ -116,7 +116,7 @@ def name_harm(report: IncidentReport, *repeats: IncidentReport) -> str:
 def name_harm_and_length(report: IncidentReport, *repeats: IncidentReport) -> str:
     """Return the harm in the words and figures of the headline; repeats have their number, and their sum."""
     reports = report, *repeats
-    if not repeats and (harm := describe_harm(report.outages, report.state)):
+    if not repeats and (harm := describe_harm(report.main_outages, report.state)):
         return harm.removesuffix(".")
     rows = [claim.outage for one in reports for claim in one.outages if not claim.is_earlier]
     harm, remarks = name_harm(*reports), [f"{len(reports)} incidents"] if repeats else []

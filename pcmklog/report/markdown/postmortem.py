@@ -131,7 +131,7 @@ def _write_cause(incident: Incident, label: str = "") -> Iterator[str]:
     yield _write_paragraph("Trigger", incident["trigger"]) or _write_stop_before(incident)
     failures = _sort_by_time(failures)[:MAX_FAILURES]
     yield _write_paragraph(
-        "What failed" if failures else "",
+        "What failed" if failures else "Background",
         [*failures, *incident.get("reactions", ())],
     )
     yield _write_paragraph("Made worse by", incident["worse"])

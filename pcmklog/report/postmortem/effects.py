@@ -33,7 +33,7 @@ MAX_STATES = 8
 LOST_REDUNDANCY = "The cluster has lost redundancy: no service can fail over to {nodes}."
 BY_HAND = "; it rejoined only after the cluster was started on it by hand"
 CLUSTERS_VIEW = "Clients may have been served by {resource} between its restarts. As the cluster saw it,"
-EARLIER = "Before this fault, "
+EARLIER, LATER = "Before this fault, ", "In a separate failure, "
 
 
 def write_impact(report: IncidentReport) -> list[Entry]:
@@ -41,9 +41,10 @@ def write_impact(report: IncidentReport) -> list[Entry]:
     # Services that went down in the same second waited for the same things.
     firsts = {int(claim.outage.began): claim for claim in reversed(report.outages)}.values()
     outages: list[Entry] = []
-    for claim in report.outages:
+    main = {*map(id, report.main_outages)}
+    for claim in sorted(report.outages, key=lambda claim: id(claim) not in main):
         parts = describe_parts(claim.outage) if claim in firsts else ""
-        lead = EARLIER * claim.is_earlier
+        lead = EARLIER * claim.is_earlier if id(claim) in main else LATER
         own = (one for one in report.takeovers if _is_part_of(one.takeover.outage, claim.outage))
         data = [*filter(None, map(describe_claim, own))]
         full = " ".join(filter(None, (lead + describe_claim(claim), parts, *data)))

@@ -15,14 +15,13 @@ from pcmklog.incidents.claims.observed import (
     RuleStates,
 )
 from pcmklog.incidents.conclusions import describe_grounds, describe_mechanism, describe_reactions
+from pcmklog.incidents.customer_headline import describe_for_customer, name_open_failures
 from pcmklog.incidents.grades import ACTS
 from pcmklog.incidents.headline import (
-    describe_for_customer,
     describe_harm_and_cause,
     list_separate_changes,
     name_cause,
     name_main_cause,
-    name_open_failures,
 )
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.outage_sentences import describe_harm
@@ -220,7 +219,7 @@ def _write_causes(report: IncidentReport, claims: Sequence[AnyClaim], *, is_near
         is_quoted = isinstance(claim, Conclusion) and claim.evidence in commands  # the command has its line
         has_line = not is_quoted and (shows_root or not isinstance(claim, Found))
         entry = _make_entry(report, claim, sentence, has_line=has_line)
-        lead = "Separately, " if claim in changes and claim.evidence != changes[0].evidence else ""
+        lead = "Another cause: " if claim in changes and claim.evidence != changes[0].evidence else ""
         if isinstance(claim, ACTS) and claim.role in ("cause", "before"):
             act, line = replace(claim, role="before"), report.find_line(claim)
             dated, bare = (introduce_claim(one, line).text for one in (act, replace(act, at=None, node=None)))

@@ -162,7 +162,7 @@ def _number(steps: Sequence[str]) -> str:
 def report_unmanaged_deaths(store: Store) -> Iterator[Finding]:
     """Yield the services that died while they were unmanaged, unless a monitor that still ran has noticed it."""
     for death in (one for one in find_unmanaged_deaths(store) if not _was_noticed(store, one)):
-        failed, verb = death.failed, "was stopped" if death.is_stop else "died"
+        failed, verb = death.failed, "was stopped" if death.is_stop else "ended" if death.has_timed_out else "died"
         yield Finding(
             failed.node,
             f"{death.resource} {verb} on {failed.node} at {clock(failed.ts)} while it was unmanaged, so the cluster "

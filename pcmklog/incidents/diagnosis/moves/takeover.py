@@ -335,7 +335,7 @@ def _explain_unmanaged_deaths(case: Case) -> Iterator[Link]:
     for finding in (one for one in case.findings if one.variant in ("died-unmanaged", "stopped-unmanaged")):
         for death in (one for one in find_unmanaged_deaths(store) if one.failed.id in finding.evidence):
             yield from (Link((claim,)) for claim in _quote_end(store, death, finding.evidence[0]))
-            if death.is_stop:
+            if death.is_stop or death.has_timed_out:
                 who = WhoRanUnit(finding.extra["unit"], finding.node, death.failed.ts, has_ended=True)
                 yield Link(questions=(who,))
             for reason, line in death.holds[:1]:

@@ -105,9 +105,8 @@ def _list_claims(store: Store, harm: Harm, verdicts: Sequence[Verdict]) -> Itera
     state = _state_change(store, harm, change, best.hit, nodes)
     yield replace(state, role=best.role, grounds=(*_list_grounds(harm, best),), repair=repair)
     role: Role = "cause" if best.role == "cause" else "before"
-    if change.value:
-        is_prompt = harm.at - change.ts <= REACTION_S and change.value.operation in ("", "monitor")
-        role = "trigger" if is_prompt and best.role == "cause" else "before"
+    if change.value and change.value.operation in ("", "monitor"):  # a new value of these acts at once
+        role = "trigger" if harm.at - change.ts <= REACTION_S and best.role == "cause" else "before"
     acts = [*{one.change.activity: one.change for one in verdicts}.values()][:MAX_COMMANDS]
     yield from (_cite_act(store, one, role) for one in reversed(acts) if one.activity.kind != "file")
     yield from _cite_dropping_rule(store, best.hit) if best.role == "cause" and change.kind == "filtered" else ()

@@ -18,6 +18,7 @@ from pcmklog.incidents.diagnosis.undo.effects import Damage, advise_undo, name_p
 from pcmklog.incidents.diagnosis.undo.guard import is_exact, make_undo
 from pcmklog.incidents.diagnosis.undo.network import invert_network_change
 from pcmklog.incidents.diagnosis.undo.values import advise_following, advise_restore
+from pcmklog.incidents.end_states import JOIN_S
 from pcmklog.incidents.failures import footprints
 from pcmklog.incidents.failures.harm import Harm
 from pcmklog.model import Finding
@@ -29,6 +30,7 @@ from pcmklog.state.host.commands.effects import list_effects
 from pcmklog.state.host.commands.substitutions import parse_substitution, read_replaced_word
 from pcmklog.state.host.filters.rules import ADDITIONS
 from pcmklog.state.host.peers.named_values import is_edit_shown
+from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.words import clock, listing
 
 DENIED_USER = re.compile(r"not (?:writ|read)able by (?:user )?([a-z_][\w-]*)$")
@@ -96,7 +98,7 @@ def _advise_network(case: Case, harm: Harm, verdicts: Sequence[Verdict], failure
     values = {"node": listing(sorted({one.change.node or "" for one in verdicts})), "path": change.target}
     values |= {"command": act.text if act.is_equivalent else act.subject, "user": harm.name}
     ended = max(one.repair.at if one.repair.state == "gone" else inf for one in verdicts)
-    is_over = case.incident.recovery.fact.is_yes or change.kind in ROUTING
+    is_over = case.incident.recovery.fact.is_yes or not find_coverage(case.store).covers(ended, JOIN_S)
     if is_cause and ended < inf and is_over and harm.name == "Corosync":
         traffic = f"UDP port {ports} between the nodes" if change.kind == "filtered" else "to reach its peers"
         entry = "ended-by-boot" if all(one.end.at == ended and not one.end.by for one in verdicts) else "has-ended"

@@ -56,6 +56,7 @@ class UnitDeath(NamedTuple):
     holds: tuple[tuple[Reason, Line], ...] = ()
     is_stop: bool = False
     last_words: LogLine | None = None  # of the service or of systemd, at a stop
+    has_timed_out: bool = False  # a unit fails so if its stop takes too long
 
 
 @once
@@ -89,7 +90,8 @@ def find_unmanaged_deaths(store: Store) -> list[UnitDeath]:
     for death in sorted([*failures, *stops], key=lambda one: one.failed.ts)[-MAX_DEATHS:]:
         used, node = newest if death.is_stop else find_input(store, death.failed.ts), death.failed.node
         if used and (holds := find_holds(store, used.source, death.resource, node)) is not None:
-            deaths.append(death._replace(holds=holds))
+            events = () if death.is_stop else store.known([death.failed.id]).values()
+            deaths.append(death._replace(holds=holds, has_timed_out=any("'timeout'" in one.text for one in events)))
     return deaths
 
 
