@@ -42,6 +42,7 @@ def describe_for_customer(report: IncidentReport, title: str) -> str:
         isinstance(one, RuleStates | concluded.Conclusion) and not isinstance(one, CHANGES)
         for one in report.select_graded("cause")
     )
+    is_deeper |= any(isinstance(one, NodeEndState) and one.has_failed for one in report.state) and not harm
     because = (is_deeper or is_caused_by_change(report)) and name_main_cause(report)
     return _add_cause(report, title, because) if because else title
 
@@ -89,12 +90,13 @@ def _describe_each_fault(report: IncidentReport) -> str:
         if isinstance(one, concluded.EffectStands) and one.role == "cause"
     )
     sentences = [_describe_change(report, one) for one in changes]
-    return " ".join((*sentences, _describe_open_failures(report))).strip()
+    harm = "" if report.locked_out else describe_harm(report.outages, report.state)
+    return " ".join((harm, *sentences, _describe_open_failures(report))).strip()
 
 
 def _describe_open_failures(report: IncidentReport) -> str:
     failures = name_open_failures(report)
-    return failures and f"Separately, {failures}; the reason for that is not known."
+    return failures and f"Also, {failures}; that may be a separate fault."
 
 
 def _describe_change(report: IncidentReport, change: AnyClaim) -> str:

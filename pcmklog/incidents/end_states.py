@@ -16,11 +16,12 @@ from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.membership.retired import find_retired_nodes
 from pcmklog.state.nodes.absences import Absence
-from pcmklog.state.nodes.away import find_last_run, list_quorum_losses
+from pcmklog.state.nodes.away import list_quorum_losses
 from pcmklog.state.nodes.presence import NodeState, find_node_states, lacks_pacemaker
 from pcmklog.state.resources.places import Place, find_places, find_requested_stops
 from pcmklog.state.resources.tables import NO_SERVICES
 from pcmklog.state.sequences.coverage import find_coverage
+from pcmklog.state.sequences.daemon_run import MCP, read_runs
 from pcmklog.store import Store
 from pcmklog.words import natural
 
@@ -28,6 +29,7 @@ SAME_LOSS_S = 5.0  # between the loss of the quorum, its finding, and the leavin
 RETURN_S = 600.0  # that a server may take to boot and rejoin
 JOIN_S = 20.0  # from a boot to the new membership
 SHUTDOWN_S = 60.0  # from the stop of a service to that of Pacemaker
+FAILED_PACEMAKER = ("broken pacemaker", "no pacemaker", "stopped")
 WORST_FIRST = ("down", "unpromoted", "unknown", "stopped", "removed", "running")
 
 
@@ -108,12 +110,12 @@ def _list_nodes(store: Store, incidents: Sequence[Incident], by_id: Mapping[str,
 
 def is_without_pacemaker(store: Store, absence: Absence, states: Iterable[EndState]) -> bool:
     """Return whether only Corosync came back after an absence: Pacemaker did not start, or failed at once."""
-    own = (
-        one.state for one in states if isinstance(one, NodeEndState) and one.has_failed and one.state.absence == absence
-    )
-    is_broken = any(one.state in ("broken pacemaker", "no pacemaker") for one in own)
-    run = find_last_run(store, absence.node, "controller", inf) if is_broken else None
-    return (is_broken and not (run and (run.ready or -inf) > absence.left)) or lacks_pacemaker(store, absence)
+    own = (one for one in states if isinstance(one, NodeEndState) and one.name == absence.node)
+    if absence.rejoined and any(one.has_failed and one.state.state in FAILED_PACEMAKER for one in own):
+        runs = [run for run in read_runs(store) if run.node == absence.node and (run.began or -inf) > absence.left]
+        if any(run.role == MCP for run in runs) and not any(run.role == "controller" and run.ready for run in runs):
+            return True
+    return lacks_pacemaker(store, absence)
 
 
 def find_fenced_off(store: Store, primaries: Collection[str] = ()) -> dict[str, str]:

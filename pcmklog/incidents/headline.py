@@ -85,9 +85,8 @@ def _describe_fault_and_cause(report: IncidentReport, because: str) -> str:
 def _has_stayed_out(node: NodeEndState, report: IncidentReport) -> bool:
     """Return whether a node has been out ever since an incident, and not since a later one."""
     left = node.state.since or (node.state.absence and node.state.absence.left)
-    is_own = node.state.state == "broken pacemaker" or bool(
-        left and left <= (report.incident.ended or 0.0) + REACTION_S
-    )
+    is_own = bool(left and left <= (report.incident.ended or 0.0) + REACTION_S)
+    is_own = report.incident.is_open if node.state.state == "broken pacemaker" else is_own
     return is_own and not (node.is_well or node.is_premature)
 
 

@@ -1,4 +1,4 @@
-"""Find the failures of an incident that its cause cannot have reached: two faults may come at one time."""
+"""Find the failures of an incident that its cause does not explain: two faults may come at one time."""
 
 from __future__ import annotations
 

@@ -17,8 +17,9 @@ SAME_STOP_S = 5.0  # between a fatal error and the stop that it leads to
 
 
 def find_lasting_faults(store: Store, findings: Iterable[Finding]) -> dict[str, set[str]]:
-    """Return the ids of those findings for each node that has any."""
+    """Return the ids of those findings for each node that has any; a fault beside the stack keeps none out."""
     grave = [one for one in findings if one.severity in GRAVE and one.at is not None and one.node]
+    grave = [one for one in grave if not one.code.startswith(load_graph().beside_stack)]
     found = {
         node: {one.id for one in _select_lasting(store, state, [one for one in grave if one.node == node])}
         for node, state in (find_node_states(store) if grave else {}).items()
@@ -34,7 +35,9 @@ def _select_lasting(store: Store, state: NodeState, own: Sequence[Finding]) -> I
     elif state.state == "no pacemaker":
         yield from (one for one in own if not one.resources and _get_end(one) >= since)
     elif state.state == "stopped":
-        yield from (one for one in own if one.code in graph.fatal_stops and abs(since - _get_end(one)) <= SAME_STOP_S)
+        run = find_last_run(store, state.node, MCP, inf)  # its shutdown may take long
+        began = min((run and run.began) or inf, since - SAME_STOP_S)
+        yield from (one for one in own if one.code in graph.fatal_stops and _get_end(one) >= began)
     elif absence and state.state != "unknown" and (state.state != "separated" or absence.booted or absence.is_planned):
         yield from (one for one in own if (one.at or 0.0) > absence.left)  # it went away, and failed to come back
 

@@ -43,7 +43,7 @@ def test_a_node_that_stopped_itself_is_started_after_the_repair(read):
 def test_a_killed_service_is_not_blamed_on_the_corosync_of_another_node(read):
     first, _, other = read("trio9102", 9).partition("## Other incidents")
     assert "has a second one: shop-web was down" in first
-    assert first.count("shop-web") == first.partition("has a second one")[2].partition("\n")[0].count("shop-web")
+    assert "shop-web" not in first.partition("This part")[0] + first.partition("## Impact")[2]
     assert "shop-web was down for 15 s." in other
     assert "Stop Pacemaker first, and Corosync only after it" in first
 
@@ -175,5 +175,33 @@ def test_of_two_edits_only_that_of_the_login_rules_explains_a_refused_login(read
 
 def test_the_removed_address_of_a_service_does_not_explain_a_partition(read):
     text = read("pair9121", 11)
-    assert "Separately, a network link" in text.partition("##")[0]
+    assert "Also, a network link" in text.partition("##")[0]
     assert text.index("Find what took the link down") < text.index("Start the cluster on prd7b")
+
+
+def test_a_stop_by_hand_is_the_trigger_even_if_its_unit_then_timed_out(read):
+    text = read("pair9128", 2)
+    assert "**Trigger:** At 20:07:44 on prd7a, ops ran: `nginx -s quit`" in text
+    assert "went down between 20:07:44 and 20:07:49" in text
+
+
+def test_a_failure_after_a_good_failover_is_not_blamed_on_the_lost_node(read):
+    text = read("pair9128", 7)
+    assert "**shop was down for 5.1 s and books for 3.4 s because" in text
+    assert "These logs do not show what ended books-db on prd7b. Ask who" in text
+
+
+def test_a_node_whose_fatal_shutdown_took_long_is_not_taken_for_stopped_on_purpose(read):
+    text = read("four9130", 1)
+    assert "**elm is out of the cluster because" in text
+    assert text.index("chmod +x") < text.index("systemctl start corosync pacemaker")
+
+
+def test_a_sandbox_of_systemd_explains_a_read_only_log(read):
+    text = read("four9130", 11)
+    assert "ProtectSystem=strict" in text
+    assert "corosync -t" not in text  # it would pass outside the sandbox
+
+
+def test_a_file_that_came_without_a_logged_command_is_reverted_on_all_nodes_that_have_it(read):
+    assert "sizing.conf on ash, elm, fir and yew" in read("four9130", 12).partition("## What to do")[2]

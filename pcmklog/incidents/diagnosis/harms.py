@@ -59,7 +59,8 @@ def list_harms(failure: Failure) -> Iterator[Harm]:
         good, coverage = harm.find_last_good(), find_coverage(failure.store)
         since = harm.alive or (good.at if good else harm.at)
         has_gap = any(coverage.list_gaps(node, since, harm.at) for node in harm.nodes)
-        yield replace(harm, needs=[*harm.needs, *footprints.list_error_needs(harm.errors)], has_gap=has_gap)
+        sandboxes = footprints.list_sandboxes(failure.store, failure.node, harm.needs, harm.errors)
+        yield replace(harm, needs=[*harm.needs, *sandboxes, *footprints.list_error_needs(harm.errors)], has_gap=has_gap)
 
 
 def describe_lost_connection(name: str, nodes: Sequence[str], span: tuple[float, float], traffic: Need) -> Harm:

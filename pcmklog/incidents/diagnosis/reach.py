@@ -150,7 +150,7 @@ def _refine(change: Change, need: Need, harm: Harm) -> Change:
         return change._replace(kind="copied")
     if change.target.endswith("/corosync/authkey"):
         return change._replace(kind="key-written")
-    return change._replace(kind="unit-written") if need.part == "unit file" else change
+    return change._replace(kind="unit-written") if need.part in ("unit file", "sandbox") else change
 
 
 def _rate(change: Change, need: Need, harm: Harm, siblings: Sequence[Change]) -> Hit:

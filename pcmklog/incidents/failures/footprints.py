@@ -5,7 +5,7 @@ from __future__ import annotations
 import posixpath
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
-from functools import cache
+from functools import cache, partial
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pcmklog import packaged
@@ -78,6 +78,20 @@ def list_resource_needs(store: Store, resource: Resource, node: str | None) -> I
 
 def _list_unit_files(unit: str) -> Iterator[Need]:
     return (Need("unit file", pattern.format(name=unit), unit) for pattern in load_footprints()["software"]["units"])
+
+
+def list_sandboxes(store: Store, node: str | None, needs: Sequence[Need], errors: Sequence[str]) -> Iterator[Need]:
+    """Yield the unit files that make all file systems read-only for what failed, if that is its error."""
+    if any("Read-only file system" in error for error in errors):
+        for need in (one for one in needs if one.part == "unit file"):
+            for path, lines in read_etc_files(store, node, partial(_is_unit_file, need.name)).items():
+                texts = [line.text.strip() for line in lines]
+                if "ProtectSystem=strict" in texts and not any(text.startswith("ReadWritePaths") for text in texts):
+                    yield Need("sandbox", path, need.source)
+
+
+def _is_unit_file(place: str, path: str) -> bool:
+    return place in (path, posixpath.dirname(path))
 
 
 def list_error_needs(errors: Sequence[str]) -> Iterator[Need]:

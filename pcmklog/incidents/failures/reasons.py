@@ -126,7 +126,7 @@ def extract_arguments(message: str) -> dict[str, str]:
     groups = named.groupdict() if named else {}
     if name := next((value for group, value in groups.items() if value and group.startswith("name")), None):
         found["name"] = name
-    if groups.get("key"):
+    if groups.get("certificate") and groups.get("key"):
         found |= {"certificate": groups["certificate"], "key file": groups["key"]}
     if reason and reason.name == "syntax" and "path" in found:
         path = re.escape(found["path"])

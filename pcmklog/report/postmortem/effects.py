@@ -33,7 +33,7 @@ MAX_STATES = 8
 LOST_REDUNDANCY = "The cluster has lost redundancy: no service can fail over to {nodes}."
 BY_HAND = "; it rejoined only after the cluster was started on it by hand"
 CLUSTERS_VIEW = "Clients may have been served by {resource} between its restarts. As the cluster saw it,"
-EARLIER, LATER = "Before this fault, ", "In a separate failure, "
+EARLIER, LATER = "Before this fault, ", "After the failover, "
 
 
 def write_impact(report: IncidentReport) -> list[Entry]:

@@ -48,7 +48,7 @@ DOUBTS = ("typed then", "undated", "only")  # grounds that say how well a cause 
 LINKING_PARTS = ("agent", "parameter", "folder", "runtime", "configured", "storage", "firewall", "login rules")
 """Parts that say why a changed thing matters, which its name does not show."""
 OPEN_TRIGGER = "The reason for that is not known."
-OPEN_FAILURE = "It is not established why {failures}; treat that as a separate fault."
+OPEN_FAILURE = "It is not established why {failures}; that may be a separate fault."
 
 
 def write_incident(report: IncidentReport, number: int, local_time: str | None, *, is_alone: bool) -> Incident:

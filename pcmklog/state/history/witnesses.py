@@ -21,6 +21,7 @@ from pcmklog.state.host.collected.written_files import list_written_files
 from pcmklog.state.host.commands.effects import list_effects
 from pcmklog.state.host.logs.lines import read_lines
 from pcmklog.state.host.logs.marked_lines import find_in_system_logs, select_system_chunks
+from pcmklog.state.host.peers.peer_files import read_etc_files
 from pcmklog.state.nodes.away import find_last_run
 from pcmklog.state.sequences.daemon_run import MESSAGING
 from pcmklog.store import Store
@@ -63,8 +64,14 @@ def list_logged_changes(
 def list_twins(store: Store, change: Change) -> list[Change]:
     """Return the like changes on other nodes; where only the time of a file shows one, by the times of theirs."""
     history = read_change_history(store)
-    is_of_file = change.activity.kind == "file" and change.new != ANY
-    return (history.add(_list_written_files(store, history)) if is_of_file else history).list_twins(change)
+    if change.activity.kind != "file":
+        return history.list_twins(change)
+    twins, text = history.add(_list_written_files(store, history)).list_twins(change), _read_text(store, change)
+    return [one for one in twins if change.new != ANY or (text and _read_text(store, one) == text)]
+
+
+def _read_text(store: Store, change: Change) -> list[str]:
+    return [line.text for line in read_etc_files(store, change.node, change.target.__eq__).get(change.target, ())]
 
 
 def _list_network_changes(store: Store, known: ChangeHistory, node: str, since: float, until: float) -> list[Change]:

@@ -110,7 +110,9 @@ def _list_claims(store: Store, harm: Harm, verdicts: Sequence[Verdict]) -> Itera
     acts = [*{one.change.activity: one.change for one in verdicts}.values()][:MAX_COMMANDS]
     yield from (_cite_act(store, one, role) for one in reversed(acts) if one.activity.kind != "file")
     yield from _cite_dropping_rule(store, best.hit) if best.role == "cause" and change.kind == "filtered" else ()
-    yield from _cite_unit_settings(store, change) if best.role == "cause" and best.hit.need.part == "unit file" else ()
+    yield from (
+        _cite_unit_settings(store, change) if best.role == "cause" and best.hit.change.kind == "unit-written" else ()
+    )
     if best.role == "cause" and (other := best.load or _find_loaded_edit(store, change)):
         yield _cite_act(store, other, "before")
 

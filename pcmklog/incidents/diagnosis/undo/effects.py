@@ -17,6 +17,7 @@ from pcmklog.model import Finding
 from pcmklog.parsers.config.packages import list_versions
 from pcmklog.state.history.change import Change, is_on, is_within
 from pcmklog.state.history.changes import read_change_history
+from pcmklog.state.history.witnesses import list_twins
 from pcmklog.state.host.actions.activities import read_effects
 from pcmklog.state.host.actions.packages import read_versions
 from pcmklog.state.host.commands.copies import has_target_folder, is_new_name
@@ -99,6 +100,7 @@ def name_place(store: Store, damage: Damage) -> str:
     if effect.node and not get_entry(effect.kind).get("restores", True):  # it has left nothing behind
         return effect.node
     same = [other for other in read_effects(store) if (other.call, other.target) == (effect.call, effect.target)]
+    same += list_twins(store, effect._replace(kind="written")) if effect.activity.kind == "file" else ()
     last = {other.node: other for other in same if effect.kind in (other.kind, "not-executable", "unit-written")}
     standing = [other for other in (effect, *last.values()) if read_change_history(store).find_end(other).at == inf]
     nodes = [row.name for row in store.table("node") if any(is_on(other, row.name) for other in standing)]
