@@ -115,7 +115,8 @@ def find_incidents(store: Store, findings: Sequence[Finding]) -> list[Incident]:
     absences, ties = partial(list_absences, store), cache(partial(_load_ties, store))
     services = partial(read_service_history, store)
     history = History(find_disruptions(store), outages, select_shut_down(store, outages), absences, ties, services)
-    lasting = {} if is_excerpt(store) else find_lasting_faults(store, findings)
+    of_stack = (one for one in findings if not one.code.startswith("SYS"))  # a stopped node may fill its disk, too
+    lasting = {} if is_excerpt(store) else find_lasting_faults(store, of_stack)
     return group_findings(findings, history._replace(lasting=frozenset().union(*lasting.values())))
 
 

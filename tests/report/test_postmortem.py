@@ -86,7 +86,7 @@ def test_a_node_that_has_not_rejoined_gets_a_state_and_an_action():
     (incident,) = sample_report(FENCED)["postmortem"]["incidents"]
     assert any("pcmk-3" in said and "has not rejoined" in said for said in texts(incident["state"]))
     assert incident["actions"][-1].endswith(
-        "on pcmk-3, which has not rejoined in these logs:\n`systemctl start corosync pacemaker`"
+        "has not rejoined by itself, start the cluster there. On pcmk-3:\n`systemctl start corosync pacemaker`"
     )
 
 
