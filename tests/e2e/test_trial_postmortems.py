@@ -199,7 +199,8 @@ def test_a_node_whose_fatal_shutdown_took_long_is_not_taken_for_stopped_on_purpo
 
 def test_a_sandbox_of_systemd_explains_a_read_only_log(read):
     text = read("four9130", 11)
-    assert "ProtectSystem=strict" in text
+    assert "sets ProtectSystem=strict" in text
+    assert "(hardening.conf of ash, line 3)" in text
     assert "corosync -t" not in text  # it would pass outside the sandbox
 
 

@@ -157,15 +157,19 @@ def _cite_unit_settings(store: Store, change: Change) -> Iterator[AnyClaim]:
     is_same = read_change_history(store).find_end(change).at == inf
     lines = read_etc_files(store, change.node, change.target.__eq__).get(change.target, ()) if is_same else ()
     own = [one for one in lines if UNIT_SETTING.fullmatch(one.text.strip())]
+    own.sort(key=lambda one: not _find_meaning(one.text.strip()))  # the first is the proof
     if own and len(lines) <= MAX_COMMANDS + 1:
         values = (("settings", listing(_explain_setting(one.text.strip()) for one in own)),)
         yield Concluded(role="cause", kind="unit-sets", values=values, **cite("inferred", own[0].proof))
 
 
-def _explain_setting(line: str) -> str:
+def _find_meaning(line: str) -> str:
     name, _, value = line.partition("=")
-    meaning = fill_entry("unit-settings", name if value.isdecimal() else line, {"value": value})
-    return f"{line} ({meaning})" if meaning else line
+    return fill_entry("unit-settings", name if value.isdecimal() else line, {"value": value})
+
+
+def _explain_setting(line: str) -> str:
+    return f"{line} ({meaning})" if (meaning := _find_meaning(line)) else line
 
 
 def _find_loaded_edit(store: Store, load: Change) -> Change | None:
