@@ -41,6 +41,7 @@ def write_impact(report: IncidentReport) -> list[Entry]:
     # Services that went down in the same second waited for the same things.
     firsts = {int(claim.outage.began): claim for claim in reversed(report.outages)}.values()
     outages: list[Entry] = []
+    is_in_headline = bool(describe_harm(report.outages, report.state))
     main = {*map(id, report.main_outages)}
     for claim in sorted(report.outages, key=lambda claim: id(claim) not in main):
         parts = describe_parts(claim.outage) if claim in firsts else ""
@@ -50,7 +51,7 @@ def write_impact(report: IncidentReport) -> list[Entry]:
         full = " ".join(filter(None, (lead + describe_claim(claim), parts, *data)))
         brief = " ".join((lead + describe_outage_briefly(claim), *data))
         words: Entry = make_entry(full, basis=claim.basis) | {"for_customer": brief, "brief": brief}
-        is_told = not is_lasting(claim.outage) or describe_harm(report.outages, report.state)  # by the headline
+        is_told = is_in_headline or not is_lasting(claim.outage)
         outages.append(words | {"is_minor": True} if outages and is_told and not data else words)
     entries = _limit(outages, MAX_OUTAGES, "outage")
     for one in report.impact:

@@ -58,6 +58,7 @@ def read(command):
         ("mount -o size=12G,remount /mnt/x", ["enlarged /mnt/x"]),
         ("mount -o remount,size=50% /mnt/x", ["enlarged /mnt/x"]),
         ("mount -t tmpfs -o size=12M none /mnt/x", ["mounted /mnt/x"]),
+        ("mount -o remount,ro,size=12M /mnt/x", ["read-only /mnt/x"]),
         ("mount -av", ["mounted /"]),
         ("zypper rm -D x", []),
         ("zypper -n rm -uD x", []),
