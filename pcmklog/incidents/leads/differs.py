@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 
+from pcmklog.database.rows import group_rows
 from pcmklog.incidents.leads.focus import Focus
 from pcmklog.incidents.leads.lead import ContentDiffers, Lead, Limit, LinesDiffer, ValuesDiffer, rank_leads
 from pcmklog.incidents.leads.relations import Relations, rate_relations
@@ -78,11 +79,15 @@ def _drop_own(store: Store, node: str, difference: FileDifference) -> list[FileL
     """Return the lines of a difference, but for those that differ only in the values of their own nodes."""
     if not (difference.only_here and difference.only_on_peers):
         return [*difference.only_here, *difference.only_on_peers]
-    own, peer = identify_node(store, node), identify_node(store, difference.only_on_peers[0].node)
-    here = {line: generalize_line(line.text, own, peer, difference.path) for line in difference.only_here}
-    there = {line: generalize_line(line.text, peer, own, difference.path) for line in difference.only_on_peers}
-    shared = {*here.values()} & {*there.values()}
-    return [line for line, form in (here | there).items() if form not in shared]
+    own, lines = identify_node(store, node), [*difference.only_here, *difference.only_on_peers]
+    alike: set[FileLine] = set()
+    for name, theirs in group_rows(difference.only_on_peers, "node").items():
+        peer = identify_node(store, name)
+        here = {line: generalize_line(line.text, own, peer, difference.path) for line in difference.only_here}
+        there = {line: generalize_line(line.text, peer, own, difference.path) for line in theirs}
+        shared = {*here.values()} & {*there.values()}
+        alike |= {line for line, form in (here | there).items() if form in shared}
+    return [line for line in lines if line not in alike]
 
 
 def _compare_listings(store: Store, relations: Relations) -> Iterator[Lead]:

@@ -35,6 +35,7 @@ from pcmklog.rules.engine.limit import MAX_COURSE_LINES
 from pcmklog.state.host.boots.shutdowns import find_host_shutdown
 from pcmklog.state.nodes.failed_starts import find_last_words
 from pcmklog.state.nodes.run_index import list_started_runs
+from pcmklog.state.sequences.daemon_run import DaemonRunRow
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock
 
@@ -158,11 +159,17 @@ def _ended(store: Store) -> Iterator[Row]:
     """The lives of Corosync that ended by themselves, each with when the plugin last `refused` that."""
     boots, refusals = {boot.event for boot in store.table("boot")}, TimeIndex(store.events("plugin.refused"))
     runs = (run for run in list_started_runs(store, "messaging") if run.how not in ("running", "unknown"))
+    runs = (run._replace(how="stopped", ended_event=None) if _was_reset_in_stop(run) else run for run in runs)
     ended = (run for run in runs if run.ended is not None and run.ended_event not in boots)
     for run in sorted(ended, key=lambda run: (coalesce(run.stopping, run.ended), run.node)):
         if run.ended is not None and (run.stack, run.how) != ("plugin-v0", "stopped"):
             refused = refusals.between([run.node], coalesce(run.stopping, inf) - 1, run.ended)
             yield add_columns(run, refused=refused[-1].ts if refused else None)
+
+
+def _was_reset_in_stop(run: DaemonRunRow) -> bool:
+    """Return whether a Corosync had begun to unload its services, but did not get to log its end."""
+    return (run.how, run.stack) == ("lost", "corosync") and run.stopping is not None
 
 
 def _is_by_systemd(store: Store, node: str, moment: float) -> bool:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Iterable
+from collections.abc import Collection, Iterable, Sequence
 
 from pcmklog.parsers import daemons
 from pcmklog.parsers.software.facts import find_software, list_other_names
@@ -17,6 +17,8 @@ ENDING = re.compile(
     re.IGNORECASE,
 )
 """Words with which programs, systemd and the kernel log the end of a process."""
+UNIT = re.compile(r"(?<!\S)\S+\.service\b")
+UNIT_ENDING = re.compile(r"^Stopping |: Main process exited, code=(?:killed|dumped)")
 SHUTDOWN = re.compile(r"\bshutting down\b|\bshutdown complete|\bis shut down\b|\bready to exit\b", re.IGNORECASE)
 """Words for the end of a whole service, and not of one of its workers."""
 STARTUP = re.compile(
@@ -41,7 +43,8 @@ def find_last_words(store: Store, node: str, names: Collection[str], since: floa
     name = re.compile(rf"(?<![a-z])(?:{'|'.join(stems)})", re.IGNORECASE)
     programs = list_programs(names)
     opened: set[int | None] = set()
-    for line in read_lines(store, node, since - SESSION_S, until):
+    lines = read_lines(store, node, since - SESSION_S, until)
+    for place, line in enumerate(lines):
         session = SESSION.search(line.message)
         if session and session[1] == "opened":
             opened.add(line.pid)
@@ -52,8 +55,19 @@ def find_last_words(store: Store, node: str, names: Collection[str], since: floa
                 if line.pid not in opened and name.match(session[2]):
                     return line
             elif ENDING.search(line.message) and name.search(line.message if _reports(line) else line.program):
-                return line
+                return _find_begin_of_end(line, lines[:place])
     return None
+
+
+def _find_begin_of_end(end: LogLine, earlier: Sequence[LogLine]) -> LogLine:
+    """Return the line with which the end of a unit began: no monitor fails while a unit is still stopping."""
+    unit = UNIT.search(end.message) if end.program == "systemd" else None
+    own = (one for one in reversed(earlier) if (one.node, one.program) == (end.node, "systemd"))
+    for line in (one for one in own if unit and unit[0] in UNIT.findall(one.message)):
+        if line.message.startswith(("Starting ", "Started ")):
+            break
+        end = line if UNIT_ENDING.search(line.message) else end
+    return end
 
 
 def list_programs(agents: Iterable[str]) -> set[str]:

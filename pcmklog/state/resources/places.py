@@ -13,6 +13,7 @@ from typing import Literal, NamedTuple
 from pcmklog.database.once import once_per_bundle
 from pcmklog.database.rows import coalesce, group_rows
 from pcmklog.state.fact import UNKNOWN, Fact
+from pcmklog.state.fencing.requests import read_fencings
 from pcmklog.state.nodes.presence import find_node_states
 from pcmklog.state.online import find_node_statuses
 from pcmklog.state.resources.operations import CHANGING_TASKS, ResourceOperation, select_operations
@@ -101,6 +102,7 @@ class ServiceHistory:
     of_one_node: bool = False
     without_pacemaker: bool = False
     ends: Mapping[str, Place] = field(default_factory=dict)
+    unfenced: Mapping[str, float] = field(default_factory=dict)  # when the last fencing of a node failed
 
     def is_running(self, name: str, at: float = inf, role: str = "started") -> Fact:
         """Return whether a resource had a role on any node at a time, or at the end of the bundle."""
@@ -141,6 +143,8 @@ class ServiceHistory:
         if down is None or self.of_one_node or (down.is_partial and down.ended is None):
             return Place("unknown")
         is_final = self.without_pacemaker and down.cause == "stopped" and down.ended is None and down.requested is None
+        is_waiting = down.cause == "node lost" and not (down.requested or down.fenced or down.ended)
+        is_final |= is_waiting and self.unfenced.get(down.source, -inf) >= down.began
         return Place("down" if is_final or _is_settled(down, self.settled) else "unknown")
 
 
@@ -159,6 +163,7 @@ def _load_history(store: Store) -> ServiceHistory:
         settled=_find_settled(store),
         of_one_node=len(store.table("node")) < 2,
         without_pacemaker=_has_no_pacemaker(store),
+        unfenced={row.target: row.ended for row in read_fencings(store) if row.outcome == "failed" and row.ended},
     )
 
 

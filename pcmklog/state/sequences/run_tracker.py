@@ -194,10 +194,13 @@ class RunTracker:
         # The syslog daemon may come up well after Corosync.
         first = min((since for since, until in self.boot_spans if since <= began <= until), default=inf)
         running = [run for run in running if run.began is None or run.began < min(first, began - SAME_BOOT_S)]
+        # A new Corosync has ended the old one by now.
+        lost = [run for run in self.runs[self.first_of_boot :] if run.how == "lost"] if running else []
+        lost = [run for run in lost if (run.last or inf) < min(first, began - SAME_BOOT_S)]
         self._forget_pids(began - SAME_BOOT_S)
         if not running:
             return
-        last = max(running, key=lambda run: run.last or 0.0)
+        last = max((*running, *lost), key=lambda run: run.last or 0.0)
         alive, proof, mcp = last.last or 0.0, last.last_event, self.current.get(MCP)
         if mcp and mcp.how == "stopped" and mcp.ended and alive < mcp.ended <= began:  # that needs a running Corosync
             alive, proof = mcp.ended, mcp.events.get("ended", proof)

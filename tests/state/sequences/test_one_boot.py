@@ -50,3 +50,19 @@ def test_the_first_record_of_a_boot_in_a_quiet_journal_is_no_further_boot(tmp_pa
     before, after = (text([log(at, "systemd[900]", "Startup finished in 80ms.")]) for at in (5, 300))
     files = {"node1/messages": text([*start(100), *witness]), "node1/journal.log": before + MARKER + after}
     assert list_endings(loaded(tmp_path, files), "mcp") == ["running"]
+
+
+def test_a_node_was_alive_until_its_last_line_although_corosync_starts_before_the_boot_is_logged(tmp_path):
+    last = log(150, "corosync[40]", " [TOTEM ] A processor failed, forming new configuration.")
+    booted = log(200, "systemd[1]", "Startup finished in 900ms.")
+    banner, *rest = start(200, 41)
+    (row,) = loaded(tmp_path, {"node1/messages": text([*start(10), last, banner, booted, *rest])}).table("boot")
+    assert row.ts - row.last == 50
+
+
+def test_corosync_was_stopped_under_pacemaker_although_a_reset_cut_its_stop_short(tmp_path):
+    stop = log(100, "corosync[40]", " [SERV  ] Unloading all Corosync service engines.")
+    loss = log(100, "pacemaker-controld[56]", "error: Connection to the CPG API failed: Library error (2)")
+    lines = [*start(10), stop, loss, *boot(190), *start(200, 41)]
+    (found,) = examine([bundle(tmp_path, {"node1/messages": text(lines)})], select=["ORD101"]).findings
+    assert found.variant == "stopped"
