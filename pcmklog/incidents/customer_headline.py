@@ -5,8 +5,8 @@ from __future__ import annotations
 from dataclasses import replace
 
 from pcmklog.incidents.claims import AnyClaim, concluded
-from pcmklog.incidents.claims.observed import NodeEndState, NoPlace, RuleStates
-from pcmklog.incidents.downtime import is_lasting
+from pcmklog.incidents.claims.observed import NodeEndState, NoOutage, NoPlace, RuleStates
+from pcmklog.incidents.downtime import MOMENT_S, is_lasting
 from pcmklog.incidents.end_states import has_left_service
 from pcmklog.incidents.headline import (
     CHANGES,
@@ -20,16 +20,22 @@ from pcmklog.incidents.impact import describe_effect, get_impact
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.outage_sentences import describe_harm
 from pcmklog.incidents.sentences import capitalize_clause
-from pcmklog.rules.engine.causes import load_graph
-from pcmklog.words import clock, listing, natural
+from pcmklog.rules.engine.causes import is_service_end, load_graph
+from pcmklog.words import clock, full_stop, listing, natural
+
+UNMANAGED_ENDS = {"died-unmanaged": "ended", "stopped-unmanaged": "was stopped"}
 
 
 def describe_for_customer(report: IncidentReport, title: str) -> str:
     """Return a headline with what a reader of nothing else would miss: an unexplained trigger, or the causes."""
     if report.locked_out or report.open_failures:
-        return _describe_each_fault(report)
+        return f"{_describe_each_fault(report)} {_describe_fencings(report)}".strip()
+    if whole := _describe_fencing_first(report) or _describe_absence(report):
+        return f"{whole} {_describe_open_failures(report)}".strip()
     if describe_harm_and_cause(report):
-        return f"{_describe_occasion(report)} {title} {_describe_open_failures(report)}".strip()
+        is_told = not describe_harm(report.main_outages, report.state) and not report.incident.is_open
+        fencings = "" if is_told else _describe_fencings(report)
+        return " ".join(filter(None, (_describe_occasion(report), title, fencings, _describe_open_failures(report))))
     clauses = [
         *dict.fromkeys(_describe_change(report, one) for one in list_separate_changes(report) if name_cause(one))
     ]
@@ -37,14 +43,41 @@ def describe_for_customer(report: IncidentReport, title: str) -> str:
     if len(clauses) > 1:
         return f"{harm or title} There were separate causes. {' '.join(clauses)}"
     if harm and (barriers := _name_barriers(report)):
-        return f"{_describe_occasion(report)} {harm} No node was left to run on: {barriers}.".lstrip()
+        return f"{_describe_occasion(report)} {describe_harm(report.outages, report.state, barriers)}".lstrip()
     is_deeper = any(
         isinstance(one, RuleStates | concluded.Conclusion) and not isinstance(one, CHANGES)
         for one in report.select_graded("cause")
     )
     is_deeper |= any(isinstance(one, NodeEndState) and one.has_failed for one in report.state) and not harm
     because = (is_deeper or is_caused_by_change(report)) and name_main_cause(report)
-    return _add_cause(report, title, because) if because else title
+    return _add_cause(report, title, because) if because else _describe_late_notice(report, harm) or title
+
+
+def _describe_fencing_first(report: IncidentReport) -> str:
+    """Return a fault in the shutdown of a node: it explains the fencing, while the services had to move anyway."""
+    fencing, because = report.headline.finding, name_main_cause(report)
+    is_of_stop = report.root.code in load_graph().of_stops and fencing.code in load_graph().fencings
+    if not (is_of_stop and because and fencing.caused_by and _describe_fencings(report)):
+        return ""
+    return f"{fencing.node} was fenced because {because}. {describe_harm(report.main_outages, report.state)}".strip()
+
+
+def _describe_absence(report: IncidentReport) -> str:
+    """Return that a node stayed out after a planned stop, until somebody started it."""
+    idle = (one for one in report.impact if isinstance(one, NoOutage))
+    own = [away for one in idle for away in one.absences if away.is_planned and away.node in one.started_by_hand]
+    if len(own) != 1 or report.incident.is_open or not (because := name_main_cause(report)):
+        return ""
+    return f"{own[0].node} stayed out of the cluster until it was started by hand, because {because}."
+
+
+def _describe_late_notice(report: IncidentReport, harm: str) -> str:
+    """Return an outage with the later time at which a monitor found it."""
+    found = report.headline.finding
+    is_late = all((found.at or 0.0) - one.outage.latest > MOMENT_S for one in report.outages)
+    if not (harm and is_late and found.quote and is_service_end(found)):
+        return ""
+    return full_stop(f"{harm} The cluster noticed the failure on {found.node} at {clock(found.at)}: {found.quote}")
 
 
 def _add_cause(report: IncidentReport, title: str, because: str) -> str:
@@ -53,10 +86,17 @@ def _add_cause(report: IncidentReport, title: str, because: str) -> str:
         if lasting := [one.outage.resource for one in report.outages if is_lasting(one.outage)]:
             return f"{listing(lasting)} went down, and the logs show no recovery. {title} The cause: {because}."
         if report.root.code in load_graph().pauses and report.root is not report.headline.finding:
-            return f"{capitalize_clause(because)}. {title}"
+            paused = listing(one.outage.resource for one in report.outages if one.outage.cause == "paused")
+            is_brief = (
+                paused and not report.incident.absences and all(one.outage.cause == "paused" for one in report.outages)
+            )
+            effect = (
+                f"{paused} may have been unreachable in that time. No node left the cluster." if is_brief else title
+            )
+            return f"{capitalize_clause(because)}. {effect}"
         out = [one.name for one in report.state if isinstance(one, NodeEndState) and one.has_failed]
         if out == [report.headline.node] and report.incident.is_open:
-            return f"{out[0]} is out of the cluster because {because}. {title}"
+            return f"{out[0]} is out of the cluster because {because}."
     return f"{title} The cause: {because}."
 
 
@@ -68,18 +108,31 @@ def _name_barriers(report: IncidentReport) -> str:
         return ""
     if all(one.kind == "health" for one in reasons):
         attributes = listing(sorted({name for one in reasons for name in one.attributes}))
-        return f"node-health-strategy bars {listing(nodes)} because of the value of {attributes}"
-    return "; ".join(one.text for one in reasons)
+        return f"node-health-strategy treats {listing(nodes)} as unhealthy (attribute {attributes})"
+    if all(one.kind == "standby" and not one.subject for one in reasons):
+        return f"{listing(nodes)} are in standby"
+    if all(one.kind == "ban" for one in reasons):
+        return f"location constraints forbid a start on {listing(nodes)}"
+    return f"no node was left to run on: {'; '.join(one.text for one in reasons)}"
+
+
+def _describe_fencings(report: IncidentReport) -> str:
+    nodes = sorted({one.node for one in report.incident.absences if one.fenced}, key=natural)
+    return f"{listing(nodes)} {'were' if nodes[1:] else 'was'} fenced." if nodes else ""
 
 
 def _describe_occasion(report: IncidentReport) -> str:
     """Return what took a service down that the cause then kept from coming back."""
     if (trigger := report.open_trigger) and get_impact(trigger.finding.code).text:
         return f"{describe_effect([trigger.finding], is_opening=True)}."
+    if verb := UNMANAGED_ENDS.get(report.root.variant):
+        return f"{listing(report.root.resources)} {verb} on {report.root.node}, and the cluster did not restart it."
     nodes = (one for one in report.state if isinstance(one, NodeEndState) and not one.has_failed)
     stopped = [one.name for one in nodes if has_left_service(one.state, report.incident)]
     is_barred = any(isinstance(one, NoPlace) for one in report.select_graded("cause"))
-    return f"Pacemaker was stopped on {listing(stopped)}." if stopped and is_barred else ""
+    return (
+        f"{listing(stopped)} {'were' if stopped[1:] else 'was'} taken out of service." if stopped and is_barred else ""
+    )
 
 
 def _describe_each_fault(report: IncidentReport) -> str:

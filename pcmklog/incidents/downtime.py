@@ -12,7 +12,6 @@ from pcmklog.store import Row
 
 REACTION_S = 3.0  # from a finding to the stop that it leads to
 MOMENT_S = 2.0  # what is shorter has one time, and bounds that are closer are not told
-DYING_S = 15.0  # from the kill or stop of a process to the line about the end of its unit
 WAITING_S = 5.0  # the cluster plans a start in less
 
 
@@ -37,16 +36,10 @@ def is_lasting(outage: Row) -> bool:
     return outage.ended is None and not (outage.is_removed or outage.is_partial)
 
 
-def bound_by_cause(outage: Row, caused: Iterable[float], ended: Iterable[float] = ()) -> Row:
-    """Return an outage that may have begun with the act that `ended` its process, but not before it was `caused`."""
-    earliest = coalesce(outage.earliest, -inf)
-    if outage.cause == "failed" and (acts := [at for at in ended if MOMENT_S < earliest - at <= DYING_S]):
-        return outage._replace(earliest=max(acts))
-    at = min(caused, default=-inf)
-    if outage.sign != "monitor" or not coalesce(outage.earliest, inf) < at <= outage.latest:
-        return outage
-    began = max(outage.began, at)
-    return outage._replace(earliest=at, began=began, seconds=outage.ended and outage.ended - began)
+def was_cut_off(outage: Row) -> bool:
+    """Return whether a service ran on, on a node that had lost its peers, until it was stopped or the node fenced."""
+    is_dated = outage.latest - outage.began <= MOMENT_S < outage.began - coalesce(outage.earliest, inf)
+    return bool(outage.sign in ("operation", "fencing") and is_dated)
 
 
 def merge_outages(outages: Iterable[Row]) -> list[Row]:

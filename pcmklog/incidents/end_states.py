@@ -108,6 +108,14 @@ def _list_nodes(store: Store, incidents: Sequence[Incident], by_id: Mapping[str,
             )
 
 
+def list_also_out(store: Store, told: Collection[str]) -> Iterator[NodeEndState]:
+    """Yield the nodes beside those `told` that have booted, and in the end run without the cluster."""
+    for node, state in find_node_states(store).items():
+        is_out = state.state == "booted" or (state.absence and lacks_pacemaker(store, state.absence))
+        if is_out and node not in told and node not in find_retired_nodes(store):
+            yield NodeEndState(name=node, state=state, incidents=(), **cite("inferred", None, state.since, node))
+
+
 def is_without_pacemaker(store: Store, absence: Absence, states: Iterable[EndState]) -> bool:
     """Return whether only Corosync came back after an absence: Pacemaker did not start, or failed at once."""
     own = (one for one in states if isinstance(one, NodeEndState) and one.name == absence.node)

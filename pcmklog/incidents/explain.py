@@ -12,7 +12,7 @@ from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.observed import EndState, NoOutage, ServicesMoved
 from pcmklog.incidents.diagnosis.kept import Diagnoses
 from pcmklog.incidents.downtime import list_down_meanwhile, merge_outages
-from pcmklog.incidents.end_states import find_end_states, is_without_pacemaker
+from pcmklog.incidents.end_states import find_end_states, is_without_pacemaker, list_also_out
 from pcmklog.incidents.findings.clusters import Cluster
 from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.incident_report import IncidentReport, arrange_claims
@@ -84,13 +84,17 @@ def _explain_cluster(
     for state in find_end_states(store, own, by_id):
         for name in state.incidents:
             states[name].append(state)
+    ends = (state for one in own if one.is_open for state in states[one.id])
+    also_out = (*list_also_out(store, {state.name for state in ends}),)
     services = [row for row in store.table("service") if row.form not in NO_SERVICES]
     are_services_logged = any(row.nodes is not None for row in services)
     for place, incident in enumerate(one for one in wanted if one.root in by_id):
         has_leads = place < MIN_DIAGNOSED and not is_excerpt(store)
         diagnosis = diagnoses.find(incident, by_id, has_leads=has_leads) if incident.id in diagnosed else None
         others = () if incident.outages else list_outages(store)
-        moves = list_orderly_moves(store, incident, by_id[incident.headline].node) if diagnosis else []
+        moves = (
+            list_orderly_moves(store, incident, by_id[incident.headline].node, diagnosis.claims) if diagnosis else []
+        )
         moves = [row for row in moves if not any(row in one.outages for one in own)]
         down = list_down_meanwhile((row for row in others if row not in moves), incident.began, incident.ended)
         is_known = are_services_logged and not incident.outages and _would_show_outage(store, incident)
@@ -125,6 +129,8 @@ def _explain_cluster(
             replace(one, lacks_pacemaker=is_without_pacemaker(store, one.absence, states[incident.id]))
             for one in report.returns
         )
+        told = {one.name for one in states[incident.id]}
+        report = replace(report, also_out=tuple(one for one in also_out if one.name not in told and not place))
         yield add_actions(store, replace(report, impact=impact, returns=returns, state=tuple(states[incident.id])))
 
 

@@ -203,6 +203,8 @@ class _Draft:
         judge = self._history.disruptions.judge_recovery
         recovery = judge(owner.began, self._last, until, self._list_ends(incident), self._is_own)
         hung = (one for one in owner.faults if one.code in causes.load_graph().lasting and one.severity != "warning")
+        if owner.faults and all(map(causes.is_late_start, owner.faults)) and not (outages or recovery.fact.is_no):
+            recovery = Recovery(Fact.yes(), max(one.until or 0.0 for one in owner.faults))
         is_outlasted = not outages and any((one.until or 0.0) > (recovery.at or inf) + RELAPSE_S for one in hung)
         return replace(incident, recovery=Recovery() if is_outlasted else recovery)
 

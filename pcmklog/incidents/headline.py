@@ -16,8 +16,8 @@ from pcmklog.incidents.lessons import find_reason_lesson
 from pcmklog.incidents.open_failures import OF_ONE_RESOURCE
 from pcmklog.incidents.outage_sentences import describe_harm
 from pcmklog.rules.advice.render import PLACEHOLDER
-from pcmklog.rules.engine.causes import is_mismatch, is_setting, load_graph
-from pcmklog.words import NOBODY, listing
+from pcmklog.rules.engine.causes import is_late_start, is_mismatch, is_setting, load_graph
+from pcmklog.words import NOBODY, clock, listing
 
 LISTS = ("nodes", "missing", "targets")  # the fields that a headline enumerates
 CHANGES = (concluded.EffectStands, concluded.ParameterChanged)
@@ -76,6 +76,8 @@ def _describe_fault_and_cause(report: IncidentReport, because: str) -> str:
     out = [one.name for one in report.state if isinstance(one, NodeEndState) and _has_stayed_out(one, report)]
     if len(out) == 1 and not report.outages and is_caused_by_change(report) and not finding.resources:
         return f"{out[0]} is out of the cluster because {because}."
+    if is_late_start(finding) and is_caused_by_change(report):
+        return f"{finding.node} ran without Pacemaker until {clock(finding.until)} because {because}."
     is_mismatched = any(map(is_mismatch, report.findings)) and is_setting(report.root)
     if not is_setting(finding) and (is_mismatched or _belongs_in_headline(report)):
         return f"{describe_effect([finding], is_opening=True)}, because {because}."
@@ -164,6 +166,8 @@ def _name_conclusion(claim: AnyClaim) -> str:
     if isinstance(claim, concluded.EffectStands) and claim.nodes[1:]:
         fields["node"] = fields["nodes"]
     entry = claim.effect if isinstance(claim, concluded.EffectStands) else type(claim).__name__
+    if isinstance(claim, concluded.EffectStands) and "because" in get_entry(special := f"{entry}-{claim.user.lower()}"):
+        entry = special
     needed = PLACEHOLDER.findall(get_entry(entry).get("because", ""))
     return fill_entry(entry, "because", fields) if fields.keys() >= {*needed} and NOBODY not in fields.values() else ""
 

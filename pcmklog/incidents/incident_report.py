@@ -9,23 +9,32 @@ from dataclasses import dataclass, field, replace
 from pcmklog.incidents.assessment import Assessment, ReadLine, grade_claims
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Claim, LogSpan, cite
-from pcmklog.incidents.claims.concluded import EffectStands, KnownProblem, WrongNodeFenced, goes_deeper
+from pcmklog.incidents.claims.concluded import (
+    EffectStands,
+    KnownProblem,
+    ParameterChanged,
+    WrongNodeFenced,
+    goes_deeper,
+)
 from pcmklog.incidents.claims.observed import (
     EndState,
     Found,
+    NodeEndState,
     NodeReturned,
     NoOutage,
     PrimaryLost,
     RuleStates,
     ServiceDown,
 )
+from pcmklog.incidents.diagnosis.catalogue import get_entry
 from pcmklog.incidents.diagnosis.result import Diagnosis
-from pcmklog.incidents.downtime import bound_by_cause, merge_outages
+from pcmklog.incidents.downtime import merge_outages
 from pcmklog.incidents.grades import ACTS, Grade, is_symptom
 from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.impact import get_impact
 from pcmklog.incidents.lessons import describe_risk, find_lesson
 from pcmklog.incidents.open_failures import list_open_failures, list_relapses
+from pcmklog.incidents.outage_bounds import bound_by_changes
 from pcmklog.model import GRAVE, AdviceStep, Evidence, Finding
 from pcmklog.state.resources.blocked import REPORTING_VARIANTS
 from pcmklog.store import Row
@@ -33,8 +42,6 @@ from pcmklog.words import natural, told_on
 
 MAX_PREVENTION = 3
 MAX_RISKS = 3
-ENDINGS = ("killed", "stopped")
-NETWORK_PARTS = ("carrier", "interface")
 EARLIER_S = 1.0  # by which an outage ended before a fault, if it is not its impact
 
 
@@ -67,11 +74,13 @@ class IncidentReport:
     prevention: tuple[str, ...]
     read_line: ReadLine = field(compare=False, repr=False)
     state: tuple[EndState, ...] = ()
+    also_out: tuple[NodeEndState, ...] = ()  # nodes that run without the cluster in the end, and are in no incident
     cluster: str | None = None
     repairs: tuple[AnyClaim, ...] = ()  # the acts that have removed a cause
     next_step: AdviceStep | None = None
     now: tuple[AdviceStep, ...] = ()
     fix: tuple[AdviceStep, ...] = ()
+    verification: AdviceStep | None = None  # the last check, unless a step has it
     tests: tuple[tuple[AnyClaim, AdviceStep], ...] = ()  # that would decide about a suspect
 
     @property
@@ -137,6 +146,19 @@ class IncidentReport:
             for claim, row in rows
             if not (row.ended and any((name, row.source) in again for name in row.resources))
         ]
+
+    @property
+    def is_unrepaired(self) -> bool:
+        """Whether a change of a file, a unit or a setting is the cause, and no log has it taken back."""
+        causes = [one for one in self.select_graded("cause") if one.role == "cause"]
+        is_lasting = any(
+            isinstance(one, ParameterChanged)
+            or (isinstance(one, EffectStands) and not get_entry(one.effect).get("is_sudden"))
+            for one in causes
+        )
+        return (
+            is_lasting and not self.repairs and any(step.commands and step.effect != "reads" for step in self.actions)
+        )
 
     @property
     def locked_out(self) -> str:
@@ -236,12 +258,9 @@ class _Parts:
 
     def _bound_by_acts(self, outage: Row) -> Row:
         """Return an outage as the acts bound it that hit its resource, or the network of its node."""
-        acts = [one for one in self.told.causes if isinstance(one, EffectStands) and one.node == outage.source]
-        caused = (one.at for one in acts if one.user == outage.resource or one.part in NETWORK_PARTS)
-        ended = (one.at for one in acts if one.user == outage.resource and one.effect in ENDINGS)
-        if self.root.variant == "died-unmanaged":
-            ended = (one.at for one in self.told.trigger if isinstance(one, ACTS) and one.node == outage.source)
-        return bound_by_cause(outage, filter(None, caused), filter(None, ended))
+        triggers = self.told.trigger if self.root.variant == "died-unmanaged" else ()
+        stops = (one.at for one in triggers if isinstance(one, ACTS) and one.node == outage.source and one.at)
+        return bound_by_changes(outage, [one for one in self.told.causes if isinstance(one, EffectStands)], stops)
 
     def _is_before_fault(self, ended: float | None, *, is_clean: bool) -> bool:
         """Return whether an outage was over before the fault; a clean move may end in the moment that begins it."""

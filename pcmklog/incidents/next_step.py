@@ -29,6 +29,7 @@ from pcmklog.incidents.steps.action import (
     render_step,
 )
 from pcmklog.incidents.steps.completion import (
+    advise_verification,
     complete_actions,
 )
 from pcmklog.incidents.steps.done import find_step_done
@@ -97,7 +98,13 @@ def add_actions(store: Store, report: IncidentReport) -> IncidentReport:
     tests = ((claim, render_step(store, report.root, test.step, test.values)) for claim, test in asked if test.step)
     report = replace(report, tests=tuple((claim, step) for claim, step in tests if step))
     first = next((one.step for one in actions if not one.is_stopgap), None)
-    return replace(report, next_step=first, now=tuple(now), fix=tuple(fix))
+    return replace(
+        report,
+        next_step=first,
+        now=tuple(now),
+        fix=tuple(fix),
+        verification=advise_verification(store, report, actions),
+    )
 
 
 def _protect_data(store: Store, report: IncidentReport, actions: list[Action]) -> list[Action]:

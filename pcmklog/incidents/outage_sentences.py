@@ -7,7 +7,7 @@ from math import inf
 
 from pcmklog.incidents.claims import observed
 from pcmklog.incidents.claims.observed import EndState
-from pcmklog.incidents.downtime import MOMENT_S, split_into_parts
+from pcmklog.incidents.downtime import MOMENT_S, split_into_parts, was_cut_off
 from pcmklog.state.resources.tables import IN_PLACE, NO_WRITES
 from pcmklog.store import Row
 from pcmklog.words import (
@@ -92,6 +92,16 @@ def describe_outage_briefly(claim: observed.ServiceDown) -> str:
         return f"{went}; the logs show no {'promotion' if is_role else 'recovery'}."
     back = f"{row.target} was promoted" if is_role else f"was back on {row.target}"
     return f"{went}, and {back} at {clock(row.ended)} (after {format_outage_length(row)})."
+
+
+def explain_range(outage: Row) -> str:
+    """Return why the length of an outage on a node that was cut off has wide bounds; nothing for any other."""
+    if not (was_cut_off(outage) and outage.ended):
+        return ""
+    return (
+        f"It ran on {outage.source} until {clock(outage.began)}. "
+        "The longer figure holds only if the network fault also kept its clients from that node."
+    )
 
 
 def describe_moves(rows: Sequence[Row]) -> str:
@@ -220,7 +230,7 @@ def _describe_range(outage: Row, span: str) -> str:
     if outage.cause == "paused":
         return f"for {format_outage_length(outage)}, until {end}"
     begin = f"it went down between {clock(outage.earliest)} and {clock(outage.latest)}"
-    if _was_cut_off(outage):
+    if was_cut_off(outage):
         begin = f"{_name_end(outage)} at {clock(outage.began)}; {_describe_cut(outage)}"
     return f"for {format_outage_length(outage)}, until {end} ({begin})"
 
@@ -243,12 +253,6 @@ def format_range(least: float, most: float | None) -> str:
     return f"{round(least) if round(most) < MINUTES_FROM_S else _format_whole(least)} to {_format_whole(most)}"
 
 
-def _was_cut_off(outage: Row) -> bool:
-    """Return whether a service ran on, on a node that had lost its peers, until it was stopped or the node fenced."""
-    is_dated = outage.latest - outage.began <= MOMENT_S < outage.began - outage.earliest
-    return bool(outage.sign in ("operation", "fencing") and is_dated)
-
-
 def _name_end(outage: Row) -> str:
     return "the cluster stopped it" if outage.sign == "operation" else f"{outage.source} {OCCASIONS['fencing']}"
 
@@ -260,7 +264,7 @@ def _describe_cut(outage: Row) -> str:
 def _describe_begin(outage: Row) -> str:
     if outage.earliest is None:
         return f"{clock(outage.latest)} or earlier"
-    if _was_cut_off(outage):
+    if was_cut_off(outage):
         return f"{clock(outage.began)}, when {_name_end(outage)} ({_describe_cut(outage)})"
     if outage.sign != "no response" and outage.latest - outage.earliest > MOMENT_S:
         return f"some time between {clock(outage.earliest)} and {clock(outage.latest)}"
@@ -276,7 +280,7 @@ def describe_parts(outage: Row) -> str:
     words = [
         f"{part.name} {_format_whole(part.seconds) if outage.is_coarse else duration(part.seconds)}" for part in parts
     ]
-    if outage.basis != "seen" and not _was_cut_off(outage):
+    if outage.basis != "seen" and not was_cut_off(outage):
         words[0] = f"{parts[0].name} about {_format_whole(max(parts[0].seconds, 1))}"
     return f"{', '.join(words).capitalize()}."
 

@@ -3,14 +3,20 @@
 from __future__ import annotations
 
 from bisect import bisect_left, bisect_right
+from collections.abc import Sequence
 from operator import attrgetter
 
+from pcmklog.incidents.claims import AnyClaim
+from pcmklog.incidents.claims.observed import NoPlace
 from pcmklog.incidents.diagnosis.citations import read_typed_commands
+from pcmklog.incidents.grades import ACTS
 from pcmklog.incidents.grouping import Incident
 from pcmklog.state.host.commands.kinds import is_command_of_kind
 from pcmklog.state.nodes.absences import Absence, read_absences
+from pcmklog.state.nodes.away import find_last_run
 from pcmklog.state.nodes.shutdowns import find_shutdown
 from pcmklog.state.resources.tables import NO_SERVICES, Outage, list_outages
+from pcmklog.state.sequences.daemon_run import MCP
 from pcmklog.store import Store
 
 LEAVING_S, RESTART_S, REJOINED_S = 30.0, 180.0, 15.0  # how near the begin of an incident a node leaves and is back
@@ -22,7 +28,17 @@ def list_absences_at_begin(store: Store, incident: Incident) -> list[Absence]:
     """Return the absences of its nodes in or right after which an incident began."""
     began, nodes = incident.began or 0.0, {*incident.nodes, *(row.source for row in incident.outages)}
     near = (one for one in read_absences(store) if one.node in nodes and -LEAVING_S <= began - one.left <= RESTART_S)
-    return [one for one in near if one.rejoined is None or one.rejoined >= began - REJOINED_S]
+    own = (one for one in near if one.rejoined is None or one.rejoined >= began - REJOINED_S)
+    return [_wait_for_pacemaker(store, one, incident) for one in own]
+
+
+def _wait_for_pacemaker(store: Store, absence: Absence, incident: Incident) -> Absence:
+    """Return a planned absence as lasting until a late start of Pacemaker ended the incident."""
+    if not (absence.is_planned and absence.rejoined and incident.recovered) or absence in incident.absences:
+        return absence
+    run = find_last_run(store, absence.node, MCP, incident.recovered + 1)
+    is_late = run and run.began and run.began > absence.rejoined >= (incident.began or 0.0)
+    return absence._replace(rejoined=run.began) if run and is_late else absence
 
 
 def was_started_by_hand(store: Store, absence: Absence, failed: float | None) -> bool:
@@ -33,8 +49,8 @@ def was_started_by_hand(store: Store, absence: Absence, failed: float | None) ->
     return any(is_command_of_kind(one.subject, "starts_cluster") for one in typed)
 
 
-def list_orderly_moves(store: Store, incident: Incident, node: str | None) -> list[Outage]:
-    """Return the moves of the shutdown that led into an incident on a `node`, and those beside its own stops."""
+def list_orderly_moves(store: Store, incident: Incident, node: str | None, claims: Sequence[AnyClaim]) -> list[Outage]:
+    """Return the moves that led into an incident on a `node`, by a shutdown or a barrier, or beside its own stops."""
     began, outages = incident.began or 0.0, list_outages(store)
     first = bisect_left(outages, began - RESTART_S, key=attrgetter("began"))
     last = bisect_right(outages, began + TOGETHER_S, key=attrgetter("began"))
@@ -43,7 +59,12 @@ def list_orderly_moves(store: Store, incident: Incident, node: str | None) -> li
     left = {one.node: one.left for one in list_absences_at_begin(store, incident)}
     stops = [row for row in incident.outages if row.cause == "stopped" or row.sign == "operation"]
 
+    barred = {one.reason.node for one in claims if isinstance(one, NoPlace) and one.role == "cause"}
+    acts = [one.at for one in claims if isinstance(one, ACTS) and one.at]
+
     def is_own(row: Outage) -> bool:
+        if row.source in barred and any(-1 <= row.began - at <= TOGETHER_S for at in acts):
+            return True
         if any(one.source == row.source and abs(one.began - row.began) <= TOGETHER_S for one in stops):
             return True
         at = left.get(row.source, began if row.source == node and not incident.outages else None)

@@ -34,6 +34,7 @@ from pcmklog.words import (
     listing,
 )
 
+UNIT_CHILD = re.compile(r"\([^()]+\)")  # until it executes the program of a unit; systemd: rename_process_from_path
 MAX_EDITS = 2
 MAX_DESCRIBED = 1  # known problems of which the cause says more than their title
 NO_PLACE_EFFECTS = {
@@ -235,7 +236,7 @@ def introduce_claim(claim: AnyClaim, line: Evidence | None = None, lead: str = "
 
 def _introduce_line(claim: observed.ProgramLogged, time: str, line: Evidence | None, lead: str) -> Sentence:
     program, quote = _split_quote(claim, line)
-    where = _name_node(claim)
+    program, where = "systemd" if UNIT_CHILD.fullmatch(program) else program, _name_node(claim)
     who = f"{program} {where}".strip() if program else claim.node if where else "the node"
     return Sentence(capitalize_clause(f"{lead}{_name_failure(claim)}{who} logged{time and f' at {time}'}:"), quote)
 

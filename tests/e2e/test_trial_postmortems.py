@@ -2,6 +2,7 @@
 
 import json
 from datetime import UTC, datetime
+from functools import cache
 
 import pytest
 
@@ -14,10 +15,11 @@ from tools.score.trials.views.rebuilt import list_asked
 pytestmark = pytest.mark.slow
 
 
-@pytest.fixture
-def read(tmp_path):
+@pytest.fixture(scope="module")
+def read(tmp_path_factory):
+    @cache
     def read_postmortem(trial, number, since=None):
-        folder = SAMPLES / "trials" / trial
+        folder, tmp_path = SAMPLES / "trials" / trial, tmp_path_factory.mktemp(trial)
         truth = json.loads((folder / "truth.json").read_text("utf-8"))
         next(list_asked(folder, truth, tmp_path, [number]))
         began = datetime.fromtimestamp(truth["episodes"][(since or number) - 1]["began"]["at"], UTC)
@@ -42,8 +44,8 @@ def test_a_node_that_stopped_itself_is_started_after_the_repair(read):
 
 def test_a_killed_service_is_not_blamed_on_the_corosync_of_another_node(read):
     first, _, other = read("trio9102", 9).partition("## Other incidents")
-    assert "has a second one: shop-web was down" in first
-    assert "shop-web" not in first.partition("This part")[0] + first.partition("## Impact")[2]
+    assert "a second incident: **shop-web was down" in first
+    assert "shop-web" not in first.partition("There was a second")[0] + first.partition("## Impact")[2]
     assert "shop-web was down for 15 s." in other
     assert "Stop Pacemaker first, and Corosync only after it" in first
 
@@ -206,3 +208,72 @@ def test_a_sandbox_of_systemd_explains_a_read_only_log(read):
 
 def test_a_file_that_came_without_a_logged_command_is_reverted_on_all_nodes_that_have_it(read):
     assert "sizing.conf on ash, elm, fir and yew" in read("four9130", 12).partition("## What to do")[2]
+
+
+@pytest.mark.parametrize(
+    ("trial", "number", "command"),
+    [
+        ("four9130", 6, "chown -R root:root /var/lib/pacemaker/cib"),
+        ("four9130", 7, "mount -o remount,size=16M /dev/shm"),
+        ("pair9128", 12, "fallocate -l 2M /srv/pgrun/trace.pcap"),
+    ],
+)
+def test_a_last_command_without_a_time_is_the_cause_of_its_own_error(read, trial, number, command):
+    cause = read(trial, number).partition("## Cause")[2].partition("##")[0]
+    assert command in cause
+    assert "The time of the command is not proven" in cause
+
+
+def test_a_last_route_without_a_time_is_a_suspect_for_a_fencing(read):
+    text = read("pair9121", 11)
+    assert "prd7b was fenced" in text.partition("##")[0]
+    assert "10.20.0.8/29" in text.partition("the logs do not prove this")[2]
+
+
+def test_a_stop_of_pacemaker_is_told_before_the_reboot(read):
+    timeline = read("four9130", 6).partition("## Timeline")[2]
+    assert timeline.index("systemctl stop pacemaker") < timeline.index("systemctl reboot")
+
+
+def test_a_slow_stop_of_a_unit_is_downtime_from_its_begin(read):
+    assert "cache-kv went down at 20:44:12" in read("four9130", 4)
+
+
+def test_a_pacemaker_that_was_just_disabled_is_told_even_if_it_is_soon_started_by_hand(read):
+    text = read("four9130", 4)
+    assert "systemctl enable pacemaker" in text
+    assert "fir was out of the cluster from 20:43:50 to 20:44:47" in text
+    assert "The logs show no repair of the cause" in text
+
+
+def test_the_unit_that_holds_a_port_is_stopped_and_the_result_is_checked(read):
+    steps = read("pair9128", 3).partition("## What to do")[2]
+    assert steps.index("systemctl stop debug-tap") < steps.index("cleanup") < steps.index("crm_mon")
+
+
+def test_a_fencing_is_in_the_headline_and_the_impact(read):
+    headline, _, rest = read("pair9128", 9).partition("## Impact")
+    assert "prd7a was fenced" in headline
+    assert "prd7a was fenced at 20:18:43" in rest.partition("##")[0]
+
+
+def test_a_removed_address_is_down_from_its_removal(read):
+    assert "cache went down at about 17:47:41" in read("pair9121", 11)
+
+
+def test_an_interface_that_goes_down_takes_the_addresses_of_its_network_along(read):
+    assert "shop went down at about 13:12:56" in read("trio9102", 1)
+
+
+def test_a_rule_for_the_port_of_corosync_cuts_no_clients_off(read):
+    assert "cache went down between 13:36:07 and 13:36:11" in read("pair9108", 15)
+
+
+def test_a_start_by_hand_that_failed_is_told(read):
+    assert "systemctl start --no-block pacemaker (20:49:07)" in read("four9130", 7)
+
+
+def test_login_rules_are_loosened_only_where_they_were_tightened(read):
+    text = read("pair9121", 4)
+    assert 'only in the lines that begin with "local" and had "trust" before' in text
+    assert "grep" not in text

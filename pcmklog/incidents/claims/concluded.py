@@ -364,6 +364,8 @@ class EffectStands(Claim):
     old: str = ""  # the texts of an edit, as far as they may be shown
     new: str = ""
     is_requested: bool = False  # a tool logged the command before it acted
+    cut_off: tuple[str, ...] = ()  # the address resources that it took along
+    spares_clients: bool = False  # it cut only Corosync off
 
 
 class NotInstalled(Claim):

@@ -24,7 +24,7 @@ from pcmklog.state.history.change import ANY, Change, is_on, is_within
 from pcmklog.state.history.changes import ChangeHistory, End, undoes
 from pcmklog.state.history.repairs import Repair, is_attempt, judge_repair, restores
 from pcmklog.state.host.changes.change import LOGS_REQUESTS
-from pcmklog.state.host.commands.access import denies_access
+from pcmklog.state.host.commands.access import denies_access, is_owners_only
 from pcmklog.state.host.commands.effects import ON_SHARED_FILES
 
 if TYPE_CHECKING:
@@ -245,14 +245,7 @@ class _Trial:
         """A command without a time, and what a tool was only asked, need a second witness of their effect."""
         change, harm, ties = self.change, self.harm, verdict.ties
         if self.is_undated:
-            good = harm.find_last_good(anywhere=self.is_shared)
-            was_open = self.history.has_session(change.node, harm.alive or (good.at if good else -inf), harm.at)
-            is_identified = hit.need.part in ("pid", "address") and not hit.need.source and harm.kind == "run"
-            is_identified |= hit.is_explained and self.entry.get("is_sudden", False)
-            is_witnessed = ties.named or (was_open and (is_identified or self._was_taken_back()))
-            is_possible = is_witnessed or (ties.fits and (was_open or not self.entry.get("is_sudden")))
-            ties = ties._replace(followed=ties.followed and was_open)
-            return verdict._replace(refutation=None if is_possible else "undated", ties=ties, is_witnessed=is_witnessed)
+            return self._test_undated(verdict, hit)
         if change.activity.kind == "file":  # its time alone may be that of its installation
             good = harm.find_last_good(anywhere=True)
             is_new = good is not None and (good.at < self.made or bool(harm.find_last_good()))
@@ -261,9 +254,7 @@ class _Trial:
         if change.activity.tool in LOGS_REQUESTS and not (ties.repaired or self.entry.get("is_sudden")):
             accounts = {need.name for need in harm.needs if need.part == "account"}
             is_of_access = hit.change.kind in ("mode", "owner") and harm.reason != "owner or mode"
-            is_closed = (
-                ties.followed and hit.is_explained and change.kind == "mode" and change.detail[-3:] in ("600", "400")
-            )
+            is_closed = ties.followed and hit.is_explained and change.kind == "mode" and is_owners_only(change)
             is_closed &= change.target.startswith("/etc/")  # which mostly belongs to root, unlike data
             is_shown = ties.fits and (not is_of_access or is_closed or bool(denies_access(self.act, accounts)))
             return verdict._replace(is_witnessed=is_shown or (verdict.is_witnessed and change.call.program == "tee"))
@@ -272,6 +263,21 @@ class _Trial:
             if change.kind == "swept"
             else verdict
         )
+
+    def _test_undated(self, verdict: Verdict, hit: Hit) -> Verdict:
+        """A shell was open, and it names what failed, was taken back, or is a last one and gives this failure."""
+        change, harm, ties = self.change, self.harm, verdict.ties
+        good, is_sudden = harm.find_last_good(anywhere=self.is_shared), self.entry.get("is_sudden", False)
+        was_open = self.history.has_session(change.node, harm.alive or (good.at if good else -inf), harm.at)
+        is_recent = was_open and self.history.is_among_last(change)
+        is_identified = hit.need.part in ("pid", "address") and not hit.need.source and harm.kind == "run"
+        is_identified |= hit.is_explained and (is_sudden or (is_recent and ties.followed))
+        is_identified |= is_recent and ties.fits and harm.kind == "boot"
+        is_witnessed = ties.named or (was_open and (is_identified or self._was_taken_back()))
+        is_possible = is_witnessed or (ties.fits and (was_open or not is_sudden))
+        is_possible |= is_recent and hit.strength is Strength.BREAKS and harm.is_confirmed
+        ties = ties._replace(followed=ties.followed and was_open)
+        return verdict._replace(refutation=None if is_possible else "undated", ties=ties, is_witnessed=is_witnessed)
 
     def _was_taken_back(self) -> bool:
         """Return whether a dated command undid just this change after the harm."""

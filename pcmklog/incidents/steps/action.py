@@ -59,6 +59,12 @@ def is_broken(claim: EndState) -> bool:
     return isinstance(claim, NodeEndState) and claim.state.state == "broken pacemaker"
 
 
+def is_being_reset(report: IncidentReport, node: str | None) -> bool:
+    """Return whether a node was fenced, and has logged no boot since."""
+    own = (one.state for one in report.state if isinstance(one, NodeEndState) and one.name == node)
+    return any(one.state == "down" and one.absence and one.absence.fenced for one in own)
+
+
 def list_reading_commands() -> list[str]:
     """Return the entries of the table of commands that change nothing."""
     return [name for name, entry in load_commands().items() if entry.default.effect == "reads"]

@@ -6,7 +6,7 @@ from collections.abc import Collection, Iterable, Iterator, Sequence
 from itertools import islice
 
 from pcmklog.incidents.claims.observed import NodeEndState
-from pcmklog.incidents.diagnosis.catalogue import get_step
+from pcmklog.incidents.diagnosis.catalogue import FENCE_DEVICE, get_step
 from pcmklog.incidents.downtime import is_lasting
 from pcmklog.incidents.end_states import has_left_service
 from pcmklog.incidents.impact import get_impact
@@ -15,6 +15,7 @@ from pcmklog.incidents.steps.action import (
     CLEAN_UPS,
     STARTS,
     Action,
+    is_being_reset,
     is_broken,
     is_doubted,
     is_restored,
@@ -32,6 +33,7 @@ from pcmklog.store import Store
 START_IF_AWAY = "Start the cluster on <node>, which has not rejoined in these logs:\n@start-cluster"
 START_IF_LATE = "If <node> has not rejoined by itself, start the cluster there:\n@start-cluster"
 POWER_ON = f"If <node> is off, power it on. {START_IF_AWAY}"
+AFTER_FENCING = f"Wait until <node> has been fenced. If it is still off then, power it on. {START_IF_AWAY}"
 RETURN = "Once the work on <node> is finished and it is powered on, start the cluster there:\n@start-cluster"
 VERIFY = "[reads] Check that all nodes are online and all services are running:\n@show-status"
 START_PACEMAKER = (
@@ -65,7 +67,8 @@ def complete_actions(store: Store, report: IncidentReport, chosen: Sequence[Acti
     absent = [one for one in report.state if isinstance(one, NodeEndState) and not (one.is_well or one.is_premature)]
     away = [one for one in absent if one.state.state != "separated" and one.name not in started]
     starts = (
-        _advise_blocked_start(report, node.name) or _advise_start(store, node) for node in away[:MAX_STARTED_NODES]
+        _advise_blocked_start(report, node.name) or _advise_start(store, report, node)
+        for node in away[:MAX_STARTED_NODES]
     )
     actions += (Action(step, (node.name,)) for node, step in zip(away, starts, strict=False) if step)
     actions += _advise_return(store, report, started)
@@ -79,6 +82,14 @@ def complete_actions(store: Store, report: IncidentReport, chosen: Sequence[Acti
         is_urgent &= not any(one.step.commands and one.step.effect != "reads" and not one.restores for one in actions)
         closing.append(Action(step, restores=is_urgent and not is_restored(store, report)))
     return [*actions, *closing]
+
+
+def advise_verification(store: Store, report: IncidentReport, actions: Sequence[Action]) -> AdviceStep | None:
+    """Return the check with which a post-mortem ends its steps; a first screen has it only where the end is unsure."""
+    is_needed = report.diagnosis and report.grade == "cause" and actions and not is_excerpt(store)
+    is_repaired = report.repairs and is_restored(store, report)
+    step = render_step(store, report.root, VERIFY, {}) if is_needed and not is_repaired else None
+    return step if step and not any({*step.commands} <= {*one.step.commands} for one in actions) else None
 
 
 def _is_end_unsure(report: IncidentReport, actions: Sequence[Action], started: Collection[str | None]) -> bool:
@@ -121,9 +132,15 @@ def _advise_blocked_start(report: IncidentReport, node: str) -> AdviceStep | Non
     return next((step for step in steps if step and STARTS.intersection(step.commands)), None)
 
 
-def _advise_start(store: Store, node: NodeEndState) -> AdviceStep | None:
+def _advise_start(store: Store, report: IncidentReport, node: NodeEndState) -> AdviceStep | None:
     """Return the step that brings a node back, with the command for its stack."""
     steps = {"no pacemaker": START_PACEMAKER, "broken pacemaker": get_step("restart-pacemaker"), "down": POWER_ON}
+    remedies, headline = report.diagnosis.remedies if report.diagnosis else (), report.headline.finding
+    if is_being_reset(report, node.name):
+        is_powered = any(one.look and one.values.get("place") == node.name for one in remedies)
+        steps["down"] = START_IF_LATE if is_powered else POWER_ON
+    elif headline.node == node.name and any(one.about == FENCE_DEVICE for one in remedies):
+        steps["down"] = AFTER_FENCING
     step = steps.get(node.state.state, START_IF_LATE if node.may_be_joining else START_IF_AWAY)
     environment = detect_environment(store, Finding(node.name, ""))
     return find_first_safe_step(render_steps(f"1. {step}", environment, {"node": node.name}.get))

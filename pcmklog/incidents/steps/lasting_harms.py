@@ -11,6 +11,7 @@ from pcmklog.incidents.downtime import is_lasting
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.sentences import capitalize_clause
 from pcmklog.parsers.resource_names import strip_instance
+from pcmklog.rules.engine.causes import is_service_end
 from pcmklog.state.fencing.requests import read_fencings
 from pcmklog.state.placement.history import find_input, load_placement
 from pcmklog.state.resources.outside.strays import list_strays
@@ -101,7 +102,7 @@ def list_barriers(store: Store, report: IncidentReport) -> Iterator[Harm]:
         return
     known = [name for name in resources if name in placement.resources]
     roots = [reason for name in known for reason in placement.reasons(name) if not reason.after]
-    yield from _list_settings(placement, roots)
+    yield from () if _was_restarted_in_place(report) else _list_settings(placement, roots)
     over = (
         inf if report.incident.recovered is None else report.incident.recovered + SLACK_S
     )  # later ones are not its own
@@ -113,6 +114,18 @@ def list_barriers(store: Store, report: IncidentReport) -> Iterator[Harm]:
         if barred := [node for node in nodes if any(one.node in (node, None) for one in failures)]:
             values = {"resource": name, "node": barred[0], "barred": listing(barred)}
             yield Harm(BARRED + (CLEAN_UP if barred[1:] else CLEAN_UP_ON_NODE), values, (CLEAN_UP,))
+
+
+def _was_restarted_in_place(report: IncidentReport) -> bool:
+    """Return whether a service ended and came back on its node at once, so that no other node had a part in it."""
+    rows = report.incident.outages
+    is_only_end = all(is_service_end(one) for one in report.findings if one.severity != "info")
+    return (
+        is_only_end
+        and bool(rows)
+        and all(row.ended and row.target == row.source for row in rows)
+        and all(one.is_well for one in report.state)
+    )
 
 
 def _was_fenced_since(store: Store, failure: Reason) -> bool:

@@ -7,7 +7,7 @@ from math import inf, nextafter
 from typing import TYPE_CHECKING
 
 from pcmklog.incidents.claims.concluded import NodeUnavailable
-from pcmklog.incidents.claims.observed import NodeEndState, ProgramLogged
+from pcmklog.incidents.claims.observed import ProgramLogged
 from pcmklog.incidents.diagnosis.catalogue import Remedy, get_step
 from pcmklog.incidents.diagnosis.citations import read_typed_commands
 from pcmklog.incidents.diagnosis.log_limits import SYSTEM_LOG
@@ -18,6 +18,7 @@ from pcmklog.incidents.failures.subjects import BLOCKING, is_operation
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.steps.action import (
     Action,
+    is_being_reset,
     is_broken,
     is_doubted,
     is_restored,
@@ -43,8 +44,9 @@ if TYPE_CHECKING:
 
 FENCED = "Before the next stop or move,"
 AFTER_RESET = (
-    "{node} was fenced; if it is off, power it on. "
-    "Use its console, and skip the rest of this step if the reboot has undone the change."
+    "<place> was fenced; if it is off, power it on. A boot removes the change, unless it was saved. "
+    "Check on the console whether it is still there:\n{look} node=<place>\n"
+    "If the change is gone, go on with the next step."
 )
 START_CLUSTER = "If the cluster is not running on <node>, start it:\n@start-cluster"
 RESTART_CLUSTER = "Then restart the cluster on <node>, so that Corosync reads the file again:\n@restart-cluster"
@@ -97,25 +99,15 @@ def apply_remedy(store: Store, report: IncidentReport, remedy: Remedy) -> Iterat
             )
             is_hung = any(is_broken(one) and one.name == finding.node for one in report.state)
             steps.append(RESTART_CLUSTER if is_loaded else get_step("restart-pacemaker") if is_hung else START_CLUSTER)
+    if remedy.look and is_being_reset(report, values.get("place")):
+        steps[:1] = AFTER_RESET.format(look=remedy.look), continue_sentence("Otherwise,", steps[0])
     signs = *remedy.signs, *_list_error_signs(report, finding)
     if step := render_step(store, finding, "\n".join(steps), values, signs):
-        if (
-            remedy.about == "network"
-            and remedy.is_proven
-            and remedy.restores
-            and _is_being_reset(report, values.get("place"))
-        ):
-            step = step._replace(text=f"{AFTER_RESET.format(node=values['place'])} {step.text}")
         nodes = remedy.values.get("node") or finding.node, *finding.nodes * bool(remedy.failure)
         yield Action(step, nodes, restores, guards_data=DATA_GUARD in signs and finding.operation == "start")
     if left:
         step = render_step(store, finding, CLEAR_MOVE, {"constraint": left.id, "moved": left.resource})
         yield from [Action(step, restores=False)] if step else ()
-
-
-def _is_being_reset(report: IncidentReport, node: str | None) -> bool:
-    own = (one.state for one in report.state if isinstance(one, NodeEndState) and one.name == node)
-    return any(one.state == "down" and one.absence and one.absence.fenced for one in own)
 
 
 def _list_error_signs(report: IncidentReport, finding: Finding) -> Iterator[str]:

@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from pcmklog.state.host.changes import HostChange
 
 LinkedKind = Literal[
-    "good", "trigger", "left", "cause", "worse", "fault", "consequence", "down", "repair", "booted", "up"
+    "good", "trigger", "left", "cause", "worse", "fault", "consequence", "down", "repair", "start", "booted", "up"
 ]
 """The kinds of entries that belong to the incident."""
 ContextKind = Literal["clue", "command", "change", "job", "unit", "host", "line"]

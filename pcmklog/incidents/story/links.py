@@ -9,7 +9,7 @@ from math import inf
 from pcmklog.incidents.assessment import is_refuted_loss
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import cite
-from pcmklog.incidents.claims.concluded import NotRuledOut, RecoveryWaited, WrongNodeFenced
+from pcmklog.incidents.claims.concluded import EffectStands, NotRuledOut, RecoveryWaited, WrongNodeFenced
 from pcmklog.incidents.claims.observed import CommandRun, Found, NodeReturned
 from pcmklog.incidents.diagnosis.citations import cite_change, read_typed_commands
 from pcmklog.incidents.end_states import is_without_pacemaker
@@ -34,14 +34,17 @@ from pcmklog.state.config.changes import read_changes
 from pcmklog.state.config.origins import find_next_change
 from pcmklog.state.host.commands.kinds import is_command_of_kind
 from pcmklog.state.nodes.absences import Absence
+from pcmklog.state.nodes.away import find_last_run
 from pcmklog.state.nodes.returns import read_returns
 from pcmklog.state.resources.tables import NO_WRITES
+from pcmklog.state.sequences.daemon_run import MCP
 from pcmklog.store import Row, Store
 
 # Weights.
 CHAIN, OUTAGE, CLUE, RETURN, CONSEQUENCES, LAST_START = 120, 100, 90, 80, 75, 70
 BY_SEVERITY = {"critical": 90, "error": 80, "warning": 65}
 EVENTS = (*ACTS, NodeReturned, RecoveryWaited, WrongNodeFenced)
+MAX_STARTS = 2
 SAME_ROW_S = 30.0  # within which consequences share an entry
 LAST_RUN = """
 select since, since_event from resource_run where resource = ? and role = ? and node = ? and since <= ?
@@ -75,13 +78,8 @@ def _list_node_events(store: Store, report: IncidentReport, told: Collection[obj
     began, own = incident.began or inf, list_absences_at_begin(store, incident)
     planned = [one for one in own if one.is_planned]
     for away in own:
-        typed = read_typed_commands(
-            store, away.left - (RESTART_S if away.is_planned else LEAVING_S), away.left + 1, {away.node}
-        )
-        order = next((one for one in typed if is_command_of_kind(one.subject, "stops_cluster", "reboots")), None)
-        if order.proof not in told if order else away.is_planned:
-            at, proof = (order.ts, order.proof) if order else (_date_stop(report, away), None)
-            yield StoryEntry(at, away.node, "left", NodeLeft(away.node, order, away.is_planned), proof, RETURN)
+        yield from _list_stops(store, report, away, told)
+        yield from _list_starts(store, report, away, told) if away.is_planned else ()
     returns = {one.absence: one for one in report.returns}
     for away in (one for one in planned if one.rejoined and one.rejoined > began and one not in returns):
         is_bare = is_without_pacemaker(store, away, report.state)
@@ -94,6 +92,30 @@ def _list_node_events(store: Store, report: IncidentReport, told: Collection[obj
         yield _cite_return(store, replace(claim, absence=away._replace(booted=None)) if is_later_start else claim)
     if incident.recovered and incident.recovered > began + 1 and not (returns or incident.outages):
         yield StoryEntry(incident.recovered, None, "up", Recovered(), None, RETURN)
+
+
+def _list_stops(store: Store, report: IncidentReport, away: Absence, told: Collection[object]) -> Iterator[StoryEntry]:
+    """Yield the command that stopped Pacemaker on a node, and a later one that took the node out."""
+    since = away.left - (RESTART_S if away.is_planned else LEAVING_S)
+    typed = read_typed_commands(store, since, away.left + 1, {away.node})
+    orders = [one for one in typed if is_command_of_kind(one.subject, "stops_cluster", "reboots")]
+    run = find_last_run(store, away.node, MCP, away.left) if orders[1:] else None
+    stopping = run.stopping if run and run.stopping else -inf
+    order = next((one for one in orders if -1 <= stopping - one.ts <= REJOINED_S), orders[0] if orders else None)
+    if order.proof not in told if order else away.is_planned:
+        at, proof = (order.ts, order.proof) if order else (_date_stop(report, away), None)
+        yield StoryEntry(at, away.node, "left", NodeLeft(away.node, order, away.is_planned), proof, RETURN)
+    for last in (one for one in orders[:1] if one is not order and one.proof not in told):
+        yield StoryEntry(last.ts, away.node, "left", last, last.proof, RETURN)
+
+
+def _list_starts(store: Store, report: IncidentReport, away: Absence, told: Collection[object]) -> Iterator[StoryEntry]:
+    """Yield the first commands with which somebody tried to bring a node back during the incident."""
+    incident = report.incident
+    until = incident.recovered or (incident.ended or away.left) + LEAVING_S
+    typed = reversed(read_typed_commands(store, away.left - 1, until, {away.node}))
+    starts = [one for one in typed if is_command_of_kind(one.subject, "starts_cluster") and one.proof not in told]
+    return (StoryEntry(one.ts, away.node, "start", one, one.proof, RETURN) for one in starts[:MAX_STARTS])
 
 
 def _date_stop(report: IncidentReport, away: Absence) -> float:
@@ -117,10 +139,15 @@ def _list_repairs(store: Store, report: IncidentReport) -> Iterator[StoryEntry]:
 def _list_chains(report: IncidentReport) -> Iterator[StoryEntry]:
     parts: dict[Kind, Sequence[AnyClaim]] = {"trigger": report.trigger, "cause": report.cause, "worse": report.worse}
     failures, causes = report.select_graded("failure"), report.select_graded("cause")
+    acts = {one.evidence for one in report.list_reasons() if isinstance(one, ACTS)}
     for kind, claims in parts.items():
         for claim in (one for one in claims if not isinstance(one, NotRuledOut)):  # a possibility is no event
             is_link = claim.basis != "same time" and (kind != "cause" or claim.role == "cause" or claim in causes)
-            yield _cite(claim, "fault" if claim in failures else kind, CHAIN) if is_link else _cite_unlinked(claim)
+            entry = _cite(claim, "fault" if claim in failures else kind, CHAIN) if is_link else _cite_unlinked(claim)
+            is_act = (
+                is_link and isinstance(claim, EffectStands) and claim.evidence not in acts
+            )  # as a file's time shows
+            yield entry._replace(is_detail=False) if is_act else entry
     yield from map(_cite_unlinked, report.nearby)
     faults = (cite_finding(one) for one in (report.root, report.prolonging) if one and not is_refuted_loss(one, causes))
     yield from (_cite(claim, "fault", CHAIN) for claim in (report.headline, *faults))

@@ -41,7 +41,7 @@ def describe_entry(entry: StoryEntry) -> str:  # noqa: PLR0911 - one case for ea
         case CameBack():
             return _describe_end(subject)
         case NodeLeft():
-            what = f"The cluster was {'stopped' if subject.is_complete else 'being stopped'} on {subject.node}"
+            what = f"The cluster software was {'stopped' if subject.is_complete else 'being stopped'} on {subject.node}"
             return f"{what}; {subject.order.text}" if subject.order else f"{what}."
         case Recovered():
             return "The cluster had recovered."

@@ -28,13 +28,14 @@ from pcmklog.report.postmortem.types import (
     Postmortem,
     TimelineEntry,
     is_concluded,
+    make_entry,
     select_entries,
 )
 from pcmklog.report.quotations import describe_command_zone, format_quote
 from pcmklog.words import COMMAND, full_stop, listing
 
 MAX_ROWS = 12
-MAX_OPEN, MAX_RESPONSES, MAX_FAILURES = 3, 2, 4
+MAX_OPEN, MAX_RESPONSES, MAX_FAILURES, MAX_STOPS = 3, 2, 4, 3
 CHOICES = ("incident", "service", "around")  # keys of `window` that ask for one story
 KINDS = (
     "noted",
@@ -46,6 +47,7 @@ KINDS = (
     "left",
     "fault",
     "booted",
+    "start",
     "worse",
     "command",
     "consequence",
@@ -86,6 +88,7 @@ def _write_story(report: Report, incident: Incident) -> Iterator[str]:
     yield from _write_part("Timeline", _write_timeline(incident))
     yield from _write_part("State at the end of the logs", [write_text(" ".join(map(_get_text, incident["state"])))])
     steps = _list_steps(incident)
+    steps += filter(None, [incident.get("verification")]) if steps and not _has_own_steps(incident) else ()
     yield from write_steps("## What to do", steps)
     yield describe_command_zone(report, COMMAND.findall("".join(steps)))
     yield from write_steps("## How to prevent it", incident["prevention"])
@@ -95,11 +98,11 @@ def _write_story(report: Report, incident: Incident) -> Iterator[str]:
 
 def _point_to_others(postmortem: Postmortem, incident: Incident) -> str:
     """Return that there are other incidents; a single one is named."""
-    pointer = f"This part is about incident {incident['id']} only"
     others = [one for one in (*postmortem["incidents"], *postmortem.get("other_incidents", ())) if one is not incident]
     if len(others) == 1:
-        return f"{pointer}. *Other incidents*, below, has a second one: {write_text(_get_text(others[0]['title']))}"
-    return f"{pointer}; see also *Other incidents* below."
+        title = escape_markdown(full_stop(_get_text(others[0]["title"])))
+        return f"There was a second incident: **{title}** Its details and steps are under *Other incidents* below."
+    return f"This part is about incident {incident['id']} only; see also *Other incidents* below."
 
 
 def _is_one_story(report: Report) -> bool:
@@ -129,7 +132,7 @@ def _write_cause(incident: Incident, label: str = "") -> Iterator[str]:
     yield from _write_entries(cited)
     failures = [one for one in (*effects, *incident.get("failure", ())) if one.get("brief") != ""]
     yield _write_paragraph("Trigger", incident["trigger"]) or _write_stop_before(incident)
-    failures = _sort_by_time(failures)[:MAX_FAILURES]
+    failures = _sort_by_time((*failures, *_recall_failure(incident)))[:MAX_FAILURES]
     yield _write_paragraph(
         "What failed" if failures else "Background",
         [*failures, *incident.get("reactions", ())],
@@ -137,19 +140,28 @@ def _write_cause(incident: Incident, label: str = "") -> Iterator[str]:
     yield _write_paragraph("Made worse by", incident["worse"])
 
 
+def _recall_failure(incident: Incident) -> list[Entry]:
+    """Return the fault of a headline that names only its harm and cause to the customer."""
+    title = incident["title"]
+    told = (one["finding"] for one in (*incident["cause"], *incident.get("failure", ())))
+    if "for_customer" not in title or incident.get("not_established") or title["finding"] in told:
+        return []
+    rows = (row for row in incident["timeline"] if title["finding"] in row["findings"])
+    return [make_entry(row["text"], at=row["at"]) for row in islice(rows, 1)]
+
+
 def _write_stop_before(incident: Incident) -> str:
     """Return the stop or reboot of a node in or after which the fault showed."""
     at = incident["title"]["at"] or ""
-    rows = [row for row in incident["timeline"] if row["kind"] == "left" and row["at"] and row["at"] <= at]
-    stops = (
-        f"**Before the failure:** {escape_markdown(one.text.removesuffix('.'))} ({one.time})."
-        for one in format_timeline(rows[-1:], incident["date"])
-    )
-    return next(stops, "")
+    rows = [row for row in incident["timeline"] if row["kind"] in ("left", "start") and row["at"] and row["at"] <= at]
+    own = [row for row in rows if row["node"] == rows[-1]["node"]][-MAX_STOPS:]
+    stops = (f"{one.text.removesuffix('.')} ({one.time})." for one in format_timeline(own, incident["date"]))
+    return f"**Before the failure:** {escape_markdown(' '.join(stops))}" if own else ""
 
 
 def _write_suspects(incident: Incident) -> Iterator[str]:
     is_open = incident.get("not_established") or all(one["finding"] for one in select_entries(incident, "cause"))
+    is_open = is_open or any(one["basis"] == "not in the logs" for one in incident.get("grounds", ()))
     if incident["suspects"] and is_open and not is_concluded(incident):
         yield "The following may have led to the incident, but the logs do not prove this."
         yield from _write_entries(incident["suspects"])

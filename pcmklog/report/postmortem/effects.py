@@ -16,7 +16,7 @@ from pcmklog.incidents.claims.observed import (
 )
 from pcmklog.incidents.downtime import is_lasting
 from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.incidents.outage_sentences import describe_harm, describe_outage_briefly, describe_parts
+from pcmklog.incidents.outage_sentences import describe_harm, describe_outage_briefly, describe_parts, explain_range
 from pcmklog.incidents.sentences import (
     describe_claim,
     describe_end_states,
@@ -24,6 +24,7 @@ from pcmklog.incidents.sentences import (
 from pcmklog.report import wording
 from pcmklog.report.postmortem.types import Entry, make_entry
 from pcmklog.rules.advice.table import load_commands
+from pcmklog.state.nodes.absences import Absence
 from pcmklog.state.resources.tables import Outage
 from pcmklog.store import Row
 from pcmklog.words import clock, listing
@@ -50,7 +51,10 @@ def write_impact(report: IncidentReport) -> list[Entry]:
         data = [*filter(None, map(describe_claim, own))]
         full = " ".join(filter(None, (lead + describe_claim(claim), parts, *data)))
         brief = " ".join((lead + describe_outage_briefly(claim), *data))
-        words: Entry = make_entry(full, basis=claim.basis) | {"for_customer": brief, "brief": brief}
+        words: Entry = make_entry(full, basis=claim.basis) | {
+            "for_customer": f"{brief} {explain_range(claim.outage) if claim in firsts else ''}".strip(),
+            "brief": brief,
+        }
         is_told = is_in_headline or not is_lasting(claim.outage)
         outages.append(words | {"is_minor": True} if outages and is_told and not data else words)
     entries = _limit(outages, MAX_OUTAGES, "outage")
@@ -62,7 +66,7 @@ def write_impact(report: IncidentReport) -> list[Entry]:
         entries[0]["for_customer"] = f"{CLUSTERS_VIEW.format(resource=report.locked_out)} {entries[0]['for_customer']}"
     elif entries and not outages and (lack := _describe_lost_redundancy(report)):
         entries[0]["for_customer"] = f"{lack} {entries[0]['text']}"
-    elif outages and not report.incident.is_open and (lack := _describe_lost_redundancy(report)):
+    elif outages and (lack := _describe_absences(report)):
         entries[-1]["for_customer"] = f"{entries[-1].get('for_customer', entries[-1]['text'])} {lack}"
     return entries
 
@@ -71,6 +75,12 @@ def _describe_lost_redundancy(report: IncidentReport) -> str:
     incident = report.incident
     if incident.is_open and (out := _list_nodes_out(report.state)):
         return LOST_REDUNDANCY.format(nodes=listing(out))
+    return _describe_absences(report)
+
+
+def _describe_absences(report: IncidentReport) -> str:
+    """Return for how long nodes were out, and which fenced ones still are."""
+    incident = report.incident
     earlier = (away for one in report.impact if isinstance(one, NoOutage) for away in one.absences)
     over = [
         one
@@ -78,11 +88,22 @@ def _describe_lost_redundancy(report: IncidentReport) -> str:
         if one.rejoined and one.rejoined > (incident.began or inf)
     ]
     by_hand = {node for one in report.impact if isinstance(one, NoOutage) for node in one.started_by_hand}
-    return " ".join(
-        f"{one.node} was {'fenced, and was ' * bool(one.fenced)}out of the cluster from {clock(one.left)} to "
-        f"{clock(one.rejoined)}{BY_HAND * (one.node in by_hand)}."
-        for one in over[:MAX_OUTAGES]
+    lasting = (
+        f"{one.node} was fenced at {clock(one.fenced)}; until it rejoins, no service can fail over to it."
+        for one in incident.absences
+        if one.fenced and not one.rejoined
     )
+    finished = (
+        f"{one.node} was {'fenced, and was ' * bool(one.fenced)}out of the cluster from {clock(_date_leave(one))} to "
+        f"{clock(one.rejoined)}{BY_HAND * (one.node in by_hand)}."
+        for one in over
+    )
+    return " ".join([*lasting, *finished][:MAX_OUTAGES])
+
+
+def _date_leave(absence: Absence) -> float:
+    """Return when the cluster gave a node up; its own last line may be much older."""
+    return min(filter(None, (absence.lost, absence.fenced)), default=absence.left)
 
 
 def _list_nodes_out(states: Sequence[EndState]) -> list[str]:
@@ -100,12 +121,13 @@ def write_states(report: IncidentReport, *, is_alone: bool) -> list[Entry]:
     texts = describe_end_states(report.state) if is_whole else map(describe_claim, known)
     news = " ".join(describe_end_states([one for one in known if not _is_in_impact(one, report)][:MAX_STATES]))
     entries = _limit([*map(make_entry, texts)], MAX_STATES, "entry")
-    if entries and (remarks := [*_explain_states(report)]):
-        entries[-1]["for_customer"] = " ".join((entries[-1]["text"], *remarks))
+    entries = [entry | {"brief": "" if at else news} for at, entry in enumerate(entries)]
     incident = report.incident
     if not (report.state or report.outages) and incident.recovery.fact.is_yes and incident.recovered:
-        return [make_entry(f"The cluster had recovered from this incident by {clock(incident.recovered)}.")]
-    return [entry | {"brief": "" if at else news} for at, entry in enumerate(entries)]
+        entries = [make_entry(f"The cluster had recovered from this incident by {clock(incident.recovered)}.")]
+    if entries and (remarks := [*_explain_states(report)]):
+        entries[-1]["for_customer"] = " ".join((entries[-1]["text"], *remarks))
+    return entries
 
 
 def _explain_states(report: IncidentReport) -> Iterator[str]:
@@ -113,14 +135,21 @@ def _explain_states(report: IncidentReport) -> Iterator[str]:
     known = select_known_states(report.state)
     nodes = [one for one in known if isinstance(one, NodeEndState)]
     if joining := [one.name for one in nodes if one.may_be_joining]:
-        yield f"The logs end seconds after the boot of {listing(joining)}, which may have rejoined since."
+        yield f"The logs end seconds after the boot of {listing(joining)}, so they cannot show whether it rejoined."
     elif (out := _list_nodes_out(known)) and (report.outages or not report.incident.is_open):
         yield f"In this state, {listing(out)} cannot take over services."
+    if failed := [one.name for one in nodes if one.has_failed and one.state.state == "stopped"]:
+        yield f"That stop on {listing(failed)} followed from the fatal error."
     if report.locked_out and not all(one.is_well for one in known):
         yield f"That is the cluster's view: {report.locked_out} may be up, in a start that the cluster cannot confirm."
     if unknown := [one.name for one in report.state if one not in known]:
         yield f"The logs do not show whether {listing(unknown)} came back."
-    entries = filter(None, (load_commands().get(name) for step in report.actions for name in step.commands))
+    if report.is_unrepaired and all(one.is_well for one in report.state):
+        yield "The logs show no repair of the cause, so the fault can return."
+    for text in describe_end_states(report.also_out):
+        yield f"Apart from this incident, {text} If that is not intended, find out why the cluster did not start there."
+    steps = filter(None, (*report.actions, report.verification))
+    entries = filter(None, (load_commands().get(name) for step in steps for name in step.commands))
     if any(one.state.state != "member" for one in nodes) and any(one.default.on == "any" for one in entries):
         yield 'Where a step says "any node", use one on which the cluster is running.'
 

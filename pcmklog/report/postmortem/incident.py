@@ -114,6 +114,7 @@ def _write_parts(report: IncidentReport, number: int, local_time: str | None, *,
         "for_engineer": [
             step.text for step in report.actions if any(line.startswith("pcmklog ") for line in step.command_lines)
         ],
+        "verification": report.verification.text if report.verification else "",
         "prevention": [*report.prevention],
         "picture": None,
         "waterfall": None,
@@ -136,9 +137,11 @@ def _write_grounds(report: IncidentReport) -> list[Entry]:
     first = next((claim for claim in causes if claim.basis == "inferred" and claim.role == "cause"), None)
     if first is None:
         return []
-    mechanism = (
-        "" if list_separate_changes(report)[1:] else describe_mechanism(first)
-    )  # it would seem to be of the last
+    later = report.cause[report.cause.index(first) + 1 :]
+    is_followed = list_separate_changes(report)[1:] or any(
+        isinstance(one, RuleStates) and one.role == "cause" for one in later
+    )
+    mechanism = "" if is_followed else describe_mechanism(first)  # it would seem to be of the last
     doubts = describe_grounds(replace(first, grounds=tuple(one for one in first.grounds if one.kind in DOUBTS)))
     text, brief = (f"{mechanism} {tests}".strip() for tests in (describe_grounds(first), doubts))
     return [make_entry(text) | {"for_customer": brief, "brief": brief}] if text else []
@@ -228,7 +231,8 @@ def _write_causes(report: IncidentReport, claims: Sequence[AnyClaim], *, is_near
             entry["for_customer"] = bare if conclusion else dated
             entry["brief"] = bare if conclusion and conclusion not in repeated else dated
         elif isinstance(claim, EffectStands) and claim.role == "cause":
-            plain = claim if claim.part in LINKING_PARTS else replace(claim, part="")
+            is_linking = claim.part in LINKING_PARTS and claim.effect != "filled"  # its error has the path
+            plain = claim if is_linking else replace(claim, part="")
             entry["for_customer"] = entry["brief"] = introduce_claim(plain, lead=lead).text
         elif lead:
             entry["for_customer"] = entry["brief"] = introduce_claim(claim, lead=lead).text

@@ -67,17 +67,17 @@ def _list_outages(stops: Stops, reports: Sequence[IncidentReport]) -> Iterator[_
     services = index_services(stops.store)
 
     def list_items(rows: Sequence[Row], kind: PeriodKind, incident: str | None = None) -> Iterator[_Item]:
-        for row in merge_outages(rows):
+        for row in rows:
             member = services.get(row.resources[0])
             lane = "service", (member and member.parent) or row.resource
             yield _Item(lane, kind, row.began, coalesce(row.ended, row.began if row.is_removed else inf), incident, row)
 
     for stop in stops.planned:
-        yield from list_items(stop.outages, "planned")
+        yield from list_items(merge_outages(stop.outages), "planned")
     for rows in (*stops.older, *(stop.outages for stop in stops.others)):
-        yield from list_items(rows, "stop")
+        yield from list_items(merge_outages(rows), "stop")
     for report in reports:
-        yield from list_items(report.incident.outages, "outage", report.incident.id)
+        yield from list_items([one.outage for one in report.outages], "outage", report.incident.id)
 
 
 def _list_of_nodes(stops: Stops, reports: Sequence[IncidentReport]) -> Iterator[_Item]:

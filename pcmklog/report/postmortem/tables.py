@@ -23,6 +23,7 @@ KINDS = {
     "consequence": "Consequence",
     "down": "Down",
     "repair": "Repair",
+    "start": "Start",
     "booted": "Booted",
     "up": "Recovered",
     "cited": "Cited in the notes",

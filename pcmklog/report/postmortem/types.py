@@ -202,6 +202,7 @@ class Incident(TypedDict):
     steps_of: str | None  # the finding whose advice goes on from the first action
     now: list[str]  # restores the service or the redundancy
     fix: list[str]  # removes the cause, where that is another step
+    verification: NotRequired[str]  # the check after the last step, unless a step has it
     for_engineer: NotRequired[list[str]]  # the steps that need the bundle and pcmklog
     prevention: list[str]
     picture: Picture | None

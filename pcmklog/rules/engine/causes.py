@@ -110,6 +110,8 @@ class Graph(NamedTuple):
     quorum_losses: tuple[str, ...]
     pauses: tuple[str, ...]
     fatal_stops: tuple[str, ...]
+    of_stops: tuple[str, ...]
+    late_starts: tuple[str, ...]
     respawns: tuple[str, ...]
     left_running: tuple[str, ...]
     of_data: tuple[str, ...]
@@ -253,7 +255,7 @@ def confine_to_period(finding: Finding, periods: Periods, disruptions: Disruptio
     if finding.code in load_graph().absences:
         lost = disruptions.find_loss(finding.node or "", finding.at, finding.until)
         return replace(finding, at=lost) if periods.are_apart(finding.at, lost) else finding
-    is_state = finding.severity == "warning" or outlasts_recovery(finding)
+    is_state = (finding.severity == "warning" and not is_late_start(finding)) or outlasts_recovery(finding)
     return replace(finding, until=None) if is_state else finding
 
 
@@ -442,3 +444,8 @@ def is_failed_restart(failure: Finding, start: Finding, tasks: Collection[str] =
     is_later = failure.at is not None and start.at is not None and failure.at <= start.at
     has_failed = failure.operation == "monitor" and not is_setting(failure)
     return is_same and is_later and has_failed and start.operation in tasks
+
+
+def is_late_start(finding: Finding) -> bool:
+    """Return whether a node lacked Pacemaker, which was started when the finding ends."""
+    return finding.code in load_graph().late_starts and finding.severity == "warning" and finding.until is not None

@@ -3,9 +3,9 @@
 ## What it finds
 A node whose Corosync or CMAN expects a separate pacemakerd (`ver: 1`, CMAN, Corosync 2 and later) and ran for at
 least a minute, or until the end of the log, without any attempt to start Pacemaker, while Pacemaker ran on other
-members. Also a Pacemaker that was started more than five minutes after Corosync, or had to be enabled again. Not
-reported: a Pacemaker that was started and failed, or was stopped on request, and a node without a log in which
-Pacemaker would appear.
+members. Also a Pacemaker that was started more than five minutes after Corosync, or was left out by a boot
+because it had just been disabled. Not reported: a Pacemaker that was started and failed, or was stopped on request,
+and a node without a log in which Pacemaker would appear.
 
 ## Why it matters
 The node is a member and has a vote, but it runs no resources. The other nodes wait for it in elections.
@@ -41,9 +41,10 @@ from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, duration, listing
 
 PACEMAKER = ("mcp", "cib", "controller", "fencer", "executor", "attrd")
+ENABLED, DISABLED = "enabled", "disabled"  # effects of commands, not kinds of events
 LONG = 60.0  # seconds without Pacemaker that are no mere pause between two commands
 SHORT = 30.0  # the same when the log, or Corosync itself, ends before Pacemaker came
-MENDED = 15.0  # the same when somebody had to enable it again
+MENDED = 15.0  # the same when it had been disabled
 MANY = 3  # messages that nobody took
 TICK = 1e-6  # seconds; no stamp tells less
 LATE = 300.0  # seconds after which a start still counts as forgotten
@@ -97,7 +98,7 @@ def pacemaker_never_started(store: Store) -> Iterator[Finding]:
         until = run.until if run.pacemaker is None else run.pacemaker
         alone = until - run.up
         needed = LATE if run.pacemaker is not None else SHORT if run.until == run.ended or run.ended is None else LONG
-        if MENDED <= alone < needed and run.pacemaker is not None and _was_enabled_again(store, run):
+        if MENDED <= alone < needed and _was_switched_off(store, run):
             needed = MENDED
         if alone < needed:
             continue
@@ -112,12 +113,16 @@ def pacemaker_never_started(store: Store) -> Iterator[Finding]:
                 yield _finding(store, run, until, "although another node runs it")
 
 
-def _was_enabled_again(store: Store, run: Row) -> bool:
-    """Return whether a boot left out a Pacemaker that had run before, and somebody then enabled it."""
-    has_run = any(one.node == run.node and one.role == "mcp" and (one.began or 0) < run.up for one in read_runs(store))
-    changes = read_effects(store) if has_run else ()
-    own = (one for one in changes if (one.kind, one.target, one.node) == ("enabled", "pacemaker", run.node))
-    return any(run.up <= one.ts <= run.pacemaker + LONG for one in own)
+def _was_switched_off(store: Store, run: Row) -> bool:
+    """Return whether a Pacemaker was disabled between its last start and a boot, or had to be enabled again."""
+    starts = (one.began or 0.0 for one in read_runs(store) if one.node == run.node and one.role == "mcp")
+    if (last := max((at for at in starts if at < run.up), default=None)) is None:
+        return False
+    own = [one for one in read_effects(store) if (one.target, one.node) == ("pacemaker", run.node)]
+    earlier = [one for one in own if one.kind in (ENABLED, DISABLED) and last < one.ts < run.up]
+    if earlier and earlier[-1].kind == DISABLED:
+        return any(earlier[-1].ts < (one.ts or 0.0) <= run.up + MENDED for one in store.events(*BOOTS, node=run.node))
+    return any(one.kind == ENABLED and run.up <= one.ts <= coalesce(run.pacemaker, -inf) + LONG for one in own)
 
 
 def _ran(store: Store, node: str, begun: float, until: float) -> Iterator[str]:
@@ -159,7 +164,7 @@ def _finding(store: Store, run: Row, until: float, meanwhile: str) -> Finding:
 
 def _may_be_disabled(store: Store, run: Row) -> bool:
     """Return whether a boot may have left Pacemaker out: not if it is enabled, or Corosync was restarted by hand."""
-    if run.pacemaker is not None and _was_enabled_again(store, run):
+    if _was_switched_off(store, run):
         return True
     if any(one.unit == "pacemaker.service" for one in find_inventory(store, run.node, -inf).enabled_units or ()):
         return False

@@ -52,6 +52,7 @@ from pcmklog.rules.ordering._held_stops import (
     is_given_up,
 )
 from pcmklog.state.host.peers.peer_files import read_etc_files
+from pcmklog.state.nodes.absences import read_absences
 from pcmklog.state.nodes.run_index import has_pacemaker_started
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Query, Row, Store
@@ -106,9 +107,11 @@ _steps = index_by_time(STEPS)
 MOST_STEPS = 15
 DROP_IN = compile_lazily(r"/etc/systemd/system/pacemaker\.service\.d/[^/]+\.conf")
 STOP_TIMEOUT = compile_lazily(r"Timeout(?:Stop)?Sec ?= ?\d[\w .]*")
-RAISE_TIMEOUT = """1. Unless <node> has rebooted since, make sure that no resource is left running there outside the
-   cluster. Remove the stop timeout from <path>, or raise it above the sum of the resources' stop timeouts. Do the same
-   on other nodes that have this setting, and in any configuration management that deploys the file:
+LEFT_RUNNING = (
+    "Unless <node> has rebooted since, make sure that no resource is left running there outside the cluster. "
+)
+RAISE_TIMEOUT = """Remove the stop timeout from <path>, or raise it above the sum of the resources' stop timeouts. Do
+   the same on other nodes that have this setting, and in any configuration management that deploys the file:
    @remove-stop-timeout"""
 
 
@@ -191,12 +194,13 @@ def _name_drop_in(store: Store, found: Finding) -> Finding:
     if not settings:
         return found
     path, line = settings[-1]
+    has_booted = any(one.node == found.node and (one.booted or 0.0) > (found.at or inf) for one in read_absences(store))
     return replace(
         found,
         title=f"{found.title.removesuffix('.')} ({line.text} in {path}).",
         evidence=(*found.evidence[:2], line.proof, *found.evidence[2:]),
         extra={**found.extra, "path": path},
-        advice=RAISE_TIMEOUT,
+        advice=f"1. {'' if has_booted else LEFT_RUNNING}{RAISE_TIMEOUT}",
     )
 
 

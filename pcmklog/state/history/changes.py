@@ -7,7 +7,7 @@ from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from functools import partial
-from itertools import dropwhile
+from itertools import dropwhile, groupby, islice
 from math import inf
 from operator import attrgetter
 from typing import NamedTuple
@@ -23,6 +23,7 @@ from pcmklog.state.host.filters.rules import Edit
 from pcmklog.store import Store, once
 
 MAX_REPEATS = 5  # of a command of unknown effect; one that is run more often is routine
+LAST_COMMANDS = 5  # of a history without times, which may be those of its last session
 TWIN_S = 30.0
 get_time = attrgetter("ts")
 
@@ -70,6 +71,11 @@ class ChangeHistory:
         return any(
             one.node == node and one.since <= until and since <= one.until for one in self.list_sessions(since, until)
         )
+
+    def is_among_last(self, change: Change) -> bool:
+        """Return whether few commands that change anything follow an undated one in the histories of its node."""
+        acts = (act for act, _ in groupby(one.activity for one in reversed(self.undated) if one.node == change.node))
+        return change.activity in islice(acts, LAST_COMMANDS)
 
     def list_undos(self, change: Change, made: float | None = None, *, is_shared: bool = False) -> Iterator[Change]:
         """Yield the later changes that may end one; an undated one is taken to be `made` then.

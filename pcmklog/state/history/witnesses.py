@@ -124,7 +124,7 @@ def _list_written_files(store: Store, known: ChangeHistory) -> Iterator[Change]:
         act = Activity(file.ts, file.node, "file", f"{file.path} was last modified", file.path, file.proof)
         change = Change("written", file.path, file.node, act)
         text = typed.get((file.node, file.path), change)
-        yield change._replace(old=text.old, new=text.new)
+        yield change._replace(old=text.old, new=text.new, call=text.call if text.call.program == "sed" else change.call)
 
 
 def _list_early_stops(store: Store, since: float, until: float) -> Iterator[Change]:

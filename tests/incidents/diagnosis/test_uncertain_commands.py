@@ -93,3 +93,22 @@ def test_a_removal_that_no_error_confirms_leads_to_the_test_alone(tmp_path):
     steps = fail(tmp_path, ran(900, REMOVAL)).steps
     assert "namei -l /srv/shop/data" in steps
     assert "from a backup" not in steps
+
+
+@pytest.mark.parametrize(("later", "login", "role"), [(0, 900, "cause"), (5, 900, "candidate"), (0, 20, "candidate")])
+def test_an_undated_command_is_the_cause_only_as_a_last_one_and_with_an_open_shell(tmp_path, later, login, role):
+    write_history(tmp_path, "\n".join([REMOVAL, *(f"mkdir /root/notes{n}" for n in range(later))]))
+    session = (
+        line(login, "sshd[600]: Accepted publickey for root from 192.0.2.9 port 50000 ssh2"),
+        line(login, "sshd[600]: pam_unix(sshd:session): session opened for user root(uid=0) by (uid=0)"),
+        line(login + 20, "sshd[600]: pam_unix(sshd:session): session closed for user root"),
+    )
+    assert "was removed" in " ".join(fail(tmp_path, *session, error=MISSING).said(role))
+
+
+@pytest.mark.parametrize(("path", "has_command"), [("/etc/mysql/my.cnf", True), ("/etc/mysql/server.key", False)])
+def test_only_a_closed_configuration_is_opened_to_the_group_of_its_service(tmp_path, path, has_command):
+    error = f"mysqld[700]: [ERROR] cannot open {path}: Permission denied"
+    told = fail(tmp_path, ran(900, f"chmod 600 {path}"), error=error)
+    assert "permissions" in " ".join(told.said("cause"))
+    assert (f'chgrp "$(id -gn shopdb)" {path}' in told.steps) is has_command

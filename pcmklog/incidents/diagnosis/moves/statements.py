@@ -109,6 +109,8 @@ def quote_program(case: Case, question: WhyFound) -> Link | None:
     is_named = finding.id in (case.incident.root, case.incident.headline) or not subject.is_operation
     is_fenced = not (subject.is_operation or finding.daemon)
     claims = tuple(_quote(line, None if is_named else finding, is_fenced=is_fenced) for line in lines)
+    if not any(one.code.startswith("FEN") for one in case.findings):  # then a fence agent spoke of another incident
+        claims = tuple(one for one in claims if one.role != "worse")
     further = WhyFailed(subject, tuple(lines))
     if further.has_cause and finding.operation == "start" and is_fatal(lines[0].line):
         claims = (replace(claims[0], is_fatal=True), *claims[1:])

@@ -118,7 +118,7 @@ def _list_claims(store: Store, harm: Harm, verdicts: Sequence[Verdict]) -> Itera
 
 
 def _state_change(store: Store, harm: Harm, change: Change, hit: Hit, nodes: Sequence[str]) -> AnyClaim:
-    from pcmklog.incidents.diagnosis.undo.edits import read_shown_substitution  # noqa: PLC0415 - seldom needed
+    from pcmklog.incidents.diagnosis.undo import edits  # noqa: PLC0415 - seldom needed
 
     support, value = _cite(change), change.value
     if value and hit.need.part == "old value":
@@ -127,8 +127,8 @@ def _state_change(store: Store, harm: Harm, change: Change, hit: Hit, nodes: Seq
         )
     if value:
         return ParameterChanged(value=value, **support)
-    text = read_shown_substitution(store, change.activity.subject)
-    return EffectStands(
+    text = edits.read_shown_substitution(store, edits.get_command(change))
+    state = EffectStands(
         effect=hit.change.kind,
         target=change.target,
         detail="" if change.kind == "swept" else change.detail,
@@ -142,6 +142,12 @@ def _state_change(store: Store, harm: Harm, change: Change, hit: Hit, nodes: Seq
         is_requested=change.activity.tool in LOGS_REQUESTS,
         **support,
     )
+    if (harm.kind, harm.name) != ("link", "Corosync"):
+        return state
+    from pcmklog.incidents.diagnosis import clients  # noqa: PLC0415 - seldom needed
+
+    addresses = clients.list_cut_off_addresses(store, harm, change)
+    return replace(state, cut_off=(*addresses,), spares_clients=clients.spares_clients(change))
 
 
 def _cite_dropping_rule(store: Store, hit: Hit) -> Iterator[AnyClaim]:

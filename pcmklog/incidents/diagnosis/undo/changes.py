@@ -13,9 +13,9 @@ from pcmklog.incidents.diagnosis.failure import Failure
 from pcmklog.incidents.diagnosis.judge import Verdict
 from pcmklog.incidents.diagnosis.questions import Case
 from pcmklog.incidents.diagnosis.reach import Hit, Strength, find_hit
-from pcmklog.incidents.diagnosis.undo.edits import advise_commenting, advise_revert
+from pcmklog.incidents.diagnosis.undo.edits import advise_commenting, advise_revert, get_command
 from pcmklog.incidents.diagnosis.undo.effects import Damage, advise_undo, name_place
-from pcmklog.incidents.diagnosis.undo.guard import is_exact, make_undo
+from pcmklog.incidents.diagnosis.undo.guard import Undo, is_exact, make_undo
 from pcmklog.incidents.diagnosis.undo.network import invert_network_change
 from pcmklog.incidents.diagnosis.undo.values import advise_following, advise_restore
 from pcmklog.incidents.end_states import JOIN_S
@@ -24,6 +24,7 @@ from pcmklog.incidents.failures.harm import Harm
 from pcmklog.model import Finding
 from pcmklog.parsers.software.facts import find_software
 from pcmklog.rules.advice.guard import PATH_MISSED, continue_sentence
+from pcmklog.state.history.change import Change
 from pcmklog.state.history.witnesses import list_twins
 from pcmklog.state.host.actions.job_effects import list_job_effects, list_last_runs
 from pcmklog.state.host.commands.effects import list_effects
@@ -66,9 +67,10 @@ def advise_change(case: Case, harm: Harm, verdicts: Sequence[Verdict], failure: 
     elif is_cause and (best.end.at == inf or best.end.by or get_entry(change.kind).get("is_sudden")):
         left = next((one for one in verdicts if one.repair.state != "gone"), best)
         hit = left.hit or hits[0]
-        lesson = get_entry(f"{hit.change.kind}-{harm.name.lower()}").get("prevent")
-        for one in _advise_undo(failure, harm, hit):
-            yield _mention_repair(_mark_missed(replace(one, prevention=lesson or one.prevention), hit), left, harm)
+        special = get_entry(f"{hit.change.kind}-{harm.name.lower()}")
+        for one in _advise_undo(failure, harm, hit, left.load):
+            remedy = replace(one, step=special.get("step", one.step), prevention=special.get("prevent", one.prevention))
+            yield _mention_repair(_mark_missed(remedy, hit), left, harm)
     elif best.end.at == inf and hits[0].strength > Strength.TOUCHES and change.kind != "installed":
         check = make_remedy("check-effect", about, values)
         yield replace(check, step=get_entry(hits[0].change.kind).get("test", check.step))
@@ -111,6 +113,7 @@ def _advise_network(case: Case, harm: Harm, verdicts: Sequence[Verdict], failure
     if harm.name == "Corosync":
         entry = "undo-network-change" if is_cause else "check-network-change"
         entry = "undo-route-or-address" if is_cause and change.kind in ROUTING else entry
+        entry = "check-route" if not is_cause and change.kind == "routed" else entry
         values |= {"ports": f"UDP port {ports}", "traffic": f"UDP port {ports} between the nodes"}
         if is_cause and ended == inf and harm.ended < inf:
             entry = "filter-outlived" if change.kind == "filtered" else "link-came-back"
@@ -146,16 +149,23 @@ def _undo_network(entry: str, about: str | Finding, verdicts: Sequence[Verdict],
         undo = invert_network_change(standing[0], entry)
         place = listing(sorted({one.node or "" for one in standing}))
         if is_exact(undo, values | {"place": place}):
-            return make_undo(undo, about, values | {"place": place})
+            return replace(
+                make_undo(undo, about, values | {"place": place}), look=get_entry(standing[0].kind).get("look", "")
+            )
     return make_remedy(entry, about, values)
 
 
-def _advise_undo(failure: Failure, harm: Harm, hit: Hit) -> Iterable[Remedy]:
+def _advise_undo(failure: Failure, harm: Harm, hit: Hit, load: Change | None) -> Iterable[Remedy]:
     """Return the inverse of the best change, for all paths to which its command did the same."""
     change, finding = hit.change, failure.finding
     values = {"target": change.target, "user": harm.name, "word": hit.word, "change": change.activity.text}
     if change.kind == "written":
-        return _advise_edit(failure, harm, hit, values)
+        is_of_logins = hit.need.part == "login rules"
+        return (
+            [_advise_login_rules(failure, hit, values, load)]
+            if is_of_logins
+            else _advise_edit(failure, harm, hit, values)
+        )
     if change.kind == "setting":
         form = find_software(change.target).settings
         folder = next((need.name for need in harm.needs if need.source == form.get("folder")), "")
@@ -174,7 +184,10 @@ def _advise_undo(failure: Failure, harm: Harm, hit: Hit) -> Iterable[Remedy]:
     account = next((found[1] for found in map(DENIED_USER.search, harm.errors) if found), known)
     user = (hit.need.part in ("pid", "process") and hit.need.source) or harm.name
     targets = sorted({one.target for one in own if one.kind == change.kind})
-    remedy = advise_undo(failure.store, finding, Damage(change, hit.need, user, targets, account, failure.mounts))
+    usual = failure.subject.software.account.get("default", "")
+    remedy = advise_undo(
+        failure.store, finding, Damage(change, hit.need, user, targets, account, failure.mounts, usual)
+    )
     if {one.kind for one in own} >= {"mode", "owner"}:
         return [
             replace(remedy, step=get_step("undo-access").replace("<below>", " and all below" * change.is_recursive))
@@ -182,21 +195,26 @@ def _advise_undo(failure: Failure, harm: Harm, hit: Hit) -> Iterable[Remedy]:
     return [remedy]
 
 
+def _advise_login_rules(failure: Failure, hit: Hit, values: dict[str, str], load: Change | None) -> Remedy:
+    """Return how to let the agent log in again; `load` has made the service read the edit."""
+    change, store = hit.change, failure.store
+    old, new, first = read_replaced_word(change.call) if is_edit_shown(store, change.activity.subject) else ("", "", "")
+    lines = f'begin with "{first}" and had' if first else "had"
+    how = f'change "{new}" back to "{old}", but only in the lines that {lines} "{old}" before'
+    own = {
+        "place": name_place(store, Damage(change, hit.need, values["user"], mounts=failure.mounts)),
+        "change": how if old else "give the edited lines their former text",
+        "earlier command": load.activity.subject if load and "reload" in load.call.operands else "",
+    }
+    return make_undo(Undo("revert-login-rules", "invert-login-rules", own), failure.finding, values)
+
+
 def _advise_edit(failure: Failure, harm: Harm, hit: Hit, values: dict[str, str]) -> Iterable[Remedy]:
     """Return how to take an edit back, unless the program itself says better what to correct."""
     change, folder = hit.change, posixpath.dirname(hit.change.target)
-    if hit.need.part == "login rules":
-        place = name_place(failure.store, Damage(change, hit.need, harm.name, mounts=failure.mounts))
-        old, new = (
-            read_replaced_word(change.call) if is_edit_shown(failure.store, change.activity.subject) else ("", "")
-        )
-        how = (
-            f'change "{new}" back to "{old}" in the edited lines' if old else "give the edited lines their former text"
-        )
-        return [make_remedy("revert-login-rules", failure.finding, values | {"place": place, "change": how})]
     named = footprints.list_absolute_paths(harm.errors[:1] if harm.has_spoken and harm.reason in OF_PAIRS else ())
     beside = [path for path in named if posixpath.dirname(path) == folder != "/etc" and change.target not in named]
-    if parse_substitution(change.activity.subject).new or not (hit.word or beside):
+    if parse_substitution(get_command(change)).new or not (hit.word or beside):
         has_reason = harm.reason is not None and not hit.word
         return advise_revert(failure.store, failure.finding, change, harm.errors, has_reason=has_reason)
     if hit.word:

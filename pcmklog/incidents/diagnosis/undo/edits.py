@@ -10,12 +10,15 @@ from pcmklog.incidents.diagnosis.undo.guard import Undo, is_exact, make_undo
 from pcmklog.incidents.failures.reasons import extract_arguments
 from pcmklog.model import Finding
 from pcmklog.state.history.change import Change
+from pcmklog.state.history.witnesses import list_twins
 from pcmklog.state.host.actions.activities import read_effects
 from pcmklog.state.host.commands.substitutions import PLAIN, Substitution, parse_substitution
 from pcmklog.state.host.peers.named_values import is_edit_shown
 from pcmklog.state.host.peers.peer_files import read_etc_files
 from pcmklog.store import Store
 from pcmklog.words import listing
+
+CONFIGURATION_SUFFIXES = (".conf", ".cnf", ".cfg")
 
 
 def advise_revert(
@@ -25,7 +28,9 @@ def advise_revert(
     same = [effect for effect in read_effects(store) if (effect.kind, effect.target) == (edit.kind, edit.target)]
     last = {effect.node: effect for effect in same if not effect.is_comment}
     nodes = [node for node, effect in last.items() if node and effect.activity.subject == edit.activity.subject]
-    text = read_shown_substitution(store, edit.activity.subject)
+    if edit.activity.kind == "file":
+        nodes = sorted({one.node for one in (edit, *list_twins(store, edit)) if one.node})
+    text = read_shown_substitution(store, get_command(edit))
     if has_reason and not (text.old and text.new):
         return
     places = (place for place in map(extract_arguments, errors) if place.get("path") == edit.target)
@@ -33,6 +38,11 @@ def advise_revert(
     undo = invert_edit(text, [_read_copy(store, node, edit.target) for node in nodes], number)
     values = {"path": edit.target, "files": edit.target, "old": text.old, "new": text.new, "word": text.new}
     yield make_undo(undo, finding, values | {"place": listing(nodes) or edit.node or "the node"})
+
+
+def get_command(edit: Change) -> str:
+    """Return the command of an edit; one that only the time of its file shows may be in a history without times."""
+    return edit.call.text if edit.activity.kind == "file" and edit.call.program else edit.activity.subject
 
 
 def read_shown_substitution(store: Store, command: str) -> Substitution:
@@ -71,7 +81,7 @@ def write_comment_script(path: str, line: str, copies: Sequence[Sequence[str]]) 
     """Return the script of sed; empty unless `#` begins a comment there, and each copy has that whole setting once."""
     is_single = all([*map(str.strip, lines)].count(line) == 1 for lines in copies)
     is_whole = PLAIN.fullmatch(line) and line.count('"') % 2 == 0 and not line.endswith(",")
-    if not (is_single and is_whole and path.endswith((".conf", ".cnf", ".cfg"))):
+    if not (is_single and is_whole and path.endswith(CONFIGURATION_SUFFIXES)):
         return ""
     return rf"s|^\s*{Substitution(new=line).pattern}\s*$|# &|"
 

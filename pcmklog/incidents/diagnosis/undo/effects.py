@@ -11,6 +11,7 @@ from typing import NamedTuple
 
 from pcmklog.incidents.diagnosis.catalogue import Remedy, get_entry, get_step
 from pcmklog.incidents.diagnosis.configuration import CONFIGURATION_FILE
+from pcmklog.incidents.diagnosis.undo.edits import CONFIGURATION_SUFFIXES
 from pcmklog.incidents.diagnosis.undo.guard import Undo, make_undo
 from pcmklog.incidents.failures.footprints import Mount, Need
 from pcmklog.model import Finding
@@ -20,9 +21,12 @@ from pcmklog.state.history.changes import read_change_history
 from pcmklog.state.history.witnesses import list_twins
 from pcmklog.state.host.actions.activities import read_effects
 from pcmklog.state.host.actions.packages import read_versions
+from pcmklog.state.host.commands.access import is_owners_only
 from pcmklog.state.host.commands.copies import has_target_folder, is_new_name
 from pcmklog.state.host.commands.effects import ON_SHARED_FILES
 from pcmklog.state.host.commands.mounts import parse_fstab_line, parse_mount
+from pcmklog.state.host.commands.options import parse_call
+from pcmklog.state.host.commands.splitting import split_logged
 from pcmklog.state.host.peers.peer_files import read_etc_files
 from pcmklog.state.resources.places import find_places
 from pcmklog.store import Store
@@ -30,6 +34,7 @@ from pcmklog.words import listing
 
 FSTAB = "/etc/fstab"
 DROP_IN = re.compile(r"/etc/systemd/system/[^/]+\.d/[^/]+\.conf")
+PACKAGED_PROGRAMS = ("/usr/bin/", "/usr/sbin/", "/bin/", "/sbin/")
 WILDCARD = re.compile(r"[*?\[{]")
 ONE_AT_A_TIME = ("moved", "masked", "uninstalled", "immutable", "unmounted", "link-down")
 """The effects whose step names a single target."""
@@ -53,6 +58,7 @@ class Damage(NamedTuple):
     targets: Sequence[str] = ()
     account: str = ""
     mounts: Sequence[Mount] = ()
+    usual_account: str = ""  # of its software
 
     @property
     def path(self) -> str:
@@ -167,11 +173,21 @@ def invert_chown(damage: Damage) -> Undo:
     return Undo("owner", entry, values)
 
 
+def _invert_mode(_store: Store, damage: Damage) -> Undo:
+    """The former mode is not known; a service only has to read its configuration, which may hold secrets."""
+    effect = damage.effect
+    is_configuration = effect.target.startswith("/etc/") and effect.target.endswith(CONFIGURATION_SUFFIXES)
+    is_exact = is_configuration and is_owners_only(effect) and damage.path == effect.target and not damage.targets[1:]
+    return Undo("mode", "invert-closed-configuration" * is_exact, {"name": damage.account or damage.usual_account})
+
+
 def _invert_flag(_store: Store, damage: Damage) -> Undo:
     """Which files of a tree had the execute bit or the attribute before is not known."""
     effect = damage.effect
     if effect.kind == "not-executable":
-        return Undo("mode") if effect.is_recursive else Undo("not-executable", "invert-not-executable")
+        is_closed = is_owners_only(effect) and effect.target.startswith(PACKAGED_PROGRAMS)
+        entry = "invert-closed-program" if is_closed else "invert-not-executable"
+        return Undo("mode") if effect.is_recursive else Undo("not-executable", entry)
     is_exact = effect.call.operands[0] == "+i" and not (effect.is_recursive or WILDCARD.search(effect.target))
     return Undo("immutable", "invert-immutable" * is_exact)
 
@@ -199,8 +215,16 @@ def _invert_drop_in(_store: Store, damage: Damage) -> Undo:
     """A file that was edited in place has older settings too."""
     effect = damage.effect
     is_whole = effect.call.program in ("cp", "install", "mv", "tee") and not effect.call.has("-a", "--append")
+    is_whole |= effect.activity.kind == "file"  # only its time is known, and the step has a caution
     entry = "invert-drop-in" if is_whole and DROP_IN.fullmatch(effect.target) else ""
     return Undo("unit-written", entry, {"new path": f"{effect.target}.off"})
+
+
+def _invert_listening(_store: Store, damage: Damage) -> Undo:
+    program, *arguments = split_logged(damage.effect.activity.subject) or [""]
+    call = parse_call(program, arguments)
+    units = call.list_values("-u") if program == "systemd-run" and not call.has("--user", "--scope") else ()
+    return Undo("listening", "invert-listening-unit", {"holder": units[0]}) if units else Undo("listening")
 
 
 def _invert_uninstall(store: Store, damage: Damage) -> Undo:
@@ -238,6 +262,8 @@ INVERTERS: Mapping[str, Callable[[Store, Damage], Undo]] = {
     "swept": _invert_removal,
     "moved": _invert_move,
     "owner": lambda _, damage: invert_chown(damage),
+    "mode": _invert_mode,
+    "listening": _invert_listening,
     "not-executable": _invert_flag,
     "immutable": _invert_flag,
     "read-only": _invert_remount,

@@ -35,6 +35,11 @@ def denies_access(effects: Iterable[Change], accounts: Collection[str], *, is_fo
     return False if possible == {READ_WRITE} else True if possible == {0} else None
 
 
+def is_owners_only(effect: Change) -> bool:
+    """Return whether a mode lets nobody but the owner read a file, and nobody run it."""
+    return effect.detail.lstrip("0") in ("600", "400")
+
+
 def _split_owner(effect: Change) -> tuple[str, str]:
     owner, _, group = effect.detail.partition(":")
     return ("", group or owner) if effect.call.program == "chgrp" else (owner, group)

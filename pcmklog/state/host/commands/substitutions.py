@@ -18,7 +18,7 @@ SCRIPT = compile_lazily(
 )
 """One substitution on all lines."""
 WHOLE_SCRIPT = compile_lazily(r"[^s]*s([/|#,@!%])(?:(?:\\.|(?!\1)[^\\])*\1){2}\w*|(?:/.*/|[\d,$]+)d")
-WORD_SCRIPT = compile_lazily(r"(?:/[^/]+/|[\d,$]+)?s/([\w-]+)/([\w-]+)/g?")
+WORD_SCRIPT = compile_lazily(r"(?:/\^(\w+)/|/[^/]+/|[\d,$]+)?s/([\w-]+)/([\w-]+)/g?")
 ADDITION = compile_lazily(r"(?:\d+|\$|/[^/]*/) ?[ai]\\? *(.+)")
 DELETION = compile_lazily(r"/\^?([^/]+)/d")
 TOKEN_TIMEOUT = compile_lazily(r"\btoken: *\d{1,6}(?!\S)")  # of Corosync, and no secret
@@ -80,10 +80,10 @@ def read_sed_texts(call: Call) -> tuple[str, str]:
     return ANY, ANY
 
 
-def read_replaced_word(call: Call) -> tuple[str, str]:
-    """Return the word that a sed replaced, on all lines or on some, and the new one; both are empty for other edits."""
+def read_replaced_word(call: Call) -> tuple[str, str, str]:
+    """Return the word that a sed replaced, the new one, and that with which its lines begin, as far as it says so."""
     found = WORD_SCRIPT.fullmatch(split_sed(call)[0]) if call.program == "sed" else None
-    return (found[1], found[2]) if found else ("", "")
+    return (found[2], found[3], found[1] or "") if found else ("", "", "")
 
 
 def split_sed(call: Call) -> tuple[str, tuple[str, ...]]:

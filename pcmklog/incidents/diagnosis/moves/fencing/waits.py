@@ -130,7 +130,9 @@ def _find_broken_agent(case: Case, wait: RecoveryWaited, attempt: FencingRow) ->
         return None
     path, support = f"/usr/sbin/{agent}", cite("logged", event.id, event.ts, event.node)
     claim = AgentNotRun(role="cause", resource=wait.device, path=path, error=event.fields.get("reason", ""), **support)
-    changes = read_change_history(case.store).list_between(since - DAY_S, since)
+    history = read_change_history(case.store)
+    undated = (one for one in history.undated if one.target == path and history.is_among_last(one))
+    changes = *undated, *history.list_between(since - DAY_S, since)
     acts = [one.activity for one in changes if (one.node, one.target) == (event.node, path)]
     before = (cite_activity(one, "before", "inferred") for one in acts[-1:])
     values = {"fence device": wait.device, "node": wait.target, "peer": event.node or "", "path": path}

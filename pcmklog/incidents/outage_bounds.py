@@ -1,0 +1,45 @@
+"""Narrow down the begin of an outage by the changes that caused it."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from math import inf
+
+from pcmklog.database.rows import coalesce
+from pcmklog.incidents.claims.concluded import EffectStands
+from pcmklog.incidents.downtime import MOMENT_S, was_cut_off
+from pcmklog.store import Row
+
+DYING_S = 15.0  # from the kill or stop of a process to the line about the end of its unit
+CUT_OFF_S = 120.0  # from the loss of an interface to the cluster's answer
+ENDINGS = ("killed", "stopped")
+NETWORK_PARTS, ADDRESS_PARTS = ("carrier", "interface"), ("carrier", "address")
+
+
+def bound_by_changes(outage: Row, changes: Sequence[EffectStands], stops: Iterable[float] = ()) -> Row:
+    """Return an outage as the causes of its incident bound it; `stops` are further commands that ended its process.
+
+    An address is gone at once.  A process may serve on while it ends, and so may its workers.
+    """
+    earliest = coalesce(outage.earliest, -inf)
+    if outage.sign in ("operation", "fencing") and changes and all(one.spares_clients for one in changes):
+        # The estimate is the middle of the range in which the node was reset.
+        return outage._replace(earliest=max(earliest, 2 * outage.began - outage.latest))
+    acts = [(one.at, one) for one in changes if one.node == outage.source and one.at and one.at <= outage.latest]
+    own = [(at, one) for at, one in acts if one.user == outage.resource]
+    lost = [at for at, one in acts if outage.resource in one.cut_off and outage.latest - at <= CUT_OFF_S]
+    lost += (at for at, one in own if one.part in ADDRESS_PARTS and outage.sign == "monitor" and at >= earliest - 1)
+    if lost:
+        return _begin_at(outage, min(lost))._replace(latest=min(lost), basis="assumed", sign="monitor")
+    ended = (*stops, *(at for at, one in own if one.effect in ENDINGS))
+    if outage.cause == "failed" and (early := [at for at in ended if MOMENT_S < earliest - at <= DYING_S]):
+        return _begin_at(outage, max(early))
+    caused = min((at for at, one in acts if one.user == outage.resource or one.part in NETWORK_PARTS), default=-inf)
+    if outage.sign == "monitor" and -inf < earliest < caused:
+        return _begin_at(outage, caused)
+    cut = min((one.at for one in changes if one.at and one.part == "traffic"), default=-inf)
+    return outage._replace(earliest=cut) if was_cut_off(outage) and earliest < cut <= outage.began else outage
+
+
+def _begin_at(outage: Row, at: float) -> Row:
+    return outage._replace(earliest=at, began=at, seconds=outage.ended and outage.ended - at)
