@@ -277,3 +277,8 @@ def test_login_rules_are_loosened_only_where_they_were_tightened(read):
     text = read("pair9121", 4)
     assert 'only in the lines that begin with "local" and had "trust" before' in text
     assert "grep" not in text
+
+
+def test_each_command_has_one_row_although_the_node_left_twice(read):
+    rows = [row for row in read("four9130", 1).splitlines() if "ops ran" in row and row.startswith("|")]
+    assert len(rows) == len({*rows}) > 1

@@ -28,10 +28,12 @@ def cite_change(store: Store, change: Change, role: Role, basis: Basis) -> AnyCl
     """Return the command behind a change, with its user if a log has it; or else the change itself."""
     terms = set(WORD.findall(" ".join(change.list_terms(MAX_EDITS)))) - {"node", "resource", "group"}
     since = min(change.ts - REACTION_S, change.typed.ts if change.typed else change.ts)
-    for one in read_typed_commands(store, since, change.ts + SLACK_S, {change.node}):
-        names = terms.intersection(WORD.findall(one.subject)[1:])
-        if changes_cluster(one.subject) and (names or change.command.endswith(one.subject)):
-            return cite_activity(one, role, basis)
+    typed = read_typed_commands(store, since, change.ts + SLACK_S, {change.node})
+    shared = {
+        one: len(terms.intersection(WORD.findall(one.subject)[1:])) for one in typed if changes_cluster(one.subject)
+    }
+    if fitting := [one for one, count in shared.items() if count or change.command.endswith(one.subject)]:
+        return cite_activity(max(fitting, key=shared.__getitem__), role, basis)
     support, user = cite(basis, change.proof, change.ts, change.node), change.author
     if change.command:
         return CommandRun(role=role, user=user, quote=change.command, **support)

@@ -77,9 +77,9 @@ def _list_node_events(store: Store, report: IncidentReport, told: Collection[obj
     incident = report.incident
     began, own = incident.began or inf, list_absences_at_begin(store, incident)
     planned = [one for one in own if one.is_planned]
-    for away in own:
-        yield from _list_stops(store, report, away, told)
-        yield from _list_starts(store, report, away, told) if away.is_planned else ()
+    stops = (entry for away in own for entry in _list_stops(store, report, away, told))
+    starts = (entry for away in planned for entry in _list_starts(store, report, away, told))
+    yield from {(one.node, one.at, one.proof): one for one in (*stops, *starts)}.values()  # a node may leave twice
     returns = {one.absence: one for one in report.returns}
     for away in (one for one in planned if one.rejoined and one.rejoined > began and one not in returns):
         is_bare = is_without_pacemaker(store, away, report.state)

@@ -81,11 +81,12 @@ def _describe_lost_redundancy(report: IncidentReport) -> str:
 def _describe_absences(report: IncidentReport) -> str:
     """Return for how long nodes were out, and which fenced ones still are."""
     incident = report.incident
+    bare = {one.absence for one in report.returns if one.lacks_pacemaker}
     earlier = (away for one in report.impact if isinstance(one, NoOutage) for away in one.absences)
     over = [
         one
         for one in dict.fromkeys((*earlier, *incident.absences))
-        if one.rejoined and one.rejoined > (incident.began or inf)
+        if one.rejoined and one.rejoined > (incident.began or inf) and one not in bare
     ]
     by_hand = {node for one in report.impact if isinstance(one, NoOutage) for node in one.started_by_hand}
     lasting = (
@@ -98,7 +99,8 @@ def _describe_absences(report: IncidentReport) -> str:
         f"{clock(one.rejoined)}{BY_HAND * (one.node in by_hand)}."
         for one in over
     )
-    return " ".join([*lasting, *finished][:MAX_OUTAGES])
+    idle = [LOST_REDUNDANCY.format(nodes=listing(sorted({one.node for one in bare})))] if bare else []
+    return " ".join([*idle, *lasting, *finished][:MAX_OUTAGES])
 
 
 def _date_leave(absence: Absence) -> float:
@@ -139,7 +141,7 @@ def _explain_states(report: IncidentReport) -> Iterator[str]:
     elif (out := _list_nodes_out(known)) and (report.outages or not report.incident.is_open):
         yield f"In this state, {listing(out)} cannot take over services."
     if failed := [one.name for one in nodes if one.has_failed and one.state.state == "stopped"]:
-        yield f"That stop on {listing(failed)} followed from the fatal error."
+        yield f"Pacemaker has not worked on {listing(failed)} since its fatal error."
     if report.locked_out and not all(one.is_well for one in known):
         yield f"That is the cluster's view: {report.locked_out} may be up, in a start that the cluster cannot confirm."
     if unknown := [one.name for one in report.state if one not in known]:

@@ -92,14 +92,15 @@ def unclean_stop(store: Store) -> Iterator[Finding]:
     ends = [*gone, *find_pacemakerd_breaks(store, gone)]
     around = _around(store, ends[:MOST_AROUND])
     for place, found in enumerate(ends):
+        is_of_node = found.what.startswith("Node")
         yield Finding(
             found.node,
             f"{found.what} {found.ended}{found.when and ' '}{found.when}{found.how and ': '}{found.how}.",
             at=found.at,
             until=found.back if found.back is not None and found.back > found.at else None,
             evidence=tuple(dict.fromkeys((*found.proofs, *around.get(place, ())))),
-            advice="" if found.what.startswith("Node") else ORPHANED,
-            variant="crashed-or-hung" if found.may_have_hung else "",
+            advice="" if is_of_node else ORPHANED,
+            variant="crashed-or-hung" if found.may_have_hung else "" if is_of_node else "pacemakerd",
         )
     yield from _report_silent(store, {end.node for end in ends})
 

@@ -20,6 +20,7 @@ from pcmklog.state.host.commands.effects import list_commands, list_undoing_kind
 from pcmklog.state.host.commands.kinds import is_command_of_kind
 from pcmklog.state.host.commands.logged import changes_cluster
 from pcmklog.state.host.filters.rules import Edit
+from pcmklog.state.nodes.absences import read_absences
 from pcmklog.store import Store, once
 
 MAX_REPEATS = 5  # of a command of unknown effect; one that is run more often is routine
@@ -63,8 +64,10 @@ class ChangeHistory:
 
     def list_twins(self, change: Change) -> list[Change]:
         """Return the like changes that were made on other nodes at about the same time."""
-        near = () if change.activity.is_undated else self.list_between(change.ts - TWIN_S, change.ts + TWIN_S)
-        return [one for one in near if one.node != change.node and one.is_like(change)]
+        is_undated = change.activity.is_undated
+        near = self.undated if is_undated else self.list_between(change.ts - TWIN_S, change.ts + TWIN_S)
+        alike = (one for one in near if one.node != change.node and one.is_like(change))
+        return [one for one in alike if not is_undated or self.is_among_last(one)]
 
     def has_session(self, node: str | None, since: float, until: float) -> bool:
         """Return whether something may have been typed on a node that no log has with its time."""
@@ -153,9 +156,15 @@ def read_change_history(store: Store) -> ChangeHistory:
     return ChangeHistory(
         sorted((*read_effects(store), *_list_other_commands(store), *_list_values(store)), key=get_time),
         read_undated_effects(store),
-        [(row.node, row.ts) for row in store.table("boot")],
+        _list_boots(store),
         partial(_list_sessions, store),
     )
+
+
+def _list_boots(store: Store) -> list[tuple[str, float]]:
+    """Return the boots that ended daemons, and those after a fencing that found none left running."""
+    fenced = ((one.node, one.booted) for one in read_absences(store) if one.fenced and one.booted)
+    return [*dict.fromkeys((*((row.node, row.ts) for row in store.table("boot")), *fenced))]
 
 
 def _list_sessions(store: Store, since: float, until: float) -> Iterator[Session]:

@@ -19,11 +19,19 @@ def fail(folder, *lines, error=None):
     return tell(folder, *worked, *lines, *operate(1000, "start", "error", *filter(None, [error])), resources=DATABASE)
 
 
-def write_history(folder, text, second=2000):
-    path = folder / "n2/root/.bash_history"
+def write_history(folder, text, second=2000, node="n2"):
+    path = folder / node / "root/.bash_history"
     path.parent.mkdir(parents=True)
     path.write_text(f"{text}\n")
     os.utime(path, (BEGIN + second, BEGIN + second))
+
+
+def log_in(second):
+    return (
+        line(second, "sshd[600]: Accepted publickey for root from 192.0.2.9 port 50000 ssh2"),
+        line(second, "sshd[600]: pam_unix(sshd:session): session opened for user root(uid=0) by (uid=0)"),
+        line(second + 20, "sshd[600]: pam_unix(sshd:session): session closed for user root"),
+    )
 
 
 def ask_ansible(arguments):
@@ -98,12 +106,7 @@ def test_a_removal_that_no_error_confirms_leads_to_the_test_alone(tmp_path):
 @pytest.mark.parametrize(("later", "login", "role"), [(0, 900, "cause"), (5, 900, "candidate"), (0, 20, "candidate")])
 def test_an_undated_command_is_the_cause_only_as_a_last_one_and_with_an_open_shell(tmp_path, later, login, role):
     write_history(tmp_path, "\n".join([REMOVAL, *(f"mkdir /root/notes{n}" for n in range(later))]))
-    session = (
-        line(login, "sshd[600]: Accepted publickey for root from 192.0.2.9 port 50000 ssh2"),
-        line(login, "sshd[600]: pam_unix(sshd:session): session opened for user root(uid=0) by (uid=0)"),
-        line(login + 20, "sshd[600]: pam_unix(sshd:session): session closed for user root"),
-    )
-    assert "was removed" in " ".join(fail(tmp_path, *session, error=MISSING).said(role))
+    assert "was removed" in " ".join(fail(tmp_path, *log_in(login), error=MISSING).said(role))
 
 
 @pytest.mark.parametrize(("path", "has_command"), [("/etc/mysql/my.cnf", True), ("/etc/mysql/server.key", False)])
@@ -112,3 +115,10 @@ def test_only_a_closed_configuration_is_opened_to_the_group_of_its_service(tmp_p
     told = fail(tmp_path, ran(900, f"chmod 600 {path}"), error=error)
     assert "permissions" in " ".join(told.said("cause"))
     assert (f'chgrp "$(id -gn shopdb)" {path}' in told.steps) is has_command
+
+
+def test_an_undated_cause_is_repaired_on_each_node_whose_history_ends_with_it(tmp_path):
+    for node in ("n1", "n2"):
+        write_history(tmp_path, "chmod 600 /etc/mysql/my.cnf", node=node)
+    error = "mysqld[700]: [ERROR] cannot open /etc/mysql/my.cnf: Permission denied"
+    assert "again on n1 and n2" in fail(tmp_path, *log_in(900), error=error).steps

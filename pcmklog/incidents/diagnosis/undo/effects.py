@@ -107,6 +107,8 @@ def name_place(store: Store, damage: Damage) -> str:
         return effect.node
     same = [other for other in read_effects(store) if (other.call, other.target) == (effect.call, effect.target)]
     same += list_twins(store, effect._replace(kind="written")) if effect.activity.kind == "file" else ()
+    typed = (one for one in read_change_history(store).undated if one.activity == effect.activity)
+    same += (twin for one in typed if one.target == effect.target for twin in list_twins(store, one))
     last = {other.node: other for other in same if effect.kind in (other.kind, "not-executable", "unit-written")}
     standing = [other for other in (effect, *last.values()) if read_change_history(store).find_end(other).at == inf]
     nodes = [row.name for row in store.table("node") if any(is_on(other, row.name) for other in standing)]

@@ -21,6 +21,7 @@ from pcmklog.state.fencing.requests import FencingRow, read_fencings
 from pcmklog.state.history.change import Change
 from pcmklog.state.history.changes import read_change_history
 from pcmklog.state.resources.failures import find_failures
+from pcmklog.words import listing
 
 MIN_DELAY_S = 30.0  # a shorter one only made the outage worse
 CORRECTED = "device-corrected"
@@ -135,7 +136,13 @@ def _find_broken_agent(case: Case, wait: RecoveryWaited, attempt: FencingRow) ->
     changes = *undated, *history.list_between(since - DAY_S, since)
     acts = [one.activity for one in changes if (one.node, one.target) == (event.node, path)]
     before = (cite_activity(one, "before", "inferred") for one in acts[-1:])
-    values = {"fence device": wait.device, "node": wait.target, "peer": event.node or "", "path": path}
+    errors = (
+        one
+        for one in list_execution_errors(case.store, agent)
+        if since <= (one.ts or 0.0) and case.incident.covers(one.ts)
+    )
+    place = listing(sorted({one.node or "" for one in (event, *errors)}))
+    values = {"fence device": wait.device, "node": wait.target, "peer": place, "path": path}
     return Link((claim, *before), remedies=(make_remedy("restore-fence-agent", FENCE_DEVICE, values),))
 
 
