@@ -22,7 +22,7 @@ def fail(*before, resource="shop"):
 @pytest.mark.slow
 def test_an_agent_that_cannot_connect_gets_its_port_allowed_in_the_file(tmp_path):
     told = tell(tmp_path, *fail(ran(1990, LOAD)), files={"n2/etc/rules.nft": "table a {\n tcp sport 5432 drop\n}\n"})
-    assert "the firewall was changed on n2 at 10:33:10; shop needs its packets allowed through" in told.said("cause")
+    assert "the firewall was changed on n2 at 10:33:10; that can block the packets of shop" in told.said("cause")
     assert any("tcp sport 5432 drop" in one for one in told.said("cause"))
     assert "Allow port 5432 in /etc/rules.nft on n2" in told.steps
 
