@@ -37,7 +37,7 @@ def bound_by_changes(outage: Row, changes: Sequence[EffectStands], stops: Iterab
     caused = min((at for at, one in acts if one.user == outage.resource or one.part in NETWORK_PARTS), default=-inf)
     if outage.sign == "monitor" and -inf < earliest < caused:
         return _begin_at(outage, caused)
-    cut = min((one.at for one in changes if one.at and one.part == "traffic"), default=-inf)
+    cut = min((one.at for one in changes if one.at and one.part in ("traffic", "interface")), default=-inf)
     return outage._replace(earliest=cut) if was_cut_off(outage) and earliest < cut <= outage.began else outage
 
 

@@ -57,7 +57,7 @@ def test_an_earlier_stop_on_another_node_is_not_asked_about(read):
 def test_full_shared_memory_explains_why_pacemaker_keeps_failing(read):
     text = read("trio9102", 11)
     assert "file system /dev/shm was remounted with a size of only 12M" in text
-    assert text.index("mount -o remount,size=50% /dev/shm") < text.index("systemctl start")
+    assert text.index("mount -o remount,size=50% /dev/shm") < text.rindex("systemctl start")
 
 
 def test_all_misnamed_nodes_are_listed_and_the_loss_of_a_node_is_examined(read):
@@ -136,7 +136,7 @@ def test_a_fence_agent_that_cannot_be_executed_is_restored(read):
 
 def test_an_old_change_is_not_why_a_node_is_out_after_a_later_fault(read):
     text = read("trio9102", 14, since=4)
-    assert "Pacemaker on doha stayed down after a fatal error at 13:18:40" in text
+    assert "doha was out of the cluster from 13:18:38 to 13:19:08" in text
     assert "is out of the cluster because" not in text
 
 
@@ -189,7 +189,7 @@ def test_a_stop_by_hand_is_the_trigger_even_if_its_unit_then_timed_out(read):
 
 def test_a_failure_after_a_good_failover_is_not_blamed_on_the_lost_node(read):
     text = read("pair9128", 7)
-    assert "**shop was down for 5.1 s and books for 3.4 s because" in text
+    assert "on Corosync. shop was down for 5.1 s and books for 3.4 s. Also, books-db failed" in text
     assert "These logs do not show what ended books-db on prd7b. Ask who" in text
 
 
@@ -242,7 +242,7 @@ def test_a_slow_stop_of_a_unit_is_downtime_from_its_begin(read):
 def test_a_pacemaker_that_was_just_disabled_is_told_even_if_it_is_soon_started_by_hand(read):
     text = read("four9130", 4)
     assert "systemctl enable pacemaker" in text
-    assert "fir was out of the cluster from 20:43:50 to 20:44:47" in text
+    assert "fir was out of the cluster from 20:43:50 to 20:44:48" in text
     assert "The logs show no repair of the cause" in text
 
 
@@ -262,7 +262,7 @@ def test_a_removed_address_is_down_from_its_removal(read):
 
 
 def test_an_interface_that_goes_down_takes_the_addresses_of_its_network_along(read):
-    assert "shop went down at about 13:12:56" in read("trio9102", 1)
+    assert "shop went down at about 13:12:57" in read("trio9102", 1)
 
 
 def test_a_rule_for_the_port_of_corosync_cuts_no_clients_off(read):

@@ -24,6 +24,7 @@ from pcmklog.incidents.sentences import (
 from pcmklog.report import wording
 from pcmklog.report.postmortem.types import Entry, make_entry
 from pcmklog.rules.advice.table import load_commands
+from pcmklog.rules.engine.causes import load_graph
 from pcmklog.state.nodes.absences import Absence
 from pcmklog.state.resources.tables import Outage
 from pcmklog.store import Row
@@ -43,6 +44,7 @@ def write_impact(report: IncidentReport) -> list[Entry]:
     firsts = {int(claim.outage.began): claim for claim in reversed(report.outages)}.values()
     outages: list[Entry] = []
     is_in_headline = bool(describe_harm(report.outages, report.state))
+    is_paused = any(one.code in load_graph().pauses for one in report.findings)
     main = {*map(id, report.main_outages)}
     for claim in sorted(report.outages, key=lambda claim: id(claim) not in main):
         parts = describe_parts(claim.outage) if claim in firsts else ""
@@ -51,10 +53,8 @@ def write_impact(report: IncidentReport) -> list[Entry]:
         data = [*filter(None, map(describe_claim, own))]
         full = " ".join(filter(None, (lead + describe_claim(claim), parts, *data)))
         brief = " ".join((lead + describe_outage_briefly(claim), *data))
-        words: Entry = make_entry(full, basis=claim.basis) | {
-            "for_customer": f"{brief} {explain_range(claim.outage) if claim in firsts else ''}".strip(),
-            "brief": brief,
-        }
+        whole = f"{brief} {explain_range(claim.outage) if claim in firsts and not is_paused else ''}".strip()
+        words: Entry = make_entry(full, basis=claim.basis) | {"for_customer": whole, "brief": brief}
         is_told = is_in_headline or not is_lasting(claim.outage)
         outages.append(words | {"is_minor": True} if outages and is_told and not data else words)
     entries = _limit(outages, MAX_OUTAGES, "outage")
@@ -137,7 +137,7 @@ def _explain_states(report: IncidentReport) -> Iterator[str]:
     known = select_known_states(report.state)
     nodes = [one for one in known if isinstance(one, NodeEndState)]
     if joining := [one.name for one in nodes if one.may_be_joining]:
-        yield f"The logs end seconds after the boot of {listing(joining)}, so they cannot show whether it rejoined."
+        yield f"The logs end seconds after the boot of {listing(joining)}, perhaps before it could rejoin."
     elif (out := _list_nodes_out(known)) and (report.outages or not report.incident.is_open):
         yield f"In this state, {listing(out)} cannot take over services."
     if failed := [one.name for one in nodes if one.has_failed and one.state.state == "stopped"]:

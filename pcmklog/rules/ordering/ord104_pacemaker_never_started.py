@@ -106,7 +106,7 @@ def pacemaker_never_started(store: Store) -> Iterator[Finding]:
         if _unknown(store, run, until, needed):
             continue
         if peers and store.one(COVERED, run.node) is not None:
-            yield _finding(store, run, until, f"although {listing(peers)} ran it")
+            yield _finding(store, run, until, f"although it was running on {listing(peers)}")
         elif not peers and run.stack == "plugin-v1" and run.pacemaker is None:
             untaken = store.one(UNTAKEN, run.node, run.up, until)
             if untaken is not None and untaken.n >= MANY and untaken.last - untaken.first >= needed:

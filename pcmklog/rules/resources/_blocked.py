@@ -46,7 +46,7 @@ OTHER = "the constraints between resources"
 ORDER = {kind: rank for rank, kind in enumerate(PHRASES)}
 SHOW_STATUS = "See the state of the cluster:\n   @show-status"
 SEE_REASONS = "See all reasons, and who set them:\n   "
-ENDED = """1. [reads] It runs again. To keep this from recurring, see what the reasons were and how they came about:
+ENDED = """1. [reads] The outage is over. To prevent another, see what the reasons were and how they came about:
    @explain-past-placement"""
 
 

@@ -23,7 +23,7 @@ STEPS = {
     "standby": "Let <node> run resources again:\n   @end-standby",
 }
 ENDED = (
-    "1. [reads] It runs again. Before the next shutdown of a node, check that another one is online:\n   @show-status"
+    "1. [reads] The outage is over. Before you stop a node again, check that another one is online:\n   @show-status"
 )
 
 

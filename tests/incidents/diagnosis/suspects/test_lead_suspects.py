@@ -96,11 +96,11 @@ def test_a_proven_lead_takes_the_place_of_the_guesses():
     assert "max_allowed_packet" not in str([incident["cause"], incident["suspects"]])
 
 
-def test_a_wording_that_several_faults_share_asserts_none_of_them():
+def test_a_last_command_decides_among_the_faults_that_share_a_wording():
     incident = load_case("startup/new_authkey_on_one_node")
-    assert incident["grade"] != "cause"
-    assert "corosync-keygen" in str(incident["suspects"][0])
-    assert "sha256sum" in incident["actions"][0]
+    assert incident["grade"] == "cause"
+    assert "corosync-keygen" in str(incident["cause"])
+    assert "The time of the command is not proven" in str(incident["grounds"])
 
 
 def test_a_follower_that_stayed_down_is_not_called_restarted():
