@@ -22,7 +22,8 @@ def bound_by_changes(outage: Row, changes: Sequence[EffectStands], stops: Iterab
     An address is gone at once.  A process may serve on while it ends, and so may its workers.
     """
     earliest = coalesce(outage.earliest, -inf)
-    if outage.sign in ("operation", "fencing") and changes and all(one.spares_clients for one in changes):
+    is_spared = bool(changes) and all(one.spares_clients for one in changes)
+    if is_spared and outage.sign in ("operation", "fencing") and outage.earliest is not None:
         # The estimate is the middle of the range in which the node was reset.
         return outage._replace(earliest=max(earliest, 2 * outage.began - outage.latest))
     acts = [(one.at, one) for one in changes if one.node == outage.source and one.at and one.at <= outage.latest]

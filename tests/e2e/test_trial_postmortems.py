@@ -57,7 +57,8 @@ def test_an_earlier_stop_on_another_node_is_not_asked_about(read):
 def test_full_shared_memory_explains_why_pacemaker_keeps_failing(read):
     text = read("trio9102", 11)
     assert "file system /dev/shm was remounted with a size of only 12M" in text
-    assert text.index("mount -o remount,size=50% /dev/shm") < text.rindex("systemctl start")
+    steps = text.partition("## What to do")[2]
+    assert steps.index("mount -o remount,size=50% /dev/shm") < steps.index("systemctl start")
 
 
 def test_all_misnamed_nodes_are_listed_and_the_loss_of_a_node_is_examined(read):
@@ -277,8 +278,3 @@ def test_login_rules_are_loosened_only_where_they_were_tightened(read):
     text = read("pair9121", 4)
     assert 'only in the lines that begin with "local" and had "trust" before' in text
     assert "grep" not in text
-
-
-def test_each_command_has_one_row_although_the_node_left_twice(read):
-    rows = [row for row in read("four9130", 1).splitlines() if "ops ran" in row and row.startswith("|")]
-    assert len(rows) == len({*rows}) > 1

@@ -2,6 +2,7 @@
 
 import json
 import re
+import tarfile
 import textwrap
 
 import pytest
@@ -94,6 +95,16 @@ def test_a_proven_lead_takes_the_place_of_the_guesses():
     assert "because crm-db was stopped directly on sql-jhb-a, not by the cluster" in incident["title"]["text"]
     assert "mariadb-admin" in str(incident["cause"])
     assert "max_allowed_packet" not in str([incident["cause"], incident["suspects"]])
+
+
+def test_a_wording_that_several_faults_share_asserts_none_of_them(tmp_path):
+    (bundle,) = SAMPLES.glob("lab/startup/new_authkey_on_one_node/*.tar*")
+    with tarfile.open(bundle) as whole, tarfile.open(tmp_path / "logs.tar", "w") as part:
+        for member in (one for one in whole if one.isfile() and not one.name.endswith("_history")):
+            part.addfile(member, whole.extractfile(member))
+    incident = get_incident(analyze([tmp_path / "logs.tar"], jobs=1, page=False))
+    assert incident["grade"] != "cause"
+    assert "sha256sum" in incident["actions"][0]
 
 
 def test_a_last_command_decides_among_the_faults_that_share_a_wording():
