@@ -14,6 +14,7 @@ from pcmklog.bundle.streams import Stream
 from pcmklog.ingest.scanner.scan import SourceSummary
 from pcmklog.parsers.chain import extract_records
 from tests.support.formats import scanner
+from tests.support.logs import bundle
 from tests.support.paths import ROOT
 from tests.support.reports import analyze_briefly
 from tests.support.shapes import HEADER, LOG, WRITTEN, hosts, rows
@@ -336,3 +337,11 @@ def test_a_table_of_an_incident_names_the_node_of_messages_without_a_program(tmp
 def test_pieces_of_code_side_by_side_are_one_text():
     line = "heartbeat[12877]: 2026``/11/12_21``:41:09 WARN: node db1: is dead"
     assert read(f"`{line}`\n") == read(line.replace("``", "") + "\n")
+
+
+@pytest.mark.parametrize(("time", "is_dated"), [("00:20:04.220", True), ("23:20:04.220", False)])
+def test_a_relayed_record_that_lost_its_date_has_the_timestamp_of_syslog(tmp_path, time, is_dated):
+    stamp = "2021-01-01T00:20:04.227105+01:00"
+    line = f"{stamp} n1 n 01 {time} n1 pacemaker-fenced    [163] (main) notice: Starting Pacemaker fencer\n"
+    read = analyze_briefly([bundle(tmp_path, {"n1/kern.log": line * 3})])
+    assert read["bundle"]["span"][0].startswith("2020-12-31T23:20:04") == is_dated

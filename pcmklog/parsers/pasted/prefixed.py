@@ -43,6 +43,7 @@ NO_ENDING = f"{ascii_letters}{digits}.)]".encode()  # last letters of most lines
 MAIL_MARKS = re.compile(rb"(?:> ?)+")
 LONGEST_ENDING = 100  # bytes
 FEW = 60  # records: a paste, whose first line may stand behind other words
+DAY_S, RELAY_S = 86400, 1  # syslog stamps a record that it relays within a second
 PIECES = re.compile(rb"\d+|[ \t]+|[^\d \t]+")
 
 
@@ -183,4 +184,17 @@ def _cut_record(text: bytes, start: int) -> bytes:
         if end and not inside.endswith(b"\\"):
             return inside.rstrip()
     around = AROUND.search(text, 0, start)
-    return text[start:].rstrip().removesuffix(around[0]).rstrip() if around else text[start:]
+    return text[start:].rstrip().removesuffix(around[0]).rstrip() if around else _keep_date(text, start)
+
+
+def _keep_date(text: bytes, start: int) -> bytes:
+    """Return the record at `start`; one without a date gets the timestamp before it, if their times agree."""
+    inner = parse_time(text, start) if text[start + 2 : start + 3] == b":" else None
+    outer = parse_time(text) if inner and not inner.month else None
+    if not (inner and outer and outer.month and (_count_seconds(outer) - _count_seconds(inner)) % DAY_S <= RELAY_S):
+        return text[start:]
+    return text[: outer.end] + text[inner.end :]
+
+
+def _count_seconds(time: Time) -> int:
+    return time.hour * 3600 + int(time.clock[3:5]) * 60 + int(time.clock[6:8])
