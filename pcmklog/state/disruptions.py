@@ -28,7 +28,7 @@ from pcmklog.state.resources.blocked import find_blockages
 from pcmklog.state.resources.failures import find_failures
 from pcmklog.state.resources.places import ServiceHistory, find_places
 from pcmklog.state.resources.stranded import find_stranded
-from pcmklog.state.resources.tables import NO_WRITES, Outage, list_outages
+from pcmklog.state.resources.tables import NO_SERVICES, NO_WRITES, Outage, list_outages
 from pcmklog.state.sequences.daemon_run import read_runs
 from pcmklog.store import Store, once
 
@@ -255,7 +255,8 @@ def _list_service_harms(store: Store) -> Iterator[Harm]:
         if ended is None:  # it may run on a node whose logs are missing
             place = find_places(store).get(row.resource)
             ended = inf if place and place.state in ("down", "unpromoted") else row.latest
-        began = row.began if row.cause == "failed" else row.latest
+        # A fence device is checked so seldom that the estimate would reach back to unrelated harms.
+        began = row.began if row.cause == "failed" and row.form not in NO_SERVICES else row.latest
         yield Harm(began, row.latest, ended, ended, row.cause == "recovery", row.resource, end_event=row.ended_event)
 
 
@@ -273,8 +274,7 @@ def _list_node_harms(store: Store) -> Iterator[tuple[str, Harm]]:
     """Yield the times in which a node was lost, and the moments at which one joined again."""
     for one in read_absences(store):
         if not one.is_planned:
-            noticed = min(filter(None, (one.lost, one.fenced)), default=one.left)
-            yield one.node, Harm(noticed, noticed, _find_handling(one), coalesce(one.rejoined, inf))
+            yield one.node, Harm(one.noticed, one.noticed, _find_handling(one), coalesce(one.rejoined, inf))
         elif one.rejoined is not None:
             yield one.node, Harm.at(one.rejoined)
         elif failure := find_failed_start(store, one.node, one.left):

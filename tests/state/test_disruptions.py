@@ -5,10 +5,11 @@ from math import inf
 from pcmklog.model import Finding
 from pcmklog.rules.engine.causes import link_findings
 from pcmklog.state.dc_activity import DcActivity
-from pcmklog.state.disruptions import MAX_REPEATS, Disruptions, Harm, Recovery, judge_restart
+from pcmklog.state.disruptions import MAX_REPEATS, Disruptions, Harm, Recovery, find_disruptions, judge_restart
 from pcmklog.state.fact import Fact
 from pcmklog.state.recoveries import Mending
 from pcmklog.state.resources.places import Place, ServiceHistory
+from tests.support.shop import CIB, FAILED, examine_shop, result
 
 
 def lasting(began, ended, **more):
@@ -113,3 +114,12 @@ def test_the_number_of_a_transition_does_not_tie_faults_across_a_recovery():
     ]
     assert link_findings(faults)[1].caused_by == ("ORD109",)
     assert link_findings(faults, Disruptions([lasting(100, 130)], working((100, 131))))[1].caused_by == ()
+
+
+def test_the_seldom_check_of_a_fence_device_does_not_hide_an_earlier_recovery(tmp_path):
+    monitor = '<operations><op id="pdu-monitor" name="monitor" interval="300s"/></operations>'
+    cib = CIB.replace("</group>", f'</group><primitive id="pdu" class="stonith" type="fence_apc">{monitor}</primitive>')
+    device = result(9, "n2", "start", "pdu"), result(260, "n2", "monitor", "pdu", 1), result(262, "n2", "start", "pdu")
+    lines = ((at, node, text.replace("_20000", "_300000")) for at, node, text in device)
+    store = examine_shop(tmp_path, *FAILED, *lines, more={"n2/cib.xml": cib}).store
+    assert len(find_disruptions(store).recoveries) == 2

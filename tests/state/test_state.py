@@ -104,6 +104,15 @@ def test_a_second_attempt_is_another_request(tmp_path):
     ]
 
 
+@pytest.mark.parametrize(("is_reset", "began"), [(True, [30.0, 60.1]), (False, [30.0])])
+def test_a_request_ends_with_the_reset_of_the_node_that_made_it(tmp_path, is_reset, began):
+    asked = daemon(30, "fenced", "Requesting peer fencing (reboot) targeting node2 | id=2a1f6da7 state=querying")
+    logs = files([*fenced(), asked])
+    if is_reset:
+        logs["node1/messages"] = "Nov  2 10:00:45 node1 kernel: Linux version 6.1.0-18-amd64 (gcc 12.2.0) #1 SMP\n"
+    assert [round(one.began - TEN, 1) for one in list_fencing_episodes(loaded(tmp_path, logs))] == began
+
+
 def test_what_a_human_did_is_confirmed_in_the_table_as_in_the_finding(tmp_path):
     line = "Operation 'off' targeting node2 by a human for stonith_admin.55@node1: OK (complete)"
     store = loaded(tmp_path, files([*healthy(), daemon(60, "fenced", line)]))

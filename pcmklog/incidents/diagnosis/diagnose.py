@@ -46,7 +46,6 @@ from pcmklog.incidents.failures.subjects import BLOCKING, Subject, describe_subj
 from pcmklog.incidents.grades import ACTS, is_meaning_of_line, is_root_cause, is_symptom, quotes_program
 from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.leads.collect import Leads
-from pcmklog.incidents.lessons import find_lesson
 from pcmklog.incidents.open_failures import OF_ONE_RESOURCE
 from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance
@@ -258,7 +257,6 @@ def _ask_other_harms(
     """
     asked = [one.question.subject.finding for one in (*first, *second) if isinstance(one.question, WhyFailed)]
     faults = [one for one in case.findings if one.severity != "info" and one.at is not None]
-    faults = [one for one in faults if not _is_earlier_elsewhere(one, case.by_id[case.incident.root])]
     began, seen = min((one.at or inf for one in faults), default=inf), {*map(_name_harm, asked)}
     faults += [replace(one, resources=(name,)) for one in faults if is_operation(one) for name in one.resources[1:]]
     others = {_name_harm(one): one for one in reversed(faults) if _name_harm(one) not in seen}
@@ -293,14 +291,6 @@ def _ask_other_harms(
     if _has_tested_cause(chain):
         chain = _drop_candidates(chain)
     return chain, later, worsening
-
-
-def _is_earlier_elsewhere(fault: Finding, root: Finding) -> bool:
-    """Return whether a fault of another node was over well before a node fell silent, and so does not explain that."""
-    is_earlier = (fault.until or fault.at or inf) < (root.at or 0.0) - SAME_ONSET_S
-    return (
-        is_earlier and fault.node not in (None, root.node) and not fault.resources and bool(find_lesson(root, "silent"))
-    )
 
 
 def _ask_why_stopped(case: Case, finding: Finding) -> Iterator[Answer]:

@@ -34,7 +34,7 @@ from pcmklog.rules.engine.status import facts_about, status_candidate, status_fi
 from pcmklog.rules.fencing._power import PowerFailure, find_power_failure
 from pcmklog.rules.fencing._status import is_being_fenced, make_history_candidate, name_executioner, name_target
 from pcmklog.state.episodes import fill_in_node
-from pcmklog.state.fencing.episodes import FencingEpisode, list_fencing_episodes
+from pcmklog.state.fencing.episodes import FencingEpisode, find_race_loser, list_fencing_episodes
 from pcmklog.state.fencing.requests import ATTEMPT_KINDS, FENCING_KINDS, PLAN_KINDS, REQUEST_KINDS
 from pcmklog.state.fencing.startup import is_startup_fencing
 from pcmklog.state.nodes.intervals import get_value_at, group_intervals
@@ -43,7 +43,6 @@ from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Store, once
 from pcmklog.words import clock, duration, listing
 
-SURVIVED_S = 4.0  # for which a node logs on after it has fenced its rival, unless that hit it too
 RESULT = 30.0  # seconds of log behind the last word on a fencing in which its result would stand
 CONFIRMED = """
 1. [reads] Make sure that <node> was really off when its fencing was confirmed.
@@ -197,14 +196,6 @@ def _dumps(store: Store) -> TimeIndex:
     return TimeIndex.with_undated(fill_in_node(store.events("fencing.dump_heard"), ""))
 
 
-def _find_loser(store: Store, target: str, at: float | None) -> str | None:
-    """Return the only other node, if the target of its request fenced it and logged on."""
-    others = [row.name for row in store.table("node") if row.name != target]
-    won = (row.ended for row in store.table("fencing") if [row.target] == others and row.outcome == "succeeded")
-    ends = (ended for ended in won if at and ended and 0 <= ended - at <= RESULT)
-    return others[0] if any(find_coverage(store).covers(ended, SURVIVED_S, target) for ended in ends) else None
-
-
 def _under_way(store: Store, episode: FencingEpisode) -> Iterator[Finding]:
     """A node whose fencing had begun when the log ends: an excerpt may lack the result."""
     begun, last = episode.select_lines(ATTEMPT_KINDS), episode.rows[-1].ts
@@ -216,7 +207,7 @@ def _under_way(store: Store, episode: FencingEpisode) -> Iterator[Finding]:
         return
     when = "" if begun[0].ts is None else f" at {clock(begun[0].ts)}"
     note = _explain_startup(store, episode)
-    if loser := _find_loser(store, episode.target, begun[0].ts):
+    if loser := find_race_loser(store, episode.target, begun[0].ts):
         title = f"{loser} tried to fence {episode.target}{when}, and was fenced by that node."
         yield Finding(
             episode.target, title, at=begun[0].ts, evidence=(*episode.events[:MAX_COURSE_LINES],), severity="warning"

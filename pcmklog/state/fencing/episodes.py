@@ -18,8 +18,11 @@ from pcmklog.state.fencing.requests import (
     list_requests,
     was_withdrawn,
 )
+from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Store, once
 
+SURVIVED_S = 4.0  # for which a node logs on after it has fenced its rival, unless that hit it too
+CROSSING_S = 30.0  # from a request to the fencing of the node that made it
 SAME_SECOND_S = 1.0  # a request that is logged so soon after the success came before it
 # `pcs stonith fence` and `crm node fence` run it too; so does CMAN's agent fence_pcmk, which adds a tag.
 MANUAL_CLIENT = re.compile(r"\bstonith_admin\b(?!\.cman\b)")
@@ -123,3 +126,11 @@ def _is_same_episode(requests: Sequence[Request], first: FencingLine) -> bool:
     if done and first.kind in REQUEST_KINDS:
         return first.ts - min(done) < SAME_SECOND_S
     return first.ts - last < MAX_GAP_S
+
+
+def find_race_loser(store: Store, target: str, at: float | None) -> str | None:
+    """Return the only other node, if the target of its request fenced it and logged on."""
+    others = [row.name for row in store.table("node") if row.name != target]
+    won = (row.ended for row in store.table("fencing") if [row.target] == others and row.outcome == "succeeded")
+    ends = (ended for ended in won if at and ended and 0 <= ended - at <= CROSSING_S)
+    return others[0] if any(find_coverage(store).covers(ended, SURVIVED_S, target) for ended in ends) else None

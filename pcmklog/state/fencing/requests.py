@@ -206,13 +206,18 @@ def list_requests(store: Store) -> list[Request]:
 
 
 def was_withdrawn(store: Store, request: Request, row: FencingLine) -> bool:
-    """Return whether a fencing was over before a new plan: both nodes were reset, or its target had rejoined."""
+    """Return whether a fencing was over before a new plan.
+
+    It was if its target had rejoined, or if the node that tried it was reset, and either the target too or it now
+    plans anew.  The plan of a third node goes on with it.
+    """
     last = request.rows[-1]
     if row.kind not in PLAN_KINDS or row.ts is None or last.ts is None:
         return False
     if last.kind not in PLAN_KINDS:
-        boots = store.table("boot") if request.outcome == "no result" else ()
-        return {request.target, last.node} <= {one.node for one in boots if one.ts and last.ts < one.ts < row.ts}
+        nodes = (request.target, last.node or "") if request.outcome == "no result" else ()
+        booted = {node for node in nodes if read_returns(store)[node].find_first(["boot"], last.ts, row.ts)}
+        return last.node in booted and (request.target in booted or row.node == last.node)
     return _index_joins(store).has(request.target, last.ts, row.ts - SAME_RESULT_S) and request.outcome == "not tried"
 
 

@@ -49,6 +49,11 @@ class Absence(NamedTuple):
         """Whether the node was shut down in order, and not fenced."""
         return self.kind == "shutdown"
 
+    @property
+    def noticed(self) -> float:
+        """When the cluster gave the node up; its own last line may be much older."""
+        return min(filter(None, (self.lost, self.fenced)), default=self.left)
+
 
 class _Leave(NamedTuple):
     """A sign that a node was no member any more: by its fencing, by a peer's log, or else by its own."""

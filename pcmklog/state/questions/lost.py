@@ -13,6 +13,7 @@ from math import inf
 from pcmklog.database.once import once_per_bundle
 from pcmklog.model import Line
 from pcmklog.state.config.properties import prove_fencing_disabled
+from pcmklog.state.fencing.episodes import find_race_loser
 from pcmklog.state.fencing.requests import FencingRow, read_fencings
 from pcmklog.state.nodes.absences import describe_return, find_absence, read_absences, select_departures
 from pcmklog.state.nodes.departures import Departure
@@ -296,14 +297,16 @@ def _answer_succeeded(store: Store, lost: _Loss, tried: Answer) -> Answer:
         return raced
     if any(row.outcome == "no result" for row in lost.fencing):
         history = CommandRequest("show-fencing-history", {"node": lost.node})
-        return Answer(question, UNKNOWN, "Not in this log: no result is logged.", (), history)
+        return Answer(
+            question, UNKNOWN, "Not in this log: no result is logged.", (), history, missing="result of the fencing"
+        )
     if tried.verdict == UNKNOWN:
         return Answer(question, UNKNOWN, tried.text, (), tried.collect)
     return Answer(question, NO, "It was not attempted.")
 
 
 def _answer_race(store: Store, lost: _Loss, question: Question) -> Answer | None:
-    """Return that a request worked whose result was lost with the node that had made it."""
+    """Return whether a request worked whose result was lost with the node that had made it."""
     absence = find_absence(store, lost.node, lost.ts)
     for row in (row for row in lost.fencing if row.outcome == "no result" and row.tried is not None):
         onsets = (one.onset for one in find_node_losses(store) if one.node == lost.node and one.onset)
@@ -312,6 +315,8 @@ def _answer_race(store: Store, lost: _Loss, question: Question) -> Answer | None
             text = f"Yes, although no result is logged: {row.origin} was fenced at the same time."
             text += f" The log of {lost.node} breaks off then; it {describe_return(absence)}."
             return Answer(question, YES, text, tuple(row.events[-2:]))
+        if not has_ended and (loser := find_race_loser(store, lost.node, row.tried)):
+            return Answer(question, NO, f"No: {loser} was fenced first, and {lost.node} ran on.", (*row.events[-2:],))
     return None
 
 
