@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from math import inf, nextafter
 from pathlib import PurePosixPath
-from typing import NamedTuple
+from typing import Literal, NamedTuple
 
 from pcmklog.database.near import TimeIndex, index_by_time
 from pcmklog.database.rows import add_columns, coalesce, get_first_field, group_rows, make_row, sort_rows
@@ -53,7 +53,7 @@ class UncleanStop(NamedTuple):
     """An abrupt end of a node or of its pacemakerd, with the time at which it was seen again."""
 
     node: str
-    what: str
+    what: Literal["node", "pacemakerd"]
     at: float
     back: float | None
     how: str
@@ -79,12 +79,12 @@ def find_node_breaks(store: Store) -> list[UncleanStop]:
         start = starts.last(node, last - NEAR)  # a stop from before it was not under way any more
         stop, back = stops.first(node, max(last - LONGEST_STOP, start.ts if start else -inf), last), rows[0].ts
         proofs = (*(row.id for row in rows), *([stop.stopping_event] if stop else []))
-        one = UncleanStop(node, f"Node {node}", last, back, "", proofs)
+        one = UncleanStop(node, "node", last, back, "", proofs)
         found.append(_date_break(store, _mark_shutdown(store, one) if stop else one))
     for (last, node), rows in sorted(group_rows(_vanished(store), "last", "node").items()):
         how = f"the other nodes noticed its loss at {clock(rows[0].ts)}"
         proofs = tuple(row.id for row in rows[:10])
-        found.append(_date_break(store, UncleanStop(node, f"Node {node}", last, max(rows[0].ts, last), how, proofs)))
+        found.append(_date_break(store, UncleanStop(node, "node", last, max(rows[0].ts, last), how, proofs)))
     return [_add_reset_mark(store, stop) for stop in found]
 
 
@@ -180,13 +180,9 @@ def _mark_shutdown(store: Store, found: UncleanStop) -> UncleanStop:
     until = min(coalesce(found.back, inf), found.at + LONGEST_STOP)
     if fencing := _index_fencings(store).first(found.node, found.at - NEAR, until):
         how, when = "it was fenced during its shutdown", f"at {clock(fencing.ts)}"
-        return found._replace(what=f"Node {found.node}", how=how, when=when)
+        return found._replace(what="node", how=how, when=when)
     failed = _index_failed_stops(store).first(found.node, found.at - FENCING_S, found.at + NEAR)
-    if (
-        failed
-        and found.what == f"Node {found.node}"
-        and not find_coverage(store).covers(found.at, FENCING_S, but=found.node)
-    ):
+    if failed and found.what == "node" and not find_coverage(store).covers(found.at, FENCING_S, but=found.node):
         how = f"a stop had failed at {clock(failed.ts)}, so it was probably fenced"
         return found._replace(ended="was reset during its shutdown", how=how, proofs=(*found.proofs, failed.id))
     return found._replace(ended=IN_SHUTDOWN)
@@ -222,9 +218,9 @@ def find_pacemakerd_breaks(store: Store, gone: list[UncleanStop]) -> Iterator[Un
             how = f"it was killed; {back}" if row.how == "killed" else back
             proofs = tuple(event for event in row.events if event is not None)
             when = f"{'at' if row.how == 'killed' else 'after'} {clock(row.moment)}"
-            one = UncleanStop(row.node, f"pacemakerd on {row.node}", row.moment, row.back, how, proofs, when)
+            one = UncleanStop(row.node, "pacemakerd", row.moment, row.back, how, proofs, when)
             if boot or _was_reset(store, row):
-                one = one._replace(what=f"Node {row.node}", how="")
+                one = one._replace(what="node", how="")
                 yield _add_reset_mark(store, one if row.stopping is None else _mark_shutdown(store, one))
             elif coalesce(row.stopping, inf) > row.moment:
                 yield one
@@ -235,9 +231,7 @@ def find_pacemakerd_breaks(store: Store, gone: list[UncleanStop]) -> Iterator[Un
             begun = row.moment if row.stopping is None else row.stopping
             how = "its daemons lost Corosync, and it logged nothing more"
             proofs = (*(event for event in (row.stopping_event, row.last_event) if event is not None), *row.events[:5])
-            yield UncleanStop(
-                row.node, f"pacemakerd on {row.node}", begun, row.moment, how, proofs, f"at {clock(begun)}"
-            )
+            yield UncleanStop(row.node, "pacemakerd", begun, row.moment, how, proofs, f"at {clock(begun)}")
 
 
 def _find_last_before_restart(store: Store, lost: Row) -> float:

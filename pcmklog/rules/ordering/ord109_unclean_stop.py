@@ -92,10 +92,11 @@ def unclean_stop(store: Store) -> Iterator[Finding]:
     ends = [*gone, *find_pacemakerd_breaks(store, gone)]
     around = _around(store, ends[:MOST_AROUND])
     for place, found in enumerate(ends):
-        is_of_node = found.what.startswith("Node")
+        is_of_node = found.what == "node"
+        subject = f"Node {found.node}" if is_of_node else f"pacemakerd on {found.node}"
         yield Finding(
             found.node,
-            f"{found.what} {found.ended}{found.when and ' '}{found.when}{found.how and ': '}{found.how}.",
+            f"{subject} {found.ended}{found.when and ' '}{found.when}{found.how and ': '}{found.how}.",
             at=found.at,
             until=found.back if found.back is not None and found.back > found.at else None,
             evidence=tuple(dict.fromkeys((*found.proofs, *around.get(place, ())))),
