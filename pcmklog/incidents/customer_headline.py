@@ -12,6 +12,7 @@ from pcmklog.incidents.headline import (
     CHANGES,
     describe_harm_and_cause,
     is_caused_by_change,
+    list_node_barriers,
     list_separate_changes,
     name_cause,
     name_main_cause,
@@ -42,8 +43,9 @@ def describe_for_customer(report: IncidentReport, title: str) -> str:
     harm = describe_harm(report.outages, report.state)
     if len(clauses) > 1:
         return f"{harm or title} There were separate causes. {' '.join(clauses)}"
-    if harm and (barriers := _name_barriers(report)):
-        return f"{_describe_occasion(report)} {describe_harm(report.outages, report.state, barriers)}".lstrip()
+    if harm and (barriers := list_node_barriers(report)) and not name_main_cause(report):
+        because = f"no node was left to run on: {'; '.join(one.text for one in barriers)}"
+        return f"{_describe_occasion(report)} {describe_harm(report.outages, report.state, because)}".lstrip()
     is_deeper = any(
         isinstance(one, RuleStates | concluded.Conclusion) and not isinstance(one, CHANGES)
         for one in report.select_graded("cause")
@@ -98,22 +100,6 @@ def _add_cause(report: IncidentReport, title: str, because: str) -> str:
         if out == [report.headline.node] and report.incident.is_open:
             return f"{out[0]} is out of the cluster because {because}."
     return f"{title} The cause: {because}."
-
-
-def _name_barriers(report: IncidentReport) -> str:
-    """Return what kept a service from each of several nodes, if nothing else is the cause."""
-    reasons = [one.reason for one in report.select_graded("cause") if isinstance(one, NoPlace) and not one.reason.after]
-    nodes = sorted({one.node for one in reasons if one.node}, key=natural)
-    if len(nodes) < max(2, len(reasons)) or name_main_cause(report):
-        return ""
-    if all(one.kind == "health" for one in reasons):
-        attributes = listing(sorted({name for one in reasons for name in one.attributes}))
-        return f"node-health-strategy treats {listing(nodes)} as unhealthy (attribute {attributes})"
-    if all(one.kind == "standby" and not one.subject for one in reasons):
-        return f"{listing(nodes)} are in standby"
-    if all(one.kind == "ban" for one in reasons):
-        return f"location constraints forbid a start on {listing(nodes)}"
-    return f"no node was left to run on: {'; '.join(one.text for one in reasons)}"
 
 
 def _describe_fencings(report: IncidentReport) -> str:

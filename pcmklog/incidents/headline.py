@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import replace
 
 from pcmklog.incidents.claims import AnyClaim, concluded
@@ -15,9 +16,11 @@ from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.lessons import find_reason_lesson
 from pcmklog.incidents.open_failures import OF_ONE_RESOURCE
 from pcmklog.incidents.outage_sentences import describe_harm
+from pcmklog.parsers.cib.values import STARTED
 from pcmklog.rules.advice.render import PLACEHOLDER
 from pcmklog.rules.engine.causes import is_late_start, is_mismatch, is_setting, load_graph
-from pcmklog.words import NOBODY, clock, listing
+from pcmklog.state.placement.reasons import Reason
+from pcmklog.words import NOBODY, clock, listing, natural
 
 LISTS = ("nodes", "missing", "targets")  # the fields that a headline enumerates
 CHANGES = (concluded.EffectStands, concluded.ParameterChanged)
@@ -45,7 +48,24 @@ def name_main_cause(report: IncidentReport, subject: str = "") -> str:
     mismatches = [one for one in report.findings if is_mismatch(one) and report.root.id in one.caused_by]
     if mismatches and causes and isinstance(causes[0], Found):  # it says what matters of a difference in a file
         return describe_effect(mismatches[:1])
-    return next(filter(None, map(name_cause, causes)), "")
+    return next(filter(None, map(name_cause, causes)), "") or _name_common_barrier(list_node_barriers(report))
+
+
+def list_node_barriers(report: IncidentReport) -> list[Reason]:
+    """Return what kept a service from several nodes, if there is one reason for each."""
+    reasons = [one.reason for one in report.select_graded("cause") if isinstance(one, NoPlace) and not one.reason.after]
+    return reasons if len({one.node for one in reasons if one.node}) >= max(2, len(reasons)) else []
+
+
+def _name_common_barrier(reasons: Sequence[Reason]) -> str:
+    kinds, nodes = {one.kind for one in reasons}, listing(sorted((one.node or "" for one in reasons), key=natural))
+    if kinds == {"health"}:
+        return f"node-health-strategy treats {nodes} as unhealthy"
+    if kinds == {"standby"} and not any(one.subject for one in reasons):
+        return f"{nodes} are in standby"
+    if kinds == {"ban"} and all(one.role == STARTED for one in reasons):
+        return f"location constraints forbid a start on {nodes}"
+    return ""
 
 
 def _rank_generality(claim: AnyClaim) -> int:

@@ -36,6 +36,7 @@ from pcmklog.incidents.lessons import describe_risk, find_lesson
 from pcmklog.incidents.open_failures import list_open_failures, list_relapses
 from pcmklog.incidents.outage_bounds import bound_by_changes
 from pcmklog.model import GRAVE, AdviceStep, Evidence, Finding
+from pcmklog.rules.engine.causes import load_graph
 from pcmklog.state.resources.blocked import REPORTING_VARIANTS
 from pcmklog.store import Row
 from pcmklog.words import natural, told_on
@@ -43,6 +44,9 @@ from pcmklog.words import natural, told_on
 MAX_PREVENTION = 3
 MAX_RISKS = 3
 EARLIER_S = 1.0  # by which an outage ended before a fault, if it is not its impact
+EITHER_SIDE = (
+    "It is not known which node lost its network. If it was {node}, clients may not have reached the services there."
+)
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -255,6 +259,15 @@ class _Parts:
         risks = {text: one for one in (self.headline, *self.findings) if (text := describe_risk(one))}
         for text, finding in [*risks.items()][:MAX_RISKS]:
             yield RuleStates(text=text, **cite("inferred", next(iter(finding.evidence), None)))
+        yield from self._doubt_survivor()
+
+    def _doubt_survivor(self) -> Iterator[RuleStates]:
+        """Yield that the winner of a fencing between two nodes may be the one that was cut off."""
+        fenced = {one.node for one in self.incident.absences if one.fenced}
+        splits = (one for one in self.findings if one.code in load_graph().splits and len(one.nodes) == 2)
+        split = next(splits, None) if self.told.grade == "failure" and not self.root.node else None
+        if split and not split.variant and len(left := {*split.nodes} - fenced) == 1:
+            yield RuleStates(text=EITHER_SIDE.format(node=left.pop()), **cite("inferred", split.evidence[0]))
 
     def _bound_by_acts(self, outage: Row) -> Row:
         """Return an outage as the acts bound it that hit its resource, or the network of its node."""

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import replace
 from math import inf
 
 from pcmklog.incidents.claims import observed
@@ -70,13 +71,22 @@ def format_outage_length(outage: Row) -> str:
     return _format_length(outage.seconds, is_rough=outage.is_coarse or outage.basis != "seen")
 
 
-def describe_outage_briefly(claim: observed.ServiceDown) -> str:
-    """Return when a service was down, and where it came back.  What needs a reservation has the full sentence."""
-    row = claim.outage
+def group_alike(outages: Iterable[observed.ServiceDown]) -> list[list[observed.ServiceDown]]:
+    """Return the outages in groups whose brief sentences would differ only in the name of the service."""
+    alike: dict[tuple[bool, str], list[observed.ServiceDown]] = {}
+    for claim in outages:
+        unnamed = replace(claim, outage=claim.outage._replace(resource="", resources=("",)))
+        alike.setdefault((claim.is_earlier, describe_outage_briefly(unnamed)), []).append(claim)
+    return [*alike.values()]
+
+
+def describe_outage_briefly(claim: observed.ServiceDown, *alike: observed.ServiceDown) -> str:
+    """Return when services were down, and where they came back.  What needs a reservation has the full sentence."""
+    row, rows = claim.outage, [one.outage for one in (claim, *alike)]
     is_doubtful = row.sign == "no response" and row.fenced is None and row.latest == row.noticed
     is_unseen = bool(row.unseen_on) if row.ended is None else is_doubtful or not row.is_end_seen
     if is_unseen or row.cause in IN_PLACE or row.is_removed or row.is_partial or claim.is_only_started:
-        return describe_outage(row, is_only_started=claim.is_only_started)
+        return describe_outage(*rows, is_only_started=claim.is_only_started)
     is_role = row.role == "promoted"
     is_exact = row.earliest is not None and row.latest - row.earliest <= MOMENT_S
     if row.earliest is None:
@@ -87,10 +97,11 @@ def describe_outage_briefly(claim: observed.ServiceDown) -> str:
         begin = f"at {'' if row.basis == 'seen' else 'about '}{clock(row.began)}"
     else:
         begin = f"between {clock(row.earliest)} and {clock(row.latest)}"
-    went = f"{row.resource} {'lost its primary' if is_role else 'went down'} {begin}"
+    lost, was = ("lost their primaries", "were") if alike else ("lost its primary", "was")
+    went = f"{listing(one.resource for one in rows)} {lost if is_role else 'went down'} {begin}"
     if row.ended is None:
         return f"{went}; the logs show no {'promotion' if is_role else 'recovery'}."
-    back = f"{row.target} was promoted" if is_role else f"was back on {row.target}"
+    back = f"{row.target} was promoted" if is_role else f"{was} back on {row.target}"
     return f"{went}, and {back} at {clock(row.ended)} (after {format_outage_length(row)})."
 
 

@@ -197,7 +197,11 @@ def describe_time_range(report: Report, *, is_brief: bool = False) -> str:
     rest = f"; outside of it: {', '.join(outside)}" if outside else ""
     if is_brief:
         count = get_section(asked, "outside").get("incidents")
-        rest = f" (the logs have {wording.format_count(count, 'other incident')})" if count else rest
+        rest = (
+            f" (the logs have {wording.format_count(count, 'other incident')})"
+            if count
+            else rest and f" (the logs have {', '.join(outside)} at other times)"
+        )
     same_day = get_section(report, "bundle")["span"][0] if is_brief and wording.find_single_date(report) else None
     times = wording.format_short_range(asked.get("since"), asked.get("until"), same_day)
     times += "" if is_brief else f" {wording.get_zone_name()}"
@@ -206,6 +210,11 @@ def describe_time_range(report: Report, *, is_brief: bool = False) -> str:
     service = f"only the service {asked['service']}" if asked.get("service") else ""
     scope = ", ".join(filter(None, (asked.get("since") and f"{'only the ' * is_brief}time range {times}", service)))
     return f"{scope[:1].upper()}{scope[1:]}{rest}"
+
+
+def is_fencing(finding: Row) -> bool:
+    """Return whether a finding is about the fencing of a node."""
+    return finding.get("code") == "FEN601"
 
 
 def is_log_gap(finding: Row) -> bool:

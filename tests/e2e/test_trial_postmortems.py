@@ -1,6 +1,7 @@
 """What a customer reads who sends the bundle before the repair, on recorded trials."""
 
 import json
+import re
 from datetime import UTC, datetime
 from functools import cache
 
@@ -18,15 +19,17 @@ pytestmark = pytest.mark.slow
 @pytest.fixture(scope="module")
 def read(tmp_path_factory):
     @cache
-    def read_postmortem(trial, number, since=None):
+    def analyze_episode(trial, number, since):
         folder, tmp_path = SAMPLES / "trials" / trial, tmp_path_factory.mktemp(trial)
         truth = json.loads((folder / "truth.json").read_text("utf-8"))
         next(list_asked(folder, truth, tmp_path, [number]))
         began = datetime.fromtimestamp(truth["episodes"][(since or number) - 1]["began"]["at"], UTC)
-        report = analyze([tmp_path / f"asked-{number}"], jobs=1, page=False, window=Wanted(f"{began:%F %T} +00:00"))
-        return render(report, "postmortem").replace("\\", "")
+        return analyze([tmp_path / f"asked-{number}"], jobs=1, page=False, window=Wanted(f"{began:%F %T} +00:00"))
 
-    return read_postmortem
+    def read_view(trial, number, since=None, view="postmortem"):
+        return render(analyze_episode(trial, number, since), view).replace("\\", "")
+
+    return read_view
 
 
 def test_a_node_without_pacemaker_is_told_before_the_finished_outage_of_another_incident(read):
@@ -278,3 +281,23 @@ def test_login_rules_are_loosened_only_where_they_were_tightened(read):
     text = read("pair9121", 4)
     assert 'only in the lines that begin with "local" and had "trust" before' in text
     assert "grep" not in text
+
+
+def test_what_nodes_and_services_share_is_told_once_on_the_screen(read):
+    screen = read("trio9102", 15, view="text")
+    text = " ".join(screen.split())
+    assert len(screen.splitlines()) <= 25
+    assert "are down because node-health-strategy treats doha, kyiv and lima as unhealthy" in text
+    assert "Impact shop and books went down" in text
+    assert "doha, kyiv and lima have #health-backup=yellow" in text
+    assert "node-health-strategy" in text.partition("Trigger")[2].partition("Cause")[0]
+
+
+def test_what_may_move_a_running_service_is_a_step_of_its_own(read):
+    assert len(read("trio9102", 16, view="text").splitlines()) <= 25
+    later = read("trio9102", 16).partition("2. After the repair, remove the constraint")[2]
+    assert later.index("resource clear shop") < later.index("resource cleanup shop-web")
+
+
+def test_the_screen_names_a_fencing_before_what_led_to_it(read):
+    assert re.search(r"Failure  \w+ was fenced", read("trio9102", 8, view="text"))

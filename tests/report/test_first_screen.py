@@ -5,6 +5,7 @@ import re
 import pytest
 
 from pcmklog.report import render
+from pcmklog.report.postmortem.types import make_entry
 from pcmklog.report.quotations import describe_command_zone, format_message
 from tests.support.paths import SAMPLES
 from tests.support.reports import render_details, sample_report
@@ -78,3 +79,21 @@ def test_a_line_is_quoted_without_its_timestamp(line, shown):
 def test_a_command_in_another_zone_says_so(zone, program, is_marked):
     report = {"nodes": [{"clock": {"timezone": zone}}]}
     assert bool(describe_command_zone(report, [f"{program} --since '2026-01-02 03:04:00'"])) == is_marked
+
+
+def test_a_second_step_without_room_is_not_skipped_for_a_third():
+    report = sample_report(MASKED)
+    report["postmortem"]["incidents"][0] |= {"now": ["Wait.", "Repair it.\n" * 20], "fix": ["Clean up."]}
+    screen = render(report, "text")
+    assert len(screen.splitlines()) <= 25
+    assert screen.endswith("1. Wait.\nThe report has 2 more steps, and more details.\n")
+
+
+@pytest.mark.parametrize("is_separate", [False, True])
+def test_the_rest_of_a_long_cause_is_announced_but_a_second_fault_is_told(is_separate):
+    report = sample_report(MASKED)
+    more = make_entry("It is long. " * 120) | {"grade": "cause", "is_separate": is_separate}
+    report["postmortem"]["incidents"][0]["cause"].append(more)
+    screen = render(report, "text")
+    assert ("It is long." in screen) == is_separate == (len(screen.splitlines()) > 25)
+    assert screen.endswith("the rest of the cause.\n") != is_separate

@@ -376,7 +376,7 @@ def test_a_fault_without_a_trace_is_counted_apart(trial, seconds):
     ("text", "second", "alibi"),
     [
         ("ops ran: /usr/bin/systemctl stop cron", 100, "a decoy"),
-        ("Ansible began a task with the module systemd: name=cron", 100, "a decoy"),
+        ('Ansible called the module "systemd": name=cron', 100, "a decoy"),
         ("the file /etc/crontab was changed", 100, "a decoy"),
         ("ops ran: nginx -s reload", 185, "the repair"),
         ("in the history of root: iptables -F", None, "the old history"),

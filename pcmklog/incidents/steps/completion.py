@@ -36,9 +36,7 @@ POWER_ON = f"If <node> is off, power it on. {START_IF_AWAY}"
 AFTER_FENCING = f"Wait until <node> has been fenced. If it is still off then, power it on. {START_IF_AWAY}"
 RETURN = "Once the work on <node> is finished and it is powered on, start the cluster there:\n@start-cluster"
 VERIFY = "[reads] Check that all nodes are online and all services are running:\n@show-status"
-START_PACEMAKER = (
-    "Start Pacemaker on <node>, once the repair or the planned work on that node is finished:\n@start-pacemaker"
-)
+START_PACEMAKER = "When all work on <node> is finished, start Pacemaker there:\n@start-pacemaker"
 LACKS_VOTE = ("qnetd-unreachable", "qdevice-ended")  # variants; they are errors if they last
 QDEVICE_STARTS = (("start-qnetd",), ("start-qdevice",))
 MAX_STARTED_NODES = 8

@@ -58,8 +58,8 @@ CLEAR_MOVE = (
     "remove it once everything works:\n@clear-moves resource=<moved>"
 )
 CLEAR_MOVE_FIRST = (
-    "Next, remove the constraint <constraint>, which the manual move of <moved> left behind; "
-    "otherwise clearing the failure repeats that move:\n@clear-moves resource=<moved>"
+    "After the repair, remove the constraint <constraint>, or clearing the failure will repeat "
+    "the manual move of <moved>:\n@clear-moves resource=<moved>"
 )
 DATA_GUARD = "error:data guard"
 MOVE_S = 600.0  # from a move to the operation that fails
@@ -73,6 +73,7 @@ def apply_remedy(store: Store, report: IncidentReport, remedy: Remedy) -> Iterat
     finding, steps, values = remedy.failure or report.root, [remedy.step], dict(remedy.values)
     restores = remedy.restores and not is_restored(store, report)
     left = _find_leftover(store, finding) if remedy.failure else None
+    afterwards: list[str] = []
     if remedy.failure is not None:
         if not remedy.is_specific and not only_runs(find_first_safe_step(finding.steps), SYSTEM_LOG):
             return  # the rule's advice says more
@@ -91,23 +92,33 @@ def apply_remedy(store: Store, report: IncidentReport, remedy: Remedy) -> Iterat
             steps += advise_recovery(store, blocked) if remedy.is_proven else ()
             restores |= len(steps) > 1
             if left and len(steps) > 1 and (steps[-1] == ALLOW or not any(map(is_lasting, report.incident.outages))):
-                steps.insert(-1, CLEAR_MOVE_FIRST)  # else the cleanup would move the service
+                afterwards = [CLEAR_MOVE_FIRST, steps.pop()]  # else the cleanup would move the service
                 values, left = values | {"constraint": left.id, "moved": left.resource}, None
         elif finding.node and _needs_start(report, finding) and "@restart-" not in remedy.step:
-            is_loaded = values.get("path", "").startswith(COROSYNC_FILES) and has_pacemaker_started(
-                store, finding.node, finding.at
-            )
-            is_hung = any(is_broken(one) and one.name == finding.node for one in report.state)
-            steps.append(RESTART_CLUSTER if is_loaded else get_step("restart-pacemaker") if is_hung else START_CLUSTER)
+            steps.append(_choose_start(store, report, finding, values.get("path", "")))
     if remedy.look and is_being_reset(report, values.get("place")):
         steps[:1] = AFTER_RESET.format(look=remedy.look), continue_sentence("Otherwise,", steps[0])
     signs = *remedy.signs, *_list_error_signs(report, finding)
-    if step := render_step(store, finding, "\n".join(steps), values, signs):
+    parts = [steps, afterwards] if afterwards and DATA_GUARD not in signs else [steps + afterwards]
+    for part in parts:
+        if (step := render_step(store, finding, "\n".join(part), values, signs)) is None:
+            break
         nodes = remedy.values.get("node") or finding.node, *finding.nodes * bool(remedy.failure)
         yield Action(step, nodes, restores, guards_data=DATA_GUARD in signs and finding.operation == "start")
-    if left:
-        step = render_step(store, finding, CLEAR_MOVE, {"constraint": left.id, "moved": left.resource})
-        yield from [Action(step, restores=False)] if step else ()
+    yield from _advise_clearing(store, finding, left)
+
+
+def _advise_clearing(store: Store, failure: Finding, left: Location | None) -> Iterator[Action]:
+    if left and (step := render_step(store, failure, CLEAR_MOVE, {"constraint": left.id, "moved": left.resource})):
+        yield Action(step, restores=False)
+
+
+def _choose_start(store: Store, report: IncidentReport, failure: Finding, path: str) -> str:
+    """Return the start or restart that brings the node of a failure back after the repair of a file."""
+    if path.startswith(COROSYNC_FILES) and has_pacemaker_started(store, failure.node or "", failure.at):
+        return RESTART_CLUSTER
+    is_hung = any(is_broken(one) and one.name == failure.node for one in report.state)
+    return get_step("restart-pacemaker") if is_hung else START_CLUSTER
 
 
 def _list_error_signs(report: IncidentReport, finding: Finding) -> Iterator[str]:

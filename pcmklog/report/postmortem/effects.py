@@ -16,7 +16,13 @@ from pcmklog.incidents.claims.observed import (
 )
 from pcmklog.incidents.downtime import is_lasting
 from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.incidents.outage_sentences import describe_harm, describe_outage_briefly, describe_parts, explain_range
+from pcmklog.incidents.outage_sentences import (
+    describe_harm,
+    describe_outage_briefly,
+    describe_parts,
+    explain_range,
+    group_alike,
+)
 from pcmklog.incidents.sentences import (
     describe_claim,
     describe_end_states,
@@ -25,7 +31,6 @@ from pcmklog.report import wording
 from pcmklog.report.postmortem.types import Entry, make_entry
 from pcmklog.rules.advice.table import load_commands
 from pcmklog.rules.engine.causes import load_graph
-from pcmklog.state.nodes.absences import Absence
 from pcmklog.state.resources.tables import Outage
 from pcmklog.store import Row
 from pcmklog.words import clock, listing
@@ -46,6 +51,7 @@ def write_impact(report: IncidentReport) -> list[Entry]:
     is_in_headline = bool(describe_harm(report.outages, report.state))
     is_paused = any(one.code in load_graph().pauses for one in report.findings)
     main = {*map(id, report.main_outages)}
+    shared = {} if report.takeovers else _share_sentences(report.main_outages[:MAX_OUTAGES])
     for claim in sorted(report.outages, key=lambda claim: id(claim) not in main):
         parts = describe_parts(claim.outage) if claim in firsts else ""
         lead = EARLIER * claim.is_earlier if id(claim) in main else LATER
@@ -54,7 +60,10 @@ def write_impact(report: IncidentReport) -> list[Entry]:
         full = " ".join(filter(None, (lead + describe_claim(claim), parts, *data)))
         brief = " ".join((lead + describe_outage_briefly(claim), *data))
         whole = f"{brief} {explain_range(claim.outage) if claim in firsts and not is_paused else ''}".strip()
-        words: Entry = make_entry(full, basis=claim.basis) | {"for_customer": whole, "brief": brief}
+        words: Entry = make_entry(full, basis=claim.basis) | {
+            "for_customer": whole,
+            "brief": shared.get(id(claim), brief),
+        }
         is_told = is_in_headline or not is_lasting(claim.outage)
         outages.append(words | {"is_minor": True} if outages and is_told and not data else words)
     entries = _limit(outages, MAX_OUTAGES, "outage")
@@ -69,6 +78,14 @@ def write_impact(report: IncidentReport) -> list[Entry]:
     elif outages and (lack := _describe_absences(report)):
         entries[-1]["for_customer"] = f"{entries[-1].get('for_customer', entries[-1]['text'])} {lack}"
     return entries
+
+
+def _share_sentences(outages: Sequence[ServiceDown]) -> dict[int, str]:
+    """Return the brief words of each outage by its `id`: the first of those that are alike speaks for all."""
+    words = dict.fromkeys(map(id, outages), "")
+    for first, *others in group_alike(outages):
+        words[id(first)] = (EARLIER if first.is_earlier else "") + describe_outage_briefly(first, *others)
+    return words
 
 
 def _describe_lost_redundancy(report: IncidentReport) -> str:
@@ -95,17 +112,12 @@ def _describe_absences(report: IncidentReport) -> str:
         if one.fenced and not one.rejoined
     )
     finished = (
-        f"{one.node} was {'fenced, and was ' * bool(one.fenced)}out of the cluster from {clock(_date_leave(one))} to "
+        f"{one.node} was {'fenced, and was ' * bool(one.fenced)}out of the cluster from {clock(one.noticed)} to "
         f"{clock(one.rejoined)}{BY_HAND * (one.node in by_hand)}."
         for one in over
     )
     idle = [LOST_REDUNDANCY.format(nodes=listing(sorted({one.node for one in bare})))] if bare else []
     return " ".join([*idle, *lasting, *finished][:MAX_OUTAGES])
-
-
-def _date_leave(absence: Absence) -> float:
-    """Return when the cluster gave a node up; its own last line may be much older."""
-    return min(filter(None, (absence.lost, absence.fenced)), default=absence.left)
 
 
 def _list_nodes_out(states: Sequence[EndState]) -> list[str]:

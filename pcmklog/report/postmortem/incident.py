@@ -40,7 +40,7 @@ from pcmklog.report.postmortem.numbers import describe_numbers
 from pcmklog.report.postmortem.types import Entry, Incident, make_entry
 from pcmklog.rules.advice.next_step import find_first_safe_step
 from pcmklog.state.resources.blocked import REPORTING_VARIANTS
-from pcmklog.words import day, format_iso, local
+from pcmklog.words import day, format_iso, listing, local
 
 MAX_RELATED = 6
 MAX_SUSPECTS, SUSPECT_ROLES = 3, ("cause", "candidate", "before", "clue")
@@ -63,6 +63,7 @@ def _write_parts(report: IncidentReport, number: int, local_time: str | None, *,
     explained = describe_harm_and_cause(report)
     title = explained or f"{describe_harm(report.outages, report.state)} {event}".lstrip()
     cause = [*_write_causes(report, report.cause, is_nearby=False)]
+    _merge_barriers(report.cause, cause)
     is_diagnosed = report.diagnosis is not None and report.diagnosis.select("cause")
     has_lines = any(entry["lines"] for entry in cause if entry["finding"]) or (cause and is_diagnosed)
     proof = _make_entry(report, headline, Sentence(""), has_line=not has_lines)
@@ -236,9 +237,25 @@ def _write_causes(report: IncidentReport, claims: Sequence[AnyClaim], *, is_near
             entry["for_customer"] = entry["brief"] = introduce_claim(plain, lead=lead).text
         elif lead:
             entry["for_customer"] = entry["brief"] = introduce_claim(claim, lead=lead).text
+        if lead:
+            entry["is_separate"] = True
         if claim in repeated:
             entry["brief"] = ""
         yield entry if sentence.text else entry | {"at": None}
+
+
+def _merge_barriers(claims: Sequence[AnyClaim], entries: Sequence[Entry]) -> None:
+    """Tell a state that nodes share in one brief sentence; of the commands that set it, one is enough for a screen."""
+    alike: dict[str, list[tuple[str, Entry]]] = {}
+    for claim, entry in zip(claims, entries, strict=True):
+        if isinstance(claim, NoPlace) and claim.reason.of_nodes and (claim.role, claim.effect) == ("cause", "blocked"):
+            alike.setdefault(claim.reason.of_nodes, []).append((claim.reason.node or "", entry))
+    for words, shared in (one for one in alike.items() if len(one[1]) > 1):
+        for at, (_, entry) in enumerate(shared):
+            entry["brief"] = "" if at else f"{listing(node for node, _ in shared)} {words}."
+        acts = [own for one, own in zip(claims, entries, strict=True) if isinstance(one, ACTS) and one.role == "before"]
+        for entry in acts[1:]:
+            entry["brief"] = ""
 
 
 def _repeats_headline(claim: AnyClaim, because: str, commands: Collection[object]) -> bool:

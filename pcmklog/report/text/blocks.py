@@ -10,7 +10,7 @@ from typing import NamedTuple
 from pcmklog.database.rows import group_rows
 from pcmklog.report import wording
 
-ALWAYS, FIRST, SECOND, THIRD, FOURTH, LAST = range(6)
+ALWAYS, ESSENTIAL, FIRST, SECOND, THIRD, FOURTH, LAST = range(7)
 """The ranks of blocks: the order in which they get room."""
 
 CODE = "code"  # the style that keeps tabs
@@ -44,6 +44,7 @@ class LineBlock:
     leader: LineBlock | None = None
     is_step: bool = False
     is_request: bool = False  # for what is still needed
+    is_cause: bool = False
 
 
 def choose_blocks(blocks: Sequence[LineBlock], room: int, *, steps_first: bool = False) -> list[LineBlock]:

@@ -11,6 +11,8 @@ UNBROKEN = re.compile(rf"(?:(?:--[\w-]+|-\w|[>|]+) (?![-|>]))?{WORD}")
 
 def wrap_shell_command(command: str, width: int, indent: str = "    ") -> list[str]:
     """Break a command into lines with backslashes, never inside quotes or a placeholder, or before a value."""
+    if len(indent + command) <= width:
+        return [indent + command]
     lines: list[str] = []
     words = UNBROKEN.findall(command)
     if " ".join(words) != command:  # more than plain words with single blanks between them

@@ -10,7 +10,18 @@ from pcmklog.report import facts
 from pcmklog.report.facts import Row
 from pcmklog.report.postmortem.types import Entry, Incident, Part, has_code, is_concluded, name_basis, select_entries
 from pcmklog.report.quotations import format_message, format_quote
-from pcmklog.report.text.blocks import ALWAYS, FIRST, FOURTH, LAST, SECOND, THIRD, Line, LineBlock, StyledText
+from pcmklog.report.text.blocks import (
+    ALWAYS,
+    ESSENTIAL,
+    FIRST,
+    FOURTH,
+    LAST,
+    SECOND,
+    THIRD,
+    Line,
+    LineBlock,
+    StyledText,
+)
 from pcmklog.report.text.paragraphs import INDENT, ParagraphWriter
 
 LABEL_WIDTH, MIN_WIDTH_FOR_COLUMNS = 9, 40
@@ -79,6 +90,12 @@ class IncidentWriter:
         is_alone = not self.out.report["postmortem"]["overview"]
         return part == "failure" and (bool(first["quote"] and is_alone) or not self.has_cause)
 
+    def _is_leading_fencing(self, failure: Entry) -> bool:
+        """Return whether a failure is a fencing that comes first: the cause has told what led to it."""
+        is_fencing = facts.is_fencing(self.out.by_id.get(failure["finding"], {}))
+        has_quote = any(one["quote"] for one in self.incident["failure"])  # it may be the only proof
+        return is_fencing and self.has_cause and not (self.details or has_quote)
+
     def _select(self, part: Part) -> list[Entry]:
         """Return the entries of a part in their words for this screen."""
         entries = select_entries(self.incident, part)
@@ -87,7 +104,7 @@ class IncidentWriter:
                 return []
             entries = [one | {"text": one.get("brief", one["text"])} for one in entries if one.get("brief") != ""]
         if part == "failure":
-            return sorted(entries, key=lambda one: one["at"] or "")
+            return sorted(entries, key=lambda one: (not self._is_leading_fencing(one), one["at"] or ""))
         if part in ("state", "ruled_out") and entries and not any(map(has_code, entries)):  # one paragraph
             return [entries[0] | {"text": " ".join(entry["text"] for entry in entries)}]
         return entries
@@ -103,20 +120,27 @@ class IncidentWriter:
             if entry.get("is_minor"):
                 own += min(at, 2)
             is_core = (part == "cause" and at < (main if quoted else 1)) or (part == "impact" and not at)
-            is_core |= part == "failure" and not at and self.is_failure_proof
-            if (is_core or part == "cause") and self.is_first and not self.details:
-                own = ALWAYS
+            if self.is_first and not self.details:
+                own = ALWAYS if is_core else self._raise_rank(part, entry, at, own)
             leader = self.title if is_core and part == "cause" and self.position == "later" else None
             lines = self._write_entry("" if at else label, entry)
             is_proof = part == "cause" or not self.has_cause or self.details
             if entry is quoted and is_proof and (entry["text"] or entry["quote"]):
                 lines += self._write_source(entry["lines"][0], is_inferred=is_inferred and not entry["quote"])
-            yield (block := LineBlock(own, lines, before, leader))
+            yield (block := LineBlock(own, lines, before, leader, is_cause=part == "cause" and own == ESSENTIAL))
             if part != "impact" or not at:  # a risk does not wait for all outages
                 before = block
             if self.is_first and part in QUOTING and entry["finding"] and entry["text"] and is_proof:
                 later = FOURTH if quoted or at else SECOND
                 yield from (LineBlock(later, self._write_proof(line, "Proof"), block) for line in entry["lines"])
+
+    def _raise_rank(self, part: Part, entry: Entry, at: int, rank: int) -> int:
+        """Return the rank of an entry of the first incident: the rest of its cause and its proof come first."""
+        if part == "cause":
+            return ALWAYS if is_concluded(self.incident) or entry.get("is_separate") else ESSENTIAL
+        if part == "failure" and not at and self.is_failure_proof:
+            return ESSENTIAL if entry["quote"] else FIRST
+        return FIRST if part == "failure" and self._is_leading_fencing(entry) else rank
 
     def _write_suspects(self, entries: Sequence[Entry], rank: int) -> Iterator[LineBlock]:
         before = self.title
@@ -159,8 +183,9 @@ class IncidentWriter:
                 else:
                     rank = FOURTH if not self.is_first else FIRST if at < urgent else SECOND
                     if at == 1 and rank == FIRST and self.has_cause and not self.details:  # often the repair
-                        rank = ALWAYS
+                        rank = ESSENTIAL
                     before = LineBlock(rank, lines, before, is_step=True)
+                    first = before if rank == ESSENTIAL else first
                 yield before
 
     def _write_prevention(self) -> Iterator[LineBlock]:

@@ -17,8 +17,8 @@ continues, but the next failure may separate the nodes.
    port. Check which links are down:
    @show-links on=each
 2. [reads] Check the interface that has the address of that link, and its cable, switch port and bond:
-   @show-interface-counters
-   @show-interface
+   @show-interface-counters on=each
+   @show-interface on=each
 3. [changes] If the MTU is the problem, set the same one on all nodes and switches, and test it (1472 for an MTU of
    1500):
    @test-mtu

@@ -65,7 +65,7 @@ def _check_node(cib: Cib, status: Status, state: NodeState) -> Iterator[Reason]:
         text = f"{name} is in standby because {state.standby_after} failed there with on-fail=standby"
         yield Reason("standby", "", name, (), text, subject=state.standby_after)
     elif state.is_standby:
-        yield Reason("standby", "", name, attributes.ids("standby"), f"{name} is in standby")
+        yield Reason("standby", "", name, attributes.ids("standby"), f"{name} is in standby", of_nodes="are in standby")
     if state.is_in_maintenance:
         yield Reason("maintenance", "", name, attributes.ids("maintenance"), f"{name} is in maintenance")
 
@@ -107,10 +107,10 @@ def check_health(cib: Cib, node: str) -> Iterator[tuple[Reason, int]]:
     total = sum(scores.values()) + (properties.number("node-health-base") if strategy == "progressive" else 0)
     total = -INFINITY if -INFINITY in scores.values() else total
     if strategy != "none" and total < 0 and (bad := [each for each, score in scores.items() if score < 0]):
-        text = f"{node} has {listing(f'{each.name}={each.value}' for each in bad)}"
+        text = listing(f"{each.name}={each.value}" for each in bad)
         text += f", and node-health-strategy is {strategy}"
         ids, names = tuple(each.id for each in bad), tuple(each.name for each in bad)
-        yield Reason("health", "", node, ids, text, attributes=names), total
+        yield Reason("health", "", node, ids, f"{node} has {text}", attributes=names, of_nodes=f"have {text}"), total
 
 
 def blame_location(cib: Cib, resource: Resource, location: Location, node: str) -> Reason:

@@ -79,7 +79,9 @@ def test_a_request_to_ansible_is_no_cause_unless_the_error_fits_its_value(tmp_pa
 
 @pytest.mark.parametrize(("arguments", "error"), [("state=absent", MISSING), ("owner=root mode=0700", DENIED)])
 def test_a_request_to_ansible_is_told_as_one(tmp_path, arguments, error):
-    assert "Ansible began a task" in " ".join(fail(tmp_path, ask_ansible(arguments), error=error).said("cause"))
+    assert 'Ansible called the module "file"' in " ".join(
+        fail(tmp_path, ask_ansible(arguments), error=error).said("cause")
+    )
 
 
 def test_a_harmless_request_to_ansible_does_not_hide_a_denial(tmp_path):

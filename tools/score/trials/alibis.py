@@ -8,7 +8,7 @@ from tools.score.trials.record import Record
 from tools.score.trials.statements import Statement
 
 COMMAND = re.compile(r"(?:(?<!still) ran|began a task with the command|[Ii]n the history of \S+): (.+)")
-TASK = re.compile(r"(?:applied|began a task with the module) \S+:")
+TASK = re.compile(r"(?:applied|called the module) \S+:")
 CHANGE = re.compile(r"\b(?:changed|edited|added|written|replaced)\b")
 NEAR_S = 1.5  # a history and a file have whole seconds
 

@@ -76,6 +76,7 @@ if TYPE_CHECKING:
     from pcmklog.parsers.cib.model import Cib
     from pcmklog.state.placement.explain import Reason
 
+HEALTH_STRATEGY = (f"{PROPERTY_SET}-node-health-strategy",)  # its id in the CIB
 MAX_BLOCKAGES, MAX_ROOTS, MAX_LINKS, MAX_NODES = 2, 3, 2, 3
 REVERSIBLE = ("standby",)  # a blocker that was set on purpose, and may be taken back at no risk
 OF_ALL_NODES = ("health", "utilization")  # blockers that one step lifts on several nodes
@@ -141,7 +142,8 @@ def _explain_blockage(case: Case, blockage: Blockage, *, has_older_cause: bool) 
     links = [reason for reason in blockage.chain if reason.after][-MAX_LINKS:] if causes else []
     role: Role = "trigger" if has_older_cause and recent and not older else "cause"
     claims: list[AnyClaim] = [_cite_reason(store, blockage, reason, role) for reason in (*causes, *links)]
-    claims += () if any(_was_dormant(store, blockage, one) for one in causes) else _trace_attribute(case, blockage)
+    is_new_strategy = any(_was_dormant(store, blockage, one) for one in causes)
+    claims += () if is_new_strategy else _trace_attribute(case, blockage)
     for reason in [reason for reason in blockage.later if reason.kind not in NODE_GONE][:1]:
         support = cite("inferred", locate_reason(store, blockage, reason))
         claims.append(NoPlace(role="worse", reason=reason, effect="blocked later", **support))
@@ -152,7 +154,8 @@ def _explain_blockage(case: Case, blockage: Blockage, *, has_older_cause: bool) 
     if pings.claims:  # the rule worked as it was meant to
         return Link((*claims, *pings.claims), pings.questions, pings.remedies)
     by_hand = (reason for reason in roots if reason.kind != "no-promotion-score")
-    origins = (
+    origins = [WhoSet(HEALTH_STRATEGY, blockage.at, blockage.at)] if is_new_strategy else []
+    origins += (
         WhoSet(reason.ids, blockage.at, None if _was_dormant(store, blockage, reason) else blockage.at)
         for reason in by_hand
         if reason in (*causes, *recent)
@@ -169,9 +172,9 @@ def _explain_blockage(case: Case, blockage: Blockage, *, has_older_cause: bool) 
     failed = _follow_failures(case, blockage, causes)
     lifts = _lift_reasons(case, blockage, causes, triggers, older)
     lack = trace_lacking_attribute(store, cib, blockage, causes) if cib else Link()
-    is_new = blockage.is_present and any(_was_dormant(store, blockage, one) for one in causes)
+    undo = [make_remedy("undo-health-strategy", "health")] if is_new_strategy and blockage.is_present else []
     remedies = (
-        *[make_remedy("undo-health-strategy", "health")] * is_new,
+        *undo,
         *failed.remedies,
         *lifts,
         *loosen,
@@ -278,8 +281,7 @@ def _date_reason(store: Store, blockage: Blockage, reason: Reason) -> float | No
 
 def _was_dormant(store: Store, blockage: Blockage, reason: Reason) -> bool:
     """Return whether a health attribute did nothing until the strategy was changed; then it is no trigger."""
-    ids = (f"{PROPERTY_SET}-node-health-strategy",)
-    change = find_origin(store, ids, blockage.at) if reason.kind == "health" else None
+    change = find_origin(store, HEALTH_STRATEGY, blockage.at) if reason.kind == "health" else None
     return change is not None and abs((blockage.at or inf) - change.ts) <= SETTLE_S
 
 

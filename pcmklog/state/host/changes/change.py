@@ -43,8 +43,8 @@ class HostChange:
         """Return what was done, as a clause without its subject."""
         if self.command:
             return f"{choose_run_verb(self.tool)}: {self.command}"
-        verb = "began a task with the module" if self.tool in LOGS_REQUESTS else "applied"
-        return f"{verb} {self.action}: {self.detail or ' '.join(self.targets)}"
+        act = f'called the module "{self.action}"' if self.tool in LOGS_REQUESTS else f"applied {self.action}"
+        return f"{act}: {self.detail or ' '.join(self.targets)}"
 
 
 def choose_run_verb(tool: str) -> str:
