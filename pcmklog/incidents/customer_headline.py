@@ -44,8 +44,8 @@ def describe_for_customer(report: IncidentReport, title: str) -> str:
     if len(clauses) > 1:
         return f"{harm or title} There were separate causes. {' '.join(clauses)}"
     if harm and (barriers := list_node_barriers(report)) and not name_main_cause(report):
-        because = f"no node was left to run on: {'; '.join(one.text for one in barriers)}"
-        return f"{_describe_occasion(report)} {describe_harm(report.outages, report.state, because)}".lstrip()
+        closed = f"no node was left to run on: {'; '.join(one.text for one in barriers)}"
+        return f"{_describe_occasion(report)} {describe_harm(report.outages, report.state, closed)}".lstrip()
     is_deeper = any(
         isinstance(one, RuleStates | concluded.Conclusion) and not isinstance(one, CHANGES)
         for one in report.select_graded("cause")

@@ -89,11 +89,21 @@ def test_a_second_step_without_room_is_not_skipped_for_a_third():
     assert screen.endswith("1. Wait.\nThe report has 2 more steps, and more details.\n")
 
 
-@pytest.mark.parametrize("is_separate", [False, True])
-def test_the_rest_of_a_long_cause_is_announced_but_a_second_fault_is_told(is_separate):
+@pytest.mark.parametrize("is_minor", [False, True])
+def test_a_long_cause_is_not_cut_but_a_line_whose_meaning_is_told_gives_way(is_minor):
     report = sample_report(MASKED)
-    more = make_entry("It is long. " * 120) | {"grade": "cause", "is_separate": is_separate}
-    report["postmortem"]["incidents"][0]["cause"].append(more)
+    more = make_entry("It is long. " * 120) | {"is_minor": is_minor}, make_entry("The root.")
+    report["postmortem"]["incidents"][0]["cause"] += [one | {"grade": "cause"} for one in more]
     screen = render(report, "text")
-    assert ("It is long." in screen) == is_separate == (len(screen.splitlines()) > 25)
-    assert screen.endswith("the rest of the cause.\n") != is_separate
+    assert ("It is long." not in screen) == is_minor == (len(screen.splitlines()) <= 25)
+    assert "The root." in screen
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("case", "words"),
+    [("network/icmp_dropped", "bans intra from"), ("placement/attribute_until_reboot", "this can move every resource")],
+)
+def test_a_rule_for_several_nodes_and_a_caution_are_told_once(case, words):
+    screen = render(sample_report(next((SAMPLES / "lab" / case).glob("*-logs.tar.xz"))), "text")
+    assert (" ".join(screen.split()).count(words), len(screen.splitlines()) <= 25) == (1, True)

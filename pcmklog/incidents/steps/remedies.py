@@ -52,7 +52,7 @@ START_CLUSTER = "If the cluster is not running on <node>, start it:\n@start-clus
 RESTART_CLUSTER = "Then restart the cluster on <node>, so that Corosync reads the file again:\n@restart-cluster"
 COROSYNC_FILES = "/etc/corosync/"
 CLEAN_UP = "Then clear the failure, so that the cluster tries again:\n@clean-up"
-ALLOW = "Then clear the failure, so that <node> may run the resource again:\n@clean-up-on-node"
+ALLOW = "Then clear the failure, so that <node> can take over again:\n@clean-up-on-node"
 CLEAR_MOVE = (
     "The move of <moved> left the constraint <constraint> in place; "
     "remove it once everything works:\n@clear-moves resource=<moved>"

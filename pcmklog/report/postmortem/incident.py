@@ -12,11 +12,12 @@ from pcmklog.incidents.claims.observed import (
     Found,
     HostRecorded,
     NoPlace,
+    ProgramLogged,
     RuleStates,
 )
 from pcmklog.incidents.conclusions import describe_grounds, describe_mechanism, describe_reactions
 from pcmklog.incidents.customer_headline import describe_for_customer, name_open_failures
-from pcmklog.incidents.grades import ACTS
+from pcmklog.incidents.grades import ACTS, is_meaning_of_line
 from pcmklog.incidents.headline import (
     describe_harm_and_cause,
     list_separate_changes,
@@ -47,6 +48,7 @@ MAX_SUSPECTS, SUSPECT_ROLES = 3, ("cause", "candidate", "before", "clue")
 DOUBTS = ("typed then", "undated", "only")  # grounds that say how well a cause is known
 LINKING_PARTS = ("agent", "parameter", "folder", "runtime", "configured", "storage", "firewall", "login rules")
 """Parts that say why a changed thing matters, which its name does not show."""
+SET_BY_NODE = ("standby", "health")  # reasons that take one command for each node
 OPEN_TRIGGER = "The reason for that is not known."
 OPEN_FAILURE = "It is not established why {failures}; that may be a separate fault."
 
@@ -218,6 +220,7 @@ def _write_causes(report: IncidentReport, claims: Sequence[AnyClaim], *, is_near
     commands = {claim.evidence for claim in claims if isinstance(claim, ACTS)}
     concluded = {claim.evidence: claim for claim in claims if isinstance(claim, EffectStands)}
     repeated = [claim for claim in claims if because and _repeats_headline(claim, because, commands)]
+    meant = {claim.evidence for claim in claims if claim.role == "cause" and is_meaning_of_line(claim)}
     changes = list_separate_changes(report)
     for claim, sentence in zip(claims, sentences, strict=True):
         is_quoted = isinstance(claim, Conclusion) and claim.evidence in commands  # the command has its line
@@ -237,8 +240,8 @@ def _write_causes(report: IncidentReport, claims: Sequence[AnyClaim], *, is_near
             entry["for_customer"] = entry["brief"] = introduce_claim(plain, lead=lead).text
         elif lead:
             entry["for_customer"] = entry["brief"] = introduce_claim(claim, lead=lead).text
-        if lead:
-            entry["is_separate"] = True
+        if isinstance(claim, ProgramLogged) and claim.evidence in meant:
+            entry["is_minor"] = True
         if claim in repeated:
             entry["brief"] = ""
         yield entry if sentence.text else entry | {"at": None}
@@ -246,15 +249,18 @@ def _write_causes(report: IncidentReport, claims: Sequence[AnyClaim], *, is_near
 
 def _merge_barriers(claims: Sequence[AnyClaim], entries: Sequence[Entry]) -> None:
     """Tell a state that nodes share in one brief sentence; of the commands that set it, one is enough for a screen."""
-    alike: dict[str, list[tuple[str, Entry]]] = {}
+    alike: dict[tuple[str, ...], list[tuple[str, Entry]]] = {}
     for claim, entry in zip(claims, entries, strict=True):
         if isinstance(claim, NoPlace) and claim.reason.of_nodes and (claim.role, claim.effect) == ("cause", "blocked"):
             alike.setdefault(claim.reason.of_nodes, []).append((claim.reason.node or "", entry))
+    is_by_node = all(
+        one.reason.kind in SET_BY_NODE for one in claims if isinstance(one, NoPlace) and one.reason.of_nodes
+    )
     for words, shared in (one for one in alike.items() if len(one[1]) > 1):
         for at, (_, entry) in enumerate(shared):
-            entry["brief"] = "" if at else f"{listing(node for node, _ in shared)} {words}."
+            entry["brief"] = "" if at else f"{listing(node for node, _ in shared).join(words)}."
         acts = [own for one, own in zip(claims, entries, strict=True) if isinstance(one, ACTS) and one.role == "before"]
-        for entry in acts[1:]:
+        for entry in acts[1:] if is_by_node and len(acts) == len(shared) else ():
             entry["brief"] = ""
 
 

@@ -44,7 +44,6 @@ class LineBlock:
     leader: LineBlock | None = None
     is_step: bool = False
     is_request: bool = False  # for what is still needed
-    is_cause: bool = False
 
 
 def choose_blocks(blocks: Sequence[LineBlock], room: int, *, steps_first: bool = False) -> list[LineBlock]:

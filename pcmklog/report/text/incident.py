@@ -127,17 +127,17 @@ class IncidentWriter:
             is_proof = part == "cause" or not self.has_cause or self.details
             if entry is quoted and is_proof and (entry["text"] or entry["quote"]):
                 lines += self._write_source(entry["lines"][0], is_inferred=is_inferred and not entry["quote"])
-            yield (block := LineBlock(own, lines, before, leader, is_cause=part == "cause" and own == ESSENTIAL))
-            if part != "impact" or not at:  # a risk does not wait for all outages
+            yield (block := LineBlock(own, lines, before, leader))
+            if not at or not (part == "impact" or entry.get("is_minor")):  # nothing waits for a minor entry
                 before = block
             if self.is_first and part in QUOTING and entry["finding"] and entry["text"] and is_proof:
                 later = FOURTH if quoted or at else SECOND
                 yield from (LineBlock(later, self._write_proof(line, "Proof"), block) for line in entry["lines"])
 
     def _raise_rank(self, part: Part, entry: Entry, at: int, rank: int) -> int:
-        """Return the rank of an entry of the first incident: the rest of its cause and its proof come first."""
+        """Return the rank of an entry of the first incident: its cause is never cut, and its proof comes next."""
         if part == "cause":
-            return ALWAYS if is_concluded(self.incident) or entry.get("is_separate") else ESSENTIAL
+            return ESSENTIAL if entry.get("is_minor") else ALWAYS
         if part == "failure" and not at and self.is_failure_proof:
             return ESSENTIAL if entry["quote"] else FIRST
         return FIRST if part == "failure" and self._is_leading_fencing(entry) else rank

@@ -50,7 +50,6 @@ MAX_NODE_NAME = 24  # cells to which the names of nodes are padded
 MAX_TOLD = 4
 LEFT_OUT = "The report has more details."
 REQUEST_LEFT_OUT = "The report has the command that collects what is still needed."
-CAUSE_LEFT_OUT = "The report has the rest of the cause."
 ALL_WELL = "If a service failed anyway, see `pcmklog evidence`. The report has more details."
 PRODUCTS, APART = ("corosync", "cman", "pacemaker"), 0.05
 
@@ -58,7 +57,7 @@ PRODUCTS, APART = ("corosync", "cman", "pacemaker"), 0.05
 def render(report: Report, colour: bool = False, width: int = WIDTH, *, details: bool = False) -> str:  # noqa: FBT001, FBT002 - the views' common face
     """Return the summary in lines of `width` cells, but for long commands; ANSI sequences only with `colour`.
 
-    A single fault has at most 25 lines, unless its impact, first cause with proof and first step need more.
+    A single fault has at most 25 lines, unless its impact, cause and first step alone need more.
     `details` is for readers without the page: they also get related events, the prevention and what was not covered.
     """
     screen = _Screen(report, max(width, NARROWEST), details=details)
@@ -102,10 +101,8 @@ def _shorten(screen: _Screen, blocks: Sequence[LineBlock]) -> list[LineBlock]:
             chosen = other
         else:
             end = REQUEST_LEFT_OUT
-    more = "the command that collects data" if end == REQUEST_LEFT_OUT else "more details"
-    if any(block.is_cause and block not in chosen for block in blocks):
-        more, end = "the rest of the cause", CAUSE_LEFT_OUT
     if steps := sum(block.is_step and block not in chosen for block in blocks):
+        more = "the command that collects data" if end == REQUEST_LEFT_OUT else "more details"
         end = f"The report has {wording.format_count(steps, 'more step')}, and {more}."
     return [*chosen, LineBlock(ALWAYS, screen.write_remark(end, ""))]
 

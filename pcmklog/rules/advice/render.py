@@ -50,6 +50,7 @@ ABOUT_PACEMAKER = re.compile(r"[Pp]acemaker|\b(?:crm_\w+|pcs|stonith_admin|cibad
 STACK_LABELS = {"With CMAN:": CMAN, "With Corosync 1.x:": PLUGIN, "On SysV:": SYSV}
 PLACES = {"any": "any node", "each": "each node"}
 INDENT = "   "
+SAME_CAUTION = "Caution: the same applies here."
 DANGER = "Danger:"
 """Begins the warning above a command that forces an operation, resets a node or discards data."""
 
@@ -300,7 +301,9 @@ class _Renderer:
         step.additions += (INDENT + _flatten(text) for text in forecast.additions)
         warning = self._render_warning(spelling, lookup)
         is_repeated = place == step.place and warning == step.warning  # it stands above the previous command
-        _introduce(step, "" if is_repeated else warning, place, self.environment.describe_undecided(spelling.when))
+        is_known = warning and warning == step.warning and not spelling.is_drastic
+        shown = "" if is_repeated else SAME_CAUTION if is_known else warning
+        _introduce(step, shown, place, self.environment.describe_undecided(spelling.when))
         step.warning = warning
         step.lines += commands
         step.commands.append(reference.name)

@@ -34,7 +34,7 @@ class Reason(NamedTuple):
     attributes: tuple[str, ...] = ()
     at: float | None = None
     failure: tuple[str, ...] = ()
-    of_nodes: str = ""  # what follows the names of several nodes that share it, such as "are in standby"
+    of_nodes: tuple[str, ...] = ()  # of a sentence on several nodes that share it, the words around their names
 
     @property
     def identity(self) -> tuple[object, ...]:

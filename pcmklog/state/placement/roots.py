@@ -65,7 +65,9 @@ def _check_node(cib: Cib, status: Status, state: NodeState) -> Iterator[Reason]:
         text = f"{name} is in standby because {state.standby_after} failed there with on-fail=standby"
         yield Reason("standby", "", name, (), text, subject=state.standby_after)
     elif state.is_standby:
-        yield Reason("standby", "", name, attributes.ids("standby"), f"{name} is in standby", of_nodes="are in standby")
+        yield Reason(
+            "standby", "", name, attributes.ids("standby"), f"{name} is in standby", of_nodes=("", " are in standby")
+        )
     if state.is_in_maintenance:
         yield Reason("maintenance", "", name, attributes.ids("maintenance"), f"{name} is in maintenance")
 
@@ -110,7 +112,10 @@ def check_health(cib: Cib, node: str) -> Iterator[tuple[Reason, int]]:
         text = listing(f"{each.name}={each.value}" for each in bad)
         text += f", and node-health-strategy is {strategy}"
         ids, names = tuple(each.id for each in bad), tuple(each.name for each in bad)
-        yield Reason("health", "", node, ids, f"{node} has {text}", attributes=names, of_nodes=f"have {text}"), total
+        yield (
+            Reason("health", "", node, ids, f"{node} has {text}", attributes=names, of_nodes=("", f" have {text}")),
+            total,
+        )
 
 
 def blame_location(cib: Cib, resource: Resource, location: Location, node: str) -> Reason:
@@ -118,26 +123,27 @@ def blame_location(cib: Cib, resource: Resource, location: Location, node: str) 
     what = location.resource if location.role == STARTED else f"the promoted role of {location.resource}"
     ids: tuple[str, ...] = (location.id,)
     tested: tuple[str, ...] = ()
-    text = f"the constraint {location.id} bans {what} from {node}"
+    bans, how, values = f"constraint {location.id} bans {what} from ", "", ""
     if location.scores[node] > -INFINITY:
-        text += f" with the score {location.scores[node]}, which nothing outweighs"
+        how += f" with the score {location.scores[node]}, which nothing outweighs"
     if rule := location.rule:
         attributes = cib.nodes[node].attributes
         names = [each.get("attribute") for each in (*rule.children, *rule.find_all("rule", "expression"))]
         tested = tuple(name for name in dict.fromkeys([*names, rule.get("score-attribute")]) if name)
         names = [name for name in tested if not name.startswith("#")]
         actual = [f"{name}={attributes[name].value}" if name in attributes else f"no {name}" for name in names]
-        text += f" by the rule `{describe_rule(rule)}`" + (f"; {node} has {listing(actual)}" if actual else "")
+        how, values = f"{how} by the rule `{describe_rule(rule)}`", listing(actual)
         ids = (location.id, rule.id, *attributes.ids(*names))
     return Reason(
         "rule" if location.rule else "ban",
         resource.id,
         node,
         ids,
-        text,
+        f"the {bans}{node}{how}" + (values and f"; {node} has {values}"),
         location.role,
         subject=location.id,
         attributes=tested,
+        of_nodes=(f"The {bans}", how + (values and f"; they have {values}")),
     )
 
 
