@@ -370,6 +370,7 @@ def _describe_effect(claim: concluded.EffectStands, at: str, on: str) -> str:
     names = {name: getattr(claim, name) for name in ("target", "detail", "user", "need", "source")}
     names["it"] = "it" if claim.need == claim.target or not claim.need.startswith("/") else claim.need
     state, part = fill_entry(claim.effect, "text", names), fill_entry("parts", claim.part, names)
+    part = (claim.role == "candidate" and fill_entry("suspicions", claim.effect, names)) or part
     part = "" if claim.target.lower() == claim.user.lower() else part
     text = f' ("{claim.old}" became "{claim.new}")' if claim.old else f' ("{claim.new}" is new)'
     doubt = " (the log shows the request, not its result)" if claim.is_requested and claim.role == "candidate" else ""

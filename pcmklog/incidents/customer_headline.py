@@ -130,6 +130,8 @@ def _describe_each_fault(report: IncidentReport) -> str:
     )
     sentences = [_describe_change(report, one) for one in changes]
     harm = "" if report.locked_out else describe_harm(report.outages, report.state)
+    if get_impact(report.headline.finding.code).blocks_recovery:
+        sentences.insert(0, f"{describe_effect([report.headline.finding], is_opening=True)}.")
     return " ".join((harm, *sentences, _describe_open_failures(report))).strip()
 
 

@@ -68,7 +68,8 @@ def test_all_misnamed_nodes_are_listed_and_the_loss_of_a_node_is_examined(read):
     text = read("trio9102", 14)
     assert "doha.corp.example doha kyiv lima'" in text
     assert "The reason for that is not known." in text
-    assert "Find out what reset doha" in text
+    assert "Find out why doha stopped responding" in text
+    assert "Trigger  Node doha" in read("trio9102", 14, view="text")
 
 
 def test_a_stale_health_attribute_is_deleted_on_every_node(read):
@@ -211,7 +212,7 @@ def test_a_sandbox_of_systemd_explains_a_read_only_log(read):
 
 
 def test_a_file_that_came_without_a_logged_command_is_reverted_on_all_nodes_that_have_it(read):
-    assert "sizing.conf on ash, elm, fir and yew" in read("four9130", 12).partition("## What to do")[2]
+    assert "drop-in file on ash, elm, fir and yew" in read("four9130", 12).partition("## What to do")[2]
 
 
 @pytest.mark.parametrize(
@@ -290,7 +291,7 @@ def test_what_nodes_and_services_share_is_told_once_on_the_screen(read):
     assert "are down because node-health-strategy treats doha, kyiv and lima as unhealthy" in text
     assert "Impact shop and books went down" in text
     assert "doha, kyiv and lima have #health-backup=yellow" in text
-    assert "node-health-strategy" in text.partition("Trigger")[2].partition("Cause")[0]
+    assert "node-health-strategy" in read("trio9102", 15).partition("Trigger:")[2].partition("##")[0]
 
 
 def test_what_may_move_a_running_service_is_a_step_of_its_own(read):

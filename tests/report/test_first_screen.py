@@ -9,6 +9,7 @@ from pcmklog.report.postmortem.types import make_entry
 from pcmklog.report.quotations import describe_command_zone, format_message
 from tests.support.paths import SAMPLES
 from tests.support.reports import render_details, sample_report
+from tests.support.shop import FAILED, analyze_shop, corosync
 
 MASKED = SAMPLES / "lab/service_start/unit_left_masked/webproxy-report.tar.gz"  # its nodes log UTC-07:00
 RESET = SAMPLES / "lab/nodes/sudden_reset/cache-report.tar.gz"
@@ -107,3 +108,15 @@ def test_a_long_cause_is_not_cut_but_a_line_whose_meaning_is_told_gives_way(is_m
 def test_a_rule_for_several_nodes_and_a_caution_are_told_once(case, words):
     screen = render(sample_report(next((SAMPLES / "lab" / case).glob("*-logs.tar.xz"))), "text")
     assert (" ".join(screen.split()).count(words), len(screen.splitlines()) <= 25) == (1, True)
+
+
+def test_a_node_that_stays_out_after_a_reboot_is_named_beside_another_incident(tmp_path):
+    reboot = [
+        corosync(300, "n2", "[MAIN  ] Node was shut down by a signal"),
+        corosync(301, "n2", "[MAIN  ] Corosync Cluster Engine exiting normally"),
+        corosync(301, "n1", "[TOTEM ] A new membership (1.9) was formed. Members left: 2"),
+        (299, "n2", "pacemakerd[50]:  notice: Shutdown complete"),
+        (480, "n2", "kernel: Linux version 6.1.0 (gcc) #1 SMP"),
+    ]
+    screen = render(analyze_shop(tmp_path, *FAILED, *reboot), "text")
+    assert "Apart from this incident, n2 booted" in " ".join(screen.split())

@@ -16,7 +16,7 @@ from pcmklog.incidents.claims.base import Basis, Role, cite
 from pcmklog.incidents.claims.concluded import EffectStands, ParameterChanged, RecoveryWaited
 from pcmklog.incidents.claims.observed import FencingDelayed, Found, HostRecorded, NothingStandsOut, ProgramLogged
 from pcmklog.incidents.diagnosis.aggravations import find_aggravations
-from pcmklog.incidents.diagnosis.catalogue import FENCE_DEVICE, Remedy, make_remedy
+from pcmklog.incidents.diagnosis.catalogue import FENCE_DEVICE, Remedy, get_step, make_remedy
 from pcmklog.incidents.diagnosis.chain import Answer, ask_about_changes, follow_chain, try_step
 from pcmklog.incidents.diagnosis.citations import cite_activity
 from pcmklog.incidents.diagnosis.failure import Failure
@@ -390,6 +390,9 @@ def _choose_remedies(chains: Iterable[Sequence[Answer]]) -> tuple[Remedy, ...]:
                 chosen[remedy.about] = remedy
     if (device := chosen.get(FENCE_DEVICE)) and (path := device.values.get("path")):  # one step for the agent's file
         chosen = {about: one for about, one in chosen.items() if one is device or one.values.get("path") != path}
+    elif device and device.step == get_step("repair-blocking-device") and device.values["resource"] in chosen:
+        del chosen[FENCE_DEVICE]  # the step for the failure of the device says how to repair it
+        chosen[FENCE_DEVICE] = replace(device, step=get_step("retry-fencing"))
     for about in [about for about, remedy in chosen.items() if remedy.follows and remedy.follows in chosen]:
         chosen[about] = chosen.pop(about)
     return tuple(chosen.values())

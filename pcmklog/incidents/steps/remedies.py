@@ -58,8 +58,8 @@ CLEAR_MOVE = (
     "remove it once everything works:\n@clear-moves resource=<moved>"
 )
 CLEAR_MOVE_FIRST = (
-    "After the repair, remove the constraint <constraint>, or clearing the failure will repeat "
-    "the manual move of <moved>:\n@clear-moves resource=<moved>"
+    "After the repair, remove the constraint <constraint>. "
+    "Otherwise it moves <moved> again when you clear the failure:\n@clear-moves resource=<moved>"
 )
 DATA_GUARD = "error:data guard"
 MOVE_S = 600.0  # from a move to the operation that fails

@@ -161,7 +161,9 @@ def _write_stop_before(incident: Incident) -> str:
 
 def _write_suspects(incident: Incident) -> Iterator[str]:
     is_open = incident.get("not_established") or all(one["finding"] for one in select_entries(incident, "cause"))
-    is_open = is_open or any(one["basis"] == "not in the logs" for one in incident.get("grounds", ()))
+    is_open = is_open or any(
+        one["basis"] == "not in the logs" for one in (*incident.get("grounds", ()), *incident["trigger"])
+    )
     if incident["suspects"] and is_open and not is_concluded(incident):
         yield "The following may have led to the incident, but the logs do not prove this."
         yield from _write_entries(incident["suspects"])

@@ -40,6 +40,7 @@ MAX_STATES = 8
 LOST_REDUNDANCY = "The cluster has lost redundancy: no service can fail over to {nodes}."
 BY_HAND = "; it rejoined only after the cluster was started on it by hand"
 CLUSTERS_VIEW = "Clients may have been served by {resource} between its restarts. As the cluster saw it,"
+ALSO_OUT = "Apart from this incident, {state} If that is not intended, find out why the cluster did not start there."
 EARLIER, LATER = "Before this fault, ", "After the failover, "
 
 
@@ -141,7 +142,7 @@ def write_states(report: IncidentReport, *, is_alone: bool) -> list[Entry]:
         entries = [make_entry(f"The cluster had recovered from this incident by {clock(incident.recovered)}.")]
     if entries and (remarks := [*_explain_states(report)]):
         entries[-1]["for_customer"] = " ".join((entries[-1]["text"], *remarks))
-    return entries
+    return [*entries, *(make_entry(ALSO_OUT.format(state=text)) for text in describe_end_states(report.also_out))]
 
 
 def _explain_states(report: IncidentReport) -> Iterator[str]:
@@ -160,8 +161,6 @@ def _explain_states(report: IncidentReport) -> Iterator[str]:
         yield f"The logs do not show whether {listing(unknown)} came back."
     if report.is_unrepaired and all(one.is_well for one in report.state):
         yield "The logs show no repair of the cause, so the fault can return."
-    for text in describe_end_states(report.also_out):
-        yield f"Apart from this incident, {text} If that is not intended, find out why the cluster did not start there."
     steps = filter(None, (*report.actions, report.verification))
     entries = filter(None, (load_commands().get(name) for step in steps for name in step.commands))
     if any(one.state.state != "member" for one in nodes) and any(one.default.on == "any" for one in entries):

@@ -129,7 +129,7 @@ def _write_parts(report: IncidentReport, number: int, local_time: str | None, *,
 
 def _write_triggers(report: IncidentReport) -> list[Entry]:
     entries = [_write_claim(report, claim, has_line=True) for claim in report.trigger]
-    if report.open_trigger and entries:
+    if (trigger := report.open_trigger) and entries and trigger.finding not in report.open_failures:
         entries.append(make_entry(OPEN_TRIGGER, basis="not in the logs"))
     return entries
 

@@ -44,6 +44,7 @@ PARTS: tuple[tuple[Part, str, int, int | None], ...] = (
 """Parts of an incident with their labels, and their ranks in the first incident and in the others."""
 
 QUOTING = ("failure", "cause", "nearby")  # the parts that cite a line
+UNKNOWN = "not in the logs"  # a basis
 READ_EVIDENCE = "Look for the cause among the changes and unusual log lines of that time:"
 
 Position = Literal["first", "later", "minor"]
@@ -103,6 +104,8 @@ class IncidentWriter:
             if part == "ruled_out" and self.has_cause:
                 return []
             entries = [one | {"text": one.get("brief", one["text"])} for one in entries if one.get("brief") != ""]
+        if part == "grounds" and not self.details:
+            return sorted(entries, key=lambda one: one["basis"] != UNKNOWN)
         if part == "failure":
             return sorted(entries, key=lambda one: (not self._is_leading_fencing(one), one["at"] or ""))
         if part in ("state", "ruled_out") and entries and not any(map(has_code, entries)):  # one paragraph
@@ -138,6 +141,8 @@ class IncidentWriter:
         """Return the rank of an entry of the first incident: its cause is never cut, and its proof comes next."""
         if part == "cause":
             return ESSENTIAL if entry.get("is_minor") else ALWAYS
+        if (part == "trigger" and not at and entry["finding"]) or (part == "grounds" and entry["basis"] == UNKNOWN):
+            return ESSENTIAL  # a fault that the cause does not explain
         if part == "failure" and not at and self.is_failure_proof:
             return ESSENTIAL if entry["quote"] else FIRST
         return FIRST if part == "failure" and self._is_leading_fencing(entry) else rank

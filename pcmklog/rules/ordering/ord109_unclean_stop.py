@@ -13,8 +13,8 @@ All services of the node were cut off: file systems and databases have to recove
 only after fencing.
 
 ## What to do
-1. [reads] Find out what reset <node> or cut its power: fencing, a watchdog, an operator, the hypervisor or a kernel
-   crash:
+1. [reads] Find out why <node> stopped responding: a hang or kernel crash, a loss of power, or a reset by a watchdog, an
+   operator or the hypervisor. A fencing is the reason only if it came first:
    @list-boots
    @show-fencing-history
 2. [reads] Read the end of the previous boot on <node>, if its journal is persistent:
