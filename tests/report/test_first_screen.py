@@ -120,3 +120,11 @@ def test_a_node_that_stays_out_after_a_reboot_is_named_beside_another_incident(t
     ]
     screen = render(analyze_shop(tmp_path, *FAILED, *reboot), "text")
     assert "Apart from this incident, n2 booted" in " ".join(screen.split())
+
+
+@pytest.mark.slow
+def test_a_fence_device_is_repaired_in_one_step_and_tried_again_in_the_next():
+    report = sample_report(next((SAMPLES / "lab/fencing/pdu_password_changed").glob("*.tar.*")))
+    first, second, *_ = report["postmortem"]["incidents"][0]["actions"]
+    assert first.startswith("Log in to the device")
+    assert re.match(r"Once \S+ works, clear its failures", second)
