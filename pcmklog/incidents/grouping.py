@@ -121,10 +121,14 @@ def find_incidents(store: Store, findings: Sequence[Finding]) -> list[Incident]:
 
 
 def _load_ties(store: Store) -> Ties:
+    from pcmklog.incidents.unrelated import FENCING  # noqa: PLC0415 - only for two faults at one time
     from pcmklog.state.placement.needs import map_tied  # noqa: PLC0415 - only for two faults at one time
 
     cib = load_cib(store, newest.source) if (newest := find_input(store)) else None
-    return map_tied(cib) if cib else {}
+    if cib is None:
+        return {}
+    devices = {name for name, one in cib.resources.items() if one.is_fence_device}
+    return {name: tied | {FENCING} if name in devices else tied for name, tied in map_tied(cib).items()}
 
 
 def group_findings(findings: Sequence[Finding], history: History | None = None) -> list[Incident]:

@@ -265,7 +265,7 @@ class _Parts:
         """Yield that the winner of a fencing between two nodes may be the one that was cut off."""
         fenced = {one.node for one in self.incident.absences if one.fenced}
         splits = (one for one in self.findings if one.code in load_graph().splits and len(one.nodes) == 2)
-        split = next(splits, None) if self.told.grade == "failure" and not self.root.node else None
+        split = next(splits, None) if self.told.grade != "cause" and not self.root.node else None
         if split and not split.variant and len(left := {*split.nodes} - fenced) == 1:
             yield RuleStates(text=EITHER_SIDE.format(node=left.pop()), **cite("inferred", split.evidence[0]))
 

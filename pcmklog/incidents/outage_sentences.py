@@ -177,7 +177,9 @@ def describe_outage(*rows: Row, is_only_started: bool = False) -> str:
 def _describe_pause(outage: Row, *, is_one: bool) -> str:
     length, node = describe_length(outage), outage.source
     if outage.sign == "silence":
-        return f"may have been unavailable {length}, while Corosync on {node} was paused and no program logged there"
+        return (
+            f"may have been unavailable {length}, while Corosync on {node} was paused and that node wrote no log lines"
+        )
     return f"{'was' if is_one else 'were'} unavailable {length}, while {node} was paused"
 
 

@@ -6,11 +6,13 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from math import inf
 
 from pcmklog.database.rows import coalesce
+from pcmklog.incidents.impact import get_impact
 from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.engine.causes import is_remark, is_service_end, load_graph
 from pcmklog.state.resources.tables import Outage
 
+FENCING = "#fencing"  # among the ties of each fence device; no resource can have this id
 SETTLED_S = 15.0  # for which a service has to run well before its failure counts as a new one
 
 Ties = Mapping[str, frozenset[str]]
@@ -59,7 +61,12 @@ def _is_closed(own: Sequence[Finding], others: Sequence[Finding], service: froze
 def _may_follow(
     failure: Finding, others: Sequence[Finding], outages: Sequence[Outage], service: frozenset[str]
 ) -> bool:
-    """Return whether the other faults can have reached a service: they took it down, or befell its node."""
+    """Return whether the other faults can have reached a service: they took it down, or befell its node.
+
+    A fence device belongs to a fencing that failed.
+    """
+    if FENCING in service and any(get_impact(one.code).blocks_recovery for one in others):
+        return True
     own = (
         row for row in outages if row.resource in service and row.cause == "failed" and row.covers(failure.at or 0.0)
     )

@@ -197,11 +197,8 @@ def describe_time_range(report: Report, *, is_brief: bool = False) -> str:
     rest = f"; outside of it: {', '.join(outside)}" if outside else ""
     if is_brief:
         count = get_section(asked, "outside").get("incidents")
-        rest = (
-            f" (the logs have {wording.format_count(count, 'other incident')})"
-            if count
-            else rest and f" (the logs have {', '.join(outside)} at other times)"
-        )
+        others = wording.format_count(count, "other incident") if count else f"{', '.join(outside)} at other times"
+        rest = f" (the logs have {others})" if outside else ""
     same_day = get_section(report, "bundle")["span"][0] if is_brief and wording.find_single_date(report) else None
     times = wording.format_short_range(asked.get("since"), asked.get("until"), same_day)
     times += "" if is_brief else f" {wording.get_zone_name()}"

@@ -302,3 +302,7 @@ def test_what_may_move_a_running_service_is_a_step_of_its_own(read):
 
 def test_the_screen_names_a_fencing_before_what_led_to_it(read):
     assert re.search(r"Failure  \w+ was fenced", read("trio9102", 8, view="text"))
+
+
+def test_the_screen_says_that_a_service_which_refuses_its_monitor_may_serve_clients(read):
+    assert "Impact   Clients may have been served" in read("pair9121", 4, view="text")

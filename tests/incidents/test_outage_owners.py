@@ -3,6 +3,7 @@
 import pytest
 
 from pcmklog.incidents.grouping import History, group_findings
+from pcmklog.incidents.unrelated import FENCING
 from pcmklog.rules.engine import causes
 from pcmklog.state.dc_activity import DcActivity
 from pcmklog.state.disruptions import Disruptions, Harm
@@ -88,3 +89,9 @@ def test_a_service_that_has_just_arrived_is_in_reach_only_of_a_fault_from_before
 def test_the_resources_that_one_fault_names_are_stopped_in_turn():
     stops = [down("web", 0, 300, "stopped"), down("db", 15, 290, "stopped", role="promoted")]
     assert tell([finding("RSC810", 0.0, resources=("db", "web"))], stops) == [stops]
+
+
+@pytest.mark.parametrize(("tied", "incidents"), [({"pdu", FENCING}, 1), ({"pdu"}, 2)])
+def test_a_fence_device_that_fails_belongs_to_the_fencing_that_fails(tied, incidents):
+    findings = [failed("pdu", 1.0), finding("FEN602", 4.0, "node2")]
+    assert len(tell(findings, [down("db", 0, 60, "node lost", "node2")], {"pdu": frozenset(tied)})) == incidents

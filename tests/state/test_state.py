@@ -104,12 +104,18 @@ def test_a_second_attempt_is_another_request(tmp_path):
     ]
 
 
-@pytest.mark.parametrize(("is_reset", "began"), [(True, [30.0, 60.1]), (False, [30.0])])
-def test_a_request_ends_with_the_reset_of_the_node_that_made_it(tmp_path, is_reset, began):
+@pytest.mark.parametrize(
+    ("line", "began"),
+    [
+        ("kernel: Linux version 6.1.0-18-amd64 (gcc 12.2.0) #1 SMP", [30.0, 60.1]),
+        ("corosync[90]: [MAIN  ] Corosync Cluster Engine 3.1.7 starting up", [30.0, 60.1]),
+        ("CRON[9]: (root) CMD (true)", [30.0]),
+    ],
+)
+def test_a_request_ends_with_the_reset_of_the_node_that_made_it(tmp_path, line, began):
     asked = daemon(30, "fenced", "Requesting peer fencing (reboot) targeting node2 | id=2a1f6da7 state=querying")
     logs = files([*fenced(), asked])
-    if is_reset:
-        logs["node1/messages"] = "Nov  2 10:00:45 node1 kernel: Linux version 6.1.0-18-amd64 (gcc 12.2.0) #1 SMP\n"
+    logs["node1/messages"] = f"Nov  2 10:00:45 node1 {line}\n"
     assert [round(one.began - TEN, 1) for one in list_fencing_episodes(loaded(tmp_path, logs))] == began
 
 

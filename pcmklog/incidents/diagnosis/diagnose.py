@@ -390,12 +390,17 @@ def _choose_remedies(chains: Iterable[Sequence[Answer]]) -> tuple[Remedy, ...]:
                 chosen[remedy.about] = remedy
     if (device := chosen.get(FENCE_DEVICE)) and (path := device.values.get("path")):  # one step for the agent's file
         chosen = {about: one for about, one in chosen.items() if one is device or one.values.get("path") != path}
-    elif device and device.step == get_step("repair-blocking-device") and device.values["resource"] in chosen:
-        del chosen[FENCE_DEVICE]  # the step for the failure of the device says how to repair it
+    elif device and _is_repair_told(device, chosen.get(device.values.get("resource", ""))):
+        del chosen[FENCE_DEVICE]  # it comes after the repair
         chosen[FENCE_DEVICE] = replace(device, step=get_step("retry-fencing"))
     for about in [about for about, remedy in chosen.items() if remedy.follows and remedy.follows in chosen]:
         chosen[about] = chosen.pop(about)
     return tuple(chosen.values())
+
+
+def _is_repair_told(fencing: Remedy, device: Remedy | None) -> bool:
+    """Return whether the remedy of a failed fencing only says in general what that of its device says."""
+    return bool(device and device.is_specific) and fencing.step == get_step("repair-blocking-device")
 
 
 def _append_remedies(first: Sequence[Remedy], afterwards: Sequence[Remedy]) -> Iterator[Remedy]:

@@ -45,7 +45,7 @@ if TYPE_CHECKING:
 FENCED = "Before the next stop or move,"
 AFTER_RESET = (
     "<place> was fenced; if it is off, power it on. A boot removes the change, unless it was saved. "
-    "Check on the console whether it is still there:\n{look} node=<place>\n"
+    "Check on the console whether the change is still in effect:\n{look} node=<place>\n"
     "If the change is gone, go on with the next step."
 )
 START_CLUSTER = "If the cluster is not running on <node>, start it:\n@start-cluster"
@@ -58,8 +58,8 @@ CLEAR_MOVE = (
     "remove it once everything works:\n@clear-moves resource=<moved>"
 )
 CLEAR_MOVE_FIRST = (
-    "After the repair, remove the constraint <constraint>. "
-    "Otherwise it moves <moved> again when you clear the failure:\n@clear-moves resource=<moved>"
+    "After the repair, remove the constraint <constraint>, "
+    "which would force the manual move of <moved> again:\n@clear-moves resource=<moved>"
 )
 DATA_GUARD = "error:data guard"
 MOVE_S = 600.0  # from a move to the operation that fails
@@ -99,8 +99,8 @@ def apply_remedy(store: Store, report: IncidentReport, remedy: Remedy) -> Iterat
     if remedy.look and is_being_reset(report, values.get("place")):
         steps[:1] = AFTER_RESET.format(look=remedy.look), continue_sentence("Otherwise,", steps[0])
     signs = *remedy.signs, *_list_error_signs(report, finding)
-    parts = [steps, afterwards] if afterwards and DATA_GUARD not in signs else [steps + afterwards]
-    for part in parts:
+    is_split = afterwards and DATA_GUARD not in signs and render_step(store, finding, "\n".join(steps), values, signs)
+    for part in (steps, afterwards) if is_split else (steps + afterwards,):
         if (step := render_step(store, finding, "\n".join(part), values, signs)) is None:
             break
         nodes = remedy.values.get("node") or finding.node, *finding.nodes * bool(remedy.failure)

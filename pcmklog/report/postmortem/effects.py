@@ -73,7 +73,8 @@ def write_impact(report: IncidentReport) -> list[Entry]:
             entry = make_entry(text, basis=one.basis)
             entries.append(entry | {"is_minor": True} if outages and isinstance(one, ServicesMoved) else entry)
     if outages and report.locked_out:
-        entries[0]["for_customer"] = f"{CLUSTERS_VIEW.format(resource=report.locked_out)} {entries[0]['for_customer']}"
+        view, first = CLUSTERS_VIEW.format(resource=report.locked_out), entries[0]
+        first["for_customer"], first["brief"] = f"{view} {first['for_customer']}", f"{view} {first['brief']}"
     elif entries and not outages and (lack := _describe_lost_redundancy(report)):
         entries[0]["for_customer"] = f"{lack} {entries[0]['text']}"
     elif outages and (lack := _describe_absences(report)):

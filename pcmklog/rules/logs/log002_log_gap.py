@@ -138,7 +138,7 @@ def log_gap(store: Store) -> Iterator[Finding]:
         lead = f"Lines of {row.node} are missing in {row.path} from {clock(row.began)} to {clock(row.until)}"
         yield Finding(
             row.node,
-            f"{lead}: at least {row.n}, as another log of that node shows.",
+            f"{lead}: another log of that node has {row.n} of them.",
             lead=f"{lead}.",
             severity="info" if _is_reboot(store, row.node, row.began, row.until) else None,
             at=row.began,

@@ -110,7 +110,7 @@ STOP_TIMEOUT = compile_lazily(r"Timeout(?:Stop)?Sec ?= ?\d[\w .]*")
 LEFT_RUNNING = (
     "Unless <node> has rebooted since, make sure that no resource is left running there outside the cluster. "
 )
-RAISE_TIMEOUT = """Remove Pacemaker's stop timeout, or raise it above the sum of the resources' stop timeouts. Do
+RAISE_TIMEOUT = """Remove the short stop timeout, or raise it above the sum of the resources' stop timeouts. Do
    the same on other nodes that have this setting, and in any configuration management that deploys it:
    @remove-stop-timeout"""
 

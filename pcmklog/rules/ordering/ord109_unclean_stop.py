@@ -14,7 +14,7 @@ only after fencing.
 
 ## What to do
 1. [reads] Find out why <node> stopped responding: a hang or kernel crash, a loss of power, or a reset by a watchdog, an
-   operator or the hypervisor. A fencing is the reason only if it came first:
+   operator or the hypervisor. List its boots, and check whether it was fenced before it fell silent:
    @list-boots
    @show-fencing-history
 2. [reads] Read the end of the previous boot on <node>, if its journal is persistent:

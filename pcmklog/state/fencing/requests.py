@@ -13,7 +13,7 @@ from typing import Literal, NamedTuple
 from pcmklog.database.near import TimeIndex
 from pcmklog.state.fencing.lines import FencingLine, read_fencing_lines
 from pcmklog.state.fencing.startup import is_startup_fencing
-from pcmklog.state.nodes.returns import read_returns
+from pcmklog.state.nodes.returns import STARTS, read_returns
 from pcmklog.store import Store, once
 
 REQUEST_KINDS = (
@@ -208,7 +208,7 @@ def list_requests(store: Store) -> list[Request]:
 def was_withdrawn(store: Store, request: Request, row: FencingLine) -> bool:
     """Return whether a fencing was over before a new plan.
 
-    It was if its target had rejoined, or if the node that tried it was reset, and either the target too or it now
+    It was if its target had rejoined, or if the node that tried it started again, and either the target too or it now
     plans anew.  The plan of a third node goes on with it.
     """
     last = request.rows[-1]
@@ -216,8 +216,8 @@ def was_withdrawn(store: Store, request: Request, row: FencingLine) -> bool:
         return False
     if last.kind not in PLAN_KINDS:
         nodes = (request.target, last.node or "") if request.outcome == "no result" else ()
-        booted = {node for node in nodes if read_returns(store)[node].find_first(["boot"], last.ts, row.ts)}
-        return last.node in booted and (request.target in booted or row.node == last.node)
+        restarted = {node for node in nodes if read_returns(store)[node].find_first(STARTS, last.ts, row.ts)}
+        return last.node in restarted and (request.target in restarted or row.node == last.node)
     return _index_joins(store).has(request.target, last.ts, row.ts - SAME_RESULT_S) and request.outcome == "not tried"
 
 
