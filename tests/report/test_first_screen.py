@@ -128,3 +128,12 @@ def test_a_fence_device_is_repaired_in_one_step_and_tried_again_in_the_next():
     first, second, *_ = report["postmortem"]["incidents"][0]["actions"]
     assert first.startswith("Log in to the device")
     assert re.match(r"Once \S+ works, clear its failures", second)
+
+
+def test_the_only_quoted_proof_stays_on_a_full_screen():
+    report = sample_report(MASKED)
+    report["postmortem"]["incidents"][0] |= {
+        "cause": [make_entry("It is long. " * 120) | {"grade": "cause"}],
+        "failure": [make_entry("db logged:", quote="no such entry")],
+    }
+    assert "db logged: no such entry" in render(report, "text")

@@ -138,13 +138,13 @@ class IncidentWriter:
                 yield from (LineBlock(later, self._write_proof(line, "Proof"), block) for line in entry["lines"])
 
     def _raise_rank(self, part: Part, entry: Entry, at: int, rank: int) -> int:
-        """Return the rank of an entry of the first incident: its cause is never cut, and its proof comes next."""
+        """Return the rank of an entry of the first incident: its cause and its only quoted proof always stay."""
         if part == "cause":
             return ESSENTIAL if entry.get("is_minor") else ALWAYS
         if (part == "trigger" and not at and entry["finding"]) or (part == "grounds" and entry["basis"] == UNKNOWN):
             return ESSENTIAL  # a fault that the cause does not explain
         if part == "failure" and not at and self.is_failure_proof:
-            return ESSENTIAL if entry["quote"] else FIRST
+            return ALWAYS if entry["quote"] else FIRST
         return FIRST if part == "failure" and self._is_leading_fencing(entry) else rank
 
     def _write_suspects(self, entries: Sequence[Entry], rank: int) -> Iterator[LineBlock]:
