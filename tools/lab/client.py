@@ -29,10 +29,17 @@ class Client:
         self.outages: list[Outage] = []
         self._target = (address, port)
         self._journal = journal
-        threading.Thread(target=self._probe, daemon=True).start()
+        self.is_stopped = False
+        self._thread = threading.Thread(target=self._probe, daemon=True)
+        self._thread.start()
+
+    def stop(self) -> None:
+        """Return when the last request has ended."""
+        self.is_stopped = True
+        self._thread.join()
 
     def _probe(self) -> None:
-        while True:
+        while not self.is_stopped:
             began = time.time()
             if self._is_served() != self.is_up:
                 self._record_change(round(began, 1))

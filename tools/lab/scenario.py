@@ -80,14 +80,20 @@ def write_case(scenario: Scenario, cluster: Cluster, out: Path, since: float) ->
         if one.ended is None or one.ended > since
     ]
     expected = {"bundle": names[0] if len(names) == 1 else names, **scenario.truth.to_json(), "outages": outages}
+    (out / "expect.json").write_text(json.dumps(expected, indent=1, ensure_ascii=False) + "\n")
+    write_record(scenario.title, cluster, out, since)
+
+
+def write_record(title: str, cluster: Cluster, out: Path, since: float) -> None:
+    """Write the versions, the actions from a time on and the last status, and print where the case is."""
     record = {
-        "title": scenario.title,
+        "title": title,
         "versions": {node.name: list_versions(node.tree) for node in cluster.nodes},
         "actions": [f"{one.at:.1f} {one.node or '-'} {one.text}" for one in cluster.journal.actions if one.at >= since],
         "status": cluster.status.splitlines(),
     }
-    for name, content in (("expect.json", expected), ("record.json", record)):
-        (out / name).write_text(json.dumps(content, indent=1, ensure_ascii=False) + "\n")
+    (out / "record.json").write_text(json.dumps(record, indent=1, ensure_ascii=False) + "\n")
+    names = [bundle.name for bundle in cluster.bundles]
     size = sum(bundle.stat().st_size for bundle in cluster.bundles)
     remark = ", too large for a sample" if size >= LARGEST_SAMPLE_BYTES else ""
     print(f"The case is in {out}: {', '.join(names)} ({size // 1000} kB{remark}).", flush=True)

@@ -46,7 +46,7 @@ class Pgsql(Server):
     client_parameter, client = "psql", "/usr/local/bin/psql"
 
     def install(self) -> str:
-        first, second = self.cluster.nodes
+        first, second = self.cluster.nodes[:2]
         programs, config = services.find_postgres_programs(self.cluster), self.service.config
         for node in self.cluster.nodes:
             node.write(config, f"{SETTINGS}log_timezone = '{self.plan.zone}'\n")

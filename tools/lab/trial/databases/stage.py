@@ -39,17 +39,20 @@ def install_volumes(cluster: Cluster) -> None:
         )
 
 
-def list_database_resources(engine: Server) -> Iterator[str]:
+def list_database_resources(engine: Server, operations: str = OPERATIONS) -> Iterator[str]:
     """Set up the database, and yield the configuration in crmsh's syntax."""
     service, clone, address = engine.service, engine.clone, f"{engine.service.group}-ip"
     threshold = " meta migration-threshold=1" * engine.database.moves_at_first_failure
-    yield f"{engine.install()} {OPERATIONS}{threshold}"
+    yield f"{engine.install()} {operations}{threshold}"
     yield f"clone {clone} {service.resource} meta promotable=true notify=true clone-max=2"
     yield services.address(address, service.number)
     yield f"colocation {address}-with-primary inf: {address} {clone}:Promoted"
     yield f"order promote-then-address Mandatory: {clone}:promote {address}:start symmetrical=false"
     yield f"order demote-then-address Optional: {clone}:demote {address}:stop symmetrical=false"
-    yield from list_ping_rules(clone) if engine.database.placement == "ping" else list_health_rules()
+    if engine.database.placement == "ping":
+        yield from list_ping_rules(clone)
+    elif engine.database.placement == "health":
+        yield from list_health_rules()
 
 
 def list_ping_rules(clone: str) -> Iterator[str]:
