@@ -9,6 +9,8 @@ from pathlib import Path
 from tools.lab import runs
 from tools.lab.campaign.driver import Campaign, play_campaign
 from tools.lab.machine import HOME, LabError, check_machine
+from tools.lab.plays.driver import PLAYS, perform_play
+from tools.lab.plays.judge import PASSED
 from tools.lab.scenario import analyze_case, load_scenario, play_scenario
 from tools.lab.trees import build_tree
 from tools.lab.trial.driver import Trial, play_trial
@@ -51,6 +53,18 @@ def build_parser() -> argparse.ArgumentParser:
     trial.add_argument("--out", type=Path, default=HOME / "cases", help="the folder of cases (%(default)s)")
     trial.add_argument("--inside", action="store_true", help=argparse.SUPPRESS)
     trial.set_defaults(handle=run_trial)
+
+    play = commands.add_parser("play", help="make the copies of a database differ, and note their records")
+    play.add_argument("name", choices=PLAYS)
+    play.add_argument("--out", type=Path, default=HOME / "cases", help="the folder of cases (%(default)s)")
+    play.add_argument("--hold", type=float, default=0, metavar="SECONDS", help="keep the cluster alive afterwards")
+    play.add_argument("--inside", action="store_true", help=argparse.SUPPRESS)
+    play.set_defaults(handle=run_play)
+
+    judge = commands.add_parser("judge", help="tell whether each record of a held play is in the primary or a backup")
+    judge.add_argument("run")
+    judge.add_argument("backups", nargs="*", metavar="NODE:PATH")
+    judge.set_defaults(handle=judge_play)
 
     on = commands.add_parser("on", help="run a shell command on a node")
     for name in ("run", "node", "command"):
@@ -120,6 +134,30 @@ def run_trial(options: argparse.Namespace) -> int:
     if status or not options.check:
         return status
     return subprocess.run([sys.executable, "-m", "tools.score", "trial", out], check=False).returncode
+
+
+def run_play(options: argparse.Namespace) -> int:
+    """Launch a run; inside it, perform the play."""
+    name, play = options.name, PLAYS[options.name]
+    if not options.inside:
+        return runs.launch(name, play.build_setup(), [*sys.argv[1:], "--inside"])
+    out = options.out.resolve() / name
+    cluster = runs.create_cluster(name, play.build_setup(), out)
+    judge = None
+    try:
+        judge = perform_play(play, cluster, out).give_verdict
+    except LabError as error:  # a held cluster shows why
+        print(f"The play has failed: {error}", file=sys.stderr, flush=True)
+    if options.hold:
+        runs.hold(name, cluster, options.hold, judge)
+    return 0 if judge else 2
+
+
+def judge_play(options: argparse.Namespace) -> int:
+    """Print the verdict on a held play, and return 0 if it has passed."""
+    verdict = runs.send_request(options.run, ["judge", *options.backups], longest_s=600)
+    print(verdict)
+    return 0 if verdict.endswith(PASSED) else 1
 
 
 def main() -> int:

@@ -7,7 +7,7 @@ import signal
 import subprocess
 import sys
 import time
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from contextlib import suppress
 from pathlib import Path
 
@@ -94,17 +94,17 @@ def create_cluster(name: str, setup: Setup, out: Path) -> Cluster:
     return cluster_class(setup, work, find_cgroup(name), out)
 
 
-def hold(name: str, cluster: Cluster, seconds: float) -> None:
+def hold(name: str, cluster: Cluster, seconds: float, judge: Callable[[Sequence[str]], str] | None = None) -> None:
     """Keep the cluster alive and answer requests, until the time is over or it is released."""
     print(f"held for {seconds:.0f} s", flush=True)
     request, answer = get_folder(name) / "request", get_folder(name) / "answer"
     end = time.monotonic() + seconds
     while wait_until(request.exists, end - time.monotonic(), every_s=0.5):
-        action, *names = request.read_text().split()
+        action, *names = request.read_text().splitlines()
         if action == "release":
             return
         try:
-            request.write_text(answer_request(cluster, action, names))
+            request.write_text(judge(names) if judge and action == "judge" else answer_request(cluster, action, names))
         except LabError as error:
             request.write_text(str(error))
         request.rename(answer)
@@ -112,6 +112,8 @@ def hold(name: str, cluster: Cluster, seconds: float) -> None:
 
 def answer_request(cluster: Cluster, action: str, names: Sequence[str]) -> str:
     """Do what cannot be done from inside a node, and return what is on and up."""
+    if action not in REQUESTS:
+        raise LabError("Only a play that has reached its end can be judged.")
     machines = {node.name: node for node in (*cluster.nodes, *cluster.hosts)}
     if unknown := set(names) - set(machines):
         raise LabError(f"There is no node {', '.join(sorted(unknown))}.")
@@ -128,7 +130,8 @@ def answer_request(cluster: Cluster, action: str, names: Sequence[str]) -> str:
     elif action == "restore-switch":
         cluster.power_switch.set_reachable(reachable=True)
     states = [f"{node.name} is {'on' if node.pid else 'off'}" for node in machines.values()]
-    states += [f"{client.service} is {'up' if client.is_up else 'down'}" for client in cluster.clients.values()]
+    clients = [client for client in cluster.clients.values() if not client.is_stopped]
+    states += [f"{client.service} is {'up' if client.is_up else 'down'}" for client in clients]
     return "\n".join(states)
 
 
@@ -145,13 +148,13 @@ def find_run(name: str) -> tuple[Path, int]:
     return found[0]
 
 
-def send_request(name: str, words: Sequence[str]) -> str:
+def send_request(name: str, words: Sequence[str], longest_s: float = 90) -> str:
     """Ask something of a held cluster, and return its answer."""
     folder, _ = find_run(name)
     (folder / "answer").unlink(missing_ok=True)
-    (folder / "draft").write_text(" ".join(words))
+    (folder / "draft").write_text("\n".join(words))
     (folder / "draft").rename(folder / "request")
-    if not wait_until(lambda: (folder / "answer").exists() or not folder.exists(), 90):
+    if not wait_until(lambda: (folder / "answer").exists() or not folder.exists(), longest_s):
         (folder / "request").unlink(missing_ok=True)
         raise LabError(f"{folder.name} does not answer; its scenario is still running.")
     return read_if_there(folder / "answer") or f"{folder.name} has ended."
