@@ -235,6 +235,8 @@ class AdviceStep(NamedTuple):
     Its `effect` is the gravest of its marks and commands: reads, changes, interrupts or loses-data; else it is empty.
     `changes` are those that do more than read: each with its command line, its `on` as in the table, and the nodes
     that it names.  A sentence that asks for a change has no command line.
+    It `is_harmless` if all of these are declared not to touch a service or its data.  A step that goes on to a start
+    or a cleanup has these `parts`.
     """
 
     text: str
@@ -244,6 +246,8 @@ class AdviceStep(NamedTuple):
     command_lines: tuple[str, ...] = ()
     effect: str = ""
     changes: tuple[tuple[str, str, str], ...] = ()
+    is_harmless: bool = False
+    parts: tuple[AdviceStep, ...] = ()
 
 
 KNOWN_LINE = "known-line"
@@ -264,7 +268,8 @@ class Finding:
     the `daemon` with its `pid` (`other_pids` where it names more processes), and the `variant`, which is the form of
     the fault where a rule knows several.  The engine fills `ids`, the ids in its evidence, and `link`, which goes with
     `caused_by`.  `quote` is the part of the title that repeats what a log or an agent said, and `lead` the sentence
-    without the quote or other detail.  The engine turns the template in `advice` into `steps`, and prints them there.
+    without the quote or other detail.  The engine turns the template in `advice` into `steps`, and prints there
+    what passes the gate.
     """
 
     node: str | None

@@ -22,6 +22,7 @@ from pcmklog.incidents.takeover_claims import list_database_claims
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Evidence, Finding, Line
 from pcmklog.parsers.resource_names import strip_instance
+from pcmklog.rules.advice.final_state import read_final_state
 from pcmklog.rules.engine.limit import MAX_EVIDENCE
 from pcmklog.state.resources.tables import NO_SERVICES, list_outages
 from pcmklog.state.resources.witnesses import read_witnesses
@@ -131,7 +132,8 @@ def _explain_cluster(
         )
         told = {one.name for one in states[incident.id]}
         report = replace(report, also_out=tuple(one for one in also_out if one.name not in told and not place))
-        yield add_actions(store, replace(report, impact=impact, returns=returns, state=tuple(states[incident.id])))
+        report = replace(report, impact=impact, returns=returns, state=tuple(states[incident.id]))
+        yield add_actions(store, report, read_final_state(store))
 
 
 def _would_show_outage(store: Store, incident: Incident) -> bool:

@@ -36,6 +36,7 @@ from pcmklog.incidents.lessons import describe_risk, find_lesson
 from pcmklog.incidents.open_failures import list_open_failures, list_relapses
 from pcmklog.incidents.outage_bounds import bound_by_changes
 from pcmklog.model import GRAVE, AdviceStep, Evidence, Finding
+from pcmklog.rules.advice.gate import Plan
 from pcmklog.rules.engine.causes import load_graph
 from pcmklog.state.resources.blocked import REPORTING_VARIANTS
 from pcmklog.store import Row
@@ -55,7 +56,7 @@ class IncidentReport:
 
     `findings` are its own, in the order of telling.  `nearby` is a first fault that is not shown to have led to the
     headline, with its own cause.  `prolonging` is the finding that the cause is about where that is not the root: what
-    kept a service from being recovered.  `next_step` is the most important of the steps, but never a stopgap.
+    kept a service from being recovered.  `plan` has the steps, as they have passed the gate.
     `diagnosis` is None where no cause was sought.  `grade` is what is known: the cause, a suspect, or only the failure.
     """
 
@@ -81,9 +82,7 @@ class IncidentReport:
     also_out: tuple[NodeEndState, ...] = ()  # nodes that run without the cluster in the end, and are in no incident
     cluster: str | None = None
     repairs: tuple[AnyClaim, ...] = ()  # the acts that have removed a cause
-    next_step: AdviceStep | None = None
-    now: tuple[AdviceStep, ...] = ()
-    fix: tuple[AdviceStep, ...] = ()
+    plan: Plan = field(default_factory=Plan)
     verification: AdviceStep | None = None  # the last check, unless a step has it
     tests: tuple[tuple[AnyClaim, AdviceStep], ...] = ()  # that would decide about a suspect
 
@@ -103,7 +102,12 @@ class IncidentReport:
     @property
     def actions(self) -> tuple[AdviceStep, ...]:
         """All steps: those that restore the service or the redundancy, and those that only remove the cause."""
-        return (*self.now, *self.fix)
+        return tuple(action.step for action in self.plan.actions)
+
+    @property
+    def next_step(self) -> AdviceStep | None:
+        """The step for a view that shows only one."""
+        return self.plan.next_step
 
     @property
     def outages(self) -> list[ServiceDown]:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import replace
 from itertools import islice
+from math import inf
 
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.concluded import NodeUnavailable
@@ -19,10 +20,7 @@ from pcmklog.incidents.impact import get_impact
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.lessons import find_lesson
 from pcmklog.incidents.steps.action import (
-    CLEAN_UPS,
-    PLAIN_STARTS,
-    STARTS,
-    Action,
+    has_stage,
     is_restored,
     list_reading_commands,
     only_runs,
@@ -34,24 +32,24 @@ from pcmklog.incidents.steps.completion import (
 )
 from pcmklog.incidents.steps.done import find_step_done
 from pcmklog.incidents.steps.remedies import (
-    DATA_GUARD,
     advise_recovery,
     apply_remedy,
 )
-from pcmklog.incidents.steps.takeover import Precaution, list_precautions
 from pcmklog.incidents.steps.without_cause import (
     advise_without_cause,
 )
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import GRAVE, KNOWN_LINE, AdviceStep, Finding
-from pcmklog.rules.advice.next_step import find_first_safe_step, list_safe_steps
+from pcmklog.parsers.resource_names import strip_instance
+from pcmklog.rules.advice.gate import PLAIN_STARTS, Action, FinalState, is_risky, plan_actions
+from pcmklog.rules.advice.next_step import find_first_safe_step, list_safe_steps, prefix_step
 from pcmklog.rules.advice.render import PLACEHOLDER
-from pcmklog.rules.advice.table import load_commands
+from pcmklog.rules.advice.table import Stage, load_commands
 from pcmklog.rules.engine import causes
 from pcmklog.state.history.change import Change
 from pcmklog.state.history.changes import read_change_history
 from pcmklog.state.placement.history import find_input
-from pcmklog.state.replication import primaries
+from pcmklog.state.replication.copies import CopySet
 from pcmklog.store import Store
 from pcmklog.words import clock
 
@@ -73,62 +71,45 @@ def choose_most_urgent(headline: Finding, root: Finding) -> Finding:
     return headline if blocked and not (headline.caused_by and causes.is_setting(root)) else root
 
 
-def add_actions(store: Store, report: IncidentReport) -> IncidentReport:
+def add_actions(store: Store, report: IncidentReport, state: FinalState) -> IncidentReport:
     """Return the report with the steps that undo its chains, repair what made it worse, and end what lasts."""
     actions = [*_choose_actions(store, report)]
     for finding in (report.headline.finding, *(claim.finding for claim in report.worse if claim.finding)):
         repair, step = find_lesson(finding, "repair"), find_first_safe_step(finding.steps)
         is_repaired = get_impact(finding.code).blocks_recovery and _repairs_fencing(report)
         if repair and not is_repaired and all(step != one.step for one in actions):
-            whole = step._replace(text=f"{repair} {step.text}") if step else AdviceStep(repair)
+            whole = prefix_step(repair, step) if step else AdviceStep(repair)
             is_first = finding.variant in causes.load_graph().stuck and not _has_reason(report)
             frees = get_impact(finding.code).blocks_recovery or bool(finding.resources)  # else it is for the next time
             actions.insert(
                 0 if is_first else len(actions),
-                Action(whole, restores=(frees or is_first) and not is_restored(store, report)),
+                Action(
+                    whole,
+                    restores=(frees or is_first) and not is_restored(store, report),
+                    fault=finding,
+                    stage=None if frees or is_first else Stage.FOLLOW_UP,
+                ),
             )
     actions += islice(_advise_separate_faults(report), 1) if report.diagnosis and is_excerpt(store) else ()
     actions += _advise_way_back(store, report, actions) if report.diagnosis and is_excerpt(store) else ()
     actions += _list_boot_settings(store, report, [one.step for one in actions])
     actions, repairs = _drop_done(store, report, actions)
     report = replace(report, repairs=tuple(repairs))
-    actions = _protect_data(store, report, complete_actions(store, report, [*_mention_power(store, report, actions)]))
-    now, fix = (dict.fromkeys(one.step for one in actions if one.restores is wanted) for wanted in (True, False))
+    actions = complete_actions(store, report, [*_mention_power(store, report, actions)])
     asked = report.diagnosis.tests if report.diagnosis else ()
-    tests = ((claim, render_step(store, report.root, test.step, test.values)) for claim, test in asked if test.step)
-    report = replace(report, tests=tuple((claim, step) for claim, step in tests if step))
-    first = next((one.step for one in actions if not one.is_stopgap), None)
-    return replace(
-        report,
-        next_step=first,
-        now=tuple(now),
-        fix=tuple(fix),
-        verification=advise_verification(store, report, actions),
-    )
+    rendered = ((claim, render_step(store, report.root, test.step, test.values)) for claim, test in asked if test.step)
+    tests = tuple((claim, step) for claim, step in rendered if step)
+    is_at_stake = any(is_risky(step) for _, step in tests) or any(_has_parted(report, own) for own in state.differing)
+    plan = plan_actions(actions, state, is_at_stake=is_at_stake)
+    return replace(report, tests=tests, plan=plan, verification=advise_verification(store, report, plan.actions))
 
 
-def _protect_data(store: Store, report: IncidentReport, actions: list[Action]) -> list[Action]:
-    """Return the actions with the step for each former primary, ahead of all that would let it start again."""
-    if not (report.takeovers or any(one.variant == primaries.VARIANT for one in report.findings)):
-        return actions
-    for one in list_precautions(store, report):
-        if (step := render_step(store, report.root, one.step, one.values, [DATA_GUARD])) is None:
-            continue
-        refusals = [other for other in actions if other.guards_data and one.node in other.nodes]
-        own = refusals[0] if refusals and not one.is_newest else Action(step, (one.node,))
-        latest = actions.index(refusals[0]) if refusals else len(actions)
-        actions = [other for other in actions if other not in refusals and not _gives_way(other, one)]
-        risky = (at for at, other in enumerate(actions[:latest]) if (STARTS | CLEAN_UPS) & {*other.step.commands})
-        is_first = one.is_newest or one.is_off or report.headline.finding.code in causes.load_graph().of_data
-        actions.insert(0 if is_first else next(risky, latest), own)
-    return actions
-
-
-def _gives_way(action: Action, precaution: Precaution) -> bool:
-    """Return whether an action only starts the last primary, or only cleans up: that may promote a stale copy."""
-    is_own = any(precaution.resource in line.split() for line in action.step.command_lines)
-    is_start = only_runs(action.step, PLAIN_STARTS) and action.nodes[:1] == (precaution.node,) and precaution.is_off
-    return precaution.is_newest and (is_start or (is_own and only_runs(action.step, CLEAN_UPS)))
+def _has_parted(report: IncidentReport, copies: CopySet) -> bool:
+    """Return whether an incident has left a copy with writes of its own, so that somebody has to choose."""
+    names = {strip_instance(name) for finding in report.findings for name in finding.resources}
+    names.update(row.resource for row in report.incident.outages)
+    ended = inf if report.incident.is_open else report.incident.ended or inf
+    return copies.resource in names and any(copy.since is None or copy.since <= ended for copy in copies.rivals)
 
 
 def _drop_done(store: Store, report: IncidentReport, actions: Sequence[Action]) -> tuple[list[Action], list[AnyClaim]]:
@@ -149,7 +130,7 @@ def _drop_done(store: Store, report: IncidentReport, actions: Sequence[Action]) 
     is_only_reading = all(line.startswith("pcmklog ") for one in left for line in one.step.command_lines or [""])
     if repairs and is_only_reading and is_settled:
         last = max(one.at or 0.0 for one in repairs)
-        left.insert(0, Action(AdviceStep(REPAIRED.format(time=clock(last))), restores=False))
+        left.insert(0, Action(AdviceStep(REPAIRED.format(time=clock(last)), effect="reads"), restores=False))
     return left, [*dict.fromkeys(repairs)]
 
 
@@ -170,20 +151,19 @@ def _advise_separate_faults(report: IncidentReport) -> Iterator[Action]:
     for one in report.findings:
         is_separate = not one.caused_by and all(one.code != other.code and one.node != other.node for other in told)
         if is_separate and one.severity in GRAVE and one.at and (step := find_first_safe_step(one.steps)):
-            yield Action(step, restores=False)
+            yield Action(step, restores=False, fault=one)
 
 
 def _mention_power(store: Store, report: IncidentReport, actions: Iterable[Action]) -> Iterator[Action]:
     """Yield the actions; the first with a command for a node that is still off says so."""
-    former = [claim.takeover.outage.source for claim in report.takeovers]
-    off, table = find_fenced_off(store, former) if report.diagnosis else {}, load_commands()
+    off, table = find_fenced_off(store) if report.diagnosis else {}, load_commands()
     for action in actions:
         step, node = action.step, next(iter(action.nodes), None) or ""
         if node in off and any(
             name not in table or table[name].default.on in ("node", "each") for name in step.commands
         ):
             note = render_step(store, report.root, STILL_OFF, {"node": node, "action": off.pop(node)})
-            step = step._replace(text=f"{note.text} {step.text}") if note else step
+            step = prefix_step(note.text, step) if note else step
         yield action._replace(step=step)
 
 
@@ -206,7 +186,14 @@ def _choose_actions(store: Store, report: IncidentReport) -> Iterator[Action]:
         step = step if list_safe_steps(first.steps) else find_first_safe_step(report.root.steps)
         if step and not (additions and is_excerpt(store) and _repeats(first, step, additions)):
             has_cause = bool(diagnosis.select("cause")) or causes.is_setting(first)
-            own = [Action(step, (first.node, *first.nodes), restores=not (has_cause and is_restored(store, report)))]
+            own = [
+                Action(
+                    step,
+                    (first.node, *first.nodes),
+                    restores=not (has_cause and is_restored(store, report)),
+                    fault=first,
+                )
+            ]
     is_only_search = all(only_runs(one.step, list_reading_commands()) or _only_asks(one.step) for one in own)
     yield from (*additions, *own) if is_only_search else (*own, *additions)
     yield from remedies
@@ -241,7 +228,7 @@ def _repair_absent_nodes(report: IncidentReport, chosen: Sequence[Action]) -> It
     """Yield the step of the rule for each node that is out because its start failed, unless a remedy is for it."""
     for claim in report.cause:
         if isinstance(claim, NodeUnavailable) and claim.finding and claim.away.is_lasting:
-            own = (one for one in chosen if claim.node in one.nodes and not STARTS.isdisjoint(one.step.commands))
+            own = (one for one in chosen if claim.node in one.nodes and has_stage(one.step, Stage.START))
             if not any(own) and (step := find_first_safe_step(claim.finding.steps)):
                 yield Action(step, (claim.node,))
 
@@ -265,7 +252,7 @@ def _list_boot_settings(store: Store, report: IncidentReport, chosen: Collection
     for finding in (one for one in first if one.node not in by_hand):  # no boot has left those without Pacemaker
         start, setting, *_ = *list_safe_steps(finding.steps), None, None
         if setting and setting not in chosen and only_runs(start, PLAIN_STARTS) and only_runs(setting, AT_BOOT):
-            yield Action(setting, restores=False)
+            yield Action(setting, restores=False, stage=Stage.FOLLOW_UP)
 
 
 def _has_booted(store: Store, node: str, since: float) -> bool:

@@ -100,7 +100,7 @@ def describe_outage_briefly(claim: observed.ServiceDown, *alike: observed.Servic
     lost, was = ("lost their primaries", "were") if alike else ("lost its primary", "was")
     went = f"{listing(one.resource for one in rows)} {lost if is_role else 'went down'} {begin}"
     if row.ended is None:
-        return f"{went}; the logs show no {'promotion' if is_role else 'recovery'}."
+        return f"{went}; the logs show no {'promotion by the cluster' if is_role else 'recovery'}."
     back = f"{row.target} was promoted" if is_role else f"{was} back on {row.target}"
     return f"{went}, and {back} at {clock(row.ended)} (after {format_outage_length(row)})."
 

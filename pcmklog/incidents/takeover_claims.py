@@ -24,10 +24,15 @@ def list_database_claims(store: Store, incident: Incident, names: set[str]) -> I
     if incident.began is None or all(row.form != "promotable" for row in index_services(store).values()):
         return
     for takeover in (one for one in list_takeovers(store) if one.outage in incident.outages):
-        replication = index_databases(store)[takeover.outage.resource].software.replication
+        software = index_databases(store)[takeover.outage.resource].software
+        replication = software.replication
         support = cite("inferred", takeover.sign.proof if takeover.sign else takeover.outage.began_event)
         yield PrimaryLost(
-            takeover=takeover, caveat=replication.get("caveat", ""), is_described=bool(replication), **support
+            takeover=takeover,
+            caveat=replication.get("caveat", ""),
+            reporter=replication.get("reporter", "the agent"),
+            is_described=software.is_database,
+            **support,
         )
     names = names | {row.resource for row in incident.outages}
     told: set[str] = set()

@@ -6,29 +6,37 @@ from pcmklog.incidents.claims.observed import PrimaryLost, SecondaryMissing
 from pcmklog.words import clock, duration
 
 ANSWERS = {
-    "sync": "No data was lost{unless}: {new} was in sync until {old} stopped serving ({quote}).",
+    "sync": "{new} was last reported in sync by {reporter} {when} ({quote}); no later line contradicts that.{caveat}",
+    "outdated": "Data may have been lost: the agent had found the copy on {new} outdated.",
     "behind": "Data may have been lost: {new} lacks what was written on {old} from about {time} on.",
     "async": "Whether data was lost is not known: {new} followed {old} asynchronously, so it may lack the last writes.",
-    "doubted": "Whether data was lost is not known: {new} counted as in sync ({quote}), but these logs do not show "
-    "that this held to the end.",
+    "doubted": "Whether data was lost is not known: {new} was last reported in sync by {reporter} {when} ({quote}), "
+    "but these logs do not show that this held to the end.",
     "unseen": "Whether data was lost is not known: these logs do not show whether {new} was in sync.",
     "not promoted": "{stale} has been behind since about {time}: a promotion there would lose the later writes.",
 }
+BY_HAND = "{node} was promoted by hand at {time}."
+BY_COMMAND = "A command to promote {node} by hand was run at {time}; the logs do not show its result."
 
 
 def describe_data(claim: PrimaryLost) -> str:
     """Return the answer on the data; nothing if the primary came back in place, or its replication is not described."""
-    outage, ground, sign, _ = claim.takeover
+    outage, ground, sign, by_hand = claim.takeover
     if not (claim.is_described or sign) or (ground == "not promoted" and (sign is None or outage.ended is not None)):
         return ""
-    return ANSWERS[ground].format(
+    answer = ANSWERS["outdated" if sign and sign.shows == "outdated" else ground].format(
         old=outage.source,
-        new=outage.target,
-        unless=f", unless {claim.caveat}" * bool(claim.caveat),
+        new=by_hand.node if by_hand else outage.target,
+        caveat=f" It can still lack writes if {claim.caveat}." if claim.caveat else "",
+        reporter=claim.reporter,
+        when=sign and f"at {clock(sign.ts)}{' or earlier' if sign.is_late else ''}",
         stale=sign and sign.node,
         quote=sign and sign.quote,
         time=sign and clock(sign.ts),
     )
+    if by_hand is None:
+        return answer
+    return f"{(BY_HAND if by_hand.is_seen else BY_COMMAND).format(node=by_hand.node, time=clock(by_hand.at))} {answer}"
 
 
 def describe_lone_primary(claim: SecondaryMissing) -> str:

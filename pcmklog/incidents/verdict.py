@@ -15,11 +15,13 @@ from pcmklog.incidents.open_lines import OpenLine
 from pcmklog.incidents.outage_sentences import describe_outages
 from pcmklog.incidents.sentences import describe_claim, describe_returns, state_claim
 from pcmklog.model import UNREAD_CIB, Finding
+from pcmklog.rules.advice.gate import Action, FinalState, plan_actions
 from pcmklog.rules.advice.next_step import find_first_safe_step
 from pcmklog.rules.engine import causes
 from pcmklog.words import clock, day, full_stop, join_first, list_first, listing
 
 Section = Mapping[str, Any]
+UNKNOWN_END = FinalState()
 MAX_EFFECTS = 4  # consequences that are named; the rest is counted
 MAX_OTHER_INCIDENTS = 2
 MAX_UNKNOWNS = 4
@@ -38,7 +40,7 @@ class Verdict:
     sentences: tuple[str, ...] = ()  # of the summary: what happened, without the next step and what is not known
 
 
-def write_verdict(
+def write_verdict(  # noqa: PLR0913 - what is known beside the findings
     findings: Sequence[Finding],
     reports: Sequence[IncidentReport],
     sections: Section,
@@ -46,6 +48,7 @@ def write_verdict(
     *,
     has_nodes: bool = True,
     has_logs: bool = True,
+    state: FinalState = UNKNOWN_END,
 ) -> Verdict:
     """Return the verdict on a cluster; `sections` has `invariants`, `questions`, `unread` and `left_down`.
 
@@ -70,7 +73,9 @@ def write_verdict(
         words, step = [*narrate_incident(reports[0]), *_name_other_incidents(reports[1:])], reports[0].next_step
     else:
         words = [f"{_format_date(roots[0])}{full_stop(roots[0].title)}"]
-        step = find_first_safe_step(step for root in roots for step in root.steps)
+        firsts = ((root, find_first_safe_step(root.steps)) for root in roots)
+        plans = (plan_actions([Action(first, (root.node,), fault=root)], state) for root, first in firsts if first)
+        step = next(filter(None, (plan.next_step for plan in plans)), None)
     words = [*unread, *words]
     advice = [f"Next: {' '.join(step.text.split())}"] if step else []
     summary = " ".join([*words, *advice, *_describe_unknown(unknown)])

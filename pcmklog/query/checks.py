@@ -7,12 +7,15 @@ import textwrap
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
-from pcmklog.model import PcmklogError
+from pcmklog.model import AdviceStep, PcmklogError
 from pcmklog.query.examined import Examined
 from pcmklog.query.missed_orders import find_missed_orders
 from pcmklog.report import wording
+from pcmklog.report.wording import AFTER_CHANGES, BEFORE_CHANGES
 from pcmklog.rules.advice.arguments import is_valid
 from pcmklog.rules.advice.environment import detect_environment
+from pcmklog.rules.advice.final_state import read_final_state
+from pcmklog.rules.advice.gate import find_frame, select_current
 from pcmklog.rules.advice.next_step import find_first_safe_step
 from pcmklog.rules.advice.render import render_steps
 from pcmklog.rules.checks.failover import Failover, simulate_losses
@@ -86,12 +89,17 @@ def _check_cluster(setup: Setup, name: str | None) -> Section:
             "version": setup.cib.version,
             "has_status": setup.cib.has_status,
         }
-    losses = simulate_losses(setup)
+    losses, results = simulate_losses(setup), [*run_checks(setup)]
+    advised: list[AdviceStep] = []
+    checks = [_describe_result(store, result, advised) for result in results]
+    before, after = find_frame(advised, read_final_state(store))
     return {
         "name": name,
         "cib": cib,
         "notes": describe_omissions(store, setup.input),
-        "checks": [_describe_result(store, result) for result in run_checks(setup)],
+        "checks": checks,
+        "precautions": [step.text for step in before],
+        "closing_steps": [step.text for step in after],
         "roles": [*_describe_roles(setup)],
         "blocked": _describe_loss(losses[0])["stranded"] if losses else [],
         "failover": [_describe_loss(loss) for loss in losses[1:]],
@@ -113,7 +121,8 @@ def _show_time(iso: str) -> str:
     return iso[: len("2026-01-01T00:00:00")].replace("T", " ")
 
 
-def _describe_result(store: Store, result: Result) -> Section:
+def _describe_result(store: Store, result: Result, advised: list[AdviceStep]) -> Section:
+    """Return the result of a check, and add its steps to `advised`."""
     entry = result.entry
     return {
         "name": result.name,
@@ -124,16 +133,18 @@ def _describe_result(store: Store, result: Result) -> Section:
         "source": entry.get("source") or ", ".join(entry["codes"]),
         "not_checked": result.undecided or None,
         "told_by": result.told_by or None,
-        "traps": [_describe_trap(store, trap, entry) for trap in result.traps],
-        "remarks": [_describe_trap(store, trap, entry) for trap in result.remarks],
+        "traps": [_describe_trap(store, trap, entry, advised) for trap in result.traps],
+        "remarks": [_describe_trap(store, trap, entry, advised) for trap in result.remarks],
     }
 
 
-def _describe_trap(store: Store, trap: Trap, entry: Mapping[str, Any]) -> Section:
+def _describe_trap(store: Store, trap: Trap, entry: Mapping[str, Any], advised: list[AdviceStep]) -> Section:
     template = entry.get("advice_for", {}).get(trap.cause) or entry.get("advice", "")
     step = find_first_safe_step(
         trap.steps or render_steps(f"1. {template}", detect_environment(store), trap.values.get)
     )
+    steps = select_current([step], read_final_state(store), next(iter(trap.findings), None)) if step else []
+    advised += steps
     proofs = (proof for line in trap.proofs[:MAX_PROOFS] for proof in store.evidence(line))
     change = find_origin(store, trap.ids) if trap.is_change else None
     return {
@@ -147,7 +158,7 @@ def _describe_trap(store: Store, trap: Trap, entry: Mapping[str, Any]) -> Sectio
             "user": change.user,
             "command": change.command or change.tool,
         },
-        "advice": step.text if step else "",
+        "advice": "\n".join(step.text for step in steps),
     }
 
 
@@ -211,11 +222,13 @@ def _list_rows(answer: Mapping[str, Any], cluster: Mapping[str, Any]) -> Iterato
     yield from ((0, note) for note in cluster["notes"])
     if by_status["failed"] and not (cib and cib["at"]):
         yield 0, f"Times: {answer['display_timezone']}"
+    yield from _list_steps(BEFORE_CHANGES, cluster["precautions"])
     for check in (check for check in by_status["failed"] if not check["told_by"]):
         names = ", ".join(one["name"] for one in by_status["failed"] if check["name"] in (one["name"], one["told_by"]))
         yield from ((0, ""), (0, f"Failed: {names}"), *_list_traps(check["traps"], check["otherwise"]))
     for check in (check for check in cluster["checks"] if check["remarks"]):
         yield from ((0, ""), (0, f"Remark: {check['name']}"), *_list_traps(check["remarks"], None))
+    yield from _list_steps(AFTER_CHANGES, cluster["closing_steps"])
     yield from _list_roles(cluster["roles"])
     if cluster["failover"]:
         yield from ((0, ""), *_list_losses(cluster))
@@ -228,6 +241,13 @@ def _list_rows(answer: Mapping[str, Any], cluster: Mapping[str, Any]) -> Iterato
     if by_status["passed"]:
         yield from ((0, ""), (0, "Passed"), *((2, f"- {check['holds']}") for check in by_status["passed"]))
     yield 0, ""
+
+
+def _list_steps(heading: str, steps: Sequence[str]) -> Iterator[tuple[int, str]]:
+    yield from ((0, ""), (0, heading)) if steps else ()
+    for step in steps:
+        first, *rest = step.splitlines()
+        yield from ((2, f"- {first}"), *((4, line) for line in rest))
 
 
 def _list_roles(roles: Sequence[Section]) -> Iterator[tuple[int, str]]:

@@ -49,7 +49,7 @@ def test_the_lock_of_a_former_primary_is_told_and_is_no_cause_of_the_takeover(tm
     incident = analyze_part("service_start/old_primary_locked", "only-pgsyd2", tmp_path)
     assert "PGSQL.lock" in str(incident["worse"])
     assert "PGSQL.lock" not in str(incident["cause"])
-    assert "back up" in incident["actions"][0]
+    assert "Back up" in incident["precautions"][-1]
 
 
 @pytest.mark.parametrize(

@@ -46,7 +46,11 @@ def test_the_lock_that_a_failure_left_is_not_its_cause(tmp_path):
     assert name_headline(report) == "RSC803"
     assert first(report)["title"]["text"] == "shop is down because a login was refused on n1."
     assert "db.lock" in read(report, "worse")
-    assert [("password" in step, "cleanup" in step) for step in first(report)["now"]] == [(True, False), (False, True)]
+    assert [("password" in step, "cleanup" in step) for step in first(report)["now"]] == [
+        (True, False),
+        (False, False),
+        (False, True),
+    ]
 
 
 @pytest.mark.parametrize(

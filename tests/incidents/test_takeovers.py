@@ -20,6 +20,7 @@ from tests.support.replicas import (
     finish,
     list_steps,
     read_sample,
+    run_sudo,
     set_status,
 )
 
@@ -38,7 +39,7 @@ ANSWERS = {
     "set at the promotion": (add(QUIET, IN_SYNC, set_status("10:10:04", "STREAMING|SYNC", "DISCONNECT")), PGSQL, "no"),
     "disconnected": (add(QUIET, IN_SYNC, DISCONNECTED), PGSQL, "yes"),
     "caught up": (add(QUIET, DISCONNECTED, set_status("10:06:00", "DISCONNECT", "STREAMING|SYNC")), PGSQL, "no"),
-    "asynchronous": (add(QUIET, set_status("10:00:09", "(unset)", "STREAMING|ASYNC")), PGSQL, "unknown"),
+    "asynchronous": (add(QUIET, set_status("10:00:09", "", "STREAMING|ASYNC")), PGSQL, "unknown"),
     "the standby knows better": (
         add(QUIET, IN_SYNC, "10:09:00 node2 postgres[5]: FATAL:  terminating walreceiver due to timeout"),
         PGSQL,
@@ -48,6 +49,27 @@ ANSWERS = {
         add(QUIET, IN_SYNC, '10:03:00 node1 postgres[5]: LOG:  parameter "synchronous_commit" changed to "off"'),
         PGSQL,
         "unknown",
+    ),
+    "the primary stopped waiting": (
+        add(QUIET, IN_SYNC, "10:05:00 node1 pgsql(db)[9]: INFO: Setup node2 into async mode."),
+        PGSQL,
+        "unknown",
+    ),
+    "the agent refused, and a person overruled it": (
+        add(QUIET, IN_SYNC, "10:10:02 node2 pgsql(db)[9]: WARNING: My data is out-of-date. status=DISCONNECT"),
+        PGSQL,
+        "yes",
+    ),
+    "a person set the attribute": (
+        add(
+            QUIET,
+            IN_SYNC,
+            DISCONNECTED,
+            run_sudo("10:06:00", "node2", "/usr/sbin/crm_attribute -N node2 -n db-data-status -v STREAMING|SYNC"),
+            "10:06:00 node1 pacemaker-attrd[115]:  notice: Setting db-data-status[node2]: (unset) -> STREAMING|SYNC",
+        ),
+        PGSQL,
+        "yes",
     ),
     "no witness": (QUIET, PGSQL, "unknown"),
     "the link went with the primary": (CRASH, REDIS, "unknown"),
@@ -66,8 +88,23 @@ def test_no_loss_is_said_only_of_a_copy_that_was_synchronous_to_the_end(report_o
     report = report_of(log, cib)
     (takeover,) = (one for incident in report["incidents"] for one in incident["takeovers"])
     assert (takeover["from_node"], takeover["to_node"], takeover["data_lost"]) == ("node1", "node2", answer)
-    assert ("No data was lost" in tell(report)) == (answer == "no")
+    assert "No data was lost" not in tell(report)
+    assert ("no later line contradicts that" in tell(report)) == (answer == "no")
     assert ("RSC819" in {one["code"] for one in report["findings"]}) == (answer == "yes")
+
+
+def test_a_copy_in_sync_is_told_with_the_time_and_the_author_of_that_report(report_of):
+    assert "node2 was last reported in sync by the agent at 10:00:09" in tell(report_of(add(QUIET, IN_SYNC), PGSQL))
+
+
+def test_an_error_from_before_the_replication_worked_is_not_its_cause(report_of):
+    log = add(
+        HEALTHY,
+        '10:04:30 node2 postgres[5]: FATAL:  could not open file "/etc/postgresql/root.crt": Permission denied',
+        "10:04:40 node2 postgres[5]: LOG:  started streaming WAL from primary at 0/900000 on timeline 1",
+        DISCONNECTED,
+    )
+    assert "Permission denied" not in str(report_of(log, PGSQL)["postmortem"]["incidents"][0]["cause"])
 
 
 def test_a_stale_promotion_has_the_reason_of_the_broken_replication_and_its_time(report_of):
@@ -78,17 +115,17 @@ def test_a_stale_promotion_has_the_reason_of_the_broken_replication_and_its_time
 
 def test_the_copy_of_a_former_primary_is_saved_before_it_may_start(report_of):
     steps = list_steps(report_of(add(CRASH, finish("10:10:03", "node1", "start", "error"))))
-    saving = next(at for at, step in enumerate(steps) if "copy the dump" in step)
+    saving = next(at for at, step in enumerate(steps) if "redis.sock save" in step)
     assert all("cleanup" not in step and "systemctl start" not in step for step in steps[:saving])
 
 
 def test_nothing_is_asked_for_a_former_primary_that_runs_again(report_of):
-    assert "copy the dump" not in str(list_steps(report_of(add(CRASH, finish("10:11:00", "node1", "start")))))
+    assert "redis.sock save" not in str(list_steps(report_of(add(CRASH, finish("10:11:00", "node1", "start")))))
 
 
-def test_without_a_takeover_the_last_primary_is_brought_back_and_not_rebuilt(report_of):
+def test_without_a_takeover_the_last_primary_can_be_brought_back(report_of):
     report = report_of(add(NOT_PROMOTED, IN_SYNC, DISCONNECTED), PGSQL)
-    assert list_steps(report)[0].startswith("Bring db back on node1")
+    assert "To keep that of node1, remove /var/lib/pgsql/tmp/PGSQL.lock on node1" in tell(report)
     assert "node2 has been behind since about 10:05:00" in tell(report)
 
 
@@ -197,11 +234,11 @@ def test_a_mount_that_came_after_the_start_at_boot_is_the_cause(report_of):
     assert any("srv-db.mount" in one["text"] for one in causes)
 
 
-def test_of_two_primaries_that_both_went_down_that_of_the_cluster_is_brought_back(report_of):
+def test_of_two_primaries_that_both_went_down_both_are_backed_up(report_of):
     log = add(
         HEALTHY,
         "10:09:50 node2 postgres[5]: LOG:  selected new timeline ID: 2",
-        set_status("10:09:56", "LATEST", "DISCONNECT").replace("[node2]", "[node1]"),
+        set_status("10:09:56", "LATEST", "DISCONNECT").replace("on node2", "on node1"),
         finish("10:09:57", "node2", "monitor", "promoted"),
         finish("10:09:58", "node1", "demote"),
         finish("10:09:59", "node2", "demote"),
@@ -210,5 +247,5 @@ def test_of_two_primaries_that_both_went_down_that_of_the_cluster_is_brought_bac
         finish("10:10:01", "node2", "stop"),
     )
     steps = str(list_steps(report_of(log, PGSQL)))
-    assert steps.index("both were primaries") < steps.index("back on node1")
-    assert "back on node2" not in steps
+    assert "node1 was the primary until" in steps
+    assert steps.index("node2 was the primary until") < steps.index("pg_dumpall") < steps.index("Choose the copy")

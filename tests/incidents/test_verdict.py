@@ -5,6 +5,7 @@ from pcmklog.incidents.incident_report import arrange_claims
 from pcmklog.incidents.next_step import add_actions
 from pcmklog.incidents.verdict import write_verdict
 from pcmklog.model import AdviceStep
+from pcmklog.rules.advice.gate import FinalState
 from pcmklog.rules.engine import causes
 from pcmklog.rules.engine.tables import packaged_tables
 from tests.support.findings import NOON, SEVERITY, finding
@@ -14,7 +15,7 @@ def judged(*findings, told=None):
     linked = causes.link_findings(causes.number_findings(findings))
     by_id = {one.id: one for one in linked}
     claims = (arrange_claims(one, by_id, None, {}.get, are_services_logged=False) for one in group_findings(linked))
-    return write_verdict(linked, [add_actions(None, report) for report in claims], told or {})
+    return write_verdict(linked, [add_actions(None, report, FinalState()) for report in claims], told or {})
 
 
 def test_a_bundle_without_faults_has_no_root_and_says_what_was_checked():

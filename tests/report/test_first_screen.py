@@ -84,7 +84,11 @@ def test_a_command_in_another_zone_says_so(zone, program, is_marked):
 
 def test_a_second_step_without_room_is_not_skipped_for_a_third():
     report = sample_report(MASKED)
-    report["postmortem"]["incidents"][0] |= {"now": ["Wait.", "Repair it.\n" * 20], "fix": ["Clean up."]}
+    report["postmortem"]["incidents"][0] |= {
+        "now": ["Wait.", "Repair it.\n" * 20],
+        "fix": ["Clean up."],
+        "required_steps": 1,
+    }
     screen = render(report, "text")
     assert len(screen.splitlines()) <= 25
     assert screen.endswith("1. Wait.\nThe report has 2 more steps, and more details.\n")

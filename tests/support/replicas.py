@@ -30,14 +30,19 @@ def add(log, *lines):
 
 
 def set_status(time, old, new):
-    return f"{time} node1 pacemaker-attrd[115]:  notice: Setting db-data-status[node2]: {old} -> {new}"
+    """Return the agent's line, as in the lab's recordings; attrd does not log this attribute."""
+    return f"{time} node1 pgsql(db)[2050]: INFO: Changing db-data-status on node2 : {old}->{new}."
+
+
+def run_sudo(time, node, command, user="ops"):
+    return f"{time} {node} sudo[7]:      {user} : TTY=pts/0 ; PWD=/ ; USER=root ; COMMAND={command}"
 
 
 def finish(time, node, task, result="ok"):
     return f"{time} {node} pacemaker-controld[117]:  notice: Result of {task} operation for db on {node}: {result}"
 
 
-IN_SYNC = set_status("10:00:09", "(unset)", "STREAMING|SYNC")
+IN_SYNC = set_status("10:00:09", "", "STREAMING|SYNC")
 DISCONNECTED = set_status("10:05:00", "STREAMING|SYNC", "DISCONNECT")
 
 

@@ -9,6 +9,7 @@ from pcmklog.incidents.next_step import add_actions
 from pcmklog.model import Evidence, Finding
 from pcmklog.report.postmortem.build import build_postmortem
 from pcmklog.rules.advice.environment import Environment
+from pcmklog.rules.advice.gate import FinalState
 from pcmklog.rules.advice.render import render_steps
 
 SHAPE = {
@@ -55,7 +56,7 @@ def finish(report, diagnoses=None):
         names = tuple(row["findings"]), row["headline"], row["root"], tuple(row["nodes"])
         incident, diagnosis = Incident(row["id"], row["severity"], *times, *names), (diagnoses or {}).get(row["id"])
         claims = arrange_claims(incident, by_id, diagnosis, _same, are_services_logged=bool(whole.get("services")))
-        reports.append(replace(add_actions(None, replace(claims, diagnosis=None)), diagnosis=diagnosis))
+        reports.append(replace(add_actions(None, replace(claims, diagnosis=None), FinalState()), diagnosis=diagnosis))
     return whole | {"postmortem": build_postmortem(whole, reports)}
 
 

@@ -176,6 +176,12 @@ class NoPlace(Claim):
     effect: Literal["blocked", "blocked later", "no recovery", "no failover"] = "blocked"
     is_older_than_logs: bool = False
 
+    def says_the_same(self, other: Claim) -> bool:
+        """Return whether both are one fact; a setting of the whole cluster is a reason for each resource and node."""
+        if isinstance(other, NoPlace) and self.reason.subject == other.reason.subject == "crm_config":
+            return (self.reason.ids, self.effect) == (other.reason.ids, other.effect)
+        return Claim.says_the_same(self, other)
+
 
 # ---------------------------------------------------------------------- what it did to services and nodes
 
@@ -220,6 +226,7 @@ class PrimaryLost(Claim):
 
     takeover: Takeover
     caveat: str = ""
+    reporter: str = ""  # who sets the attribute that shows a copy in sync
     is_described: bool = False
 
 

@@ -122,7 +122,7 @@ def _list_of_operation(failure: Failure) -> Iterator[Harm]:
 
 def _list_stop_requests(failure: Failure, alive: float | None, at: float) -> list[str]:
     """Return the lines with which a database began an orderly shutdown before its monitor failed; none is an error."""
-    if alive is None or not failure.subject.software.replication:
+    if alive is None or not failure.subject.software.is_database:
         return []
     lines = list_own_lines(failure.store, replace(failure.subject, began=alive))
     return [line.message for line in lines if line.ts + 1 <= at and explains(get_entry("stopped"), line.message)]

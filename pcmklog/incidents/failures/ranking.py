@@ -203,7 +203,7 @@ def _find_recovery(store: Store, subject: Subject) -> float:
 def _list_effects_of_recovery(store: Store, subject: Subject, meanings: Mapping[LogLine, LineMeaning]) -> set[LogLine]:
     """Return the symptoms that a database logged once the cluster demoted or stopped it for a failed monitor."""
     finding, failed = subject.finding, subject.until - AFTER_S
-    if finding.operation != "monitor" or not subject.software.replication:
+    if finding.operation != "monitor" or not subject.software.is_database:
         return set()
     name = strip_instance(finding.resources[0])
     requests = (find_beginning(store, name, task, finding.node, subject.until) for task in ("demote", "stop"))

@@ -116,7 +116,7 @@ def describe_subject(store: Store, finding: Finding) -> Subject | None:
         started = max((row.ts for row in starts if row.node == finding.node and row.ts < at), default=since)
         since, began = max(since, started), max(began, started)
     agent, places, values, binaries = _read_primitives(store).get(resource, Primitive())
-    if recurring and find_software(agent).replication:  # a copy that cannot write may answer, or hang, for a while
+    if recurring and find_software(agent).is_database:  # a copy that cannot write may answer, or hang, for a while
         began = min(began, max(since, find_first_error(store, resource, finding.node, since, at) - 1))
     return Subject(
         finding,

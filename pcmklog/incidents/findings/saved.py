@@ -23,7 +23,8 @@ def _load_step(values: list[Any]) -> AdviceStep:
     """Convert a step of the column `steps`; in an older database it lacks the last fields."""
     step = AdviceStep(*values)
     changes = tuple((line, on, nodes) for line, on, nodes in step.changes)
-    return step._replace(commands=tuple(step.commands), command_lines=tuple(step.command_lines), changes=changes)
+    step = step._replace(commands=tuple(step.commands), command_lines=tuple(step.command_lines), changes=changes)
+    return step._replace(parts=tuple(_load_step([*part]) for part in step.parts))
 
 
 def _of(row: Row) -> Finding:

@@ -1,10 +1,9 @@
-"""A step of advice for an incident, and what all who choose steps need to know of it."""
+"""What all who choose the steps for an incident need to know of them."""
 
 from __future__ import annotations
 
 from collections.abc import Collection, Mapping, Sequence
 from itertools import chain
-from typing import NamedTuple
 
 from pcmklog.incidents.claims.concluded import NodeUnavailable
 from pcmklog.incidents.claims.observed import EndState, NodeEndState
@@ -16,28 +15,13 @@ from pcmklog.rules.advice.environment import detect_environment
 from pcmklog.rules.advice.next_step import find_first_safe_step
 from pcmklog.rules.advice.render import render_steps
 from pcmklog.rules.advice.signs import list_signs
-from pcmklog.rules.advice.table import load_commands
+from pcmklog.rules.advice.table import Stage, find_stage, load_commands
 from pcmklog.store import Store
 
-STARTS = frozenset(
-    {
-        "start-cluster", "start-pacemaker", "start-all-nodes", "start-plugin-v1", "start-cman-stack",
-        "restart-cluster", "restart-pacemaker", "restart-plugin-v1", "restart-proxmox-cluster",
-    }
-)  # fmt: skip
-"""Entries of the table of commands that bring a node back."""
-PLAIN_STARTS = ("start-cluster", "start-pacemaker")  # done, once Pacemaker has come up
-CLEAN_UPS = frozenset({"clean-up", "clean-up-on-node"})
 
-
-class Action(NamedTuple):
-    """A step for a finding and its nodes; it `restores` the service or the redundancy, or else only removes a cause."""
-
-    step: AdviceStep
-    nodes: tuple[str | None, ...] = ()
-    restores: bool = True
-    is_stopgap: bool = False  # it repairs nothing
-    guards_data: bool = False  # it answers the refusal of an agent
+def has_stage(step: AdviceStep, stage: Stage) -> bool:
+    """Return whether a step has a command of that stage."""
+    return any(find_stage([name]) == stage for name in step.commands)
 
 
 def is_doubted(claim: EndState) -> bool:

@@ -12,9 +12,7 @@ from pcmklog.incidents.end_states import has_left_service
 from pcmklog.incidents.impact import get_impact
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.steps.action import (
-    CLEAN_UPS,
-    STARTS,
-    Action,
+    has_stage,
     is_being_reset,
     is_broken,
     is_doubted,
@@ -25,8 +23,10 @@ from pcmklog.incidents.steps.lasting_harms import Harm, list_barriers, list_stra
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import AdviceStep, Finding
 from pcmklog.rules.advice.environment import detect_environment
+from pcmklog.rules.advice.gate import Action
 from pcmklog.rules.advice.next_step import find_first_safe_step
 from pcmklog.rules.advice.render import render_steps
+from pcmklog.rules.advice.table import Stage
 from pcmklog.rules.engine import causes
 from pcmklog.store import Store
 
@@ -54,14 +54,13 @@ def complete_actions(store: Store, report: IncidentReport, chosen: Sequence[Acti
     given = [one.step.command_lines for one in ways_back if one.step.commands]
     chosen = [one for one in chosen if one.step.command_lines not in given]
     barriers = _undo_harms(store, report, list_barriers(store, report), [*ways_back, *chosen])
-    place = next((at for at, one in enumerate(chosen) if CLEAN_UPS.intersection(one.step.commands)), len(chosen))
-    if place < len(chosen) and chosen[place].restores:
+    if any(one.restores and has_stage(one.step, Stage.CLEAN_UP) for one in chosen):
         strays = [one._replace(restores=True) for one in strays]
-    actions = [*(one._replace(is_stopgap=True) for one in ways_back), *chosen[:place], *strays, *chosen[place:]]
+    actions = [*(one._replace(is_stopgap=True) for one in ways_back), *chosen, *strays]
     lacking = (one for one in report.findings if one.variant in LACKS_VOTE and one.severity == "error")
     if not any(one.step.commands[:1] in QDEVICE_STARTS for one in actions):
         actions += [Action(step) for one in lacking if (step := find_first_safe_step(one.steps))][:1]
-    started = {node for one in actions if not STARTS.isdisjoint(one.step.commands) for node in one.nodes}
+    started = {node for one in actions if has_stage(one.step, Stage.START) for node in one.nodes}
     absent = [one for one in report.state if isinstance(one, NodeEndState) and not (one.is_well or one.is_premature)]
     away = [one for one in absent if one.state.state != "separated" and one.name not in started]
     starts = (
@@ -71,14 +70,14 @@ def complete_actions(store: Store, report: IncidentReport, chosen: Sequence[Acti
     actions += (Action(step, (node.name,)) for node, step in zip(away, starts, strict=False) if step)
     actions += _advise_return(store, report, started)
     can_wait = not any(map(is_lasting, report.incident.outages))  # then no move is risked before the repair
-    if any(one.restores and (can_wait or CLEAN_UPS.intersection(one.step.commands)) for one in barriers):
+    if any(one.restores and (can_wait or has_stage(one.step, Stage.CLEAN_UP)) for one in barriers):
         actions[:1] = [one._replace(restores=one.restores or one.step.effect != "reads") for one in actions[:1]]
     closing = [*barriers]
     is_unsure = _is_end_unsure(report, actions, started)
     if (strays or ways_back or barriers or is_unsure) and (step := render_step(store, report.root, VERIFY, {})):
         is_urgent = any(one.restores for one in (*actions, *barriers)) or not is_unsure
         is_urgent &= not any(one.step.commands and one.step.effect != "reads" and not one.restores for one in actions)
-        closing.append(Action(step, restores=is_urgent and not is_restored(store, report)))
+        closing.append(Action(step, restores=is_urgent and not is_restored(store, report), stage=Stage.CHECK))
     return [*actions, *closing]
 
 
@@ -127,7 +126,7 @@ def _advise_blocked_start(report: IncidentReport, node: str) -> AdviceStep | Non
     refusals = (finding for finding in report.findings if finding.code in causes.load_graph().refused_starts)
     blockers = {name for finding in refusals if finding.node == node for name in finding.caused_by}
     steps = (find_first_safe_step(finding.steps) for finding in report.findings if finding.id in blockers)
-    return next((step for step in steps if step and STARTS.intersection(step.commands)), None)
+    return next((step for step in steps if step and has_stage(step, Stage.START)), None)
 
 
 def _advise_start(store: Store, report: IncidentReport, node: NodeEndState) -> AdviceStep | None:

@@ -17,7 +17,6 @@ from pcmklog.incidents.failures.reasons import classify_reason
 from pcmklog.incidents.failures.subjects import BLOCKING, is_operation
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.steps.action import (
-    Action,
     is_being_reset,
     is_broken,
     is_doubted,
@@ -28,7 +27,8 @@ from pcmklog.incidents.steps.action import (
 from pcmklog.incidents.steps.done import clears_failure
 from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance
-from pcmklog.rules.advice.guard import continue_sentence
+from pcmklog.rules.advice.gate import Action
+from pcmklog.rules.advice.guard import DATA_GUARD, THEN, continue_sentence
 from pcmklog.rules.advice.next_step import find_first_safe_step
 from pcmklog.rules.engine import causes
 from pcmklog.state.config.origins import find_origin
@@ -61,7 +61,6 @@ CLEAR_MOVE_FIRST = (
     "After the repair, remove the constraint <constraint>, "
     "which would force the manual move of <moved> again:\n@clear-moves resource=<moved>"
 )
-DATA_GUARD = "error:data guard"
 MOVE_S = 600.0  # from a move to the operation that fails
 
 
@@ -73,7 +72,6 @@ def apply_remedy(store: Store, report: IncidentReport, remedy: Remedy) -> Iterat
     finding, steps, values = remedy.failure or report.root, [remedy.step], dict(remedy.values)
     restores = remedy.restores and not is_restored(store, report)
     left = _find_leftover(store, finding) if remedy.failure else None
-    afterwards: list[str] = []
     if remedy.failure is not None:
         if not remedy.is_specific and not only_runs(find_first_safe_step(finding.steps), SYSTEM_LOG):
             return  # the rule's advice says more
@@ -92,19 +90,17 @@ def apply_remedy(store: Store, report: IncidentReport, remedy: Remedy) -> Iterat
             steps += advise_recovery(store, blocked) if remedy.is_proven else ()
             restores |= len(steps) > 1
             if left and len(steps) > 1 and (steps[-1] == ALLOW or not any(map(is_lasting, report.incident.outages))):
-                afterwards = [CLEAR_MOVE_FIRST, steps.pop()]  # else the cleanup would move the service
+                steps.insert(-1, CLEAR_MOVE_FIRST)  # else the cleanup would move the service
                 values, left = values | {"constraint": left.id, "moved": left.resource}, None
         elif finding.node and _needs_start(report, finding) and "@restart-" not in remedy.step:
             steps.append(_choose_start(store, report, finding, values.get("path", "")))
     if remedy.look and is_being_reset(report, values.get("place")):
-        steps[:1] = AFTER_RESET.format(look=remedy.look), continue_sentence("Otherwise,", steps[0])
+        steps[0] = f"{AFTER_RESET.format(look=remedy.look)}\n{continue_sentence('Otherwise,', steps[0])}"
     signs = *remedy.signs, *_list_error_signs(report, finding)
-    is_split = afterwards and DATA_GUARD not in signs and render_step(store, finding, "\n".join(steps), values, signs)
-    for part in (steps, afterwards) if is_split else (steps + afterwards,):
-        if (step := render_step(store, finding, "\n".join(part), values, signs)) is None:
-            break
+    if step := render_step(store, finding, f"\n{THEN} ".join(steps), values, signs):
         nodes = remedy.values.get("node") or finding.node, *finding.nodes * bool(remedy.failure)
-        yield Action(step, nodes, restores, guards_data=DATA_GUARD in signs and finding.operation == "start")
+        guards_data = DATA_GUARD in signs and finding.operation == "start"
+        yield Action(step, nodes, restores, guards_data=guards_data, fault=remedy.failure or remedy.lapse)
     yield from _advise_clearing(store, finding, left)
 
 

@@ -11,7 +11,6 @@ from pcmklog.incidents.diagnosis.ruled_out import has_kernel_log, has_system_log
 from pcmklog.incidents.failures.errors import is_killed
 from pcmklog.incidents.failures.subjects import Subject
 from pcmklog.incidents.steps.action import (
-    PLAIN_STARTS,
     list_reading_commands,
     only_runs,
     render_step,
@@ -19,6 +18,7 @@ from pcmklog.incidents.steps.action import (
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import AdviceStep, Finding
 from pcmklog.parsers.resource_names import strip_instance
+from pcmklog.rules.advice.gate import PLAIN_STARTS
 from pcmklog.rules.advice.next_step import list_safe_steps
 from pcmklog.rules.engine.causes import is_service_end
 from pcmklog.state.host.boots.machine_history import read_machine_history

@@ -64,6 +64,11 @@ class Software:
     source: str = ""
 
     @property
+    def is_database(self) -> bool:
+        """Whether it is a program that replicates its own data."""
+        return bool(self.replication) and not self.is_in_kernel
+
+    @property
     def has_own_log(self) -> bool:
         """Whether it may have a program that writes a log."""
         return not (self.is_infrastructure or self.is_in_kernel)

@@ -76,7 +76,11 @@ def _explain_cib(answer: Json, store: Store, chosen: Input, placement: Placement
     answer["input"] = _describe_input(store, chosen)
     state = find_state(store, ts) if placement.cib.has_status and chosen == find_input(store, ts) else None
     carried, changed = carry_forward(store, chosen, placement, state) if state else (placement, [])
-    explain_present(answer, Chains(carried, store, chosen.ts if chosen.is_exact else None, store.zone))
+    last = find_input(store)
+    newest = load_placement(store, last.source) if ts and last and last.has_status and last != chosen else None
+    chains = Chains(carried, store, chosen.ts if chosen.is_exact else None, store.zone, newest)
+    explain_present(answer, chains)
+    answer |= chains.write_frame()
     if state and carried is not placement:
         add_later_places(answer, store, carried, {name: state.resources[name] for name in changed}, ts)
     if (subject := answer["subject"]) and subject not in list_names(placement):

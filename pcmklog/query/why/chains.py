@@ -3,15 +3,16 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from functools import cached_property
 from typing import TYPE_CHECKING, Any
 
+from pcmklog.model import AdviceStep
 from pcmklog.state.placement.explain import Placement
 from pcmklog.state.placement.reasons import Reason, drop_made_up
 from pcmklog.state.placement.remedies import lift_step, write_last_resort
 from pcmklog.state.placement.roots import describe_failure, identify_failure
-from pcmklog.words import IN_UTC, Zone, local, version_key
+from pcmklog.words import IN_UTC, Zone, local, shown_in, version_key
 
 if TYPE_CHECKING:
     from pcmklog.rules.advice.environment import Environment
@@ -57,6 +58,8 @@ class Chains:
     store: Store | None = None
     ts: float | None = None
     zone: Zone = IN_UTC
+    newest: Placement | None = None  # the state at the end, if this CIB is an earlier one
+    lifts: list[AdviceStep] = field(default_factory=list)  # of the chains that were built
 
     def build(self, reasons: Iterable[Reason], *, with_lifts: bool = True) -> list[Json]:
         """Return a step for each distinct reason, in the same order."""
@@ -77,8 +80,15 @@ class Chains:
             "line": next(filter(None, map(self.placement.cib.line_of, reason.ids)), None),
             "failed_at": format_time(reason.at, self.zone),
             "set_by": None if reason.after else self._find_origin(reason),
-            "lift": self._render_lift(reason) if with_lift else None,
+            "lift": self._render_lift(reason) if with_lift and self._lasts(reason) else None,
         }
+
+    def _lasts(self, reason: Reason) -> bool:
+        """Return whether the newest CIB still has a reason of an earlier one, as far as it shows that."""
+        newest = self.newest
+        if newest is None or reason.resource not in newest.resources:
+            return True
+        return any(other.identity == reason.identity for other in newest.reasons(reason.resource))
 
     def _find_origin(self, reason: Reason) -> Json | None:
         if self.store is None or not reason.ids:
@@ -100,7 +110,20 @@ class Chains:
         from pcmklog.rules.advice.render import render_steps  # noqa: PLC0415
 
         steps = render_steps(f"1. {step}", self._environment, lambda _: None, lambda: [IN_CIB])
+        self.lifts += steps[:1]
         return next((one.text for one in steps), None)
+
+    def write_frame(self) -> Json:
+        """Return what has to come before and after the steps of the chains."""
+        if not self.lifts:
+            return {}
+        from pcmklog.rules.advice import final_state, gate  # noqa: PLC0415 - a healthy cluster needs no advice
+
+        store = self.store
+        state = final_state.read_final_state(store) if store else final_state.read_cib_state(self.placement)
+        with shown_in(self.zone):
+            before, after = gate.find_frame(self.lifts, replace(state, environment=self._environment))
+        return {"precautions": [step.text for step in before], "closing_steps": [step.text for step in after]}
 
     @cached_property
     def _environment(self) -> Environment:

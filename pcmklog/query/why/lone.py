@@ -56,6 +56,8 @@ def ask_file(path: Path, text: CibText, name: str | None, *, secrets: bool = Fal
         "time": format_time(cib.executed, IN_UTC),
         "has_status": cib.has_status,
     }
-    explain_present(answer, Chains(placement))
+    chains = Chains(placement)
+    explain_present(answer, chains)
+    answer |= chains.write_frame()
     answer["notes"] += (f"{path.name}: {remark}" for remark in text.remarks)
     return answer if secrets else hide_secrets(answer, cib)

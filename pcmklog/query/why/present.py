@@ -30,7 +30,7 @@ NODE_STATES = {"standby": "in standby", "maintenance": "in maintenance", "pendin
 
 def make_answer(subject: str | None, zone: str) -> Json:
     """Return an answer that says nothing yet."""
-    lists = ("explanations", "events", "findings", "notes", "nodes", "resources")
+    lists = ("explanations", "events", "findings", "notes", "nodes", "resources", "precautions", "closing_steps")
     empty: Json = {"subject": subject, "input": None, "incident": None, "zone": zone, "unread": ""}
     return empty | {name: [] for name in lists}
 

@@ -10,7 +10,7 @@ from typing import cast
 from pcmklog.query.why.chains import Json
 from pcmklog.report.facts import format_location
 from pcmklog.report.postmortem.types import Incident, select_entries
-from pcmklog.report.wording import escape_json_controls, flatten_text
+from pcmklog.report.wording import AFTER_CHANGES, BEFORE_CHANGES, escape_json_controls, flatten_text
 from pcmklog.words import COMMAND, full_stop, listing
 
 MAX_STEPS = 40  # of a chain on a terminal
@@ -34,13 +34,17 @@ def render_json(answer: Json) -> str:
 
 def render_text(answer: Json, width: int) -> str:
     """Return the answer as text: the present state, its incident, what happened, and what is not known."""
-    writer = _Writer(max(width, MIN_WIDTH))
+    writer = _Writer(max(width, MIN_WIDTH), defers_lifts=bool(answer["precautions"]))
     blocks = [writer.wrap(unread)] if (unread := answer.get("unread")) else []
     blocks += ([*writer.write_explanation(each)] for each in answer["explanations"])
     if answer["subject"] is None and answer["input"]:
         blocks.append(writer.wrap(_count(answer)))
+    if writer.defers_lifts:
+        blocks.append([*writer.write_steps(BEFORE_CHANGES, answer["precautions"])])
+        blocks.append([*writer.write_steps("What to change", [*writer.lifts])])
     if answer["incident"]:
-        blocks.append([*writer.write_incident(answer["incident"])])
+        blocks.append([*writer.write_incident(answer["incident"], [*answer["precautions"], *answer["closing_steps"]])])
+    blocks.append([*writer.write_steps(AFTER_CHANGES, answer["closing_steps"])])
     if answer["events"]:
         blocks.append(["What happened", *(line for each in answer["events"] for line in writer.write_event(each))])
     if answer["findings"]:
@@ -82,9 +86,9 @@ def _describe_origin(origin: Json) -> str:
 
 
 class _Writer:
-    def __init__(self, width: int) -> None:
-        self.width = width
-        self.lifts: set[str] = set()  # each is shown once, and so is what is logged of a transition
+    def __init__(self, width: int, *, defers_lifts: bool) -> None:
+        self.width, self.defers_lifts = width, defers_lifts
+        self.lifts: dict[str, None] = {}  # each is shown once, and so is what is logged of a transition
         self.logged: list[str] = []
 
     def wrap(self, text: str, head: str = "") -> list[str]:
@@ -121,14 +125,20 @@ class _Writer:
         if step["set_by"]:
             yield from self.wrap(_describe_origin(step["set_by"]), indent)
         if step["lift"] and step["lift"] not in self.lifts:
-            self.lifts.add(step["lift"])
-            yield from self._write_lift(step["lift"], indent)
+            self.lifts[step["lift"]] = None
+            yield from () if self.defers_lifts else self._write_lift(step["lift"], indent)
 
     def _write_lift(self, lift: str, indent: str) -> Iterator[str]:
         for line in map(flatten_text, lift.split("\n")):
             yield from [f"{indent}  {line[1:-1]}"] if COMMAND.fullmatch(line) else self.wrap(line, indent)
 
-    def write_incident(self, incident: Json) -> Iterator[str]:
+    def write_steps(self, heading: str, steps: list[str]) -> Iterator[str]:
+        yield from [heading] if steps else ()
+        for step in steps:
+            first, _, rest = step.partition("\n")
+            yield from (*self.wrap(first, "  - "), *self._write_lift(rest, "    "))
+
+    def write_incident(self, incident: Json, told: list[str]) -> Iterator[str]:
         yield from self.wrap(f"Incident {incident['id']}: {incident['title']}")
         indent = " " * LABEL_WIDTH
         for part in ("trigger", "failure", "cause", "grounds", "suspects"):
@@ -137,7 +147,7 @@ class _Writer:
                 yield from self.wrap(f"{entry['text']} {entry['quote']}".strip(), label.ljust(LABEL_WIDTH))
                 yield from (line for one in entry["lines"] for line in self.wrap(format_location(one), indent))
         for part in ("now", "fix"):
-            for number, step in enumerate(incident[part]):
+            for number, step in enumerate(step for step in incident[part] if step not in told):
                 first, _, rest = step.partition("\n")
                 yield from self.wrap(first, f"  {'Also' if number else part.capitalize()}".ljust(LABEL_WIDTH))
                 yield from self._write_lift(rest, indent)

@@ -50,6 +50,7 @@ from pcmklog.report.postmortem.scope import list_log_limits
 from pcmklog.report.postmortem.span import build_span
 from pcmklog.report.postmortem.types import Entry, Waterfall, make_entry
 from pcmklog.rule import Rule
+from pcmklog.rules.advice.final_state import read_final_state
 from pcmklog.rules.engine.dropped import report_dropped
 from pcmklog.state.host.collected.collection import describe_omissions, map_omissions, summarize_omissions
 from pcmklog.state.host.collected.unread import describe_unread_logs
@@ -103,6 +104,7 @@ def build_report_data(  # noqa: PLR0913 - all that was found
             unexplained,
             has_nodes=bool(nodes),
             has_logs=_has_logs(store),
+            state=read_final_state(store),
         )
         doings["settings"] = list_settings(store)
         doings["services"] = list_services(store)

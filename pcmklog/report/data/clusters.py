@@ -10,6 +10,7 @@ from pcmklog.incidents.verdict import Verdict, write_verdict
 from pcmklog.model import SEVERITIES, Section
 from pcmklog.report.data.chart import list_memberships
 from pcmklog.report.data.sections import build_activity_keys
+from pcmklog.rules.advice.final_state import read_final_state
 from pcmklog.state.unexplained import list_left_down
 from pcmklog.words import listing
 
@@ -36,7 +37,7 @@ def merge_cluster_sections(
         ids = {one.id for one in cluster.findings}
         own = [report for report in reports if report.root.id in ids]
         caveats = {"left_down": list_left_down(cluster.store), "unread_logs": unread_logs}
-        judged = write_verdict(cluster.findings, own, doings | caveats)
+        judged = write_verdict(cluster.findings, own, doings | caveats, state=read_final_state(cluster.store))
         doings["services"] = [row | {"cluster": cluster.name} for row in doings.get("services", ())]
         _add(whole, _renumbered(doings, whole))
         whole["memberships"] += list_memberships(cluster.store)

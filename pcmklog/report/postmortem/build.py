@@ -114,8 +114,7 @@ def _write_incidents(
         new = replace(
             whole,
             state=tuple(claim for claim in whole.state if claim not in said),
-            now=tuple(step for step in whole.now if step not in said or step == whole.next_step),
-            fix=tuple(step for step in whole.fix if step not in said or step == whole.next_step),
+            plan=whole.plan.drop_told(said),
             prevention=tuple(lesson for lesson in whole.prevention if lesson not in said),
         )
         said.update(() if repeats else (*select_known_states(new.state)[:MAX_STATES], *new.actions, *new.prevention))

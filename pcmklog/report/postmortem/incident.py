@@ -38,8 +38,10 @@ from pcmklog.model import SEVERITIES
 from pcmklog.report import wording
 from pcmklog.report.postmortem.effects import count_rest, write_impact, write_states
 from pcmklog.report.postmortem.numbers import describe_numbers
-from pcmklog.report.postmortem.types import Entry, Incident, make_entry
+from pcmklog.report.postmortem.types import Entry, Incident, Steps, make_entry
+from pcmklog.rules.advice.gate import Plan
 from pcmklog.rules.advice.next_step import find_first_safe_step
+from pcmklog.rules.advice.table import Stage
 from pcmklog.state.resources.blocked import REPORTING_VARIANTS
 from pcmklog.words import day, format_iso, listing, local
 
@@ -110,10 +112,8 @@ def _write_parts(report: IncidentReport, number: int, local_time: str | None, *,
         "related": _write_related(report),
         "ruled_out": [_write_claim(report, claim) | {"at": None} for claim in report.ruled_out],
         "state": write_states(report, is_alone=is_alone),
-        "actions": [step.text for step in report.actions],
+        **write_plan(report.plan),
         "steps_of": (headline.finding if is_about_headline else report.root).id,
-        "now": [step.text for step in report.now],
-        "fix": [step.text for step in report.fix],
         "for_engineer": [
             step.text for step in report.actions if any(line.startswith("pcmklog ") for line in step.command_lines)
         ],
@@ -124,6 +124,18 @@ def _write_parts(report: IncidentReport, number: int, local_time: str | None, *,
         "timeline": [],
         "timeline_left_out": 0,
         "leads": {},
+    }
+
+
+def write_plan(plan: Plan) -> Steps:
+    """Return the steps of an incident, with what a short view has to know of them."""
+    return {
+        "actions": [action.step.text for action in plan.actions],
+        "now": [action.step.text for action in plan.actions if action.restores],
+        "fix": [action.step.text for action in plan.actions if not action.restores],
+        "precautions": [step.text for step in plan.select(Stage.PRECAUTION)],
+        "closing_steps": [step.text for step in plan.select(Stage.CHOICE, Stage.RELEASE)],
+        "required_steps": plan.required,
     }
 
 

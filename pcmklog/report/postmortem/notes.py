@@ -83,6 +83,16 @@ def _recount_open_errors(report: Report, notes: CaseNotes) -> None:
         limits[place : place + 1] = describe_open_errors(report, quoted)
 
 
+def _keep_precautions(incident: Incident, *, has_our_fix: bool) -> None:
+    """Where notes replace the first steps, put the precautions back if one of our later steps needs them."""
+    if incident["now"] == incident["automatic"]["now"]:
+        return
+    if not has_our_fix:
+        incident["precautions"], incident["closing_steps"] = [], []
+    incident["now"] = [*incident["precautions"], *incident["now"], *incident["closing_steps"]]
+    incident["required_steps"] = len(incident["now"]) if incident["precautions"] else 1
+
+
 def _conclude(incident: Incident, conclusion: Conclusion, source: str, event: str) -> None:
     incident["automatic"] = deepcopy({key: value for key, value in incident.items() if key in REPLACED})
     is_overruled = bool(conclusion["rejected"] or conclusion["cause"])
@@ -104,6 +114,7 @@ def _conclude(incident: Incident, conclusion: Conclusion, source: str, event: st
     has_own_steps = is_overruled and (conclusion["now"] or conclusion["fix"])  # ours might work against them
     for key in STEPS:
         incident[key] = conclusion[key] or ([] if conclusion["rejected"] or has_own_steps else incident[key])
+    _keep_precautions(incident, has_our_fix=bool(incident["fix"]) and not conclusion["fix"])
     incident["actions"] = [*incident["now"], *incident["fix"]]
     incident["done"] = [make_entry(text, basis=NOTES) for text in conclusion["actions"]]
     remarks = [conclusion["summary"]] * (summary != conclusion["summary"]) + conclusion["remarks"]  # with its code

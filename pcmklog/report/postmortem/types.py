@@ -174,7 +174,18 @@ class Waterfall(TypedDict):
     broken: list[BrokenOrder]
 
 
-class Incident(TypedDict):
+class Steps(TypedDict):
+    """What to do about an incident."""
+
+    actions: list[str]  # `now`, and then `fix`
+    now: list[str]  # restores the service or the redundancy
+    fix: list[str]  # removes the cause, where that is another step
+    precautions: NotRequired[list[str]]  # those at the head of `now`, without which no other step may be shown
+    closing_steps: NotRequired[list[str]]  # those of `now` that choose a copy of the data, and end the precautions
+    required_steps: NotRequired[int]  # how many of the first `actions` a short view has to show
+
+
+class Incident(Steps):
     """The post-mortem of one incident.  Actions are steps as in the advice of a finding."""
 
     id: str
@@ -198,10 +209,7 @@ class Incident(TypedDict):
     related: list[Entry]
     ruled_out: list[Entry]
     state: list[Entry]
-    actions: list[str]  # `now`, and then `fix`
     steps_of: str | None  # the finding whose advice goes on from the first action
-    now: list[str]  # restores the service or the redundancy
-    fix: list[str]  # removes the cause, where that is another step
     verification: NotRequired[str]  # the check after the last step, unless a step has it
     for_engineer: NotRequired[list[str]]  # the steps that need the bundle and pcmklog
     prevention: list[str]

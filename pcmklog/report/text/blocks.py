@@ -42,7 +42,7 @@ class LineBlock:
     lines: Sequence[Line]
     continues: LineBlock | None = None
     leader: LineBlock | None = None
-    is_step: bool = False
+    steps: int = 0  # how many it has
     is_request: bool = False  # for what is still needed
 
 
@@ -52,7 +52,7 @@ def choose_blocks(blocks: Sequence[LineBlock], room: int, *, steps_first: bool =
     followers = group_rows(blocks, "leader")
     for block in sorted(
         followers[None],
-        key=lambda block: (_effective_rank(block), steps_first and not (block.is_step or block.is_request)),
+        key=lambda block: (_effective_rank(block), steps_first and not (block.steps or block.is_request)),
     ):
         size = sum(len(one.lines) for one in (block, *followers[block]))
         if block.rank == ALWAYS or (size <= room and (block.continues is None or block.continues in chosen)):

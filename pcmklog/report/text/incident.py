@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from itertools import chain
 from string import ascii_lowercase
 from typing import Literal
 
@@ -173,25 +174,24 @@ class IncidentWriter:
         return [f"{READ_EVIDENCE}\n`pcmklog evidence <bundle> {incident['id']}`"]
 
     def _write_steps(self) -> Iterator[LineBlock]:
-        """Yield the numbered steps.  The fix of the cause gets room before the third step that restores."""
-        number, first = 0, self.title
-        for steps, urgent in ((self.incident["now"], 2), (self.incident["fix"], 1), (self._list_tests(), 0)):
-            before = first
-            for at, step in enumerate(steps):
-                number += 1
-                mark = f"{INDENT}{number}. "
-                lines = self.out.write_step(StyledText(mark, "head"), step, " " * len(mark))
-                if number == 1:
-                    lines = [(StyledText(f"{INDENT}What to do", "head"),), *lines]
-                    leader = None if self.position == "minor" else self.title
-                    first = before = LineBlock(ALWAYS if leader else FOURTH, lines, before, leader, is_step=True)
-                else:
-                    rank = FOURTH if not self.is_first else FIRST if at < urgent else SECOND
-                    if at == 1 and rank == FIRST and self.has_cause and not self.details:  # often the repair
-                        rank = ESSENTIAL
-                    before = LineBlock(rank, lines, before, is_step=True)
-                    first = before if rank == ESSENTIAL else first
-                yield before
+        """Yield the numbered steps; none is shown without those before it, and the required ones come together."""
+        now, fix = self.incident["now"], self.incident["fix"]
+        is_whole = self.is_first or self.incident.get("precautions")
+        required = max(1, self.incident.get("required_steps", 1)) if is_whole else 1
+        paragraphs = []
+        for number, step in enumerate([*now, *fix, *self._list_tests()], 1):
+            mark = f"{INDENT}{number}. "
+            paragraphs.append(self.out.write_step(StyledText(mark, "head"), step, " " * len(mark)))
+        if not paragraphs:
+            return
+        lines = [(StyledText(f"{INDENT}What to do", "head"),), *chain.from_iterable(paragraphs[:required])]
+        leader = self.title if self.is_first or (self.position == "later" and required == 1) else None
+        yield (before := LineBlock(ALWAYS if leader else FOURTH, lines, self.title, leader, steps=required))
+        for place in range(required, len(paragraphs)):
+            rank = FIRST if place < min(len(now), 2) or (fix and place <= len(now)) else SECOND
+            if place == 1 and now[1:] and self.has_cause and not self.details:  # often the repair
+                rank = ESSENTIAL
+            yield (before := LineBlock(rank if self.is_first else FOURTH, paragraphs[place], before, steps=1))
 
     def _write_prevention(self) -> Iterator[LineBlock]:
         for text in self.incident["prevention"][:1]:

@@ -57,7 +57,7 @@ PRODUCTS, APART = ("corosync", "cman", "pacemaker"), 0.05
 def render(report: Report, colour: bool = False, width: int = WIDTH, *, details: bool = False) -> str:  # noqa: FBT001, FBT002 - the views' common face
     """Return the summary in lines of `width` cells, but for long commands; ANSI sequences only with `colour`.
 
-    A single fault has at most 25 lines, unless its impact, cause, proof and first step alone need more.
+    A single fault has at most 25 lines, unless its impact, cause, proof and required steps alone need more.
     `details` is for readers without the page: they also get related events, the prevention and what was not covered.
     """
     screen = _Screen(report, max(width, NARROWEST), details=details)
@@ -101,7 +101,7 @@ def _shorten(screen: _Screen, blocks: Sequence[LineBlock]) -> list[LineBlock]:
             chosen = other
         else:
             end = REQUEST_LEFT_OUT
-    if steps := sum(block.is_step and block not in chosen for block in blocks):
+    if steps := sum(block.steps for block in blocks if block not in chosen):
         more = "the command that collects data" if end == REQUEST_LEFT_OUT else "more details"
         end = f"The report has {wording.format_count(steps, 'more step')}, and {more}."
     return [*chosen, LineBlock(ALWAYS, screen.write_remark(end, ""))]
@@ -122,6 +122,10 @@ class _Screen(ParagraphWriter):
         has_more = self.overview or self.related or "statements" in self.postmortem or any(self._write_lines(FIRST))
         is_one_fault = self.told and not (details or has_more)
         self.height = ONE_FAULT if is_one_fault else max(HEIGHT, len(self.overview) + ONE_FAULT)
+        self.is_one_fault = bool(is_one_fault)
+        if self.told and self.told[0].get("precautions"):  # they take no room from the account
+            safeguards = *self.told[0]["precautions"], *self.told[0]["closing_steps"]
+            self.height += sum(len(self.write_step(StyledText(INDENT * 2), step, INDENT * 2)) for step in safeguards)
 
     def write_blocks(self) -> Iterator[LineBlock]:
         """Yield all that may be said."""
@@ -214,7 +218,7 @@ class _Screen(ParagraphWriter):
         alike = _list_releases(self.report)
         runs = f"{alike.pop()}; " if len(alike) == 1 else ""
         software = self.wrap(f"{runs}{facts.format_cluster_stack(self.report)}", style="quiet")
-        yield LineBlock(THIRD if self.height == ONE_FAULT else ALWAYS, software)
+        yield LineBlock(THIRD if self.is_one_fault else ALWAYS, software)
         yield LineBlock(ALWAYS, [*self._write_result()])
 
     def _write_result(self) -> Iterator[Line]:
@@ -252,6 +256,7 @@ class _Screen(ParagraphWriter):
             title = LineBlock(ALWAYS, [*heading, *lines]) if is_first else LineBlock(FIRST, lines, title)
             yield title
             own, position = _drop_told(incident, self.told), "first" if is_first else later
+            own = own if is_first else _refer_to_precautions(own, self.told[0])
             yield from IncidentWriter(self, own, title, position, details=self.details).write_blocks()
         for note in self.postmortem["further_incidents"] if len(rows) <= MAX_TOLD else ():
             text = self.refer(note["text"], note["finding"])
@@ -302,7 +307,7 @@ class _Screen(ParagraphWriter):
             yield (before := LineBlock(ALWAYS, [(), *self.write_step(StyledText("Next: ", "head"), steps[0], "")]))
             for step in steps[1:]:
                 lines = self.write_step(StyledText("Also: ", "head"), step, "")
-                yield (before := LineBlock(SECOND, lines, before, is_step=True))
+                yield (before := LineBlock(SECOND, lines, before, steps=1))
 
     def _write_needed(self, rank: int = SECOND) -> Iterator[LineBlock]:
         """Yield what the customer still has to send, and the commands that collect it."""
@@ -339,6 +344,18 @@ class _Screen(ParagraphWriter):
                 yield self.wrap(f"{name}: {said}")
             else:
                 yield self.wrap(said, StyledText(f"{pad_to_width(name, min(widest, self.width // 2))}  ", "head"))
+
+
+def _refer_to_precautions(incident: Incident, first: Incident) -> Incident:
+    """Return a later incident with a reference in place of the precautions, if the first has shown the same."""
+    precautions = incident.get("precautions")
+    if not precautions or precautions != first.get("precautions"):
+        return incident
+    shown = first["actions"][: first["required_steps"]]
+    steps = [step for step in (*incident["now"], *incident["fix"]) if step not in shown]
+    reference = f"First take steps 1 to {len(precautions)} of {first['id']}."
+    now = [f"{reference} {steps[0]}", *steps[1:]] if steps else [f"Take the steps of {first['id']}."]
+    return {**incident, "now": now, "fix": [], "precautions": []}
 
 
 def _drop_told(incident: Incident, incidents: Sequence[Incident]) -> Incident:

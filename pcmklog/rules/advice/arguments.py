@@ -283,6 +283,7 @@ TYPES: Mapping[str, ArgumentType] = {
     "denied path": ArgumentType(PATH, _find_denied_path, is_quoted=True),
     "certificate": ArgumentType(PATH, is_quoted=True),
     "key file": ArgumentType(PATH, is_quoted=True),
+    **dict.fromkeys(("data folder", "socket", "lock file"), ArgumentType(PATH, is_quoted=True)),
     "new path": ArgumentType(PATH, is_quoted=True),
     "fence device": ArgumentType(r"\w[\w.:-]*", _find_fence_device),
     "fence agent": ArgumentType(r"fence_(?!pcmk$)\w+|external/\w[\w-]*", _find_agent),

@@ -4,6 +4,7 @@ A mark stands before the sentences that it is about, and is not shown:
 
     [changes] Raise the timeout.
     [interrupts] Reboot the node. [loses-data: file-system] Repair the file system.
+    [changes: harmless] Turn on the debug log.
 
 What can lose data names its damage, an entry of damages.toml.  It is advised only if the bundle has a sign of that
 damage, and then behind the check that confirms it.  Without a sign, the step ends with the check.
@@ -26,7 +27,10 @@ Signs = Callable[[], Iterable[str]]
 
 LOSES_DATA = EFFECTS[-1]
 MARK = re.compile(rf"`[^`\n]*`|(?<!\S)\[({'|'.join(EFFECTS)})(?:: ([\w-]+))?\]\s+")  # code has no marks
-ANY_DAMAGE = "any"
+ANY_DAMAGE, HARMLESS = "any", "harmless"
+DATA_GUARD = "error:data guard"
+THEN = "[then]"
+"""Begins the sentences of a step that may have to wait for other steps, such as those of a cleanup."""
 WITHHELD = "A step that can lose data is left out, because these logs do not show that it is needed."
 PATH_MISSED, PROBLEM_CONFIRMED, IN_CIB = "path missed", "problem confirmed", "listed:cib"
 
@@ -42,7 +46,7 @@ class Mark(NamedTuple):
 def list_marks(text: str) -> Iterator[Mark]:
     """Yield the marks of a step; raise PcmklogError for a damage that the table does not have."""
     for found in MARK.finditer(text) if "[" in text else ():
-        if found[2] and found[2] not in load_damages():
+        if found[2] and found[2] not in load_damages() and found.groups() != ("changes", HARMLESS):
             raise PcmklogError(f"The advice names the damage {found[2]}, which is none of {', '.join(load_damages())}.")
         if found[1]:
             yield Mark(found[1], found[2] or ANY_DAMAGE, found.start())
@@ -50,7 +54,7 @@ def list_marks(text: str) -> Iterator[Mark]:
 
 def strip_marks(text: str) -> str:
     """Return a step without its marks."""
-    return MARK.sub(lambda found: "" if found[1] else found[0], text) if "[" in text else text
+    return MARK.sub(lambda found: "" if found[1] else found[0], text.replace(f"{THEN} ", "")) if "[" in text else text
 
 
 def continue_sentence(opening: str, step: str) -> str:

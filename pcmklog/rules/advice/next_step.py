@@ -1,11 +1,12 @@
-"""Choose the step of an advice that a summary shows."""
+"""Choose the step of an advice that a summary shows, and put steps together."""
 
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 
 from pcmklog.model import AdviceStep
+from pcmklog.rules.advice.guard import choose_gravest
 
 SENTENCE_END = re.compile(r"(?<=[a-z0-9)`'\"])[.:] (?=[A-Z`])")
 MIN_STEP_CHARS = 60  # of unnumbered advice, that say enough
@@ -21,13 +22,33 @@ def find_first_safe_step(steps: Iterable[AdviceStep]) -> AdviceStep | None:
     return next(iter(list_safe_steps(steps)), None)
 
 
+def join_steps(steps: Sequence[AdviceStep]) -> AdviceStep:
+    """Return several steps as one, with a paragraph for each."""
+    return AdviceStep(
+        "\n".join(step.text for step in steps),
+        tuple(name for step in steps for name in step.commands),
+        all(step.is_safe for step in steps),
+        command_lines=tuple(line for step in steps for line in step.command_lines),
+        effect=choose_gravest(step.effect for step in steps if step.effect),
+        changes=tuple(change for step in steps for change in step.changes),
+        is_harmless=all(step.is_harmless or step.effect == "reads" for step in steps),
+    )
+
+
+def prefix_step(sentence: str, step: AdviceStep) -> AdviceStep:
+    """Return a step with a sentence before it."""
+    parts = (*(prefix_step(sentence, part) for part in step.parts[:1]), *step.parts[1:])
+    return step._replace(text=f"{sentence} {step.text}", parts=parts)
+
+
 def _make_standalone(step: AdviceStep) -> AdviceStep:
     """Remove the indentation of a step; of unnumbered advice, keep the first sentences."""
     if step.is_numbered:
-        return step._replace(text="\n".join(line.strip() for line in step.text.strip().splitlines()))
+        text = "\n".join(line.strip() for line in step.text.strip().splitlines())
+        return step._replace(text=text, parts=tuple(map(_make_standalone, step.parts)))
     text, *others = SENTENCE_END.split(" ".join(step.text.split()))
     for sentence in others:
         if len(text) >= MIN_STEP_CHARS:
             break
         text = f"{text.rstrip('.:')}. {sentence}"
-    return step._replace(text=f"{text.rstrip('.:')}.", is_numbered=True, command_lines=())
+    return step._replace(text=f"{text.rstrip('.:')}.", is_numbered=True, command_lines=(), parts=())

@@ -32,9 +32,10 @@ from pcmklog.model import AdviceStep, PcmklogError
 from pcmklog.rules.advice.arguments import SHARED_MEMORY, Arguments, is_valid, quote_argument
 from pcmklog.rules.advice.edits import SET_COROSYNC, Edit, Forecast
 from pcmklog.rules.advice.environment import Environment, detect_environment
-from pcmklog.rules.advice.guard import Signs, choose_gravest, guard_step, list_marks, strip_marks
+from pcmklog.rules.advice.guard import HARMLESS, THEN, Signs, choose_gravest, guard_step, list_marks, strip_marks
+from pcmklog.rules.advice.next_step import join_steps
 from pcmklog.rules.advice.signs import list_signs
-from pcmklog.rules.advice.table import Choice, Spelling, find_by_spelling, load_commands
+from pcmklog.rules.advice.table import Choice, Spelling, find_by_spelling, find_stage, load_commands
 from pcmklog.state.nodes.stacks import CMAN, PLUGIN, SYSV
 from pcmklog.words import COMMAND, STEP, laid_out
 
@@ -43,6 +44,8 @@ Lookup = Callable[[str], str | None]
 
 REFERENCE = re.compile(r"(?m)^[ \t]*(@[a-z][a-z0-9-]*(?: .*)?)$")
 LAID_OUT_REFERENCE = re.compile(r"(?m)^[ \t]*`(@[^`\n]+)`[ \t]*$")
+SEQUEL = re.compile(rf"(?<=\S)\s+{re.escape(THEN)}\s+")
+UNINDENTED = re.compile(r"(?<=\n)(?=[^\s-])")
 UNQUOTED = re.compile(r"[\w @=<>/.,:-]*")  # `shlex` takes fifty times as long to split it
 PLACEHOLDER = re.compile(r"<([a-z][\w ]*)>")
 CODE = re.compile(r"(`[^`\n]*`)")
@@ -78,6 +81,23 @@ class _Step:
     is_safe: bool = True
     edits: list[Edit] = field(default_factory=list)
     refusal: str = ""  # why the last command is not advised
+    harmless: list[bool] = field(default_factory=list)  # of each mark and command that does more than read
+
+    def finish(self) -> AdviceStep:
+        return AdviceStep(
+            "\n".join((*self.lines, *dict.fromkeys(self.additions))),
+            tuple(self.commands),
+            self.is_safe,
+            command_lines=tuple(self.command_lines),
+            effect=choose_gravest(self.effects),
+            changes=tuple(self.changes),
+            is_harmless=bool(self.harmless) and all(self.harmless),
+        )
+
+    def add_effect(self, effect: str, *, is_harmless: bool) -> None:
+        self.effects.append(effect)
+        if effect != "reads":
+            self.harmless.append(is_harmless)
 
 
 def render_advice(template: str, environment: Environment, lookup: Lookup | None = None) -> str:
@@ -88,7 +108,9 @@ def render_advice(template: str, environment: Environment, lookup: Lookup | None
 def print_steps(steps: Sequence[AdviceStep]) -> str:
     """Return steps as numbered text."""
     numbers = count(1)
-    return "\n".join(f"{next(numbers)}. {step.text}" if step.is_numbered else step.text for step in steps)
+    return "\n".join(
+        f"{next(numbers)}. {UNINDENTED.sub(INDENT, step.text)}" if step.is_numbered else step.text for step in steps
+    )
 
 
 def render_steps(
@@ -192,8 +214,12 @@ def _render_commands(choice: Choice, lookup: Lookup) -> Iterator[str]:
 def _split_parts(lines: Sequence[str]) -> Iterator[Sequence[str]]:
     """Yield the lines of a step in parts, each with its sentences and the commands below them."""
     is_command = [COMMAND.fullmatch(line.strip()) is not None for line in lines]
-    starts = [at for at in range(1, len(lines)) if is_command[at - 1] and not is_command[at]]
+    starts = [at for at in range(1, len(lines)) if (is_command[at - 1] and not is_command[at]) or _is_sequel(lines[at])]
     return (lines[start:stop] for start, stop in pairwise((0, *starts, len(lines))))
+
+
+def _is_sequel(line: str) -> bool:
+    return line.lstrip().startswith(THEN)
 
 
 def _list_edits(spelling: Spelling, lookup: Lookup) -> Iterator[Edit]:
@@ -239,8 +265,13 @@ class _Renderer:
         names = [parse_reference(line).name for line in LAID_OUT_REFERENCE.findall(text)]
         if names and not any(load_commands()[name].choose(self.environment) for name in names):
             return None
-        step, guarded = _Step(), guard_step(text, self.signs)
+        step, done = _Step(), []
+        guarded = SEQUEL.sub(f"\n{INDENT}{THEN} ", guard_step(text, self.signs))
         for part in _split_parts(self._choose_by_stack(guarded.removesuffix("\n").split("\n"))):
+            own = (parse_reference(line).name for line in LAID_OUT_REFERENCE.findall("\n".join(part)))
+            if step.lines and (_is_sequel(part[0]) or find_stage(own) > find_stage(step.commands)):
+                done.append(step.finish())
+                step = _Step(edits=step.edits)
             before = deepcopy(step) if step.lines else _Step()
             for line in part:
                 self._add_line(step, line)
@@ -252,11 +283,10 @@ class _Renderer:
             step.notes.clear()
         if not step.lines:
             return None
-        text = "\n".join((*step.lines, *dict.fromkeys(step.additions)))
-        typed, effect = tuple(step.command_lines), choose_gravest(step.effects)
-        return AdviceStep(
-            text, tuple(step.commands), step.is_safe, command_lines=typed, effect=effect, changes=(*step.changes,)
-        )
+        if not done:
+            return step.finish()
+        done.append(step.finish())
+        return join_steps(done)._replace(parts=tuple(part._replace(text=part.text.lstrip()) for part in done))
 
     def _add_line(self, step: _Step, line: str) -> None:
         code = line.strip()[1:-1] if COMMAND.fullmatch(line.strip()) else ""
@@ -265,7 +295,8 @@ class _Renderer:
         elif code:
             self._add_literal(step, code, line[: line.index("`")])
         else:
-            step.effects += (mark.effect for mark in list_marks(line))
+            for mark in list_marks(line):
+                step.add_effect(mark.effect, is_harmless=mark.damage == HARMLESS)
             step.changes += (("", "", "") for mark in list_marks(line) if mark.effect != "reads")
             step.place, line = None, strip_marks(line)
             step.is_safe &= not line.lstrip().startswith(f"{DANGER} ")  # as the author of a rule may write
@@ -307,7 +338,7 @@ class _Renderer:
         step.warning = warning
         step.lines += commands
         step.commands.append(reference.name)
-        step.effects.append(spelling.effect)
+        step.add_effect(spelling.effect, is_harmless=spelling.is_harmless)
         step.command_lines += (fill_command(run, lookup) for one in (spelling, *choice.alternatives) for run in one.run)
         if spelling.effect != "reads":
             step.changes += ((fill_command(run, lookup), on, lookup("node") or "") for run in spelling.run)
@@ -332,7 +363,7 @@ class _Renderer:
             step.changes.append((step.command_lines[-1], "node", ""))
             step.lines.append(f"{indent}`{step.command_lines[-1]}`")
             return
-        step.effects.append(choice.spelling.effect)
+        step.add_effect(choice.spelling.effect, is_harmless=choice.spelling.is_harmless)
         step.is_safe &= not choice.spelling.is_drastic
         run = (code,) if choice.spelling is command.default else choice.spelling.run
         warning = [self._render_warning(choice.spelling, self.lookup)] if choice.spelling.is_drastic else []

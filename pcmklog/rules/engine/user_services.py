@@ -23,7 +23,18 @@ TABLES = {
     "fencing": ("kind", "does"),
     "wordings": ("added", "found_at_stop", "last_work"),
 }
-SHOWN = ("sync", "async", "behind", "primary", "unconfirmed", "stuck", "writing", "timeout", "released")  # by a sign
+SHOWN = (
+    "sync",
+    "async",
+    "behind",
+    "outdated",
+    "primary",
+    "unconfirmed",
+    "stuck",
+    "writing",
+    "timeout",
+    "released",
+)  # by a sign
 GIVEN = ("node", "resource", "name")  # the placeholders of every `cause`
 PATH_PATTERN = re.compile(r"(?=[/{])(?:[^{}]|\{[A-Za-z_]\w*\})+")
 
@@ -81,8 +92,9 @@ def _check_replication(table: Section) -> None:
     table.strings("ports")
     table.regex("by_hand")
     table.get("caveat", "")
+    table.get("reporter", "")
     table.flag("stops_to_demote")
-    for key in ("check", "former_primary", "last_primary"):
+    for key in ("check", "roles", "backup", "former_primary", "last_primary", "promote"):
         _check_step(table, table.get(key, ""))
     for sign in table.entries("sign"):
         sign.require("shows")

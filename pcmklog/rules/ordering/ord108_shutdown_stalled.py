@@ -16,8 +16,8 @@ killed now, it must be fenced first.
 1. [reads] Check which resource or daemon does not stop on <node>:
    @show-status
    @list-daemons
-2. If a resource does not stop, stop its application by hand, make sure that it is down, and clean up the failure; the
-   shutdown then continues:
+2. [interrupts] If a resource does not stop, stop its application by hand, and make sure that it is down.
+   [then] Then clean up the failure; the shutdown continues:
    @clean-up
 3. [changes] Give the stop operation a sufficient timeout, and configure fencing: it recovers from failed stops
    automatically.

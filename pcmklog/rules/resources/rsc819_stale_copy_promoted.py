@@ -1,15 +1,14 @@
 """A database was promoted on a copy that lacked writes.
 
 ## What it finds
-The cluster promoted a secondary that had stopped following its primary before that went down. With SAP HANA this is
-also so if sudo had not let the hook report it. DRBD has RSC809.
+The cluster or a person promoted a secondary that had stopped following its primary before that went down. With SAP
+HANA this is also so if the hook could not record that. DRBD has RSC809.
 
 ## Why it matters
 Only the former primary has the last writes. When it returns as the secondary, they are discarded.
 
 ## What to do
-1. [changes] Back up the data of the former primary before it is started, cleaned up or rebuilt. Then take from that
-   backup what the new primary lacks.
+1. [changes] Find out which writes the new primary lacks, and take them from a backup of the former primary.
 """
 
 from __future__ import annotations
@@ -26,14 +25,19 @@ from pcmklog.words import clock
 @rule("RSC819", "stale-copy-promoted", "critical")
 def stale_copy_promoted(store: Store) -> Iterator[Finding]:
     """Report each promotion of a copy that was behind."""
-    for outage, ground, sign, _ in list_takeovers(store):
-        if ground == "behind" and sign and outage.ended:
+    for outage, ground, sign, by_hand in list_takeovers(store):
+        seen = by_hand if by_hand and by_hand.is_seen else None
+        node, at, proof = (
+            (seen.node, seen.at, seen.proof) if seen else (outage.target, outage.ended, outage.ended_event)
+        )
+        if ground == "behind" and sign and at:
+            lack = f"that copy had not followed {outage.source} since {clock(sign.ts)}"
             yield Finding(
-                outage.target,
-                f"{outage.resource} was promoted on {outage.target} at {clock(outage.ended)}, although that copy had "
-                f"not followed {outage.source} since {clock(sign.ts)}.",
-                at=outage.ended,
-                evidence=(sign.proof, *filter(None, [outage.ended_event])),
+                node,
+                f"{outage.resource} was promoted {'by hand ' if seen else ''}on {node} at {clock(at)}, although "
+                f"{'its agent had found that copy outdated' if sign.shows == 'outdated' else lack}.",
+                at=at,
+                evidence=(sign.proof, *filter(None, [proof])),
                 variant=VARIANT,
                 nodes=(outage.source,),
                 resources=(outage.resource,),

@@ -8,8 +8,7 @@ attribute or a line of the database. In maintenance that is not known. DRBD has 
 Each copy can have writes that the other lacks. When one of them returns as the secondary, its own are discarded.
 
 ## What to do
-1. [changes] Back up the data on both nodes before either is started, cleaned up or rebuilt. Then decide which copy
-   counts, and take from the backup of the other what it lacks.
+1. [changes] Find out whether clients wrote to both primaries, and take what is missing from a backup of the other.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""The values that a hook tried to set through sudo, and was not allowed to: the attribute then keeps an old value."""
+"""The values that logged commands were to set.  If sudo refuses one, or it fails, the attribute keeps its old value."""
 
 from __future__ import annotations
 
@@ -6,9 +6,10 @@ from typing import NamedTuple
 
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.state.attributes.witnesses import CLUSTER, Assignment
-from pcmklog.state.host.commands.logged import Command, read_refused_commands
+from pcmklog.state.host.commands.logged import Command, read_commands, read_refused_commands
 from pcmklog.store import Store, once
 
+WRITE_S = 5.0  # from a command to the change of its attribute
 SETTER = compile_lazily(r"(?:^|/)(?:crm_attribute|attrd_updater) ")
 NAME = compile_lazily(r" (?:-n|--name)[ =]+(\S+)")
 VALUE = compile_lazily(r" (?:-v|-U|--update)[ =]+(\S+)")
@@ -30,6 +31,13 @@ def parse_assignment(command: Command) -> Assignment | None:
         return None
     own = command.node or CLUSTER if "attrd_updater" in command.text else CLUSTER
     return Assignment(command.ts, name[1], node[1] if node else own, value[1], command.proof)
+
+
+@once
+def list_permitted_writes(store: Store) -> list[tuple[Assignment, Command]]:
+    """Return the writes that sudo allowed, in order of time; whether they worked is not logged."""
+    parsed = ((parse_assignment(command), command) for command in read_commands(store) if command.logged_by != "tool")
+    return [(wanted, command) for wanted, command in parsed if wanted]
 
 
 @once

@@ -85,6 +85,18 @@ def read_other_logs(store: Store) -> list[Assignment]:
     return [*_read_updates(store, nodes), *_read_aborts(store, nodes), *_read_tickets(store)]
 
 
+@once
+def read_agent_reports(store: Store) -> list[Assignment]:
+    """Return the values that an agent logged before it tried to set them; a node that is cut off sets only its own."""
+    found = []
+    for event in store.events("agent.copy_reported") if store.has("agent.copy_reported") else ():
+        old, _, new = event.fields["change"].removesuffix(".").partition("->")
+        found.append(
+            Assignment(event.ts, f"{event.fields['rsc']}-data-status", event.fields["node"], new, event.id, old)
+        )
+    return [report for report in found if report.ts is not None]
+
+
 def read_properties(store: Store, names: Iterable[str]) -> Iterator[Assignment]:
     """Yield the dated changes of these properties of the cluster."""
     for name in names:

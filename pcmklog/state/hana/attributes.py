@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from bisect import bisect_right
+from collections.abc import Iterable, Iterator, Sequence
 from itertools import groupby
 from math import inf
 from typing import NamedTuple
 
+from pcmklog.database.rows import group_rows
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Event, Line
 from pcmklog.parsers.resource_names import strip_instance
@@ -16,6 +18,7 @@ from pcmklog.state.attributes.refusals import parse_assignment
 from pcmklog.state.attributes.witnesses import Assignment, Listing, list_attrd_names, read_cib, read_status_output
 from pcmklog.state.host.commands.logged import read_commands
 from pcmklog.state.placement.history import Input, load_cib
+from pcmklog.state.resources.witnesses import read_witnesses
 from pcmklog.state.status.status_facts import group_by_snapshot
 from pcmklog.store import Query, Store, once
 
@@ -27,6 +30,8 @@ ATTRIBUTE = compile_lazily(
 )
 SID_IN_NAME = compile_lazily(r"_([A-Z][A-Z0-9]{2})_(?:HDB)?\d\d")
 NAMES = compile_lazily(r"(?:hana_|lpa_|master-.*SAPHana).*")
+REGISTERED = "registered"  # the key of a reading that only ends a `registration`
+START_S = 120.0  # from the agent's decision to wait to the end of that start, which may succeed
 KINDS = ("hana.hook_read", "hana.poll_read", "hana.secondary_judged", "hana.registration_awaited")
 CONFIGURED = Query(
     requires="setting:cib.xml | setting:scheduler input",
@@ -62,6 +67,7 @@ class Update(NamedTuple):
     readings: tuple[Reading, ...]
     tool: str = ""
     is_live: bool = False
+    is_read: bool = False  # an agent logged what it found, and changed nothing
 
 
 @once
@@ -132,9 +138,21 @@ def _add_lost_nodes(store: Store, source: Input) -> Listing | None:
 
 
 def _read_agent_lines(store: Store) -> Iterator[Update]:
-    events = store.events(*KINDS) if store.has(*KINDS) else []
+    events = [*store.events(*KINDS)] if store.has(*KINDS) else []
     for ts, own in groupby(events, lambda event: event.ts):
-        yield Update(ts, tuple(one for event in own for one in _read_agent_line(event)))
+        yield Update(ts, tuple(one for event in own for one in _read_agent_line(event)), is_read=True)
+    yield from _list_registrations(store, [event for event in events if event.kind == "hana.registration_awaited"])
+
+
+def _list_registrations(store: Store, waits: Sequence[Event]) -> Iterator[Update]:
+    """Yield the promotion, or the start without a new wait, that shows a wait for a registration to be over."""
+    for node, own in group_rows((wait for wait in waits if wait.ts is not None), "node").items():
+        times = sorted(wait.ts or 0.0 for wait in own)
+        for row in read_witnesses(store).operations:
+            if row.node == node and row.ok and row.task in ("start", "promote") and is_database(store, row.resource):
+                place = bisect_right(times, row.ts)
+                if place and (row.task == "promote" or row.ts - times[place - 1] > START_S):
+                    yield Update(row.ts, (Reading(guess_sid(row.resource), HOST, node, REGISTERED, "", row.event, ""),))
 
 
 def _read_agent_line(event: Event) -> Iterator[Reading]:

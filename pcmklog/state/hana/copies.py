@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from math import inf
 from typing import TYPE_CHECKING
 
-from pcmklog.state.attributes.refusals import list_refused_writes
+from pcmklog.state.attributes.refusals import list_permitted_writes, list_refused_writes
 from pcmklog.state.hana.attributes import HOST, Reading, Update, parse_reading
 from pcmklog.state.hana.sites import Obstacle, Site, Values, find_obstacles, split_sites
 from pcmklog.state.hana.takeover import apply_update, group_updates
@@ -21,18 +21,37 @@ FAILED = ("SFAIL", "FAILED")
 
 
 def list_hana_signs(store: Store, database: Resource) -> Iterator[CopySign]:
-    """Yield each change of the state of a secondary, and what a hook was not allowed to report."""
+    """Yield each change of the state of a secondary, and what a hook could not record.
+
+    After a failed write the hook returns success, and the CIB keeps SOK (SAPHanaSR 0.162.5: srHook/SAPHanaSR.py).
+    """
     systems = group_updates(store)
     updates = systems.get(database.parameters.text("SID").lower()) or systems.get("", [])
     values: dict[tuple[str, str, str], Reading] = {}
     last: dict[str, Shown] = {}
+    calls = {wanted.proof for wanted, _ in list_permitted_writes(store)}
+    unrecorded: set[str] = set()  # the hosts for which the hook reported a failure that nobody has read back
     for update in updates:
         apply_update(values, update)
-        for sign in _read_moment(values, update) if update.ts is not None else ():
+        is_report = not (update.tool or update.is_read) and any(one.value == "SOK" for one in update.readings)
+        for sign in (*_read_moment(values, update), *_read_primary(values, update, last)) if update.ts else ():
+            if sign.node in unrecorded and sign.shows in ("sync", "async") and not is_report:
+                continue
+            is_call = sign.shows == "behind" and sign.proof in calls
+            (unrecorded.add if is_call else unrecorded.discard)(sign.node)
             if last.get(sign.node) != sign.shows:
                 last[sign.node] = sign.shows
                 yield sign
     yield from _list_refusals(store, updates)
+
+
+def _read_primary(values: Values, update: Update, last: Mapping[str, Shown]) -> Iterator[CopySign]:
+    """Yield that a site which was a secondary runs as the primary, although the agent has not promoted it."""
+    site = split_sites(values)[0]
+    if site and site.runs and not site.is_promoted and (roles := site.find("srr", "P")):
+        for host in (host for host in site.hosts if host in last):
+            sign = CopySign(update.ts or inf, host, "primary", roles[0].proof, f"{roles[0].name} P", is_stated=True)
+            yield sign._replace(is_late=bool(update.tool))
 
 
 def _read_moment(values: Values, update: Update) -> Iterator[CopySign]:

@@ -12,6 +12,7 @@ from pcmklog.state.attributes.witnesses import CIB
 from pcmklog.state.hana.attributes import (
     GLOBAL,
     HOST,
+    REGISTERED,
     SITE,
     Reading,
     Update,
@@ -194,7 +195,7 @@ def _is_outdated(old: Reading, new: Reading) -> bool:
     """Return whether a reading replaces another; the logs may have only some of the changes on the way to SOK."""
     if (old.scope, old.owner, old.key) == (new.scope, new.owner, new.key):
         return True
-    if old.key == "registration" and old.owner == new.owner and new.value == "PROMOTED":
+    if old.key == "registration" and old.owner == new.owner and (new.value == "PROMOTED" or new.key == REGISTERED):
         return True
     if new.value != "SOK" or not isinstance(old.proof, int):
         return False

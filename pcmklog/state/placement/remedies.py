@@ -27,12 +27,21 @@ LIFTING_VALUES = {
 # By kind: the sentence, and the command with the arguments that it takes.
 STEPS = {
     "fail-count": (
-        "Remove the cause of the failure, then let the cluster try again",
+        "[changes] Remove the cause of the failure. [then] Then let the cluster try again",
         "@clean-up-on-node resource node",
     ),
-    "hard-error": ("Repair what the agent reports, then let the cluster try again", "@clean-up-on-node resource node"),
-    "fatal-error": ("Correct the parameters of the resource, then let the cluster try again", "@clean-up resource"),
-    "on-fail": ("Check the service and remove the cause, then let the cluster probe it again", "@clean-up resource"),
+    "hard-error": (
+        "[changes] Repair what the agent reports. [then] Then let the cluster try again",
+        "@clean-up-on-node resource node",
+    ),
+    "fatal-error": (
+        "[changes] Correct the parameters of the resource. [then] Then let the cluster try again",
+        "@clean-up resource",
+    ),
+    "on-fail": (
+        "[changes] Check the service and remove the cause. [then] Then let the cluster probe it again",
+        "@clean-up resource",
+    ),
     "unclean": ("[reads] Check whether the node has been fenced", "@show-fencing-history"),
     "quorum": ("[changes] Bring back enough nodes or votes; see which are missing", "@show-quorum"),
     "ticket": (

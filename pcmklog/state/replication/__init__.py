@@ -6,7 +6,8 @@ databases.py    the promotable resources with one primary
 signs.py        the attributes and lines that show the state of each copy
 lags.py         when a secondary ran, and did not follow its primary
 takeovers.py    each loss of the primary, and whether data may have been lost with it
-primaries.py    the copies that became primary beside that of the cluster
+primaries.py    the copies that became primary without the cluster
+copies.py       which copies may differ in the end, also of DRBD
 stalls.py       when a primary could not write, or waited for a secondary
 redundancy.py   when a primary had no secondary at all
 

@@ -51,8 +51,8 @@ def list_behind(signs: Sequence[CopySign]) -> Iterator[tuple[CopySign, float]]:
 
 
 def _is_stale(sign: CopySign, behind: CopySign) -> bool:
-    """Return whether a CIB only shows a value that the service's own line, or a refused write, has outdated."""
-    return sign.is_late and not behind.is_stated
+    """Return whether a CIB only shows a value that a line of the service, its agent or a hook has outdated."""
+    return sign.is_late and (behind.is_reported or not behind.is_stated)
 
 
 @once

@@ -1,16 +1,22 @@
-"""The copies of a database that became primary without the cluster, while its own primary ran."""
+"""The copies of a database that became primary without the cluster."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-from typing import NamedTuple
+import re
+from collections.abc import Iterator, Sequence
+from typing import TYPE_CHECKING, NamedTuple
 
 from pcmklog.model import Finding, Line
+from pcmklog.state.host.commands.logged import read_commands
 from pcmklog.state.placement.history import find_input, load_placement
+from pcmklog.state.replication.databases import index_databases
 from pcmklog.state.replication.signs import index_signs
-from pcmklog.state.resources.tables import list_runs
+from pcmklog.state.resources.tables import Run, list_runs
 from pcmklog.state.resources.witnesses import read_witnesses
 from pcmklog.store import Store, once
+
+if TYPE_CHECKING:
+    from pcmklog.parsers.cib.model import Resource
 
 VARIANT = "two-primaries"  # of the findings
 PROMOTION_S = 600.0  # from the request for a promotion to its end, and between two signs of one second primary
@@ -26,6 +32,57 @@ class SecondPrimary(NamedTuple):
     at: float
     proof: int | Line
     quote: str = ""
+
+
+class ManualPromotion(NamedTuple):
+    """A promotion that the cluster did not ask for; unless it `is_seen`, only its command is logged."""
+
+    resource: str
+    node: str
+    at: float
+    proof: int | Line
+    is_seen: bool = True
+
+
+@once
+def list_manual_promotions(store: Store) -> list[ManualPromotion]:
+    """Return them in order of time, whether or not another primary ran, and also in maintenance."""
+    found: list[ManualPromotion] = []
+    for name, database in index_databases(store).items():
+        runs = [run for run in list_runs(store) if run.resource == name]
+        last: dict[str, ManualPromotion] = {}
+        for new in sorted(_list_promotion_signs(store, database, runs), key=lambda sign: sign.at):
+            earlier = [run for run in runs if run.since is None or run.since < new.at]
+            reigns = (run for run in earlier if (run.node, run.role) == (new.node, "promoted"))
+            if not earlier or any(run.until is None or new.at <= run.until for run in reigns):
+                continue
+            if (old := last.get(new.node)) and new.at - old.at <= PROMOTION_S:
+                if new.is_seen and not old.is_seen and not _was_requested(store, new):
+                    found[found.index(old)] = last[new.node] = new
+            elif not (_was_requested(store, new) or _is_starting(store, new)):
+                found.append(new)
+                last[new.node] = new
+    return sorted(found, key=lambda promotion: promotion.at)
+
+
+def _list_promotion_signs(store: Store, database: Resource, runs: Sequence[Run]) -> Iterator[ManualPromotion]:
+    """Yield the lines and attributes that show a primary, and the commands that make one."""
+    signs = [sign for sign in index_signs(store)[database.id] if sign.shows == "primary"]
+    for sign in (sign for sign in signs if not sign.is_late):
+        roles = [run.role for run in runs if run.node == sign.node and run.first_seen < sign.ts]
+        if not (sign.is_stated and roles[-1:] == ["promoted"]):  # a lost primary keeps its attributes
+            yield ManualPromotion(database.id, sign.node, sign.ts, sign.proof)
+    pattern = database.software.replication.get("by_hand")
+    for command in read_commands(store) if pattern else ():
+        if command.node and re.search(str(pattern), command.text):
+            is_listed = any(sign.is_late and sign.node == command.node and sign.ts > command.ts for sign in signs)
+            yield ManualPromotion(database.id, command.node, command.ts, command.proof, is_listed)
+
+
+def _is_starting(store: Store, promotion: ManualPromotion) -> bool:
+    """Return whether the cluster was starting that copy; an agent may start it as a primary, and demote it at once."""
+    own = (row for row in read_witnesses(store).operations if (row.resource, row.node) == promotion[:2])
+    return [row.result for row in own if row.task == "start" and row.ts <= promotion.at][-1:] == [None]
 
 
 @once
@@ -58,7 +115,7 @@ def _list_candidates(store: Store) -> Iterator[SecondPrimary]:
             yield from (SecondPrimary(name, node, run.node, at, proof, quote) for run in others)
 
 
-def _was_requested(store: Store, one: SecondPrimary) -> bool:
+def _was_requested(store: Store, one: SecondPrimary | ManualPromotion) -> bool:
     """Return whether the cluster's last word on that copy was to promote it."""
     own = (row for row in read_witnesses(store).operations if (row.resource, row.node) == one[:2])
     tasks = [

@@ -10,6 +10,8 @@ from typing import TYPE_CHECKING
 from pcmklog.ingest.time.raw_lines import find_chunks
 from pcmklog.parsers.software.facts import Software, Table, find_software
 from pcmklog.state.attributes.history import get_time, read_history, read_whole_history
+from pcmklog.state.attributes.refusals import WRITE_S, list_permitted_writes
+from pcmklog.state.attributes.witnesses import Assignment, read_agent_reports
 from pcmklog.state.host.logs.search import Hit, get_chunks, search_system_logs, search_text
 from pcmklog.state.host.logs.service_logs import find_service_logs
 from pcmklog.state.replication.copy_sign import CopySign, Shown
@@ -91,12 +93,23 @@ def _read_attributes(
     others = tuple(f"{name}-" for name in index_databases(store) if not database.id.startswith(name))
     logged = {one.proof for one in read_history(store, names).changes}
     end = find_coverage(store).find_end() or 0.0
-    for change in (one for one in history.changes if one.node and not one.name.startswith(others)):
+    reports = read_agent_reports(store)
+    reported = {report.proof for report in reports}
+    for change in (one for one in (*reports, *history.changes) if one.node and not one.name.startswith(others)):
         own = (one for one in entries if re.fullmatch(one["attribute"], change.name))
         if entry := next((one for one in own if re.fullmatch(one.get("value", ".*"), change.value)), None):
             at, quote = end if get_time(change) == inf else get_time(change), f"{change.name} {change.value}"
-            is_late = change.proof not in logged
-            yield CopySign(at, change.node, entry["shows"], change.proof, quote, is_stated=True, is_late=is_late)
+            sign = CopySign(at, change.node, entry["shows"], change.proof, quote, is_stated=True)
+            if change.proof in reported:
+                yield sign._replace(is_reported=True)
+            elif sign.shows not in FOLLOWING or not _was_typed(store, change):
+                yield sign._replace(is_late=change.proof not in logged)
+
+
+def _was_typed(store: Store, change: Assignment) -> bool:
+    """Return whether a person set a value, so that it says nothing about the copy."""
+    same = (wanted for wanted, _ in list_permitted_writes(store) if wanted.name == change.name)
+    return any(-1 <= get_time(change) - get_time(wanted) <= WRITE_S for wanted in same)
 
 
 def _search_lines(store: Store, software: Software, texts: Iterable[str], times: Sequence[float]) -> Iterator[Hit]:

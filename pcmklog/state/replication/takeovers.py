@@ -10,7 +10,13 @@ from pcmklog.database.rows import coalesce
 from pcmklog.state.replication.copy_sign import CopySign
 from pcmklog.state.replication.databases import index_databases
 from pcmklog.state.replication.lags import DEATH_S, list_behind
-from pcmklog.state.replication.primaries import PROMOTION_S, SecondPrimary, list_second_primaries
+from pcmklog.state.replication.primaries import (
+    PROMOTION_S,
+    ManualPromotion,
+    SecondPrimary,
+    list_manual_promotions,
+    list_second_primaries,
+)
 from pcmklog.state.replication.signs import FOLLOWING, NOTICING_S, index_signs
 from pcmklog.state.resources.tables import IN_PLACE, Outage, list_outages, list_runs
 from pcmklog.state.resources.witnesses import read_witnesses
@@ -22,6 +28,7 @@ if TYPE_CHECKING:
 
 VARIANT = "stale-promotion"  # of the findings
 NO_LINK, NOT_RUNNING = "DRBD was not connected", "its instance was not running"
+CONTRARY = ("timeout", "released")  # on any node, they speak against an earlier report of a synchronous copy
 TOGETHER_S = 5.0  # within which the instances of one shutdown stop
 Ground = Literal["sync", "behind", "async", "doubted", "unseen", "not promoted"]
 """The copy that was promoted was synchronous; had stopped following; followed asynchronously; was synchronous by its
@@ -32,17 +39,19 @@ DATA_LOST: dict[Ground, Literal["yes", "no", "unknown"]] = {"sync": "no", "behin
 class Takeover(NamedTuple):
     """The `outage` of a primary, with the `ground` of the answer on its data and the `sign` that shows that.
 
-    The former primary `is_back` if it has run again since.
+    It is `by_hand` if another copy was promoted without the cluster meanwhile.
     """
 
     outage: Outage
     ground: Ground
     sign: CopySign | None = None
-    is_back: bool = False
+    by_hand: ManualPromotion | None = None
 
     @property
     def successor(self) -> str | None:
         """The other node that was promoted."""
+        if self.by_hand and self.by_hand.is_seen:
+            return self.by_hand.node
         return None if self.outage.target == self.outage.source else self.outage.target
 
     @property
@@ -67,41 +76,64 @@ def list_takeovers(store: Store) -> list[Takeover]:
 
 
 def _judge(store: Store, outage: Outage, database: Resource) -> Takeover:
+    if database.software.provides == "drbd":
+        return Takeover(outage, *_judge_drbd(store, outage))
     signs = [one for one in index_signs(store)[database.id] if _is_before_loss(one, outage)]
     if database.software.replication:
         signs = sorted([*signs, *_list_stopped_copies(store, outage)], key=lambda one: one.ts)
-    later = (run for run in list_runs(store) if (run.resource, run.node) == (outage.resource, outage.source))
-    is_back = any(
-        run.first_seen > max(outage.latest, outage.stopped or -inf) and run.ending != "failed" for run in later
-    )
-    if database.software.provides == "drbd":
-        return Takeover(outage, *_judge_drbd(store, outage), is_back)
+    if by_hand := _find_manual_promotion(store, outage):
+        as_done = outage._replace(target=by_hand.node, requested=by_hand.at, is_end_seen=False)
+        return Takeover(outage, *_judge_successor(store, as_done, signs), by_hand)
     if outage.target in (None, outage.source):
         others = sorted({one.node for one in signs} - {outage.source, _find_last_primary(store, outage)})
         stale = (_find_behind([one for one in signs if one.node == node]) for node in others)
-        return Takeover(outage, "not promoted", next(filter(None, stale), None), is_back)
+        return Takeover(outage, "not promoted", next(filter(None, stale), None))
+    return Takeover(outage, *_judge_successor(store, outage, signs))
+
+
+def _find_manual_promotion(store: Store, outage: Outage) -> ManualPromotion | None:
+    """Return the promotion of another copy during an outage, unless the cluster went on with a third."""
+    own = (found for found in list_manual_promotions(store) if found.resource == outage.resource)
+    during = (found for found in own if found.node != outage.source and outage.covers(found.at))
+    return next((found for found in during if outage.target in (None, found.node)), None)
+
+
+def _judge_successor(store: Store, outage: Outage, signs: Sequence[CopySign]) -> tuple[Ground, CopySign | None]:
+    """Return how the promoted copy stood, by the `signs` from before the loss."""
     own = [one for one in signs if one.node == outage.target]
-    stated = next((one for one in reversed(own) if one.is_stated), None)
-    is_sync = stated is not None and stated.shows == "sync"
-    if (behind := _find_behind(own)) and (behind.is_refused or behind.is_stopped or not is_sync):
-        return Takeover(outage, "behind", behind, is_back)
-    if is_sync:
-        is_weakened = any(one.shows == "unconfirmed" for one in signs)
-        is_sure = not (behind or is_weakened) and _is_end_witnessed(store, outage)
-        return Takeover(outage, "sync" if is_sure else "doubted", stated, is_back)
+    stated = _find_last_statement(own)
+    synced = stated if stated and stated.shows == "sync" else None
+    if (behind := _find_behind(own)) and (behind.is_refused or behind.is_reported or behind.is_stopped or not synced):
+        # The agent of a primary that is cut off reports that only after a timeout.
+        is_cut_off = behind.is_stated and outage.cause != "failed"
+        return "behind", behind._replace(ts=min(behind.ts, coalesce(outage.earliest, inf))) if is_cut_off else behind
+    refusals = (sign for sign in index_signs(store)[outage.resource] if sign.shows == "outdated")
+    if refusal := next((sign for sign in refusals if sign.node == outage.target and outage.covers(sign.ts)), None):
+        return "behind", refusal
+    if synced:
+        is_weakened = any(one.shows == "unconfirmed" or (one.shows in CONTRARY and one.ts > synced.ts) for one in signs)
+        return "sync" if not (behind or is_weakened) and _is_end_witnessed(store, outage) else "doubted", synced
     if missed := _find_missed_end(store, outage):
-        return Takeover(outage, "behind", missed, is_back)
+        return "behind", missed
     last = next((one for one in reversed(own) if one.shows in FOLLOWING), None)
-    return Takeover(outage, "async" if last else "unseen", last, is_back)
+    return "async" if last else "unseen", last
+
+
+def _find_last_statement(signs: Sequence[CopySign]) -> CopySign | None:
+    """Return what the agent or hook said last; a CIB that has the copy in sync may only have kept an old value."""
+    stated = [sign for sign in signs if sign.is_stated]
+    if any(sign.is_reported for sign in stated):
+        stated = [sign for sign in stated if not (sign.is_late and sign.shows == "sync")]
+    return stated[-1] if stated else None
 
 
 def _find_last_primary(store: Store, outage: Outage) -> str:
     """Return the node that served the clients before an outage: of two primaries, that of the cluster."""
-    second = find_rival(store, outage)
+    second = _find_rival(store, outage)
     return second.primary if second else outage.source
 
 
-def find_rival(store: Store, outage: Outage) -> SecondPrimary | None:
+def _find_rival(store: Store, outage: Outage) -> SecondPrimary | None:
     """Return the copy that became a second primary before an outage, unless it was started or promoted since."""
     own = (one for one in list_second_primaries(store) if one.resource == outage.resource)
     second = next((one for one in own if 0 <= outage.latest - one.at <= PROMOTION_S), None)
@@ -140,7 +172,7 @@ def _list_stopped_copies(store: Store, outage: Outage) -> Iterator[CopySign]:
 
 def _is_before_loss(sign: CopySign, outage: Outage) -> bool:
     """Return whether a sign is no effect of the loss.  An agent judges a copy only while the primary runs."""
-    if sign.is_stated or sign.is_refused:
+    if sign.is_stated or sign.is_refused or sign.shows == "released":
         return sign.ts < min(outage.requested or inf, outage.stopped or outage.fenced or outage.latest)
     return bool(sign.ts < coalesce(outage.earliest, outage.began - NOTICING_S) - DEATH_S)
 

@@ -191,6 +191,11 @@ class _Changes:
         """Return whether a node went offline."""
         return node in self._nodes and self._nodes[node].status == "offline" and self._nodes[node].since >= since
 
+    def is_cut_off(self, node: str) -> bool:
+        """Return whether a node runs apart from the cluster in the end."""
+        state = find_node_states(self._store).get(node)
+        return state is not None and state.state == "separated" and self._until == inf
+
     def is_logged(self, node: str, ts: float) -> bool:
         """Return whether the log of a node reaches a time."""
         return find_coverage(self._store).covers(ts, 0.0, node)
@@ -248,9 +253,12 @@ def _is_hidden(name: str, node: str, seen: Observation, changes: _Changes) -> bo
     """Return whether an observation cannot show what the logs have on a node.
 
     If it has the node offline, and the node's log breaks off before, the stop is rather missing in the log.
+    A node that is cut off has all others offline.
     """
     if seen.nodes.get(node) == "offline":
-        return changes.has_left(node, -inf) or changes.is_logged(node, seen.ts)
+        online = [other for other, state in seen.nodes.items() if state not in ("offline", "unclean")]
+        is_minority = bool(online) and all(map(changes.is_cut_off, online))
+        return is_minority or changes.has_left(node, -inf) or changes.is_logged(node, seen.ts)
     return seen.nodes.get(node) == "unclean" or seen.is_blind(name, node)
 
 

@@ -54,7 +54,8 @@ def test_the_step_is_for_now_while_the_service_is_down_and_a_fix_once_it_runs_th
 
 def test_commands_are_those_of_the_shell_that_people_used(tmp_path):
     typed = line(100, "sudo:      ops : PWD=/ ; USER=root ; COMMAND=/usr/sbin/pcs resource enable wiki")
-    assert "`pcs resource cleanup shop`" in report_of(tmp_path, typed, *start(2000, "error", BOUND))["verdict"]["next"]
+    report = report_of(tmp_path, typed, *start(2000, "error", BOUND))
+    assert "`pcs resource cleanup shop`" in report["postmortem"]["incidents"][0]["now"][-1]
 
 
 @pytest.mark.slow
@@ -121,4 +122,4 @@ def test_a_failure_with_a_reason_keeps_the_cause_and_its_failed_restart_has_a_st
     report = report_of(tmp_path, *lines)
     assert "Too many open files" in said(report, "cause")[0]
     assert "Address already in use" in said(report, "worse")[0]
-    assert report["postmortem"]["incidents"][0]["now"][-1].startswith("Free port 8443")
+    assert report["postmortem"]["incidents"][0]["now"][-2].startswith("Free port 8443")

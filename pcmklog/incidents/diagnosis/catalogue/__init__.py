@@ -46,6 +46,7 @@ class Remedy:
     is_specific: bool = True  # else the advice of the failure's rule may say more
     is_addition: bool = False  # it does not take the place of the advice of the rule
     follows: str = ""  # what another remedy is about that has to be done first
+    lapse: Finding | None = None  # the state that it ends, where that is no failure
     look: str = ""  # the command that shows whether a boot has made it needless
     signs: tuple[str, ...] = ()  # of the damage, beside those of the failure; see rules/advice/damages.toml
 

@@ -193,5 +193,6 @@ def _make_remedy(store: Store, lapse: Finding) -> Remedy:
         values,
         find_lesson(lapse, "prevent"),
         restores=lapse.until is None and lapse.severity != "warning",
+        lapse=lapse,
         signs=tuple(list_signs(Arguments(EvidenceEvents(store, [lapse]), lapse))),
     )

@@ -28,6 +28,7 @@ from pcmklog.state.attributes.refusals import RefusedWrite, list_refused_writes
 from pcmklog.state.history.change import is_on
 from pcmklog.state.history.changes import read_change_history
 from pcmklog.state.replication.databases import find_port
+from pcmklog.state.replication.lags import FLAP_S
 from pcmklog.state.replication.signs import FOLLOWING, index_signs
 from pcmklog.state.resources.tables import list_runs
 
@@ -93,6 +94,10 @@ def _describe_failure(case: Case, question: WhyValue, node: str) -> Failure | No
         return None
     subject = replace(subject, began=max(subject.since, subject.began - (at - question.at)))
     lines = [one for one in find_lines(case, subject) if one.is_cause and one.has_reason and not one.is_symptom]
+    signs = (sign for sign in index_signs(case.store).get(question.resource, ()) if sign.node == question.node)
+    followed = (sign.ts for sign in signs if sign.shows in FOLLOWING and not sign.is_stated)
+    mended = max((ts for ts in followed if ts < question.at - FLAP_S), default=-inf)
+    lines = [told for told in lines if told.line.ts > mended]
     return Failure(case, WhyFailed(subject, (*(_find_worded_line(case, subject, question.at) or lines),)))
 
 

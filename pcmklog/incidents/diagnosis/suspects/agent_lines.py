@@ -18,12 +18,12 @@ from pcmklog.incidents.diagnosis.rulings import POSSIBLE, PROVEN, Suspect, link_
 from pcmklog.incidents.diagnosis.suspects.installation import name_missing
 from pcmklog.incidents.diagnosis.utterances import Utterance, list_utterances
 from pcmklog.incidents.failures.agent_lines import name_parameter
-from pcmklog.incidents.failures.footprints import fill_paths
 from pcmklog.incidents.failures.reasons import classify_reason
 from pcmklog.incidents.failures.subjects import BLOCKING
 from pcmklog.model import Finding
 from pcmklog.parsers.cib.model import Resource
 from pcmklog.parsers.resource_names import strip_instance
+from pcmklog.parsers.software.arguments import fill_arguments
 from pcmklog.rules.advice.render import REFERENCE, parse_reference
 from pcmklog.rules.known.lines import match_lines, resolve_proof
 from pcmklog.state.config.origins import find_origin
@@ -115,8 +115,7 @@ def _list_values(finding: Finding, resource: Resource | None, said: Utterance) -
     path = parameters.get(name, "") if parameters.get(name, "").startswith("/") else ""
     node = "the node" if finding.node in (None, NOBODY) else finding.node
     values = {"path": path, "resource": strip_instance(finding.resources[0]), "node": node}
-    for key, form in said.software.arguments.items():
-        values[key] = next(fill_paths(resource, [form]), "").lower() if resource else ""
+    values |= fill_arguments(said.software, resource) if resource else {}
     return {key: value for key, value in (values | {**said.meaning.values, "name": name}).items() if value}
 
 

@@ -1,0 +1,114 @@
+"""Write the steps that surround risky ones while copies of data may differ."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
+from typing import TYPE_CHECKING, Any, NamedTuple
+
+from pcmklog import packaged
+from pcmklog.model import AdviceStep
+from pcmklog.rules.advice.arguments import is_valid
+from pcmklog.rules.advice.environment import Environment
+from pcmklog.rules.advice.guard import DATA_GUARD, continue_sentence
+from pcmklog.rules.advice.next_step import join_steps, list_safe_steps
+from pcmklog.rules.advice.render import lay_out_template, render_steps
+from pcmklog.words import clock, listing
+
+if TYPE_CHECKING:
+    from pcmklog.rules.advice.gate import FinalState
+    from pcmklog.state.replication.copies import Copy, CopySet
+
+
+class Safeguards(NamedTuple):
+    """The `precautions` come before all risky steps, the `choices` after the repair, and the `release` last."""
+
+    precautions: Sequence[AdviceStep] = ()
+    choices: Sequence[AdviceStep] = ()
+    release: Sequence[AdviceStep] = ()
+
+
+def write_safeguards(state: FinalState) -> Safeguards:
+    """Return the steps that hold the cluster, show the roles and back up each copy, and those that end this."""
+    writers = [_Writer(copies, state.environment) for copies in state.differing]
+    precautions = [*_write_hold(state)]
+    precautions += (step for writer in writers for step in writer.write_roles())
+    precautions += (step for writer in writers for step in writer.write_backup())
+    release = [step for writer in writers for step in writer.write_refresh()]
+    release += _render(_load_words()["release"]["end"], state.environment, {})
+    is_held = state.is_running or state.is_in_maintenance
+    choices = [step for writer in writers for step in writer.write_choice()]
+    return Safeguards(precautions, choices, [join_steps(release)] if release and is_held else [])
+
+
+def _load_words() -> Mapping[str, Any]:
+    return packaged.table("pcmklog.rules.advice", "precautions.toml")
+
+
+def _render(template: str, environment: Environment, values: Mapping[str, str]) -> list[AdviceStep]:
+    untried = replace(environment, forecast=None)  # that nothing can start is the purpose here
+    return list_safe_steps(render_steps(f"1. {template}", untried, values.get, lambda: [DATA_GUARD]))
+
+
+def _write_hold(state: FinalState) -> list[AdviceStep]:
+    """Return the step that keeps the cluster from acting; each side of a partition has a CIB of its own."""
+    words, away = _load_words()["hold"], {*state.nodes.values()} - {"member"}
+    text = words["running"].format(place="each node where the cluster runs" if away else "any")
+    if state.is_in_maintenance or not state.is_running:
+        text = words["held" if state.is_in_maintenance else "stopped"]
+    off = {copy.node for own in state.differing for copy in own.copies if state.nodes.get(copy.node) == "down"}
+    sentences = [text, words["clients"]] if any(own.writers[1:] for own in state.differing) else [text]
+    values = {"resources": listing(own.resource for own in state.differing), "off nodes": listing(sorted(off))}
+    return _render("\n".join([*sentences, words["off"]] if off else sentences), state.environment, values)
+
+
+class _Writer:
+    """Writes the steps for the copies of one resource."""
+
+    def __init__(self, copies: CopySet, environment: Environment) -> None:
+        self.copies, self.environment = copies, environment
+        self.words = _load_words()["choice"]
+        self.steps = {**_load_words()["replication"], **copies.software.replication}
+
+    def _render(self, template: str, **values: str) -> list[AdviceStep]:
+        return _render(template, self.environment, {**self.copies.arguments, "resource": self.copies.resource} | values)
+
+    def write_roles(self) -> list[AdviceStep]:
+        facts = "; ".join(map(_describe_copy, self.copies.copies))
+        return self._render(f"{self.words['facts']} {self.steps['roles']}", facts=facts)
+
+    def write_backup(self) -> list[AdviceStep]:
+        return self._render(self.steps["backup"])
+
+    def write_refresh(self) -> list[AdviceStep]:
+        """Return the probe that shows the cluster what the reader has changed; DRBD's names are not the cluster's."""
+        is_named = is_valid("resource", self.copies.resource) and self.copies.software.provides != "drbd"
+        return self._render(_load_words()["release"]["refresh"]) if is_named and self.copies.rivals else []
+
+    def write_choice(self) -> list[AdviceStep]:
+        """Return how to go on with either copy; nothing if only the primary has writes of its own."""
+        return [join_steps([*self._render(self.words["choose"]), *self._list_options()])] if self.copies.rivals else []
+
+    def _list_options(self) -> Iterator[AdviceStep]:
+        writers, rivals = self.copies.writers, self.copies.rivals
+        others = [copy.node for copy in self.copies.copies if copy != rivals[0]]
+        if writers:
+            kept, given_up = writers[0].node, listing(copy.node for copy in rivals)
+            swap = "" if rivals[1:] else self.words["swap"]
+            yield from self._keep(kept, self.steps["former_primary"], swap, node=given_up, primary=kept)
+        elif rivals[1:] or len(others) != 1:
+            yield from self._render(self.words["open"])
+        else:
+            last, other = rivals[0].node, others[0]
+            yield from self._keep(last, self.steps["last_primary"], node=last, secondary=other)
+            yield from self._keep(other, self.steps["promote"], self.steps["former_primary"], node=last, primary=other)
+
+    def _keep(self, kept: str, *templates: str, **values: str) -> list[AdviceStep]:
+        text = lay_out_template("1. " + continue_sentence(self.words["keep"], "\n".join(templates)))
+        return self._render(text.removeprefix("1. "), kept=kept, **values)
+
+
+def _describe_copy(copy: Copy) -> str:
+    dated, undated = _load_words()["standing"][copy.standing]
+    text: str = undated if copy.since is None else dated.replace("<time>", clock(copy.since))
+    return text.replace("<node>", copy.node)
