@@ -15,10 +15,12 @@ from pcmklog.incidents.downtime import list_down_meanwhile, merge_outages
 from pcmklog.incidents.end_states import find_end_states, is_without_pacemaker, list_also_out
 from pcmklog.incidents.findings.clusters import Cluster
 from pcmklog.incidents.grouping import Incident
+from pcmklog.incidents.headline import choose_main_cause
 from pcmklog.incidents.incident_report import IncidentReport, arrange_claims
 from pcmklog.incidents.next_step import add_actions
 from pcmklog.incidents.planned_work import list_absences_at_begin, list_orderly_moves, was_started_by_hand
 from pcmklog.incidents.takeover_claims import list_database_claims
+from pcmklog.incidents.trace import get_recorder
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Evidence, Finding, Line
 from pcmklog.parsers.resource_names import strip_instance
@@ -133,7 +135,8 @@ def _explain_cluster(
         told = {one.name for one in states[incident.id]}
         report = replace(report, also_out=tuple(one for one in also_out if one.name not in told and not place))
         report = replace(report, impact=impact, returns=returns, state=tuple(states[incident.id]))
-        yield add_actions(store, report, read_final_state(store))
+        report = replace(report, main_cause=choose_main_cause(report))
+        yield add_actions(store, report, read_final_state(store), get_recorder(store, incident.id))
 
 
 def _would_show_outage(store: Store, incident: Incident) -> bool:

@@ -28,27 +28,32 @@ GENERAL = (concluded.NodeUnavailable, RuleStates, NoPlace, Found)
 """The claims that say less than any other on the same cause, the least telling last."""
 
 
-def name_main_cause(report: IncidentReport, subject: str = "") -> str:
-    """Return the one cause of an incident as a clause to follow "because"; empty if there is none.
-
-    The `subject` of its sentence is not named again.
-    """
+def choose_main_cause(report: IncidentReport) -> AnyClaim | None:
+    """Return the one claim that a headline can give as the cause of an incident, if there is one."""
     causes = [claim for claim in report.select_graded("cause") if claim.role == "cause"]
     if sum(isinstance(claim, NoPlace) for claim in causes) > 1:  # none of them is the cause alone
         causes = [claim for claim in causes if not isinstance(claim, NoPlace)]
     if has_several_harms(report):
-        return ""
+        return None
     if any(isinstance(claim, concluded.ParameterChanged) for claim in causes):  # it led to what the agent said
         causes = [claim for claim in causes if not is_meaning_of_line(claim)]
     causes.sort(key=_rank_generality)
-    causes = [
-        replace(one, user="it") if isinstance(one, concluded.EffectStands) and one.user == subject else one
-        for one in causes
-    ]
     mismatches = [one for one in report.findings if is_mismatch(one) and report.root.id in one.caused_by]
     if mismatches and causes and isinstance(causes[0], Found):  # it says what matters of a difference in a file
-        return describe_effect(mismatches[:1])
-    return next(filter(None, map(name_cause, causes)), "") or _name_common_barrier(list_node_barriers(report))
+        return replace(causes[0], finding=mismatches[0])
+    return next(filter(name_cause, causes), None)
+
+
+def name_main_cause(report: IncidentReport, subject: str = "") -> str:
+    """Return the cause of an incident as a clause to follow "because"; empty if there is none.
+
+    The `subject` of its sentence is not named again.
+    """
+    if (cause := report.main_cause) is None:
+        return "" if has_several_harms(report) else _name_common_barrier(list_node_barriers(report))
+    if isinstance(cause, concluded.EffectStands) and cause.user == subject:
+        cause = replace(cause, user="it")
+    return name_cause(cause)
 
 
 def list_node_barriers(report: IncidentReport) -> list[Reason]:

@@ -80,6 +80,7 @@ class IncidentReport:
     read_line: ReadLine = field(compare=False, repr=False)
     state: tuple[EndState, ...] = ()
     also_out: tuple[NodeEndState, ...] = ()  # nodes that run without the cluster in the end, and are in no incident
+    main_cause: AnyClaim | None = None  # that a headline names
     cluster: str | None = None
     repairs: tuple[AnyClaim, ...] = ()  # the acts that have removed a cause
     plan: Plan = field(default_factory=Plan)

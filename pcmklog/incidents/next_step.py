@@ -4,12 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import replace
+from functools import partial
 from itertools import islice
 from math import inf
 
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.concluded import NodeUnavailable
-from pcmklog.incidents.diagnosis.catalogue import FENCE_DEVICE
+from pcmklog.incidents.diagnosis.catalogue import FENCE_DEVICE, get_step
 from pcmklog.incidents.diagnosis.citations import cite_activity
 from pcmklog.incidents.diagnosis.result import Diagnosis
 from pcmklog.incidents.end_states import find_fenced_off
@@ -38,6 +39,7 @@ from pcmklog.incidents.steps.remedies import (
 from pcmklog.incidents.steps.without_cause import (
     advise_without_cause,
 )
+from pcmklog.incidents.trace import Recorder
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import GRAVE, KNOWN_LINE, AdviceStep, Finding
 from pcmklog.parsers.resource_names import strip_instance
@@ -54,10 +56,6 @@ from pcmklog.store import Store
 from pcmklog.words import clock
 
 PARAMETERS = ("show-resource", "show-agent")
-AFTER_REPAIR = "After the repair, clear the failure; until then the cluster might not try <node> again:\n@clean-up"
-STILL_OFF = (
-    "<node> was fenced (<action>) and has not come back; it must be powered on before you can run commands on it."
-)
 REPAIRED = "Nothing is left to undo: the repair was made at {time}."
 AT_BOOT = ("enable-cluster", "enable-service")
 
@@ -71,9 +69,40 @@ def choose_most_urgent(headline: Finding, root: Finding) -> Finding:
     return headline if blocked and not (headline.caused_by and causes.is_setting(root)) else root
 
 
-def add_actions(store: Store, report: IncidentReport, state: FinalState) -> IncidentReport:
+def add_actions(
+    store: Store, report: IncidentReport, state: FinalState, recorder: Recorder | None = None
+) -> IncidentReport:
     """Return the report with the steps that undo its chains, repair what made it worse, and end what lasts."""
-    actions = [*_choose_actions(store, report)]
+    note = partial(_note_pass, recorder or Recorder(is_on=False))
+    actions = note("_choose_actions", _choose_actions(store, report))
+    for add in (_add_repairs, _add_for_excerpt, _add_boot_settings):
+        actions = note(add.__name__, add(store, report, actions))
+    left, repairs = _drop_done(store, report, actions)
+    actions, report = note("_drop_done", left), replace(report, repairs=tuple(repairs))
+    for finish in (_mention_power, complete_actions):
+        actions = note(finish.__name__, finish(store, report, actions))
+    asked = report.diagnosis.tests if report.diagnosis else ()
+    rendered = ((claim, render_step(store, report.root, test.step, test.values)) for claim, test in asked if test.step)
+    tests = tuple((claim, step) for claim, step in rendered if step)
+    is_at_stake = any(is_risky(step) for _, step in tests) or any(_has_parted(report, own) for own in state.differing)
+    plan = plan_actions(actions, state, is_at_stake=is_at_stake)
+    note("plan_actions", plan.actions)
+    return replace(report, tests=tests, plan=plan, verification=advise_verification(store, report, plan.actions))
+
+
+def _note_pass(recorder: Recorder, name: str, actions: Iterable[Action]) -> list[Action]:
+    """Return the actions that a function has left; one that names no origin is from that function and its rule."""
+    left = [
+        action._replace(origin=action.origin or (f"{name} ({action.fault.code})" if action.fault else name,))
+        for action in actions
+    ]
+    recorder.note_pass(name, Action, left)
+    return left
+
+
+def _add_repairs(store: Store, report: IncidentReport, chosen: Sequence[Action]) -> list[Action]:
+    """Return the actions with the repair of what made the incident worse."""
+    actions = [*chosen]
     for finding in (report.headline.finding, *(claim.finding for claim in report.worse if claim.finding)):
         repair, step = find_lesson(finding, "repair"), find_first_safe_step(finding.steps)
         is_repaired = get_impact(finding.code).blocks_recovery and _repairs_fencing(report)
@@ -90,18 +119,19 @@ def add_actions(store: Store, report: IncidentReport, state: FinalState) -> Inci
                     stage=None if frees or is_first else Stage.FOLLOW_UP,
                 ),
             )
-    actions += islice(_advise_separate_faults(report), 1) if report.diagnosis and is_excerpt(store) else ()
-    actions += _advise_way_back(store, report, actions) if report.diagnosis and is_excerpt(store) else ()
-    actions += _list_boot_settings(store, report, [one.step for one in actions])
-    actions, repairs = _drop_done(store, report, actions)
-    report = replace(report, repairs=tuple(repairs))
-    actions = complete_actions(store, report, [*_mention_power(store, report, actions)])
-    asked = report.diagnosis.tests if report.diagnosis else ()
-    rendered = ((claim, render_step(store, report.root, test.step, test.values)) for claim, test in asked if test.step)
-    tests = tuple((claim, step) for claim, step in rendered if step)
-    is_at_stake = any(is_risky(step) for _, step in tests) or any(_has_parted(report, own) for own in state.differing)
-    plan = plan_actions(actions, state, is_at_stake=is_at_stake)
-    return replace(report, tests=tests, plan=plan, verification=advise_verification(store, report, plan.actions))
+    return actions
+
+
+def _add_for_excerpt(store: Store, report: IncidentReport, chosen: Sequence[Action]) -> list[Action]:
+    """Return the actions with those that only an excerpt needs, since it shows no final state."""
+    if not (report.diagnosis and is_excerpt(store)):
+        return [*chosen]
+    actions = [*chosen, *islice(_advise_separate_faults(report), 1)]
+    return [*actions, *_advise_way_back(store, report, actions)]
+
+
+def _add_boot_settings(store: Store, report: IncidentReport, chosen: Sequence[Action]) -> list[Action]:
+    return [*chosen, *_list_boot_settings(store, report, [action.step for action in chosen])]
 
 
 def _has_parted(report: IncidentReport, copies: CopySet) -> bool:
@@ -141,7 +171,11 @@ def _advise_way_back(store: Store, report: IncidentReport, chosen: Sequence[Acti
     has_counts = (newest := find_input(store)) is not None and newest.has_status  # then its barriers are lifted
     if has_counts or any(name.startswith("clean-up") for one in chosen for name in one.step.commands):
         return []
-    step = render_step(store, blocked[0], AFTER_REPAIR, {}) if any(advise_recovery(store, blocked)) else None
+    step = (
+        render_step(store, blocked[0], get_step("clean-up-after-repair"), {})
+        if any(advise_recovery(store, blocked))
+        else None
+    )
     return [Action(step)] if step else []
 
 
@@ -154,15 +188,15 @@ def _advise_separate_faults(report: IncidentReport) -> Iterator[Action]:
             yield Action(step, restores=False, fault=one)
 
 
-def _mention_power(store: Store, report: IncidentReport, actions: Iterable[Action]) -> Iterator[Action]:
+def _mention_power(store: Store, report: IncidentReport, chosen: Sequence[Action]) -> Iterable[Action]:
     """Yield the actions; the first with a command for a node that is still off says so."""
     off, table = find_fenced_off(store) if report.diagnosis else {}, load_commands()
-    for action in actions:
+    for action in chosen:
         step, node = action.step, next(iter(action.nodes), None) or ""
         if node in off and any(
             name not in table or table[name].default.on in ("node", "each") for name in step.commands
         ):
-            note = render_step(store, report.root, STILL_OFF, {"node": node, "action": off.pop(node)})
+            note = render_step(store, report.root, get_step("still-off"), {"node": node, "action": off.pop(node)})
             step = prefix_step(note.text, step) if note else step
         yield action._replace(step=step)
 

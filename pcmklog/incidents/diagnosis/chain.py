@@ -5,7 +5,9 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from typing import Any, NamedTuple, TypeVar
 
+from pcmklog.incidents.claims.base import Claim
 from pcmklog.incidents.diagnosis import questions
+from pcmklog.incidents.diagnosis.catalogue import Remedy
 from pcmklog.incidents.diagnosis.failure import Failure
 from pcmklog.incidents.diagnosis.moves import (
     commands,
@@ -64,6 +66,7 @@ MOVES: Mapping[type[Question], Sequence[Move]] = {
     questions.WhyFenced: (sides.compare_sides,),
 }
 """The moves for each kind of question; its suspects follow them.  A later link goes deeper, so its remedy counts."""
+MAX_TRACED_LINES = 5
 MAX_QUESTIONS = 40  # in one chain
 
 
@@ -99,15 +102,29 @@ def ask_about_changes(case: Case, finding: Finding) -> Answer:
         lines = statements.find_lines(case, subject) if subject.is_operation else ()
         return select_links([*blame_changes(Failure(case, questions.WhyFailed(subject, (*lines,))))])
 
-    return Answer(questions.WhatChanged(finding), (*(try_step(case, judge_finding) or ()),))
+    question = case.recorder.question = questions.WhatChanged(finding)
+    return Answer(question, (*(try_step(case, judge_finding) or ()),))
 
 
 def _find_links(case: Case, question: Question) -> list[Link]:
+    case.recorder.question, first = question, len(case.recorder.offers)
     links = [try_step(case, move, case, question) for move in MOVES.get(type(question), ())]
     for source, about in list_sources(case, question):
-        links += try_step(case, _judge_source, source, about, name=source.__name__) or ()
+        links += try_step(case, _judge_source, source, about, name=_name_function(source)) or ()
     is_explained = isinstance(question, questions.WhyFailed) and question.is_explained
-    return select_links([*filter(None, links)], is_explained=is_explained)
+    kept = select_links([*filter(None, links)], is_explained=is_explained)
+    note_links(case, "select_links", kept, first)
+    return kept
+
+
+def note_links(case: Case, name: str, kept: Sequence[Link], since: int = 0) -> None:
+    """Record which links a function has left."""
+    case.recorder.note_pass(name, Claim, (claim for link in kept for claim in link.claims), since)
+    case.recorder.note_pass(name, Remedy, (remedy for link in kept for remedy in link.remedies), since)
+
+
+def _name_function(function: Callable[..., object]) -> str:
+    return f"{function.__module__.rpartition('.')[2]}.{function.__name__}"
 
 
 def _judge_source(source: Callable[[Any], Iterable[Suspect | Link]], about: object) -> list[Link]:
@@ -117,10 +134,17 @@ def _judge_source(source: Callable[[Any], Iterable[Suspect | Link]], about: obje
 def try_step(case: Case, step: Callable[..., Result], *arguments: object, name: str = "") -> Result | None:
     """Return what a move or a source finds.  One that fails loses only that, and leaves a note in the report."""
     try:
-        return step(*arguments)
+        found = step(*arguments)
     except Exception as error:
         if interrupted(error):
             raise
         text = f"It failed: {type(error).__name__}: {error}".strip()
-        case.store.add_notes([Note("", f"{RULE}diagnosis ({name or step.__name__})", text)])
+        case.store.add_notes([Note("", f"{RULE}diagnosis ({name.rpartition('.')[2] or step.__name__})", text)])
         return None
+    for link in found if isinstance(found, list) else [found]:
+        if isinstance(link, Link):
+            case.recorder.note_offers(name or _name_function(step), (*link.claims, *link.remedies))
+    if isinstance(found, Link):
+        lines = (asked.lines[:MAX_TRACED_LINES] for asked in found.questions if isinstance(asked, questions.WhyFailed))
+        case.recorder.note_losers(line for own in lines for line in own)
+    return found

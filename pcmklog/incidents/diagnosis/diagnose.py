@@ -12,12 +12,12 @@ from math import inf
 
 from pcmklog.incidents.assessment import Chains, drop_guesses, order_claims
 from pcmklog.incidents.claims import AnyClaim
-from pcmklog.incidents.claims.base import Basis, Role, cite
+from pcmklog.incidents.claims.base import Basis, Claim, Role, cite
 from pcmklog.incidents.claims.concluded import EffectStands, ParameterChanged, RecoveryWaited
 from pcmklog.incidents.claims.observed import FencingDelayed, Found, HostRecorded, NothingStandsOut, ProgramLogged
 from pcmklog.incidents.diagnosis.aggravations import find_aggravations
 from pcmklog.incidents.diagnosis.catalogue import FENCE_DEVICE, Remedy, get_step, make_remedy
-from pcmklog.incidents.diagnosis.chain import Answer, ask_about_changes, follow_chain, try_step
+from pcmklog.incidents.diagnosis.chain import Answer, ask_about_changes, follow_chain, note_links, try_step
 from pcmklog.incidents.diagnosis.citations import cite_activity
 from pcmklog.incidents.diagnosis.failure import Failure
 from pcmklog.incidents.diagnosis.known_problems import find_known_problems
@@ -47,6 +47,7 @@ from pcmklog.incidents.grades import ACTS, is_meaning_of_line, is_root_cause, is
 from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.leads.collect import Leads
 from pcmklog.incidents.open_failures import OF_ONE_RESOURCE
+from pcmklog.incidents.trace import identify
 from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.engine import causes
@@ -75,13 +76,7 @@ def diagnose_incident(
     if find_request(case, WhyFound(by_id[incident.headline])):  # whatever else failed at that time did not lead to it
         case = Case(store, replace(incident, root=incident.headline), by_id)
     root = _find_first_fault(case)
-    first = _ask_why_down(case)
-    start, restart = _ask_why_not_restarted(case, first)
-    takeover = [*follow_chain(case, WhyRedundancyFailed()), *follow_chain(case, WhyNoTakeover())]
-    if start and is_fence_device(store, start.resources[0]) and any(map(is_root_cause, _list_claims(takeover))):
-        restart = _drop_candidates(restart)
-    first, apart, worsening = _ask_other_harms(case, first, [*restart, *takeover])
-    apart += follow_chain(case, WhyFenced())
+    start, (first, restart, takeover, apart, worsening) = _follow_chains(case)
     found = Chains(
         root,
         _list_claims(first),
@@ -96,15 +91,22 @@ def diagnose_incident(
     if start and restart and found.is_aftermath:
         problems = try_step(case, find_known_problems, case.narrow_to(start), found.restart) or Link()
         found = found._replace(restart=[*found.restart, *problems.claims])
-        afterwards, restart = _add_known_remedies(_choose_remedies([restart]), problems.remedies), []
+        afterwards, restart = (
+            _add_known_remedies(_choose_remedies([_keep_told(restart, found.cast())]), problems.remedies),
+            [],
+        )
     claims, is_trigger = found.cast(), found.is_trigger
+    note, case.recorder.question = case.recorder.note_pass, None
+    note("Chains.cast", Claim, claims)
     second = [*restart, *takeover, *apart, *map(_make_addition, worsening)]
     waited = {one.target for one in claims if isinstance(one, RecoveryWaited)}
     worse = find_aggravations(store, case.incident, case.findings)
     claims += (one for one in worse if not (isinstance(one, FencingDelayed) and one.target in waited))
+    note("find_aggravations", Claim, claims)
     known = try_step(case, find_known_problems, case, claims) or Link()
     known = Link() if _has_tested_cause(first) and not known.has_role("cause") else known
     claims += known.claims
+    note("_has_tested_cause", Claim, claims)
 
     chains = (second, first) if is_trigger else (first, second)  # that of the cause first
     failures = [one.question for chain in chains for one in chain if isinstance(one.question, WhyFailed)]
@@ -119,19 +121,19 @@ def diagnose_incident(
         replaced = [*known.claims, *filter(is_meaning_of_line, claims)]
         claims, known = drop_guesses(claims, _list_guesses(first), replaced), Link()
     claims += (claim for link in leads for claim in link.claims)
+    note("drop_guesses" if proven[0].links else "_ask_leads", Claim, claims)
     is_open = not any(claim.role == "cause" and not isinstance(claim, Found) for claim in claims)
     unexplained = subject if subject and is_open and _is_symptom(store, subject) else None
     measured = unexplained or (describe_subject(store, root) if root.code in causes.load_graph().pauses else None)
     claims += _list_circumstances(store, measured) if measured else ()
-    has_clue = any(one.role in ("candidate", "clue") for one in claims) or bool(failure and failure.lines)
-    has_clue = has_clue or any(isinstance(one, ProgramLogged) and one.role == "trigger" for one in claims)
-    has_clue = has_clue or bool(unexplained and quotes_program(unexplained.finding))
-    if unexplained and not has_clue and find_leads and (lists := try_step(case, find_leads, name="find_leads")):
-        has_clue = has_own_error(lists.new, unexplained.finding.node)
+    has_clue = unexplained is not None and _has_clue(case, unexplained, failure, claims, find_leads)
     reason = classify_reason(failure.lines[0].line.message) if failure and failure.has_cause else None
     remedies = _add_known_remedies(_choose_remedies(([*chains[0], *proven], chains[1])), known.remedies)
+    note("_choose_remedies", Remedy, (*remedies, *afterwards))
+    note("_list_circumstances", Claim, claims)
+    note("order_claims", Claim, ordered := order_claims(claims))
     return Diagnosis(
-        claims=order_claims(claims),
+        claims=ordered,
         reason=reason.name if reason else None,
         nothing_found=_record_search(store, unexplained) if unexplained and not has_clue else None,
         ruled_out=tuple(rule_out(store, unexplained)) if unexplained else (),
@@ -145,6 +147,52 @@ def diagnose_incident(
             (link.claims[0], link.remedies[0]) for link in leads if link.remedies and not link.has_role("cause")
         ),
     )
+
+
+def _follow_chains(case: Case) -> tuple[Finding | None, list[list[Answer]]]:
+    """Return the start that failed in the recovery, and the answers in the order of the fields of `Chains`."""
+    first = _ask_why_down(case)
+    start, restart = _ask_why_not_restarted(case, first)
+    _note_answers(case, "_ask_why_not_restarted", first, restart)
+    takeover = [*follow_chain(case, WhyRedundancyFailed()), *follow_chain(case, WhyNoTakeover())]
+    if start and is_fence_device(case.store, start.resources[0]) and any(map(is_root_cause, _list_claims(takeover))):
+        restart = _drop_candidates(restart)
+        _note_answers(case, "_drop_candidates", first, restart, takeover)
+    first, apart, worsening = _ask_other_harms(case, first, [*restart, *takeover])
+    _note_answers(case, "_ask_other_harms", first, restart, takeover, apart, worsening)
+    apart += follow_chain(case, WhyFenced())
+    return start, [first, restart, takeover, apart, worsening]
+
+
+def _has_clue(
+    case: Case,
+    subject: Subject,
+    failure: WhyFailed | None,
+    claims: Sequence[AnyClaim],
+    find_leads: Callable[[], Leads | None] | None,
+) -> bool:
+    """Return whether anything bears on an unexplained failure."""
+    is_quoted = any(isinstance(one, ProgramLogged) and one.role == "trigger" for one in claims)
+    if is_quoted or any(one.role in ("candidate", "clue") for one in claims) or (failure and failure.lines):
+        return True
+    if quotes_program(subject.finding):
+        return True
+    lists = try_step(case, find_leads, name="find_leads") if find_leads else None
+    return bool(lists and has_own_error(lists.new, subject.finding.node))
+
+
+def _note_answers(case: Case, name: str, *chains: Sequence[Answer]) -> None:
+    note_links(case, name, [link for chain in chains for answer in chain for link in answer.links])
+
+
+def _keep_told(chain: Sequence[Answer], claims: Sequence[AnyClaim]) -> list[Answer]:
+    """Return a chain without the links whose claims are all dropped: a step for those would have no reason."""
+    told = {*map(identify, claims)}
+
+    def is_told(link: Link) -> bool:
+        return not link.claims or not told.isdisjoint(map(identify, link.claims))
+
+    return [answer._replace(links=(*filter(is_told, answer.links),)) for answer in chain]
 
 
 def _ask_leads(
@@ -392,7 +440,7 @@ def _choose_remedies(chains: Iterable[Sequence[Answer]]) -> tuple[Remedy, ...]:
         chosen = {about: one for about, one in chosen.items() if one is device or one.values.get("path") != path}
     elif device and _is_repair_told(device, chosen.get(device.values.get("resource", ""))):
         del chosen[FENCE_DEVICE]  # it comes after the repair
-        chosen[FENCE_DEVICE] = replace(device, step=get_step("retry-fencing"))
+        chosen[FENCE_DEVICE] = replace(device, step=get_step("retry-fencing"), entries=("retry-fencing",))
     for about in [about for about, remedy in chosen.items() if remedy.follows and remedy.follows in chosen]:
         chosen[about] = chosen.pop(about)
     return tuple(chosen.values())
@@ -400,7 +448,7 @@ def _choose_remedies(chains: Iterable[Sequence[Answer]]) -> tuple[Remedy, ...]:
 
 def _is_repair_told(fencing: Remedy, device: Remedy | None) -> bool:
     """Return whether the remedy of a failed fencing only says in general what that of its device says."""
-    return bool(device and device.is_specific) and fencing.step == get_step("repair-blocking-device")
+    return bool(device and device.is_specific) and "repair-blocking-device" in fencing.entries
 
 
 def _append_remedies(first: Sequence[Remedy], afterwards: Sequence[Remedy]) -> Iterator[Remedy]:

@@ -15,6 +15,7 @@ from pcmklog.incidents.diagnosis.catalogue import Remedy
 from pcmklog.incidents.failures.ranking import Telling
 from pcmklog.incidents.failures.subjects import Subject
 from pcmklog.incidents.grouping import Incident
+from pcmklog.incidents.trace import Recorder, get_recorder
 from pcmklog.model import Finding, Line
 from pcmklog.state.placement.history import find_input, load_cib
 from pcmklog.store import Store
@@ -39,6 +40,11 @@ class Case:
     def findings(self) -> list[Finding]:
         """The findings of the incident."""
         return [self.by_id[name] for name in self.incident.findings]
+
+    @cached_property
+    def recorder(self) -> Recorder:
+        """Takes the offers of the sources, if the incident is traced."""
+        return get_recorder(self.store, self.incident.id)
 
     def narrow_to(self, finding: Finding) -> Case:
         """Return the case of one of its findings alone."""

@@ -30,13 +30,6 @@ from pcmklog.rules.advice.table import Stage
 from pcmklog.rules.engine import causes
 from pcmklog.store import Store
 
-START_IF_AWAY = "Start the cluster on <node>, which has not rejoined in these logs:\n@start-cluster"
-START_IF_LATE = "If <node> has not rejoined by itself, start the cluster there:\n@start-cluster"
-POWER_ON = f"If <node> is off, power it on. {START_IF_AWAY}"
-AFTER_FENCING = f"Wait until <node> has been fenced. If it is still off then, power it on. {START_IF_AWAY}"
-RETURN = "Once the work on <node> is finished and it is powered on, start the cluster there:\n@start-cluster"
-VERIFY = "[reads] Check that all nodes are online and all services are running:\n@show-status"
-START_PACEMAKER = "When all work on <node> is finished, start Pacemaker there:\n@start-pacemaker"
 LACKS_VOTE = ("qnetd-unreachable", "qdevice-ended")  # variants; they are errors if they last
 QDEVICE_STARTS = (("start-qnetd",), ("start-qdevice",))
 MAX_STARTED_NODES = 8
@@ -74,7 +67,9 @@ def complete_actions(store: Store, report: IncidentReport, chosen: Sequence[Acti
         actions[:1] = [one._replace(restores=one.restores or one.step.effect != "reads") for one in actions[:1]]
     closing = [*barriers]
     is_unsure = _is_end_unsure(report, actions, started)
-    if (strays or ways_back or barriers or is_unsure) and (step := render_step(store, report.root, VERIFY, {})):
+    if (strays or ways_back or barriers or is_unsure) and (
+        step := render_step(store, report.root, get_step("verify"), {})
+    ):
         is_urgent = any(one.restores for one in (*actions, *barriers)) or not is_unsure
         is_urgent &= not any(one.step.commands and one.step.effect != "reads" and not one.restores for one in actions)
         closing.append(Action(step, restores=is_urgent and not is_restored(store, report), stage=Stage.CHECK))
@@ -85,7 +80,7 @@ def advise_verification(store: Store, report: IncidentReport, actions: Sequence[
     """Return the check with which a post-mortem ends its steps; a first screen has it only where the end is unsure."""
     is_needed = report.diagnosis and report.grade == "cause" and actions and not is_excerpt(store)
     is_repaired = report.repairs and is_restored(store, report)
-    step = render_step(store, report.root, VERIFY, {}) if is_needed and not is_repaired else None
+    step = render_step(store, report.root, get_step("verify"), {}) if is_needed and not is_repaired else None
     return step if step and not any({*step.commands} <= {*one.step.commands} for one in actions) else None
 
 
@@ -104,7 +99,7 @@ def _advise_return(store: Store, report: IncidentReport, started: Collection[str
     for one in report.state:
         is_stopped = isinstance(one, NodeEndState) and one.is_well and has_left_service(one.state, report.incident)
         if is_stopped and one.name not in started and not is_excerpt(store):
-            step = render_step(store, Finding(one.name, ""), RETURN, {"node": one.name})
+            step = render_step(store, Finding(one.name, ""), get_step("start-after-work"), {"node": one.name})
             yield from [Action(step, (one.name,), restores=False)] if step else ()
 
 
@@ -131,13 +126,17 @@ def _advise_blocked_start(report: IncidentReport, node: str) -> AdviceStep | Non
 
 def _advise_start(store: Store, report: IncidentReport, node: NodeEndState) -> AdviceStep | None:
     """Return the step that brings a node back, with the command for its stack."""
-    steps = {"no pacemaker": START_PACEMAKER, "broken pacemaker": get_step("restart-pacemaker"), "down": POWER_ON}
+    steps = {
+        "no pacemaker": get_step("start-pacemaker-after-work"),
+        "broken pacemaker": get_step("restart-pacemaker"),
+        "down": get_step("power-on"),
+    }
     remedies, headline = report.diagnosis.remedies if report.diagnosis else (), report.headline.finding
     if is_being_reset(report, node.name):
         is_powered = any(one.look and one.values.get("place") == node.name for one in remedies)
-        steps["down"] = START_IF_LATE if is_powered else POWER_ON
+        steps["down"] = get_step("start-if-late") if is_powered else get_step("power-on")
     elif headline.node == node.name and any(one.about == FENCE_DEVICE for one in remedies):
-        steps["down"] = AFTER_FENCING
-    step = steps.get(node.state.state, START_IF_LATE if node.may_be_joining else START_IF_AWAY)
+        steps["down"] = get_step("start-after-fencing")
+    step = steps.get(node.state.state, get_step("start-if-late") if node.may_be_joining else get_step("start-if-away"))
     environment = detect_environment(store, Finding(node.name, ""))
     return find_first_safe_step(render_steps(f"1. {step}", environment, {"node": node.name}.get))

@@ -7,6 +7,7 @@ from math import inf
 from typing import TYPE_CHECKING, NamedTuple
 
 from pcmklog.incidents.claims.concluded import EffectStands, ParameterChanged
+from pcmklog.incidents.diagnosis.catalogue import get_step
 from pcmklog.incidents.downtime import is_lasting
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.sentences import capitalize_clause
@@ -21,7 +22,6 @@ from pcmklog.words import listing
 if TYPE_CHECKING:
     from pcmklog.state.placement.explain import Placement, Reason
 
-STOP_STRAY = "<unit> was started on <node> outside the cluster, which runs <resource> elsewhere. Stop it:\n@stop-stray"
 BARRED = "Recorded failures keep <resource> from running on <barred>. Once the cause is fixed, clear the failures:\n"
 WAY_BACK = "The quickest way to recover is to let <service> return to <node>, where it last ran."
 CLEAN_UP, CLEAN_UP_ON_NODE, CLEAR_MOVES = "@clean-up", "@clean-up-on-node", "@clear-moves"
@@ -41,7 +41,7 @@ class Harm(NamedTuple):
 
 def list_stray_copies(store: Store, report: IncidentReport) -> Iterator[Harm]:
     """Yield the copies of the incident's services that run outside the cluster."""
-    return (Harm(STOP_STRAY, stray._asdict()) for stray in list_strays(store, _list_resources(report)))
+    return (Harm(get_step("stop-stray"), stray._asdict()) for stray in list_strays(store, _list_resources(report)))
 
 
 def has_replication_gap(store: Store, report: IncidentReport) -> bool:

@@ -25,11 +25,14 @@ from pcmklog.incidents.steps.action import (
     render_step,
 )
 from pcmklog.incidents.steps.done import clears_failure
+from pcmklog.incidents.trace import get_recorder
 from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.advice.gate import Action
 from pcmklog.rules.advice.guard import DATA_GUARD, THEN, continue_sentence
 from pcmklog.rules.advice.next_step import find_first_safe_step
+from pcmklog.rules.advice.render import REFERENCE, parse_reference
+from pcmklog.rules.advice.table import Stage, find_stage
 from pcmklog.rules.engine import causes
 from pcmklog.state.config.origins import find_origin
 from pcmklog.state.disruptions import judge_restart
@@ -43,24 +46,7 @@ if TYPE_CHECKING:
     from pcmklog.parsers.cib.model import Location
 
 FENCED = "Before the next stop or move,"
-AFTER_RESET = (
-    "<place> was fenced; if it is off, power it on. A boot removes the change, unless it was saved. "
-    "Check on the console whether the change is still in effect:\n{look} node=<place>\n"
-    "If the change is gone, go on with the next step."
-)
-START_CLUSTER = "If the cluster is not running on <node>, start it:\n@start-cluster"
-RESTART_CLUSTER = "Then restart the cluster on <node>, so that Corosync reads the file again:\n@restart-cluster"
 COROSYNC_FILES = "/etc/corosync/"
-CLEAN_UP = "Then clear the failure, so that the cluster tries again:\n@clean-up"
-ALLOW = "Then clear the failure, so that <node> can take over again:\n@clean-up-on-node"
-CLEAR_MOVE = (
-    "The move of <moved> left the constraint <constraint> in place; "
-    "remove it once everything works:\n@clear-moves resource=<moved>"
-)
-CLEAR_MOVE_FIRST = (
-    "After the repair, remove the constraint <constraint>, "
-    "which would force the manual move of <moved> again:\n@clear-moves resource=<moved>"
-)
 MOVE_S = 600.0  # from a move to the operation that fails
 
 
@@ -69,9 +55,10 @@ def apply_remedy(store: Store, report: IncidentReport, remedy: Remedy) -> Iterat
 
     The resource of a failure may have failed again, and on other nodes.
     """
-    finding, steps, values = remedy.failure or report.root, [remedy.step], dict(remedy.values)
+    finding, repair, values = remedy.failure or report.root, remedy.step, dict(remedy.values)
     restores = remedy.restores and not is_restored(store, report)
     left = _find_leftover(store, finding) if remedy.failure else None
+    sequels: list[str] = []  # entries of the catalogue
     if remedy.failure is not None:
         if not remedy.is_specific and not only_runs(find_first_safe_step(finding.steps), SYSTEM_LOG):
             return  # the rule's advice says more
@@ -82,39 +69,50 @@ def apply_remedy(store: Store, report: IncidentReport, remedy: Remedy) -> Iterat
             **values,
         }
         if _was_ended_by_fencing(store, finding):
-            steps, restores = (
-                [continue_sentence(FENCED, remedy.step)] if remedy.restores else steps,
-                False,
-            )
+            repair, restores = continue_sentence(FENCED, repair) if remedy.restores else repair, False
         elif is_operation(finding):
-            steps += advise_recovery(store, blocked) if remedy.is_proven else ()
-            restores |= len(steps) > 1
-            if left and len(steps) > 1 and (steps[-1] == ALLOW or not any(map(is_lasting, report.incident.outages))):
-                steps.insert(-1, CLEAR_MOVE_FIRST)  # else the cleanup would move the service
+            sequels += advise_recovery(store, blocked) if remedy.is_proven else ()
+            restores |= bool(sequels)
+            if (
+                left
+                and sequels
+                and ("clean-up-to-allow" in sequels or not any(map(is_lasting, report.incident.outages)))
+            ):
+                sequels.insert(0, "clear-move-first")  # else the cleanup would move the service
                 values, left = values | {"constraint": left.id, "moved": left.resource}, None
-        elif finding.node and _needs_start(report, finding) and "@restart-" not in remedy.step:
-            steps.append(_choose_start(store, report, finding, values.get("path", "")))
+        elif finding.node and _needs_start(report, finding) and not _starts_node(repair):
+            sequels.append(_choose_start(store, report, finding, values.get("path", "")))
     if remedy.look and is_being_reset(report, values.get("place")):
-        steps[0] = f"{AFTER_RESET.format(look=remedy.look)}\n{continue_sentence('Otherwise,', steps[0])}"
+        repair = f"{get_step('look-after-reset').format(look=remedy.look)}\n{continue_sentence('Otherwise,', repair)}"
     signs = *remedy.signs, *_list_error_signs(report, finding)
-    if step := render_step(store, finding, f"\n{THEN} ".join(steps), values, signs):
+    if step := render_step(store, finding, f"\n{THEN} ".join((repair, *map(get_step, sequels))), values, signs):
         nodes = remedy.values.get("node") or finding.node, *finding.nodes * bool(remedy.failure)
         guards_data = DATA_GUARD in signs and finding.operation == "start"
-        yield Action(step, nodes, restores, guards_data=guards_data, fault=remedy.failure or remedy.lapse)
+        offer = get_recorder(store, report.incident.id).find_offer(remedy)
+        origin = *([offer.source] if offer else ()), *remedy.entries, *sequels
+        yield Action(
+            step, nodes, restores, guards_data=guards_data, fault=remedy.failure or remedy.lapse, origin=origin
+        )
     yield from _advise_clearing(store, finding, left)
 
 
+def _starts_node(template: str) -> bool:
+    return find_stage(parse_reference(line).name for line in REFERENCE.findall(template)) == Stage.START
+
+
 def _advise_clearing(store: Store, failure: Finding, left: Location | None) -> Iterator[Action]:
-    if left and (step := render_step(store, failure, CLEAR_MOVE, {"constraint": left.id, "moved": left.resource})):
-        yield Action(step, restores=False)
+    if left and (
+        step := render_step(store, failure, get_step("clear-move"), {"constraint": left.id, "moved": left.resource})
+    ):
+        yield Action(step, restores=False, origin=("clear-move",))
 
 
 def _choose_start(store: Store, report: IncidentReport, failure: Finding, path: str) -> str:
-    """Return the start or restart that brings the node of a failure back after the repair of a file."""
+    """Return the entry that brings the node of a failure back after the repair of a file."""
     if path.startswith(COROSYNC_FILES) and has_pacemaker_started(store, failure.node or "", failure.at):
-        return RESTART_CLUSTER
+        return "restart-for-file"
     is_hung = any(is_broken(one) and one.name == failure.node for one in report.state)
-    return get_step("restart-pacemaker") if is_hung else START_CLUSTER
+    return "restart-pacemaker" if is_hung else "start-if-down"
 
 
 def _list_error_signs(report: IncidentReport, finding: Finding) -> Iterator[str]:
@@ -153,7 +151,7 @@ def _was_ended_by_fencing(store: Store, finding: Finding) -> bool:
 
 
 def advise_recovery(store: Store, blocked: Sequence[Finding]) -> Iterator[str]:
-    """Yield how to bring a resource back after these failed starts, unless it has run on their nodes since."""
+    """Yield the entry that brings a resource back after failed starts, unless it has run on their nodes since."""
     if not blocked:
         return
     resource = strip_instance(blocked[0].resources[0])
@@ -169,4 +167,8 @@ def advise_recovery(store: Store, blocked: Sequence[Finding]) -> Iterator[str]:
         return any(clears_failure(one.subject, {*names, failure.node or ""}) for one in later)
 
     if left := [one for one in blocked if not (has_run(one, one.node) or (has_run(one, None) and is_cleared(one)))]:
-        yield ALLOW if len({one.node for one in blocked}) == 1 and has_run(left[-1], None) else CLEAN_UP
+        yield (
+            "clean-up-to-allow"
+            if len({one.node for one in blocked}) == 1 and has_run(left[-1], None)
+            else "clean-up-to-retry"
+        )

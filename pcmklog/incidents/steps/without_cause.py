@@ -41,16 +41,6 @@ COMMAND_BY_TOOL = {
     "drbdadm status": "show-drbd",
 }
 
-FIND_SIGNAL = (
-    "[reads] A signal terminated <resource> on <node>, and these logs do not show who sent it. Ask who or which script "
-    "was active on that node, and check for a crash or a memory shortage:\n@read-kernel-log"
-)
-ASK_ABOUT_END = (
-    "[reads] These logs do not show what ended <resource> on <node>. Ask who or which script was active there."
-)
-CHECK_KERNEL = "Also check for a crash or a memory shortage:\n@read-kernel-log"
-CORRECT = "[changes] Fix the problem on <node> that this error reports."
-
 
 def advise_without_cause(
     store: Store, finding: Finding, subject: Subject | None, *, is_over: bool, is_told: bool
@@ -66,11 +56,11 @@ def advise_without_cause(
     done = [*PRESENT_STATE * is_over, *PLAIN_STARTS * is_started, *(_list_pasted(store) if subject else ())]
     steps = [step for step in steps if not only_runs(step, done)] or steps
     if is_told and steps and only_runs(steps[0], SYSTEM_LOG):
-        return render_step(store, finding, CORRECT, {})
+        return render_step(store, finding, get_step("correct-reported-error"), {})
     if not subject or not steps or not only_runs(steps[0], answered):
         return next(iter(steps), None)
     if subject.is_operation and is_killed(finding.quote):
-        return render_step(store, finding, FIND_SIGNAL, {})
+        return render_step(store, finding, get_step("find-signal"), {})
     if subject.is_operation:
         return _advise_on_operation(store, subject)
     # Later steps that change something, or have no command, presuppose what the first one would have shown.
@@ -83,7 +73,11 @@ def _advise_on_operation(store: Store, subject: Subject) -> AdviceStep | None:
     """Return the request for the log of a service; if the bundle has that, for who or what ended it."""
     if subject.software.has_own_log and not has_service_log(store, subject):
         return _ask_for_service_log(store, subject)
-    step = ASK_ABOUT_END if has_kernel_log(store, subject) else f"{ASK_ABOUT_END} {CHECK_KERNEL}"
+    step = (
+        get_step("ask-about-end")
+        if has_kernel_log(store, subject)
+        else f"{get_step('ask-about-end')} {get_step('check-kernel')}"
+    )
     is_gone = is_service_end(subject.finding) and subject.software.has_own_log
     values = {"resource": strip_instance(subject.finding.resources[0])}  # a finding may have the lines of several
     return render_step(store, subject.finding, step, values) if is_gone else None

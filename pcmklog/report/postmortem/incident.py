@@ -21,8 +21,6 @@ from pcmklog.incidents.grades import ACTS, is_meaning_of_line
 from pcmklog.incidents.headline import (
     describe_harm_and_cause,
     list_separate_changes,
-    name_cause,
-    name_main_cause,
 )
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.outage_sentences import describe_harm
@@ -226,12 +224,12 @@ def _write_causes(report: IncidentReport, claims: Sequence[AnyClaim], *, is_near
     diagnosis = report.diagnosis
     shows_root = report.prolonging is not None or not (diagnosis and diagnosis.select("cause"))
     lines = ((claim, report.find_line(claim)) for claim in claims)
-    because = name_main_cause(report) if not is_nearby and describe_harm_and_cause(report) else ""
+    named = report.main_cause if not is_nearby and describe_harm_and_cause(report) else None
     reason = diagnosis.reason if diagnosis else None
     sentences = introduce_causes(lines, reason, is_nearby=is_nearby)
     commands = {claim.evidence for claim in claims if isinstance(claim, ACTS)}
     concluded = {claim.evidence: claim for claim in claims if isinstance(claim, EffectStands)}
-    repeated = [claim for claim in claims if because and _repeats_headline(claim, because, commands)]
+    repeated = [claim for claim in claims if claim is named and _repeats_headline(claim, commands)]
     meant = {claim.evidence for claim in claims if claim.role == "cause" and is_meaning_of_line(claim)}
     changes = list_separate_changes(report)
     for claim, sentence in zip(claims, sentences, strict=True):
@@ -276,13 +274,13 @@ def _merge_barriers(claims: Sequence[AnyClaim], entries: Sequence[Entry]) -> Non
             entry["brief"] = ""
 
 
-def _repeats_headline(claim: AnyClaim, because: str, commands: Collection[object]) -> bool:
+def _repeats_headline(claim: AnyClaim, commands: Collection[object]) -> bool:
     """Return whether a cause says no more than the headline and the quoted `commands` do."""
     if isinstance(claim, EffectStands):
         is_plain = claim.evidence in commands and claim.part not in LINKING_PARTS and not claim.nodes[1:]
     else:
         is_plain = isinstance(claim, NoPlace) and bool(commands) and not claim.is_older_than_logs
-    return is_plain and name_cause(claim) == because
+    return is_plain
 
 
 def _write_related(report: IncidentReport) -> list[Entry]:

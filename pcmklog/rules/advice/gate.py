@@ -68,6 +68,7 @@ class Action(NamedTuple):
     guards_data: bool = False  # it answers the refusal of an agent
     fault: Finding | None = None
     stage: Stage | None = None  # where the commands of the step do not decide that
+    origin: tuple[str, ...] = ()  # the entries of the catalogue, the rule or the function that it is from
     is_sequel: bool = False  # it completes an earlier step
 
 
@@ -226,7 +227,7 @@ def _add_safeguards(pieces: Sequence[_Piece], state: FinalState) -> list[_Piece]
     """Return the pieces with the safeguards, and without what these say better or do later."""
     precautions, choices, release = state.safeguards
     stages = (Stage.PRECAUTION, precautions), (Stage.CHOICE, choices), (Stage.RELEASE, release)
-    added = [Action(step, stage=stage) for stage, steps in stages for step in steps]
+    added = [Action(step, stage=stage, origin=("precautions.toml",)) for stage, steps in stages for step in steps]
     given = {line for step in release for line in step.command_lines}
     chosen = {own.resource for own in state.differing if own.rivals and own.software.replication}
 

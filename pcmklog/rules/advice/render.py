@@ -122,12 +122,17 @@ def render_steps(
     """
     text = lay_out_template(template) if REFERENCE.search(template) else template
     renderer = _Renderer(environment, lookup, signs)
-    preamble, *steps = re.split(rf"(?m)^{STEP.pattern}", text)
+    preamble, *steps = split_template(text)
     if environment.facts.get("manager", "pacemaker") != "pacemaker":
         steps = [step for step in steps if not ABOUT_PACEMAKER.search(re.sub(r"`@.*", "", step))] or steps
     numbered = dict.fromkeys(filter(None, map(renderer.render_step, steps)))  # two may be left as the same check
     opening = renderer.render_step(preamble) if preamble else None
     return (*([opening._replace(is_numbered=False)] if opening else ()), *numbered)
+
+
+def split_template(template: str) -> list[str]:
+    """Return what precedes the first number, and then each step."""
+    return re.split(rf"(?m)^{STEP.pattern}", template)
 
 
 def render_for_finding(template: str, arguments: Arguments) -> tuple[AdviceStep, ...]:

@@ -46,6 +46,7 @@ class Remedy:
     is_specific: bool = True  # else the advice of the failure's rule may say more
     is_addition: bool = False  # it does not take the place of the advice of the rule
     follows: str = ""  # what another remedy is about that has to be done first
+    entries: tuple[str, ...] = ()  # of the catalogue, from which its step is made
     lapse: Finding | None = None  # the state that it ends, where that is no failure
     look: str = ""  # the command that shows whether a boot has made it needless
     signs: tuple[str, ...] = ()  # of the damage, beside those of the failure; see rules/advice/damages.toml
@@ -59,6 +60,7 @@ def make_remedy(entry: str, about: str | Finding, values: Mapping[str, str] | No
         step=table.get("step", ""),
         values={name: text.replace("`", "'") for name, text in (values or {}).items()},  # backticks mark our commands
         prevention=table.get("prevent", ""),
+        entries=(entry,),
         failure=failure,
         restores=table.get("restores", True),
         is_proven=not table.get("is_check", False),

@@ -26,6 +26,7 @@ from pcmklog.incidents.diagnosis.stated import list_stated
 from pcmklog.incidents.lessons import find_lesson
 from pcmklog.model import Finding
 from pcmklog.rules.advice.arguments import Arguments, EvidenceEvents
+from pcmklog.rules.advice.render import split_template
 from pcmklog.rules.advice.signs import list_signs
 from pcmklog.rules.engine.tables import find_table
 from pcmklog.state.attributes.history import find_last_change, get_time
@@ -44,7 +45,6 @@ from pcmklog.store import Store
 VARIANTS = "hana-"  # how those of the findings on a secondary begin
 NOT_SOK = ("hana-not-in-sync", "hana-stale-hook")
 BARS_SECONDARY = (*NOT_SOK, "hana-not-running", "hana-no-score", "hana-barred", "hana-unmanaged")
-STEP_NUMBER = re.compile(r"^\d\. ", re.MULTILINE)
 
 
 def find_unready_secondary(case: Case, _question: WhyNoTakeover) -> Link | None:
@@ -185,7 +185,7 @@ def _covers(lapse: Finding, at: float | None, slack_s: float = 0.0) -> bool:
 
 def _make_remedy(store: Store, lapse: Finding) -> Remedy:
     """Return the first step of the rule's advice."""
-    step = STEP_NUMBER.split(find_table(lapse.code).variants[lapse.variant]["advice"])[1].strip()
+    step = split_template(find_table(lapse.code).variants[lapse.variant]["advice"])[1].strip()
     values = {name: text.replace("`", "'") for name, text in lapse.extra.items()}
     return Remedy(
         "secondary",
@@ -193,6 +193,7 @@ def _make_remedy(store: Store, lapse: Finding) -> Remedy:
         values,
         find_lesson(lapse, "prevent"),
         restores=lapse.until is None and lapse.severity != "warning",
+        entries=(lapse.code,),
         lapse=lapse,
         signs=tuple(list_signs(Arguments(EvidenceEvents(store, [lapse]), lapse))),
     )

@@ -51,6 +51,7 @@ def explain_harm(case: Case, harm: Harm, failure: Failure | None = None) -> Iter
     """Yield a link for the cause of a harm or for each suspect, and one with the changes that were ruled out."""
     store = case.store
     verdicts = judge_changes(harm, _read_history(store, harm))
+    case.recorder.note_losers(verdicts)
     causes = [one for one in verdicts if one.role == "cause"]
     for place, own in enumerate([causes] if causes else ([one] for one in verdicts if one.role)):
         from pcmklog.incidents.diagnosis.undo.changes import advise_change  # noqa: PLC0415 - seldom needed

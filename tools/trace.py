@@ -1,0 +1,100 @@
+"""Show which code chose each cause, headline and step: `python -m tools.trace BUNDLE [INCIDENT]`."""
+
+from __future__ import annotations
+
+import argparse
+import sys
+from collections.abc import Iterator, Sequence
+from pathlib import Path
+
+from pcmklog.incidents.claims import AnyClaim
+from pcmklog.incidents.diagnosis.catalogue import Remedy
+from pcmklog.incidents.diagnosis.judge import Verdict
+from pcmklog.incidents.failures.ranking import Telling
+from pcmklog.incidents.incident_report import IncidentReport
+from pcmklog.incidents.sentences import describe_claim
+from pcmklog.incidents.trace import Item, Recorder, get_recorder, start_trace
+from pcmklog.model import PcmklogError
+from pcmklog.pipeline import examine
+from pcmklog.query.examined import Examined
+from pcmklog.report.privacy.redactor import Redactor
+from pcmklog.report.wording import escape_controls
+from pcmklog.rules.advice.gate import Action
+
+WIDTH = 160
+
+
+def trace_incidents(done: Examined) -> list[tuple[IncidentReport, Recorder]]:
+    """Explain the incidents of a bundle, and return each report with its record."""
+    stores = {part.name: part.store for part in done.parts} or {"": done.store}
+    for store in stores.values():
+        start_trace(store, [incident.id for incident in done.incidents])
+    reports = done.explain().reports or ()
+    return [(report, get_recorder(stores[report.cluster or ""], report.incident.id)) for report in reports]
+
+
+def name_origin(claim: AnyClaim, recorder: Recorder) -> str:
+    """Return the source of a claim of a report, or else the rule whose finding it cites; empty if there is none."""
+    offer = recorder.find_offer(claim)
+    return offer.source if offer else f"rule {claim.finding.code}" if claim.finding else ""
+
+
+def write_trace(report: IncidentReport, recorder: Recorder) -> Iterator[str]:
+    """Yield the offers by question, and then the origin of each part of the answer."""
+    yield f"{report.incident.id}: root {report.root.id} {report.root.code}"
+    asked = (*(offer.question for offer in recorder.offers), *(question for question, _ in recorder.passed_over))
+    for question in sorted(dict.fromkeys(asked), key=lambda question: question is None):
+        yield _name_question(question)
+        for offer in (offer for offer in recorder.offers if offer.question == question):
+            yield f"  {offer.source}  {_describe_item(offer.item)}"
+            yield from [f"    dropped by {offer.dropped_by}"] if offer.dropped_by else ()
+        yield from (f"  weighed: {_describe_loser(loser)}" for own, loser in recorder.passed_over if own == question)
+    because = f", because {name_origin(report.main_cause, recorder)}" if report.main_cause else ""
+    yield f"headline  {report.headline.finding.id} of {name_origin(report.headline, recorder)}{because}"
+    for claim, grade in zip(report.cause, report.grades, strict=True):
+        yield from [f"{grade:9} {name_origin(claim, recorder)}"] if grade else ()
+    yield from (f"step {n}    {', then '.join(action.origin)}" for n, action in enumerate(report.plan.actions, 1))
+
+
+def _name_question(question: object) -> str:
+    if question is None:
+        return "Afterwards"
+    finding = getattr(getattr(question, "subject", question), "finding", None)
+    return f"{type(question).__name__} {finding.id} {finding.code}" if finding else repr(question)
+
+
+def _describe_item(item: Item) -> str:
+    if isinstance(item, Action):
+        return f"step  {item.step.text}"
+    if isinstance(item, Remedy):
+        return f"remedy  {', '.join(item.entries) or item.step}"
+    return f"{item.role}  {describe_claim(item)}"
+
+
+def _describe_loser(loser: object) -> str:
+    if isinstance(loser, Verdict):
+        return f"{loser.change.kind} {loser.change.target}: {loser.refutation or loser.role}; {loser.ties}"
+    return f"{loser.score} points: {loser.line.message}" if isinstance(loser, Telling) else repr(loser)
+
+
+def main(arguments: Sequence[str] | None = None) -> int:
+    """Print the trace, with secrets hidden.  The cache is not used."""
+    parser = argparse.ArgumentParser(prog="python -m tools.trace", description=__doc__)
+    parser.add_argument("bundle", type=Path)
+    parser.add_argument("incident", nargs="?", default="i1")
+    chosen = parser.parse_args(arguments)
+    try:
+        done = examine([chosen.bundle])
+    except PcmklogError as error:
+        parser.exit(2, f"{error}\n")
+    own = [pair for pair in trace_incidents(done) if pair[0].incident.id == chosen.incident]
+    if not own:
+        parser.exit(2, f"The bundle has no incident {chosen.incident}.\n")
+    hide = Redactor(done.store).text
+    for line in write_trace(*own[0]):
+        sys.stdout.write(escape_controls(hide(line).replace("\n", " "))[:WIDTH] + "\n")
+    return 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())
