@@ -15,7 +15,7 @@ from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.sentences import describe_claim
 from pcmklog.incidents.trace import Item, Recorder, get_recorder, start_trace
 from pcmklog.model import PcmklogError
-from pcmklog.pipeline import examine
+from pcmklog.pipeline import examine, explain
 from pcmklog.query.examined import Examined
 from pcmklog.report.privacy.redactor import Redactor
 from pcmklog.report.wording import escape_controls
@@ -29,7 +29,7 @@ def trace_incidents(done: Examined) -> list[tuple[IncidentReport, Recorder]]:
     stores = {part.name: part.store for part in done.parts} or {"": done.store}
     for store in stores.values():
         start_trace(store, [incident.id for incident in done.incidents])
-    reports = done.explain().reports or ()
+    reports = explain(done).reports or ()
     return [(report, get_recorder(stores[report.cluster or ""], report.incident.id)) for report in reports]
 
 

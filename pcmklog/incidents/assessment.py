@@ -30,6 +30,7 @@ from pcmklog.incidents.diagnosis.result import Diagnosis
 from pcmklog.incidents.failures.line_ties import load_vocabulary
 from pcmklog.incidents.failures.reasons import classify_reason
 from pcmklog.incidents.failures.subjects import BLOCKING
+from pcmklog.incidents.first_failure import find_first_failure
 from pcmklog.incidents.grades import (
     ACTS,
     Grade,
@@ -244,7 +245,9 @@ class Assessment:
         """Return what is known: the cause, a suspect, or only the failure.  A headline may give the cause itself."""
         symptoms = [one.quote for one in self.causes if isinstance(one, ProgramLogged) and one.is_symptom]
         titles = (one for one in (self.headline, self.root) if not any(one.quote in text for text in symptoms))
-        is_stated = not is_symptom(self.headline) or any(map(states_reason, titles))
+        first = find_first_failure(self.headline, self.findings)
+        is_later = first is not None and self.headline.code in causes.load_graph().without_fencing
+        is_stated = not (is_symptom(self.headline) or is_later) or any(map(states_reason, titles))
         if "cause" in self.grades or self.diagnosis.is_asked_for or is_stated:
             return "cause"
         return "suspect" if "suspect" in self.grades else "failure"
@@ -277,7 +280,10 @@ class Assessment:
 
     def _list_triggers(self) -> list[AnyClaim]:
         """Return what set the incident off; where a second chain has the cause, the first fault is among it."""
-        claims = self.diagnosis.select("trigger")
+        first = None if self.diagnosis.is_trigger else find_first_failure(self.headline, self.findings)
+        failed = first.at if first else None if self.incident.outages else get_time_of_effect(self.headline)
+        latest = inf if failed is None else failed + causes.STAMP_SLACK
+        claims = [claim for claim in self.diagnosis.select("trigger") if claim.at is None or claim.at <= latest]
         is_told = self.is_root_restated or self.is_root_on_absent_node or self.root in (self.headline, self.prolonging)
         if self.diagnosis.is_trigger and not (is_told or self.is_coincidence):
             claims.append(replace(self.cite_finding(self.root, self._find_basis()), role="trigger"))
@@ -330,8 +336,9 @@ class Assessment:
         others = [one for one in self.findings if one is not self.root and one is not self.headline]
         codes = {one.code for one in (self.root, self.headline, self.failed_stop) if one}
         codes |= {claim.finding.code for claim in self.causes if isinstance(claim, TookOverUnfenced) and claim.finding}
+        stops = [one for one in (self.failed_stop, self.root) if one and one.operation == "stop"]
         for claim in self.diagnosis.select("worse"):
-            if isinstance(claim, StopTimedOut) and self.failed_stop and claim.resource in self.failed_stop.resources:
+            if isinstance(claim, StopTimedOut) and any(claim.resource in stop.resources for stop in stops):
                 continue
             same = next((one for one in others if self._shares_line(claim, one)), None)
             codes |= {same.code} if same else set()

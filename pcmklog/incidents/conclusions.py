@@ -405,9 +405,7 @@ def _describe_releases(claim: concluded.ReleasesDiffer) -> str:
     if mismatch.fit == "incompatible":
         return f"the nodes have different releases that cannot run together: {releases}"
     if claim.is_refused:
-        return (
-            f"the upgrade is half done ({releases}), and an older node cannot rejoin once a newer one has been the DC"
-        )
+        return f"the upgrade is half done ({releases}), and an older node cannot join once a newer one has been the DC"
     return f"the different releases ({releases}) are at fault, although a rolling upgrade allows them"
 
 

@@ -13,6 +13,7 @@ from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.stuck_nodes import find_lasting_faults
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Finding
+from pcmklog.parsers import daemons
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.membership.retired import find_retired_nodes
 from pcmklog.state.nodes.absences import Absence
@@ -86,7 +87,7 @@ def _list_nodes(store: Store, incidents: Sequence[Incident], by_id: Mapping[str,
     """Yield the state of the nodes that were absent during an incident, or that one has kept out of the cluster."""
     losses = list_quorum_losses(store) if incidents else []
     lasting = find_lasting_faults(store, by_id.values())
-    for node, state in find_node_states(store).items():
+    for node, state in ({name: NodeState(name, "member") for name in lasting} | find_node_states(store)).items():
         own = tuple(
             incident.id
             for incident in incidents
@@ -97,15 +98,21 @@ def _list_nodes(store: Store, incidents: Sequence[Incident], by_id: Mapping[str,
         if own and state.state != "unknown":
             yield NodeEndState(
                 name=node,
-                state=state._replace(state="broken pacemaker")
-                if node in lasting and state.state == "member"
-                else state,
+                state=_mark_failed(state, [by_id[name] for name in lasting.get(node, ())]),
                 incidents=own,
                 is_premature=_ends_too_soon(store, state),
                 has_failed=node in lasting,
                 may_be_joining=_has_just_booted(store, state),
                 **cite("inferred", None, state.since, node),
             )
+
+
+def _mark_failed(state: NodeState, faults: Sequence[Finding]) -> NodeState:
+    """Return the state of a node that counts as a member only because it has not been seen to leave."""
+    if state.state != "member" or not faults:
+        return state
+    abort = next((fault for fault in faults if daemons.get_role(fault.daemon) == "messaging"), None)
+    return state._replace(state="no corosync", since=abort.at) if abort else state._replace(state="broken pacemaker")
 
 
 def list_also_out(store: Store, told: Collection[str]) -> Iterator[NodeEndState]:

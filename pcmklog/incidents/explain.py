@@ -9,11 +9,12 @@ from math import inf
 from pcmklog.database.rows import coalesce, group_rows
 from pcmklog.incidents.assessment import ReadLine
 from pcmklog.incidents.claims.base import cite
-from pcmklog.incidents.claims.observed import EndState, NoOutage, ServicesMoved
+from pcmklog.incidents.claims.observed import EndState, NoOutage, RuleStates, ServicesMoved
 from pcmklog.incidents.diagnosis.kept import Diagnoses
 from pcmklog.incidents.downtime import list_down_meanwhile, merge_outages
 from pcmklog.incidents.end_states import find_end_states, is_without_pacemaker, list_also_out
 from pcmklog.incidents.findings.clusters import Cluster
+from pcmklog.incidents.first_failure import list_series
 from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.headline import choose_main_cause
 from pcmklog.incidents.incident_report import IncidentReport, arrange_claims
@@ -25,10 +26,12 @@ from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Evidence, Finding, Line
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.advice.final_state import read_final_state
+from pcmklog.rules.engine.causes import load_graph
 from pcmklog.rules.engine.limit import MAX_EVIDENCE
-from pcmklog.state.resources.tables import NO_SERVICES, list_outages
+from pcmklog.state.resources.tables import NO_SERVICES, list_outages, list_runs
 from pcmklog.state.resources.witnesses import read_witnesses
 from pcmklog.store import Store
+from pcmklog.words import clock, listing
 
 FEW_FINDINGS = 10  # their lines are read one by one, as far as they are needed
 MIN_DIAGNOSED, MAX_DIAGNOSED = 10, 250
@@ -100,6 +103,8 @@ def _explain_cluster(
         )
         moves = [row for row in moves if not any(row in one.outages for one in own)]
         down = list_down_meanwhile((row for row in others if row not in moves), incident.began, incident.ended)
+        unplanned = (row for row in others if row.cause != "stopped" or any(row in one.outages for one in own))
+        is_orderly = bool(down) and not list_down_meanwhile(unplanned, incident.began, incident.ended)
         is_known = are_services_logged and not incident.outages and _would_show_outage(store, incident)
         report = arrange_claims(
             incident, by_id, diagnosis, read_line, are_services_logged=is_known, down_meanwhile=down
@@ -122,11 +127,12 @@ def _explain_cluster(
                 absences=absences,
                 started_by_hand=started,
                 owners=owners,
+                is_orderly=is_orderly,
                 is_vacuous=is_vacuous,
             )
             if isinstance(one, NoOutage)
             else one
-            for one in (*moved, *report.impact, *of_databases)
+            for one in (*moved, *report.impact, *of_databases, *_list_second_copies(store, report))
         )
         returns = tuple(
             replace(one, lacks_pacemaker=is_without_pacemaker(store, one.absence, states[incident.id]))
@@ -135,8 +141,25 @@ def _explain_cluster(
         told = {one.name for one in states[incident.id]}
         report = replace(report, also_out=tuple(one for one in also_out if one.name not in told and not place))
         report = replace(report, impact=impact, returns=returns, state=tuple(states[incident.id]))
-        report = replace(report, main_cause=choose_main_cause(report))
+        series = () if place else (*list_series(report.root, by_id.values()),)
+        report = replace(report, main_cause=choose_main_cause(report), series=series)
         yield add_actions(store, report, read_final_state(store), get_recorder(store, incident.id))
+
+
+def _list_second_copies(store: Store, report: IncidentReport) -> Iterator[RuleStates]:
+    """Yield what a peer started while a node that had lost only its Corosync, and was not fenced, may still run it."""
+    losses = [finding for finding in report.findings if finding.code in load_graph().lost_messaging and finding.at]
+    if not losses or any(away.fenced for away in report.incident.absences) or report.outages:
+        return
+    node, since = losses[0].node, losses[0].at or 0.0
+    single = {row.resource for row in store.table("service") if row.form not in (*NO_SERVICES, "clone", "promotable")}
+    runs = [run for run in list_runs(store) if run.resource in single]
+    left = {run.resource for run in runs if run.node == node and run.covers(since - 1) and run.ending == "unknown"}
+    taken = [run for run in runs if run.resource in left and run.node != node and 0 <= run.first_seen - since <= 60]
+    if taken and not any(isinstance(claim, RuleStates) for claim in report.impact):
+        names, peers = (listing(getattr(run, key) for run in taken) for key in ("resource", "node"))
+        text = f"{peers} started {names} at {clock(taken[0].since)}, but {node} logged no stop"
+        yield RuleStates(text=f"{text}: a second copy may run there.", **cite("inferred", taken[0].since_event))
 
 
 def _would_show_outage(store: Store, incident: Incident) -> bool:

@@ -41,7 +41,7 @@ if TYPE_CHECKING:
 
 STANDING = "standing"  # the variant of a ban by a failure from before the logs
 FATAL = "fatal"  # that of a failed start which status output still shows, and which bars all nodes
-PEER_STOPPED = "peer-stopped"  # the variant of a loss of quorum by a clean shutdown
+PEER_STOPPED = ("peer-stopped", "policy-ignore")  # the variants of a loss of quorum by a clean shutdown
 FAR = 600.0  # seconds between a cause and its effect from which on they are two incidents
 NEAR = 30.0  # ... between two faults of the same nodes below which they are one
 BEFORE = 10.0  # seconds within which the same fault on several nodes is one
@@ -299,10 +299,9 @@ def _find_fault_before_shutdown(ordered: Sequence[Incident], findings: Sequence[
     """Return the fault that shortly precedes the first incident, if that is only a loss of quorum at a shutdown."""
     first, *others = ordered
     own = (one for one in findings if one.id in first.findings and one.severity != "info")
-    if first.outages or first.began is None or any(one.variant != PEER_STOPPED for one in own):
+    if first.outages or first.began is None or any(one.variant not in PEER_STOPPED for one in own):
         return None
-    faults = (one for one in others if one.severity in ("error", "critical") and one.recovered is None)
-    return next((one for one in faults if one.ended is not None and 0 <= first.began - one.ended <= FAR), None)
+    return next((one for one in others if one.ended is not None and 0 <= first.began - one.ended <= FAR), None)
 
 
 def list_root_causes(findings: Sequence[Finding], incidents: Sequence[Incident]) -> list[Finding]:
@@ -512,6 +511,9 @@ def _build_incident(group: Sequence[Finding], outages: tuple[Outage, ...] = ()) 
         root = headline = fault
     elif causes.is_failed_restart(root, headline, ("demote", "start", "promote")):
         headline = root
+    elif any(map(causes.is_mismatch, group)) and not outages:  # what hung or failed later came of the failed join
+        joins = (f for f in group if f.code in causes.load_graph().failed_joins and f.caused_by)
+        headline = next((f for f in joins if causes.find_origin(f, by_id) is root), headline)
     return Incident(
         id="",
         severity=SEVERITIES[_grave(group)],

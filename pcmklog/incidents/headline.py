@@ -5,17 +5,21 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 
+from pcmklog.database.rows import group_rows
 from pcmklog.incidents.claims import AnyClaim, concluded
 from pcmklog.incidents.claims.observed import Found, NodeEndState, NoPlace, ProgramLogged, RuleStates
 from pcmklog.incidents.diagnosis.catalogue import fill_entry, get_entry
 from pcmklog.incidents.downtime import REACTION_S
 from pcmklog.incidents.failures.reasons import classify_reason, extract_arguments
+from pcmklog.incidents.first_failure import is_restated
 from pcmklog.incidents.grades import is_meaning_of_line
 from pcmklog.incidents.impact import describe_effect, get_impact
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.lessons import find_reason_lesson
 from pcmklog.incidents.open_failures import OF_ONE_RESOURCE
 from pcmklog.incidents.outage_sentences import describe_harm
+from pcmklog.incidents.sentences import introduce_claim
+from pcmklog.model import Finding
 from pcmklog.parsers.cib.values import STARTED
 from pcmklog.rules.advice.render import PLACEHOLDER
 from pcmklog.rules.engine.causes import is_late_start, is_mismatch, is_setting, load_graph
@@ -93,6 +97,29 @@ def describe_harm_and_cause(report: IncidentReport) -> str:
     if _is_fault_in_move(report) and (harm := describe_harm(report.outages, report.state)):
         return f"{harm} During the stop, {describe_effect([finding])} because {because}."
     return describe_harm(report.main_outages, report.state, because) or _describe_fault_and_cause(report, because)
+
+
+def list_headline_events(report: IncidentReport) -> list[Found]:
+    """Return the findings that make a headline without "because": the first failure, and then the gravest."""
+    first = report.first_failure
+    if first and is_restated(first.finding, report.headline.finding):
+        return [first if first.finding.code in load_graph().daemon_ends else report.headline]
+    return [first, report.headline] if first else [report.headline]
+
+
+def describe_events_and_harm(report: IncidentReport) -> str:
+    """Return a headline that opens with the first failure if one led to the gravest finding, and else with the harm."""
+    events = [introduce_claim(claim).text for claim in list_headline_events(report)]
+    harm, series = describe_harm(report.outages, report.state), _describe_series(report.series)
+    sentences = (*events, harm, series) if report.first_failure else (harm, *events, series)
+    return " ".join(filter(None, sentences))
+
+
+def _describe_series(kills: Sequence[Finding]) -> str:
+    if not kills:
+        return ""
+    by_node = (f"{listing(kill.daemon for kill in own)} on {node}" for node, own in group_rows(kills, "node").items())
+    return f"Killed from {clock(kills[0].at)} to {clock(kills[-1].at)}: {'; '.join(by_node)}."
 
 
 def _describe_fault_and_cause(report: IncidentReport, because: str) -> str:

@@ -29,6 +29,7 @@ from pcmklog.incidents.claims.observed import (
 from pcmklog.incidents.diagnosis.catalogue import get_entry
 from pcmklog.incidents.diagnosis.result import Diagnosis
 from pcmklog.incidents.downtime import merge_outages
+from pcmklog.incidents.first_failure import find_first_failure, list_main_facts
 from pcmklog.incidents.grades import ACTS, Grade, is_symptom
 from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.impact import get_impact
@@ -80,6 +81,9 @@ class IncidentReport:
     read_line: ReadLine = field(compare=False, repr=False)
     state: tuple[EndState, ...] = ()
     also_out: tuple[NodeEndState, ...] = ()  # nodes that run without the cluster in the end, and are in no incident
+    first_failure: Found | None = None  # with which the way to the headline's finding began
+    main_facts: tuple[Finding, ...] = ()  # further failures of the stack
+    series: tuple[Finding, ...] = ()  # the kills of which its root is one
     main_cause: AnyClaim | None = None  # that a headline names
     cluster: str | None = None
     repairs: tuple[AnyClaim, ...] = ()  # the acts that have removed a cause
@@ -197,7 +201,12 @@ def arrange_claims(
     told = Assessment(incident, by_id, diagnosis or Diagnosis(), read_line)
     parts = _Parts(told)
     absences = sorted(incident.absences, key=lambda absence: (absence.left, natural(absence.node)))
+    first = find_first_failure(told.headline, told.findings)
+    cited = (claim.finding for claim in (*told.trigger, *told.cause, *told.nearby, *told.worse))
+    named = [*filter(None, (first, told.headline, *cited))]
     return IncidentReport(
+        first_failure=first and told.cite_finding(first),
+        main_facts=(*list_main_facts(told.findings, named),),
         incident=incident,
         findings=told.findings,
         root=told.root,

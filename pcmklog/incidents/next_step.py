@@ -15,7 +15,7 @@ from pcmklog.incidents.diagnosis.citations import cite_activity
 from pcmklog.incidents.diagnosis.result import Diagnosis
 from pcmklog.incidents.end_states import find_fenced_off
 from pcmklog.incidents.failures.subjects import BLOCKING, describe_subject, is_operation
-from pcmklog.incidents.grades import ACTS, quotes_program
+from pcmklog.incidents.grades import ACTS, is_symptom, quotes_program
 from pcmklog.incidents.headline import has_several_harms
 from pcmklog.incidents.impact import get_impact
 from pcmklog.incidents.incident_report import IncidentReport
@@ -105,7 +105,9 @@ def _add_repairs(store: Store, report: IncidentReport, chosen: Sequence[Action])
     actions = [*chosen]
     for finding in (report.headline.finding, *(claim.finding for claim in report.worse if claim.finding)):
         repair, step = find_lesson(finding, "repair"), find_first_safe_step(finding.steps)
-        is_repaired = get_impact(finding.code).blocks_recovery and _repairs_fencing(report)
+        is_repaired = get_impact(finding.code).blocks_recovery and (
+            _repairs_fencing(report) or _comes_of_setting(report, finding)
+        )
         if repair and not is_repaired and all(step != one.step for one in actions):
             whole = prefix_step(repair, step) if step else AdviceStep(repair)
             is_first = finding.variant in causes.load_graph().stuck and not _has_reason(report)
@@ -231,6 +233,9 @@ def _choose_actions(store: Store, report: IncidentReport) -> Iterator[Action]:
     is_only_search = all(only_runs(one.step, list_reading_commands()) or _only_asks(one.step) for one in own)
     yield from (*additions, *own) if is_only_search else (*own, *additions)
     yield from remedies
+    for fault in (fault for fault in report.main_facts if not (fault.caused_by or is_symptom(fault) or remedies)):
+        if fault.severity in GRAVE and (step := find_first_safe_step(fault.steps)):
+            yield Action(step, (fault.node,), restores=not is_restored(store, report), fault=fault)
     yield from _repair_absent_nodes(report, remedies) if remedies else ()
     unexplained = [
         *report.open_failures,
@@ -269,6 +274,11 @@ def _repair_absent_nodes(report: IncidentReport, chosen: Sequence[Action]) -> It
 
 def _repairs_fencing(report: IncidentReport) -> bool:
     return any(remedy.about == FENCE_DEVICE for remedy in (report.diagnosis or Diagnosis()).remedies)
+
+
+def _comes_of_setting(report: IncidentReport, finding: Finding) -> bool:
+    """Return whether a fencing was needed only because the nodes do not fit together."""
+    return bool(finding.caused_by) and causes.is_setting(report.root) and not report.outages
 
 
 def _has_reason(report: IncidentReport) -> bool:

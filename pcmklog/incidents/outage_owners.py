@@ -13,7 +13,7 @@ from pcmklog.database.rows import coalesce, group_rows, make_row
 from pcmklog.incidents.downtime import MOMENT_S, REACTION_S, WAITING_S
 from pcmklog.model import GRAVE, Finding
 from pcmklog.parsers.resource_names import strip_instance
-from pcmklog.rules.engine.causes import is_aside, is_mismatch, load_graph
+from pcmklog.rules.engine.causes import is_aside, load_graph
 from pcmklog.state.resources.places import find_places
 from pcmklog.state.resources.tables import NO_WRITES, Outage
 from pcmklog.state.sequences.coverage import find_coverage
@@ -61,7 +61,7 @@ def assign_outages(
     book.grant(book.claim_by_time("failed", "recovery", NO_WRITES))
     book.grant(book.claim_disturbed())
     book.grant(book.claim_halted(shut_down))
-    book.grant(book.claim_unrelieved())
+    book.grant(book.claim_split())
     book.grant(book.claim_groups())
     found: list[list[Outage]] = [[] for _ in owners]
     for row, place in sorted(book.granted.items(), key=lambda one: (one[0].began, one[0].resource, one[0].role)):
@@ -140,14 +140,11 @@ class _Assignment:
                 if is_move and (is_in_stop or has_waited):
                     yield row, place
 
-    def claim_unrelieved(self) -> Claims:
-        """Claim the moves at a split, and the final stops while a mismatch of versions kept the other node out."""
+    def claim_split(self) -> Claims:
+        """Claim the moves at a split."""
         for fault, place in self._faults:
             if fault.code in load_graph().splits and fault.at:
                 yield from ((row, place) for row in _select(self._outages, fault.at, fault.at + MOMENT_S))
-            elif is_mismatch(fault) and fault.at:
-                during = _select(self._outages, fault.at, self._owners[place].ended)
-                yield from ((row, place) for row in during if row.ended is None and row.source in fault.nodes)
 
     def claim_halted(self, shut_down: Sequence[Outage]) -> Claims:
         """Claim the outages of an earlier shutdown that a lack of quorum kept from ending."""

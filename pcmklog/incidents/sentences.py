@@ -45,6 +45,7 @@ NO_PLACE_EFFECTS = {
 }
 OLDER_THAN_LOGS = "; that failure is older than the logs of that node, and no new start was tried"
 CLUE = "A clue, not shown to be the cause: "
+ONLY_ORDERLY = "Apart from orderly stops and moves, these logs record no outage in that time."
 NO_OUTAGE = "These logs record no downtime of a service in this incident."
 NO_SERVICES = "These logs do not show whether a service was down."
 
@@ -165,7 +166,8 @@ def _describe_no_outage(claim: observed.NoOutage) -> str:
         if claim.owners:
             owners = list_first(claim.owners, MAX_NODES)
             return f"A separate outage of {list_first(names, MAX_NODES)} belongs to incident {owners}."
-        return f"{who} down during that time, but the logs do not show that this incident was the reason."
+        unrelated = f"{who} down during that time, but the logs do not show that this incident was the reason."
+        return ONLY_ORDERLY if claim.is_orderly else unrelated
     if claim.is_vacuous:
         return ""
     if claim.has_moves:
@@ -402,14 +404,14 @@ def _describe_node_state(state: NodeState, *, is_plural: bool) -> str:
     is_, has, its = ("are", "have", "their") if is_plural else ("is", "has", "its")
     if state.state == "broken pacemaker":
         return f"{has} Corosync running, but no working Pacemaker"
-    if state.state == "no pacemaker" or state.absence is None:
-        return f"{has} had no Pacemaker running since {clock(state.since)}"
+    if state.state in ("no pacemaker", "no corosync") or state.absence is None:
+        layer = "Corosync" if state.state == "no corosync" else "Pacemaker"
+        return f"{has} had no {layer} running since {clock(state.since)}"
     doubt = f", but these logs do not show {its} Pacemaker working" if state.is_pacemaker_unseen else ""
     return {
         "member": ("are members again" if is_plural else "is a member again") + doubt,
         "booted": describe_return(state.absence, is_plural=is_plural),
         "separated": f"{is_} running but {has} not rejoined {'the full cluster' if is_plural else 'the other nodes'}",
         "stopped": f"stopped {its} cluster software at {clock(state.since)}",
-        "no corosync": f"{has} had no Corosync running since {clock(state.since)}",
         "down": f"{has} not rejoined the cluster in these logs",
     }[state.state]

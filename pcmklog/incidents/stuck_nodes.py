@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 from math import inf
 
+from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import GRAVE, Finding
 from pcmklog.parsers import daemons
 from pcmklog.rules.engine.causes import load_graph
@@ -22,22 +23,29 @@ def find_lasting_faults(store: Store, findings: Iterable[Finding]) -> dict[str, 
     grave = [one for one in grave if not one.code.startswith(load_graph().beside_stack)]
     found = {
         node: {one.id for one in _select_lasting(store, state, [one for one in grave if one.node == node])}
-        for node, state in (find_node_states(store) if grave else {}).items()
+        for node, state in _list_states(store, grave).items()
     }
     return {node: ids for node, ids in found.items() if ids}
+
+
+def _list_states(store: Store, faults: Sequence[Finding]) -> dict[str, NodeState]:
+    """Return the states of the nodes with faults; one that has never left is a member, unless this is an excerpt."""
+    names = () if is_excerpt(store) else {fault.node or "" for fault in faults}
+    return {name: NodeState(name, "member") for name in names} | (find_node_states(store) if faults else {})
 
 
 def _select_lasting(store: Store, state: NodeState, own: Sequence[Finding]) -> Iterator[Finding]:
     graph, absence, since = load_graph(), state.absence, state.since or inf
     if state.state == "member":
-        codes = *graph.respawns, *graph.fatal_stops
-        yield from (one for one in own if one.code in codes and is_given_up(store, one))
+        codes = *graph.daemon_ends, *graph.fatal_stops
+        yield from (one for one in own if one.code in codes and (is_given_up(store, one) or has_aborted(store, one)))
     elif state.state == "no pacemaker":
         yield from (one for one in own if not one.resources and _get_end(one) >= since)
     elif state.state == "stopped":
-        run = find_last_run(store, state.node, MCP, inf)  # its shutdown may take long
+        # Its shutdown may take long.  With the plugin, Corosync is the parent of the daemons.
+        run = find_last_run(store, state.node, MCP, inf) or find_last_run(store, state.node, "messaging", inf)
         began = min((run and run.began) or inf, since - SAME_STOP_S)
-        yield from (one for one in own if one.code in graph.fatal_stops and _get_end(one) >= began)
+        yield from (one for one in own if one.code in (*graph.fatal_stops, *graph.respawns) and _get_end(one) >= began)
     elif absence and state.state != "unknown" and (state.state != "separated" or absence.booted or absence.is_planned):
         yield from (one for one in own if (one.at or 0.0) > absence.left)  # it went away, and failed to come back
 
@@ -50,6 +58,13 @@ def is_given_up(store: Store, finding: Finding) -> bool:
     parent, child = (find_last_run(store, finding.node, role, inf) for role in roles)
     is_running = parent is not None and parent.how == "running" and (parent.began or -inf) <= _get_end(finding)
     return is_running and (finding.code in load_graph().fatal_stops or (child is not None and child.ended is not None))
+
+
+def has_aborted(store: Store, finding: Finding) -> bool:
+    """Return whether the parent of the daemons has aborted, and was not started since."""
+    role = daemons.get_role(finding.daemon) if finding.extra.get("aborted") else None
+    run = find_last_run(store, finding.node or "", role, inf) if role else None
+    return run is not None and (run.began or -inf) <= _get_end(finding) + 1
 
 
 def _get_end(finding: Finding) -> float:

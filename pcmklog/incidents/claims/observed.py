@@ -212,6 +212,7 @@ class NoOutage(Claim):
     absences: tuple[Absence, ...] = ()  # with which it began
     started_by_hand: tuple[str, ...] = ()  # the nodes of those that a command ended
     owners: tuple[str, ...] = ()  # the incidents that have all those outages
+    is_orderly: bool = False  # what was down meanwhile had been stopped or moved in order
     is_vacuous: bool = False
 
 

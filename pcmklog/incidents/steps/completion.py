@@ -20,6 +20,7 @@ from pcmklog.incidents.steps.action import (
     render_step,
 )
 from pcmklog.incidents.steps.lasting_harms import Harm, list_barriers, list_stray_copies, list_ways_back
+from pcmklog.incidents.steps.stack import advise_on_stack
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import AdviceStep, Finding
 from pcmklog.rules.advice.environment import detect_environment
@@ -62,6 +63,7 @@ def complete_actions(store: Store, report: IncidentReport, chosen: Sequence[Acti
     )
     actions += (Action(step, (node.name,)) for node, step in zip(away, starts, strict=False) if step)
     actions += _advise_return(store, report, started)
+    actions += [*advise_on_stack(store, report, [*actions, *barriers])] if report.diagnosis else []
     can_wait = not any(map(is_lasting, report.incident.outages))  # then no move is risked before the repair
     if any(one.restores and (can_wait or has_stage(one.step, Stage.CLEAN_UP)) for one in barriers):
         actions[:1] = [one._replace(restores=one.restores or one.step.effect != "reads") for one in actions[:1]]
@@ -127,7 +129,7 @@ def _advise_blocked_start(report: IncidentReport, node: str) -> AdviceStep | Non
 def _advise_start(store: Store, report: IncidentReport, node: NodeEndState) -> AdviceStep | None:
     """Return the step that brings a node back, with the command for its stack."""
     steps = {
-        "no pacemaker": get_step("start-pacemaker-after-work"),
+        "no pacemaker": get_step("start-after-repair" if node.has_failed else "start-pacemaker-after-work"),
         "broken pacemaker": get_step("restart-pacemaker"),
         "down": get_step("power-on"),
     }

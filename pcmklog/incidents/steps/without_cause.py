@@ -20,13 +20,14 @@ from pcmklog.model import AdviceStep, Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.advice.gate import PLAIN_STARTS
 from pcmklog.rules.advice.next_step import list_safe_steps
-from pcmklog.rules.engine.causes import is_service_end
+from pcmklog.rules.engine.causes import is_service_end, load_graph
 from pcmklog.state.host.boots.machine_history import read_machine_history
 from pcmklog.state.nodes.run_index import has_pacemaker_started
 from pcmklog.state.placement.history import find_input, load_cib
 from pcmklog.store import Store
 
 KERNEL_LOG = ("read-kernel-log", "search-kernel-log")
+CLUSTER_LOG = ("read-cluster-log", "read-cluster-errors")
 FENCING = ("show-fencing-history",)
 BOOTS = ("list-boots",)
 PRESENT_STATE = ("show-links", "show-quorum", "show-status", "show-cluster-services")
@@ -57,6 +58,9 @@ def advise_without_cause(
     steps = [step for step in steps if not only_runs(step, done)] or steps
     if is_told and steps and only_runs(steps[0], SYSTEM_LOG):
         return render_step(store, finding, get_step("correct-reported-error"), {})
+    if subject and steps and (entry := _choose_for_daemon(store, subject, steps[0])):
+        more = "" if entry == "check-daemon" or has_kernel_log(store, subject) else get_step("check-oom-killer")
+        return render_step(store, finding, f"{get_step(entry)}\n{more}", {"daemon": finding.daemon or "pacemakerd"})
     if not subject or not steps or not only_runs(steps[0], answered):
         return next(iter(steps), None)
     if subject.is_operation and is_killed(finding.quote):
@@ -67,6 +71,20 @@ def advise_without_cause(
     reading = (step for step in steps if step.effect == "reads" and only_runs(step, list_reading_commands()))
     unanswered = (step for step in reading if not only_runs(step, answered))
     return next(unanswered, None)
+
+
+def _choose_for_daemon(store: Store, subject: Subject, first: AdviceStep) -> str:
+    """Return the entry that takes the place of a search for why a daemon ended, if the bundle has those logs."""
+    finding, graph = subject.finding, load_graph()
+    is_end = finding.code in (*graph.of_forks, *graph.fatal_stops) or finding.variant == "pacemakerd"
+    if not (is_end and only_runs(first, (*SYSTEM_LOG, *KERNEL_LOG))) or subject.is_operation:
+        return ""
+    is_searched = has_system_log(store, subject)
+    if is_excerpt(store) or not (is_searched or only_runs(first, CLUSTER_LOG)) or finding.variant == "oom-killed":
+        return ""
+    if finding.variant == "killed" or finding.extra.get("signal") == "9":
+        return "ask-about-kill"
+    return "ask-about-death" if only_runs(first, KERNEL_LOG) else "check-daemon"
 
 
 def _advise_on_operation(store: Store, subject: Subject) -> AdviceStep | None:

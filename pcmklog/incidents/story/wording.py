@@ -106,11 +106,17 @@ def name_harm(report: IncidentReport, *repeats: IncidentReport) -> str:
     rows = [claim.outage for one in (report, *repeats) for claim in one.outages if not claim.is_earlier]
     rows = [row for row in rows if row.role == "started"] or rows
     if not rows:
-        return _summarize_finding(next(one for one in report.findings if one.id == report.incident.headline))
+        return _summarize_finding(_find_first_symptom(report))
     names = [*dict.fromkeys(row.resource for row in rows)]
     state = "unable to write" if rows[0].cause == NO_WRITES else "down" if rows[0].role == "started" else "not promoted"
     doubt = "possibly " if all(row.sign == "silence" or row.is_partial for row in rows) else ""
     return f"{', '.join(names) if len(names) < MAX_SERVICES else f'{len(names)} services'} {doubt}{state}"
+
+
+def _find_first_symptom(report: IncidentReport) -> Finding:
+    """Return the first failure, unless that is the cause, which a row names beside the gravest finding."""
+    first = report.first_failure
+    return first.finding if first and is_symptom(first.finding) else report.headline.finding
 
 
 def name_harm_and_length(report: IncidentReport, *repeats: IncidentReport) -> str:
@@ -171,8 +177,8 @@ def summarize_cause(report: IncidentReport) -> str:  # noqa: PLR0911 - one case 
 def name_cause_briefly(report: IncidentReport) -> str:
     """Return the cause in the fewest words; where it is open, with the fault that took the services down."""
     cause = find_main_cause(report)
-    if cause is None and report.outages and report.grade != "cause" and not report.headline.finding.resources:
-        return f"{_summarize_finding(report.headline.finding)}; cause unknown"
+    if cause is None and report.outages and report.grade != "cause" and not _find_first_symptom(report).resources:
+        return f"{_summarize_finding(_find_first_symptom(report))}; cause unknown"
     if cause is None and report.grade != "cause":
         return "cause unknown" if report.diagnosis else "cause not examined"
     is_finding = isinstance(cause, Found) and not is_caused_by_change(report)

@@ -19,11 +19,11 @@ from pcmklog.incidents.conclusions import describe_grounds, describe_mechanism, 
 from pcmklog.incidents.customer_headline import describe_for_customer, name_open_failures
 from pcmklog.incidents.grades import ACTS, is_meaning_of_line
 from pcmklog.incidents.headline import (
+    describe_events_and_harm,
     describe_harm_and_cause,
     list_separate_changes,
 )
 from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.incidents.outage_sentences import describe_harm
 from pcmklog.incidents.sentences import (
     Sentence,
     describe_claim,
@@ -32,6 +32,7 @@ from pcmklog.incidents.sentences import (
     introduce_suspect,
     state_claim,
 )
+from pcmklog.incidents.story.links import cite_finding
 from pcmklog.model import SEVERITIES
 from pcmklog.report import wording
 from pcmklog.report.postmortem.effects import count_rest, write_impact, write_states
@@ -63,7 +64,7 @@ def _write_parts(report: IncidentReport, number: int, local_time: str | None, *,
     headline = report.headline
     event = introduce_claim(headline).text
     explained = describe_harm_and_cause(report)
-    title = explained or f"{describe_harm(report.outages, report.state)} {event}".lstrip()
+    title = explained or describe_events_and_harm(report)
     cause = [*_write_causes(report, report.cause, is_nearby=False)]
     _merge_barriers(report.cause, cause)
     is_diagnosed = report.diagnosis is not None and report.diagnosis.select("cause")
@@ -73,6 +74,10 @@ def _write_parts(report: IncidentReport, number: int, local_time: str | None, *,
     cause = [entry | {"lines": []} if _only_repeats(entry, proof) else entry for entry in cause]
     cause = [entry | {"grade": grade} for entry, grade in zip(cause, report.grades, strict=True)]
     failure = [_make_entry(report, headline, Sentence(event))] if explained else []
+    trigger = _write_triggers(report)
+    if report.first_failure and not explained:
+        _leave_to_headline(report, report.first_failure, [*cause, *trigger], evidence)
+    facts = [_write_claim(report, cite_finding(finding)) | {"is_main_fact": True} for finding in report.main_facts]
     heading = _make_entry(report, headline, Sentence(title))
     if (whole := describe_for_customer(report, title)) != title:
         heading["for_customer"] = whole
@@ -88,7 +93,7 @@ def _write_parts(report: IncidentReport, number: int, local_time: str | None, *,
     if not is_diagnosed and (numbers := describe_numbers(quoted)):
         evidence.append(make_entry(numbers))
     is_about_headline = report.next_step == find_first_safe_step(headline.finding.steps)
-    return {
+    return {  # type: ignore[typeddict-item]  # mypy takes `**` to need the optional keys
         "id": report.incident.id,
         "number": number,
         "severity": report.incident.severity,
@@ -96,9 +101,9 @@ def _write_parts(report: IncidentReport, number: int, local_time: str | None, *,
         "date": "" if headline.finding.at is None else day(headline.finding.at),
         "title": heading,
         "impact": write_impact(report),
-        "trigger": _write_triggers(report),
+        "trigger": trigger,
         "grade": report.grade,
-        "failure": [*failure, *(entry.copy() for entry in cause if entry["grade"] == "failure")],
+        "failure": [*failure, *(entry.copy() for entry in cause if entry["grade"] == "failure"), *facts],
         "cause": cause,
         "not_established": _describe_lack(report),
         "grounds": [*_write_grounds(report), *_write_open_failures(report)],
@@ -123,6 +128,15 @@ def _write_parts(report: IncidentReport, number: int, local_time: str | None, *,
         "timeline_left_out": 0,
         "leads": {},
     }
+
+
+def _leave_to_headline(report: IncidentReport, first: Found, entries: Sequence[Entry], evidence: list[Entry]) -> None:
+    """Keep a screen from repeating the failure that opens the headline, and make its line the proof."""
+    for entry in (entry for entry in entries if entry["finding"] == first.finding.id):
+        entry["brief"], entry["lines"] = "", []
+    proof = _make_entry(report, first, Sentence(""), has_line=True)
+    if proof["lines"] and not any(entry["lines"] == proof["lines"] for entry in entries):
+        evidence[:] = [proof | {"at": None, "finding": None}]
 
 
 def write_plan(plan: Plan) -> Steps:

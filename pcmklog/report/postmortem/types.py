@@ -46,6 +46,7 @@ class Entry(TypedDict):
     test: NotRequired[str]  # of a suspect: the step that would decide
     for_customer: NotRequired[str]  # its words in `--format postmortem`, where they differ
     brief: NotRequired[str]  # its words on the first screen, where they differ; empty if that has said it
+    is_main_fact: NotRequired[bool]  # no summary leaves it out
     is_minor: NotRequired[bool]  # a further outage that says nothing on lost data, or a line whose meaning is told
     message: NotRequired[str]  # the words of its line that an author quotes
     local_time: NotRequired[str]  # of `at` on its node, where that is not the time that is shown

@@ -44,7 +44,7 @@ PARTS: tuple[tuple[Part, str, int, int | None], ...] = (
 )
 """Parts of an incident with their labels, and their ranks in the first incident and in the others."""
 
-QUOTING = ("failure", "cause", "nearby")  # the parts that cite a line
+QUOTING: tuple[Part, ...] = ("failure", "cause", "nearby")  # the parts that cite a line
 UNKNOWN = "not in the logs"  # a basis
 READ_EVIDENCE = "Look for the cause among the changes and unusual log lines of that time:"
 
@@ -63,6 +63,7 @@ class IncidentWriter:
         self.details = details or "attribution" in incident
         self.has_cause = incident.get("grade") == "cause"
         self.is_failure_proof = self.has_cause and not any(one["quote"] for one in select_entries(incident, "cause"))
+        self.is_only_proof = not any(one["lines"] for part in QUOTING for one in select_entries(incident, part))
         self.indent = INDENT + " " * LABEL_WIDTH * (out.width >= MIN_WIDTH_FOR_COLUMNS)
 
     def write_blocks(self) -> Iterator[LineBlock]:
@@ -140,6 +141,8 @@ class IncidentWriter:
 
     def _raise_rank(self, part: Part, entry: Entry, at: int, rank: int) -> int:
         """Return the rank of an entry of the first incident: its cause and its only quoted proof always stay."""
+        if entry.get("is_main_fact") or (part == "evidence" and entry["lines"] and self.is_only_proof):
+            return ALWAYS
         if part == "cause":
             return ESSENTIAL if entry.get("is_minor") else ALWAYS
         if (part == "trigger" and not at and entry["finding"]) or (part == "grounds" and entry["basis"] == UNKNOWN):

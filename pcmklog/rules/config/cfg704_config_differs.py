@@ -17,8 +17,8 @@ have quorum (votes). Corosync does not compare the files itself.
    Copy the correct file to all nodes, unless it contains a node-specific `bindnetaddr`, `totem.nodeid` or
    `cman.nodename`:
    @copy-corosync-conf
-   Reload the file, unless it changes encryption, transport or addresses, or would leave the current members without
-   quorum:
+   If it changes encryption, transport, addresses or the quorum provider, restart the cluster on the changed nodes.
+   Otherwise reload it, unless that would leave the current members without quorum:
    @reload-corosync-conf
 2. If encryption, transport or addresses were changed, or it cannot be reloaded, plan a restart of the whole cluster:
    @stop-all-nodes

@@ -118,7 +118,10 @@ order by c.ts, c.id
 # a messaging layer that ended under a controller that lived, while another node lived on; one that had been refused its
 # stop leaves when the controller has gone
 LOST = """
-select m.ended_event as id, m.ended as ts, m.node, m.last_event
+select m.ended_event as id, m.ended as ts, m.node, m.last_event, m.how = 'lost' and exists (
+  select 1 from life p
+  where p.node = m.node and p.role = 'executor' and p.how = 'lost' and p.ended_event = m.ended_event
+) as with_node
 from life m
 where m.role = 'messaging' and m.ended is not null and m.how in ('killed', 'lost', 'exited', 'stopped')
   and (m.how <> 'stopped' or coalesce(m.stack, '') <> 'plugin-v0')
@@ -281,7 +284,9 @@ def _needs(store: Store) -> Iterator[FencingNeed]:
             yield FencingNeed(episode.at, episode.node, "could not stop a resource", episode.events)
     for row in store.rows(LOST):
         events = tuple(event for event in (row.id, row.last_event) if event is not None)
-        yield FencingNeed(row.ts, row.node, "lost Corosync while Pacemaker was running", events)
+        yield FencingNeed(
+            row.ts, row.node, "went down" if row.with_node else "lost Corosync while Pacemaker was running", events
+        )
     for row in store.rows(UNCLEAN):
         why = "lost its controller unexpectedly" if row.kind == "fencing.not_matched" else "was declared unclean"
         yield FencingNeed(row.ts, row.node, why, (row.id,))

@@ -44,7 +44,14 @@ def self_reboot(store: Store) -> Iterator[Finding]:
     ):
         if all(event.kind == "pacemakerd.panic_failed" or event.text.startswith(MILD) for event in group):
             continue
-        because = next((f" because of {e.fields['child']}" for e in group if e.fields.get("child")), "")
+        because = next(
+            (
+                f" because {e.fields['child']} had failed and PCMK_fail_fast is set"
+                for e in group
+                if e.fields.get("child")
+            ),
+            "",
+        )
         who = "Heartbeat" if group[0].kind.startswith("heartbeat") else "Pacemaker"
         if any("STOP failure" in event.text for event in group):
             because = " because a resource could not be stopped"

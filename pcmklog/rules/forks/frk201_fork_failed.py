@@ -11,7 +11,7 @@ Resources can be neither monitored nor stopped, so the node may be fenced. pacem
 `ver: 0`, aborts at once and leaves its daemons behind.
 
 ## What to do
-1. [reads] On <node>, compare the number of processes with the limits, and check the memory:
+1. [changes] On <node>, raise the limit of processes that was reached, or free memory. Find out which it was:
    @show-task-limit
    @show-process-limit
    @show-memory
@@ -123,5 +123,6 @@ def _finding(node: str, face: str, group: list[Event], more: list[Event]) -> Fin
         until=last.ts if last is not first else None,
         evidence=tuple(event.id for event in (*group[:MAX_COURSE_LINES], *more[:3])),
         daemon=first.daemon,
+        extra={"aborted": first.daemon} if face == "parent" else {},
         variant="task-limit" if any("pacemaker.service" in event.text for event in (*group, *more)) else "",
     )

@@ -10,7 +10,7 @@ The node runs no resources: with pacemakerd, one daemon that cannot be executed 
 plugin's `ver: 0` the node continues without that daemon.
 
 ## What to do
-1. [reads] Check the installed files of the packages on <node>:
+1. [changes] Check that <program> exists on <node> and can be executed; if not, reinstall its package:
    @verify-packages
 2. [changes] `No such file`: install the missing package. `Permission denied`: check for mode 0755, SELinux or AppArmor,
    and a `noexec` mount. `Exec format error`: wrong architecture, or a script without `#!`.

@@ -48,6 +48,9 @@ SILENT = """1. [reads] On <node>, look for the OOM killer, then for scripts and 
    @search-kernel-log pattern='oom|killed process'
 2. [reads] Look for a core dump:
    @list-core-dumps"""
+KILLED = """1. [reads] On <node>, check whether the OOM killer sent the signal; if not, look for a script or operator
+   who used `kill`:
+   @search-kernel-log pattern='oom|killed process'"""
 LEFT = """The node left the cluster at once: Pacemaker's daemons exit, and the resources keep running without
 supervision. The other nodes fence it, or start the same resources a second time if fencing is not available."""
 CRASHES = (4, 6, 7, 8, 11)
@@ -107,6 +110,8 @@ def _advice(end: Ending) -> str:
     """What to do where the page would speak of too much."""
     if end.teller == "life" and end.signal is None:
         return SILENT
+    if end.signal in KILLS:
+        return KILLED
     return CRASH if end.signal in CRASHES and end.daemon != "pacemakerd" else ""
 
 

@@ -60,6 +60,7 @@ def respawn_loop(store: Store) -> Iterator[Finding]:
             until=loop.last,
             evidence=tuple(dict.fromkeys([*(event.id for event in lines), *ends])),
             daemon=loop.daemon,
+            extra={"signal": "9"} if {end.signal for end in loop.ends} == {9} else {},
         )
 
 

@@ -72,6 +72,7 @@ def child_unresponsive(store: Store) -> Iterator[Finding]:
                 + _deaths(store, node, role, group),
                 severity=None if kills else "info" if is_starting else "warning",
                 daemon=first.fields.get("child", ""),
+                variant="replaced" if kills else "",
             )
 
 

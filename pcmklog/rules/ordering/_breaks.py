@@ -231,7 +231,15 @@ def find_pacemakerd_breaks(store: Store, gone: list[UncleanStop]) -> Iterator[Un
             begun = row.moment if row.stopping is None else row.stopping
             how = "its daemons lost Corosync, and it logged nothing more"
             proofs = (*(event for event in (row.stopping_event, row.last_event) if event is not None), *row.events[:5])
-            yield UncleanStop(row.node, "pacemakerd", begun, row.moment, how, proofs, f"at {clock(begun)}")
+            yield UncleanStop(
+                row.node,
+                "pacemakerd",
+                begun,
+                row.moment,
+                how,
+                proofs,
+                f"between {clock(begun)} and {clock(row.moment)}" if row.moment - begun >= 1 else f"at {clock(begun)}",
+            )
 
 
 def _find_last_before_restart(store: Store, lost: Row) -> float:

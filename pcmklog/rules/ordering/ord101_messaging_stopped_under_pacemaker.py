@@ -51,7 +51,7 @@ where role = 'mcp' and stopping_event is not null
 order by id
 """
 ECHOES = """
-select id, node, ts from event
+select id, node, ts, kind from event
 where kind in ('corosync.stopped_by_signal', 'corosync.stopped_by_admin', 'corosync.unloading', 'corosync.exited',
     'unit.main_exited', 'child.respawn_delayed', 'pacemakerd.cfg_failed') and node is not null
 order by ts, id
@@ -102,12 +102,14 @@ def messaging_stopped_under_pacemaker(store: Store) -> Iterator[Finding]:
         echoes = _echoes(store).between([run.node], moment - BEFORE, run.ended + ECHO)[:MOST_ECHOES]
         words = find_last_words(store, run) if run.how == "stopped" else None
         quote = words.text.rstrip("!. ") if words else ""
-        own[:0] = [words.id] if words else []
+        request = next((echo for echo in echoes if echo.kind == "corosync.stopped_by_admin"), None)
+        own[:0] = [line.id for line in (words, request) if line]
+        ending = "was shut down on request (as by corosync-cfgtool -H)" if request else _ending(run)
         yield Finding(
             run.node,
             f"Corosync on {run.node} ended itself at {clock(moment)}: {quote}."
             if words
-            else f"Corosync on {run.node} {_ending(run)} at {clock(moment)} while Pacemaker was still running.",
+            else f"Corosync on {run.node} {ending} at {clock(moment)} while Pacemaker was still running.",
             at=moment,
             until=run.ended if run.ended > moment else None,
             evidence=tuple(

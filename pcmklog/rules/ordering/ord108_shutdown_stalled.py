@@ -247,9 +247,9 @@ def _reason(signs: list[Row]) -> str:
     words = {
         "node.shutdown_blocked": "{rsc} could not be stopped",
         "resource.timed_out": "the stop of {rsc} timed out",
-        "child.forced": "{child} had to be killed",
+        "child.forced": "{child} did not react, and was sent a signal to end it",
         "child.killed_unresponsive": "{child} did not answer and was killed",
-        "child.waiting": "{child} did not stop",
+        "child.waiting": "it had to wait for {child}",
         "controller.stop_escalated": "the controller's escalation timer expired",
     }
     for kind, text in words.items():

@@ -35,6 +35,7 @@ from pcmklog.state.membership.members import map_node_ids
 from pcmklog.state.nodes.run_index import RunIndex
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.state.sequences.daemon_run import read_runs
+from pcmklog.state.sequences.readiness import is_quorum_ignored
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, duration, listing
 
@@ -117,15 +118,18 @@ def _finding(store: Store, node: str | None, lost: list[Event], back: Event | No
     grown = at is not None and end is not None and _grown(store, node or "", at, end)
     lasted = f" for {duration(end - (at or end))}" if end is not None else ""
     why = f" when {listing(stopped)} {'was' if len(stopped) == 1 else 'were'} shut down" if stopped else ""
+    variant = "" if grown or not stopped else "policy-ignore" if is_quorum_ignored(store) else "peer-stopped"
     return Finding(
         node,
         f"{node or 'A node'} lost quorum at {clock(at)}{lasted}{GROWN if grown else why}.",
-        severity="info" if grown else None,
+        severity="info" if grown else "warning" if variant == "policy-ignore" else None,
         at=at,
         until=end,
         evidence=tuple(dict.fromkeys((*(event.id for event in lost[:8]), *more))),
-        explanation="" if end is not None else f"{STOPPED} This log does not show whether it regained quorum.",
-        variant="peer-stopped" if stopped and not grown else "",
+        explanation=""
+        if end is not None or variant == "policy-ignore"
+        else f"{STOPPED} This log does not show whether it regained quorum.",
+        variant=variant,
     )
 
 

@@ -145,6 +145,15 @@ def _find_pacemaker_end(
     return run.last if run.ended is None else run.ended
 
 
+def _has_lost_corosync(store: Store, node: str, corosync: DaemonRunRow) -> bool:
+    """Return whether a Pacemaker that did not end in order has logged the loss of this Corosync."""
+    last = next((run for run in reversed(read_runs(store)) if (run.node, run.role) == (node, "mcp")), None)
+    if last is None or last.how == "stopped":
+        return False
+    losses = store.events("pacemaker.messaging_lost", "pacemakerd.lost_messaging", node=node)
+    return any(coalesce(loss.ts, -inf) >= coalesce(corosync.stopping, corosync.ended, inf) - SLACK_S for loss in losses)
+
+
 def _describe_absent(
     store: Store, absence: Absence, corosync: DaemonRunRow | None, pacemaker: DaemonRunRow | None
 ) -> NodeState:
@@ -164,6 +173,7 @@ def _describe_absent(
             )
             return NodeState(node, "unknown" if is_restarted else "separated", absence)
         if corosync.how not in ("running", "lost"):
-            return NodeState(node, "stopped" if corosync.how == "stopped" else "no corosync", absence, corosync.ended)
+            is_whole = corosync.how == "stopped" and not _has_lost_corosync(store, node, corosync)
+            return NodeState(node, "stopped" if is_whole else "no corosync", absence, corosync.ended)
     # Only the log of a peer that goes on would show that it rejoined.
     return NodeState(node, "down" if max(others, default=-inf) >= absence.left else "unknown", absence)

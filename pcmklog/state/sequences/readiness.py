@@ -89,7 +89,7 @@ def _lacks_quorum(store: Store, startup: Row, until: float) -> bool:
         and find_coverage(store).covers(startup.began, QUORUM_WAIT_S, startup.node)
         and not _has_gap(store, startup, until)
         and not _index_resources(store).has(startup.node, startup.began, until)
-        and not _is_quorum_ignored(store)
+        and not is_quorum_ignored(store)
     )
 
 
@@ -102,7 +102,8 @@ def _has_gap(store: Store, startup: Row, until: float) -> bool:
 
 
 @once
-def _is_quorum_ignored(store: Store) -> bool:
+def is_quorum_ignored(store: Store) -> bool:
+    """Return whether the CIB or the scheduler's lines have no-quorum-policy=ignore."""
     values = (row.value for row in store.table("setting") if row.path == "property.no-quorum-policy")
     logged = (event.text for event in store.events("scheduler.quorum_policy"))
     return any("ignore" in text.lower() for text in (*values, *logged))

@@ -83,7 +83,7 @@ def _explain_refusal(store: Store, refusal: Finding, mismatch: Mismatch | None) 
     node, feature_set = refusal.node or "", refusal.extra["feature_set"]
     claim: AnyClaim
     if mismatch and node in {one.node for one in mismatch.behind}:
-        claim = replace(_claim_mismatch(mismatch, "cause"), is_refused=True)
+        claim = replace(_claim_mismatch(mismatch, "cause"), is_refused=True, evidence=refusal.evidence[:1])
         target = f"{mismatch.ahead[0].release}, as on {listing(one.node for one in mismatch.ahead)}"
         if _is_finished(store, mismatch):
             return Link((claim,), remedies=(make_remedy("upgrade-finished", ABOUT),))

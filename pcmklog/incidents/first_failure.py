@@ -1,0 +1,53 @@
+"""Find the first step that went wrong in an incident, and the other failures that no reader may miss."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+from math import inf
+
+from pcmklog.model import GRAVE, Finding
+from pcmklog.rules.engine.causes import list_ancestors, load_graph
+
+MAX_MAIN_FACTS = 2
+SERIES_S = 30.0  # between two kills of one series
+SAME_MOMENT_S = 2.0
+
+
+def find_first_failure(headline: Finding, findings: Sequence[Finding]) -> Finding | None:
+    """Return the earliest link on the way to the gravest finding that can open a headline; none if that is itself."""
+    chain = [*list_ancestors(headline, {finding.id: finding for finding in findings})][::-1]
+    leading = [finding for finding in chain if finding.code.startswith(load_graph().leading)]
+    leading = [finding for finding in leading if finding.severity != "info"]
+    splits = (finding for finding in leading if finding.code in load_graph().splits)
+    is_link = bool(leading) and leading[0].code in load_graph().link_losses  # the split says more than one link
+    return next(splits, leading[0]) if is_link else next(iter(leading), None)
+
+
+def is_restated(first: Finding, headline: Finding) -> bool:
+    """Return whether two findings are the same event, as two rules see it."""
+    is_pair = f"{first.code} {headline.code}" in load_graph().same_event and first.node == headline.node
+    return is_pair and abs((first.at or inf) - (headline.at or 0.0)) <= SAME_MOMENT_S
+
+
+def list_main_facts(findings: Iterable[Finding], told: Sequence[Finding]) -> Iterator[Finding]:
+    """Yield one finding for each of the most important failures of the stack that are not `told` otherwise."""
+    codes, seen = load_graph().main_facts, {finding.code for finding in told}
+    own = [finding for finding in findings if finding.code in codes and finding.code not in seen]
+    own = [finding for finding in own if finding.severity in GRAVE or not finding.caused_by]
+    own = [finding for finding in own if not any(is_restated(other, finding) for other in told)]
+    firsts = {finding.code: finding for finding in sorted(own, key=lambda finding: -(finding.at or 0.0))}
+    yield from [firsts[code] for code in codes if code in firsts and firsts[code].severity != "info"][:MAX_MAIN_FACTS]
+
+
+def list_series(first: Finding, findings: Iterable[Finding]) -> list[Finding]:
+    """Return the kills of daemons that came in one row with this one, also in other incidents; none if it is alone."""
+    if not first.daemon or first.variant not in load_graph().from_outside:
+        return []
+    alike = (finding for finding in findings if (finding.code, finding.variant) == (first.code, first.variant))
+    rows: list[list[Finding]] = []
+    for finding in sorted((finding for finding in alike if finding.at), key=lambda finding: finding.at or 0.0):
+        if not rows or (finding.at or 0.0) - (rows[-1][-1].at or 0.0) > SERIES_S:
+            rows.append([])
+        rows[-1].append(finding)
+    own = next((row for row in rows if any(finding is first for finding in row)), [])
+    return own if len({(finding.node, finding.daemon) for finding in own}) > 1 else []

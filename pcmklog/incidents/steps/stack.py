@@ -1,0 +1,63 @@
+"""The steps that a fault of the stack needs beside its repair."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from pcmklog.incidents.diagnosis.catalogue import get_step
+from pcmklog.incidents.downtime import is_lasting
+from pcmklog.incidents.incident_report import IncidentReport
+from pcmklog.incidents.steps.action import has_stage, render_step
+from pcmklog.model import GRAVE, Finding
+from pcmklog.parsers.resource_names import strip_instance
+from pcmklog.rules.advice.environment import detect_environment
+from pcmklog.rules.advice.gate import Action
+from pcmklog.rules.advice.table import Stage
+from pcmklog.rules.engine.causes import load_graph
+from pcmklog.state.nodes.presence import find_node_states
+from pcmklog.state.nodes.run_index import has_pacemaker_started
+from pcmklog.state.nodes.stacks import find_stack
+from pcmklog.store import Store
+
+WITHOUT_ADOPTION = {"pacemaker": "1.0.0-1.1.8"}
+
+
+def advise_on_stack(store: Store, report: IncidentReport, chosen: Sequence[Action]) -> Iterator[Action]:
+    """Yield the end of orphans, the cleanup of a failed stop, and the way out of forking inside Corosync."""
+    graph = load_graph()
+    if any(has_stage(action.step, Stage.START) for action in chosen):
+        orphaned = (finding for finding in report.findings if finding.code in graph.orphans and not finding.variant)
+        yield from _make_action(store, next((f for f in orphaned if _are_in_the_way(store, f)), None), "end-orphans")
+    if not any(has_stage(action.step, Stage.CLEAN_UP) for action in chosen):
+        yield from _make_action(store, _find_blocking_stop(store, report), "clean-up-failed-stop")
+    forks = (f for f in (report.root, *report.main_facts) if f.code in graph.of_forks and f.variant != "killed")
+    inside = (f for f in forks if not f.resources and find_stack(store, f) == "plugin-v0")
+    for action in _make_action(store, next(inside, None), "leave-plugin-v0"):
+        yield action._replace(stage=Stage.FOLLOW_UP, is_sequel=True, restores=any(one.restores for one in chosen))
+
+
+def _make_action(store: Store, finding: Finding | None, entry: str) -> Iterator[Action]:
+    if finding and (step := render_step(store, finding, get_step(entry), {})):
+        yield Action(step, (finding.node,), origin=(entry,))
+
+
+def _are_in_the_way(store: Store, orphans: Finding) -> bool:
+    """Return whether daemons without a parent may still run, in a release that does not adopt them."""
+    is_old = detect_environment(store, orphans).satisfies(WITHOUT_ADOPTION)
+    return bool(is_old) and not has_pacemaker_started(store, orphans.node, (orphans.at or 0.0) + 1)
+
+
+def _find_blocking_stop(store: Store, report: IncidentReport) -> Finding | None:
+    """Return a failed stop that still keeps its service down, on a node that has stayed in the cluster."""
+    down = {(row.resource, row.source) for row in report.incident.outages if is_lasting(row)}
+    for finding in (finding for finding in report.findings if finding.operation == "stop" and finding.resources):
+        state = find_node_states(store).get(finding.node or "")
+        has_left = state is not None and (state.state != "member" or state.absence in report.incident.absences)
+        is_down = (strip_instance(finding.resources[0]), finding.node) in down
+        if is_down and finding.severity in GRAVE and not has_left and _lacks_fencing(report):
+            return finding
+    return None
+
+
+def _lacks_fencing(report: IncidentReport) -> bool:
+    return any(finding.code in load_graph().without_fencing for finding in report.findings)
