@@ -72,6 +72,8 @@ BESIDE_SECRETS = (
     "senord", "salasana", "adgangskode", "\u0430\u0440\u043e\u043b\u044c", "密码", "密碼", "パスワード", "비밀번호",
     "?key=", "&key=", "sid=", "session=", "ticket=", "?code=", "&code=", "jwt=", "samlre", "signature=", "@tcp(",
     "@unix(", '"auth" ', "proctitle", " argc=", " data=", "cookie=", "crypt(", "scram-sha", " cmd=", "%3d", "%22",
+    "valkey-cli", "primaryauth", "args beginning with", ">>> '", "setuser", "user declaration", "pass[", "pw[", "pwd[",
+    "token[", "_key[", "pasw", "pssw",
     "%40", ":\\/\\/", "proxy=", 'key":', "_key: ", "_key = ", ".key=", ".key = ", "stdin=", "pgpass", "private key-",
 )  # fmt: skip
 ABOVE_SECRETS = (

@@ -15,6 +15,7 @@ from typing import Literal
 from pcmklog import packaged
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.parsers.cib.values import BOOLEANS, PROMOTED, UNPROMOTED, parse_role
+from pcmklog.parsers.software.spelling import count_edits
 
 PACKAGE = "pcmklog.parsers.software"
 FENCING = "stonith"
@@ -179,7 +180,7 @@ def _find_meant(name: str, unset: list[str], needed: list[str]) -> str | None:
         allowed = 1 + (other in needed) if len(folded) >= MIN_NAME_CHARS else int(sorted(own) == sorted(folded))
         is_sibling = own != folded and _drop_digits(own) == _drop_digits(folded)  # ipv4 and ipv6, port and port2
         if abs(len(own) - len(folded)) <= allowed and not is_sibling:
-            found += [(edits, other)] if (edits := _count_edits(own, folded)) <= allowed else []
+            found += [(edits, other)] if (edits := count_edits(own, folded)) <= allowed else []
     return min(found)[1] if found else None
 
 
@@ -189,20 +190,6 @@ def _fold_name(name: str) -> str:
 
 def _drop_digits(name: str) -> str:
     return "".join(letter for letter in name if not letter.isdigit())
-
-
-def _count_edits(first: str, second: str) -> int:
-    """Return how many letters have to be added, removed, replaced or swapped with their neighbour."""
-    rows: list[list[int]] = [list(range(len(second) + 1))]
-    for down, letter in enumerate(first, 1):
-        row = [down]
-        for across, other in enumerate(second, 1):
-            edits = min(rows[-1][across] + 1, row[-1] + 1, rows[-1][across - 1] + (letter != other))
-            if down > 1 and across > 1 and (letter, other) == (second[across - 2], first[down - 2]):
-                edits = min(edits, rows[-2][across - 2] + 1)
-            row.append(edits)
-        rows.append(row)
-    return rows[-1][-1]
 
 
 def _is_ill_typed(name: str, parameter: Parameter, value: str) -> bool:

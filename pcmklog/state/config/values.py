@@ -7,6 +7,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Literal, NamedTuple
 
 from pcmklog.model import FENCE_SECRET
+from pcmklog.parsers.software.spelling import is_misspelt_secret
 from pcmklog.state.config.updates.edit import Edit
 from pcmklog.state.host.peers.plain_values import is_plain_value
 
@@ -98,7 +99,11 @@ def read_values(edit: Edit, nodes: Mapping[str, str]) -> Iterator[ValueChange]:
             continue
         name, operation = (label, "") if edit.tag == "nvpair" else (attribute, label)
         is_added = before is None and not is_gone and (edit.how == "added" or "id" in old)
-        if SECRET.search(name) or (kind == "parameter" and _may_be_secret(edit, before, now)):
+        if (
+            SECRET.search(name)
+            or is_misspelt_secret(name)
+            or (kind == "parameter" and _may_be_secret(edit, before, now))
+        ):
             before, now = (None if value is None else HIDDEN for value in (before, now))
         yield ValueChange(find_owner(edit, nodes), name, before, now, edit.id, is_meta, kind, operation, is_added)
 

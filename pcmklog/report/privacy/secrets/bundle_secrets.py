@@ -18,12 +18,19 @@ from pcmklog.database.wrapped_lines import MAX_PASTE_LINES
 from pcmklog.ingest.files.markers import Marker
 from pcmklog.report.privacy.secrets.arguments import drop_names, guess_in_histories
 from pcmklog.report.privacy.secrets.known_values import STRONG
-from pcmklog.report.privacy.secrets.masking import is_secret
+from pcmklog.report.privacy.secrets.masking import extract_secrets, is_secret
+from pcmklog.report.privacy.secrets.misspellings import list_misspelt_lines
 from pcmklog.report.privacy.secrets.multiline import find_wrapped_secrets
 from pcmklog.report.privacy.secrets.search import SecretSearch
 from pcmklog.store import Store, once
 
 ONE_LINE_FILES = "select id, path from source where role = 'text' and lines = 1 order by id"
+CIBS = """
+select s.id, coalesce(min(t.line) filter (t.path = 'node_state[0].id'), s.lines) as last
+from setting t join source s on s.id = t.source where t.path in ('primitive[0].id', 'node_state[0].id')
+group by s.id, s.lines
+"""
+"""Each with the line at which its configuration has ended."""
 CHUNKS = """
 select source, first_line, place, size from (
   select source, first_line, place, size, signs | lag(signs, 1, 0) over here | lead(signs, 1, 0) over here as near
@@ -76,7 +83,7 @@ def _known(store: Store) -> tuple[frozenset[str], frozenset[tuple[int, int]]]:
     found = {row.value for row in settings if row.path in secret_paths}
     names = {row.value.lower() for row in settings if row.path not in secret_paths}
     names |= {row.name.lower() for row in store.rows("select distinct coalesce(node, host, '') as name from source")}
-    found.update(_read_password_files(store))
+    found.update(_read_password_files(store), _read_misspelt_parameters(store))
     search = get_secret_search(store)
     if not search.has_begun:
         search = _search_flagged_chunks(store)
@@ -95,6 +102,13 @@ def _read_password_files(store: Store) -> Iterator[str]:
     for source in store.rows(ONE_LINE_FILES):
         if SECRET_PATH.search(source.path):
             yield from (line.strip() for line in store.raw_lines(source.id, 1, 1) if line.strip())
+
+
+def _read_misspelt_parameters(store: Store) -> Iterator[str]:
+    """Yield the secrets of the CIB whose names are misspelt, and so have no word that the scanner looks for."""
+    for cib in store.rows(CIBS):
+        for line in list_misspelt_lines(store.raw_lines(cib.id, 1, cib.last)):
+            yield from extract_secrets(line)
 
 
 def is_distinctive(value: str, names: Container[str] = ()) -> bool:

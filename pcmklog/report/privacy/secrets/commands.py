@@ -38,7 +38,7 @@ PROGRAMS = (
     (_program(r"ssh-keygen"), _letters("ssh-keygen", "NP")),
     (_program(r"ldappasswd"), _letters("ldappasswd", "as")),
     (_program(r"user(?:add|mod)"), _letters("useradd usermod", "p")),
-    (_program(r"redis-cli"), _letters("redis-cli", "a")),
+    (_program(r"(?:redis|valkey)-cli"), _letters("redis-cli valkey-cli", "a")),
     (_program(r"SUSEConnect"), _letters("suseconnect", "r")),
     (_program(r"openssl\s+enc"), _letters("openssl", "kK")),
     (
@@ -74,7 +74,10 @@ PROGRAMS = (
     (_program(r"lftp"), make_secret_pattern("lftp", r"""\s-u\s*["']?[^\s,"']+,""")),
     (r"[\"']tokens[\"']\s*:\s*\{[^{}]{0,9999}\}", make_secret_pattern("tokens", r"""["']\s*:\s*(?!\{)""")),
     (_program(r"vault"), make_secret_pattern("vault", r"\s(?:login|unseal)\s+(?!-|\w+=)")),
-    (_program(r"redis-cli"), make_secret_pattern("redis-cli", r"\sauth\s+(?:[\w.-]+ (?=[^\s|>-]\S*$))?")),
+    (
+        _program(r"(?:redis|valkey)-cli"),
+        make_secret_pattern("redis-cli valkey-cli", r"\sauth\s+(?:[\w.-]+ (?=[^\s|>-]\S*$))?"),
+    ),
     # As Redis' MONITOR and slow log show it; with two arguments the first is a user.
     (
         r'(?i)"auth" "[^\n]{0,2000}',

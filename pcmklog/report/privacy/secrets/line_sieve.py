@@ -13,7 +13,7 @@ import ahocorasick_rs
 import numpy as np
 
 from pcmklog.ingest.files.blocks import find_line_bounds
-from pcmklog.report.privacy.secrets import encodings, patterns, unnamed
+from pcmklog.report.privacy.secrets import encodings, misspellings, patterns, unnamed
 from pcmklog.report.privacy.secrets.places import PLACES
 
 REWRITTEN = ("%", "\\", "`", patterns.HIDDEN, *encodings.GAPS, *encodings.MARKS)
@@ -74,6 +74,6 @@ def _build_finder() -> tuple[ahocorasick_rs.BytesAhoCorasick, int]:
     needed |= {hint.replace(" ", "\n") for _, way in PLACES for hint in way.hints}
     needed -= {patterns.ANY_NAME, patterns.ANY_WORD}
     names = (patterns.IN_NAMES - {"sess"}).union(patterns.SESSION_IDS, patterns.IN_WORDS)
-    words = needed.union(names, ("identified", "value="), unnamed.MARKS, REWRITTEN)
+    words = needed.union(names, ("identified",), misspellings.MARKS, unnamed.MARKS, REWRITTEN)
     literals = [word.encode().translate(FOLDED) for word in (*sorted(words), *sorted(options - words))]
     return ahocorasick_rs.BytesAhoCorasick(literals, implementation=ahocorasick_rs.Implementation.DFA), len(words)

@@ -23,7 +23,8 @@ from typing import TYPE_CHECKING
 
 import ahocorasick_rs
 
-from pcmklog.report.privacy.secrets import encodings, patterns, unnamed
+from pcmklog.parsers.software.spelling import is_misspelt_secret
+from pcmklog.report.privacy.secrets import encodings, misspellings, patterns, unnamed
 from pcmklog.report.privacy.secrets.known_values import ValueMatcher, fold_case
 from pcmklog.report.privacy.secrets.line_sieve import sieve_texts
 from pcmklog.report.privacy.secrets.patterns import ANY_NAME, ANY_WORD, HIDDEN, SecretSpan, compile_pattern
@@ -114,6 +115,8 @@ def extract_secrets(text: str) -> set[str]:
 
 def is_secret(name: str) -> bool:
     """Return whether the value of a setting with this name or path is secret."""
+    if is_misspelt_secret(name.rpartition(".")[2]) and not name.startswith("totem."):  # whose token is a timeout
+        return True
     if not SETTING_HINT.search(name.lower()):
         return False
     return name.lower() == "totem.key" or any(map(_is_secret_part, SETTING_PARTS.split(name)))
@@ -121,7 +124,7 @@ def is_secret(name: str) -> bool:
 
 def _is_secret_parameter(name: str) -> bool:
     """Return whether the value of an nvpair is hidden where this name stands beside it."""
-    return compile_pattern(patterns.NAMED).match(f'name="{name}"') is not None
+    return is_misspelt_secret(name) or compile_pattern(patterns.NAMED).match(f'name="{name}"') is not None
 
 
 @lru_cache(1 << 14)
@@ -221,7 +224,7 @@ FEATURE = " cibsecrets "  # of Pacemaker's build, which each start names
 @cache
 def _finder() -> tuple[list[str], dict[str, list[int]], ahocorasick_rs.AhoCorasick]:
     """Finds the words or escapes beside any secret, in lower case; with the places that need each."""
-    others = ("value=", HIDDEN, *patterns.IN_NAMES, *patterns.IN_WORDS, *encodings.MARKS, *unnamed.MARKS)
+    others = (*misspellings.MARKS, HIDDEN, *patterns.IN_NAMES, *patterns.IN_WORDS, *encodings.MARKS, *unnamed.MARKS)
     needing: dict[str, list[int]] = {word: [] for word in others}
     for number, (_, way) in enumerate(PLACES):
         for word in way.needs:
@@ -242,15 +245,23 @@ def _quick_finder() -> ahocorasick_rs.BytesAhoCorasick:
 
 
 def _match_places(text: str) -> list[SecretSpan]:
-    """Return the secrets that show by their place.  Each is covered by asterisks before the next place is tried."""
+    """Return the secrets that show by their place, also beside a misspelt name."""
     low = fold_case(text).replace(FEATURE, " " * len(FEATURE))
     if "op-secure-params" in low:
         low = NAMES_ONLY.sub(lambda names: " " * len(names[0]), low)
-    words, needing, finder = _finder()
+    words, _, finder = _finder()
     hits = finder.find_matches_as_indexes(low, overlapping=True)
     if not hits:
         return []
     found = {words[number] for number, _, _ in hits}
+    if not found.isdisjoint(misspellings.MARKS) and (corrected := misspellings.correct_names(text, found)) != text:
+        return [*_match_places(corrected), *_match_words(text, low, hits, found)]
+    return _match_words(text, low, hits, found)
+
+
+def _match_words(text: str, low: str, hits: list[tuple[int, int, int]], found: set[str]) -> list[SecretSpan]:
+    """Try the places that need one of the `found` words.  Each secret is covered by asterisks before the next."""
+    _, needing, _ = _finder()
     names = [] if found.isdisjoint(patterns.IN_NAMES) else _names(low, hits)
     if names:
         found.add(ANY_NAME)

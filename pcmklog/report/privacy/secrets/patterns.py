@@ -222,8 +222,8 @@ CLOSED = r"""(?:\[(?!\d+\])[\w.-]{1,60}\])?(?:\\*["'`]{1,2}|&quot;)?\]?[ \t\xa0]
 UNLESS_EMPTY = r"(?>(?:[ \t]+(?!\w[\w.-]*=))?)"  # else the next parameter follows, which stays
 GOES_ON = r"\s(?:is|was|has|had|did|does|from|for|to|in|on|at|and|could|can|will|received|left|joined|failed)\s"
 """Behind the first word of a sentence."""
-SENTENCE = r"(?-i:[A-Z][a-z]+ [a-z]+(?![\w=:]))"
-"""How an error message begins."""
+SENTENCE = r"(?-i:[A-Z][a-z]+ [a-z]+(?![\w=:])|local value ')"
+"""How an error message begins, or that of the attribute manager about two values."""
 OPTION = r"""(?>["'],\s*|["']\s+|\s+|=)"""
 FOLLOWS = r"""(?>["'],\s*|["']\s+|\s*)"""
 USER = r"""(?:-[ulUL]|--(?:user(?:name)?|login))(?:[ =]|["'],?\s*)"""
@@ -330,7 +330,6 @@ WAYS = (
     # Commands of Redis, as they are typed and as its MONITOR shows them.
     make_secret_pattern("auth", r"(?<![\w-])(?-i:AUTH) (?:\w+ )?", VALUE + r"(?=\s*$)", is_unlike_password),
     make_secret_pattern('"auth-pass"', r'"auth-pass" ', QUOTED + "(?P<bare>)"),
-    make_secret_pattern("setuser", r"""\bsetuser\b[^\n>]{1,300}[\s"']>(?![\s>])"""),
     # What is told in sentences, and in files without a sign between.
     make_secret_pattern(
         "<name>", rf"\bset\s+(?:[\w.-]+\s+)?[\w.-]*{NAMES}[\w-]*\s+(?>(?:\d{{1,2}}\s+)?)(?!-)", exempt=is_prose_word
@@ -373,8 +372,8 @@ WAYS = (
         exempt=is_unlike_password,
     )._replace(hints=("login ", "logon ", "credential")),
     make_secret_pattern(
-        "auth_pass auth-pass <name> requirepass masterauth pw",
-        r"\b(?:auth_pass|auth-pass\s+\S+|shared-secret|requirepass|masterauth|bindpw|bindpassword|insecure-password"
+        "auth_pass auth-pass <name> requirepass masterauth primaryauth pw",
+        r"\b(?:auth_pass|auth-pass\s+\S+|shared-secret|requirepass|(?:master|primary)auth|bindpw|bindpassword|insecure-password"
         r"|rootpw(?>(?:\s+--\w+)*)|pre-shared-key|(?:login|user)\s+\S+\s+password(?>(?:\s+\d{1,2}(?=\s))?))\s+",
     ),
     make_secret_pattern(
@@ -401,7 +400,6 @@ WAYS = (
     ),
     make_secret_pattern("authentication", r"^[ \t]*(?:vrrp\s+\d+\s+)?authentication\s+text\s+"),
     make_secret_pattern("=s:", r"\bkey\d?=s:"),
-    make_secret_pattern("~* allkeys", r"\buser\s+\S+\s+on\s+>"),
     make_secret_pattern("iscsi:", r"\biscsi:[^\s:@]+:", NO_QUOTES + r"(?P<bare>[^\s@]+)(?=@)"),
     make_secret_pattern("secret,", r"\bsecret,\S{0,200}\bdata="),
     make_secret_pattern("securestring", r"\bconvertto-securestring\s+(?>(?:-string\s+)?)"),
