@@ -59,16 +59,17 @@ MEANS_NOTHING = frozenset(
     ("(null)", "(none)", "(unset)", "%s", "true", "false", "yes", "no", "on", "off", "none", "null")
 )
 LEVELS = frozenset(("emerg", "alert", "crit", "err", "error", "warning", "notice", "info", "debug"))
-# What stands behind "password:" or "password is" in sentences, and in nsswitch.conf.
+# What stands behind "password:" or "password is" in sentences, also in ours, and in nsswitch.conf.
 PROSE = frozenset(
     ("a", "an", "and", "any", "are", "as", "at", "authentication", "bad", "be", "by", "can", "cannot", "check",
-     "compat", "correct", "database", "db", "denied", "different", "do", "does", "either", "empty", "enter",
-     "equal", "error", "expired", "expires", "expiry", "failed", "failure", "file", "files", "for", "from", "has",
-     "have", "hidden", "if", "in", "incorrect", "info", "internal", "invalid", "is", "it", "ldap", "long", "lost",
-     "may", "mismatch", "missing", "must", "needed", "never", "new", "nis", "not", "now", "of", "ok", "old", "or",
-     "prompt", "provided", "required", "reset", "root", "same", "set", "should", "sss", "success", "systemd",
-     "text", "that", "the", "this", "to", "too", "unchanged", "unknown", "user", "using", "valid", "vote", "was",
-     "were", "will", "winbind", "with", "wrong", "you", "your")
+     "compat", "correct", "database", "db", "denied", "different", "do", "does", "either", "empty", "enter", "equal",
+     "error", "expired", "expires", "expiry", "failed", "failure", "file", "files", "for", "from", "has", "have",
+     "hidden", "if", "in", "incorrect", "info", "internal", "invalid", "is", "it", "its", "ldap", "long", "lost",
+     "may", "mismatch", "missing", "misspelt", "must", "needed", "never", "new", "nis", "not", "now", "of", "ok",
+     "old", "or", "other", "outside", "overdue", "prompt", "provided", "rejected", "required", "reset", "root",
+     "same", "set", "should", "sss", "still", "success", "systemd", "text", "that", "the", "their", "this", "to",
+     "too", "unchanged", "unknown", "user", "using", "valid", "vote", "was", "were", "will", "winbind", "with",
+     "without", "wrong", "you", "your")
 )  # fmt: skip
 PLAIN_ARGUMENT = re.compile(
     r"\d{1,6}[/|](?:token:)?|[\d:.]{1,9}(?:ms|s)?|/.*|0x[0-9a-f]+|\d+:\d+:\d+:[\da-f-]+", re.IGNORECASE
