@@ -9,6 +9,7 @@ from __future__ import annotations
 import posixpath
 import re
 from collections.abc import Callable, Iterable
+from itertools import takewhile
 from math import inf
 from operator import attrgetter
 from typing import Literal, NamedTuple
@@ -22,9 +23,11 @@ from pcmklog.state.host.actions.activity import Activity
 from pcmklog.state.host.commands.copies import list_copies
 from pcmklog.state.host.commands.effects import is_opposite, list_commands, list_script_effects
 from pcmklog.state.host.commands.kinds import is_command_of_kind
+from pcmklog.state.host.commands.substitutions import DELETION, split_sed
 
 OF_METADATA = ("created", "mode", "owner", "opened")
 """The effects that bring back no content."""
+COPIERS = ("cp", "install", "ln", "mv", "rsync", "scp")
 CLEARED_BITS, SET_BITS = (re.compile(rf"([ugoa]*){sign}([rwx]+)") for sign in ("-", r"\+"))
 get_effect = attrgetter("kind", "target", "detail", "old", "new")
 
@@ -59,7 +62,10 @@ def _judge_on_node(change: Change, end: End, history: ChangeHistory, worked: Wor
         success = worked(change.node, -inf)
         return Repair("gone", end.at) if end.at < inf else Repair("outlived" if success < inf else "stands", success)
     later = [end.by, *(one for one in history.list_undos(change) if one.ts > end.by.ts)]
-    if inverse := next((one for one in later if is_inverse(one, change)), None):
+    inverses = (undo for undo in later if is_inverse(undo, change))
+    if change.kind == "written":
+        inverses = (undo for undo in inverses if undo.kind != "removed" or not _has_overwritten(change, history))
+    if inverse := next(inverses, None):
         return Repair("gone", end.at if inverse is end.by else inverse.ts, inverse)
     success = min(worked(change.node, end.at), worked(end.by.node, end.at))
     last = [one for one in later if one.ts <= success][-1:] or [end.by]
@@ -95,9 +101,37 @@ def restores(later: Change, first: Change) -> bool:
         return first.value.is_added if not later.new else later.new == first.old != HIDDEN
     if first.kind != "written":
         return False
-    if later.kind == "removed":  # only a file that overrides another has a former state without it
-        return later.target.startswith("/etc/systemd/") or ".d/" in later.target
-    return ANY not in (first.new, later.old) and later.new in (first.old, "")
+    if later.kind == "removed":
+        return later.target == first.target and _may_add_override(first)
+    if ANY in (first.old, first.new, later.old):
+        return False
+    return later.new == first.old if later.new else _removes_addition(later, first)
+
+
+def _may_add_override(change: Change) -> bool:
+    """Return whether a command wrote a whole file where the files that override others are, and so may have made it."""
+    act, call = change.activity, change.call
+    is_redirected = not call.program and ">" in act.subject
+    is_whole = is_redirected or call.program in COPIERS or (call.program == "tee" and not call.has("-a", "--append"))
+    is_override = change.target.startswith("/etc/systemd/") or ".d/" in change.target
+    return is_override and is_whole and change.old == ANY and not act.is_equivalent
+
+
+def _removes_addition(later: Change, first: Change) -> bool:
+    """Return whether an edit takes out just the line or the text that an earlier one added."""
+    if first.activity.is_equivalent:  # a tool may have replaced a line with it
+        return False
+    if later.call.program == "sed" and DELETION.fullmatch(split_sed(later.call)[0]):
+        return not first.old
+    return first.new.replace(later.old, "", 1) == first.old
+
+
+def _has_overwritten(change: Change, history: ChangeHistory) -> bool:
+    """Return whether an earlier command shows that the file which a change wrote was there before."""
+    acts = history.undated if change.activity.is_undated else history.list_between(-inf, change.ts)
+    earlier = (act for act in takewhile(lambda act: act.activity != change.activity, acts) if is_on(act, change.node))
+    uses = [act for act in earlier if change.target in (act.target, *act.call.operands)]
+    return bool(uses) and uses[-1].kind != "removed"
 
 
 def is_attempt(later: Change, change: Change) -> bool:

@@ -1,11 +1,13 @@
 """A command shows an intent: "gone" and "undo this" need its effect, or an exact inverse on each node."""
 
 from dataclasses import replace
+from math import inf
 
 import pytest
 
 from pcmklog.incidents.diagnosis.judge import judge_changes
 from pcmklog.incidents.failures.harm import Success
+from pcmklog.state.history import repairs
 from tests.incidents.diagnosis.scenes import form_ring, operate, ran, start_corosync, tell, write_corosync_conf
 from tests.incidents.diagnosis.trials import LOST_LINK, fail, judge, make_history, run
 from tests.rules.checks.cibs import primitive
@@ -40,6 +42,34 @@ def test_a_later_command_is_a_repair_if_it_is_the_inverse_or_the_service_then_wo
     acts = run(500, command), run(1100, later)
     assert judge_repair(fail(error), *acts) == judge_repair(fail(error, Success(1200, "n1")), *acts) == state
     assert judge_repair(fail(error, Success(1200, "n2")), *acts) == "gone"
+
+
+@pytest.mark.parametrize(
+    ("commands", "state"),
+    [
+        (("sed -i s/local/remote/ {}", "sed -i s/remote/local/ {}"), "gone"),
+        (("sed -i s/local/remote/ {}", "sed -i s/remote// {}"), "tried"),
+        (("sed -i s/local/remote/ {}", "sed -i /remote/d {}"), "tried"),
+        (("sed -i s/local/remote/ {}", "rm {}"), "tried"),
+        (("sed -i s/local/local,remote/ {}", "sed -i s/,remote// {}"), "gone"),
+        (("sed -i s/local/local,remote/ {}", "sed -i /,remote/d {}"), "tried"),
+        (("echo bind remote >> {}", "sed -i /remote/d {}"), "gone"),
+        (("echo bind remote >> {}", "sed -i s/remote// {}"), "tried"),
+        (("echo bind remote >> {}", "rm {}"), "tried"),
+        (("cat /tmp/a | tee -a {}", "rm {}"), "tried"),
+        (("vi {}", "rm {}"), "tried"),
+        (("echo bind remote > {}", "sed -i /remote/d {}"), "tried"),
+        (("echo bind remote > {}", "rm {}"), "gone"),
+        (("cp /tmp/a {}", "rm {}"), "gone"),
+        (("cp /tmp/a {}", "rm -r /etc/shop/conf.d/site"), "tried"),
+        (("cp {} /tmp/old", "cp /tmp/a {}", "rm {}"), "tried"),
+        (("cp /tmp/a {}", "rm {}", "cp /tmp/a {}", "rm {}"), "gone"),
+    ],
+)
+def test_a_removal_reverts_only_what_the_change_added(commands, state):
+    acts = [run(at, command.format("/etc/shop/conf.d/site/a.conf")) for at, command in enumerate(commands, 500)]
+    history, change = make_history(*acts), acts[-2][0]
+    assert repairs.judge_repair(change, history.find_end(change), history, lambda *_: inf).state == state
 
 
 def test_it_has_to_be_repaired_on_each_node():
