@@ -21,6 +21,8 @@ PACKAGE = "pcmklog.parsers.software"
 FENCING = "stonith"
 FOLDERS = ("heartbeat", "pacemaker", "linbit", "suse", FENCING)
 """In the order in which a bare type is sought."""
+OTHER_PREFIXES = {"suse": ("ocf:heartbeat",)}
+"""Where other distributions install the agents of a folder, as RHEL does those for SAP HANA."""
 
 OF_PACEMAKER = compile_lazily(r"pcmk_|CRM_meta_|(?:trace_(?:ra|file|dir)|OCF_CHECK_LEVEL|provides)$")
 SUPPLIED_BY_FENCER = ("action", "plug", "port", "nodename")
@@ -32,6 +34,9 @@ NOT_ENFORCED = {
     "varnish": "mgmt_address",
 }
 """Parameters that are declared as required, but that some release does without."""
+WAIVED_BY = {("crypt", "use_clevis"): ("key_file", "crypt_type")}
+"""The switches of agents, and the required parameters that they make needless."""
+OCF_TRUE = ("yes", "true", "1", "YES", "TRUE", "True", "ja", "on", "ON")
 SYNONYMS = {"aws-vpc-move-ip": {"ip", "address"}, "aliyun-vpc-move-ip": {"ip", "address"}}
 """Parameters that stand for each other, though the meta-data does not declare it."""
 FREE_TEXT = compile_lazily(r"set|section|host_list|device_name|erlang_cookie|ctdb_debuglevel|jboss_version")
@@ -88,13 +93,17 @@ class Misfit:
 def find_declaration(agent: str) -> Declaration | None:
     """Return what an agent declares, by its full name or its bare type."""
     prefix, _, name = agent.rpartition(":")
-    folders = (one for one in FOLDERS if prefix in ("", _name_prefix(one)) and name in _list_types(one))
+    folders = (one for one in FOLDERS if prefix in _list_prefixes(one) and name in _list_types(one))
     return _load_declaration(folder, name) if (folder := next(folders, None)) else None
 
 
 def list_declared_agents() -> list[str]:
     """Return the full names of all agents in the table."""
     return [f"{_name_prefix(folder)}:{name}" for folder in FOLDERS for name in sorted(_list_types(folder))]
+
+
+def _list_prefixes(folder: str) -> tuple[str, ...]:
+    return "", _name_prefix(folder), *OTHER_PREFIXES.get(folder, ())
 
 
 def _name_prefix(folder: str) -> str:
@@ -143,7 +152,8 @@ def list_misfits(declaration: Declaration, parameters: Mapping[str, str]) -> lis
         if value and not OF_PACEMAKER.match(name)
     }
     unset = [name for name in declared if given.keys().isdisjoint(_list_synonyms(declaration, name))]
-    needed = [name for name in unset if _is_needed(declaration, name, is_fencing=is_fencing)]
+    waived = _list_waived(declaration, parameters)
+    needed = [name for name in unset if name not in waived and _is_needed(declaration, name, is_fencing=is_fencing)]
     misspelt, ill_typed = [], []
     for key, (name, value) in given.items():
         if key not in declared:
@@ -161,6 +171,13 @@ def _list_synonyms(declaration: Declaration, name: str) -> set[str]:
     declared, others = declaration.parameters, SYNONYMS.get(declaration.agent.rpartition(":")[2], set())
     later = (key for key, one in declared.items() if one.obsoletes == name)
     return {name, declared[name].obsoletes or name, *later, *(others if name in others else ())}
+
+
+def _list_waived(declaration: Declaration, parameters: Mapping[str, str]) -> set[str]:
+    """Return the parameters that a switch makes needless; one whose value is not known may be on."""
+    agent = declaration.agent.rpartition(":")[2]
+    switches = (name for name, value in parameters.items() if value in OCF_TRUE or UNKNOWN_VALUE.search(value))
+    return {name for switch in switches for name in WAIVED_BY.get((agent, switch), ())}
 
 
 def _is_needed(declaration: Declaration, name: str, *, is_fencing: bool) -> bool:

@@ -8,6 +8,7 @@ from pcmklog.parsers.software.declarations import Misfit, find_declaration, list
 from tests.rules.checks.cibs import cib, pairs
 
 ADDRESS = {"ip": "192.0.2.5"}
+LUKS = {"encrypted_dev": "/dev/sdb", "crypt_dev": "safe"}
 SWITCH = {"ip": "192.0.2.9", "username": "ops"}
 
 
@@ -24,6 +25,11 @@ def test_an_agent_is_found_by_its_full_name_or_its_type():
 @pytest.mark.parametrize("agent", ["ocf:site:galera", "systemd:nginx", "lsb:mysql", "", "../suse/SAPHana", "ipaddr2"])
 def test_other_agents_have_no_declaration(agent):
     assert find_declaration(agent) is None
+
+
+@pytest.mark.parametrize("name", ["SAPHana", "SAPHanaController", "SAPHanaTopology"])
+def test_the_agents_of_hana_are_found_under_the_provider_of_rhel_too(name):
+    assert find_declaration(f"ocf:heartbeat:{name}") is find_declaration(f"ocf:suse:{name}") is not None
 
 
 def test_the_advised_timeout_is_that_of_the_action_and_role():
@@ -52,6 +58,7 @@ def test_every_agent_loads_and_its_own_defaults_fit():
         ("IPaddr2", ADDRESS | {"arp_interval": "200ms"}, Misfit("ill-typed", "arp_interval", value="200ms")),
         ("IPaddr2", ADDRESS | {"flush_routes": "ture"}, Misfit("ill-typed", "flush_routes", value="ture")),
         ("ocf:pacemaker:ping", {"hostlist": "gw"}, Misfit("misspelt", "hostlist", "host_list", "gw")),
+        ("crypt", LUKS | {"use_clevis": "false", "crypt_type": "luks2"}, Misfit("missing", "key_file")),
         ("fence_apc", {"ipaddr": "192.0.2.9"}, Misfit("missing", "username")),
         ("fence_ipmilan", {"method": "reset"}, Misfit("ill-typed", "method", value="reset")),
     ],
@@ -73,6 +80,7 @@ def test_a_wrong_parameter_is_one_misfit(agent, parameters, misfit):
         ("fence_apc", SWITCH | {"power-wait": "5s", "provides": "unfencing"}),
         ("fence_ipmilan", {"lanplus": "True", "privlvl": "OPERATOR"}),
         ("fence_sbd", {}),
+        ("crypt", LUKS | {"use_clevis": "true"}),
     ],
 )
 def test_what_real_clusters_have_is_no_misfit(agent, parameters):
