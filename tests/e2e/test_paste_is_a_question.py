@@ -1,5 +1,7 @@
 """The output of a tool or an agent is answered: by its most specific error, and with the way back."""
 
+import tarfile
+
 import pytest
 
 from pcmklog.analyze import analyze
@@ -116,6 +118,25 @@ def test_an_agent_of_another_release_is_the_cause_with_the_installed_versions(na
     incident = sample_report(SAMPLES / f"agents/{name}.tar.bz2")["postmortem"]["incidents"][0]
     assert cause in incident["title"]["text"]
     assert version in str([one["text"] for one in incident["cause"]])
+
+
+@pytest.mark.slow
+def test_an_agent_of_another_release_is_recognised_by_a_short_option(tmp_path):
+    with tarfile.open(SAMPLES / "agents/newer-than-pacemaker.tar.bz2") as tar:
+        files = {member.name: tar.extractfile(member).read() for member in tar if member.isfile()}
+    for name, data in files.items():
+        (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
+        (tmp_path / name).write_bytes(data.replace(b"unrecognized option '--promotion'", b"invalid option -- 'p'"))
+    summary = " ".join(summarize(analyze([tmp_path], jobs=1, page=False)).split())
+    assert "written for another release of Pacemaker" in summary
+    assert "unrecognized option" not in summary
+
+
+def test_a_label_that_the_agent_measures_without_iflabel_is_to_be_removed(tmp_path):
+    error = "ERROR: Interface label [enp0s31f6np0abc:] exceeds maximum character limit of 15"
+    result = "pacemaker-controld[6]: notice: Result of start operation for vip on n1: 6 (not configured)"
+    (path := tmp_path / "paste.txt").write_text(f"{AT}1 n1 aws-vpc-move-ip(vip)[9]: {error}\n{AT}2 n1 {result}\n")
+    assert "Remove the parameter iflabel of vip" in summarize(analyze([path], jobs=1, page=False))
 
 
 def test_a_link_is_no_suspect_for_a_monitor_that_did_not_wait(tmp_path):
