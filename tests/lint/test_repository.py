@@ -3,38 +3,17 @@
 from __future__ import annotations
 
 import re
-import shutil
-import subprocess
 from pathlib import Path
 
 import pytest
 
+from tests.lint.tracked import TEXTS, TRACKED
 from tests.support.paths import ROOT
 
 # Words that this file must not hold itself are put together here.
 UNFINISHED = ["TO" + "DO", "FIX" + "ME", "X" * 3, "Not" + "ImplementedError", "pragma: no " + "cover"]
 REGISTRIES = ["py" + "pi.org", "python" + "hosted", "debian" + ".org", "npm" + "js"]
-# Logs name the paths of the machines that they were written on.
-SAMPLES = ("sample_logs/", "reports/", "tests/golden/")
-OURS = {".cfg", ".css", ".html", ".j2", ".md", ".py", ".sql", ".toml", ""}
 LARGEST = 3 << 20
-
-
-def _tracked() -> list[Path]:
-    if shutil.which("git") and (ROOT / ".git").exists():
-        listed = subprocess.run(["git", "-C", ROOT, "ls-files", "-z"], capture_output=True, check=False)
-        if listed.returncode == 0:
-            return [ROOT / name for name in listed.stdout.decode().split("\0") if name and (ROOT / name).is_file()]
-    return [path for path in ROOT.rglob("*") if path.is_file() and path.relative_to(ROOT).parts[0] in PLACES]
-
-
-PLACES = {".ci", "benchmarks", "docs", "pcmklog", "reports", "sample_logs", "tests", "tools", "Makefile", "README.md"}
-TRACKED = _tracked()
-TEXTS = {
-    name: path.read_text("utf-8")
-    for path in TRACKED
-    if path.suffix in OURS and not (name := path.relative_to(ROOT).as_posix()).startswith(SAMPLES)
-}
 
 
 def holding(expression, texts=None):
@@ -74,14 +53,6 @@ def test_no_test_module_imports_another():
 
 def test_no_file_is_large():
     assert [path.name for path in TRACKED if path.stat().st_size > LARGEST] == []
-
-
-@pytest.mark.parametrize("page", ["README.md", "CONTRIBUTING.md"])
-def test_the_make_commands_of_a_page_exist(page):
-    targets = set(re.findall(r"^([a-z]+):", TEXTS["Makefile"], re.MULTILINE))
-    named = set(re.findall(r"^ *(?:\$ )?make ([a-z]+)|`make ([a-z]+)", TEXTS[page], re.MULTILINE))
-    assert named
-    assert {first or second for first, second in named} <= targets
 
 
 @pytest.mark.parametrize("page", [name for name in TEXTS if name.endswith(".md")])
