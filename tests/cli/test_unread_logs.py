@@ -82,6 +82,18 @@ def test_the_other_answers_begin_with_it(healthy):
     assert render_evidence(analyze.evidence(paths, summary=False)).startswith(SENTENCE)
 
 
+@pytest.mark.slow
+def test_a_comparison_begins_with_it(run, healthy):
+    assert SENTENCE in " ".join(run("compare", healthy, healthy).stdout.split())[:300]
+
+
+@pytest.mark.slow
+def test_a_fleet_archive_tries_the_bundle_again(run, healthy, tmp_path):
+    for _ in range(2):
+        done = run("fleet", "add", healthy, "--into", tmp_path / "fleet")
+        assert "File name too long" in done.stdout + done.stderr
+
+
 def test_a_redacted_copy_warns_of_it(run, healthy, tmp_path):
     done = run("redact", healthy, "--output", tmp_path / "copy.tar", "--quiet")
     assert (done.returncode, done.stderr) == (0, f"pcmklog: warning: {SENTENCE}\n")

@@ -306,3 +306,7 @@ def test_the_screen_names_a_fencing_before_what_led_to_it(read):
 
 def test_the_screen_says_that_a_service_which_refuses_its_monitor_may_serve_clients(read):
     assert "Impact   Clients may have been served" in read("pair9121", 4, view="text")
+
+
+def test_a_new_authkey_is_to_be_copied_while_the_cluster_is_stopped(read):
+    assert "stop the cluster on all nodes, copy the new key to each" in read("pair622", 17)

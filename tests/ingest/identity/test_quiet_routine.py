@@ -155,3 +155,11 @@ def test_a_clock_that_was_set_forward_in_a_quiet_hour_is_found_at_its_silence(lo
     assert count_events(thinned) < count_events(whole) / 2
     steps = "select node, logged, before_s, after_s from clock_step"
     assert thinned.rows(steps) == whole.rows(steps) != []
+
+
+@pytest.mark.slow
+def test_the_lines_that_became_no_events_can_still_be_read(run, tmp_path):
+    (tmp_path / "messages").write_text(write(sorted([(HOUR, LOST), *repeat(CHECK, 3 * DAY)])))
+    assert run("lines", tmp_path).stdout.count("Finished check") == 864
+    assert "864" in run("sql", tmp_path, "select count(*) from log where text like '%Finished check%'").stdout
+    assert "864" in run("sql", tmp_path, "select sum(lines) from log_shapes where text like '%Finished%'").stdout
