@@ -106,6 +106,22 @@ def test_the_report_keeps_the_step_after_a_chown_of_the_deleted_file(tmp_path):
     assert f"estore {FILE} on n2, including its owner and permissions, from a backup" in steps
 
 
+@pytest.mark.parametrize(("script", "place"), [("s/remote//", "n1 and n2"), ("s/remote/local/", "n2")])
+def test_an_edit_is_still_to_be_reverted_where_a_later_one_is_not_its_inverse(tmp_path, script, place):
+    path = "/etc/widgetd/a.conf"
+    lines = (
+        *operate(100, "start", "ok"),
+        *(ran(500, f"sed -i s/local/remote/ {path}", node) for node in ("n1", "n2")),
+        *operate(1000, "start", "error", f'widgetd[7]: unknown directive "remote" in {path}:3'),
+        ran(1100, f"sed -i {script} {path}", "n1"),
+        ran(1100, f"sed -i s/remote// {path}"),
+    )
+    assert (
+        f"the edit of {path} on {place}:"
+        in tell(tmp_path, *lines, resources=primitive("shop", "systemd:widgetd")).steps
+    )
+
+
 def lose_link(*commands, is_back=True):
     lines = [*start_corosync(10, "n1"), *start_corosync(10, "n2"), *(ran(1996, one) for one in commands)]
     for node, peer in (("n1", 2), ("n2", 1)):

@@ -10,6 +10,7 @@ from pcmklog.incidents.diagnosis.undo.guard import Undo, is_exact, make_undo
 from pcmklog.incidents.failures.reasons import extract_arguments
 from pcmklog.model import Finding
 from pcmklog.state.history.change import Change
+from pcmklog.state.history.repairs import restores
 from pcmklog.state.history.witnesses import list_twins
 from pcmklog.state.host.actions.activities import read_effects
 from pcmklog.state.host.commands.substitutions import PLAIN, Substitution, parse_substitution
@@ -26,7 +27,7 @@ def advise_revert(
 ) -> Iterator[Remedy]:
     """Yield how to take an edit back on all nodes that have it; without its old text, a known reason says more."""
     same = [effect for effect in read_effects(store) if (effect.kind, effect.target) == (edit.kind, edit.target)]
-    last = {effect.node: effect for effect in same if not effect.is_comment}
+    last = {effect.node: effect for effect in same if not (effect.is_comment or _only_deletes(effect, edit))}
     nodes = [node for node, effect in last.items() if node and effect.activity.subject == edit.activity.subject]
     if edit.activity.kind == "file":
         nodes = sorted({one.node for one in (edit, *list_twins(store, edit)) if one.node})
@@ -38,6 +39,11 @@ def advise_revert(
     undo = invert_edit(text, [_read_copy(store, node, edit.target) for node in nodes], number)
     values = {"path": edit.target, "files": edit.target, "old": text.old, "new": text.new, "word": text.new}
     yield make_undo(undo, finding, values | {"place": listing(nodes) or edit.node or "the node"})
+
+
+def _only_deletes(other: Change, edit: Change) -> bool:
+    """Return whether another command deletes a text, and does not thereby revert an edit."""
+    return not other.new and other.activity.subject != edit.activity.subject and not restores(other, edit)
 
 
 def get_command(edit: Change) -> str:
