@@ -1,11 +1,13 @@
 """A command shows an intent: "gone" and "undo this" need its effect, or an exact inverse on each node."""
 
 from dataclasses import replace
+from math import inf
 
 import pytest
 
 from pcmklog.incidents.diagnosis.judge import judge_changes
 from pcmklog.incidents.failures.harm import Success
+from pcmklog.state.history import repairs
 from tests.incidents.diagnosis.scenes import form_ring, operate, ran, start_corosync, tell, write_corosync_conf
 from tests.incidents.diagnosis.trials import LOST_LINK, fail, judge, make_history, run
 from tests.rules.checks.cibs import primitive
@@ -42,6 +44,34 @@ def test_a_later_command_is_a_repair_if_it_is_the_inverse_or_the_service_then_wo
     assert judge_repair(fail(error, Success(1200, "n2")), *acts) == "gone"
 
 
+@pytest.mark.parametrize(
+    ("commands", "state"),
+    [
+        (("sed -i s/local/remote/ {}", "sed -i s/remote/local/ {}"), "gone"),
+        (("sed -i s/local/remote/ {}", "sed -i s/remote// {}"), "tried"),
+        (("sed -i s/local/remote/ {}", "sed -i /remote/d {}"), "tried"),
+        (("sed -i s/local/remote/ {}", "rm {}"), "tried"),
+        (("sed -i s/local/local,remote/ {}", "sed -i s/,remote// {}"), "gone"),
+        (("sed -i s/local/local,remote/ {}", "sed -i /,remote/d {}"), "tried"),
+        (("echo bind remote >> {}", "sed -i /remote/d {}"), "gone"),
+        (("echo bind remote >> {}", "sed -i s/remote// {}"), "tried"),
+        (("echo bind remote >> {}", "rm {}"), "tried"),
+        (("cat /tmp/a | tee -a {}", "rm {}"), "tried"),
+        (("vi {}", "rm {}"), "tried"),
+        (("echo bind remote > {}", "sed -i /remote/d {}"), "tried"),
+        (("echo bind remote > {}", "rm {}"), "gone"),
+        (("cp /tmp/a {}", "rm {}"), "gone"),
+        (("cp /tmp/a {}", "rm -r /etc/shop/conf.d/site"), "tried"),
+        (("cp {} /tmp/old", "cp /tmp/a {}", "rm {}"), "tried"),
+        (("cp /tmp/a {}", "rm {}", "cp /tmp/a {}", "rm {}"), "gone"),
+    ],
+)
+def test_a_removal_reverts_only_what_the_change_added(commands, state):
+    acts = [run(at, command.format("/etc/shop/conf.d/site/a.conf")) for at, command in enumerate(commands, 500)]
+    history, change = make_history(*acts), acts[-2][0]
+    assert repairs.judge_repair(change, history.find_end(change), history, lambda *_: inf).state == state
+
+
 def test_it_has_to_be_repaired_on_each_node():
     acts = [run(500, f"rm {FILE}", node) for node in ("n2", "n1")] + [run(1100, f"touch {FILE}", "n1")]
     assert judge_repair(fail(MISSING, Success(1200, "n2")), *acts, run(1100, f"cp /backup/a.db {FILE}")) != "gone"
@@ -74,6 +104,22 @@ def test_the_report_keeps_the_step_after_a_chown_of_the_deleted_file(tmp_path):
     assert "The cause is gone" not in steps
     assert f'"chown shop: {FILE}" was run on n2 at 10:18:20, but' in steps
     assert f"estore {FILE} on n2, including its owner and permissions, from a backup" in steps
+
+
+@pytest.mark.parametrize(("script", "place"), [("s/remote//", "n1 and n2"), ("s/remote/local/", "n2")])
+def test_an_edit_is_still_to_be_reverted_where_a_later_one_is_not_its_inverse(tmp_path, script, place):
+    path = "/etc/widgetd/a.conf"
+    lines = (
+        *operate(100, "start", "ok"),
+        *(ran(500, f"sed -i s/local/remote/ {path}", node) for node in ("n1", "n2")),
+        *operate(1000, "start", "error", f'widgetd[7]: unknown directive "remote" in {path}:3'),
+        ran(1100, f"sed -i {script} {path}", "n1"),
+        ran(1100, f"sed -i s/remote// {path}"),
+    )
+    assert (
+        f"the edit of {path} on {place}:"
+        in tell(tmp_path, *lines, resources=primitive("shop", "systemd:widgetd")).steps
+    )
 
 
 def lose_link(*commands, is_back=True):

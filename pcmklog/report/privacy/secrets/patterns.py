@@ -59,16 +59,17 @@ MEANS_NOTHING = frozenset(
     ("(null)", "(none)", "(unset)", "%s", "true", "false", "yes", "no", "on", "off", "none", "null")
 )
 LEVELS = frozenset(("emerg", "alert", "crit", "err", "error", "warning", "notice", "info", "debug"))
-# What stands behind "password:" or "password is" in sentences, and in nsswitch.conf.
+# What stands behind "password:" or "password is" in sentences, also in ours, and in nsswitch.conf.
 PROSE = frozenset(
     ("a", "an", "and", "any", "are", "as", "at", "authentication", "bad", "be", "by", "can", "cannot", "check",
-     "compat", "correct", "database", "db", "denied", "different", "do", "does", "either", "empty", "enter",
-     "equal", "error", "expired", "expires", "expiry", "failed", "failure", "file", "files", "for", "from", "has",
-     "have", "hidden", "if", "in", "incorrect", "info", "internal", "invalid", "is", "it", "ldap", "long", "lost",
-     "may", "mismatch", "missing", "must", "needed", "never", "new", "nis", "not", "now", "of", "ok", "old", "or",
-     "prompt", "provided", "required", "reset", "root", "same", "set", "should", "sss", "success", "systemd",
-     "text", "that", "the", "this", "to", "too", "unchanged", "unknown", "user", "using", "valid", "vote", "was",
-     "were", "will", "winbind", "with", "wrong", "you", "your")
+     "compat", "correct", "database", "db", "denied", "different", "do", "does", "either", "empty", "enter", "equal",
+     "error", "expired", "expires", "expiry", "failed", "failure", "file", "files", "for", "from", "has", "have",
+     "hidden", "if", "in", "incorrect", "info", "internal", "invalid", "is", "it", "its", "ldap", "long", "lost",
+     "may", "mismatch", "missing", "misspelt", "must", "needed", "never", "new", "nis", "not", "now", "of", "ok",
+     "old", "or", "other", "outside", "overdue", "prompt", "provided", "rejected", "required", "reset", "root",
+     "same", "set", "should", "sss", "still", "success", "systemd", "text", "that", "the", "their", "this", "to",
+     "too", "unchanged", "unknown", "user", "using", "valid", "vote", "was", "were", "will", "winbind", "with",
+     "without", "wrong", "you", "your")
 )  # fmt: skip
 PLAIN_ARGUMENT = re.compile(
     r"\d{1,6}[/|](?:token:)?|[\d:.]{1,9}(?:ms|s)?|/.*|0x[0-9a-f]+|\d+:\d+:\d+:[\da-f-]+", re.IGNORECASE
@@ -222,8 +223,8 @@ CLOSED = r"""(?:\[(?!\d+\])[\w.-]{1,60}\])?(?:\\*["'`]{1,2}|&quot;)?\]?[ \t\xa0]
 UNLESS_EMPTY = r"(?>(?:[ \t]+(?!\w[\w.-]*=))?)"  # else the next parameter follows, which stays
 GOES_ON = r"\s(?:is|was|has|had|did|does|from|for|to|in|on|at|and|could|can|will|received|left|joined|failed)\s"
 """Behind the first word of a sentence."""
-SENTENCE = r"(?-i:[A-Z][a-z]+ [a-z]+(?![\w=:]))"
-"""How an error message begins."""
+SENTENCE = r"(?-i:[A-Z][a-z]+ [a-z]+(?![\w=:])|local value ')"
+"""How an error message begins, or that of the attribute manager about two values."""
 OPTION = r"""(?>["'],\s*|["']\s+|\s+|=)"""
 FOLLOWS = r"""(?>["'],\s*|["']\s+|\s*)"""
 USER = r"""(?:-[ulUL]|--(?:user(?:name)?|login))(?:[ =]|["'],?\s*)"""
@@ -330,7 +331,6 @@ WAYS = (
     # Commands of Redis, as they are typed and as its MONITOR shows them.
     make_secret_pattern("auth", r"(?<![\w-])(?-i:AUTH) (?:\w+ )?", VALUE + r"(?=\s*$)", is_unlike_password),
     make_secret_pattern('"auth-pass"', r'"auth-pass" ', QUOTED + "(?P<bare>)"),
-    make_secret_pattern("setuser", r"""\bsetuser\b[^\n>]{1,300}[\s"']>(?![\s>])"""),
     # What is told in sentences, and in files without a sign between.
     make_secret_pattern(
         "<name>", rf"\bset\s+(?:[\w.-]+\s+)?[\w.-]*{NAMES}[\w-]*\s+(?>(?:\d{{1,2}}\s+)?)(?!-)", exempt=is_prose_word
@@ -373,8 +373,8 @@ WAYS = (
         exempt=is_unlike_password,
     )._replace(hints=("login ", "logon ", "credential")),
     make_secret_pattern(
-        "auth_pass auth-pass <name> requirepass masterauth pw",
-        r"\b(?:auth_pass|auth-pass\s+\S+|shared-secret|requirepass|masterauth|bindpw|bindpassword|insecure-password"
+        "auth_pass auth-pass <name> requirepass masterauth primaryauth pw",
+        r"\b(?:auth_pass|auth-pass\s+\S+|shared-secret|requirepass|(?:master|primary)auth|bindpw|bindpassword|insecure-password"
         r"|rootpw(?>(?:\s+--\w+)*)|pre-shared-key|(?:login|user)\s+\S+\s+password(?>(?:\s+\d{1,2}(?=\s))?))\s+",
     ),
     make_secret_pattern(
@@ -401,7 +401,6 @@ WAYS = (
     ),
     make_secret_pattern("authentication", r"^[ \t]*(?:vrrp\s+\d+\s+)?authentication\s+text\s+"),
     make_secret_pattern("=s:", r"\bkey\d?=s:"),
-    make_secret_pattern("~* allkeys", r"\buser\s+\S+\s+on\s+>"),
     make_secret_pattern("iscsi:", r"\biscsi:[^\s:@]+:", NO_QUOTES + r"(?P<bare>[^\s@]+)(?=@)"),
     make_secret_pattern("secret,", r"\bsecret,\S{0,200}\bdata="),
     make_secret_pattern("securestring", r"\bconvertto-securestring\s+(?>(?:-string\s+)?)"),
