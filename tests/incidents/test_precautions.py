@@ -70,6 +70,13 @@ def test_a_recorded_takeover_by_hand_is_told_and_maintenance_ends_last():
     assert "Is the server running" not in screen  # that was before the replication worked
 
 
+def test_either_copy_of_postgresql_gets_what_its_agent_needs_to_keep_it_promoted(report_of):
+    screen = tell(report_of(add(NOT_PROMOTED, PROMOTION), PGSQL))
+    score, status = "--node node2 --name master-db --update 1000", "--node node1 --name db-data-status --update LATEST"
+    assert_in_order(screen, "To keep that of node2", score, "To keep that of node1", status, "end the maintenance")
+    assert "swap" not in screen  # nothing can be rebuilt from a server that is down
+
+
 def test_the_backup_needs_no_cib(tmp_path):
     (tmp_path / "messages").write_text(add(read_sample("RSC819/bad")[0], finish("10:10:06", "node1", "start", "error")))
     assert_in_order(tell(analyze([tmp_path], page=False)), "may differ", "Back up the data of db", "--cleanup")

@@ -125,7 +125,7 @@ def test_nothing_is_asked_for_a_former_primary_that_runs_again(report_of):
 
 def test_without_a_takeover_the_last_primary_can_be_brought_back(report_of):
     report = report_of(add(NOT_PROMOTED, IN_SYNC, DISCONNECTED), PGSQL)
-    assert "To keep that of node1, remove /var/lib/pgsql/tmp/PGSQL.lock on node1" in tell(report)
+    assert "Remove /var/lib/pgsql/tmp/PGSQL.lock on node1" in tell(report)
     assert "node2 has been behind since about 10:05:00" in tell(report)
 
 

@@ -21,7 +21,7 @@ from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.advice.environment import Environment
 from pcmklog.rules.advice.guard import LOSES_DATA
 from pcmklog.rules.advice.next_step import join_steps, list_safe_steps
-from pcmklog.rules.advice.precautions import Safeguards, write_safeguards
+from pcmklog.rules.advice.precautions import Cluster, Safeguards, write_safeguards
 from pcmklog.rules.advice.render import render_steps
 from pcmklog.rules.advice.table import Stage, find_stage
 
@@ -55,7 +55,8 @@ class FinalState:
     @cached_property
     def safeguards(self) -> Safeguards:
         """The steps around risky ones; none where no copies may differ."""
-        return write_safeguards(self) if self.differing else Safeguards()
+        cluster = Cluster(self.environment, self.differing, self.nodes, self.is_running, self.is_in_maintenance)
+        return write_safeguards(cluster) if self.differing else Safeguards()
 
 
 class Action(NamedTuple):

@@ -16,7 +16,6 @@ from pcmklog.rules.advice.render import lay_out_template, render_steps
 from pcmklog.words import clock, listing
 
 if TYPE_CHECKING:
-    from pcmklog.rules.advice.gate import FinalState
     from pcmklog.state.replication.copies import Copy, CopySet
 
 
@@ -28,7 +27,17 @@ class Safeguards(NamedTuple):
     release: Sequence[AdviceStep] = ()
 
 
-def write_safeguards(state: FinalState) -> Safeguards:
+class Cluster(NamedTuple):
+    """What the safeguards depend on; the fields are those of the gate's `FinalState`."""
+
+    environment: Environment
+    differing: Sequence[CopySet]
+    nodes: Mapping[str, str]
+    is_running: bool
+    is_in_maintenance: bool
+
+
+def write_safeguards(state: Cluster) -> Safeguards:
     """Return the steps that hold the cluster, show the roles and back up each copy, and those that end this."""
     writers = [_Writer(copies, state.environment) for copies in state.differing]
     precautions = [*_write_hold(state)]
@@ -50,7 +59,7 @@ def _render(template: str, environment: Environment, values: Mapping[str, str]) 
     return list_safe_steps(render_steps(f"1. {template}", untried, values.get, lambda: [DATA_GUARD]))
 
 
-def _write_hold(state: FinalState) -> list[AdviceStep]:
+def _write_hold(state: Cluster) -> list[AdviceStep]:
     """Return the step that keeps the cluster from acting; each side of a partition has a CIB of its own."""
     words, away = _load_words()["hold"], {*state.nodes.values()} - {"member"}
     text = words["running"].format(place="each node where the cluster runs" if away else "any")
@@ -94,17 +103,22 @@ class _Writer:
         others = [copy.node for copy in self.copies.copies if copy != rivals[0]]
         if writers:
             kept, given_up = writers[0].node, listing(copy.node for copy in rivals)
-            swap = "" if rivals[1:] else self.words["swap"]
-            yield from self._keep(kept, self.steps["former_primary"], swap, node=given_up, primary=kept)
+            can_swap = not rivals[1:] and rivals[0] in writers
+            adopt = self.steps["adopt"] if can_swap or writers[0].standing != "primary" else ""
+            swap = self.words["swap"] if can_swap else ""
+            yield from self._keep(kept, self.steps["former_primary"], adopt, swap, node=given_up, primary=kept)
+            if not (can_swap or rivals[1:]):
+                yield from self._keep(given_up, self.steps["last_primary"], node=given_up, secondary=kept)
         elif rivals[1:] or len(others) != 1:
             yield from self._render(self.words["open"])
         else:
             last, other = rivals[0].node, others[0]
             yield from self._keep(last, self.steps["last_primary"], node=last, secondary=other)
-            yield from self._keep(other, self.steps["promote"], self.steps["former_primary"], node=last, primary=other)
+            takeover = (self.steps[name] for name in ("promote", "former_primary", "adopt"))
+            yield from self._keep(other, *takeover, node=last, primary=other)
 
     def _keep(self, kept: str, *templates: str, **values: str) -> list[AdviceStep]:
-        text = lay_out_template("1. " + continue_sentence(self.words["keep"], "\n".join(templates)))
+        text = lay_out_template("1. " + continue_sentence(self.words["keep"], "\n".join(filter(None, templates))))
         return self._render(text.removeprefix("1. "), kept=kept, **values)
 
 

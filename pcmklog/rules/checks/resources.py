@@ -93,7 +93,6 @@ def _report_fail_count(cib: Cib, reason: Reason, last: int) -> Trap:
     return Trap(
         f"{lead}{reason.text}.{since}{until}{'.' if last else ''}",
         values={"resource": resource.id, "node": reason.node or ""},
-        cause="copy" if resource.is_promotable and "former_primary" in resource.software.replication else "",
         is_remark=resource.is_fence_device or bool(timeout and cib.now is None),
     )
 

@@ -94,7 +94,7 @@ def _check_replication(table: Section) -> None:
     table.get("caveat", "")
     table.get("reporter", "")
     table.flag("stops_to_demote")
-    for key in ("check", "roles", "backup", "former_primary", "last_primary", "promote"):
+    for key in ("check", "roles", "backup", "former_primary", "last_primary", "promote", "adopt"):
         _check_step(table, table.get(key, ""))
     for sign in table.entries("sign"):
         sign.require("shows")

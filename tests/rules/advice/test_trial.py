@@ -126,7 +126,13 @@ def test_each_command_that_writes_the_configuration_says_what_it_changes():
     spellings = {name: command.default for name, command in load_commands().items()}
     silent = {name for name, entry in spellings.items() if writes.search(str(entry.run)) and not entry.edits}
     stop_on_purpose = {"disable-resource", "start-standby"}
-    outside_the_model = {"delete-transient-attribute", "remove-node-id", "replace-configuration"}
+    outside_the_model = {
+        "mark-postgresql-latest",
+        "set-postgresql-score",
+        "delete-transient-attribute",
+        "remove-node-id",
+        "replace-configuration",
+    }
     assert silent == stop_on_purpose | outside_the_model
 
 

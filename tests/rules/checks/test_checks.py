@@ -152,7 +152,7 @@ def test_a_start_delay_that_only_some_machines_need_is_a_remark(tmp_path, delay,
     assert f"Remark: sbd-start-delay\n  - {remark['text']}" in render_text(answer, 200)
 
 
-def test_a_database_is_counted_by_its_roles_and_its_barred_copy_is_not_cleaned_up(tmp_path):
+def test_a_database_is_counted_by_its_roles_and_its_barred_copy_is_backed_up_first(tmp_path):
     clone = pairs("meta_attributes", "db-clone", {"promotable": "true"}) + primitive("db", "ocf:heartbeat:redis")
     promoted = (
         '<lrm><lrm_resources><lrm_resource id="db" class="ocf" provider="heartbeat" type="redis"><lrm_rsc_op '
@@ -167,5 +167,5 @@ def test_a_database_is_counted_by_its_roles_and_its_barred_copy_is_not_cleaned_u
     answer = check(write(tmp_path, {"cib.xml": cib(f'<clone id="db-clone">{clone}</clone>', status=status)}))
     assert answer["clusters"][0]["roles"] == [{"resource": "db", "running_on": ["a"], "promoted_on": ["a"]}]
     (trap,) = by_status(answer, "failed")["fail-counts"]["traps"]
-    assert "Back it up" in trap["advice"]
-    assert "cleanup" not in trap["advice"]
+    assert "cleanup" in trap["advice"]
+    assert answer["clusters"][0]["precautions"][-1].startswith("Back up each copy.")
