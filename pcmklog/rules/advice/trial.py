@@ -51,7 +51,11 @@ class Model:
         new = [(key[0], trap) for key, trap in list_defects(changed).items() if key not in self._defects]
         completions = self._words["completion"]
         failures = (trap.text for check, trap in new if check not in completions)
-        additions = (completions[check].format_map(trap.values) for check, trap in new if check in completions)
+        additions = (
+            completions.get(trap.cause, completions[check]).format_map(trap.values)
+            for check, trap in new
+            if check in completions
+        )
         restarts = any(check == "fence-race" for check, _ in new) and uses_unfencing(changed.cib)
         return Forecast(next(failures, ""), (*islice(additions, MAX_NAMED), *[MAY_UNFENCE] * restarts))
 

@@ -10,5 +10,6 @@ missed_orders.py, start_programs.py, drop_ins.py   for lucky_orders.py: past fau
 parameters.py parameters that do not fit what their agent declares
 storage.py    storage that a boot may bring too late, or that a stop may not release
 run.py        runs them
+colocations.py, regressions.py   what follows from colocations; what would fail after an advised change
 failover.py   what would have no place left if a node failed
 """

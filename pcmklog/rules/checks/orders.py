@@ -8,6 +8,7 @@ from pathlib import PurePosixPath
 from typing import NamedTuple
 
 from pcmklog.parsers.cib.model import Cib, Resource
+from pcmklog.rules.checks.colocations import choose_promotion_order
 from pcmklog.rules.checks.setup import Setup, Trap, Traps
 from pcmklog.state.placement.needs import (
     collect_reachable,
@@ -81,8 +82,11 @@ def _report_need(setup: Setup, need: Need, first: str) -> Trap:
         f"{resource.id} is colocated with {first} and names its {need.thing} in {need.parameter}, "
         "but no order or group starts it afterwards."
     )
+    order = choose_promotion_order(setup.cib, resource.id, first)
+    if order == "order-address-of-primary":
+        text = f"{first} follows the promoted instance of {resource.id}, but no order starts it after the promotion."
     values = {"resource": _name_in_constraint(setup.cib, resource.id), "first": _name_in_constraint(setup.cib, first)}
-    return Trap(text, setup.locate(*ids), ids, values, is_remark=is_remark)
+    return Trap(text, setup.locate(*ids), ids, values, cause=order or "", is_remark=is_remark)
 
 
 def _name_in_constraint(cib: Cib, name: str) -> str:

@@ -12,6 +12,7 @@ from pcmklog.rules.advice.render import PLACEHOLDER, render_steps
 from pcmklog.rules.advice.table import load_commands
 from tests.rules.checks.bundles import corosync, write
 from tests.rules.checks.cibs import ban, cib, history, online, primitive
+from tests.support.promotable import FOLLOWERS, colocate, make_cib
 
 IPMI = primitive("ipmi", "stonith:fence_ipmilan", {"pcmk_host_list": "a b c"})
 SCSI = primitive("scsi", "stonith:fence_scsi", {"pcmk_host_list": "a b"}, {"provides": "unfencing"})
@@ -152,3 +153,41 @@ def test_an_edit_copes_with_a_rule_that_refers_to_itself_and_with_the_new_names_
 
 def test_clearing_the_move_of_a_running_service_has_a_caution(advise):
     assert "Caution: this lets the cluster move the service" in advise("@clear-moves resource=db").text
+
+
+PROMOTE_THEN_FS = '<rsc_order id="o" first="db-clone" first-action="promote" then="fs" then-action="start"/>'
+FS_THEN_PROMOTE = '<rsc_order id="o" first="fs" then="db-clone" then-action="promote"/>'
+CYCLE = '<rsc_order id="o" first="fs" then="web-clone"/><rsc_order id="p" first="web-clone" then="fs"/>'
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("constraints", "reference", "failure"),
+    [
+        (FOLLOWERS, "@order-start first=vip resource=db-clone", "db and vip wait for each other"),
+        (FOLLOWERS, "@order-start first=app resource=db-clone", "app and db wait for each other"),
+        (FOLLOWERS + CYCLE, "@order-start first=vip resource=db-clone", "db and vip wait for each other"),
+        (PROMOTE_THEN_FS, "@order-start first=fs resource=db-clone", "db and fs wait for each other"),
+        (FS_THEN_PROMOTE, "@order-start first=db-clone resource=fs", ""),
+        (FOLLOWERS, "@order-start first=fs resource=db-clone", ""),
+        ("", "@order-resources first=fs resource=web-clone", "web runs on one node only"),
+        ("", "@set-meta-attribute resource=web-clone name=clone-max value=1", "web runs on one node only"),
+        (colocate("db-clone", "fs"), "@colocate-resources first=db-clone resource=web-clone", "web runs on one node"),
+        (ban("db-clone", "a"), "@colocate-resources first=db-clone resource=web-clone", "web runs on one node"),
+        (ban("web-clone", "a") + ban("web-clone", "b"), "@clear-ban resource=web-clone node=a", ""),
+        ("", "@colocate-resources first=db-clone resource=web-clone", ""),
+        ("", "@colocate-resources first=web-clone resource=fs", ""),
+    ],
+    ids=lambda value: value[:30],
+)
+def test_no_change_lets_a_clone_wait_for_itself_or_run_on_one_node(tmp_path, constraints, reference, failure):
+    step = load_cluster(tmp_path, make_cib(constraints))(reference)
+    assert failure in step.text
+    assert bool(step.commands) != bool(failure)
+
+
+@pytest.mark.slow
+def test_a_resource_gets_no_second_primary_that_may_run_on_another_node(tmp_path):
+    advise = load_cluster(tmp_path, make_cib())
+    assert "with both fs and vip" in advise("@order-resources first=fs resource=app").text
+    assert advise("@colocate-resources first=web-clone resource=app").commands

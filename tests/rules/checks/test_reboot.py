@@ -11,6 +11,7 @@ from pcmklog.rules.checks.setup import MissedOrder, Setup
 from pcmklog.state.host.boots.units import UnitChange
 from tests.rules.checks.bundles import corosync, list_traps
 from tests.rules.checks.cibs import cib, primitive
+from tests.support import promotable
 from tests.support.logs import bundle, loaded
 from tests.support.paths import ROOT
 
@@ -208,6 +209,30 @@ def test_the_order_that_is_advised_names_the_clone_and_a_group_needs_none(tmp_pa
     answer = check([bundle(tmp_path, {"cib.xml": cib(resources, colocate("app", "all"))})])
     (trap,) = next(one for one in answer["clusters"][0]["checks"] if one["name"] == "colocation-order")["traps"]
     assert 'first="all" then="app"' in trap["advice"]
+
+
+@pytest.mark.parametrize(
+    ("named", "constraints", "advised"),
+    [
+        (
+            "192.0.2.9",
+            promotable.FOLLOWERS,
+            'first-action="promote" then="vip" then-action="start" symmetrical="false"',
+        ),
+        ("192.0.2.9", promotable.FOLLOWERS, 'first-action="demote" then="vip" then-action="stop" symmetrical="false"'),
+        (
+            "/srv/data",
+            promotable.colocate("db-clone", "fs", 'rsc-role="Promoted"'),
+            'first="fs" first-action="start" then="db-clone" then-action="promote"',
+        ),
+    ],
+    ids=["start of the address", "stop of the address", "promotion"],
+)
+def test_the_order_for_a_promotable_clone_is_about_its_promotion(tmp_path, named, constraints, advised):
+    answer = check([bundle(tmp_path, {"cib.xml": promotable.make_cib(constraints, {"uses": named})})])
+    result = next(result for result in answer["clusters"][0]["checks"] if result["name"] == "colocation-order")
+    (trap,) = result["traps"] + result["remarks"]
+    assert advised in trap["advice"]
 
 
 def steps(**times):
