@@ -15,6 +15,7 @@ from pcmklog.incidents.diagnosis.failure import Failure
 from pcmklog.incidents.diagnosis.rulings import POSSIBLE, PROVEN, Suspect
 from pcmklog.incidents.diagnosis.suspects.owners.providers import name_in_constraint
 from pcmklog.model import Line
+from pcmklog.rules.checks.colocations import choose_promotion_order
 from pcmklog.state.history.change import is_within
 from pcmklog.state.placement.history import find_input
 from pcmklog.state.placement.needs import is_ordered_after, list_provided
@@ -77,7 +78,8 @@ def list_early_stops(failure: Failure) -> Iterator[Suspect]:
         **cite("inferred", Line(used.source, tie.line) if used else None, None, finding.node),
     )
     values = {"first": name_in_constraint(cib, name), "then": name_in_constraint(cib, tie.user)}
-    fix = make_remedy(STOP_REMEDIES[tie.gap], finding, values | {"constraint": tie.constraint})
+    order = choose_promotion_order(cib, tie.user, name) if tie.gap == "missing" else None
+    fix = make_remedy(order or STOP_REMEDIES[tie.gap], finding, values | {"constraint": tie.constraint})
     test = replace(fix, about=f"order of {name}", failure=None)  # a guess replaces no other step
     yield Suspect(PROVEN if is_used else POSSIBLE, [claim], fix=[fix], test=[test])
 

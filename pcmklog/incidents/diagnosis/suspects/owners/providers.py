@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import replace
 from math import inf
 from typing import TYPE_CHECKING, NamedTuple
 
@@ -14,6 +15,7 @@ from pcmklog.incidents.diagnosis.questions import SLACK_S, Case
 from pcmklog.incidents.diagnosis.rulings import POSSIBLE, PROVEN, Suspect
 from pcmklog.incidents.failures.errors import Error
 from pcmklog.incidents.failures.reasons import Thing
+from pcmklog.rules.checks.colocations import choose_promotion_order, follows_promotion
 from pcmklog.state.placement.needs import are_colocated, is_ordered_after, list_provided
 from pcmklog.state.resources.tables import Run, list_runs
 
@@ -84,6 +86,9 @@ def find_provider(case: Case, error: Error) -> Suspect | None:
             continue
         if state is None or (state != "elsewhere" and is_ordered_after(cib, error.resource, provider.resource)):
             continue
+        is_of_primary = follows_promotion(cib, provider.resource, error.resource)  # a replica has to do without it
+        if is_of_primary and is_ordered_after(cib, provider.resource, error.resource):
+            continue
         usable = (run for run in runs if is_remote or run.node == node)
         is_doubtful = any(run.covers(error.at - SETTLED_S) and run.covers(at) for run in usable)
         proof = next((run.since_event or run.until_event for run in runs if (run.until or inf) >= subject.since), None)
@@ -96,6 +101,8 @@ def find_provider(case: Case, error: Error) -> Suspect | None:
             **cite("inferred", proof, None, node),
         )
         remedy = _choose_order(cib, error, provider.resource, is_remote=is_remote)
+        if is_of_primary:
+            return Suspect(POSSIBLE, [claim], test=[replace(remedy, about=f"order of {error.resource}", failure=None)])
         return Suspect(POSSIBLE if is_doubtful else PROVEN, [claim], [remedy])
     return None
 
@@ -108,7 +115,8 @@ def _choose_order(cib: Cib, error: Error, provider: str, *, is_remote: bool) -> 
     if is_ordered_after(cib, provider, error.resource):
         return make_remedy("reverse-order", finding, {"first": provider})
     first, then = (name_in_constraint(cib, name) for name in (provider, error.resource))
-    return make_remedy("order-start" if is_remote else "order-resources", finding, {"first": first, "then": then})
+    order = choose_promotion_order(cib, error.resource, provider) or ("order-start" if is_remote else "order-resources")
+    return make_remedy(order, finding, {"first": first, "then": then})
 
 
 def name_in_constraint(cib: Cib, name: str) -> str:
