@@ -52,6 +52,10 @@ WORDS = {
 }
 GONE = ("offline", "pending")
 START = "1. Start the cluster on <node>, unless it is to stay out:\n   @start-cluster"
+START_IF_MEANT = """\
+1. [reads] Check whether somebody stopped the cluster on purpose.
+2. If the cluster is not running there, start it:
+   @start-cluster"""
 END_MAINTENANCE = """\
 1. [interrupts] If the work is finished, end the maintenance mode; the cluster then checks all services, and
    restarts those that are down:
@@ -106,7 +110,7 @@ def member_not_active(store: Store) -> Iterator[Finding]:
             what = "The whole cluster was in maintenance mode" if whole else f"The cluster was not running{where}"
             if not whole and is_excerpt(store) and any(row.role == "log" for row in store.table("source")):
                 what = f"{what}, or could not be reached"  # its daemons log, and may refuse the connection
-            found = _finding(None if whole else fact.host, what, fact)
+            found = _finding(None, what, fact) if whole else _report_not_running(what, fact)
             yield replace(found, severity="error") if unexplained and not whole else found
         elif (
             fact.subject == "unit"
@@ -118,7 +122,7 @@ def member_not_active(store: Store) -> Iterator[Finding]:
         ):
             told.add((fact.host or "", fact.name))
             where = f" on {fact.host}" if fact.host else ""
-            found = _finding(fact.host, f"{fact.name} was not running{where}", fact)
+            found = _report_not_running(f"{fact.name} was not running{where}", fact)
             yield found if fact.host else replace(found, severity="warning")
 
 
@@ -151,6 +155,10 @@ def _report_left_out(one: LeftOut) -> Finding:
     return Finding(
         one.node, title, at=one.since, evidence=(one.event,), severity="warning", advice=advice, variant="left-out"
     )
+
+
+def _report_not_running(what: str, fact: Stated) -> Finding:
+    return replace(_finding(fact.host, what, fact), advice=START_IF_MEANT)
 
 
 def _finding(node: str | None, what: str, fact: Stated) -> Finding:
