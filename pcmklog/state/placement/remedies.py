@@ -4,17 +4,23 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable
+from functools import lru_cache
 
+from pcmklog.parsers.cib.edits import apply_edits
 from pcmklog.parsers.cib.model import Cib, Location, Values
-from pcmklog.parsers.cib.values import parse_bool
+from pcmklog.parsers.cib.values import PROMOTED, parse_bool
 from pcmklog.state.attributes.setters import is_agent_attribute, is_agent_standby, is_measured
 from pcmklog.state.placement.explain import explain
 from pcmklog.state.placement.handlers import is_drbd_fence
 from pcmklog.state.placement.membership import read_node_state
+from pcmklog.state.placement.needs import is_ordered_after
 from pcmklog.state.placement.reasons import Reason
+from pcmklog.words import listing
 
 SAFE_NAME = re.compile(r"#?\w[\w.:-]*", re.ASCII)
 MAX_PEERS = 2
+MAX_NAMED = 4
+UNMANAGING = ("is-managed", "maintenance", "maintenance-mode")
 AGENT_ATTRIBUTE = (
     "[reads] Do not change the rule or its attribute, which seems to be an agent's. Read in the agent's log why it has "
     "this value"
@@ -98,7 +104,8 @@ def _lift_setting(reason: Reason, cib: Cib) -> str:
     name = pair.get("name") if pair else ""
     sentence, value = "If this setting is no longer intended, change it", LIFTING_VALUES.get(name, "")
     value = str(len(cib.nodes)) if name == "clone-max" else value
-    sentence = (_warn_of_fencing(reason, cib) if reason.kind == "unmanaged" else "") + sentence
+    if reason.kind == "unmanaged":
+        sentence = _warn_of_fencing(reason, cib) + _warn_of_stops(reason, cib) + sentence
     if not name:
         return _write_step("[changes] Raise the number of replicas of the bundle", "")
     if reason.subject == "crm_config":
@@ -124,26 +131,62 @@ def _warn_of_fencing(reason: Reason, cib: Cib) -> str:
     )
 
 
+def _warn_of_stops(reason: Reason, cib: Cib) -> str:
+    """Return a warning if resources keep their role only because they are unmanaged."""
+    units = cib.units(reason.subject) or cib.resources
+    stopped = [name for name in _list_stopped_if_managed(cib) if name in units]
+    if not stopped:
+        return ""
+    names = [*filter(SAFE_NAME.fullmatch, stopped)][:MAX_NAMED]
+    if len(names) < len(stopped):
+        names.append("other resources")
+    return f"After this step the cluster stops or demotes {listing(names)}, because no node is allowed. "
+
+
+@lru_cache(1)
+def _list_stopped_if_managed(cib: Cib) -> tuple[str, ...]:
+    settings = (element.id for element in cib.elements.values() if element.get("name") in UNMANAGING)
+    placement = explain(apply_edits(cib, [("delete", *settings)]) or cib)
+    online = {name for name, node in placement.nodes.items() if node.is_online}
+    return tuple(
+        name
+        for name, state in placement.resources.items()
+        if online.intersection(state.running_on).difference(state.failed_on)
+        and (placement.is_blocked(name) or (state.promoted_on and placement.is_blocked(name, PROMOTED)))
+    )
+
+
+def _is_awaited_by_guest(resource: str, node: str, cib: Cib) -> bool:
+    """Return whether a node is a guest whose machine or container starts only after a resource."""
+    connection = cib.implicit.get(node)
+    return connection is not None and is_ordered_after(cib, connection.container, resource)
+
+
 def _lift_location(reason: Reason, cib: Cib) -> str:
     node = reason.node or ""
     resource = cib.elements[reason.subject].get("rsc") if reason.subject in cib.elements else ""
+    if _is_awaited_by_guest(reason.resource, node, cib):
+        return _write_step("[reads] Keep this constraint: the guest node starts only after this resource", "")
     if reason.subject == f"cli-ban-{resource}-on-{node}":
         return _write_step(
             "Clear the ban left behind by a move or ban command", "@clear-ban", resource=resource, node=node
         )
     if fence := _find_drbd_fence(reason, cib):
         return _restore_current_copy(fence, node, cib)
+    return _lift_by_attribute(reason, cib) or _write_step(
+        "If the constraint is no longer wanted, remove it", "@remove-location", constraint=reason.subject
+    )
+
+
+def _lift_by_attribute(reason: Reason, cib: Cib) -> str | None:
+    """Return the step for a rule that tests a node attribute."""
     tested = [name for name in reason.attributes if not name.startswith("#")]
     if any(is_measured(cib, name) for name in tested):
         sentence = "[reads] Find out what should set the attribute, such as a ping resource, and why"
         return _write_step(sentence, "@show-attributes")
     if any(is_agent_attribute(cib, name) for name in reason.attributes):
         return _write_step(AGENT_ATTRIBUTE, "@show-attributes")
-    if tested:
-        return _give_attribute(reason, cib, tested)
-    return _write_step(
-        "If the constraint is no longer wanted, remove it", "@remove-location", constraint=reason.subject
-    )
+    return _give_attribute(reason, cib, tested) if tested else None
 
 
 def _give_attribute(reason: Reason, cib: Cib, tested: list[str], former_value: str = "") -> str:

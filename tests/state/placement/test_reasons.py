@@ -222,3 +222,18 @@ def test_a_name_cannot_add_to_a_command():
     advice = render_advice(f"1. {lift_step(reason, placement.cib)}", stack_environment("corosync"), {}.get)
     assert "--resource <resource> --meta" in advice
     assert "reboot" not in advice
+
+
+@pytest.mark.parametrize(("role", "is_stopped"), [("Stopped", True), ("Started", False)])
+def test_managing_a_resource_again_says_if_that_stops_it(role, is_stopped):
+    resource = primitive("db", f"target-role={role} is-managed=false")
+    placement = place(resource, "", node("a", history("db", "start")) + node("b"))
+    reason = next(reason for reason in placement.reasons("db") if reason.kind == "unmanaged")
+    assert ("the cluster stops or demotes db" in lift_step(reason, placement.cib)) == is_stopped
+
+
+@pytest.mark.parametrize(("order", "is_lifted"), [('<rsc_order id="o" first="db" then="vm"/>', False), ("", True)])
+def test_what_a_guest_waits_for_stays_banned_from_that_guest(order, is_lifted):
+    placement = place(DB + primitive("vm", "remote-node=guest"), ban("db", "guest") + order)
+    reason = next(reason for reason in placement.reasons("db") if reason.kind == "ban")
+    assert ("@" in lift_step(reason, placement.cib)) == is_lifted
