@@ -106,9 +106,9 @@ def check_cluster_fs_quorum(setup: Setup) -> Traps:
     if policy in ("freeze", "fence"):
         return []
     ids = (*setup.cib.properties.ids("no-quorum-policy"), *mounts)
-    return [
-        Trap(f"no-quorum-policy is {policy}, with the cluster file system {listing(mounts)}.", setup.locate(*ids), ids)
-    ]
+    text = f"no-quorum-policy is {policy}, with the cluster file system {listing(mounts)}."
+    would_freeze = policy == "ignore" and not setup.cib.has_quorum
+    return [Trap(text, setup.locate(*ids), ids, cause="no-quorum" if would_freeze else "")]
 
 
 def check_cluster_fs_interleave(setup: Setup) -> Traps:
