@@ -28,6 +28,7 @@ pytestmark = [pytest.mark.slow, pytest.mark.needs(*TOOLS)]
 
 SEED = os.environ.get("PCMKLOG_SEED", "1")
 PARTS = 16 if WANTS_ALL else 1  # no test may take ten minutes
+BROKEN_INPUTS = {"template-1.xml": "rsc2 has the id that crm_resource needs for the meta-attributes of rsc1"}
 DISABLE = "`crm_resource --resource fs --meta --set-parameter target-role --parameter-value Stopped`"
 
 
@@ -56,6 +57,9 @@ def assert_harmless(request, counts):
     def simulate(bundles, count, seconds):
         failures = []
         for bundle in draw(bundles[request.param :: PARTS], count, seconds):
+            if reason := BROKEN_INPUTS.get(bundle[0].name):
+                counts[f"bundle left out: {reason}"] += 1
+                continue
             outcomes = simulate_answers(ask_commands(bundle))
             counts.update(["bundles", *(outcome.result for outcome in outcomes)])
             failures += (f"{bundle[0]}: {outcome}" for outcome in outcomes if outcome.is_failure)
@@ -77,6 +81,14 @@ def test_the_advice_for_the_corpus_is_harmless(assert_harmless):
 def test_the_advice_for_the_inputs_of_pacemakers_own_tests_is_harmless(assert_harmless, tmp_path):
     unpack_sample(corpus_folder() / "scheduler/inputs.tar.xz", tmp_path)
     assert_harmless([(file,) for file in sorted(tmp_path.glob("xml/*.xml"))], count=10, seconds=10)
+
+
+@pytest.mark.corpus
+def test_the_inputs_whose_advice_once_did_harm(tmp_path):
+    unpack_sample(corpus_folder() / "scheduler/inputs.tar.xz", tmp_path)
+    for name in ("rsc-maintenance", "promoted-unmanaged-monitor", "bug-suse-707150", "whitebox-imply-stop-on-fence"):
+        outcomes = simulate_answers(ask_commands((tmp_path / f"xml/{name}.xml",)))
+        assert [outcome for outcome in outcomes if outcome.is_failure] == [], name
 
 
 @pytest.fixture(scope="module")

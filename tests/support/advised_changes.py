@@ -7,7 +7,7 @@ from functools import cache
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from pcmklog.analyze import build_report
+from pcmklog.analyze import build_report, why
 from pcmklog.model import PcmklogError
 from pcmklog.pipeline import examine
 from pcmklog.query.checks import check_clusters
@@ -22,6 +22,8 @@ from tools.score.cases import TRUTH_FILE, list_bundles, load_truth
 Bundle = tuple[Path, ...]
 COMMAND_LINE = re.compile(r"(?m)^\s*`([^`\n]+)`$")
 CLUSTER_TOOL = re.compile(r"(?:^|\| |^CIB_file=\S+ )(?:pcs|crm|crm_\w+|cibadmin|attrd_updater|stonith_admin) ")
+QUERY = re.compile(r"crm_(mon|verify) |\S+ (--query|--list)|crm_node -[ln]$|crm configure show$")
+"""The tests of known problems, which are not in the table of commands."""
 NO_ADVICE = {"rules", "summary"}
 """The pages of all rules, and a text that repeats the first step."""
 
@@ -64,6 +66,8 @@ def ask_commands(bundle: Bundle) -> Answers:
             by_command["check"] = check_clusters(done)
         with suppress(PcmklogError):
             by_command["why"] = ask_bundle(store, done.findings, None, None)
+            if bundle[0].suffix == ".xml":  # a lone CIB is answered without an analysis
+                by_command["why, of the file"] = why(bundle, secrets=True)
         return Answers(by_command, read_input_xml(store, used.source), used.ts)
 
 
@@ -89,7 +93,8 @@ def list_changes(step: str) -> Iterator[PrintedCommand]:
         matches = ((entry, found) for pattern, entry in _compile_spellings() if (found := pattern.fullmatch(line)))
         entry, found = next(matches, (None, None))
         if entry is None or found is None:
-            yield PrintedCommand(line, None, {})
+            if not QUERY.match(line):
+                yield PrintedCommand(line, None, {})
         elif entry.default.effect != "reads":
             yield PrintedCommand(line, entry, {key.replace("_", " "): text for key, text in found.groupdict().items()})
 
