@@ -135,7 +135,13 @@ def guard_options(steps: Sequence[AdviceStep], state: FinalState, fault: Finding
     if steps and not left:
         return [NOTHING_LEFT]
     before, after = find_frame(left, state)
-    return [*before, *left, *after]
+    return [*before, *(step for step in left if not _is_part_of(step, after)), *after]
+
+
+def _is_part_of(step: AdviceStep, release: Sequence[AdviceStep]) -> bool:
+    """Return whether a step would do too early what the release does, such as ending the maintenance mode."""
+    given = {line for later in release for line in later.command_lines}
+    return step.effect != "reads" and bool(step.command_lines) and given.issuperset(step.command_lines)
 
 
 def find_frame(steps: Iterable[AdviceStep], state: FinalState) -> tuple[list[AdviceStep], list[AdviceStep]]:
@@ -228,13 +234,12 @@ def _add_safeguards(pieces: Sequence[_Piece], state: FinalState) -> list[_Piece]
     precautions, choices, release = state.safeguards
     stages = (Stage.PRECAUTION, precautions), (Stage.CHOICE, choices), (Stage.RELEASE, release)
     added = [Action(step, stage=stage) for stage, steps in stages for step in steps]
-    given = {line for step in release for line in step.command_lines}
     chosen = {own.resource for own in state.differing if own.rivals and own.software.replication}
 
     def is_covered(part: Action) -> bool:
         names = map(strip_instance, part.fault.resources) if part.fault else ()
         is_answered = part.guards_data and part.stage == Stage.REPAIR and not chosen.isdisjoint(names)
-        return is_answered or (bool(part.step.command_lines) and given.issuperset(part.step.command_lines))
+        return is_answered or _is_part_of(part.step, release)
 
     return [*(_Piece(action, action) for action in added), *(piece for piece in pieces if not is_covered(piece.part))]
 

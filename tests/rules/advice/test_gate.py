@@ -133,3 +133,11 @@ def test_a_screen_has_the_first_steps_without_a_gap_and_all_of_a_block(cases):
         assert shown == sorted(shown, reverse=True)
         for action, is_shown in zip(plan.actions, shown, strict=True):
             assert is_shown or not (action.restores and re.search("Back up|CLEAN|--update false", action.step.text))
+
+
+def test_the_advice_of_a_rule_does_not_end_the_hold_before_its_other_steps(cases):
+    state = next(state for state, _, plan in cases if plan.select(Stage.RELEASE))
+    templates = ("End it:\n@set-property property=maintenance-mode value=false", TEMPLATES[-1])
+    actions = [make_action(template, "n1") for template in templates]
+    text = " ".join(step.text for step in guard_options([action.step for action in actions], state, actions[0].fault))
+    assert text.index("CLEAN") < text.index("--update false")
