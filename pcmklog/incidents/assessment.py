@@ -22,6 +22,7 @@ from pcmklog.incidents.claims.concluded import (
     NodeUnavailable,
     ParameterChanged,
     RecoveryWaited,
+    ReleasesDiffer,
     TookOverUnfenced,
     goes_deeper,
 )
@@ -221,6 +222,10 @@ class Assessment:
         is_shared = any(set(claim.evidence) & set(self.root.evidence) for claim in restating)
         is_change = any(isinstance(claim, ParameterChanged) for claim in conclusions) and causes.is_setting(self.root)
         is_standing = diagnosis.is_trigger and self._is_root_older_than_outages()
+        is_shared |= causes.is_setting(self.root) and any(
+            isinstance(claim, ReleasesDiffer) and {*claim.mismatch.evidence} & {*self.root.evidence}
+            for claim in conclusions
+        )
         self.is_root_restated = is_shared or is_change or is_standing or is_refuted_loss(self.root, self.causes)
         self.is_coincidence = causes.is_coincidence(self.root) and self.root is not self.headline
         is_stated = any(not isinstance(claim, ProgramLogged) for claim in self.causes)

@@ -15,6 +15,7 @@ from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Finding
 from pcmklog.parsers import daemons
 from pcmklog.parsers.resource_names import strip_instance
+from pcmklog.rules.engine.causes import load_graph
 from pcmklog.state.membership.retired import find_retired_nodes
 from pcmklog.state.nodes.absences import Absence
 from pcmklog.state.nodes.away import list_quorum_losses
@@ -112,7 +113,10 @@ def _mark_failed(state: NodeState, faults: Sequence[Finding]) -> NodeState:
     if state.state != "member" or not faults:
         return state
     abort = next((fault for fault in faults if daemons.get_role(fault.daemon) == "messaging"), None)
-    return state._replace(state="no corosync", since=abort.at) if abort else state._replace(state="broken pacemaker")
+    if abort:
+        return state._replace(state="no corosync", since=abort.at)
+    is_one = len(faults) == 1 and faults[0].code in load_graph().respawns and daemons.get_role(faults[0].daemon) != MCP
+    return state._replace(state="broken pacemaker", lacks=faults[0].daemon if is_one else "")
 
 
 def list_also_out(store: Store, told: Collection[str]) -> Iterator[NodeEndState]:

@@ -17,10 +17,23 @@ def find_first_failure(headline: Finding, findings: Sequence[Finding]) -> Findin
     """Return the earliest link on the way to the gravest finding that can open a headline; none if that is itself."""
     chain = [*list_ancestors(headline, {finding.id: finding for finding in findings})][::-1]
     leading = [finding for finding in chain if finding.code.startswith(load_graph().leading)]
-    leading = [finding for finding in leading if finding.severity != "info"]
+    leading = [finding for finding in leading if finding.severity != "info" and not _is_awaited(finding, headline)]
     splits = (finding for finding in leading if finding.code in load_graph().splits)
     is_link = bool(leading) and leading[0].code in load_graph().link_losses  # the split says more than one link
     return next(splits, leading[0]) if is_link else next(iter(leading), None)
+
+
+def _is_awaited(failure: Finding, headline: Finding) -> bool:
+    """Return whether the gravest finding is a wait that began before a failure, and names its resource already."""
+    is_later = (failure.at or 0.0) > (headline.at or inf)
+    return is_later and bool(failure.resources) and failure.resources == headline.resources
+
+
+def find_second_fault(findings: Iterable[Finding], told: Sequence[Finding]) -> Finding | None:
+    """Return the failure of what should have mended the first one, such as a fork or a fencing."""
+    codes = {*load_graph().failed_recoveries} - {finding.code for finding in told}
+    own = (finding for finding in findings if finding.code in codes and finding.severity in GRAVE)
+    return min(own, key=lambda finding: finding.at or inf, default=None)
 
 
 def is_restated(first: Finding, headline: Finding) -> bool:

@@ -137,7 +137,7 @@ def group_findings(findings: Sequence[Finding], history: History | None = None) 
     periods = causes.find_periods(findings, history.disruptions)
     confined = [causes.confine_to_period(one, periods, history.disruptions) for one in findings]
     merged = _merged(_trees(confined, periods), periods, history.disruptions)
-    groups = [group for group in _join_shown_resources(_with_undated_states(merged)) if not _is_remark(group)]
+    groups = [group for group in _join_undated(_with_undated_states(merged)) if not _is_remark(group)]
     undated = [_build_incident(group) for group in groups if _begin(group) is None]
     groups = sorted((group for group in groups if _begin(group) is not None), key=lambda group: _begin(group) or 0.0)
     if len(groups) > 1 and any(all(map(_only_halts, group)) for group in groups):
@@ -448,13 +448,16 @@ def _with_undated_states(groups: list[list[Finding]]) -> list[list[Finding]]:
     return kept
 
 
-def _join_shown_resources(groups: list[list[Finding]]) -> list[list[Finding]]:
-    """Join the resources that one file shows as failed or stopped without a time: it shows one state of the cluster."""
+def _join_undated(groups: list[list[Finding]]) -> list[list[Finding]]:
+    """Join the resources that one file shows as failed or stopped, and the nodes that have the same wrong setting."""
     joined: dict[object, list[Finding]] = {}
     for place, group in enumerate(groups):
         is_shown = all(_is_undated_state(one) and one.resources and not one.operation for one in group)
         files = {proof.source for one in group for proof in one.evidence if isinstance(proof, Line)}
-        joined.setdefault((*files,) if is_shown and len(files) == 1 else place, []).extend(group)
+        first = group[0]
+        is_shared = len(group) == 1 and first.at is None and causes.is_setting(first)
+        key = (first.code, first.variant) if is_shared and get_impact(first.code).merges_nodes else place
+        joined.setdefault((*files,) if is_shown and len(files) == 1 else key, []).extend(group)
     return [*joined.values()]
 
 

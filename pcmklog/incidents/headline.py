@@ -102,6 +102,9 @@ def describe_harm_and_cause(report: IncidentReport) -> str:
 def list_headline_events(report: IncidentReport) -> list[Found]:
     """Return the findings that make a headline without "because": the first failure, and then the gravest."""
     first = report.first_failure
+    if first and report.second_fault:
+        is_told = report.headline.finding.code in load_graph().fencings  # a failed one says when it succeeded
+        return [first, report.second_fault, *[report.headline] * (not is_told)]
     if first and is_restated(first.finding, report.headline.finding):
         return [first if first.finding.code in load_graph().daemon_ends else report.headline]
     return [first, report.headline] if first else [report.headline]
@@ -111,7 +114,7 @@ def describe_events_and_harm(report: IncidentReport) -> str:
     """Return a headline that opens with the first failure if one led to the gravest finding, and else with the harm."""
     events = [introduce_claim(claim).text for claim in list_headline_events(report)]
     harm, series = describe_harm(report.outages, report.state), _describe_series(report.series)
-    sentences = (*events, harm, series) if report.first_failure else (harm, *events, series)
+    sentences = (events[0], series, *events[1:], harm) if report.first_failure else (harm, *events, series)
     return " ".join(filter(None, sentences))
 
 

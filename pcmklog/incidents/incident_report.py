@@ -29,7 +29,7 @@ from pcmklog.incidents.claims.observed import (
 from pcmklog.incidents.diagnosis.catalogue import get_entry
 from pcmklog.incidents.diagnosis.result import Diagnosis
 from pcmklog.incidents.downtime import merge_outages
-from pcmklog.incidents.first_failure import find_first_failure, list_main_facts
+from pcmklog.incidents.first_failure import find_first_failure, find_second_fault, list_main_facts
 from pcmklog.incidents.grades import ACTS, Grade, is_symptom
 from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.impact import get_impact
@@ -82,6 +82,7 @@ class IncidentReport:
     state: tuple[EndState, ...] = ()
     also_out: tuple[NodeEndState, ...] = ()  # nodes that run without the cluster in the end, and are in no incident
     first_failure: Found | None = None  # with which the way to the headline's finding began
+    second_fault: Found | None = None  # that the first failure brought to light
     main_facts: tuple[Finding, ...] = ()  # further failures of the stack
     series: tuple[Finding, ...] = ()  # the kills of which its root is one
     main_cause: AnyClaim | None = None  # that a headline names
@@ -204,7 +205,9 @@ def arrange_claims(
     first = find_first_failure(told.headline, told.findings)
     cited = (claim.finding for claim in (*told.trigger, *told.cause, *told.nearby, *told.worse))
     named = [*filter(None, (first, told.headline, *cited))]
+    second = find_second_fault(told.findings, (first, told.headline)) if first else None
     return IncidentReport(
+        second_fault=second and told.cite_finding(second),
         first_failure=first and told.cite_finding(first),
         main_facts=(*list_main_facts(told.findings, named),),
         incident=incident,
@@ -272,7 +275,11 @@ class _Parts:
             )
         risks = {text: one for one in (self.headline, *self.findings) if (text := describe_risk(one))}
         for text, finding in [*risks.items()][:MAX_RISKS]:
-            yield RuleStates(text=text, **cite("inferred", next(iter(finding.evidence), None)))
+            is_unsaid = finding.severity == "info" and finding is not self.headline  # no other part has a note
+            yield RuleStates(
+                text=f"{finding.title} {text}" if is_unsaid else text,
+                **cite("inferred", next(iter(finding.evidence), None)),
+            )
         yield from self._doubt_survivor()
 
     def _doubt_survivor(self) -> Iterator[RuleStates]:

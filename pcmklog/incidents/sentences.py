@@ -15,6 +15,7 @@ from pcmklog.incidents.lessons import find_lesson, find_reason_lesson
 from pcmklog.incidents.outage_sentences import MAX_MEMBERS, MAX_NODES, describe_moves, describe_outage
 from pcmklog.incidents.takeover_sentences import describe_data, describe_lone_primary
 from pcmklog.model import Evidence
+from pcmklog.rules.engine.causes import is_setting
 from pcmklog.state.host.changes.as_activities import TOOLS
 from pcmklog.state.host.changes.change import choose_run_verb
 from pcmklog.state.nodes.absences import describe_return
@@ -145,6 +146,8 @@ def capitalize_clause(clause: str) -> str:
 
 def _describe_finding(claim: observed.Found) -> str:
     finding = claim.finding
+    if claim.also_on and finding.at is None and is_setting(finding):
+        return f"{finding.title} Likewise on {listing(other.node or '' for other in claim.also_on)}."
     if claim.also_on:
         group = [finding, *claim.also_on]
         return full_stop(describe_effect(group, f"{len(group)} nodes" if len(group) > MAX_NODES else ""))
@@ -403,7 +406,7 @@ def _describe_place(place: Place, *, is_plural: bool) -> str:
 def _describe_node_state(state: NodeState, *, is_plural: bool) -> str:
     is_, has, its = ("are", "have", "their") if is_plural else ("is", "has", "its")
     if state.state == "broken pacemaker":
-        return f"{has} Corosync running, but no working Pacemaker"
+        return f"{has} Corosync running, but {f'no {state.lacks}' if state.lacks else 'no working Pacemaker'}"
     if state.state in ("no pacemaker", "no corosync") or state.absence is None:
         layer = "Corosync" if state.state == "no corosync" else "Pacemaker"
         return f"{has} had no {layer} running since {clock(state.since)}"

@@ -9,6 +9,7 @@ from pcmklog.incidents.downtime import is_lasting
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.steps.action import has_stage, render_step
 from pcmklog.model import GRAVE, Finding
+from pcmklog.parsers.daemons import get_role
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.advice.environment import detect_environment
 from pcmklog.rules.advice.gate import Action
@@ -31,9 +32,14 @@ def advise_on_stack(store: Store, report: IncidentReport, chosen: Sequence[Actio
     if not any(has_stage(action.step, Stage.CLEAN_UP) for action in chosen):
         yield from _make_action(store, _find_blocking_stop(store, report), "clean-up-failed-stop")
     forks = (f for f in (report.root, *report.main_facts) if f.code in graph.of_forks and f.variant != "killed")
-    inside = (f for f in forks if not f.resources and find_stack(store, f) == "plugin-v0")
+    inside = (f for f in forks if not f.resources and _is_of_child(f) and find_stack(store, f) == "plugin-v0")
     for action in _make_action(store, next(inside, None), "leave-plugin-v0"):
         yield action._replace(stage=Stage.FOLLOW_UP, is_sequel=True, restores=any(one.restores for one in chosen))
+
+
+def _is_of_child(finding: Finding) -> bool:
+    """Return whether a failure is that of a fork or its result; that Corosync just died says nothing of these."""
+    return finding.code in load_graph().daemon_ends or get_role(finding.daemon) != "messaging"
 
 
 def _make_action(store: Store, finding: Finding | None, entry: str) -> Iterator[Action]:

@@ -78,6 +78,10 @@ def _write_parts(report: IncidentReport, number: int, local_time: str | None, *,
     if report.first_failure and not explained:
         _leave_to_headline(report, report.first_failure, [*cause, *trigger], evidence)
     facts = [_write_claim(report, cite_finding(finding)) | {"is_main_fact": True} for finding in report.main_facts]
+    worse = [_write_claim(report, claim) for claim in report.worse]
+    if report.second_fault and not explained:
+        for entry in (entry for entry in (*facts, *worse) if entry["finding"] == report.second_fault.finding.id):
+            entry["brief"] = ""
     heading = _make_entry(report, headline, Sentence(title))
     if (whole := describe_for_customer(report, title)) != title:
         heading["for_customer"] = whole
@@ -111,7 +115,7 @@ def _write_parts(report: IncidentReport, number: int, local_time: str | None, *,
         "suspects": [*_write_suspects(report, proof)],
         "evidence": evidence,
         "nearby": [*_write_causes(report, report.nearby, is_nearby=True)],
-        "worse": [_write_claim(report, claim) for claim in report.worse],
+        "worse": worse,
         "related": _write_related(report),
         "ruled_out": [_write_claim(report, claim) | {"at": None} for claim in report.ruled_out],
         "state": write_states(report, is_alone=is_alone),

@@ -45,6 +45,7 @@ PARTS: tuple[tuple[Part, str, int, int | None], ...] = (
 """Parts of an incident with their labels, and their ranks in the first incident and in the others."""
 
 QUOTING: tuple[Part, ...] = ("failure", "cause", "nearby")  # the parts that cite a line
+OF_STACK = ("FRK", "ORD", "VER", "CFG")  # as a cause, such a finding always comes with its line
 UNKNOWN = "not in the logs"  # a basis
 READ_EVIDENCE = "Look for the cause among the changes and unusual log lines of that time:"
 
@@ -136,7 +137,12 @@ class IncidentWriter:
             if not at or not (part == "impact" or entry.get("is_minor")):  # nothing waits for a minor entry
                 before = block
             if self.is_first and part in QUOTING and entry["finding"] and entry["text"] and is_proof:
-                later = FOURTH if quoted or at else SECOND
+                is_only = (
+                    part == "cause"
+                    and not (quoted or at)
+                    and self.out.by_id[entry["finding"]]["code"].startswith(OF_STACK)
+                )
+                later = ALWAYS if is_only else FOURTH if quoted or at else SECOND
                 yield from (LineBlock(later, self._write_proof(line, "Proof"), block) for line in entry["lines"])
 
     def _raise_rank(self, part: Part, entry: Entry, at: int, rank: int) -> int:

@@ -117,9 +117,10 @@ def plan_actions(actions: Iterable[Action], state: FinalState, *, is_at_stake: b
     pieces = _start_corosync_first(_drop_passed(pieces, state), state)
     if state.differing and (is_at_stake or any(is_risky(part.step) or part.guards_data for part, _ in pieces)):
         pieces = _add_safeguards(pieces, state)
-    distinct: dict[AdviceStep, _Piece] = {}
+    distinct: dict[object, _Piece] = {}
     for piece in _sort_pieces(pieces):
-        distinct.setdefault(piece.part.step, piece)
+        step, nodes = piece.part.step, frozenset(_list_nodes(piece.part))
+        distinct.setdefault((step.commands, nodes) if nodes and _only_runs(step, PLAIN_STARTS) else step, piece)
     return Plan([*_join_pieces([*distinct.values()])])
 
 

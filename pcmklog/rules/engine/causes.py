@@ -119,6 +119,7 @@ class Graph(NamedTuple):
     link_losses: tuple[str, ...]
     same_event: tuple[str, ...]
     main_facts: tuple[str, ...]
+    failed_recoveries: tuple[str, ...]
     failed_joins: tuple[str, ...]
     of_forks: tuple[str, ...]
     daemon_ends: tuple[str, ...]

@@ -13,6 +13,7 @@ from pcmklog.database.stamps import load_event_times
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Line
 from pcmklog.parsers import daemons
+from pcmklog.rules.ordering._held_stops import find_running_stop
 from pcmklog.state.fencing.requests import read_fencings
 from pcmklog.state.host.logs.reset_marks import find_reset_mark
 from pcmklog.state.nodes.absences import find_absence, select_departures
@@ -215,7 +216,7 @@ def find_pacemakerd_breaks(store: Store, gone: list[UncleanStop]) -> Iterator[Un
             back = (
                 f"it was started again at {clock(row.back)}" if row.back is not None else "no later startup in this log"
             )
-            how = f"it was killed; {back}" if row.how == "killed" else back
+            how = f"it was killed{'' if row.signal else ' or crashed'}; {back}" if row.how == "killed" else back
             proofs = tuple(event for event in row.events if event is not None)
             when = f"{'at' if row.how == 'killed' else 'after'} {clock(row.moment)}"
             one = UncleanStop(row.node, "pacemakerd", row.moment, row.back, how, proofs, when)
@@ -230,6 +231,8 @@ def find_pacemakerd_breaks(store: Store, gone: list[UncleanStop]) -> Iterator[Un
         if not any(n.node == row.node and n.since <= row.moment + 5 for n in gone):
             begun = row.moment if row.stopping is None else row.stopping
             how = "its daemons lost Corosync, and it logged nothing more"
+            if held := row.stopping is not None and find_running_stop(store, row.node, begun, row.moment):
+                how = f"its shutdown was waiting for the stop of {held.resource}, and it logged nothing more"
             proofs = (*(event for event in (row.stopping_event, row.last_event) if event is not None), *row.events[:5])
             yield UncleanStop(
                 row.node,

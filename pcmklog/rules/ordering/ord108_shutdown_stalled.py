@@ -161,7 +161,10 @@ def _name_obstacle(store: Store, found: Finding, stop: Row, signs: list[Row]) ->
     named = (HeldStop(one.rsc, node, one.ts, one.id) for one in signs if one.kind == "node.shutdown_blocked")
     failed = next(named, None) or find_failed_stop(store, node, stop.stopping, until)
     if failed and not is_fenced(store, node, stop.stopping, until):
-        return _report_failed_stop(found, failed, f" at {clock(stop.stopping)}", is_over=is_over)
+        found = _report_failed_stop(found, failed, f" at {clock(stop.stopping)}", is_over=is_over)
+        ends = (sign.ts for sign in signs if sign.kind == "controller.stop_escalated")
+        escalation = f" At {clock(at)} shutdown-escalation ended the wait." if (at := next(ends, None)) else ""
+        return replace(found, title=found.title + escalation)
     if any(sign.kind == "resource.timed_out" for sign in signs):
         return found
     running = find_running_stop(store, node, stop.stopping, until)

@@ -30,8 +30,10 @@ from pcmklog.parsers.daemons import get_family
 from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate
 from pcmklog.rules.engine.status import facts_about, status_candidate, status_finding
+from pcmklog.state.config.properties import find_change
 from pcmklog.state.membership.member_losses import PlannedStops, list_unexpected_losses
 from pcmklog.state.membership.members import map_node_ids
+from pcmklog.state.nodes.away import find_last_run
 from pcmklog.state.nodes.run_index import RunIndex
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.state.sequences.daemon_run import read_runs
@@ -72,7 +74,11 @@ def quorum_lost(store: Store) -> Iterator[Finding]:
             at = lost[0].ts or 0.0
             unexpected = any(who == node and at - 3 <= ts <= at + 3 for who, ts in missed)
             unexpected = unexpected or any(row.node != node and at - LEAVE <= row.ts <= at + 1 for row in under)
-            if node is not None and not unexpected and _closing(stops, node, at, back):
+            if (
+                node is not None
+                and _closing(stops, node, at, back)
+                and (not unexpected or _has_stopped(store, node, at))
+            ):
                 continue
             stopped = [other for other in stops.list_stopping(at, LEAVE) if other != node] if not unexpected else []
             yield _finding(store, node, lost, back, stopped)
@@ -110,6 +116,12 @@ def _closing(stops: PlannedStops, node: str, at: float, back: Event | None) -> b
     return bool(stopped) and (back is None or (back.ts or 0.0) > min(stopped))
 
 
+def _has_stopped(store: Store, node: str, at: float) -> bool:
+    """Whether Pacemaker on a node had just ended in order, so that nothing there needed the quorum."""
+    run = find_last_run(store, node, "controller", at)
+    return run is not None and run.how == "stopped" and at - LEAVE <= (run.ended or inf) < at
+
+
 def _finding(store: Store, node: str | None, lost: list[Event], back: Event | None, stopped: Sequence[str]) -> Finding:
     at = lost[0].ts
     end = back.ts if back is not None else None
@@ -118,7 +130,7 @@ def _finding(store: Store, node: str | None, lost: list[Event], back: Event | No
     grown = at is not None and end is not None and _grown(store, node or "", at, end)
     lasted = f" for {duration(end - (at or end))}" if end is not None else ""
     why = f" when {listing(stopped)} {'was' if len(stopped) == 1 else 'were'} shut down" if stopped else ""
-    variant = "" if grown or not stopped else "policy-ignore" if is_quorum_ignored(store) else "peer-stopped"
+    variant = "" if grown or not stopped else "policy-ignore" if _is_ignored(store, at) else "peer-stopped"
     return Finding(
         node,
         f"{node or 'A node'} lost quorum at {clock(at)}{lasted}{GROWN if grown else why}.",
@@ -131,6 +143,13 @@ def _finding(store: Store, node: str | None, lost: list[Event], back: Event | No
         else f"{STOPPED} This log does not show whether it regained quorum.",
         variant=variant,
     )
+
+
+def _is_ignored(store: Store, at: float | None) -> bool:
+    """Whether no-quorum-policy was ignore at a loss, and not only set so because of it."""
+    if change := find_change(store, "no-quorum-policy", coalesce(at, inf)):
+        return change.value == "ignore"
+    return not find_change(store, "no-quorum-policy", inf) and is_quorum_ignored(store)
 
 
 def _grown(store: Store, node: str, at: float, end: float) -> bool:

@@ -39,6 +39,7 @@ class NodeState(NamedTuple):
     absence: Absence | None = None
     since: float | None = None  # when its Pacemaker or Corosync ended
     is_pacemaker_unseen: bool = False  # of a member: only Corosync is known to be back
+    lacks: str = ""  # the one daemon without which a broken Pacemaker runs on
 
 
 @once
