@@ -412,6 +412,8 @@ def may_emit(template: Template, daemon: str, subsystem: str) -> bool:
     if daemon == UNNAMED:
         return template.distinct
     family = daemons.get_family(daemon)
+    if daemon == "corosync" and GENERIC_TEMPLATE.fullmatch(template.text):  # such as the quorum device's "Can't ..."
+        return False
     known = _get_families(template.emitter)
     if family == "corosync" and subsystem in HOSTED_SUBSYSTEMS:
         return True

@@ -118,7 +118,7 @@ def split_message(line: bytes, header: re.Match[bytes], default_program: str) ->
     """Return the record of a line whose header was matched."""
     groups = header.groupdict()
     program = (groups.get("prog") or b"").decode(errors="replace") or default_program
-    pid = groups.get("pid") or b""
+    pid = groups.get("pid") or groups.get("pid2") or b""
     level = lead.LEVELS.get(groups.get("sev") or b"", "")
     message, detail = line[header.end() :].decode(errors="replace"), ""
     if stated := LEVEL_AFTER_HEADER.match(message):
