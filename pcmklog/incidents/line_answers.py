@@ -7,6 +7,7 @@ from math import inf
 from typing import Literal, NamedTuple
 
 from pcmklog.incidents.claims.concluded import KnownProblem
+from pcmklog.incidents.failures.fatal_errors import list_fatal_errors, list_later_errors
 from pcmklog.incidents.findings.aftermath import find_aftermath
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.open_lines import OpenLine
@@ -108,6 +109,8 @@ class _Judge:
             yield from (one.proof for one in claim.match.records) if isinstance(claim, KnownProblem) else ()
             yield from (resolve_proof(self.store, proof) for proof in claim.evidence)
         yield from (proof for finding in report.findings for proof in finding.evidence)
+        errors = (*list_fatal_errors(self.store, report.root), *list_later_errors(self.store, report.root))
+        yield from (resolve_proof(self.store, line.proof) for line in errors)
         yield from find_aftermath(self.store, report.findings)
 
     def answer(self, records: tuple[Record, ...], event: Event | None) -> LineAnswer:

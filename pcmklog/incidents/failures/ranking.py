@@ -30,6 +30,7 @@ from pcmklog.incidents.failures.reasons import classify_reason, lacks_pid_file
 from pcmklog.incidents.failures.subjects import AFTER_S, Subject, find_beginning, find_stems, load_results
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.ingest.files.records import is_filler
+from pcmklog.model import Finding
 from pcmklog.parsers import daemons
 from pcmklog.parsers.cleanup.nul_bytes import is_cut_repeat
 from pcmklog.parsers.long_messages import COMPLAINT, USAGE_BEGINS
@@ -57,6 +58,8 @@ SAME_BOOT_S = 2.0  # after the last event of a boot, in which other programs may
 QUIET_S = 900.0
 LAGGING_S = 1.01  # a line of the failure may have the next whole second
 MIN_RUNS = 3  # of a daemon that end with the same error
+SURVIVED_S = 10.0  # for which a process has repeated an error that is not fatal
+KILLED = "killed"  # the variant of findings on SIGKILL
 ERROR_LEVELS = frozenset({"emerg", "alert", "crit", "error"})
 FATAL_LEVELS = ERROR_LEVELS - {"error"}
 FATAL = re.compile(r"(?i)\W?(?:fatal|panic)\b")
@@ -74,6 +77,7 @@ class Telling(NamedTuple):
     is_cause: bool
     is_symptom: bool = False  # by its meaning
     has_reason: bool = False  # by its class, its meaning or its level
+    is_fatal: bool = False  # a daemon gave up with it
 
 
 def find_telling_lines(
@@ -320,12 +324,8 @@ def _read_tied_lines(store: Store, subject: Subject) -> tuple[TieFinder, list[tu
     """Return the ties to a subject, and the lines that have one; of the cluster's, only errors and reasons."""
     lines = _read_range(store, subject)
     ties = find_ties(store, subject, lines)
-    daemon = subject.finding.daemon
-    foreign = (
-        line
-        for line in lines
-        if not is_of_cluster(line) or (line.program == daemon and line.level in ERROR_LEVELS) or _passes_on_reason(line)
-    )
+    errors = {*_select_daemon_errors(store, subject.finding, lines)}
+    foreign = (line for line in lines if not is_of_cluster(line) or line in errors or _passes_on_reason(line))
     whole = ((line, tie) for line in _drop_usage_texts(foreign) if (tie := ties.find(line)))
     tied = [(part, tie) for line, tie in whole for part in _split_output(line) if not is_noise(part.message)]
     if subject.finding.operation == "stop":  # a copy that was demoted has no primary to follow
@@ -334,6 +334,28 @@ def _read_tied_lines(store: Store, subject: Subject) -> tuple[TieFinder, list[tu
         tied = [(line, tie) for line, tie in tied if not any(text in line.message for text in texts)]
     messages = [line.message for line, _ in tied]
     return ties, [(line, tie) for line, tie in tied if not is_cut_repeat(line.message, messages)]
+
+
+def _select_daemon_errors(store: Store, finding: Finding, lines: Iterable[LogLine]) -> Iterator[LogLine]:
+    """Yield the errors of the process that failed.
+
+    Only one of a known class counts if the process was killed from outside, has lived with that error for a while, or
+    had logged its failure before.
+    """
+    own = [line for line in lines if line.program == finding.daemon and line.level in ERROR_LEVELS]
+    own = [line for line in own if finding.pid is None or line.pid in (None, finding.pid, *finding.other_pids)]
+    if not own:
+        return
+    stated = [event.text for event in store.known([at for at in finding.evidence[:1] if isinstance(at, int)]).values()]
+    first = {(line.pid, _shape(line)): line.ts for line in reversed(own)}
+    lasting = {_shape(line) for line in own if line.ts - first[line.pid, _shape(line)] > SURVIVED_S}
+    ended: set[int | None] = set()
+    for line in own:
+        if load_vocabulary("closing").search(line.message) or _is_told(line, stated):
+            ended.add(line.pid)
+        is_idle = finding.variant == KILLED or line.pid in ended or _shape(line) in lasting
+        if not load_vocabulary("survivable").search(line.message) and (not is_idle or classify_reason(line.message)):
+            yield line
 
 
 def _drop_usage_texts(lines: Iterable[LogLine]) -> Iterator[LogLine]:

@@ -9,6 +9,7 @@ from dataclasses import replace
 from itertools import islice
 from typing import TYPE_CHECKING
 
+from pcmklog.incidents import grades
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.observed import ProgramLogged
 from pcmklog.incidents.diagnosis.catalogue import Remedy, get_step, name_subject
@@ -33,7 +34,9 @@ from pcmklog.incidents.diagnosis.questions import (
 from pcmklog.incidents.diagnosis.ruled_out import lacks_logs
 from pcmklog.incidents.diagnosis.stated import list_stated
 from pcmklog.incidents.diagnosis.suspects.owners.parameters import select_parameter
-from pcmklog.incidents.failures.ranking import Telling, find_systemd_stop, find_telling_lines, is_fatal
+from pcmklog.incidents.failures.fatal_errors import list_fatal_errors
+from pcmklog.incidents.failures.line_ties import load_vocabulary
+from pcmklog.incidents.failures.ranking import MIN_CAUSE, Telling, find_systemd_stop, find_telling_lines, is_fatal
 from pcmklog.incidents.failures.reasons import (
     Reason,
     classify_reason,
@@ -136,7 +139,21 @@ def find_lines(case: Case, subject: Subject) -> Sequence[Telling]:
     quoted = {event.text for event in store.known(numbers).values() if event.text}
     troubled = [one.at or 0.0 for one in dated if one.severity != "info"]
     own = find_telling_lines(store, subject, quoted, troubled) or find_systemd_stop(store, subject)
-    return own or _read_exit_reason(case, subject.finding)
+    if own and own[0].is_cause and classify_reason(own[0].line.message):
+        return own
+    return _find_fatal_error(case, subject.finding) or own or _read_exit_reason(case, subject.finding)
+
+
+def _find_fatal_error(case: Case, finding: Finding) -> list[Telling]:
+    """Return the first error with which a daemon gave up, or the first of a known class, unless its rule says it."""
+    if not (errors := list_fatal_errors(case.store, finding)):
+        return []
+    proofs = finding.evidence[:1] if grades.is_symptom(finding) else finding.evidence
+    told = [event.text for event in case.store.known({proof for proof in proofs if isinstance(proof, int)}).values()]
+    line = next((error for error in errors if classify_reason(error.message)), errors[0])
+    if load_vocabulary("lost_peer").search(errors[0].message) or any(text in line.message for text in told):
+        return []
+    return [Telling(line, MIN_CAUSE, is_cause=True, has_reason=True, is_fatal=True)]
 
 
 def _read_exit_reason(case: Case, finding: Finding) -> list[Telling]:
@@ -164,6 +181,7 @@ def _quote(telling: Telling, about: Finding | None, *, is_fenced: bool) -> Progr
         operation=about.operation if about else "",
         resource=about.resources[0] if about else "",
         is_symptom=telling.is_symptom,
+        is_fatal=telling.is_fatal,
         **cite("inferred", line.proof, line.ts, line.node),
     )
 
@@ -205,7 +223,8 @@ def advise_on_line(case: Case, subject: Subject, lines: Sequence[Telling]) -> Re
     steps += [get_step("end-leftover")] * (name not in OF_EXITS and _is_timed_out_start(case, finding))
     is_stuck = is_given_up(case.store, finding)
     steps += [get_step("restart-pacemaker")] * is_stuck
-    prevention, is_specific = find_reason_lesson(name, "prevent"), bool(known) or is_stuck
+    is_specific = bool(known) or is_stuck or (lines[0].is_fatal and grades.is_symptom(finding))
+    prevention = find_reason_lesson(name, "prevent")
     return Remedy(name_subject(finding), "\n".join(steps), values, prevention, finding, is_specific=is_specific)
 
 

@@ -279,7 +279,8 @@ def _is_symptom(lead: Lead) -> bool:
         case kinds.NewLine():
             unit = subject.line.message.partition(":")[0] if subject.line.program == "systemd" else ""
             is_step = subject.line.message.startswith(UNIT_STEPS) or is_of_cluster(subject.line) or identify_unit(unit)
-            return is_own or bool(is_step) or not (subject.is_trouble or lead.times == 1)
+            is_trace = subject.line.level in ("debug", "trace")
+            return is_own or is_trace or bool(is_step) or not (subject.is_trouble or lead.times == 1)
         case kinds.UnitsChanged():  # one with lines is tied only by the commands that these quote
             is_own |= any(map(identify_unit, subject.names))
             return subject.action != "left stopped" and ((is_own and not lead.lines) or subject.action == "stopping")

@@ -35,9 +35,9 @@ MAX_UNTIMED_PAGES = 16  # of a crash dump, above which the lines that led to it 
 SAMPLED_PAGES = 8  # whose dates and zones decide how all are read
 HEAD_LINES = 40  # that decide whether a file is a log
 MAX_UNNAMED = 300  # of more text files, only those that are named like logs are looked at
-# The logs of the collectors, chrony's tables of numbers, and the histories of shells.
+# The logs of the collectors, chrony's tables of numbers, Corosync's traces, and the histories of shells.
 NO_SERVICE_LOG = compile_lazily(
-    rf"(?:^|[/!])(?:sos_logs/|log/chrony/|(?:crm_)?report\.(?:log|out)$)|{SHELL_HISTORY.pattern}"
+    rf"(?:^|[/!])(?:sos_logs/|log/chrony/|corosync-blackbox|(?:crm_)?report\.(?:log|out)$)|{SHELL_HISTORY.pattern}"
 )
 
 
