@@ -39,6 +39,7 @@ from pcmklog.incidents.diagnosis.suspects import (
 from pcmklog.incidents.diagnosis.suspects.network import dead_links, tokens
 from pcmklog.incidents.diagnosis.suspects.ordering import (
     absent_units,
+    boots,
     constraints,
     faults,
     host,
@@ -69,6 +70,8 @@ OF_FAILURES: tuple[Callable[[Failure], Iterable[Suspect | Link]], ...] = (
     host.list_host_obstacles,
     constraints.list_early_stops,
     second_copies.list_starters,
+    boots.list_boot_copies,
+    boots.list_late_remote_nodes,
     agent_lines.advise_on_symptom,
 )
 """A later source goes deeper, so its remedy replaces that of an earlier one; a mere check replaces none."""
