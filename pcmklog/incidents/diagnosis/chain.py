@@ -24,6 +24,7 @@ from pcmklog.incidents.diagnosis.questions import Case, Link, Question
 from pcmklog.incidents.diagnosis.rulings import Suspect, link_suspect, select_links
 from pcmklog.incidents.diagnosis.suspects.agent_lines import explain_undated_line
 from pcmklog.incidents.diagnosis.suspects.changes import blame_changes
+from pcmklog.incidents.diagnosis.suspects.ordering.orphans import explain_listed_orphan
 from pcmklog.incidents.diagnosis.suspects.sources import list_sources
 from pcmklog.incidents.failures.subjects import describe_subject
 from pcmklog.model import Finding, Note, interrupted
@@ -42,6 +43,7 @@ MOVES: Mapping[type[Question], Sequence[Move]] = {
         commands.advise_on_unknown_stop,
         statements.quote_program,
         explain_undated_line,
+        explain_listed_orphan,
         releases.judge_symptom,
         pings.explain_eviction,
         replication.explain_lag,
