@@ -61,6 +61,7 @@ def assign_outages(
     book.grant(book.claim_by_time("failed", "recovery", NO_WRITES))
     book.grant(book.claim_disturbed())
     book.grant(book.claim_halted(shut_down))
+    book.grant(book.claim_remote())
     book.grant(book.claim_unrelieved())
     book.grant(book.claim_groups())
     found: list[list[Outage]] = [[] for _ in owners]
@@ -138,6 +139,14 @@ class _Assignment:
                 is_in_stop = fault.code in load_graph().of_machine and fault.at <= coalesce(row.stopped, -inf)
                 has_waited = fault.code in load_graph().with_fencing and fault.at <= ended and _has_waited(row)
                 if is_move and (is_in_stop or has_waited):
+                    yield row, place
+
+    def claim_remote(self) -> Claims:
+        """Claim what went down with a remote node, and still waited for it when its connection failed to start."""
+        by_node = group_rows(self._outages, "source")
+        for link, place in [pair for pair in self.granted.items() if pair[0].cause == "failed"]:
+            for row in _select(by_node[link.resource], link.began - AFTER_S, link.began):
+                if coalesce(row.ended, inf) >= coalesce(link.ended, inf):
                     yield row, place
 
     def claim_unrelieved(self) -> Claims:

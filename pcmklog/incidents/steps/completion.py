@@ -28,6 +28,7 @@ from pcmklog.rules.advice.next_step import find_first_safe_step
 from pcmklog.rules.advice.render import render_steps
 from pcmklog.rules.advice.table import Stage
 from pcmklog.rules.engine import causes
+from pcmklog.state.host.boots.remote_boots import is_executor_started
 from pcmklog.store import Store
 
 START_IF_AWAY = "Start the cluster on <node>, which has not rejoined in these logs:\n@start-cluster"
@@ -131,6 +132,8 @@ def _advise_blocked_start(report: IncidentReport, node: str) -> AdviceStep | Non
 
 def _advise_start(store: Store, report: IncidentReport, node: NodeEndState) -> AdviceStep | None:
     """Return the step that brings a node back, with the command for its stack."""
+    if node.may_be_joining and is_executor_started(store, node.name):
+        return None
     steps = {"no pacemaker": START_PACEMAKER, "broken pacemaker": get_step("restart-pacemaker"), "down": POWER_ON}
     remedies, headline = report.diagnosis.remedies if report.diagnosis else (), report.headline.finding
     if is_being_reset(report, node.name):

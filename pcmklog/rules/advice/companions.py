@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from pcmklog.state.sequences.model import version_key
 from pcmklog.store import Query, Store, once
 
 QDEVICE = "corosync-qdevice"
@@ -40,7 +41,9 @@ def list_companion_units(store: Store) -> tuple[str, ...] | None:
         seen = seen | {QDEVICE} if configured.has_device else seen - {QDEVICE}
     elif store.rows(LOGGED)[0].qdevice:
         seen.add(QDEVICE)
-    return tuple(unit for unit in UNITS.values() if unit in seen) if seen or configured else None
+    releases = (version_key(node.corosync) for node in store.table("node"))
+    is_older = () < max(releases, default=()) < (2, 4)  # corosync-qdevice came with 2.4.0
+    return tuple(unit for unit in UNITS.values() if unit in seen) if seen or configured or is_older else None
 
 
 @once
