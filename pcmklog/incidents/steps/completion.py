@@ -29,6 +29,7 @@ from pcmklog.rules.advice.next_step import find_first_safe_step
 from pcmklog.rules.advice.render import render_steps
 from pcmklog.rules.advice.table import Stage
 from pcmklog.rules.engine import causes
+from pcmklog.state.host.boots.remote_boots import is_executor_started
 from pcmklog.store import Store
 
 LACKS_VOTE = ("qnetd-unreachable", "qdevice-ended")  # variants; they are errors if they last
@@ -133,6 +134,8 @@ def _advise_start(store: Store, report: IncidentReport, node: NodeEndState) -> A
         "broken pacemaker": get_step("restart-pacemaker"),
         "down": get_step("power-on"),
     }
+    if node.may_be_joining and is_executor_started(store, node.name):
+        return None
     remedies, headline = report.diagnosis.remedies if report.diagnosis else (), report.headline.finding
     if is_being_reset(report, node.name):
         is_powered = any(one.look and one.values.get("place") == node.name for one in remedies)
