@@ -269,7 +269,7 @@ class Assessment:
     def cite_finding(self, finding: Finding, basis: Basis = "logged") -> Found:
         """Return the claim of a finding; of a node that fell silent, only the lines of others are evidence."""
         evidence = finding.evidence
-        if find_lesson(finding, "silent"):
+        if find_lesson(finding, "silent") and finding.variant != "pacemakerd":
             lines = ((proof, self.read_line(proof)) for proof in evidence[:MAX_EVIDENCE])
             evidence = tuple(proof for proof, line in lines if line and line.node not in (None, finding.node))
         has_better_line = any(isinstance(claim, ProgramLogged) for claim in self.causes)

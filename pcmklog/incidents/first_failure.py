@@ -44,12 +44,24 @@ def is_restated(first: Finding, headline: Finding) -> bool:
 
 def list_main_facts(findings: Iterable[Finding], told: Sequence[Finding]) -> Iterator[Finding]:
     """Yield one finding for each of the most important failures of the stack that are not `told` otherwise."""
-    codes, seen = load_graph().main_facts, {finding.code for finding in told}
-    own = [finding for finding in findings if finding.code in codes and finding.code not in seen]
+    codes, seen = load_graph().main_facts, {*map(_classify, told)}
+    own = [finding for finding in findings if finding.code in codes and _classify(finding) not in seen]
     own = [finding for finding in own if finding.severity in GRAVE or not finding.caused_by]
     own = [finding for finding in own if not any(is_restated(other, finding) for other in told)]
     firsts = {finding.code: finding for finding in sorted(own, key=lambda finding: -(finding.at or 0.0))}
     yield from [firsts[code] for code in codes if code in firsts and firsts[code].severity != "info"][:MAX_MAIN_FACTS]
+
+
+def list_last_repeat(root: Finding, findings: Iterable[Finding], told: Sequence[Finding]) -> list[Finding]:
+    """Return the last time that a start or stop failed like the first one, without following from it."""
+    alike = (finding for finding in findings if finding.code == root.code and root.code in load_graph().retried)
+    later = (finding for finding in alike if not finding.caused_by and (finding.at or 0.0) > (root.at or inf))
+    return sorted((finding for finding in later if finding not in told), key=lambda finding: finding.at or 0.0)[-1:]
+
+
+def _classify(finding: Finding) -> tuple[str, bool]:
+    """Return the kind of a failure; that the parent of the daemons aborted is one of its own."""
+    return finding.code, "aborted" in finding.extra
 
 
 def list_series(first: Finding, findings: Iterable[Finding]) -> list[Finding]:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from contextlib import AbstractContextManager
 from dataclasses import dataclass, field, replace
+from math import inf
 
 from pcmklog.incidents.assessment import Assessment, ReadLine, grade_claims
 from pcmklog.incidents.claims import AnyClaim
@@ -29,7 +30,7 @@ from pcmklog.incidents.claims.observed import (
 from pcmklog.incidents.diagnosis.catalogue import get_entry
 from pcmklog.incidents.diagnosis.result import Diagnosis
 from pcmklog.incidents.downtime import merge_outages
-from pcmklog.incidents.first_failure import find_first_failure, find_second_fault, list_main_facts
+from pcmklog.incidents.first_failure import find_first_failure, find_second_fault, list_last_repeat, list_main_facts
 from pcmklog.incidents.grades import ACTS, Grade, is_symptom
 from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.impact import get_impact
@@ -209,7 +210,7 @@ def arrange_claims(
     return IncidentReport(
         second_fault=second and told.cite_finding(second),
         first_failure=first and told.cite_finding(first),
-        main_facts=(*list_main_facts(told.findings, named),),
+        main_facts=(*list_main_facts(told.findings, named), *list_last_repeat(told.root, told.findings, named)),
         incident=incident,
         findings=told.findings,
         root=told.root,
@@ -256,6 +257,7 @@ class _Parts:
         outages = [
             ServiceDown(
                 outage=row,
+                may_have_run=self._may_have_run(row),
                 is_only_started=not doubted.isdisjoint(row.resources),
                 is_earlier=self._is_before_fault(row.ended, is_clean=row.cause == "stopped"),
                 **cite("logged" if row.basis == "seen" else "inferred", row.began_event, row.began, row.source),
@@ -281,6 +283,19 @@ class _Parts:
                 **cite("inferred", next(iter(finding.evidence), None)),
             )
         yield from self._doubt_survivor()
+
+    def _may_have_run(self, outage: Row) -> bool:
+        """Return whether only a failed stop makes an outage, or an agent that could not even be run."""
+        own = [finding for finding in self.findings if finding.node == outage.source]
+        stops = (finding for finding in own if finding.operation == "stop" and finding.severity in GRAVE)
+        kept = {name for stop in stops if (stop.at or 0.0) <= (outage.ended or inf) for name in stop.resources}
+        if not kept or outage.role != "started" or any(away.fenced for away in self.incident.absences):
+            return False
+        if self.root in own and self.root.code in load_graph().daemon_ends:
+            return not kept.isdisjoint(outage.resources)
+        failed = {name for finding in own if finding.operation not in (None, "", "stop") for name in finding.resources}
+        is_by_stop = outage.cause in ("stopped", "failed") and outage.sign == "operation"
+        return is_by_stop and kept.issuperset(outage.resources) and failed.isdisjoint(outage.resources)
 
     def _doubt_survivor(self) -> Iterator[RuleStates]:
         """Yield that the winner of a fencing between two nodes may be the one that was cut off."""
@@ -324,7 +339,8 @@ class _Parts:
 
 def _hides_downtime(finding: Finding) -> bool:
     """Return whether a service may have been down without an outage in the logs, as after a stop that failed."""
-    return bool(find_lesson(finding, "blind")) or (finding.operation == "stop" and finding.severity in GRAVE)
+    is_in_stop = finding.operation == "stop" or "stopping" in finding.extra
+    return bool(find_lesson(finding, "blind")) or (is_in_stop and finding.severity in GRAVE)
 
 
 def _identify(finding: Finding) -> tuple[object, ...]:

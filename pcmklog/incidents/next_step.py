@@ -234,7 +234,8 @@ def _choose_actions(store: Store, report: IncidentReport) -> Iterator[Action]:
     is_only_search = all(only_runs(one.step, list_reading_commands()) or _only_asks(one.step) for one in own)
     yield from (*additions, *own) if is_only_search else (*own, *additions)
     yield from remedies
-    for fault in (fault for fault in report.main_facts if not (fault.caused_by or is_symptom(fault) or remedies)):
+    others = {fault.code: fault for fault in reversed(report.main_facts) if fault.code != first.code}.values()
+    for fault in (fault for fault in others if not (fault.caused_by or is_symptom(fault) or remedies)):
         if fault.severity in GRAVE and (step := find_first_safe_step(fault.steps)):
             yield Action(step, (fault.node,), restores=not is_restored(store, report), fault=fault)
     yield from _repair_absent_nodes(report, remedies) if remedies else ()

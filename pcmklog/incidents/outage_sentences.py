@@ -30,7 +30,9 @@ OCCASIONS = {"no response": "stopped responding", "fencing": "was fenced"}
 def describe_harm(outages: Iterable[observed.ServiceDown], states: Iterable[EndState], because: str = "") -> str:
     """Return in a few words which services are still down, or else which were; nothing if the logs do not tell."""
     end = f" because {because}." if because else "."
-    rows = [claim.outage for claim in outages if not claim.is_earlier and not claim.outage.is_partial]
+    claims = [claim for claim in outages if not claim.is_earlier and not claim.outage.is_partial]
+    is_doubted = all(claim.may_have_run for claim in claims)
+    rows = [claim.outage for claim in claims]
     rows = [row for row in rows if row.sign != "silence"]
     ends = [one for one in states if isinstance(one, observed.ServiceEndState)]
     down = {name for one in ends if one.place.state in ("down", "unpromoted") for name in one.resources}
@@ -41,7 +43,8 @@ def describe_harm(outages: Iterable[observed.ServiceDown], states: Iterable[EndS
     who, is_plural = list_first(names, MAX_NODES), len(names) > 1
     if still:
         is_promotion = all(row.role == "promoted" for row in still)
-        return f"{who} {'are' if is_plural else 'is'} {'without a promoted instance' if is_promotion else 'down'}{end}"
+        state = "without a promoted instance" if is_promotion else "blocked and may be down" if is_doubted else "down"
+        return f"{who} {'are' if is_plural else 'is'} {state}{end}"
     if any(None in (row.seconds, row.earliest) or not row.is_end_seen for row in rows):
         return ""
     if len(rows) > len(names):
@@ -83,6 +86,8 @@ def group_alike(outages: Iterable[observed.ServiceDown]) -> list[list[observed.S
 def describe_outage_briefly(claim: observed.ServiceDown, *alike: observed.ServiceDown) -> str:
     """Return when services were down, and where they came back.  What needs a reservation has the full sentence."""
     row, rows = claim.outage, [one.outage for one in (claim, *alike)]
+    if claim.may_have_run:
+        return describe_unstopped(*rows)
     is_doubtful = row.sign == "no response" and row.fenced is None and row.latest == row.noticed
     is_unseen = bool(row.unseen_on) if row.ended is None else is_doubtful or not row.is_end_seen
     if is_unseen or row.cause in IN_PLACE or row.is_removed or row.is_partial or claim.is_only_started:
@@ -103,6 +108,16 @@ def describe_outage_briefly(claim: observed.ServiceDown, *alike: observed.Servic
         return f"{went}; the logs show no {'promotion by the cluster' if is_role else 'recovery'}."
     back = f"{row.target} was promoted" if is_role else f"{was} back on {row.target}"
     return f"{went}, and {back} at {clock(row.ended)} (after {format_outage_length(row)})."
+
+
+def describe_unstopped(*rows: Row) -> str:
+    """Return the sentence for services whose stop failed, so that it is not known whether they still worked."""
+    row, names, it = rows[0], listing(map(_name_service, rows)), "they" if rows[1:] else "it"
+    if row.ended is None:
+        return f"{names} may be down since {clock(row.latest)}; the stop failed, so {it} may still run on {row.source}."
+    end = f", until {row.target} took over" if row.target != row.source else ""
+    length = describe_length(row) if row.is_end_seen else f"from {clock(row.latest)} to {clock(row.ended)}"
+    return f"{names} may have been down {length}{end}; the stop had failed, so {it} may have run on."
 
 
 def explain_range(outage: Row) -> str:

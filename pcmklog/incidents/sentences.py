@@ -12,7 +12,13 @@ from pcmklog.incidents.claims.observed import EndState
 from pcmklog.incidents.conclusions import describe_conclusion
 from pcmklog.incidents.impact import describe_effect
 from pcmklog.incidents.lessons import find_lesson, find_reason_lesson
-from pcmklog.incidents.outage_sentences import MAX_MEMBERS, MAX_NODES, describe_moves, describe_outage
+from pcmklog.incidents.outage_sentences import (
+    MAX_MEMBERS,
+    MAX_NODES,
+    describe_moves,
+    describe_outage,
+    describe_unstopped,
+)
 from pcmklog.incidents.takeover_sentences import describe_data, describe_lone_primary
 from pcmklog.model import Evidence
 from pcmklog.rules.engine.causes import is_setting
@@ -103,6 +109,8 @@ def describe_claim(claim: AnyClaim) -> str:  # noqa: C901, PLR0911, PLR0912 - on
             text = f"{NO_PLACE_EFFECTS[claim.effect]}{_describe_reason(claim.reason)}"
             text += OLDER_THAN_LOGS * claim.is_older_than_logs
             return capitalize_clause(text) if claim.effect == "blocked" else text
+        case observed.ServiceDown() if claim.may_have_run:
+            return describe_unstopped(claim.outage)
         case observed.ServiceDown():
             return describe_outage(claim.outage, is_only_started=claim.is_only_started)
         case observed.NoOutage():

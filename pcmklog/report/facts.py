@@ -214,6 +214,11 @@ def is_fencing(finding: Row) -> bool:
     return finding.get("code") == "FEN601"
 
 
+def is_clock_correction(finding: Row) -> bool:
+    """Return whether a finding says why the times of the report differ from those in the lines of a node."""
+    return finding.get("code") in ("CLK901", "CLK902") and finding.get("severity") != "info"
+
+
 def is_log_gap(finding: Row) -> bool:
     """Return whether a finding is about a time that a log lacks."""
     return finding.get("code") == "LOG002"

@@ -5,6 +5,7 @@ from collections import Counter
 from datetime import datetime
 
 from pcmklog.incidents.failures.reasons import classify_reason
+from tests.support.stack_invariants import list_mistold
 
 SLACK_S = 1.0
 """Many timestamps have whole seconds."""
@@ -47,6 +48,7 @@ def list_muddled_answers(report):
         _needless_suspects,
         _steps_that_ask_for_quotes,
         _unfounded_timeouts,
+        list_mistold,
     )
     return [text for check in checks for text in check(report)]
 

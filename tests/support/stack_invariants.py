@@ -18,7 +18,7 @@ def list_mistold(report):
     for told in report.get("postmortem", {}).get("incidents", ()):
         row = rows[told["id"]]
         own = [by_id[name] for name in row["findings"] if name in by_id]
-        found += _late_triggers(told, row, by_id)
+        found += _late_triggers(told, row)
         found += _recoveries_without_daemon(report, row, own)
         found += _needless_searches(report, told, by_id.get(told["steps_of"]))
     return found
@@ -28,7 +28,7 @@ def _seconds(text):
     return datetime.fromisoformat(text).timestamp()
 
 
-def _late_triggers(told, row, by_id):
+def _late_triggers(told, row):
     """A fault may wait for its trigger; then the failure is the outage."""
     times = [entry["at"] for entry in (told["title"], *told["failure"])]
     times += (service["down"] for service in row["services"])
@@ -56,8 +56,9 @@ def _needless_searches(report, told, fault):
     logs = (source for source in report["sources"] if SYSTEM_LOG.search(source["path"]) and source["began"])
     logged = {log["node"] for log in logs if _seconds(log["began"]) <= at <= _seconds(log["ended"])}
     logged -= {row["node"] for row in report["logs"] if row["gaps"] or row["holes"]}
+    with_kernel = logged & {source["node"] for source in report["sources"] if "kern.log" in source["path"]}
     for step in told["actions"]:
         for search in SEARCH.finditer(step):
             named = [word for word in re.findall(r"[\w-]+", step[: search.start()]) if word in fault["nodes"]]
-            if (named[-1] if named else fault["node"]) in logged:
+            if (named[-1] if named else fault["node"]) in (with_kernel if "kernel" in search[0] else logged):
                 yield f"{told['id']} searches a log that the bundle has: {step}"

@@ -189,10 +189,12 @@ class NoPlace(Claim):
 class ServiceDown(Claim):
     """An outage of a resource or a group, a row of `merge_outages`; `is_earlier` if it was over before the fault.
 
-    `is_only_started` says that a finding doubts whether its clients got it back.
+    `is_only_started` says that a finding doubts whether its clients got it back.  One that `may_have_run` was
+    not seen to fail, and could not be stopped on a node that was not fenced.
     """
 
     outage: Row
+    may_have_run: bool = False
     is_earlier: bool = False
     is_only_started: bool = False
 

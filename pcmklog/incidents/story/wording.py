@@ -106,11 +106,18 @@ def name_harm(report: IncidentReport, *repeats: IncidentReport) -> str:
     rows = [claim.outage for one in (report, *repeats) for claim in one.outages if not claim.is_earlier]
     rows = [row for row in rows if row.role == "started"] or rows
     if not rows:
-        return _summarize_finding(_find_first_symptom(report))
+        return _summarize_finding(_name_all_daemons(_find_first_symptom(report), report))
     names = [*dict.fromkeys(row.resource for row in rows)]
     state = "unable to write" if rows[0].cause == NO_WRITES else "down" if rows[0].role == "started" else "not promoted"
     doubt = "possibly " if all(row.sign == "silence" or row.is_partial for row in rows) else ""
     return f"{', '.join(names) if len(names) < MAX_SERVICES else f'{len(names)} services'} {doubt}{state}"
+
+
+def _name_all_daemons(first: Finding, report: IncidentReport) -> Finding:
+    """Return a finding with each daemon of its node that failed in the same way, and not as a result."""
+    alike = (f for f in report.findings if (f.code, f.node) == (first.code, first.node) and not f.caused_by)
+    names = dict.fromkeys(f.daemon for f in sorted(alike, key=lambda finding: finding.at or 0.0) if f.daemon)
+    return replace(first, daemon=", then ".join(names)) if first.daemon in names else first
 
 
 def _find_first_symptom(report: IncidentReport) -> Finding:

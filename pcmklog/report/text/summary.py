@@ -229,6 +229,9 @@ class _Screen(ParagraphWriter):
             yield from self.wrap(f"Local time of the nodes: {zones}", style="quiet")
         if assumed := self.postmortem["assumed"]:
             yield from self.wrap(assumed, style="quiet")
+        clocks = (row for row in self.by_id.values() if facts.is_clock_correction(row))
+        if self.told and (corrected := next(clocks, None)):
+            yield from self.wrap(f"{corrected['title']} Its lines can show other times.", style="quiet")
         if incomplete := self.postmortem.get("incomplete"):
             yield from self.wrap(incomplete, style="warning")
         if window := facts.describe_time_range(self.report, is_brief=True):

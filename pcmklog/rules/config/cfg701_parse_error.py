@@ -23,6 +23,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
+from dataclasses import replace
 
 from pcmklog.database.near import index_by_time
 from pcmklog.lazy_regex import compile_lazily
@@ -81,6 +82,8 @@ NO_KEY = """1. [changes] Copy /etc/corosync/authkey to <node> from a node that h
 CHECK = """1. [changes] Correct the line, on every node that has it. Check the file without starting Corosync:
    @check-corosync-conf
 2. [reads] If you do not find the error, compare the file with that of another node."""
+CORRECTED = """1. [reads] Corosync on <node> has started since. In future, check its file after each change:
+   @check-corosync-conf"""
 CORRECT_AND_START = """1. Correct line <line> of <file> on <node>, and check the file:
    @check-corosync-conf
    Then start the cluster on <node>:
@@ -106,7 +109,9 @@ def parse_error(store: Store) -> Iterator[Finding]:
             variant="unresolved" if HOST_NAME.fullmatch(first.fields.get("address", "")) else "",
             advice=NO_KEY if first.kind == "corosync.key_unreadable" else "",
         )
-        yield add_recovery(store, finding, [first])
+        mended = add_recovery(store, finding, [first])
+        is_over = mended is not finding and not find_failed_start(store, first.node or "")
+        yield replace(mended, advice=CORRECTED) if is_over and not finding.variant else mended
     yield from _broken_files(store, told)
 
 

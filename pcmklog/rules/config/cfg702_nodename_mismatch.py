@@ -175,7 +175,7 @@ def _unnamed(store: Store, hosts: list[str]) -> Iterator[Finding]:
                 f"cluster.conf of {file.node} has no entry for this host, only for "
                 f"{listing(entry.name for entry in named)}.",
                 evidence=(
-                    *(line for entry in named for line in entry.lines),
+                    *(line for entry in sorted(named, key=lambda entry: entry.name in hosts) for line in entry.lines),
                     *(row.id for row in store.rows(INVOKED, file.node)),
                 ),
             )

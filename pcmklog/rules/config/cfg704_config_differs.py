@@ -101,6 +101,7 @@ group by node order by node
 """,
 )
 Facts = dict[str, tuple[str, tuple[Line, ...]]]
+NOT_RELOADED = ("crypto_", "secauth", "transport", "addr", "quorum.provider")
 
 
 @rule(
@@ -176,13 +177,15 @@ def _finding(store: Store, kind: str, own: dict[str, Facts], different: list[str
     odd = _odd_one(own, different)
     shown = "; ".join(_difference(own, key) for key in different[:4])
     more = f" and {len(different) - 4} more" if len(different) > 4 else ""
-    lines = [line for key in different for facts in own.values() if key in facts for line in facts[key][1]]
+    files = [own[node] for node in sorted(own, key=lambda node: node != odd)]
+    lines = [line for key in different for facts in files if key in facts for line in facts[key][1]]
+    needs_restart = kind == "corosync.conf" and any(word in key for key in different for word in NOT_RELOADED)
     return Finding(
         odd,
         f"{kind} differs {f'on {odd}' if odd else f'between {listing(own)}'}: {shown}{more}.",
         evidence=(*dict.fromkeys(lines[:24]), *(row.id for row in store.rows(SYMPTOMS))),
         nodes=tuple(own),
-        variant="plugin" if _is_about_plugin(store, different) else "",
+        variant="plugin" if _is_about_plugin(store, different) else "no-reload" if needs_restart else "",
     )
 
 

@@ -120,6 +120,7 @@ class Graph(NamedTuple):
     same_event: tuple[str, ...]
     main_facts: tuple[str, ...]
     failed_recoveries: tuple[str, ...]
+    retried: tuple[str, ...]
     failed_joins: tuple[str, ...]
     of_forks: tuple[str, ...]
     daemon_ends: tuple[str, ...]

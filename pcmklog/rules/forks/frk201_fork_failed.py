@@ -114,8 +114,10 @@ def _kernel(kept: dict[tuple[str, str], list[tuple[float, Event]]], node: str, g
 
 def _finding(node: str, face: str, group: list[Event], more: list[Event]) -> Finding:
     first, last = group[0], group[-1]
-    who = listing(event.daemon for event in group if event.daemon)
-    often = f" ({times(len(group))}, the last at {clock(last.ts)})" if len(group) > 1 else ""
+    forks = [event for event in group if event.kind != "resource.failed"] or group  # the controller only reports them
+    who = listing(event.daemon for event in forks if event.daemon)
+    until = f", the last at {clock(forks[-1].ts)}" if clock(forks[-1].ts) != clock(first.ts) else ""
+    often = f" ({times(len(forks))}{until})" if len(forks) > 1 else ""
     return Finding(
         node,
         f"{who} on {node} {FACES[face]} at {clock(first.ts)}{often}.",

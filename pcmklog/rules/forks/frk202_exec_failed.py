@@ -33,7 +33,7 @@ from pcmklog.rules.engine.limit import MAX_REPEATS
 from pcmklog.rules.forks._ending import Ending, find_daemon_by_unit
 from pcmklog.rules.forks._endings import list_endings, split_series
 from pcmklog.store import Store
-from pcmklog.words import clock, times
+from pcmklog.words import clock, times, version_key
 
 EPISODE = 120.0
 SHELL = {126: "the file may not be executed", 127: "the program or a library is missing or damaged"}
@@ -56,6 +56,10 @@ select id, node, ts, fields->>'pid' as pid, if(kind = 'child.respawn_inhibited',
 from event where kind in ('child.forked', 'child.respawn_inhibited')
 """
 _forked = index_by_time(FORKED)
+RESTORE_GLUE = """1. [changes] Restore lrmd or its missing library on <node>: reinstall the package
+   cluster-glue, which has it up to Pacemaker 1.1.7.
+2. Start Pacemaker again:
+   @restart-pacemaker"""
 
 
 class ExecFailure(NamedTuple):
@@ -92,7 +96,13 @@ def exec_failed(store: Store) -> Iterator[Finding]:
                 daemon=what if daemons.get_role(what) else "",
                 variant=_choose_variant(first),
                 extra={"program": what},
+                advice=RESTORE_GLUE if _choose_variant(first) == "missing" and _is_of_glue(store, node, what) else "",
             )
+
+
+def _is_of_glue(store: Store, node: str, program: str) -> bool:
+    release = next((version_key(row.pacemaker) for row in store.table("node") if row.name == node), ())
+    return program == "lrmd" and bool(release) and release < (1, 1, 8)
 
 
 def _choose_variant(failure: ExecFailure) -> str:

@@ -16,7 +16,8 @@ continues, but the next failure may separate the nodes.
 1. [reads] Find what took the link down: its interface, cable, switch port, a route or a firewall rule for its UDP
    port. Check which links are down:
    @show-links on=each
-2. [reads] Check the interface that has the address of that link, and its cable, switch port and bond:
+2. [reads] Look for a firewall rule or route that blocked that link, and check its interface, cable, switch port and
+   bond:
    @show-interface-counters on=each
    @show-interface on=each
 3. [changes] If the MTU is the problem, set the same one on all nodes and switches, and test it (1472 for an MTU of
@@ -30,7 +31,7 @@ continues, but the next failure may separate the nodes.
 from __future__ import annotations
 
 from bisect import bisect_right
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import replace
@@ -163,7 +164,7 @@ def link_down(store: Store) -> Iterator[Finding]:
     split = find_disruptions(store).split_repeats
     exposed = _find_exposures(store, groups)
     for moments in (part for series in _flapping(store, groups) for part in split(series, lambda group: group[0].ts)):
-        events, is_repeated = [event for group in moments for event in group], len(moments) > 1
+        events, is_repeated = [event for group in moments for event in group], _count_falls(moments) > 1
         late = _late_network(store, moments)
         finding = late or add_recovery(store, _finding(store, moments, known, logged), events, is_repeated=is_repeated)
         until = max((exposed[event.id] for event in events if event.id in exposed), default=None)
@@ -221,6 +222,12 @@ def _flapping(store: Store, groups: list[list[Event]]) -> list[list[list[Event]]
         else:
             found.insert(0, [group])
     return sorted(found, key=lambda moments: moments[0][0].ts or 0.0)
+
+
+def _count_falls(moments: list[list[Event]]) -> int:
+    """Return how often links fell; knet logs that once, so a link that is twice in a moment was up in between."""
+    falls = (Counter(_ends(event) for event in group if event.kind == "knet.link_down") for group in moments)
+    return sum(max(counts.values(), default=1) for counts in falls)
 
 
 def _ends(event: Event) -> tuple[str | None, str | None, str | None]:
@@ -364,7 +371,8 @@ def _finding(store: Store, moments: list[list[Event]], known: dict[str, str], lo
         what = f"Link {listing(links)} {_between(group, known)} went down"
     else:
         what = f"Ring {listing(links)} was marked FAULTY on {listing(observers)}"
-    again = f", {times(len(moments))} until {clock(get_real_time(last))}" if len(moments) > 1 else ""
+    falls = _count_falls(moments)
+    again = f", {times(falls)} until {clock(get_real_time(last))}" if falls > 1 else ""
     _, down_s = find_disruptions(store).find_mending(group) or (None, inf)
     logged = {node for node in logged if not find_coverage(store).list_gaps(node, first, first)}
     silent = len(peers) == 1 and not peers.keys() & logged and down_s > JOINS

@@ -24,6 +24,7 @@ from pcmklog.state.nodes.returns import (
 )
 from pcmklog.state.nodes.run_index import index_starts, list_started_runs
 from pcmklog.state.onset import Onset
+from pcmklog.state.releases.installed import find_remote_nodes
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.state.sequences.daemon_run import DaemonRunRow, read_runs
 from pcmklog.state.sequences.endings import is_in_gap
@@ -48,6 +49,7 @@ where stage = 'result' and task = 'stop' and kind in ('resource.failed', 'resour
 _index_failed_stops = index_by_time(FAILED_STOPS)
 UNASKED, IN_SHUTDOWN = "went down uncleanly", "terminated during its shutdown"
 EITHER = f"either it {UNASKED}, or the node or only its Corosync hung"
+OR_CUT_OFF = "it was cut off, hung or down"  # a remote node has no Corosync that would log a lost link
 
 
 class UncleanStop(NamedTuple):
@@ -63,6 +65,7 @@ class UncleanStop(NamedTuple):
     ended: str = UNASKED
     last: float | None = None  # the last line before it, where `at` is later
     may_have_hung: bool = False  # it fell silent, and nothing shows that it was down before its fencing
+    stopping: str = ""  # the resource whose stop was under way
 
     @property
     def since(self) -> float:
@@ -122,7 +125,18 @@ def _date_break(store: Store, found: UncleanStop) -> UncleanStop:
         missed = min(onset.latest, back - EARLY_LINES_S, coalesce(loss.silent_by, onset.ts) + NEAR)
         last_line = _read_last_time(store, found.node, earliest, max(onset.ts, missed))
         return _mark_silence(store, found._replace(at=onset.ts), last_line, onset.latest)
-    return _date_within(store, found, onset, earliest)
+    found = _date_within(store, found, onset, earliest)
+    if found.node in find_remote_nodes(store) and _was_fenced_first(store, found, onset.latest):
+        return found._replace(ended="stopped responding", how=OR_CUT_OFF, may_have_hung=True)
+    return found
+
+
+def _was_fenced_first(store: Store, found: UncleanStop, missed: float) -> bool:
+    """Return whether a silent node was fenced before it booted, so that it may have run until then."""
+    fencing = _index_fencings(store).first(found.node, found.at, coalesce(found.back, missed + FENCING_S))
+    if found.ended != UNASKED or fencing is None:
+        return False
+    return not read_returns(store)[found.node].find_first(["boot"], found.at, fencing.ts)
 
 
 def _date_within(store: Store, found: UncleanStop, onset: Onset, earliest: float) -> UncleanStop:
@@ -242,6 +256,7 @@ def find_pacemakerd_breaks(store: Store, gone: list[UncleanStop]) -> Iterator[Un
                 how,
                 proofs,
                 f"between {clock(begun)} and {clock(row.moment)}" if row.moment - begun >= 1 else f"at {clock(begun)}",
+                stopping=held.resource if held else "",
             )
 
 

@@ -28,6 +28,7 @@ from pcmklog.database.near import index_by_time
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
 from pcmklog.state.disruptions import split_episodes
+from pcmklog.state.nodes.away import find_last_run
 from pcmklog.store import Query, Store
 from pcmklog.words import clock, times
 
@@ -40,6 +41,8 @@ select id, node, ts from event where kind = 'corosync.unloading'
 )
 _unloading = index_by_time(UNLOADING)
 MOMENT = 2.0  # seconds in which all daemons of Pacemaker tell of one and the same question
+NEXT_TIME = """1. [changes: harmless] Pacemaker on <node> has been stopped since. In future stop it first, and
+   only then Corosync or CMAN; correct the script or runbook that has the other order."""
 
 
 @rule(
@@ -59,6 +62,11 @@ def _held_back(event: Event) -> bool:
     return event.kind == "plugin.refused" or event.fields.get("how") == "optional"
 
 
+def _has_stopped_since(store: Store, node: str, at: float) -> bool:
+    run = find_last_run(store, node, "mcp", at)
+    return run is not None and run.how == "stopped"
+
+
 def _finding(store: Store, node: str, group: list[Event]) -> Finding:
     first, last = group[0], group[-1]
     assert first.ts is not None
@@ -73,4 +81,5 @@ def _finding(store: Store, node: str, group: list[Event]) -> Finding:
         at=first.ts,
         until=last.ts if last.ts != first.ts else None,
         evidence=(*(event.id for event in group), *(event.id for event in unloading)),
+        advice=NEXT_TIME if _has_stopped_since(store, node, last.ts) else "",
     )

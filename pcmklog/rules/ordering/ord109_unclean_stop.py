@@ -37,7 +37,7 @@ from math import inf
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.known.lines import is_short_input
-from pcmklog.rules.ordering._breaks import UncleanStop, find_node_breaks, find_pacemakerd_breaks
+from pcmklog.rules.ordering._breaks import OR_CUT_OFF, UncleanStop, find_node_breaks, find_pacemakerd_breaks
 from pcmklog.state.host.logs.lines import read_lines
 from pcmklog.state.nodes.absences import read_absences
 from pcmklog.store import Store
@@ -47,6 +47,8 @@ ORPHANED = """1. Start Pacemaker again; since 1.1.9 it adopts the daemons that s
    @start-pacemaker
 2. [reads] Find out what killed pacemakerd: the OOM killer, a script or an operator with `kill -9`:
    @search-kernel-log pattern='oom|killed process'"""
+CUT_OFF = """1. [reads] Check the network between <node> and the cluster for that time: its cable, switch port, and
+   any firewall on TCP port 3121. If that was in order, look in the log of its BMC or hypervisor for a crash or hang."""
 SILENT = """1. [reads] Look for a crash dump on <node>; without one, in the log of its BMC or hypervisor:
    @list-folder path=/var/crash"""
 FLUSH_S = 35.0  # in which the lines of a node that is only cut off reach its disk
@@ -71,7 +73,8 @@ with gone as (
   select place, last, id, ts, 0 as peer from own where nth <= 3
   union all
   select g.place, g.last, e.id, e.ts, 1 as peer from step g join event e on floor(e.ts / 30) = g.half_minute
-  where e.node <> g.node and e.ts between g.last - 3 and g.last + 12 and e.kind in (
+  where e.node <> g.node and e.ts between g.last - 3 and g.last + 12
+    and (e.ts >= g.last - 1 or e.kind <> 'fencing.not_matched') and e.kind in (
       'totem.left_without_leave', 'fencing.not_matched', 'fencing.succeeded', 'dc.left', 'totem.token_lost')
 )
 select place, id from told
@@ -100,7 +103,8 @@ def unclean_stop(store: Store) -> Iterator[Finding]:
             at=found.at,
             until=found.back if found.back is not None and found.back > found.at else None,
             evidence=tuple(dict.fromkeys((*found.proofs, *around.get(place, ())))),
-            advice="" if is_of_node else ORPHANED,
+            extra={"stopping": found.stopping} if found.stopping else {},
+            advice=CUT_OFF if found.how == OR_CUT_OFF else "" if is_of_node else ORPHANED,
             variant="crashed-or-hung" if found.may_have_hung else "" if is_of_node else "pacemakerd",
         )
     yield from _report_silent(store, {end.node for end in ends})

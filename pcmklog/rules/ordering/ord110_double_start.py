@@ -143,7 +143,7 @@ def _finding(store: Store, group: list[Event], said: dict[int, list[int]]) -> Fi
         name = "Corosync" if corosync else "pacemakerd"
         name = first.fields.get("program", name)
         title = (
-            f"A second {name} was started on {node} at {clock(at)} and refused{again}: one was already running{since}."
+            f"A second {name} was started on {node}, and refused at {clock(at)}{again}: one was already running{since}."
         )
     variant = "plugin-v0" if first.kind == "pacemakerd.needs_plugin_v1" else ""
     if running is not None and running.stopping is not None and running.stopping <= at:

@@ -78,7 +78,8 @@ def qdevice_lost(store: Store) -> Iterator[Finding]:
     )
     for node, group in group_episodes(lost, EPISODE):
         device = "quorum disk" if group[0].kind.startswith("qdisk") else "quorum device"
-        count = f" ({times(len(group))})" if len(group) > 1 else ""
+        repeats = sum(event.text == group[0].text for event in group)  # the others are attempts to connect again
+        count = f" ({times(repeats)})" if repeats > 1 else ""
         at = group[0].ts or 0.0
         why = (group[0].kind in ("unit.main_exited", "qdisk.score_low") and errors.first(node, at - 5, at)) or group[0]
         extent = measure_extent(store, node, (event.ts for event in group))

@@ -36,7 +36,7 @@ from pcmklog.state.invariants import Breach, list_breaches
 from pcmklog.state.resources.occupancy import find_double_starts
 from pcmklog.state.resources.outside.actions import find_outside_start
 from pcmklog.store import Query, Row, Store
-from pcmklog.words import clock, listing
+from pcmklog.words import clock, duration, listing
 
 EPISODE = 60.0  # seconds: one probe of a node that came back finds its resources one after the other
 BRIEF = 15.0  # seconds in which a side that lost quorum stops its resources
@@ -140,9 +140,11 @@ def _proved(store: Store, told: list[tuple[float, float]]) -> Iterator[Finding]:
         resources = tuple(dict.fromkeys(started[(*breach.events,)] for breach in group))
         ends = [breach.until for breach in group]
         brief = all(until is not None and until - (b.ts or 0.0) <= BRIEF for until, b in zip(ends, group, strict=True))
+        since, end = clock(group[0].ts), None if None in ends else max(filter(None, ends))
+        span = f"since {since}" if end is None else f"for {duration(end - (group[0].ts or end))} from {since}"
         yield Finding(
             None,
-            f"{listing(resources)} ran on {listing(nodes)} at the same time since {clock(group[0].ts)}.",
+            f"{listing(resources)} ran on {listing(nodes)} at the same time {span}.",
             at=group[0].ts,
             until=max((until for until in ends if until is not None), default=None),
             evidence=tuple(event for breach in group for event in breach.events)[:MAX_REPEATS],

@@ -75,7 +75,7 @@ def _executor(node: str, group: list[Event]) -> Finding:
         f"{first.fields.get('least', '')}, not {first.fields.get('version', '')}.",
         at=first.ts,
         until=group[-1].ts if len(group) > 1 else None,
-        evidence=tuple(event.id for event in group[:12]),
+        evidence=tuple(event.id for event in sorted(group, key=lambda event: event is not first)[:12]),
         variant="remote-protocol",
     )
 
@@ -94,7 +94,8 @@ def _finding(store: Store, subject: str | None, group: list[Event]) -> Finding:
     other = fields.get("feature_set") or fields.get("current") or ""
     if first.kind == "join.feature_set_refused" or "node" in fields:
         own, other = other, own
-    again = f" ({times(len(group))})" if len(group) > 1 else ""
+    count = sum(event.kind == first.kind for event in group)
+    again = f" ({times(count)})" if count > 1 else ""
     if first.kind == "feature_set.update_discarded":
         told = f"has discarded CIB updates with feature set {other} since {clock(first.ts)}"
     elif first.kind == "feature_set.unsupported":

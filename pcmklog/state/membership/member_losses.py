@@ -178,6 +178,8 @@ class _Observer:
         elif event.kind == "totem.membership_formed":
             self.formed = (ts, event.id, resolve_node_ids(fields.get("joined"), self.known))
             left = resolve_node_ids(fields.get("left"), self.known)
+            if not left and self.losses and self.token <= self.losses[-1].ts and self.losses[-1].peer in self.formed[2]:
+                self.token = NEVER  # the member that it cost is back; who leaves now may do so in order
         elif event.kind == "totem.left_without_leave":
             left = resolve_node_ids(fields.get("nodes"), self.known)
         elif event.kind == "quorum.members":
