@@ -1,7 +1,8 @@
 """What the page says of a node in a few words, and of what was not checked."""
 
-from pcmklog.report import facts, timed_sequences
+from pcmklog.report import facts
 from pcmklog.report.html import node_cards
+from pcmklog.report.sequences import timing
 
 AT = "2026-11-22T07:{:02d}:00.000Z"
 
@@ -58,7 +59,7 @@ def test_step_is_late_only_beside_steps_that_followed_the_same():
         return {"node": node, "kind": "startup", "steps": [{"step": name, "at": AT.format(at)} for name, at in steps]}
 
     twice = (("waits", 0), ("waits", 20), ("joined", 21))
-    found = timed_sequences.list_timed_sequences(
+    found = timing.list_timed_sequences(
         {"sequences": [start("node1", *twice), start("node2", *twice), start("node3", *twice[::2])]}
     )
     assert [each.strides[-1].long for each in found] == [False, False, False]

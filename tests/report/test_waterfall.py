@@ -4,8 +4,8 @@ import pytest
 
 from pcmklog.analyze import analyze
 from pcmklog.report import render
-from pcmklog.report.html.startup_comparison import build_waterfall_table
-from pcmklog.report.postmortem.waterfall import refine_whole_seconds
+from pcmklog.report.sequences.comparison import build_waterfall_table
+from pcmklog.report.sequences.timing import refine_whole_seconds
 from pcmklog.state.sequences.model import load_stack_model
 from tests.support.logs import COROSYNC_START, COROSYNC_STOP, bundle, corosync, pacemaker_start, pacemaker_stop, text
 

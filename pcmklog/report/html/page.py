@@ -21,7 +21,7 @@ from markupsafe import Markup
 from pcmklog.report import actions, config_changes, facts, order, services, status_output, upstream, wording
 from pcmklog.report.excerpts import EVIDENCE, Excerpt, estimate_html_bytes, list_excerpts
 from pcmklog.report.facts import Report, Row
-from pcmklog.report.html import chapters, embedded_lines, node_cards, process_tree, settings, span, startup_comparison
+from pcmklog.report.html import chapters, embedded_lines, node_cards, process_tree, settings, span
 from pcmklog.report.html.layout import BAR, lay_out_picture, place_ticks
 from pcmklog.report.html.notes_form import build_notes_form
 from pcmklog.report.html.prose import (
@@ -37,8 +37,9 @@ from pcmklog.report.order import CausalChain
 from pcmklog.report.picture import drawing, svg, timeline
 from pcmklog.report.postmortem import tables
 from pcmklog.report.postmortem.types import LABELS, name_basis, select_entries
+from pcmklog.report.sequences import comparison
+from pcmklog.report.sequences.timing import TimedSequence, list_timed_sequences
 from pcmklog.report.text import commands
-from pcmklog.report.timed_sequences import TimedSequence, list_timed_sequences
 
 SCRIPTS = ("time.js", "address.js", "plotly-basic.min.js", "timeline.js", "report.js", "log.js", "notes.js")
 STYLES = (
@@ -58,7 +59,7 @@ WORDS = (
     commands,
     config_changes,
     services,
-    startup_comparison,
+    comparison,
     node_cards,
     actions,
     facts,

@@ -8,7 +8,7 @@ from typing import NamedTuple
 
 from pcmklog.report import config_changes, facts, wording
 from pcmklog.report.facts import Report, Row
-from pcmklog.report.timed_sequences import build_timed_sequence
+from pcmklog.report.sequences.timing import build_timed_sequence
 
 LINES = 20
 APART = 0.05

@@ -22,7 +22,7 @@ from pcmklog.report.markdown.markup import (
     format_table,
 )
 from pcmklog.report.order import LinkedFinding
-from pcmklog.report.timed_sequences import TimedSequence, list_timed_sequences
+from pcmklog.report.sequences.timing import TimedSequence, list_timed_sequences
 from pcmklog.words import IN_UTC, display_zone, in_utc, join_first
 
 EVIDENCE, LINE, PLACES, PATH = 3, 240, 4, 160

@@ -147,8 +147,20 @@ class WaterfallStep(TypedDict):
     evidence: dict[str, Any] | None
 
 
+class StepFault(TypedDict):
+    """What a finding shows about a step.  Without a `result`, the step was still not done `at` that time."""
+
+    step: str
+    result: str
+    at: str | None
+    first: str | None  # the step that it had to wait for
+    finding: str
+    code: str
+    evidence: dict[str, Any] | None
+
+
 class WaterfallSequence(TypedDict):
-    """A startup or shutdown in a waterfall; all but its `steps` is as in the report's key `sequences`."""
+    """A startup or shutdown in a waterfall; all but `steps` and `faults` is as in the report's key `sequences`."""
 
     id: str
     node: str
@@ -157,6 +169,7 @@ class WaterfallSequence(TypedDict):
     outcome: str
     steps: list[WaterfallStep]
     deviations: list[dict[str, Any]]
+    faults: NotRequired[list[StepFault]]
 
 
 class BrokenOrder(TypedDict):
@@ -172,6 +185,7 @@ class Waterfall(TypedDict):
     failing: WaterfallSequence
     good: WaterfallSequence | None
     broken: list[BrokenOrder]
+    is_first_fault: NotRequired[bool]  # one of its steps is what went wrong first
 
 
 class Steps(TypedDict):

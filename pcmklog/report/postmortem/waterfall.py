@@ -3,28 +3,28 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
 from pcmklog import packaged
 from pcmklog.incidents.claims.base import Claim
 from pcmklog.incidents.claims.concluded import Concluded
 from pcmklog.incidents.diagnosis.catalogue import get_entry
 from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.report import facts
 from pcmklog.report.data.sequences import build_host_step_rows
 from pcmklog.report.facts import Report, Row
-from pcmklog.report.postmortem.types import BrokenOrder, Waterfall, WaterfallSequence, WaterfallStep
+from pcmklog.report.postmortem.types import BrokenOrder, StepFault, Waterfall, WaterfallSequence, WaterfallStep
+from pcmklog.report.sequences.faults import MAX_STARTUP_S, list_step_models, load_fault_models, map_faults
+from pcmklog.report.sequences.timing import add_faults, list_broken_orders, refine_whole_seconds
 from pcmklog.state.host.boots.sequence_steps import TASKS, HostStep, find_sequence, find_span, list_unit_steps
 from pcmklog.state.host.boots.units import read_unit_changes
 from pcmklog.state.resources.operations import select_operations
-from pcmklog.state.sequences.lookup import SLACK_S, SequenceRow, find_last_good, has_faults
-from pcmklog.state.sequences.model import StepModel, load_stack_model
+from pcmklog.state.sequences.lookup import SLACK_S, SequenceRow, find_last_good, has_faults, list_sequences
+from pcmklog.state.sequences.model import StepModel
 from pcmklog.store import Store
-from pcmklog.words import format_iso
 
-MAX_STARTUP_S = 900.0  # a startup that never completes has no end; a later fault is no part of it
+CONDITIONS = ("CFG", "VER")  # families of findings on what was wrong before anything failed
 MAX_RESOURCES, MAX_ORDERS = 3, 3
 STACK_STEPS = {("startup", "Corosync"): "Corosync started", ("shutdown", "Corosync"): "Corosync unloads"}
 """The steps that need a unit where a claim names the stack in place of a resource."""
@@ -59,26 +59,42 @@ def build_waterfall(
     The good sequence is one of the same node or of one of `peers`, by default of any node.
     """
     needs = [*_list_needs(incident)]
-    failing = _find_failing_sequence(store, incident, needs)
+    faults = map_faults(report)
+    marked = _find_first_fault(store, incident, faults)
+    failing = _find_by_need(store, incident, needs) or marked or _find_faulty(store, incident)
     if failing is None:
         return None
     needs = [need for need in needs if need.claim.node == failing.node]
     needs = [need for need in needs if not need.is_holder or failing.kind == "shutdown"]
     resources = [*(need.resource for need in needs), *(incident.root.resources if incident.root.operation else ())]
     columns = _ColumnBuilder(store, report, needs, [*dict.fromkeys(map(strip_instance, resources))][:MAX_RESOURCES])
-    first, good = columns.build(failing), find_last_good(store, failing, peers)
-    broken = [*_list_broken_needs(failing, needs)]
-    broken += [{"first": one["after"], "then": one["step"]} for one in first["deviations"] if _is_out_of_order(one)]
-    for finding in incident.findings:
-        if order := _apply_finding(store, finding, failing, first):
-            broken += [order] if order not in broken else []
+    first = columns.build(failing, faults.get(f"s{failing.id}", []))
     if not first["steps"]:
         return None
+    good = find_last_good(store, failing, peers, without=faults)
+    broken = [*_list_broken_needs(failing, needs)]
     return {
         "failing": first,
         "good": columns.build(good, beside=first) if good else None,
-        "broken": broken[:MAX_ORDERS],
+        "broken": [*broken, *(order for order in list_broken_orders(first) if order not in broken)][:MAX_ORDERS],
+        "is_first_fault": failing == marked or bool(broken),
     }
+
+
+def _find_first_fault(
+    store: Store, incident: IncidentReport, faults: Mapping[str, Sequence[StepFault]]
+) -> SequenceRow | None:
+    """Return the sequence with the root as a step; if that is a setting or a release, the first startup it broke."""
+    rows = (row for row in list_sequences(store) if f"s{row.id}" in faults)
+    places = {fault["finding"]: row for row in rows for fault in faults[f"s{row.id}"]}
+    if incident.root.id in places or not incident.root.code.startswith(CONDITIONS):
+        return places.get(incident.root.id)
+    broken = [
+        (load_fault_models()[finding.code].is_effect, row.began, row)
+        for finding in incident.findings
+        if (row := places.get(finding.id)) and row.kind == "startup"
+    ]
+    return min(broken)[-1] if broken else None
 
 
 def _list_needs(incident: IncidentReport) -> Iterator[NeededUnit]:
@@ -91,21 +107,27 @@ def _list_needs(incident: IncidentReport) -> Iterator[NeededUnit]:
             yield NeededUnit(name, values["resource"], claim, layer, is_holder=order == "within")
 
 
-def _find_failing_sequence(store: Store, incident: IncidentReport, needs: Sequence[NeededUnit]) -> SequenceRow | None:
-    """Return the sequence in which a needed unit came or went, or else a faulty one with the root or a cause in it."""
+def _find_by_need(store: Store, incident: IncidentReport, needs: Sequence[NeededUnit]) -> SequenceRow | None:
+    """Return the sequence in which a needed unit came or went."""
     root = incident.root
     for need in needs:
         times, kind = ((root.at,), "shutdown") if need.is_holder else ((need.claim.at, root.at), None)
         for ts in times:
             if ts is not None and (sequence := find_sequence(store, need.claim.node, ts, kind)):
                 return sequence
+    return None
+
+
+def _find_faulty(store: Store, incident: IncidentReport) -> SequenceRow | None:
+    """Return a faulty sequence with the root or a cause in it."""
+    root = incident.root
     causes = ((claim.node, claim.at) for claim in incident.cause if claim.role == "cause")
     for node, ts in ((root.node, root.at), *causes):
         if ts is None or (sequence := find_sequence(store, node, ts)) is None:
             continue
         until = sequence.ended if sequence.kind == "shutdown" else min(sequence.ended, sequence.began + MAX_STARTUP_S)
         is_faulty = sequence.outcome in facts.BAD_OUTCOMES or has_faults(store, sequence)
-        if _find_order(root, sequence) or (is_faulty and sequence.began - SLACK_S <= ts <= until + SLACK_S):
+        if is_faulty and sequence.began - SLACK_S <= ts <= until + SLACK_S:
             return sequence
     return None
 
@@ -120,34 +142,6 @@ def _list_broken_needs(sequence: SequenceRow, needs: Sequence[NeededUnit]) -> It
             yield {"first": unit, "then": resource} if is_first else {"first": resource, "then": unit}
 
 
-def _is_out_of_order(deviation: Row) -> bool:
-    return bool(deviation["kind"] == "out-of-order")
-
-
-def _find_order(finding: Finding, sequence: SequenceRow) -> Mapping[str, Any] | None:
-    for order in packaged.table("pcmklog.report.postmortem", "waterfall.toml")["order"]:
-        is_its_kind = (order["code"], order["kind"], finding.node) == (finding.code, sequence.kind, sequence.node)
-        if is_its_kind and order.get("variant", finding.variant) == finding.variant:
-            return dict(order)
-    return None
-
-
-def _apply_finding(
-    store: Store, finding: Finding, sequence: SequenceRow, column: WaterfallSequence
-) -> BrokenOrder | None:
-    """Return the order that a finding shows to be broken in a sequence, and add the step that only it shows."""
-    order = _find_order(finding, sequence)
-    if order is None or finding.at is None or find_sequence(store, finding.node, finding.at) != sequence:
-        return None
-    if all(step["step"] != order["then"] for step in column["steps"]):
-        if not order.get("is_then"):
-            return None
-        column["steps"].append(_make_step({"step": order["then"], "at": format_iso(finding.at)}))
-        column["steps"].sort(key=lambda step: step["at"])
-    known = {model.step for model in _list_models(sequence)}
-    return {"first": next((one for one in order["first"] if one in known), order["first"][-1]), "then": order["then"]}
-
-
 class _ColumnBuilder:
     """Gives the steps of the stack, of the host, and of the needed units and their resources as one list."""
 
@@ -155,7 +149,9 @@ class _ColumnBuilder:
         self.store, self.needs, self.resources = store, needs, resources
         self.rows = {row["id"]: row for row in facts.get_rows(report, "sequences")}
 
-    def build(self, sequence: SequenceRow, beside: WaterfallSequence | None = None) -> WaterfallSequence:
+    def build(
+        self, sequence: SequenceRow, faults: Sequence[StepFault] = (), beside: WaterfallSequence | None = None
+    ) -> WaterfallSequence:
         """Return a sequence with the first time of each step; the good one stands `beside` the other."""
         row = self.rows[f"s{sequence.id}"]
         own = [*self._list_units(sequence, is_failing=beside is None), *self._list_operations(sequence)]
@@ -164,17 +160,19 @@ class _ColumnBuilder:
         before = (step for step in of_host if step["at"] <= row["began"])  # first, where the times are equal
         names = [*dict.fromkeys(step["step"] for step in row["steps"])]
         stuck_at = set() if sequence.outcome == "complete" else {*names[-1:]}
-        also = {step["step"] for step in beside["steps"]} if beside else stuck_at
+        also = {step["step"] for step in beside["steps"]} if beside else stuck_at | {fault["step"] for fault in faults}
         steps: dict[str, WaterfallStep] = {}
-        for step in (*before, *_select_stack_steps(row, _list_models(sequence), also), *of_host, *own):
+        for step in (*before, *_select_stack_steps(row, list_step_models(row), also), *of_host, *own):
             steps.setdefault(step["step"], step)
+        ordered = sorted(steps.values(), key=lambda step: step["at"])
         return {
             "id": row["id"],
             "node": sequence.node,
             "kind": sequence.kind,
             "began": row["began"],
             "outcome": sequence.outcome,
-            "steps": sorted(steps.values(), key=lambda step: step["at"]),
+            "steps": add_faults({"steps": ordered}, faults)["steps"],
+            "faults": [*faults],
             "deviations": [*map(dict, row["deviations"])],
         }
 
@@ -223,29 +221,6 @@ def _select_stack_steps(row: Row, models: Sequence[StepModel], also: set[str]) -
         if step["step"] in kept | also:
             yield _make_step({**step, "since": before})
             before = step["at"]
-
-
-def refine_whole_seconds(steps: Sequence[Row], models: Sequence[StepModel]) -> list[Row]:
-    """Return the steps in order of time; one with a whole second follows the steps of that second that it waits for.
-
-    Corosync's log often has whole seconds, which would put its stop before that of Pacemaker.
-    """
-    times = {step["step"]: step["at"] for step in steps}
-    orders = [(model.step, then) for model in models for then in model.before]
-    orders += [(first, model.step) for model in models for first in model.after]
-    moved = set()
-    for first, then in orders:
-        second, _, fraction = times.get(then, "").partition(".")
-        if fraction == "000Z" and times.get(first, "").startswith(second) and times[first] > times[then]:
-            times[then] = times[first]
-            moved.add(then)
-    refined = [{**step, "at": times[step["step"]]} for step in steps]
-    return sorted(refined, key=lambda step: (step["at"], step["step"] in moved))
-
-
-def _list_models(sequence: SequenceRow) -> Sequence[StepModel]:
-    model = load_stack_model(sequence.stack or "")
-    return model.startup if sequence.kind == "startup" else model.shutdown
 
 
 def _name_step(sequence: SequenceRow, subject: str) -> str:

@@ -44,6 +44,8 @@ class LineBlock:
     leader: LineBlock | None = None
     steps: int = 0  # how many it has
     is_request: bool = False  # for what is still needed
+    is_firm: bool = False  # it does not give way to an inserted block
+    is_inserted: bool = False  # it is always shown, and takes room only from what is of little weight
 
 
 def choose_blocks(blocks: Sequence[LineBlock], room: int, *, steps_first: bool = False) -> list[LineBlock]:
@@ -55,10 +57,27 @@ def choose_blocks(blocks: Sequence[LineBlock], room: int, *, steps_first: bool =
         key=lambda block: (_effective_rank(block), steps_first and not (block.steps or block.is_request)),
     ):
         size = sum(len(one.lines) for one in (block, *followers[block]))
-        if block.rank == ALWAYS or (size <= room and (block.continues is None or block.continues in chosen)):
+        if block.is_inserted:
+            chosen.add(block)
+        elif block.rank == ALWAYS or (size <= room and (block.continues is None or block.continues in chosen)):
             room -= size
             chosen.update((block, *followers[block]))
-    return [block for block in blocks if block in chosen]
+    kept = [block for block in blocks if block in chosen]
+    inserted = sum(len(block.lines) for block in kept if block.is_inserted)
+    return _free_lines(kept, inserted - room) if inserted else kept
+
+
+def _free_lines(blocks: Sequence[LineBlock], needed: int) -> list[LineBlock]:
+    """Return the blocks without the least important ones; firm ones, steps, requests and what leads to them stay."""
+    kept = [*blocks]
+    for block in reversed(sorted(blocks, key=_effective_rank)):  # noqa: C413 - of one rank, the last goes first
+        if needed <= 0 or _effective_rank(block) < THIRD:
+            break
+        is_needed = block.is_firm or block.steps or block.is_request or block.leader
+        if not is_needed and all(block not in (other.continues, other.leader) for other in kept):
+            kept.remove(block)
+            needed -= len(block.lines)
+    return kept
 
 
 def _effective_rank(block: LineBlock) -> int:

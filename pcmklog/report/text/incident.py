@@ -64,10 +64,30 @@ class IncidentWriter:
         self.has_cause = incident.get("grade") == "cause"
         self.is_failure_proof = self.has_cause and not any(one["quote"] for one in select_entries(incident, "cause"))
         self.indent = INDENT + " " * LABEL_WIDTH * (out.width >= MIN_WIDTH_FOR_COLUMNS)
+        self.sequence, self.in_sequence = self._write_sequence()
+
+    def _write_sequence(self) -> tuple[Sequence[Line], frozenset[str]]:
+        """Return the lines of the startup or shutdown that went wrong, and the findings of which they say all."""
+        waterfall = self.incident.get("waterfall")
+        if not (self.is_first and waterfall and waterfall.get("is_first_fault")) or facts.is_excerpt(self.out.report):
+            return (), frozenset()
+        from pcmklog.report.text.sequence import write_broken_sequence  # noqa: PLC0415 - few incidents have one
+
+        return write_broken_sequence(self.out.report, waterfall, self.out.width)
+
+    def _drop_repeats(self, entries: Sequence[Entry]) -> Iterator[Entry]:
+        """Yield the failures that the sequence does not show, and the proof of the others."""
+        for entry in entries:
+            if entry["finding"] not in self.in_sequence or entry["quote"]:
+                yield entry
+            elif entry["lines"]:
+                yield entry | {"text": ""}
 
     def write_blocks(self) -> Iterator[LineBlock]:
         """Yield all that may be said."""
         for part, label, of_first, of_others in PARTS:
+            if part == "trigger" and self.sequence:
+                yield LineBlock(ALWAYS, self.sequence, self.title, is_inserted=True)
             rank = of_first if self.is_first else of_others
             if rank is None or not (entries := self._select(part)):
                 continue
@@ -108,6 +128,7 @@ class IncidentWriter:
         if part == "grounds" and not self.details:
             return sorted(entries, key=lambda one: one["basis"] != UNKNOWN)
         if part == "failure":
+            entries = entries if self.details else [*self._drop_repeats(entries)]
             return sorted(entries, key=lambda one: (not self._is_leading_fencing(one), one["at"] or ""))
         if part in ("state", "ruled_out") and entries and not any(map(has_code, entries)):  # one paragraph
             return [entries[0] | {"text": " ".join(entry["text"] for entry in entries)}]
@@ -131,12 +152,13 @@ class IncidentWriter:
             is_proof = part == "cause" or not self.has_cause or self.details
             if entry is quoted and is_proof and (entry["text"] or entry["quote"]):
                 lines += self._write_source(entry["lines"][0], is_inferred=is_inferred and not entry["quote"])
-            yield (block := LineBlock(own, lines, before, leader))
+            yield (block := LineBlock(own, lines, before, leader, is_firm=part == "state" or bool(entry["lines"])))
             if not at or not (part == "impact" or entry.get("is_minor")):  # nothing waits for a minor entry
                 before = block
             if self.is_first and part in QUOTING and entry["finding"] and entry["text"] and is_proof:
                 later = FOURTH if quoted or at else SECOND
-                yield from (LineBlock(later, self._write_proof(line, "Proof"), block) for line in entry["lines"])
+                proofs = (self._write_proof(line, "Proof") for line in entry["lines"])
+                yield from (LineBlock(later, proof, block, is_firm=True) for proof in proofs)
 
     def _raise_rank(self, part: Part, entry: Entry, at: int, rank: int) -> int:
         """Return the rank of an entry of the first incident: its cause and its only quoted proof always stay."""

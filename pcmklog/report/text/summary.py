@@ -57,7 +57,8 @@ PRODUCTS, APART = ("corosync", "cman", "pacemaker"), 0.05
 def render(report: Report, colour: bool = False, width: int = WIDTH, *, details: bool = False) -> str:  # noqa: FBT001, FBT002 - the views' common face
     """Return the summary in lines of `width` cells, but for long commands; ANSI sequences only with `colour`.
 
-    A single fault has at most 25 lines, unless its impact, cause, proof and required steps alone need more.
+    A single fault has at most 25 lines, unless its impact, cause, proof and required steps alone need more;
+    the table of a broken startup or shutdown can add up to 5.
     `details` is for readers without the page: they also get related events, the prevention and what was not covered.
     """
     screen = _Screen(report, max(width, NARROWEST), details=details)

@@ -63,11 +63,14 @@ def has_faults(store: Store, sequence: SequenceRow) -> bool:
     return sequence.id in _find_deviating(store) or any(sequence.began - SLACK_S <= ts <= until for ts in failures)
 
 
-def find_last_good(store: Store, sequence: SequenceRow, peers: Collection[str] | None = None) -> SequenceRow | None:
+def find_last_good(
+    store: Store, sequence: SequenceRow, peers: Collection[str] | None = None, without: Collection[str] = ()
+) -> SequenceRow | None:
     """Return a good sequence of the same kind to compare with, of its own node or of one of `peers` (default: any).
 
     That is the last one of its node before it, or else the nearest one in time.  One that has Pacemaker and all the
     layers of `sequence` comes first.  If there is no good one, one will do that went well until its log ended.
+    `without` are the ids in the report, such as `s3`, of sequences that findings show to be faulty.
     """
 
     def rank(other: SequenceRow) -> tuple[bool, bool, bool, float]:
@@ -79,6 +82,7 @@ def find_last_good(store: Store, sequence: SequenceRow, peers: Collection[str] |
         other
         for other in list_sequences(store)
         if other.id != sequence.id
+        and f"s{other.id}" not in without
         and other.kind == sequence.kind
         and other.outcome in ("complete", "cut off")
         and (other.stack == "remote") == (sequence.stack == "remote")

@@ -13,11 +13,12 @@ from pcmklog import report as reports
 from pcmklog.analyze import analyze
 from pcmklog.report import order
 from pcmklog.report.html import page as html
-from pcmklog.report.html import process_tree, repeats, settings, startup_comparison
+from pcmklog.report.html import process_tree, repeats, settings
 from pcmklog.report.markdown import ticket as markdown
 from pcmklog.report.picture import timeline
 from pcmklog.report.postmortem.build import suggest_reading
-from pcmklog.report.timed_sequences import list_timed_sequences
+from pcmklog.report.sequences import comparison
+from pcmklog.report.sequences.timing import list_timed_sequences
 from tests.support.page import ASKED, driven
 from tests.support.paths import ROOT
 from tests.support.report_large import many, vast
@@ -250,7 +251,7 @@ def test_a_step_that_falls_into_a_hole_of_the_log_is_told_apart_from_one_that_is
         "logs": [log | {"node": f"node{n}", "holes": [hole] if n == 3 else []} for n in (1, 2, 3)]
         + [log | {"node": "node4", "ended": "2026-11-22T07:00:06.000Z"}],
     }
-    (table,) = startup_comparison.list_comparison_tables(list_timed_sequences(report), report)
+    (table,) = comparison.list_comparison_tables(list_timed_sequences(report), report)
     marks = {step: [cell.mark for cell in cells] for step, cells in table.rows}
     assert marks == {"one": ["✓"] * 4, "two": ["✓", "?", "▨", "✓"], "three": ["✓", "✓", "✓", "▨"]}
 

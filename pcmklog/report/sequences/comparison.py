@@ -11,13 +11,24 @@ from typing import NamedTuple
 
 from pcmklog.report import facts, wording
 from pcmklog.report.facts import Report, Row
-from pcmklog.report.postmortem.types import Waterfall, WaterfallSequence
-from pcmklog.report.timed_sequences import TimedSequence, build_timed_sequence
+from pcmklog.report.postmortem.types import BrokenOrder, Waterfall, WaterfallSequence
+from pcmklog.report.sequences.faults import list_step_models, map_faults
+from pcmklog.report.sequences.timing import (
+    TimedSequence,
+    add_faults,
+    add_host_steps,
+    build_timed_sequence,
+    format_seconds,
+    list_broken_orders,
+)
 from pcmklog.words import natural
 
 Hole = tuple[float, float]
 NEAR = 60_000
 """Milliseconds before the first and behind the last step that is seen in which others may have been."""
+
+LATE_SLACK_S = 5.0
+"""A step that was done longer than this before a wait ended is not what was waited for."""
 
 COLUMNS = 6
 """More than this side by side nobody reads; those that went wrong stay."""
@@ -39,6 +50,8 @@ class StepCell(NamedTuple):
     mood: str
     at: int | None = None
     bar: StepBar | None = None
+    row: Row | None = None  # the step as it was logged
+    is_fault: bool = False  # a finding or a broken order shows it
 
 
 class ComparisonTable(NamedTuple):
@@ -60,6 +73,8 @@ class ComparisonTable(NamedTuple):
 
 
 NOT_LOGGED = StepCell("?", "not in the logs", "", "quiet")
+EXPECTED = StepCell("?", "expected, not logged", "", "slow")
+NO_STEP = StepCell("", "", "", "quiet")
 NO_LOG = StepCell("▨", "no log of this time", "", "quiet")
 
 
@@ -79,19 +94,77 @@ def build_waterfall_table(waterfall: Waterfall, report: Report) -> ComparisonTab
     failing, good = waterfall["failing"], waterfall["good"]
     sequences = [failing, *filter(None, [good])]
     walks = [build_timed_sequence(failing)._replace(well=False), *map(build_timed_sequence, sequences[1:])]
-    logged = _merge_orders([step["step"] for step in one["steps"]] for one in sequences)
-    broken = [step for order in waterfall["broken"] for step in (order["then"], order["first"])]
-    steps = [*dict.fromkeys((*logged, *(stride.step for stride in walks[0].strides), *broken))]
-    holes, columns = _find_holes(report), []
-    for walk, one, bars in zip(walks, sequences, _place_bars(sequences), strict=True):
-        cells = _column(walk, steps, holes.get(one["node"], ()))
-        columns.append([cell._replace(bar=bars.get(step)) for step, cell in zip(steps, cells, strict=True)])
-    columns[0] = [_mark_fault(step, cell, waterfall) for step, cell in zip(steps, columns[0], strict=True)]
+    table = compare_sequences(walks, report, waterfall["broken"])
+    bars = _place_bars(sequences)
+    rows = tuple(
+        (step, tuple(cell._replace(bar=own.get(step)) for cell, own in zip(cells, bars, strict=True)))
+        for step, cells in table.rows
+    )
+    return table._replace(title=_write_title(failing, good), rows=rows)
+
+
+def compare_with_good(
+    report: Report, name: str, good: str | None, waterfall: Waterfall | None = None
+) -> ComparisonTable | None:
+    """Return all steps of the sequence `name` and its host beside those of `good`; None if the report lacks it.
+
+    Its `waterfall` adds the units and resources that the diagnosis found to matter.
+    """
+    rows, faults = {row["id"]: row for row in facts.get_rows(report, "sequences")}, map_faults(report)
+    if name not in rows:
+        return None
+    columns = (waterfall["failing"], waterfall["good"]) if waterfall else ()
+    others = {column["id"]: column["steps"] for column in columns if column}
+    walks = [
+        build_timed_sequence(add_faults(add_host_steps(rows[own], others.get(own, ())), faults.get(own, ())))
+        for own in (name, good)
+        if own and own in rows
+    ]
+    table = compare_sequences(walks, report, waterfall["broken"] if waterfall else ())
+    return table._replace(title=_write_title(rows[name], rows.get(good)))
+
+
+def compare_sequences(
+    walks: Sequence[TimedSequence], report: Report, broken: Sequence[BrokenOrder] = ()
+) -> ComparisonTable:
+    """Return sequences side by side, with the steps in the order of the first; it has also `broken` these orders."""
+    orders = [list_broken_orders(walk.sequence) for walk in walks]
+    orders[0] += broken
+    steps, holes = _order_steps(walks, orders), _find_holes(report)
+    failures = _list_failure_steps(walks)
+    columns = []
+    for walk, own in zip(walks, orders, strict=True):
+        cells = zip(steps, _column(walk, steps, holes.get(str(walk.sequence.get("node")), ())), strict=True)
+        plain = ((step, NO_STEP if step in failures and cell.row is None else cell) for step, cell in cells)
+        columns.append([_mark_fault(step, cell, walk.sequence, own) for step, cell in plain])
     rows = tuple(zip(steps, zip(*columns, strict=True), strict=True))
-    return ComparisonTable(_write_title(failing, good), tuple(walks), rows, 0, frozenset(broken))
+    named = frozenset(step for order in orders[0] for step in (order["then"], order["first"]))
+    return ComparisonTable("", tuple(walks), rows, 0, named)
 
 
-def _write_title(failing: WaterfallSequence, good: WaterfallSequence | None) -> str:
+def _list_failure_steps(walks: Sequence[TimedSequence]) -> set[str]:
+    """Return the steps that are known only where they fail, such as an exec."""
+    return {
+        fault["step"]
+        for walk in walks
+        for fault in facts.get_rows(walk.sequence, "faults")
+        if fault["result"] and all(model.step != fault["step"] for model in list_step_models(walk.sequence))
+    }
+
+
+def _order_steps(walks: Sequence[TimedSequence], orders: Sequence[Sequence[BrokenOrder]]) -> list[str]:
+    """Return the steps of all; what the first was still waiting for follows all that it did."""
+    logged = [[stride.step for stride in walk.strides if stride.row] for walk in walks]
+    awaited = [
+        [*(fault["step"] for fault in facts.get_rows(walk.sequence, "faults")), *(order["first"] for order in own)]
+        for walk, own in zip(walks, orders, strict=True)
+    ]
+    merged = _merge_orders([[*logged[0], *awaited[0]], *logged[1:]])
+    missing = (stride.step for walk in walks for stride in walk.strides)
+    return [*dict.fromkeys((*merged, *(step for own in awaited for step in own), *missing))]
+
+
+def _write_title(failing: Row, good: Row | None) -> str:
     title = f"The {failing['kind']} of {failing['node']}"
     if good is None:
         return f"{title}; these logs have no good one to compare with"
@@ -100,15 +173,25 @@ def _write_title(failing: WaterfallSequence, good: WaterfallSequence | None) -> 
     return f"{title}, beside {'its last' if good['began'] < failing['began'] else 'a later'} good one"
 
 
-def _mark_fault(step: str, cell: StepCell, waterfall: Waterfall) -> StepCell:
-    """Return the cell of a step of the failing sequence, marked if the step failed or broke an order."""
-    if any(one["step"] == step and one["failed"] for one in waterfall["failing"]["steps"]):
-        return cell._replace(mark="✗", words="failed", mood="bad")
-    if cell.at is not None and any(order["then"] == step for order in waterfall["broken"]):
-        return cell._replace(mark="!", words="too early", mood="bad")
-    if all(order["first"] != step for order in waterfall["broken"]):
+def _mark_fault(step: str, cell: StepCell, sequence: Row, broken: Sequence[BrokenOrder]) -> StepCell:
+    """Return the cell of a step, marked if the step failed, was not done in time or broke an order."""
+    fault = next((fault for fault in sequence.get("faults", ()) if fault["step"] == step), None)
+    if fault and fault["result"] and not fault["first"]:
+        mark, words = "✗", fault["result"]
+    elif cell.row and cell.row.get("failed"):
+        mark, words = "✗", "failed"
+    elif cell.row and any(order["then"] == step for order in broken):
+        mark, words = "!", "too early"
+    elif any(order["first"] == step for order in broken):
+        mark, words = ("!", "too late") if cell.row else ("✗", "not by then")
+    elif fault and cell.row is None:
+        waited = wording.measure_seconds(sequence["began"], fault["at"])
+        mark, words = "✗", f"not within {format_seconds(waited)}" if waited and waited >= 1 else "not reached"
+    elif fault and cell.row and (wording.measure_seconds(cell.row["at"], fault["at"]) or 0) <= LATE_SLACK_S:
+        mark, words = "!", "late"
+    else:
         return cell
-    return cell._replace(mark="✗" if cell.at is None else "!", words="not done in time", mood="bad")
+    return cell._replace(mark=mark, words=words, mood="bad", is_fault=True)
 
 
 def has_whole_seconds(waterfall: Waterfall) -> bool:
@@ -190,14 +273,21 @@ def _cells(walk: TimedSequence) -> Iterator[tuple[str, StepCell]]:
             continue
         seen.add(stride.step)
         if stride.row is None:
-            yield stride.step, StepCell("✗", "; ".join(stride.notes) or "missing", "", "bad")
+            yield stride.step, EXPECTED
             continue
         told = _format_offset(wording.measure_seconds(walk.sequence.get("began"), stride.row.get("at")))
         mood = "bad" if stride.notes else "slow" if stride.long else "ok"
         words = "; ".join(stride.notes) or ("done, later than usual" if stride.long else "done")
         yield (
             stride.step,
-            StepCell("✓" if mood == "ok" else "!", words, told, mood, wording.parse_epoch_ms(stride.row.get("at"))),
+            StepCell(
+                "✓" if mood == "ok" else "!",
+                words,
+                told,
+                mood,
+                wording.parse_epoch_ms(stride.row.get("at")),
+                row=stride.row,
+            ),
         )
 
 

@@ -6,12 +6,17 @@ import math
 from bisect import bisect_left
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import pairwise
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 from pcmklog.report import facts, wording
 from pcmklog.report.facts import Report, Row
+from pcmklog.report.postmortem.types import BrokenOrder, StepFault
+from pcmklog.report.sequences.faults import SLACK_S, list_step_models, map_faults
+from pcmklog.state.sequences.model import StepModel
 
 Pace = tuple[object, object, str, str]
+
+WHOLE_SECOND = ".000Z"
 
 SKEWED = 0.05
 """Seconds between the node's clock and the cluster's from which both are shown."""
@@ -71,9 +76,79 @@ class TimedSequence(NamedTuple):
 
 def list_timed_sequences(report: Report) -> list[TimedSequence]:
     """Return all startups and shutdowns of a report, each step with its usual duration in the others."""
-    found = [build_timed_sequence(sequence) for sequence in facts.get_rows(report, "sequences")]
+    faults, rows = map_faults(report), facts.get_rows(report, "sequences")
+    found = [build_timed_sequence(add_faults(row, faults.get(row.get("id", ""), ()))) for row in rows]
     taken = _by_pace(pace for each in found for pace in _paces(each))
     return [each._replace(strides=tuple(_usual(each, taken))) for each in found]
+
+
+def add_faults(sequence: Row, faults: Sequence[StepFault]) -> dict[str, Any]:
+    """Return a sequence with its `faults`, and with the steps that only they show."""
+    steps = [*facts.get_rows(sequence, "steps")]
+    for fault in faults:
+        if not (fault["result"] and (at := fault["at"])):
+            continue
+        logged = next((step for step in steps if step["step"] == fault["step"]), None)
+        if logged and not (fault["first"] and (wording.measure_seconds(at, logged["at"]) or 0) > SLACK_S):
+            continue
+        steps = [step for step in steps if step is not logged]  # a daemon that waits logs its start afterwards
+        if at.endswith(WHOLE_SECOND):
+            at = max([at, *(step["at"] for step in steps if step["at"].startswith(at.removesuffix(WHOLE_SECOND)))])
+        new = {"step": fault["step"], "since": None, "at": at, "failed": not fault["first"]}
+        steps.insert(sum(step["at"] <= at for step in steps), new | {"evidence": fault["evidence"]})
+    return {**sequence, "steps": steps, "faults": [*faults]}
+
+
+def add_host_steps(sequence: Row, others: Sequence[Row] = ()) -> dict[str, Any]:
+    """Return a sequence with the first time of each step of the stack, of the host and of `others`, in order."""
+    stack: dict[str, Row] = {}
+    for step in facts.get_rows(sequence, "steps"):
+        stack.setdefault(step["step"], step)
+    around = {step["step"]: step for step in (*facts.get_rows(sequence, "host_steps"), *others)}
+    before = [step for name, step in around.items() if name not in stack and step["at"] <= sequence["began"]]
+    after = [step for name, step in around.items() if name not in stack and step["at"] > sequence["began"]]
+    steps = [*before, *refine_whole_seconds([*stack.values()], list_step_models(sequence)), *after]
+    return {**sequence, "steps": sorted(steps, key=lambda step: step["at"])}
+
+
+def refine_whole_seconds(steps: Sequence[Row], models: Sequence[StepModel]) -> list[Row]:
+    """Return the steps in order of time; one with a whole second follows the steps of that second that it waits for.
+
+    Corosync's log often has whole seconds, which would put its stop before that of Pacemaker.
+    """
+    times = {step["step"]: step["at"] for step in steps}
+    orders = [(model.step, then) for model in models for then in model.before]
+    orders += [(first, model.step) for model in models for first in model.after]
+    moved = set()
+    for first, then in orders:
+        second, _, fraction = times.get(then, "").partition(".")
+        if fraction == "000Z" and times.get(first, "").startswith(second) and times[first] > times[then]:
+            times[then] = times[first]
+            moved.add(then)
+    refined = [{**step, "at": times[step["step"]]} for step in steps]
+    return sorted(refined, key=lambda step: (step["at"], step["step"] in moved))
+
+
+def list_broken_orders(sequence: Row) -> list[BrokenOrder]:
+    """Return the orders that the deviations and the faults of a sequence show to be broken."""
+    deviations = facts.get_rows(sequence, "deviations")
+    pairs = [
+        (row["after"], row["step"]) for row in deviations if row.get("kind") == "out-of-order" and row.get("after")
+    ]
+    pairs += [(fault["first"], fault["step"]) for fault in facts.get_rows(sequence, "faults") if fault["first"]]
+    return [{"first": first, "then": then} for first, then in dict.fromkeys(pairs)]
+
+
+def format_seconds(seconds: float) -> str:
+    """Format a duration with no more digits than a reader compares: `0.4 s`, `22 s`, `2 min 01 s`."""
+    if seconds >= 2 * wording.MINUTE:
+        return wording.format_exact_duration(seconds)
+    return f"{round(seconds, 1 if seconds < 10 else 0):g} s"
+
+
+def format_offset(seconds: float) -> str:
+    """Format the time from one step to another, with its sign."""
+    return f"{'-' if round(seconds, 1) < 0 else '+'}{format_seconds(abs(seconds))}"
 
 
 def _by_pace(paces: Iterable[tuple[Pace, float]]) -> dict[Pace, list[float]]:
@@ -148,7 +223,7 @@ def build_timed_sequence(sequence: Row) -> TimedSequence:
         stride for number in range(1, len(steps) + 1) for stride in _step(number, steps, longest, noted, lacking)
     ]
     orphans = [_lacking(row) for row in lacking]
-    bad = sequence.get("outcome") in facts.BAD_OUTCOMES or bool(sequence.get("deviations"))
+    bad = sequence.get("outcome") in facts.BAD_OUTCOMES or bool(sequence.get("deviations") or sequence.get("faults"))
     loose = tuple(f"{row.get('step') or 'a step'}: {describe_deviation(row)}" for row in noted)
     return TimedSequence(sequence, tuple(strides + orphans), loose, length, any(_skewed(row) for row in steps), not bad)
 

@@ -1,0 +1,1 @@
+"""Startups and shutdowns for all views: `faults` marks their steps, `timing` times them, `comparison` aligns them."""

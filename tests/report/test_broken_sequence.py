@@ -1,0 +1,66 @@
+"""The summary's table of the startup or shutdown that went wrong."""
+
+import re
+from pathlib import Path
+
+import pytest
+
+from pcmklog.report.sequences.comparison import compare_with_good
+from pcmklog.report.text import summary
+from pcmklog.report.text.blocks import ALWAYS, LAST, LineBlock, choose_blocks
+from tests.support.reports import sample_report
+
+BUNDLES = Path(__file__).parents[2] / "sample_logs" / "bundles"
+AT = "2026-11-22T07:00:{:02}.100Z"
+
+
+def read_table(name, width=80):
+    screen = summary.render(sample_report(next(BUNDLES.glob(f"{name}*"))), width=width)
+    found = re.search(r"(?m)^   (Startup|Shutdown) of \S+ \(s\d+\).*(\n   [ ✗] \S.*)+", screen)
+    return [re.split(r"  +", line.strip()) for line in found[0].splitlines()] if found else []
+
+
+def mark_steps(steps, *findings, missing=()):
+    sequence = {"id": "s1", "node": "a", "kind": "startup", "stack": "corosync", "outcome": "incomplete"}
+    sequence |= {"began": AT.format(0), "ended": AT.format(30)}
+    sequence["steps"] = [{"step": step, "at": AT.format(at)} for step, at in steps.items()]
+    sequence["deviations"] = [{"kind": "missing", "step": step} for step in missing]
+    rows = [{"id": "f1", "node": "a", "severity": "error", "code": code, "at": AT.format(at)} for code, at in findings]
+    table = compare_with_good({"sequences": [sequence], "findings": rows}, "s1", None)
+    return [(step, cell.words) for step, (cell,) in table.rows if cell.mood == "bad"]
+
+
+def test_a_plugin_mismatch_shows_the_startup_and_not_the_shutdown_that_hung_later():
+    assert read_table("plugin-v0-with-v1") == [
+        ["Startup of node2 (s3)", "node2", "node1 (s1)"],
+        ["Corosync started", "07:41:23", "07:40:46"],
+        ["daemons forked", "6 by pacemakerd", "6 by the plugin"],
+        ["✗ joined", "not within 89 s", "+22 s"],
+    ]
+
+
+def test_a_narrow_screen_loses_the_good_column_and_then_the_table():
+    assert read_table("plugin-v0-with-v1", 50)[-1] == ["✗ joined", "not within 89 s"]
+    assert not read_table("plugin-v0-with-v1", 30)
+
+
+@pytest.mark.parametrize("name", ["corosync3-killed-and-fenced", "plugin-v0-child-killed", "corosync3-healthy"])
+def test_a_fault_of_a_running_node_has_no_table(name):
+    assert not read_table(name)
+
+
+def test_a_missing_line_is_no_fault_without_a_finding():
+    assert not mark_steps({"Corosync started": 0}, missing=["joined"])
+    assert not mark_steps({"Corosync started": 0}, ("FRK201", 50))
+    assert mark_steps({"Corosync started": 0}, ("ORD107", 2), missing=["joined"]) == [("joined", "not reached")]
+
+
+def test_pacemakerd_that_waited_for_corosync_stands_where_it_was_started():
+    marked = mark_steps({"Corosync ready": 10, "pacemakerd started": 12}, ("ORD103", 0))
+    assert marked == [("pacemakerd started", "too early"), ("Corosync ready", "too late")]
+
+
+def test_the_table_takes_no_room_from_proof_or_steps():
+    table = LineBlock(ALWAYS, [()] * 3, is_inserted=True)
+    kept = [table, LineBlock(LAST, [()], is_firm=True), LineBlock(LAST, [()], steps=1)]
+    assert choose_blocks([*kept, LineBlock(LAST, [()])], 3) == kept
