@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from math import inf
 from operator import attrgetter
 
@@ -15,9 +15,9 @@ from pcmklog.words import format_iso
 MOST = 600  # lives; of more, those that did not end well
 
 
-def list_processes(store: Store) -> list[Section]:
-    """Return the report key `processes`: every run of a daemon, with its parent's id and its run number."""
-    rows = [*_lives(store)]
+def list_processes(store: Store, ids: Collection[int] | None = None) -> list[Section]:
+    """Return the report key `processes`: the runs of daemons, or those with these `ids`, with parent and number."""
+    rows = [row for row in _lives(store) if ids is None or row.id in ids]
     if len(rows) > MOST:
         rows = sorted(rows, key=lambda row: row.how in ("running", "stopped"))[:MOST]
         rows.sort(key=lambda row: (row.node, row.began is not None, row.began or 0.0, row.id))
@@ -28,7 +28,7 @@ def list_processes(store: Store) -> list[Section]:
 def _process(row: Row, file: str | None, line: int | None) -> Section:
     return {
         "id": row.id,
-        "parent": row.parent,
+        "parent": None if row.role == "messaging" else row.parent,  # there, it is the lost run that it replaced
         "node": row.node,
         "daemon": row.daemon,
         "role": row.role,

@@ -24,6 +24,7 @@ from pcmklog.state.sequences.reconstruct import reconstruct_sequences
 from pcmklog.state.sequences.relevant_events import select_relevant_events
 from pcmklog.state.sequences.run_tracker import RunTracker
 from pcmklog.state.sequences.tables import TableWriter
+from pcmklog.state.sequences.unlogged_stops import end_unlogged_stops
 from pcmklog.store import Store
 
 __all__ = ["derive_sequences", "get_child_order", "is_version_in", "version_key"]
@@ -44,6 +45,7 @@ def derive_sequences(store: Store) -> None:
         runs = complete_companions(tracker.track(events), events, node, numbers)
         gaps = find_coverage(store).list_gaps(node)
         correct_endings(runs, events, gaps)
+        end_unlogged_stops(store, runs)
         known = build_profile(store, node, runs, events, [event for event in own if event.ts is None])
         nodes.append(known)
         pacemaker |= any(get_family(event.daemon) == "pacemaker" for event in own)

@@ -1,0 +1,49 @@
+"""End the runs that were stopped in order just after the system log had taken its last line."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+
+from pcmklog.database.near import TimeIndex
+from pcmklog.database.rows import make_row
+from pcmklog.parsers import daemons
+from pcmklog.state.sequences.daemon_run import MCP, MESSAGING, DaemonRun
+from pcmklog.store import Store, once
+
+FOLLOWS_S = 3.0  # after Pacemaker's end, in which the init system goes on to the next unit
+HOST_SHUTDOWN_S = 60.0  # by which the shutdown of the host precedes that of Pacemaker, at most
+HOST_SHUTDOWN = "system.shutting_down"
+UNITS = r"\b(corosync|sbd)\.service|Corosync Cluster Engine|Shared-storage based fencing"  # sbd is PartOf Corosync
+
+
+def end_unlogged_stops(store: Store, runs: Sequence[DaemonRun]) -> None:
+    """Take Corosync and its companions as stopped if they fell silent when their turn came in an orderly shutdown."""
+    lost = [run for run in runs if run.how == "lost" and run.role not in (MCP, *daemons.PACEMAKER_CHILDREN)]
+    if not lost:
+        return
+    stopped = (run for run in runs if run.role == MCP and run.how == "stopped" and run.stopping is not None)
+    ends = TimeIndex(make_row(id=run.id, node=run.node, ts=run.ended, stopping=run.stopping) for run in stopped)
+    for run in lost:
+        if run.ended is None or not (mcp := ends.first(run.node, run.ended - FOLLOWS_S, run.ended + FOLLOWS_S)):
+            continue
+        of_host, of_units = _index_signs(store)
+        # A Corosync that logged the begin of its stop and no end may have hung.
+        sign = of_units.first(run.node, mcp.ts, mcp.ts + FOLLOWS_S) if run.stopping is None else None
+        if sign := sign or of_host.first(run.node, mcp.stopping - HOST_SHUTDOWN_S, mcp.ts + FOLLOWS_S):
+            run.how, run.ended, run.events["ended"] = "stopped", max(run.ended, mcp.ts, sign.ts), sign.id
+    mended = {run.id for run in lost if run.how == "stopped"}
+    for run in runs:
+        if run.role == MESSAGING and run.parent in mended:
+            run.parent = None
+
+
+@once
+def _index_signs(store: Store) -> tuple[TimeIndex, TimeIndex]:
+    """Return the shutdowns of hosts and the stops of the units; the manager of a user has a shutdown of its own."""
+    events = store.events(HOST_SHUTDOWN, "unit.stopping")
+    signs = [event for event in events if event.daemon != "systemd" or event.pid in (None, 1)]
+    return (
+        TimeIndex(event for event in signs if event.kind == HOST_SHUTDOWN),
+        TimeIndex(event for event in signs if event.kind != HOST_SHUTDOWN and re.search(UNITS, event.text)),
+    )
