@@ -74,3 +74,16 @@ def test_node_that_was_fenced_after_its_last_line_is_not_said_to_run():
     assert (card.state, card.told) == ("fenced", ("fenced at 07:05:00",))
     (card,) = node_cards.list_node_cards({**report, "fencing": [{**fenced, "ended": AT.format(2)}]})
     assert card.state == "fenced, running at the end"
+
+
+def test_step_is_slow_only_if_it_also_came_later_than_in_all_others():
+    def start(waits, joined):
+        steps = [{"step": "waits", "at": AT.format(waits)}, {"step": "joined", "at": AT.format(joined)}]
+        return {"kind": "startup", "began": AT.format(0), "steps": steps}
+
+    def list_slow(*others):
+        found = timing.list_timed_sequences({"sequences": [start(2, 14), *others]})
+        return [walk.strides[-1].long for walk in found]
+
+    assert list_slow(start(2, 4), start(22, 23)) == [False, False, False]
+    assert list_slow(start(2, 4), start(2, 3)) == [True, False, False]

@@ -21,7 +21,7 @@ from markupsafe import Markup
 from pcmklog.report import actions, config_changes, facts, order, services, status_output, upstream, wording
 from pcmklog.report.excerpts import EVIDENCE, Excerpt, estimate_html_bytes, list_excerpts
 from pcmklog.report.facts import Report, Row
-from pcmklog.report.html import chapters, embedded_lines, node_cards, process_tree, settings, span
+from pcmklog.report.html import chapters, embedded_lines, node_cards, settings, span
 from pcmklog.report.html.layout import BAR, lay_out_picture, place_ticks
 from pcmklog.report.html.notes_form import build_notes_form
 from pcmklog.report.html.prose import (
@@ -37,7 +37,7 @@ from pcmklog.report.order import CausalChain
 from pcmklog.report.picture import drawing, svg, timeline
 from pcmklog.report.postmortem import tables
 from pcmklog.report.postmortem.types import LABELS, name_basis, select_entries
-from pcmklog.report.sequences import comparison
+from pcmklog.report.sequences import comparison, listing, process_tree
 from pcmklog.report.sequences.timing import TimedSequence, list_timed_sequences
 from pcmklog.report.text import commands
 
@@ -60,6 +60,7 @@ WORDS = (
     config_changes,
     services,
     comparison,
+    listing,
     node_cards,
     actions,
     facts,
@@ -296,10 +297,10 @@ def _by_need(told: list[CausalChain]) -> list[Row]:
 
 
 def _walks(found: list[TimedSequence], limits: PageLimits) -> list[TimedSequence]:
-    """Give the sequences in their order; when there are too many, those that went wrong."""
+    """Give the sequences in their order; when there are too many, those that went wrong get room first."""
     if len(found) > limits.sequences:
-        wrong = [walk for walk in found if not walk.well]
-        return wrong[: limits.sequences] or found[: limits.sequences]
+        kept = sorted(range(len(found)), key=lambda place: found[place].well)[: limits.sequences]
+        return [found[place] for place in sorted(kept)]
     return found
 
 

@@ -6,7 +6,7 @@ The waterfall of an incident is such a table of two, with a bar for each step.
 from __future__ import annotations
 
 import math
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from typing import NamedTuple
 
 from pcmklog.report import facts, wording
@@ -21,7 +21,6 @@ from pcmklog.report.sequences.timing import (
     format_seconds,
     list_broken_orders,
 )
-from pcmklog.words import natural
 
 Hole = tuple[float, float]
 NEAR = 60_000
@@ -30,8 +29,8 @@ NEAR = 60_000
 LATE_SLACK_S = 5.0
 """A step that was done longer than this before a wait ended is not what was waited for."""
 
-COLUMNS = 6
-"""More than this side by side nobody reads; those that went wrong stay."""
+COLUMNS = 4
+"""So many stand side by side until the reader chooses others."""
 
 
 class StepBar(NamedTuple):
@@ -51,11 +50,12 @@ class StepCell(NamedTuple):
     at: int | None = None
     bar: StepBar | None = None
     row: Row | None = None  # the step as it was logged
+    gap: float | None = None  # seconds since the step before, or the begin
     is_fault: bool = False  # a finding or a broken order shows it
 
 
 class ComparisonTable(NamedTuple):
-    """Startups or shutdowns of one stack side by side; `left_out` counts the omitted columns.
+    """Startups or shutdowns side by side; the `hidden` columns are shown only on request.
 
     `broken` are the steps of a broken order.
     """
@@ -63,8 +63,8 @@ class ComparisonTable(NamedTuple):
     title: str
     walks: tuple[TimedSequence, ...]
     rows: tuple[tuple[str, tuple[StepCell, ...]], ...]
-    left_out: int
     broken: frozenset[str] = frozenset()
+    hidden: frozenset[int] = frozenset()
 
     @property
     def marks(self) -> str:
@@ -80,13 +80,11 @@ NO_LOG = StepCell("▨", "no log of this time", "", "quiet")
 
 def list_comparison_tables(walks: Sequence[TimedSequence], report: Report) -> list[ComparisonTable]:
     """Return a table for each kind of startup or shutdown that occurs at least twice."""
-    holes = _find_holes(report)
-    by_kind: dict[tuple[str, str], list[TimedSequence]] = {}
+    by_kind: dict[str, list[TimedSequence]] = {}
     for walk in walks:
         if walk.strides:
-            kind = str(walk.sequence.get("kind") or "sequence"), str(walk.sequence.get("stack") or "")
-            by_kind.setdefault(kind, []).append(walk)
-    return [_table(kind, stack, found, holes) for (kind, stack), found in by_kind.items() if len(found) > 1]
+            by_kind.setdefault(str(walk.sequence.get("kind") or "sequence"), []).append(walk)
+    return [_compare_all(kind, found, report) for kind, found in by_kind.items() if len(found) > 1]
 
 
 def build_waterfall_table(waterfall: Waterfall, report: Report) -> ComparisonTable:
@@ -139,7 +137,7 @@ def compare_sequences(
         columns.append([_mark_fault(step, cell, walk.sequence, own) for step, cell in plain])
     rows = tuple(zip(steps, zip(*columns, strict=True), strict=True))
     named = frozenset(step for order in orders[0] for step in (order["then"], order["first"]))
-    return ComparisonTable("", tuple(walks), rows, 0, named)
+    return ComparisonTable("", tuple(walks), rows, named)
 
 
 def _list_failure_steps(walks: Sequence[TimedSequence]) -> set[str]:
@@ -220,18 +218,13 @@ def _place_bars(sequences: Sequence[WaterfallSequence]) -> list[dict[str, StepBa
     ]
 
 
-def _table(
-    kind: str, stack: str, found: Sequence[TimedSequence], holes: Mapping[str, Sequence[Hole]]
-) -> ComparisonTable:
-    places = sorted(range(len(found)), key=lambda place: found[place].well)[:COLUMNS]
-    shown = sorted((found[place] for place in sorted(places)), key=lambda walk: natural(walk.sequence.get("node")))
-    steps = _steps(shown)
-    columns = [list(_column(walk, steps, holes.get(str(walk.sequence.get("node")), ()))) for walk in shown]
-    rows = tuple(zip(steps, zip(*columns, strict=True), strict=True))
-    words = {"startup": "Startups", "shutdown": "Shutdowns"}.get(kind, kind.capitalize())
-    return ComparisonTable(
-        f"{words} side by side{f' ({stack})' if stack else ''}", tuple(shown), rows, len(found) - len(shown)
-    )
+def _compare_all(kind: str, walks: Sequence[TimedSequence], report: Report) -> ComparisonTable:
+    """Return all of a kind; at first it shows those that went wrong, and at least one that did not."""
+    wrong = [place for place, walk in enumerate(walks) if not walk.well]
+    well = [place for place, walk in enumerate(walks) if walk.well]
+    hidden = frozenset([*well[:1], *wrong, *well[1:]][COLUMNS:])
+    title = f"{kind.capitalize()}s side by side"
+    return compare_sequences(walks, report)._replace(title=title, broken=frozenset(), hidden=hidden)
 
 
 def _find_holes(report: Report) -> dict[str, list[Hole]]:
@@ -268,6 +261,7 @@ def _column(walk: TimedSequence, steps: Sequence[str], holes: Sequence[Hole]) ->
 def _cells(walk: TimedSequence) -> Iterator[tuple[str, StepCell]]:
     """The first time of each step."""
     seen: set[str] = set()
+    notes = {stride.step: stride.notes for stride in walk.strides if stride.row and stride.notes}
     for stride in walk.strides:
         if stride.step in seen:
             continue
@@ -275,32 +269,21 @@ def _cells(walk: TimedSequence) -> Iterator[tuple[str, StepCell]]:
         if stride.row is None:
             yield stride.step, EXPECTED
             continue
-        told = _format_offset(wording.measure_seconds(walk.sequence.get("began"), stride.row.get("at")))
-        mood = "bad" if stride.notes else "slow" if stride.long else "ok"
-        words = "; ".join(stride.notes) or ("done, later than usual" if stride.long else "done")
-        yield (
-            stride.step,
-            StepCell(
-                "✓" if mood == "ok" else "!",
-                words,
-                told,
-                mood,
-                wording.parse_epoch_ms(stride.row.get("at")),
-                row=stride.row,
-            ),
-        )
+        offset = wording.measure_seconds(walk.sequence.get("began"), stride.row.get("at"))
+        at = wording.parse_epoch_ms(stride.row.get("at"))
+        gap = round((offset or 0.0) if stride.gap is None else stride.gap, 3)
+        cell = StepCell("✓", "done", _format_offset(offset), "ok", at, row=stride.row, gap=gap)
+        if stride.step in notes:
+            cell = cell._replace(mark="!", words="; ".join(notes[stride.step]), mood="bad")
+        elif stride.long and stride.latest is not None:
+            cell = cell._replace(words=f"slow: all others within {format_seconds(stride.latest)}", mood="slow")
+        yield stride.step, cell
 
 
 def _format_offset(seconds: float | None) -> str:
     if seconds is None:
         return ""
     return f"{'-' if seconds < 0 else '+'}{wording.format_exact_duration(abs(seconds))}"
-
-
-def _steps(walks: Sequence[TimedSequence]) -> list[str]:
-    """The steps of all, in the order of the longest."""
-    longest_first = sorted(walks, key=lambda walk: -len(walk.strides))
-    return _merge_orders([stride.step for stride in walk.strides] for walk in longest_first)
 
 
 def _merge_orders(orders: Iterable[Sequence[str]]) -> list[str]:

@@ -13,6 +13,7 @@ from pcmklog.report.facts import Report, Row
 from pcmklog.report.postmortem.types import BrokenOrder, StepFault
 from pcmklog.report.sequences.faults import SLACK_S, list_step_models, map_faults
 from pcmklog.state.sequences.model import StepModel
+from pcmklog.words import natural
 
 Pace = tuple[object, object, str, str]
 
@@ -21,15 +22,27 @@ WHOLE_SECOND = ".000Z"
 SKEWED = 0.05
 """Seconds between the node's clock and the cluster's from which both are shown."""
 
-LONG = 2.0
+SHORTEST_WAIT_S = 0.1
+
+LONG = 5.0
 """Seconds by which a step has to be later than usual to be worth a word."""
+
+
+class StepWait(NamedTuple):
+    """The time from one step to the next; unless it `is_over`, that step had still not come."""
+
+    step: str
+    after: str
+    seconds: float
+    is_over: bool
 
 
 class TimedStep(NamedTuple):
     """A step of a startup or shutdown with its timing; `row` is None for a step that is missing.
 
     `gap` is the time since the step before, `tenths` its share of the longest, `notes` are the deviations in words,
-    `usual` is the gap in the other sequences of the bundle.
+    `usual` is the gap in the other sequences of the bundle.  `latest` is set if all of those reached the step much
+    sooner: it is the most seconds that one took from its begin.
     """
 
     number: int | None
@@ -39,16 +52,19 @@ class TimedStep(NamedTuple):
     tenths: int
     notes: tuple[str, ...]
     usual: float | None = None
+    latest: float | None = None
 
     @property
     def mark(self) -> str:
-        """A tick, a cross for what is missing, an exclamation mark for what was otherwise than expected."""
-        return "✗" if self.row is None else "!" if self.notes else "✓"
+        """A tick, a question mark for what is not logged, an exclamation mark for what was not as expected."""
+        return "?" if self.row is None else "!" if self.notes else "✓"
 
     @property
     def long(self) -> bool:
-        """Whether it took much longer than in the others."""
-        return self.gap is not None and self.usual is not None and self.gap > max(3 * self.usual, self.usual + LONG)
+        """Whether it took much longer than in the others, and was therefore reached later than in any of them."""
+        if self.gap is None or self.usual is None or self.latest is None:
+            return False
+        return self.gap > max(3 * self.usual, self.usual + LONG)
 
 
 class TimedSequence(NamedTuple):
@@ -76,10 +92,53 @@ class TimedSequence(NamedTuple):
 
 def list_timed_sequences(report: Report) -> list[TimedSequence]:
     """Return all startups and shutdowns of a report, each step with its usual duration in the others."""
-    faults, rows = map_faults(report), facts.get_rows(report, "sequences")
-    found = [build_timed_sequence(add_faults(row, faults.get(row.get("id", ""), ()))) for row in rows]
+    found = [*map(build_timed_sequence, list_marked_sequences(report))]
     taken = _by_pace(pace for each in found for pace in _paces(each))
-    return [each._replace(strides=tuple(_usual(each, taken))) for each in found]
+    reached = _by_pace(pair for each in found for pair in _measure_offsets(each).items())
+    return [each._replace(strides=tuple(_usual(each, taken, reached))) for each in found]
+
+
+def list_marked_sequences(report: Report) -> list[Row]:
+    """Return the rows of the key `sequences`, each with the faults that findings show."""
+    faults = map_faults(report)
+    return [add_faults(row, faults.get(row.get("id", ""), ())) for row in facts.get_rows(report, "sequences")]
+
+
+def find_longest_wait(walk: TimedSequence) -> StepWait | None:
+    """Return the longest time between two steps up to the end of a sequence, or in which an awaited step did not come.
+
+    While the stack starts, it does not wait for the steps of the host.
+    """
+    sequence = walk.sequence
+    until = sequence["began"] if sequence["kind"] == "startup" else sequence["ended"]
+    steps = [step for step in sequence["steps"] if step.get("daemon") or step["at"] <= until]
+    names = {step["step"] for step in sequence["steps"]}
+    pairs = [(before, step, True) for before, step in pairwise(steps)]
+    pairs += ((last, fault, False) for fault in sequence["faults"] if fault["step"] not in names for last in steps[-1:])
+    waits = (
+        StepWait(step["step"], before["step"], seconds, is_over)
+        for before, step, is_over in pairs
+        if (seconds := wording.measure_seconds(before["at"], step["at"]) or 0.0) >= SHORTEST_WAIT_S
+    )
+    return max(waits, key=lambda wait: wait.seconds, default=None)
+
+
+def describe_good_sequences(report: Report, width: int) -> str:
+    """Return one line on what started and stopped well, with the nodes if they fit; "" if nothing did."""
+    walks = map(build_timed_sequence, list_marked_sequences(report))
+    good = [walk for walk in walks if walk.well and walk.sequence.get("outcome") == "complete"]
+    named, counted = [], []
+    for kind, verb in (("startup", "started"), ("shutdown", "stopped")):
+        if own := [walk for walk in good if walk.sequence.get("kind") == kind]:
+            nodes = sorted({str(walk.sequence.get("node")) for walk in own}, key=natural)
+            took = f"{'up to ' if own[1:] else ''}{format_seconds(max(walk.length or 0.0 for walk in own))}"
+            named.append(f"{verb} well: {', '.join(nodes)}")
+            counted.append(f"{wording.format_count(len(own), kind)} ({took})")
+    if not named:
+        return ""
+    line = f"{facts.capitalize_sentence('; '.join(named))}."
+    is_all = len(good) == len(report["sequences"])
+    return line if is_all and len(line) <= width else f"{' and '.join(counted)} went well."
 
 
 def add_faults(sequence: Row, faults: Sequence[StepFault]) -> dict[str, Any]:
@@ -105,10 +164,24 @@ def add_host_steps(sequence: Row, others: Sequence[Row] = ()) -> dict[str, Any]:
     for step in facts.get_rows(sequence, "steps"):
         stack.setdefault(step["step"], step)
     around = {step["step"]: step for step in (*facts.get_rows(sequence, "host_steps"), *others)}
-    before = [step for name, step in around.items() if name not in stack and step["at"] <= sequence["began"]]
-    after = [step for name, step in around.items() if name not in stack and step["at"] > sequence["began"]]
-    steps = [*before, *refine_whole_seconds([*stack.values()], list_step_models(sequence)), *after]
-    return {**sequence, "steps": sorted(steps, key=lambda step: step["at"])}
+    steps = refine_whole_seconds([*stack.values()], list_step_models(sequence))
+    for step in (step for name, step in around.items() if name not in stack):
+        is_early = step["at"] <= sequence["began"]
+        later = (
+            place
+            for place, other in enumerate(steps)
+            if _precedes(step, other, in_doubt=is_early and other["step"] in stack)
+        )
+        steps.insert(next(later, len(steps)), step)
+    return {**sequence, "steps": steps}
+
+
+def _precedes(step: Row, other: Row, *, in_doubt: bool) -> bool:
+    """Return whether a step came before another: by their times, or else by their lines in one file."""
+    if step["at"] != other["at"]:
+        return bool(step["at"] < other["at"])
+    own, its = step.get("evidence"), other.get("evidence")
+    return bool(own["line"] < its["line"]) if own and its and own["file"] == its["file"] else in_doubt
 
 
 def refine_whole_seconds(steps: Sequence[Row], models: Sequence[StepModel]) -> list[Row]:
@@ -180,12 +253,29 @@ def _pace(walk: TimedSequence, before: str, stride: TimedStep) -> Pace:
     return (walk.sequence.get("kind"), walk.sequence.get("stack"), before, stride.step)
 
 
-def _usual(walk: TimedSequence, taken: Mapping[Pace, list[float]]) -> Iterator[TimedStep]:
+def _measure_offsets(walk: TimedSequence) -> dict[Pace, float]:
+    """Return the seconds from the begin to the first time of each step."""
+    return {
+        _pace(walk, "", stride): wording.measure_seconds(walk.sequence.get("began"), stride.row.get("at")) or 0.0
+        for stride in reversed(walk.strides)
+        if stride.row is not None
+    }
+
+
+def _usual(
+    walk: TimedSequence, taken: Mapping[Pace, list[float]], reached: Mapping[Pace, list[float]]
+) -> Iterator[TimedStep]:
+    offsets = _measure_offsets(walk)
     befores, own = {stride.number: before for before, stride in _befores(walk)}, _by_pace(_paces(walk))
     for stride in walk.strides:
         pace = _pace(walk, befores.get(stride.number, ""), stride)
         usual = None if stride.row is None else median_without(taken.get(pace, []), own.get(pace, []))
-        yield stride if usual is None else stride._replace(usual=usual)
+        if usual is None:
+            yield stride
+            continue
+        step = _pace(walk, "", stride)
+        latest = reached[step][-2]  # of the others, if this one is the last
+        yield stride._replace(usual=usual, latest=latest if offsets[step] > latest + LONG else None)
 
 
 def median_without(values: Sequence[float], left_out: Sequence[float]) -> float | None:
@@ -215,12 +305,17 @@ def build_timed_sequence(sequence: Row) -> TimedSequence:
     steps = list(sequence.get("steps") or ())
     length = wording.measure_seconds(sequence.get("began"), sequence.get("ended"))
     left = list(sequence.get("deviations") or ())
-    lacking = [row for row in left if row.get("kind") == "missing"]
+    results = {fault["step"]: fault["result"] for fault in reversed(sequence.get("faults", ())) if fault["result"]}
+    lacking = [row for row in left if row.get("kind") == "missing" and row.get("step") not in results]
     noted = [row for row in left if row.get("kind") != "missing"]
     gaps = [wording.measure_seconds(row.get("at"), after.get("at")) or 0 for row, after in pairwise(steps)]
     longest = max(gaps, default=0)
     strides = [
         stride for number in range(1, len(steps) + 1) for stride in _step(number, steps, longest, noted, lacking)
+    ]
+    strides = [
+        stride._replace(notes=stride.notes or (results[stride.step],)) if stride.step in results else stride
+        for stride in strides
     ]
     orphans = [_lacking(row) for row in lacking]
     bad = sequence.get("outcome") in facts.BAD_OUTCOMES or bool(sequence.get("deviations") or sequence.get("faults"))

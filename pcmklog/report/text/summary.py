@@ -238,6 +238,11 @@ class _Screen(ParagraphWriter):
             yield from self.wrap(self.postmortem["result"], style=self.postmortem["mood"])
         for entry in self.postmortem["summary"]:
             yield from self.wrap(entry["text"], indent="")
+        if not (self.told or facts.get_section(self.report, "window")) and facts.get_rows(self.report, "sequences"):
+            from pcmklog.report.sequences.timing import describe_good_sequences  # noqa: PLC0415 - few need it
+
+            if good := describe_good_sequences(self.report, self.width):
+                yield from self.wrap(good, indent="")
 
     def _write_incidents(self) -> Iterator[LineBlock]:
         rows = facts.get_rows(self.report, "incidents")

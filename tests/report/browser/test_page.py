@@ -13,11 +13,11 @@ from pcmklog import report as reports
 from pcmklog.analyze import analyze
 from pcmklog.report import order
 from pcmklog.report.html import page as html
-from pcmklog.report.html import process_tree, repeats, settings
+from pcmklog.report.html import repeats, settings
 from pcmklog.report.markdown import ticket as markdown
 from pcmklog.report.picture import timeline
 from pcmklog.report.postmortem.build import suggest_reading
-from pcmklog.report.sequences import comparison
+from pcmklog.report.sequences import comparison, process_tree
 from pcmklog.report.sequences.timing import list_timed_sequences
 from tests.support.page import ASKED, driven
 from tests.support.paths import ROOT

@@ -120,6 +120,22 @@
     if (file && !String(getSelection())) file.classList.toggle("whole");
   });
 
+  /* The ticked startups and shutdowns stand side by side, with the steps that any of them has. */
+  for (const table of all("#sequences .beside")) {
+    const hideEmptyRows = () => all("tbody tr", table).forEach((row) => { row.hidden = !row.querySelector("td:not([hidden], .quiet)"); });
+    const heads = new Map(all("[data-sequence]", table).map((head) => [head.dataset.sequence, head]));
+    for (const box of all(".sequence-list input").filter(({ value }) => heads.has(value))) {
+      const head = heads.get(box.value);
+      box.checked = !head.hidden;
+      box.hidden = document.getElementById("sequence-choice").hidden = false;
+      box.addEventListener("change", () => {
+        for (const row of table.rows) row.cells[head.cellIndex].hidden = !box.checked;
+        hideEmptyRows();
+      });
+    }
+    hideEmptyRows();
+  }
+
   /* A part that is open from the start prints only once the reader has used it. */
   for (const name of ["click", "input"]) document.addEventListener(name, ({ target: spot }) => spot.closest(".part")?.classList.remove("unasked"));
   /* A link to where the address points already changes no hash. */

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import NamedTuple
 
 from pcmklog.report import facts, wording
-from pcmklog.report.facts import Report, Row
+from pcmklog.report.facts import Row
 from pcmklog.words import natural
 
 WELL = frozenset({"running", "stopped"})
@@ -51,13 +51,13 @@ class ProcessTree(NamedTuple):
         return all(map(_all_well, self.branches))
 
 
-def build_process_trees(report: Report) -> list[ProcessTree]:
+def build_process_trees(report: Row, most: int = MOST) -> list[ProcessTree]:
     """Build the process tree of each node."""
     by_node: dict[str, list[Row]] = {}
     for row in facts.get_rows(report, "processes"):
         by_node.setdefault(str(row.get("node")), []).append(row)
     named = sorted(by_node.items(), key=lambda item: natural(item[0]))
-    return [ProcessTree(node, _tree(_most(rows)), max(0, len(rows) - MOST)) for node, rows in named]
+    return [ProcessTree(node, _tree(_most(rows, most)), max(0, len(rows) - most)) for node, rows in named]
 
 
 def split_visible_trees(found: Sequence[ProcessTree]) -> tuple[list[ProcessTree], list[ProcessTree]]:
@@ -72,11 +72,11 @@ def _all_well(branch: ProcessBranch) -> bool:
     return branch.well and all(map(_all_well, branch.children))
 
 
-def _most(rows: Sequence[Row]) -> list[Row]:
-    if len(rows) <= MOST:
+def _most(rows: Sequence[Row], most: int) -> list[Row]:
+    if len(rows) <= most:
         return list(rows)
     order = sorted(range(len(rows)), key=lambda place: rows[place].get("how") in WELL)
-    return [rows[place] for place in sorted(order[:MOST])]
+    return [rows[place] for place in sorted(order[:most])]
 
 
 def _tree(rows: Sequence[Row]) -> tuple[ProcessBranch, ...]:
@@ -105,6 +105,8 @@ def _branches(parent: object, below: Mapping[object, Sequence[Row]], depth: int 
 def describe_exit(row: Row) -> str:
     """Describe how a process ended: `killed by signal 9 at 07:00:00.240`."""
     how = ENDS.get(str(row.get("how")), "end not known")
+    if row.get("how") == "stopped" and row.get("parent") is None and not row.get("stopping"):
+        how = "stopped"  # its own lines on that may be missing
     if row.get("signal"):
         how += f" by signal {row['signal']}"
     elif row.get("status") is not None and row.get("how") == "exited":

@@ -1,0 +1,97 @@
+"""The startups and shutdowns of a report as a list, with the shutdowns that are missing because a node crashed."""
+
+from __future__ import annotations
+
+from bisect import bisect_right
+from collections.abc import Iterator, Sequence
+from typing import Any, NamedTuple
+
+from pcmklog.parsers.daemons import get_role
+from pcmklog.report import facts, wording
+from pcmklog.report.facts import Report, Row
+from pcmklog.report.sequences.comparison import compare_sequences
+from pcmklog.report.sequences.faults import SLACK_S
+from pcmklog.report.sequences.timing import TimedSequence
+
+UNCLEAN_STOP, DAEMON_KILLED = "ORD109", "FRK203"
+MAX_PROBLEMS = 2
+
+
+class _AbruptEnd(NamedTuple):
+    """A sign that the cluster software of a node ended without a shutdown; a fencing has no `finding`."""
+
+    at: str
+    node: str
+    words: str
+    finding: str | None = None
+
+
+def list_sequence_entries(walks: Sequence[TimedSequence], report: Report) -> list[dict[str, Any]]:
+    """Return an entry for each of these sequences and each missing shutdown, in order of time."""
+    entries = [*map(build_sequence_entry, walks), *_list_missing_shutdowns(report)]
+    return sorted(entries, key=lambda entry: entry["began"] or "")
+
+
+def build_sequence_entry(walk: TimedSequence) -> dict[str, Any]:
+    """Return what a list says of a sequence; `problem` has the first steps that went wrong."""
+    rows = () if walk.well else compare_sequences([walk], {}).rows
+    marked = [(step, cell) for step, (cell,) in rows if cell.mood != "ok"]
+    faults = [(step, cell) for step, cell in marked if cell.is_fault][:MAX_PROBLEMS]
+    return {
+        **{key: walk.sequence.get(key) for key in ("id", "node", "kind", "stack", "began", "ended", "outcome")},
+        "seconds": walk.length,
+        "is_faulty": not walk.well,
+        "problem": "; ".join(f"{step}: {cell.words}" for step, cell in faults or marked[:1]) or None,
+        "findings": [fault["finding"] for fault in facts.get_rows(walk.sequence, "faults")],
+    }
+
+
+def _list_missing_shutdowns(report: Report) -> Iterator[dict[str, Any]]:
+    """Yield at most one between two sequences of a node."""
+    by_node: dict[object, list[Row]] = {}
+    for row in facts.get_rows(report, "sequences"):
+        by_node.setdefault(row.get("node"), []).append(row)
+    groups: dict[tuple[str, int], list[_AbruptEnd]] = {}
+    for end in sorted(_list_abrupt_ends(report), key=lambda end: end.at):
+        own = by_node.get(end.node, [])
+        place = bisect_right(own, end.at, key=lambda row: row.get("began") or "")
+        if _ends_running_node(end, own[place - 1] if place else {}, own[place] if place < len(own) else {}):
+            groups.setdefault((end.node, place), []).append(end)
+    for (node, _), ends in groups.items():
+        yield {
+            "id": None,
+            "node": node,
+            "kind": "shutdown",
+            "stack": None,
+            "began": ends[0].at,
+            "ended": None,
+            "outcome": "missing",
+            "seconds": None,
+            "is_faulty": True,
+            "problem": "; ".join(dict.fromkeys(end.words for end in ends)),
+            "findings": [end.finding for end in ends if end.finding],
+        }
+
+
+def _ends_running_node(end: _AbruptEnd, before: Row, after: Row) -> bool:
+    """Return whether no sequence accounts for an end; a node may outlive its fencing, or be back before the result."""
+    if before.get("kind") == "shutdown" or before.get("outcome") in ("killed", "crashed", "failed"):
+        return False
+    if end.finding:
+        return True
+    since = wording.measure_seconds(before.get("ended"), end.at)
+    return after.get("kind") != "shutdown" and (since is None or since > SLACK_S)
+
+
+def _list_abrupt_ends(report: Report) -> Iterator[_AbruptEnd]:
+    for row in facts.get_rows(report, "findings"):
+        if not (row.get("at") and row.get("node")):
+            continue
+        if row.get("code") == UNCLEAN_STOP:
+            words = "pacemakerd terminated" if row.get("variant") == "pacemakerd" else "node lost"
+            yield _AbruptEnd(row["at"], row["node"], words, row["id"])
+        elif row.get("code") == DAEMON_KILLED and get_role(row.get("daemon") or "") in ("messaging", "mcp", "remote"):
+            yield _AbruptEnd(row["at"], row["node"], f"{row['daemon']} terminated", row["id"])
+    for row in facts.get_rows(report, "fencing"):
+        if row.get("outcome") == "succeeded" and row.get("action") != "on" and row.get("ended") and row.get("target"):
+            yield _AbruptEnd(row["ended"], row["target"], "fenced")
