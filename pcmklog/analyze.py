@@ -58,6 +58,7 @@ __all__ = [
     "picture",
     "reopen",
     "scheduler_input",
+    "sequences",
     "show",
     "shown",
     "timeline",
@@ -174,6 +175,20 @@ def compare(paths: Sequence[Path], names: tuple[str, str] | None = None, **optio
     for clean in cleaners:  # values of the configuration come as they are, else secrets that differ would look alike
         found = clean(found)
     return found
+
+
+def sequences(
+    paths: Sequence[Path], name: str | None = None, wanted: Wanted | None = None, **options: Unpack[Options]
+) -> dict[str, Any]:
+    """List the startups and shutdowns, of all nodes or of one; for an id such as `s3`, give its steps."""
+    from pcmklog import pipeline
+    from pcmklog.query.sequences.answer import ask_sequences
+
+    done = _run_pipeline(paths, **options)
+    with closing(done.store):
+        report, _ = pipeline.assemble_in_steps(done, None, stories=False, every_file=False)
+        found, clean = ask_sequences(done, report, name, wanted), _redactor_for(done, options)
+        return clean(found) if clean else found
 
 
 def picture(paths: Sequence[Path], wanted: Wanted, fmt: str, **options: Unpack[Options]) -> bytes:

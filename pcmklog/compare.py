@@ -23,6 +23,8 @@ from pcmklog.report.data.types import Report
 from pcmklog.report.facts import Row
 from pcmklog.report.markdown.markup import escape_markdown
 from pcmklog.report.markdown.markup import format_table as as_table
+from pcmklog.report.sequences.comparison import compare_sequences
+from pcmklog.report.sequences.timing import build_timed_sequence, list_marked_sequences
 from pcmklog.store import Store
 
 FORMATS = ("text", "md", "json")
@@ -90,7 +92,7 @@ def sequences(report: Report, first: str, second: str) -> dict[str, Any]:
 
     Raises PcmklogError if one does not exist, or if they are of different kinds.
     """
-    known = {str(row["id"]): row for row in facts.get_rows(report, "sequences")}
+    known = {str(row["id"]): row for row in list_marked_sequences(report)}
     for name in (first, second):
         if name not in known:
             have = f"it has {', '.join(known)}" if known else "it has none"
@@ -200,8 +202,9 @@ def _matched(a: Report, b: Report, *, same: bool) -> list[tuple[Row, Row | None]
     each other, the nearest first; then the rest.  What still has none, a second start that failed where B has one
     start, is compared with the nearest though that is taken: it is what differs.
     """
-    left = {str(row["id"]): row for row in facts.get_rows(b, "sequences")}
-    rows, found = facts.get_rows(a, "sequences"), dict[str, Row]()
+    of_b = list_marked_sequences(b)
+    left = {str(row["id"]): row for row in of_b}
+    rows, found = list_marked_sequences(a), dict[str, Row]()
     places = [_places(each) for each in (a, b)]
 
     def gap(row: Row, other: Row) -> float:
@@ -222,7 +225,7 @@ def _matched(a: Report, b: Report, *, same: bool) -> list[tuple[Row, Row | None]
             if str(row["id"]) not in found and str(other["id"]) in left:
                 found[str(row["id"])] = left.pop(str(other["id"]))
     for row in rows:
-        near = min(likes(row, facts.get_rows(b, "sequences")), key=lambda pair: pair[0], default=None)
+        near = min(likes(row, of_b), key=lambda pair: pair[0], default=None)
         if near and str(row["id"]) not in found and near[2]["outcome"] != row["outcome"]:
             found[str(row["id"])] = near[2]
     return [(row, found.get(str(row["id"]))) for row in rows]
@@ -261,31 +264,15 @@ def _row(a: Row | None, b: Row | None) -> dict[str, Any]:
 
 def _pair(a: Row, b: Row, *, whole: bool = False) -> dict[str, Any]:
     """Two sequences step by step: seconds since the step before; of all steps, or of those that differ."""
-    first, second = _steps(a), _steps(b)
-    rows: list[dict[str, Any]] = [
-        {"step": step, "a": first.get(step), "b": second.get(step), "lacks": _lacks(step, first, second)}
-        for step in dict.fromkeys((*first, *second))
-    ]
-    return {
-        "kind": a["kind"],
-        "a": _sequence(a),
-        "b": _sequence(b),
-        "steps": [row for row in rows if whole or row["lacks"] or abs(row["a"] - row["b"]) >= NOTABLE],
-    }
-
-
-def _lacks(step: str, first: Mapping[str, float], second: Mapping[str, float]) -> str | None:
-    return "a" if step not in first else "b" if step not in second else None
-
-
-def _steps(sequence: Row) -> dict[str, float]:
-    """The seconds from the step before to the first of each step."""
-    found: dict[str, float] = {}
-    before = sequence.get("began")
-    for step in sequence.get("steps") or ():
-        found.setdefault(str(step["step"]), round(wording.measure_seconds(before, step.get("at")) or 0.0, 3))
-        before = step.get("at") or before
-    return found
+    rows: list[dict[str, Any]] = []
+    for step, (first, second) in compare_sequences([build_timed_sequence(a), build_timed_sequence(b)], {}).rows:
+        faults = {which: cell.words for which, cell in (("a", first), ("b", second)) if cell.is_fault}
+        lacks = None if first.row and second.row else "b" if first.row else "a" if second.row else "both"
+        is_slower = abs((first.gap or 0.0) - (second.gap or 0.0)) >= NOTABLE
+        differs = lacks in ("a", "b") or is_slower or first.is_fault != second.is_fault
+        if differs or (whole and (faults or not lacks)):
+            rows.append({"step": step, "a": first.gap, "b": second.gap, "lacks": lacks, "faults": faults})
+    return {"kind": a["kind"], "a": _sequence(a), "b": _sequence(b), "steps": rows}
 
 
 def _sequence(row: Row) -> dict[str, Any]:
@@ -323,7 +310,8 @@ def _named(sequence: Row) -> str:
 
 
 def _seconds(row: Row, which: str) -> str:
-    return "missing" if row["lacks"] == which else f"{row[which]:.3f}"
+    seconds = None if row[which] is None else f"{row[which]:.3f}"
+    return ", ".join(filter(None, (seconds, row.get("faults", {}).get(which)))) or "not logged"
 
 
 def _cell(value: object) -> str:

@@ -24,8 +24,8 @@ USUAL = {
 }
 GROUPS = {
     "Analyse": ["analyze", "check", "watch"],
-    "Look closer": ["evidence", "timeline", "lines", "show", "whois", "why", "transition", "compare", "sql", "explain",
-                    "rules", "cache", "man"],
+    "Look closer": ["evidence", "sequences", "timeline", "lines", "show", "whois", "why", "transition", "compare",
+                    "sql", "explain", "rules", "cache", "man"],
     "Conclude": ["notes", "serve"],
     "Share": ["redact", "export", "fleet"],
 }  # fmt: skip

@@ -24,6 +24,7 @@ FILE = compile_lazily(r"/|\.(?:t?[gxb]z2?|tar|zip|7z|log|txt|db|duckdb|zst)$")
 OTHERS = {
     "whois BUNDLE NAME": "about describe node resource rsc who",
     "evidence BUNDLE": "changes digest leads",
+    "sequences BUNDLE": "boots critical-chain list-boots reboots shutdowns startups",
     "transition BUNDLE": "latest peinputs scheduler transitions",
     "transition BUNDLE 10 12": "diff wdiff",
     "timeline BUNDLE": "events history status when",

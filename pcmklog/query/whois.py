@@ -1,4 +1,4 @@
-"""Everything that a bundle says of one name: of a node, an address, a node id, a process or a resource."""
+"""Everything in a bundle about one name: a node, an address, a node id, a process, a resource or a sequence."""
 
 from __future__ import annotations
 
@@ -44,7 +44,9 @@ NODES = """
 select n.*, c.cluster, list(a.host order by a.host) filter (lower(a.host) <> lower(n.name)) as aliases
 from node n left join node_alias a on a.node = n.name left join node_cluster c on c.node = n.name group by all
 """
-STARTUPS = "select began as ts, kind, outcome, ended - began as seconds from sequence where node = ? order by began, id"
+STARTUPS = (
+    "select id, began as ts, kind, outcome, ended - began as seconds from sequence where node = ? order by ts, id"
+)
 ENDS = """
 select distinct on (ts) ts, observer, back from departure where node = ? and ts is not null order by ts, observer
 """
@@ -64,8 +66,10 @@ order by o.ts, o.event
 """
 PROCESSES = """
 select l.*, p.pid as parent_pid, p.daemon as parent_daemon,
-  (select list(c.daemon || '[' || c.pid || ']' order by c.began, c.id) from life c where c.parent = l.id) as children
-from life l left join life p on p.id = l.parent where l.pid = ? order by l.node, l.began, l.id
+  (select list(c.daemon || '[' || c.pid || ']' order by c.began, c.id) from life c
+    where c.parent = l.id and c.role <> 'messaging') as children
+from life l left join life p on p.id = l.parent and l.role <> 'messaging'
+where l.pid = ? order by l.node, l.began, l.id
 """
 FINDINGS = "Findings"
 MAX_PID_DIGITS = 10
@@ -82,6 +86,8 @@ def find_profiles(store: Store, findings: Sequence[Finding], name: str) -> list[
         found += [_process(findings, row, store) for row in store.rows(PROCESSES, int(name))]
     found += [_resource(store, findings, row) for row in store.rows("from service where resource = ?", name)]
     found += [_finding(store, findings, one) for one in findings if one.id == name.lower()]
+    if re.fullmatch(r"[sS]\d+", name):
+        found += [_sequence(store, findings, row) for row in store.table("sequence") if f"s{row.id}" == name.lower()]
     if found:
         return [replace(profile, zone=store.zone) for profile in found]
     lines = find_first_and_last(store, _pattern([name])) if name.strip() else None
@@ -119,7 +125,10 @@ def _node(store: Store, findings: Sequence[Finding], node: Row, asked: str) -> P
     chapters = {
         "Startups and shutdowns": [
             ProfileEntry(
-                row.ts, f"{row.kind} {row.outcome}" + (f" after {duration(row.seconds)}" if row.seconds else "")
+                row.ts,
+                f"{row.kind} {row.outcome}"
+                + (f" after {duration(row.seconds)}" if row.seconds else "")
+                + f" (s{row.id})",
             )
             for row in store.rows(STARTUPS, node.name)
         ],
@@ -167,6 +176,15 @@ def _finding(store: Store, findings: Sequence[Finding], one: Finding) -> Profile
     }
     told = {head: moments for head, moments in chapters.items() if moments}
     return Profile(one.id, f"a finding, {one.severity} {one.code}", _told(facts), told)
+
+
+def _sequence(store: Store, findings: Sequence[Finding], row: Row) -> Profile:
+    from pcmklog.query.sequences.profile import summarize_sequence  # noqa: PLC0415 - only this name needs it
+
+    facts, steps, own = summarize_sequence(store, findings, f"s{row.id}")
+    chapters = {"Steps": [*map(ProfileEntry._make, steps)]} if steps else {}
+    facts = {"Began": _when(row.began, store.zone)} | _told(facts)
+    return Profile(f"s{row.id}", f"a {row.kind} of {row.node}", facts, chapters | _findings(own))
 
 
 def _process(findings: Sequence[Finding], row: Row, store: Store) -> Profile:

@@ -19,6 +19,7 @@ EXPECTED = {
     "evidence": (0, r"# New: .*\n1\. "),
     "notes": (0, r"## f\d+ \[FEN601 on pcmk-3 at "),
     "serve": (0, r"\A\Z"),  # without a client it ends silently; tests/cli/test_serve.py has one
+    "sequences": (0, r"pcmk-3 +shutdown +07:00:00 +missing"),
     "timeline": (0, r"time \(UTC\) +pcmk-1 +pcmk-2 +pcmk-3"),
     "lines": (0, r"07:00:00\S* pcmk-3 \S+/pacemaker\.log:689: "),
     "show": (0, r"> +689  .*07:00:00"),

@@ -39,7 +39,7 @@ def compare(
 
     Compares releases, configuration, findings (matched by code and node, not by time), how often nodes were lost and
     fenced, and the steps of startups and shutdowns side by side.  Use --sequence and --with to compare two startups or
-    shutdowns in one bundle. Use their ids from the JSON report; s1 is the first.
+    shutdowns in one bundle. `pcmklog sequences` lists their ids.
 
     Exit status: 0 no errors found, 1 errors found on either side, 2 not done.
     """

@@ -37,9 +37,9 @@ def whois(
 
     pcmklog whois BUNDLE node1
 
-    NAME is a node, one of its addresses or ids, a process id, a resource or a finding (f3).  The output shows its
-    names, addresses, ids and releases, startups, shutdowns, node losses and fencing, where resources ran, findings, and
-    the first and last log line.
+    NAME is a node, one of its addresses or ids, a process id, a resource, a finding (f3), or a startup or shutdown
+    (s3).  The output shows its names, releases, startups, shutdowns, node losses and fencing, where resources ran,
+    findings, and the first and last log line.
 
     Exit status: 0 done, 2 the bundle cannot be analysed or nothing in it has this name.
     """

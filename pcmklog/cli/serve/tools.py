@@ -77,9 +77,20 @@ class Tools:
                 raise
             return output.render_text(folder)
 
-    def sequences(self, node: str = "") -> Iterable[str]:
-        """List the startups and shutdowns with their steps, each as a line of JSON."""
-        return (f"{json.dumps(row)}\n" for row in self._report["sequences"] if node in ("", row["node"]))
+    def sequences(self, node: str = "", name: str = "") -> Iterable[str]:
+        """List the startups and shutdowns as lines of JSON; with a name (s3), show its steps beside a good one."""
+        from pcmklog.query.sequences.answer import ask_sequences
+        from pcmklog.query.sequences.views import render_sequences
+
+        if name and not re.fullmatch(r"[sS]\d+", name):
+            raise PcmklogError("The name is the id of a startup or shutdown, such as s1.")
+        answer = self._clean(ask_sequences(self._done, self._true_report, name.upper()))
+        if name:
+            return [render_sequences(answer, width=WIDTH)]
+        rows = {row["id"]: row for row in self._report["sequences"]}
+        empty: dict[str, list[object]] = {"steps": [], "host_steps": [], "deviations": []}
+        entries = (entry for entry in answer["sequences"] if node in ("", entry["node"]))
+        return (f"{json.dumps(entry | rows.get(entry['id'], empty))}\n" for entry in entries)
 
     def why(self, name: str = "", at: str = "") -> Iterable[str]:
         """Say why a resource is stopped or was moved, or a node fenced."""

@@ -1,0 +1,56 @@
+"""`pcmklog sequences`: the startups and shutdowns of the nodes, or the steps of one."""
+
+from __future__ import annotations
+
+from enum import StrEnum
+from typing import Annotated
+
+import typer
+
+from pcmklog.cli.app import FINE, app, build_time_selection, prepare_analysis, report_errors
+from pcmklog.cli.options import NamedArgument, ReadOptions, TimeRangeOptions, expand_option_groups
+from pcmklog.cli.terminal import get_terminal_width, use_pager, write_stdout
+from pcmklog.cli.words import parse_arguments
+from pcmklog.model import PcmklogError
+
+
+class OutputFormat(StrEnum):
+    """The output formats of `pcmklog sequences`."""
+
+    TEXT = "text"
+    JSON = "json"
+    CSV = "csv"
+    MD = "md"
+
+
+@app.command()
+@expand_option_groups
+def sequences(
+    bundles: NamedArgument,
+    *,
+    window: TimeRangeOptions,
+    fmt: Annotated[
+        OutputFormat,
+        typer.Option("--format", "-f", metavar="FORMAT", help="text, json, csv or md.", show_default=False),
+    ] = OutputFormat.TEXT,
+    reading: ReadOptions,
+) -> int:
+    """List startups and shutdowns, or the steps of one.
+
+    pcmklog sequences BUNDLE [NODE] has a line for each; a crash shows as a missing shutdown.  With an id such as s3 it
+    shows the steps beside a good sequence, the longest wait, and who forked whom.
+
+    Exit status: 0 done, 2 the bundle cannot be analysed, or a name or option is wrong.
+    """
+    with report_errors(debug=reading.debug):
+        from pcmklog import analyze
+        from pcmklog.query.sequences.views import render_sequences
+
+        bundles, window, names = parse_arguments(bundles, window)
+        if len(names) > 1:
+            raise PcmklogError("Name one node, or one startup or shutdown such as s1.")
+        with prepare_analysis(reading, bundles) as options:
+            answer = analyze.sequences(bundles, next(iter(names), None), build_time_selection(window), **options)
+        with use_pager():
+            write_stdout(render_sequences(answer, fmt, get_terminal_width(100)))
+        return FINE

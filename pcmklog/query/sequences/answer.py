@@ -1,0 +1,143 @@
+"""Answer `pcmklog sequences` in the shape of its JSON view, from a report in which nothing is masked yet."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+from math import inf
+from typing import TYPE_CHECKING, Any
+
+from pcmklog.database.rows import coalesce
+from pcmklog.incidents.findings.evidence import build_evidence_row
+from pcmklog.model import PcmklogError
+from pcmklog.query.sequences.requests import find_request
+from pcmklog.report import facts, wording
+from pcmklog.report.data.processes import list_processes
+from pcmklog.report.facts import Report, Row
+from pcmklog.report.sequences.comparison import StepCell, compare_with_good
+from pcmklog.report.sequences.faults import map_faults
+from pcmklog.report.sequences.listing import list_sequence_entries
+from pcmklog.report.sequences.timing import find_longest_wait, list_timed_sequences
+from pcmklog.state.sequences.daemon_run import MESSAGING, read_runs
+from pcmklog.state.sequences.lookup import SLACK_S, SequenceRow, find_last_good, list_sequences
+from pcmklog.store import Store
+from pcmklog.words import format_iso
+
+if TYPE_CHECKING:
+    from pcmklog.query.examined import Examined
+    from pcmklog.query.timeline import Wanted
+
+SCHEMA = "pcmklog.sequences/1"
+
+
+def ask_sequences(done: Examined, report: Report, name: str | None, wanted: Wanted | None = None) -> dict[str, Any]:
+    """Return the list, of all nodes or of the node `name`; or the steps of the sequence with that id.
+
+    A node wins over an id that is written the same.  Raises PcmklogError for any other name.
+    """
+    entries = list_sequence_entries(list_timed_sequences(report), report)
+    rows = {f"s{row.id}": row for row in list_sequences(done.store)}
+    nodes = [*dict.fromkeys((*(node["name"] for node in report["nodes"]), *(entry["node"] for entry in entries)))]
+    head = {"schema": SCHEMA, "timezone": done.store.zone.name, "display_timezone": report["display_timezone"]}
+    head["unread"] = facts.describe_unread_logs(report)
+    if name and name not in nodes and name.lower() in rows:
+        if wanted:
+            raise PcmklogError(f"A time range selects from the list, and cannot be used with {name}.")
+        return head | _describe_sequence(done, report, rows[name.lower()], entries)
+    if name:
+        node = _resolve_node(done.store, name, nodes, len(rows))
+        entries = [entry for entry in entries if entry["node"] == node]
+    if wanted:
+        from pcmklog.query.timeline import resolve_time_range  # noqa: PLC0415 - only a time range needs it
+
+        since, until = map(format_iso, resolve_time_range(done.store, done.findings, wanted))
+        entries = [
+            entry for entry in entries if entry["began"] <= until and (entry["ended"] or entry["began"]) >= since
+        ]
+    return head | {"sequences": add_origins(done.store, entries)}
+
+
+def _resolve_node(store: Store, name: str, nodes: Sequence[str], count: int) -> str:
+    known = {row.host.lower(): row.node for row in store.table("node_alias")} | {node.lower(): node for node in nodes}
+    if name.lower() in known:
+        return str(known[name.lower()])
+    if re.fullmatch(r"[sS]\d+", name):
+        has = f"s1 to s{count}" if count > 1 else "only s1" if count else "none"
+        raise PcmklogError(f"There is no startup or shutdown {name} in this bundle; it has {has}.")
+    raise PcmklogError(f"There is no node {name} in this bundle; it has {facts.join_names(nodes) or 'none'}.")
+
+
+def add_origins(store: Store, entries: Sequence[Row]) -> list[dict[str, Any]]:
+    """Return entries with the stack and the releases that ran, and with who asked."""
+    rows, runs = {f"s{row.id}": row for row in list_sequences(store)}, {run.id: run for run in read_runs(store)}
+    requests = {entry["id"]: find_request(store, rows[entry["id"]]) for entry in entries if entry["id"]}
+    proofs = [*dict.fromkeys(request.proof for request in requests.values() if request)]
+    lines = dict(zip(proofs, store.evidences(proofs, most=1), strict=True))
+    found = []
+    for entry in entries:
+        row, request = rows.get(entry["id"]), requests.get(entry["id"])
+        corosync = runs.get(row.messaging) if row and row.messaging else None
+        origins = {
+            "stack": (corosync and corosync.stack) or entry["stack"],
+            "corosync": corosync.version if corosync else None,
+            "pacemaker": row.version if row and row.has_pacemaker else None,
+            "asked_by": request.words if request else None,
+            "request": next(map(build_evidence_row, lines[request.proof]), None) if request else None,
+        }
+        found.append({**entry, **origins})
+    return found
+
+
+def _describe_sequence(done: Examined, report: Report, row: SequenceRow, entries: Sequence[Row]) -> dict[str, Any]:
+    name, by_id = f"s{row.id}", {entry["id"]: entry for entry in entries}
+    peers = next((part.nodes for part in done.parts if row.node in part.nodes), None)
+    good = find_last_good(done.store, row, peers, without=map_faults(report))
+    waterfalls = (incident["waterfall"] for incident in report["postmortem"]["incidents"])
+    waterfall = next((chart for chart in waterfalls if chart and chart["failing"]["id"] == name), None)
+    table = compare_with_good(report, name, f"s{good.id}" if good else None, waterfall)
+    assert table
+    own, *others = add_origins(done.store, [by_id[walk.sequence["id"]] for walk in table.walks])
+    wait = find_longest_wait(table.walks[0])
+    return {
+        "sequence": own,
+        "good": others[0] if others else None,
+        "steps": [
+            {
+                "step": step,
+                **_describe_cell(cells[0], own),
+                "good": _describe_cell(cells[1], others[0]) if others else None,
+            }
+            for step, cells in table.rows
+        ],
+        "longest_wait": wait._asdict() if wait else None,
+        "processes": list_processes(done.store, _select_runs(done.store, row)),
+        "findings": [
+            {key: finding[key] for key in ("id", "code", "title")}
+            for finding in report["findings"]
+            if finding["id"] in own["findings"]
+        ],
+    }
+
+
+def _describe_cell(cell: StepCell, sequence: Row) -> dict[str, Any]:
+    step = cell.row or {}
+    return {
+        "at": step.get("at"),
+        "seconds": wording.measure_seconds(sequence["began"], step.get("at")),
+        "state": "wrong" if cell.mood == "bad" else "done" if step else "unknown",
+        "remark": "" if cell.mood == "ok" else cell.words,
+        "evidence": step.get("evidence"),
+    }
+
+
+def _select_runs(store: Store, sequence: SequenceRow) -> set[int]:
+    """Return the ids of the runs that a sequence started or stopped, and of their children at that time."""
+    parents = {run for run in (sequence.messaging, sequence.mcp) if run is not None}
+    return parents | {
+        run.id
+        for run in read_runs(store)
+        if run.parent in parents
+        and run.role != MESSAGING
+        and coalesce(run.began, -inf) <= sequence.ended + SLACK_S
+        and coalesce(run.ended, inf) >= sequence.began
+    }

@@ -1,0 +1,85 @@
+"""Who asked for a startup or shutdown, as far as a line shows it."""
+
+from __future__ import annotations
+
+import re
+from typing import NamedTuple
+
+from pcmklog.database.near import TimeIndex
+from pcmklog.database.rows import make_row
+from pcmklog.model import Line
+from pcmklog.state.host.commands.kinds import is_command_of_kind
+from pcmklog.state.host.commands.logged import FOLDER, Command, read_commands
+from pcmklog.state.nodes.shutdown_requests import BEFORE_S, OWN_DECISIONS, index_shutdown_requests
+from pcmklog.state.sequences.lookup import SLACK_S, SequenceRow
+from pcmklog.store import Store, once
+
+COMMAND_KINDS = {"startup": "starts_cluster", "shutdown": "stops_cluster"}
+UNITS = r"(?i)\b(corosync|pacemaker|cman|openais)"
+BRIEF_REQUESTERS = {
+    "system.shutting_down": "host shutdown",
+    "unit.stopping": "systemd",
+    "pacemakerd.signalled": "a signal",
+    "corosync.stopped_by_signal": "a signal",
+    "corosync.stopped_by_admin": "corosync-cfgtool or init script",
+}
+
+
+class SequenceRequest(NamedTuple):
+    """Who asked, in a few words, and the line that shows it."""
+
+    words: str
+    proof: int | Line
+
+
+def find_request(store: Store, sequence: SequenceRow) -> SequenceRequest | None:
+    """Return the cluster's own decision, or else a typed command, or else what passed the request on."""
+    if sequence.kind == "startup":
+        since = max(sequence.earliest, sequence.began - BEFORE_S)
+        unit = _index_unit_starts(store).first(sequence.node, since, sequence.began + SLACK_S)
+        return _find_command(store, sequence) or (SequenceRequest("systemd", unit.id) if unit else None)
+    words, events = index_shutdown_requests(store).find_requester(sequence.node, sequence.began)
+    if words is None:
+        return _find_command(store, sequence)
+    kind = store.event(events[0]).kind
+    logged = SequenceRequest(BRIEF_REQUESTERS.get(kind, words), events[0])
+    return logged if kind in OWN_DECISIONS else _find_command(store, sequence) or logged
+
+
+def is_aimed_at(command: Command, node: str) -> bool:
+    """Return whether a command starts or stops this node: pcs and crmsh can name others, or all."""
+    words = command.text.split()
+    if "cluster" not in words:
+        return command.node == node
+    named = [word.partition(".")[0] for word in words[words.index("cluster") + 2 :] if not word.startswith("-")]
+    return "--all" in words or (node.partition(".")[0] in named if named else command.node == node)
+
+
+def _find_command(store: Store, sequence: SequenceRow) -> SequenceRequest | None:
+    for row in reversed(
+        _index_commands(store).between([sequence.kind], sequence.began - BEFORE_S, sequence.began + SLACK_S)
+    ):
+        command = row.command
+        is_spent = command.ts < sequence.earliest - SLACK_S and "restart" not in command.text.split()
+        if is_aimed_at(command, sequence.node) and not is_spent:
+            where = f"on {command.node}" if command.node not in (None, sequence.node) else ""
+            who = f"{command.user} {where}".strip()
+            return SequenceRequest(f"{who}: {command.text}" if who else command.text, command.proof)
+    return None
+
+
+@once
+def _index_commands(store: Store) -> TimeIndex:
+    """Return the commands of all nodes, with the kind of sequence that they ask for in place of a node."""
+    commands = (command._replace(text=FOLDER.sub("", command.text)) for command in read_commands(store))
+    return TimeIndex(
+        make_row(id=number, node=kind, ts=command.ts, command=command)
+        for number, command in enumerate(commands)
+        for kind, name in COMMAND_KINDS.items()
+        if is_command_of_kind(command.text, name)
+    )
+
+
+@once
+def _index_unit_starts(store: Store) -> TimeIndex:
+    return TimeIndex(event for event in store.events("unit.starting") if re.search(UNITS, event.text))

@@ -1,0 +1,225 @@
+"""Format the answer of `pcmklog sequences` as text, Markdown, CSV or JSON."""
+
+from __future__ import annotations
+
+import csv
+import io
+from collections.abc import Iterator, Sequence
+from itertools import groupby
+
+from pcmklog.report import facts, json_view, use_report_zone, wording
+from pcmklog.report.facts import Row
+from pcmklog.report.markdown.markup import escape_markdown, format_table
+from pcmklog.report.quotations import format_message
+from pcmklog.report.sequences.process_tree import ProcessBranch, build_process_trees
+from pcmklog.report.sequences.timing import format_offset, format_seconds
+from pcmklog.report.text.cells import measure_width, pad_to_width, shorten_to_width, wrap_words
+
+LIST_COLUMNS = (
+    "id", "node", "kind", "began", "ended", "seconds", "outcome", "problem", "stack", "corosync", "pacemaker",
+    "asked_by",
+)  # fmt: skip
+STEP_COLUMNS = ("step", "at", "seconds", "state", "remark", "good_at", "good_seconds", "file", "line", "text")
+MARKS = {"done": "", "wrong": "✗", "unknown": "?"}
+MAX_RUNS = 2  # of one daemon that are named
+NARROWEST, SHORTEST_QUOTE = 40, 20
+NOTHING = "The selected logs have no startup or shutdown of a node."
+
+Cells = list[str]
+
+
+def render_sequences(answer: Row, fmt: str = "text", width: int = 100) -> str:
+    """Return the list, or the steps of one sequence, in the format `text`, `md`, `csv` or `json`."""
+    if fmt == "json":
+        return json_view.render(answer)
+    if fmt == "csv":
+        return _write_csv(answer)
+    with use_report_zone(answer):
+        if fmt == "md":
+            return "\n\n".join(_write_markdown(answer)) + "\n"
+        write = _write_steps if "steps" in answer else _write_list
+        return "\n".join(write(answer, max(width, NARROWEST))) + "\n"
+
+
+def describe_software(entry: Row) -> str:
+    """Return the stack and the releases of a sequence."""
+    releases = (f"{facts.format_product_name(key)} {entry[key]}" for key in ("corosync", "pacemaker") if entry[key])
+    return ", ".join(filter(None, (entry["stack"] and f"stack {entry['stack']}", *releases)))
+
+
+def describe_outcome(entry: Row) -> str:
+    """Return how a sequence ended, with the first steps that went wrong."""
+    return f"{entry['outcome']} ({entry['problem']})" if entry["problem"] else str(entry["outcome"])
+
+
+def _format_clock(at: str, after: str | None = None) -> str:
+    return wording.format_timestamp(at, after).partition(".")[0]
+
+
+def _align(rows: Sequence[Cells]) -> list[str]:
+    """Return a line for each row; a column that has only its head is left out."""
+    columns = [wording.flatten_texts(column) for column in zip(*rows, strict=True) if any(column[1:])]
+    widths = [max(map(measure_width, column)) for column in columns]
+    return ["  ".join(map(pad_to_width, row, widths)).rstrip() for row in zip(*columns, strict=True)]
+
+
+def _wrap(text: str, width: int) -> list[str]:
+    first, *rest = wrap_words(wording.flatten_text(text).split(" "), width, width - 2)
+    return [first, *(f"  {line}" for line in rest)]
+
+
+def _tabulate_list(answer: Row) -> tuple[list[str], list[Cells]]:
+    """Return sentences on what all entries share, and the table of the rest."""
+    entries, notes = answer["sequences"], [*filter(None, [answer["unread"]])]
+    if not entries:
+        return [*notes, NOTHING], []
+    values = {key: {entry[key] for entry in entries if entry[key]} for key in ("stack", "corosync", "pacemaker")}
+    differing = [key for key, own in values.items() if len(own) > 1]
+    shared = describe_software(
+        {key: None if key in differing else min(own, default=None) for key, own in values.items()}
+    )
+    days = {_format_clock(entry["began"]).partition(" ")[0] for entry in entries}
+    day = min(days) if len(days) == 1 else ""
+    rows = [["", "id", "node", "kind", "began", "took", *differing, "asked by", "outcome"]]
+    rows += (
+        [
+            "✗" if entry["is_faulty"] else "",
+            entry["id"] or "-",
+            entry["node"],
+            entry["kind"],
+            _format_clock(entry["began"], entry["began"] if day else None),
+            "" if entry["seconds"] is None else format_seconds(entry["seconds"]),
+            *(entry[key] or "" for key in differing),
+            entry["asked_by"] or "",
+            describe_outcome(entry),
+        ]
+        for entry in entries
+    )
+    when = f"{day}, times in {answer['timezone']}" if day else f"Times in {answer['timezone']}"
+    return [f"{when}; {shared}" if shared else when, *notes], rows
+
+
+def _write_list(answer: Row, width: int) -> Iterator[str]:
+    notes, rows = _tabulate_list(answer)
+    yield from (line for note in notes for line in _wrap(note, width))
+    yield from _align(rows)
+    if named := [entry for entry in answer["sequences"] if entry["id"]]:
+        first = max(named, key=lambda entry: entry["is_faulty"])
+        yield from ("", f"For the steps of one: pcmklog sequences BUNDLE {first['id']}")
+
+
+def _write_title(entry: Row) -> str:
+    return f"{entry['kind'].capitalize()} of {entry['node']} ({entry['id']})"
+
+
+def _list_facts(answer: Row) -> Iterator[str]:
+    own, good, wait = answer["sequence"], answer["good"], answer["longest_wait"]
+    yield from filter(None, [answer["unread"]])
+    yield f"Time: {wording.format_short_range(own['began'], own['ended'])} {answer['timezone']}"
+    yield f"Outcome: {describe_outcome(own)}"
+    yield f"Software: {describe_software(own) or 'not in the logs'}"
+    place = f" ({facts.format_location(own['request'])})" if own["request"] else ""
+    yield f"Asked by: {own['asked_by'] or 'not in the logs'}{place}"
+    if wait:
+        length = f"{'' if wait['is_over'] else 'at least '}{format_seconds(wait['seconds'])}"
+        yield f'Longest wait: {length} for "{wait["step"]}", after "{wait["after"]}"'
+    if good:
+        software = describe_software(good)
+        differs = f"; {software}" if software not in ("", describe_software(own)) else ""
+        when = _format_clock(good["began"], own["began"])
+        yield f"Compared with: {good['id']} of {good['node']} at {when}, {good['outcome']}{differs}"
+    else:
+        yield f"Compared with: nothing; these logs have no other {own['kind']} that went well"
+    yield from (f"Finding: {row['title']} [{row['id']} {row['code']}]" for row in answer["findings"])
+
+
+def _tabulate_steps(answer: Row) -> list[Cells]:
+    own, good = answer["sequence"], answer["good"]
+    rows = [["", "step", "time", own["id"], good["id"] if good else "", "remark"]]
+    for step in answer["steps"]:
+        offsets = (format_offset(cell["seconds"]) if cell and cell["at"] else "" for cell in (step, step["good"]))
+        when = _format_clock(step["at"], own["began"]) if step["at"] else ""
+        rows.append([MARKS[step["state"]], step["step"], when, *offsets, step["remark"]])
+    return rows
+
+
+def _write_steps(answer: Row, width: int) -> Iterator[str]:
+    yield from (
+        line for text in (_write_title(answer["sequence"]), *_list_facts(answer)) for line in _wrap(text, width)
+    )
+    if answer["steps"]:
+        yield from ("", *_write_step_table(answer, width))
+    if forks := _list_forks(answer):
+        yield from ("", "Who forked whom")
+        yield from (f"{'  ' * (depth + 1)}{wording.flatten_text(text)}" for depth, text in forks)
+
+
+def _write_step_table(answer: Row, width: int) -> Iterator[str]:
+    """Yield a row for each step with as much of its line as fits, then the files, and the whole lines of faults."""
+    steps, (head, *rows) = answer["steps"], _tabulate_steps(answer)
+    proofs = [step["evidence"] for step in steps]
+    files = [*dict.fromkeys(proof["file"] for proof in proofs if proof)]
+    places = [f"[{files.index(proof['file']) + 1}]:{proof['line']}" if proof else "" for proof in proofs]
+    title, *lines = _align([[*row[:-1], place] for row, place in zip((head, *rows), ("line", *places), strict=True)])
+    used = max(map(measure_width, lines)) + 2
+    yield title
+    for line, step, proof in zip(lines, steps, proofs, strict=True):
+        quote = wording.flatten_text(format_message(proof["text"])) if proof and width - used >= SHORTEST_QUOTE else ""
+        end = wording.flatten_text(step["remark"]) or shorten_to_width(quote, max(width - used, 0))
+        yield (pad_to_width(line, used) + end).rstrip()
+    yield ""
+    yield from (f"[{number}] {wording.flatten_text(file)}" for number, file in enumerate(files, 1))
+    for place, step, proof in zip(places, steps, proofs, strict=True):
+        if proof and step["state"] == "wrong":
+            yield from _wrap(f"✗ {place} {format_message(proof['text'])}", width)
+
+
+def _list_forks(answer: Row) -> list[tuple[int, str]]:
+    trees = build_process_trees(answer, most=len(answer["processes"]))
+    return [line for tree in trees for line in _describe_branches(tree.branches, 0)]
+
+
+def _describe_branches(branches: Sequence[ProcessBranch], depth: int) -> Iterator[tuple[int, str]]:
+    for daemon, group in groupby(branches, key=lambda branch: branch.process["daemon"]):
+        runs = [*group]
+        for branch in runs[:MAX_RUNS]:
+            pid, adopted = branch.process["pid"], " (adopted)" if branch.process["adopted"] else ""
+            yield depth, f"{daemon}{'' if pid is None else f'[{pid}]'}{adopted}: {branch.end}"
+            yield from _describe_branches(branch.children, depth + 1)
+        if rest := runs[MAX_RUNS:]:
+            yield depth, f"{wording.format_count(len(rest), 'more run')} of {daemon}; the last: {rest[-1].end}"
+
+
+def _write_markdown(answer: Row) -> Iterator[str]:
+    if "steps" not in answer:
+        notes, rows = _tabulate_list(answer)
+        yield from ("# Startups and shutdowns", *map(escape_markdown, notes), *_format_table(rows))
+        return
+    yield f"# {escape_markdown(_write_title(answer['sequence']))}"
+    yield "\n".join(f"- {escape_markdown(text)}" for text in _list_facts(answer))
+    proofs = (step["evidence"] for step in answer["steps"])
+    lines = (f"{facts.format_location(proof)}: {format_message(proof['text'])}" if proof else "" for proof in proofs)
+    yield from _format_table(
+        [[*row, line] for row, line in zip(_tabulate_steps(answer), ("line", *lines), strict=True)]
+    )
+    if forks := _list_forks(answer):
+        yield "## Who forked whom"
+        yield "\n".join(f"{'  ' * depth}- {escape_markdown(text)}" for depth, text in forks)
+
+
+def _format_table(rows: Sequence[Cells]) -> Iterator[str]:
+    if rows[1:]:
+        yield format_table(rows[0], ([escape_markdown(cell) if cell else "" for cell in row] for row in rows[1:]))
+
+
+def _write_csv(answer: Row) -> str:
+    columns: Sequence[str] = STEP_COLUMNS if "steps" in answer else LIST_COLUMNS
+    rows = map(_flatten_step, answer["steps"]) if "steps" in answer else answer["sequences"]
+    out = io.StringIO()
+    cells = ([wording.escape_csv_cell(row.get(key)) for key in columns] for row in rows)
+    csv.writer(out, lineterminator="\n").writerows([columns, *cells])
+    return out.getvalue()
+
+
+def _flatten_step(step: Row) -> Row:
+    return {**step, **(step["evidence"] or {}), **{f"good_{key}": value for key, value in (step["good"] or {}).items()}}

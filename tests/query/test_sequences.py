@@ -1,0 +1,120 @@
+"""`pcmklog sequences`, and the same sequences in `whois`, `compare`, the server's tool and a healthy summary."""
+
+import csv
+import json
+import re
+
+import pytest
+
+from pcmklog import compare, pipeline
+from pcmklog.cli.serve.tools import Tools
+from pcmklog.model import PcmklogError
+from pcmklog.query.sequences.answer import ask_sequences
+from pcmklog.query.sequences.requests import is_aimed_at
+from pcmklog.query.sequences.views import render_sequences
+from pcmklog.query.timeline import Wanted
+from pcmklog.query.whois import find_profiles
+from pcmklog.report.sequences.comparison import compare_with_good
+from pcmklog.report.sequences.listing import list_sequence_entries
+from pcmklog.report.text import summary
+from pcmklog.state.host.commands.logged import Command
+from tests.support.logs import COROSYNC_START, bundle, corosync, pacemaker_start, text
+from tests.support.reports import SAMPLES, sample_report
+
+MIXED = SAMPLES / "bundles" / "plugin-v0-with-v1.tar.bz2"
+
+
+@pytest.fixture(scope="module")
+def done():
+    return pipeline.examine([MIXED])
+
+
+def ask(done, name=None, wanted=None):
+    return ask_sequences(done, sample_report(MIXED), name, wanted)
+
+
+@pytest.mark.parametrize(
+    ("name", "wanted", "ids"),
+    [(None, None, "s1 s3 s4 s2"), ("NODE2", None, "s3 s4"), (None, Wanted("07:42:00", "07:42:10"), "s3")],
+)
+def test_the_list_is_selected_by_node_and_time(done, name, wanted, ids):
+    assert [entry["id"] for entry in ask(done, name, wanted)["sequences"]] == ids.split()
+
+
+def test_one_sequence_has_its_steps_its_longest_wait_and_its_forks(done):
+    shown = render_sequences(ask(done, "s3"))
+    assert 'at least 86 s for "joined", after "controller waits for a DC"' in shown
+    assert re.search(r"forked cib +07:41:25 +\+2 s +\+0 s +\[1\]:99 ", shown)
+    assert re.findall(r"(?m)^✗ +(\w+)", shown) == ["joined"]
+    assert re.search(r"\n  pacemakerd\[51\].*\n    cib\[55\]", shown)
+
+
+@pytest.mark.parametrize(
+    ("name", "wanted", "words"),
+    [("s9", None, "it has s1 to s4"), ("nod", None, "no node nod"), ("s3", Wanted("07:42"), "time range")],
+)
+def test_a_wrong_question_gets_a_sentence(done, name, wanted, words):
+    with pytest.raises(PcmklogError, match=words):
+        ask(done, name, wanted)
+
+
+@pytest.mark.parametrize("name", [None, "s3"])
+def test_text_of_the_bundle_stays_text(done, name):
+    evil = json.dumps("=<b>\x1b[2J|\nINJECTED")[1:-1]
+    answer = json.loads(re.sub("node2|crmd", lambda _: evil, json.dumps(ask(done, name))))
+    views = {fmt: render_sequences(answer, fmt) for fmt in ("text", "md", "csv", "json")}
+    assert not any("\x1b" in view for view in views.values())
+    assert "\nINJECTED" not in views["text"] + views["md"]
+    assert not re.search(r"(?<!\\)<b>", views["md"])
+    assert not any(cell.startswith("=") for row in csv.reader(views["csv"].splitlines()) for cell in row)
+
+
+@pytest.mark.slow
+def test_the_command_that_asked_is_named_without_its_secret(run, tmp_path):
+    sudo = "sudo: anna : TTY=pts/0 ; PWD=/ ; USER=root ; COMMAND=/usr/sbin/pcs cluster start --password=Tr0ub4dor"
+    files = {
+        "node1/messages": text([(8, f"node1 {sudo}")]),
+        "node1/corosync.log": text(corosync(10, COROSYNC_START)),
+        "node1/pacemaker.log": text(pacemaker_start(12)),
+    }
+    path = bundle(tmp_path, files)
+    for words in (["sequences", path], ["sequences", path, "s1", "-f", "json"], ["whois", path, "s1"]):
+        shown = run(*words).stdout
+        assert "anna: pcs cluster start" in shown
+        assert "Tr0ub4dor" not in shown
+    assert run("sequences", path, "s2").returncode == 2
+
+
+@pytest.mark.parametrize(
+    ("words", "nodes"),
+    [("pcs cluster stop", "a"), ("pcs cluster stop b", "b"), ("crm cluster stop --all", "ab"), ("cman stop", "a")],
+)
+def test_a_command_asks_only_the_nodes_that_it_names(words, nodes):
+    assert [node for node in "ab" if is_aimed_at(Command(0, "a", "", words, None), node)] == [*nodes]
+
+
+def test_a_crash_and_its_fencing_are_one_missing_shutdown():
+    (entry,) = list_sequence_entries([], sample_report(SAMPLES / "bundles" / "corosync3-killed-and-fenced.tar.gz"))
+    assert (entry["node"], entry["kind"], entry["outcome"]) == ("pcmk-3", "shutdown", "missing")
+
+
+@pytest.mark.slow
+def test_all_views_agree(done):
+    words, tools = "not within 89 s", Tools(done, {})
+    assert words in find_profiles(done.store, done.findings, "s3")[0].facts["Outcome"]
+    assert words in compare.render(compare.sequences(sample_report(MIXED), "s3", "s1"), "text")
+    assert words in "".join(tools.sequences(name="s3"))
+    first = json.loads(next(iter(tools.sequences("node2"))))
+    assert words in first["problem"]
+    assert first["steps"]
+
+
+def test_a_healthy_summary_says_what_went_well():
+    screen = summary.render(sample_report(SAMPLES / "bundles" / "corosync3-healthy.tar.gz"))
+    assert "\nStarted well: alpha, beta, gamma; stopped well: alpha, beta, gamma.\n" in screen
+
+
+def test_steps_of_one_second_are_in_the_order_of_their_lines():
+    report = sample_report(SAMPLES / "bundles" / "plugin-v1-stop-refused.tar.bz2")
+    steps = [step for step, _ in compare_with_good(report, "s2", None).rows]
+    assert steps.index("stopping crmd") < steps.index("last resource stopped") < steps.index("crmd ended")
