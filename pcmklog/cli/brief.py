@@ -52,13 +52,14 @@ class BriefHelpMixin:
     def get_help(self, ctx: Any) -> str:
         """The help; the list of commands fits on a screen only without empty lines."""
         text: str = super().get_help(ctx)  # type: ignore[misc]
-        return text.replace("\n\n", "\n") if ctx.parent is None and not ctx.meta.get(ALL) else text
+        if ctx.parent is not None or ctx.meta.get(ALL):
+            return text
+        return text.replace("\n\n", "\n").replace("[OPTIONS]", f"[--version | -h | --help | {ALL}]", 1)
 
     def format_options(self, ctx: Any, formatter: Any) -> None:
         """Writes the usual options; all after `--help-all`."""
         if ctx.parent is None and hasattr(self, "format_commands") and not ctx.meta.get(ALL):
-            self.format_commands(ctx, formatter)  # the program's own commands leave one line for its options
-            formatter.write(f"Options: --version, -h or --help, and {ALL} for all of them.\n")
+            self.format_commands(ctx, formatter)  # the program's own commands leave only the usage line for its options
             return
         left_out = [] if ctx.meta.get(ALL) else self._rare(self.get_params(ctx))
         for parameter in left_out:

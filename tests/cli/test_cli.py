@@ -56,7 +56,7 @@ def one_line(text):
 def test_help_lists_the_commands_in_the_groups_of_the_manual(run, root):
     done = run("--help")
     assert done.returncode == 0
-    rows = [(line[:13].strip(), line[13:].split()[0]) for line in done.stdout.splitlines()[2:-1]]
+    rows = [(line[:13].strip(), line[13:].split()[0]) for line in done.stdout.splitlines()[2:]]
     assert sorted(name for _, name in rows) == sorted(list_command_names())
     table = (root / "docs/use/usage.md").read_text("utf-8").split("\n## ")[1]
     table = table.replace("`pcmklog customer", "`pcmklog analyze customer")
