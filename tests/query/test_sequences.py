@@ -118,3 +118,11 @@ def test_steps_of_one_second_are_in_the_order_of_their_lines():
     report = sample_report(SAMPLES / "bundles" / "plugin-v1-stop-refused.tar.bz2")
     steps = [step for step, _ in compare_with_good(report, "s2", None).rows]
     assert steps.index("stopping crmd") < steps.index("last resource stopped") < steps.index("crmd ended")
+
+
+def test_the_shutdown_of_pacemaker_does_not_hide_the_crash_of_corosync_that_caused_it():
+    at = "2026-11-22T07:35:08.000Z"
+    shutdown = {"node": "a", "kind": "shutdown", "began": at, "outcome": "complete", "steps": []}
+    crash = {"id": "f1", "code": "FRK203", "node": "a", "daemon": "corosync", "at": at}
+    (entry,) = list_sequence_entries([], {"sequences": [shutdown], "findings": [crash]})
+    assert entry["problem"] == "corosync terminated"

@@ -28,7 +28,7 @@ class _AbruptEnd(NamedTuple):
 
 def list_sequence_entries(walks: Sequence[TimedSequence], report: Report) -> list[dict[str, Any]]:
     """Return an entry for each of these sequences and each missing shutdown, in order of time."""
-    entries = [*map(build_sequence_entry, walks), *_list_missing_shutdowns(report)]
+    entries = [*_list_missing_shutdowns(report), *map(build_sequence_entry, walks)]
     return sorted(entries, key=lambda entry: entry["began"] or "")
 
 
@@ -75,8 +75,10 @@ def _list_missing_shutdowns(report: Report) -> Iterator[dict[str, Any]]:
 
 def _ends_running_node(end: _AbruptEnd, before: Row, after: Row) -> bool:
     """Return whether no sequence accounts for an end; a node may outlive its fencing, or be back before the result."""
-    if before.get("kind") == "shutdown" or before.get("outcome") in ("killed", "crashed", "failed"):
+    if before.get("outcome") in ("killed", "crashed", "failed"):
         return False
+    if before.get("kind") == "shutdown":  # if that was complete, it was of Pacemaker alone
+        return bool(end.finding) and before.get("outcome") == "complete"
     if end.finding:
         return True
     since = wording.measure_seconds(before.get("ended"), end.at)
