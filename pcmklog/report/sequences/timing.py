@@ -1,0 +1,359 @@
+"""A sequence step by step: each step with the time since the one before, each deviation at the step it concerns."""
+
+from __future__ import annotations
+
+import math
+from bisect import bisect_left
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from itertools import pairwise
+from typing import Any, NamedTuple
+
+from pcmklog.report import facts, wording
+from pcmklog.report.facts import Report, Row
+from pcmklog.report.postmortem.types import BrokenOrder, StepFault
+from pcmklog.report.sequences.faults import SLACK_S, list_step_models, map_faults
+from pcmklog.state.sequences.model import StepModel
+from pcmklog.words import natural
+
+Pace = tuple[object, object, str, str]
+
+WHOLE_SECOND = ".000Z"
+
+SKEWED = 0.05
+"""Seconds between the node's clock and the cluster's from which both are shown."""
+
+SHORTEST_WAIT_S = 0.1
+
+LONG = 5.0
+"""Seconds by which a step has to be later than usual to be worth a word."""
+
+
+class StepWait(NamedTuple):
+    """The time from one step to the next; unless it `is_over`, that step had still not come."""
+
+    step: str
+    after: str
+    seconds: float
+    is_over: bool
+
+
+class TimedStep(NamedTuple):
+    """A step of a startup or shutdown with its timing; `row` is None for a step that is missing.
+
+    `gap` is the time since the step before, `tenths` its share of the longest, `notes` are the deviations in words,
+    `usual` is the gap in the other sequences of the bundle.  `latest` is set if all of those reached the step much
+    sooner: it is the most seconds that one took from its begin.
+    """
+
+    number: int | None
+    step: str
+    row: Row | None
+    gap: float | None
+    tenths: int
+    notes: tuple[str, ...]
+    usual: float | None = None
+    latest: float | None = None
+
+    @property
+    def mark(self) -> str:
+        """A tick, a question mark for what is not logged, an exclamation mark for what was not as expected."""
+        return "?" if self.row is None else "!" if self.notes else "✓"
+
+    @property
+    def long(self) -> bool:
+        """Whether it took much longer than in the others, and was therefore reached later than in any of them."""
+        if self.gap is None or self.usual is None or self.latest is None:
+            return False
+        return self.gap > max(3 * self.usual, self.usual + LONG)
+
+
+class TimedSequence(NamedTuple):
+    """A startup or shutdown prepared for display: its timed steps, its duration and its deviations."""
+
+    sequence: Row
+    strides: tuple[TimedStep, ...]
+    loose: tuple[str, ...]
+    length: float | None
+    skewed: bool
+    well: bool
+
+    @property
+    def title(self) -> str:
+        """Kind and node: `startup of alpha`."""
+        return f"{self.sequence.get('kind') or 'sequence'} of {self.sequence.get('node') or 'unknown node'}"
+
+    @property
+    def outcome(self) -> str:
+        """How it ended, and how far it was from its model."""
+        number = len(self.sequence.get("deviations") or ())
+        told = str(self.sequence.get("outcome") or "unknown")
+        return f"{told}, {wording.format_count(number, 'deviation')}" if number else told
+
+
+def list_timed_sequences(report: Report) -> list[TimedSequence]:
+    """Return all startups and shutdowns of a report, each step with its usual duration in the others."""
+    found = [*map(build_timed_sequence, list_marked_sequences(report))]
+    taken = _by_pace(pace for each in found for pace in _paces(each))
+    reached = _by_pace(pair for each in found for pair in _measure_offsets(each).items())
+    return [each._replace(strides=tuple(_usual(each, taken, reached))) for each in found]
+
+
+def list_marked_sequences(report: Report) -> list[Row]:
+    """Return the rows of the key `sequences`, each with the faults that findings show."""
+    faults = map_faults(report)
+    return [add_faults(row, faults.get(row.get("id", ""), ())) for row in facts.get_rows(report, "sequences")]
+
+
+def find_longest_wait(walk: TimedSequence) -> StepWait | None:
+    """Return the longest time between two steps up to the end of a sequence, or in which an awaited step did not come.
+
+    While the stack starts, it does not wait for the steps of the host.
+    """
+    sequence = walk.sequence
+    until = sequence["began"] if sequence["kind"] == "startup" else sequence["ended"]
+    steps = [step for step in sequence["steps"] if step.get("daemon") or step["at"] <= until]
+    names = {step["step"] for step in sequence["steps"]}
+    pairs = [(before, step, True) for before, step in pairwise(steps)]
+    pairs += ((last, fault, False) for fault in sequence["faults"] if fault["step"] not in names for last in steps[-1:])
+    waits = (
+        StepWait(step["step"], before["step"], seconds, is_over)
+        for before, step, is_over in pairs
+        if (seconds := wording.measure_seconds(before["at"], step["at"]) or 0.0) >= SHORTEST_WAIT_S
+    )
+    return max(waits, key=lambda wait: wait.seconds, default=None)
+
+
+def describe_good_sequences(report: Report, width: int) -> str:
+    """Return one line on what started and stopped well, with the nodes if they fit; "" if nothing did."""
+    walks = map(build_timed_sequence, list_marked_sequences(report))
+    good = [walk for walk in walks if walk.well and walk.sequence.get("outcome") == "complete"]
+    named, counted = [], []
+    for kind, verb in (("startup", "started"), ("shutdown", "stopped")):
+        if own := [walk for walk in good if walk.sequence.get("kind") == kind]:
+            nodes = sorted({str(walk.sequence.get("node")) for walk in own}, key=natural)
+            took = f"{'up to ' if own[1:] else ''}{format_seconds(max(walk.length or 0.0 for walk in own))}"
+            named.append(f"{verb} well: {', '.join(nodes)}")
+            counted.append(f"{wording.format_count(len(own), kind)} ({took})")
+    if not named:
+        return ""
+    line = f"{facts.capitalize_sentence('; '.join(named))}."
+    is_all = len(good) == len(report["sequences"])
+    return line if is_all and len(line) <= width else f"{' and '.join(counted)} went well."
+
+
+def add_faults(sequence: Row, faults: Sequence[StepFault]) -> dict[str, Any]:
+    """Return a sequence with its `faults`, and with the steps that only they show."""
+    steps = [*facts.get_rows(sequence, "steps")]
+    for fault in faults:
+        if not (fault["result"] and (at := fault["at"])):
+            continue
+        logged = next((step for step in steps if step["step"] == fault["step"]), None)
+        if logged and not (fault["first"] and (wording.measure_seconds(at, logged["at"]) or 0) > SLACK_S):
+            continue
+        steps = [step for step in steps if step is not logged]  # a daemon that waits logs its start afterwards
+        if at.endswith(WHOLE_SECOND):
+            at = max([at, *(step["at"] for step in steps if step["at"].startswith(at.removesuffix(WHOLE_SECOND)))])
+        new = {"step": fault["step"], "since": None, "at": at, "failed": not fault["first"]}
+        steps.insert(sum(step["at"] <= at for step in steps), new | {"evidence": fault["evidence"]})
+    return {**sequence, "steps": steps, "faults": [*faults]}
+
+
+def add_host_steps(sequence: Row, others: Sequence[Row] = ()) -> dict[str, Any]:
+    """Return a sequence with the first time of each step of the stack, of the host and of `others`, in order."""
+    stack: dict[str, Row] = {}
+    for step in facts.get_rows(sequence, "steps"):
+        stack.setdefault(step["step"], step)
+    around = {step["step"]: step for step in (*facts.get_rows(sequence, "host_steps"), *others)}
+    steps = refine_whole_seconds([*stack.values()], list_step_models(sequence))
+    for step in (step for name, step in around.items() if name not in stack):
+        is_early = step["at"] <= sequence["began"]
+        later = (
+            place
+            for place, other in enumerate(steps)
+            if _precedes(step, other, in_doubt=is_early and other["step"] in stack)
+        )
+        steps.insert(next(later, len(steps)), step)
+    return {**sequence, "steps": steps}
+
+
+def _precedes(step: Row, other: Row, *, in_doubt: bool) -> bool:
+    """Return whether a step came before another: by their times, or else by their lines in one file."""
+    if step["at"] != other["at"]:
+        return bool(step["at"] < other["at"])
+    own, its = step.get("evidence"), other.get("evidence")
+    return bool(own["line"] < its["line"]) if own and its and own["file"] == its["file"] else in_doubt
+
+
+def refine_whole_seconds(steps: Sequence[Row], models: Sequence[StepModel]) -> list[Row]:
+    """Return the steps in order of time; one with a whole second follows the steps of that second that it waits for.
+
+    Corosync's log often has whole seconds, which would put its stop before that of Pacemaker.
+    """
+    times = {step["step"]: step["at"] for step in steps}
+    orders = [(model.step, then) for model in models for then in model.before]
+    orders += [(first, model.step) for model in models for first in model.after]
+    moved = set()
+    for first, then in orders:
+        second, _, fraction = times.get(then, "").partition(".")
+        if fraction == "000Z" and times.get(first, "").startswith(second) and times[first] > times[then]:
+            times[then] = times[first]
+            moved.add(then)
+    refined = [{**step, "at": times[step["step"]]} for step in steps]
+    return sorted(refined, key=lambda step: (step["at"], step["step"] in moved))
+
+
+def list_broken_orders(sequence: Row) -> list[BrokenOrder]:
+    """Return the orders that the deviations and the faults of a sequence show to be broken."""
+    deviations = facts.get_rows(sequence, "deviations")
+    pairs = [
+        (row["after"], row["step"]) for row in deviations if row.get("kind") == "out-of-order" and row.get("after")
+    ]
+    pairs += [(fault["first"], fault["step"]) for fault in facts.get_rows(sequence, "faults") if fault["first"]]
+    return [{"first": first, "then": then} for first, then in dict.fromkeys(pairs)]
+
+
+def format_seconds(seconds: float) -> str:
+    """Format a duration with no more digits than a reader compares: `0.4 s`, `22 s`, `2 min 01 s`."""
+    if seconds >= 2 * wording.MINUTE:
+        return wording.format_exact_duration(seconds)
+    return f"{round(seconds, 1 if seconds < 10 else 0):g} s"
+
+
+def format_offset(seconds: float) -> str:
+    """Format the time from one step to another, with its sign."""
+    return f"{'-' if round(seconds, 1) < 0 else '+'}{format_seconds(abs(seconds))}"
+
+
+def _by_pace(paces: Iterable[tuple[Pace, float]]) -> dict[Pace, list[float]]:
+    """What each pace took, the shortest first."""
+    taken: dict[Pace, list[float]] = {}
+    for pace, gap in paces:
+        taken.setdefault(pace, []).append(gap)
+    return {pace: sorted(gaps) for pace, gaps in taken.items()}
+
+
+def _paces(walk: TimedSequence) -> Iterator[tuple[Pace, float]]:
+    """What each step took after the one before it."""
+    for before, stride in _befores(walk):
+        if before and stride.gap is not None:
+            yield _pace(walk, before, stride), stride.gap
+
+
+def _befores(walk: TimedSequence) -> Iterator[tuple[str, TimedStep]]:
+    """Each step that was done with the one before it, which is another one when it was done several times in a row."""
+    before, times = "", 0
+    for stride in walk.strides:
+        if stride.row is not None:
+            yield f"{before} {times}" if before else "", stride
+            times = times + 1 if stride.step == before else 1
+            before = stride.step
+
+
+def _pace(walk: TimedSequence, before: str, stride: TimedStep) -> Pace:
+    return (walk.sequence.get("kind"), walk.sequence.get("stack"), before, stride.step)
+
+
+def _measure_offsets(walk: TimedSequence) -> dict[Pace, float]:
+    """Return the seconds from the begin to the first time of each step."""
+    return {
+        _pace(walk, "", stride): wording.measure_seconds(walk.sequence.get("began"), stride.row.get("at")) or 0.0
+        for stride in reversed(walk.strides)
+        if stride.row is not None
+    }
+
+
+def _usual(
+    walk: TimedSequence, taken: Mapping[Pace, list[float]], reached: Mapping[Pace, list[float]]
+) -> Iterator[TimedStep]:
+    offsets = _measure_offsets(walk)
+    befores, own = {stride.number: before for before, stride in _befores(walk)}, _by_pace(_paces(walk))
+    for stride in walk.strides:
+        pace = _pace(walk, befores.get(stride.number, ""), stride)
+        usual = None if stride.row is None else median_without(taken.get(pace, []), own.get(pace, []))
+        if usual is None:
+            yield stride
+            continue
+        step = _pace(walk, "", stride)
+        latest = reached[step][-2]  # of the others, if this one is the last
+        yield stride._replace(usual=usual, latest=latest if offsets[step] > latest + LONG else None)
+
+
+def median_without(values: Sequence[float], left_out: Sequence[float]) -> float | None:
+    """Return the median of `values` without those in `left_out`; both must be sorted.
+
+    >>> median_without([1, 2, 2, 5, 9], [2, 9])
+    2
+    """
+    places: list[int] = []
+    for value in left_out:
+        place = bisect_left(values, value)
+        places.append(max(place, places[-1] + 1) if places else place)
+
+    def nth(n: int) -> float:
+        for place in places:
+            n += place <= n
+        return values[n]
+
+    half, odd = divmod(len(values) - len(left_out), 2)
+    if odd:
+        return nth(half)
+    return (nth(half - 1) + nth(half)) / 2 if half else None
+
+
+def build_timed_sequence(sequence: Row) -> TimedSequence:
+    """Time the steps of a startup or shutdown, and attach each deviation to its step or as a missing step."""
+    steps = list(sequence.get("steps") or ())
+    length = wording.measure_seconds(sequence.get("began"), sequence.get("ended"))
+    left = list(sequence.get("deviations") or ())
+    results = {fault["step"]: fault["result"] for fault in reversed(sequence.get("faults", ())) if fault["result"]}
+    lacking = [row for row in left if row.get("kind") == "missing" and row.get("step") not in results]
+    noted = [row for row in left if row.get("kind") != "missing"]
+    gaps = [wording.measure_seconds(row.get("at"), after.get("at")) or 0 for row, after in pairwise(steps)]
+    longest = max(gaps, default=0)
+    strides = [
+        stride for number in range(1, len(steps) + 1) for stride in _step(number, steps, longest, noted, lacking)
+    ]
+    strides = [
+        stride._replace(notes=stride.notes or (results[stride.step],)) if stride.step in results else stride
+        for stride in strides
+    ]
+    orphans = [_lacking(row) for row in lacking]
+    bad = sequence.get("outcome") in facts.BAD_OUTCOMES or bool(sequence.get("deviations") or sequence.get("faults"))
+    loose = tuple(f"{row.get('step') or 'a step'}: {describe_deviation(row)}" for row in noted)
+    return TimedSequence(sequence, tuple(strides + orphans), loose, length, any(_skewed(row) for row in steps), not bad)
+
+
+def describe_deviation(row: Row) -> str:
+    """Describe a deviation from the expected sequence: `out of order, after "crmd up"`."""
+    kind = str(row.get("kind") or "deviation").replace("-", " ")
+    length = f", {wording.format_exact_duration(row['seconds'])}" if row.get("seconds") is not None else ""
+    place = f", after {row['after']}" if row.get("after") else ""
+    return kind + length + place
+
+
+def _step(number: int, steps: list[Row], longest: float, noted: list[Row], lacking: list[Row]) -> Iterator[TimedStep]:
+    """Give a step, then those that should have followed it; what was told is taken from the lists."""
+    row = steps[number - 1]
+    name = str(row.get("step") or row.get("daemon") or "step")
+    before = steps[number - 2].get("at") if number > 1 else None
+    gap = wording.measure_seconds(before, row.get("at"))
+    tenths = math.ceil(10 * gap / longest) if gap and gap > 0 else 0
+    last = not any(later.get("step") == name for later in steps[number:])
+    mine = [describe_deviation(each) for each in _take(noted, "step", name)] if last else []
+    yield TimedStep(number, name, row, gap, min(tenths, 10), tuple(mine))
+    if last:
+        yield from (_lacking(each) for each in _take(lacking, "after", name))
+
+
+def _take(rows: list[Row], key: str, name: str) -> list[Row]:
+    taken = [row for row in rows if row.get(key) == name]
+    rows[:] = [row for row in rows if row.get(key) != name]
+    return taken
+
+
+def _lacking(row: Row) -> TimedStep:
+    return TimedStep(None, str(row.get("step") or "a step"), None, None, 0, (describe_deviation(row),))
+
+
+def _skewed(row: Row) -> bool:
+    return abs(wording.measure_seconds(row.get("at"), row.get("logged_at")) or 0) > SKEWED
