@@ -19,6 +19,9 @@ UNITS = r"(?i)\b(corosync|pacemaker|cman|openais)"
 BRIEF_REQUESTERS = {
     "system.shutting_down": "host shutdown",
     "unit.stopping": "systemd",
+    "pacemakerd.lost_messaging": "pacemakerd (lost Corosync)",
+    "join.refused": "controller (join refused)",
+    **dict.fromkeys(("child.fatal", "child.respawn_inhibited"), "pacemakerd (daemon failed)"),
     "pacemakerd.signalled": "a signal",
     "corosync.stopped_by_signal": "a signal",
     "corosync.stopped_by_admin": "corosync-cfgtool or init script",
