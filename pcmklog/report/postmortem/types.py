@@ -224,6 +224,7 @@ class Incident(Steps):
     related: list[Entry]
     ruled_out: list[Entry]
     state: list[Entry]
+    series: NotRequired[list[str]]
     steps_of: str | None  # the finding whose advice goes on from the first action
     verification: NotRequired[str]  # the check after the last step, unless a step has it
     for_engineer: NotRequired[list[str]]  # the steps that need the bundle and pcmklog

@@ -222,6 +222,11 @@ class _Screen(ParagraphWriter):
         yield LineBlock(THIRD if self.is_one_fault else ALWAYS, software)
         yield LineBlock(ALWAYS, [*self._write_result()])
 
+    def _write_clock(self) -> list[Line]:
+        """Return why the cited lines of a node have other times than an incident."""
+        wrong = next(filter(facts.is_clock_correction, self.by_id.values()), None) if self.told else None
+        return self.wrap(f"{wrong['title']} Its lines can show other times.", style="quiet") if wrong else []
+
     def _write_result(self) -> Iterator[Line]:
         if several := facts.get_rows(self.report, "clusters"):
             named = (f"{one.get('name')} ({wording.format_count(len(one['findings']), 'finding')})" for one in several)
@@ -230,9 +235,7 @@ class _Screen(ParagraphWriter):
             yield from self.wrap(f"Local time of the nodes: {zones}", style="quiet")
         if assumed := self.postmortem["assumed"]:
             yield from self.wrap(assumed, style="quiet")
-        clocks = (row for row in self.by_id.values() if facts.is_clock_correction(row))
-        if self.told and (corrected := next(clocks, None)):
-            yield from self.wrap(f"{corrected['title']} Its lines can show other times.", style="quiet")
+        yield from self._write_clock()
         if incomplete := self.postmortem.get("incomplete"):
             yield from self.wrap(incomplete, style="warning")
         if window := facts.describe_time_range(self.report, is_brief=True):
@@ -254,7 +257,9 @@ class _Screen(ParagraphWriter):
             yield LineBlock(FIRST, [()])
         later: Position = "minor" if _is_first_urgent(self.report) else "later"
         title = None
-        for incident in self.told:
+        series = () if self.details or not self.overview else self.told[0].get("series", ())
+        repeats = {row["id"] for row in rows[1:] if row["root"] in series and not (row["open"] or row["services"])}
+        for incident in (incident for incident in self.told if incident["id"] not in repeats):
             is_first = title is None
             date = (
                 f"{incident['date']}: " if incident["date"] not in ("", wording.find_single_date(self.report)) else ""
