@@ -11,6 +11,10 @@ import re
 import sys
 from pathlib import Path
 
+from pcmklog.report import use_report_zone
+from pcmklog.report.facts import Report
+from pcmklog.report.text import summary
+
 GOLDEN = Path(__file__).parent.parent / "tests/golden"
 RULE_COUNT = re.compile(r"\d+ rules applied(?:; \d+ more had no matching log lines)?")
 SKIPPED_RULES = re.compile(r"(?m)^- [A-Z]{3}\d{3}\b.*: (?:the bundle has none of the log lines|no log lines of) .*\n")
@@ -29,13 +33,19 @@ def drop_rule_set(text: str, suffix: str) -> str:
     return RULE_COUNT.sub("rules applied", SKIPPED_RULES.sub("", drop_rule_keys(text, suffix)))
 
 
+def render_screen(report: Report) -> str:
+    """Return the summary as a terminal of 80 columns shows it."""
+    with use_report_zone(report):
+        return summary.render(report, width=80)
+
+
 def list_changed(folder: Path) -> list[Path]:
-    """Return the JSON and Markdown reports of a folder that are not the golden ones."""
+    """Return the reports and screens of a folder that are not the golden ones."""
 
     def read(path: Path) -> str | None:
         return drop_rule_set(path.read_text("utf-8"), path.suffix) if path.exists() else None
 
-    reports = sorted((*folder.glob("*.json"), *folder.glob("*.md")))
+    reports = sorted((*folder.glob("*.json"), *folder.glob("*.md"), *folder.glob("*.txt")))
     return [path for path in reports if read(path) != read(GOLDEN / path.name)]
 
 
@@ -45,6 +55,8 @@ def main() -> int:
     parser.add_argument("folder", type=Path)
     parser.add_argument("--update", action="store_true", help="make those that differ the golden ones")
     arguments = parser.parse_args()
+    for path in arguments.folder.glob("*.json") if arguments.update else ():
+        path.with_suffix(".txt").write_text(render_screen(json.loads(path.read_text("utf-8"))), "utf-8")
     changed = list_changed(arguments.folder)
     for path in changed:
         sys.stdout.write(f"{path.name} {'is updated' if arguments.update else 'is not the golden report'}\n")

@@ -134,6 +134,7 @@ def _describe_fault_and_cause(report: IncidentReport, because: str) -> str:
     if is_late_start(finding) and is_caused_by_change(report):
         return f"{finding.node} ran without Pacemaker until {clock(finding.until)} because {because}."
     is_mismatched = any(map(is_mismatch, report.findings)) and is_setting(report.root)
+    is_mismatched |= finding.code in load_graph().fencings and is_setting(report.root) and bool(finding.caused_by)
     if not is_setting(finding) and (is_mismatched or _belongs_in_headline(report)):
         return f"{describe_effect([finding], is_opening=True)}, because {because}."
     return ""

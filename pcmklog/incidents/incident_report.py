@@ -208,8 +208,8 @@ def arrange_claims(
     named = [*filter(None, (first, told.headline, *cited))]
     second = find_second_fault(told.findings, (first, told.headline)) if first else None
     return IncidentReport(
-        second_fault=second and told.cite_finding(second),
-        first_failure=first and told.cite_finding(first),
+        second_fault=told.cite_finding(second) if second else None,
+        first_failure=told.cite_finding(first) if first else None,
         main_facts=(*list_main_facts(told.findings, named), *list_last_repeat(told.root, told.findings, named)),
         incident=incident,
         findings=told.findings,

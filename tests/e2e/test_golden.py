@@ -10,7 +10,7 @@ from tests.corpus.scoring import off_screen
 from tests.support.consistency import list_contradictions
 from tests.support.paths import ROOT
 from tests.support.reports import sample_report
-from tools.golden import GOLDEN, drop_rule_set
+from tools.golden import GOLDEN, drop_rule_set, render_screen
 
 SAMPLES = sorted(path for path in (ROOT / "sample_logs/bundles").iterdir() if path.suffix != ".md")
 HEALTHY = {"corosync3-healthy"}
@@ -38,6 +38,11 @@ def test_the_json_report_is_the_golden_one(sample):
 def test_the_markdown_report_is_the_golden_one(sample):
     name, report = sample
     assert drop_rule_set(ticket.render(report), ".md") == read_golden(name, ".md")
+
+
+def test_the_first_screen_is_the_golden_one(sample):
+    name, report = sample
+    assert drop_rule_set(render_screen(report), ".txt") == read_golden(name, ".txt")
 
 
 def test_a_new_rule_that_finds_nothing_changes_no_golden_report(tmp_path):

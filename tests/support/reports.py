@@ -15,7 +15,7 @@ from tests.support.rule_samples import examine_sample
 from tests.support.selection import WANTS_ALL
 from tests.support.shared import shared
 
-WITHOUT_PAGE = (SAMPLES / "lab", SAMPLES / "ordering", SAMPLES / "old_stacks", RULE_SAMPLES)
+WITHOUT_PAGE = (SAMPLES / "lab", SAMPLES / "ordering", SAMPLES / "old_stacks", SAMPLES / "daemons", RULE_SAMPLES)
 
 
 def sample_report(*paths):

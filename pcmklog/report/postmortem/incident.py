@@ -97,7 +97,7 @@ def _write_parts(report: IncidentReport, number: int, local_time: str | None, *,
     if not is_diagnosed and (numbers := describe_numbers(quoted)):
         evidence.append(make_entry(numbers))
     is_about_headline = report.next_step == find_first_safe_step(headline.finding.steps)
-    return {  # type: ignore[typeddict-item]  # mypy takes `**` to need the optional keys
+    return {
         "id": report.incident.id,
         "number": number,
         "severity": report.incident.severity,
@@ -119,7 +119,7 @@ def _write_parts(report: IncidentReport, number: int, local_time: str | None, *,
         "related": _write_related(report),
         "ruled_out": [_write_claim(report, claim) | {"at": None} for claim in report.ruled_out],
         "state": write_states(report, is_alone=is_alone),
-        **write_plan(report.plan),
+        **write_plan(report.plan),  # type: ignore[typeddict-item]  # mypy takes `**` to need the optional keys
         "steps_of": (headline.finding if is_about_headline else report.root).id,
         "for_engineer": [
             step.text for step in report.actions if any(line.startswith("pcmklog ") for line in step.command_lines)

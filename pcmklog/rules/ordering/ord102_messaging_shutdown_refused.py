@@ -63,8 +63,8 @@ def _held_back(event: Event) -> bool:
 
 
 def _has_stopped_since(store: Store, node: str, at: float) -> bool:
-    run = find_last_run(store, node, "mcp", at)
-    return run is not None and run.how == "stopped"
+    runs = (find_last_run(store, node, role, at) for role in ("mcp", "controller"))
+    return any(run and run.how == "stopped" for run in runs)
 
 
 def _finding(store: Store, node: str, group: list[Event]) -> Finding:

@@ -1,0 +1,41 @@
+"""The trace says which code offered and which dropped each part of an answer."""
+
+import pytest
+
+from pcmklog.pipeline import examine
+from pcmklog.rules.advice.gate import Action
+from tests.support.paths import SAMPLES
+from tools.trace import main, name_origin, trace_incidents
+
+pytestmark = pytest.mark.slow
+ZONE = SAMPLES / "outages/zone-expired.tar.xz"
+BUNDLES = [ZONE, *sorted(path for path in (SAMPLES / "bundles").glob("*.tar.*") if "healthy" not in path.name)]
+
+
+@pytest.mark.parametrize("path", BUNDLES, ids=lambda path: path.name)
+def test_each_part_has_its_origin_and_each_lost_offer_its_function(path):
+    traced = trace_incidents(examine([path], jobs=1))
+    assert traced
+    for report, recorder in traced:
+        claims = [report.headline, *report.select_graded("cause"), *report.select_graded("suspect")]
+        assert all(name_origin(claim, recorder) for claim in claims)
+        assert all(action.origin for action in report.plan.actions)
+        kept = [recorder.find_offer(claim) for claim in report.diagnosis.claims]
+        offered = (offer for offer in recorder.offers if hasattr(offer.item, "role"))
+        lost = [offer for offer in offered if all(offer.item != other.item for other in kept if other)]
+        assert all(offer.dropped_by for offer in lost)
+        steps = (offer for offer in recorder.offers if isinstance(offer.item, Action) and not offer.dropped_by)
+        assert {offer.item.origin for offer in steps} <= {action.origin for action in report.plan.actions}
+
+
+def test_the_step_for_a_change_leaves_with_its_claim(capsys):
+    assert main([str(ZONE)]) == 0
+    lines = capsys.readouterr().out.splitlines()
+    assert lines[lines.index("  changes.blame_changes  remedy  check-effect") + 1] == "    dropped by _choose_remedies"
+    assert not any("check-effect" in line for line in lines if line.startswith("step "))
+
+
+def test_an_unknown_incident_is_one_sentence(capsys):
+    with pytest.raises(SystemExit, match="2"):
+        main([str(ZONE), "i9"])
+    assert capsys.readouterr().err == "The bundle has no incident i9.\n"
