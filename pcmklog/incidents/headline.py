@@ -115,7 +115,16 @@ def describe_events_and_harm(report: IncidentReport) -> str:
     events = [introduce_claim(claim).text for claim in list_headline_events(report)]
     harm, series = describe_harm(report.outages, report.state), _describe_series(report.series)
     sentences = (events[0], series, *events[1:], harm) if report.first_failure else (harm, *events, series)
-    return " ".join(filter(None, sentences))
+    return " ".join(filter(None, (*sentences, _name_outer_cause(report))))
+
+
+def _name_outer_cause(report: IncidentReport) -> str:
+    """Return the cause of a failure of the stack as a sentence, unless the events of the headline are that cause."""
+    events, cause = [claim.finding for claim in list_headline_events(report)], report.main_cause
+    if cause is None or cause.finding in events or not events[0].code.startswith(load_graph().of_stack):
+        return ""
+    is_repeat = isinstance(cause, concluded.EffectStands) or {*cause.evidence} & {*events[0].evidence[:1]}
+    return "" if is_repeat else f"The cause: {name_cause(cause)}."
 
 
 def _describe_series(kills: Sequence[Finding]) -> str:

@@ -36,6 +36,7 @@ from pcmklog.incidents.steps.remedies import (
     advise_recovery,
     apply_remedy,
 )
+from pcmklog.incidents.steps.stack import advise_after_start
 from pcmklog.incidents.steps.without_cause import (
     advise_without_cause,
 )
@@ -220,6 +221,7 @@ def _choose_actions(store: Store, report: IncidentReport) -> Iterator[Action]:
         is_told = report.grade == "cause" and quotes_program(first)
         step = advise_without_cause(store, first, subject, is_over=is_restored(store, report), is_told=is_told)
         step = step if list_safe_steps(first.steps) else find_first_safe_step(report.root.steps)
+        step = advise_after_start(store, report, first) or step
         is_general = step is not None and step.is_harmless and not step.commands  # the diagnosis says more
         if step and not (additions and (is_general or (is_excerpt(store) and _repeats(first, step, additions)))):
             has_cause = bool(diagnosis.select("cause")) or causes.is_setting(first)

@@ -112,7 +112,7 @@ def _choose_start(store: Store, report: IncidentReport, failure: Finding, path: 
     if path.startswith(COROSYNC_FILES) and has_pacemaker_started(store, failure.node or "", failure.at):
         return "restart-for-file"
     is_hung = any(is_broken(one) and one.name == failure.node for one in report.state)
-    return "restart-pacemaker" if is_hung else "start-if-down"
+    return "restart-pacemaker" if is_hung else "power-on" if is_being_reset(report, failure.node) else "start-if-down"
 
 
 def _list_error_signs(report: IncidentReport, finding: Finding) -> Iterator[str]:

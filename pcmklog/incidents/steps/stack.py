@@ -3,15 +3,17 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from math import inf
 
 from pcmklog.incidents.diagnosis.catalogue import get_step
 from pcmklog.incidents.downtime import is_lasting
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.steps.action import has_stage, render_step
-from pcmklog.model import GRAVE, Finding
+from pcmklog.model import GRAVE, AdviceStep, Finding
 from pcmklog.parsers.daemons import get_role
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.advice.environment import detect_environment
+from pcmklog.rules.advice.final_state import read_final_state
 from pcmklog.rules.advice.gate import Action
 from pcmklog.rules.advice.table import Stage
 from pcmklog.rules.engine.causes import load_graph
@@ -19,7 +21,9 @@ from pcmklog.state.nodes.presence import find_node_states
 from pcmklog.state.nodes.run_index import has_pacemaker_started
 from pcmklog.state.nodes.stacks import find_stack
 from pcmklog.store import Store
+from pcmklog.words import clock
 
+SAME_START_S = 2.0
 WITHOUT_ADOPTION = {"pacemaker": "1.0.0-1.1.8"}
 
 
@@ -35,6 +39,16 @@ def advise_on_stack(store: Store, report: IncidentReport, chosen: Sequence[Actio
     inside = (f for f in forks if not f.resources and _is_of_child(f) and find_stack(store, f) == "plugin-v0")
     for action in _make_action(store, next(inside, None), "leave-plugin-v0"):
         yield action._replace(stage=Stage.FOLLOW_UP, is_sequel=True, restores=any(one.restores for one in chosen))
+
+
+def advise_after_start(store: Store, report: IncidentReport, fault: Finding) -> AdviceStep | None:
+    """Return what takes the place of the repair of a failed start, if the node has started since and stayed well."""
+    is_of_daemon = fault.code in load_graph().barring_start and (fault.daemon or "program" not in fault.extra)
+    since = read_final_state(store).started.get(("", fault.node or "")) if is_of_daemon else None
+    ends = (f.until or f.at or inf for f in report.findings if f.code == fault.code and f.node == fault.node)
+    if since is None or since <= max(ends, default=inf) + SAME_START_S:
+        return None
+    return render_step(store, fault, get_step("started-since"), {"time": clock(since)})
 
 
 def _is_of_child(finding: Finding) -> bool:

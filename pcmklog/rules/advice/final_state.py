@@ -27,8 +27,11 @@ def read_final_state(store: Store) -> FinalState:
     nodes = {node: state.state for node, state in find_node_states(store).items()}
     history, differing = read_service_history(store), list_differing_copies(store)
     started = {(name, row.node): row.ts for name in history.results for row in history.list_successes(name, "start")}
+    startups = (row for row in store.table("sequence") if (row.kind, row.outcome) == ("startup", "complete"))
+    joined = {row.node: row.ended for row in startups if row.ended}
     for node, run in {run.node: run for run in read_runs(store) if run.role == "controller"}.items():
-        if run.how == "running" and run.ready and run.began and nodes.get(node, "member") == "member":
+        is_member = run.how == "running" and nodes.get(node, "member") == "member"
+        if is_member and run.began and joined.get(node, -inf) >= run.began:
             started["", node] = run.began
     names = {row.name for row in store.table("node")}
     return FinalState(

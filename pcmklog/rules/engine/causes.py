@@ -121,6 +121,8 @@ class Graph(NamedTuple):
     main_facts: tuple[str, ...]
     failed_recoveries: tuple[str, ...]
     retried: tuple[str, ...]
+    of_stack: tuple[str, ...]
+    barring_start: tuple[str, ...]
     failed_joins: tuple[str, ...]
     of_forks: tuple[str, ...]
     daemon_ends: tuple[str, ...]

@@ -271,7 +271,8 @@ def _lift_node_state(reason: Reason, cib: Cib) -> str | None:
         )
         return _write_step(sentence, "@show-attributes")
     mode = "standby" if reason.kind == "standby" else "maintenance"
-    sentence = f"If the work on that node is finished, take it out of {mode}"
+    name = node.name if SAFE_NAME.fullmatch(node.name) else "that node"
+    sentence = f"If the work on {name} is finished, take it out of {mode}"
     if not node.attributes.flag(reason.kind):  # a remote node whose connection is unmanaged
         return _write_step("[changes] Manage the connection to the node again", "")
     if node.attributes[reason.kind].owner == "status":
