@@ -210,12 +210,13 @@ def _waited(store: Store, group: list[Event]) -> Finding | None:
     if not ends and alone < (PATIENCE if up is not None else UNSEEN):
         return None
     variant = _choose_variant(store, node, begun) if ends else "waited"
+    tries = [event for event in group if not ends or (event.ts or 0.0) <= (ends[0].ts or 0.0)]  # of the first start
+    again = f" ({len(ends)} failed starts in all)" if len(ends) > 1 else ""
     if ends and ((up is not None and up <= begun) or not _shows_absence(store, group)):
         variant = ""
-        outcome = f"could not connect to Corosync and gave up{_describe_tries(group)}"
+        outcome = f"could not connect to Corosync and gave up{_describe_tries(tries)}{again}"
     elif ends:
-        again = f" ({len(ends)} starts in all)" if len(ends) > 1 else ""
-        outcome = f"found no running Corosync and gave up{_describe_tries(group)}{again}"
+        outcome = f"found no running Corosync and gave up{_describe_tries(tries)}{again}"
     else:
         outcome = f"had to wait {duration(alone)} for Corosync"
     more = _told(store, node, begun - 1, begun + 1)

@@ -22,6 +22,7 @@ enough. Only working fencing prevents this.
 from __future__ import annotations
 
 from collections.abc import Iterator
+from dataclasses import replace
 
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
@@ -29,6 +30,8 @@ from pcmklog.state.config.corosync import CorosyncConfig, read_corosync_configs
 from pcmklog.state.config.properties import is_on, list_property_settings
 from pcmklog.store import Row, Store
 from pcmklog.words import listing
+
+ADD_FENCING = "1. [changes] Configure and test fencing, delay it for one of the nodes, and keep `wait_for_all`."
 
 
 @rule("QRM503", "two-node-misuse", "error", reads=("quorum.provider", "cman.started", "quorum.config_warned"))
@@ -53,7 +56,7 @@ def two_node_misuse(store: Store) -> Iterator[Finding]:
         disabled = _disabled(store)
         if disabled:
             proof = [Line(row.source, row.line) for row in disabled]
-            yield _finding("fencing is disabled", configs, list(proof), "warning")
+            yield replace(_finding("fencing is disabled", configs, list(proof), "warning"), advice=ADD_FENCING)
 
 
 def _disabled(store: Store) -> list[Row]:
