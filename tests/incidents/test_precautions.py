@@ -74,6 +74,7 @@ def test_either_copy_of_postgresql_gets_what_its_agent_needs_to_keep_it_promoted
     screen = tell(report_of(add(NOT_PROMOTED, PROMOTION), PGSQL))
     score, status = "--node node2 --name master-db --update 1000", "--node node1 --name db-data-status --update LATEST"
     assert_in_order(screen, "To keep that of node2", score, "To keep that of node1", status, "end the maintenance")
+    assert "crm_resource --refresh Wait" in screen  # of all resources: the address may have been added by hand
     assert "swap" not in screen  # nothing can be rebuilt from a server that is down
 
 

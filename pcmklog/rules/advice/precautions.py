@@ -8,7 +8,6 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pcmklog import packaged
 from pcmklog.model import AdviceStep
-from pcmklog.rules.advice.arguments import is_valid
 from pcmklog.rules.advice.environment import Environment
 from pcmklog.rules.advice.guard import DATA_GUARD, continue_sentence
 from pcmklog.rules.advice.next_step import join_steps, list_safe_steps
@@ -43,7 +42,8 @@ def write_safeguards(state: Cluster) -> Safeguards:
     precautions = [*_write_hold(state)]
     precautions += (step for writer in writers for step in writer.write_roles())
     precautions += (step for writer in writers for step in writer.write_backup())
-    release = [step for writer in writers for step in writer.write_refresh()]
+    has_choice = any(copies.rivals for copies in state.differing)
+    release = _render(_load_words()["release"]["refresh"], state.environment, {}) if has_choice else []
     release += _render(_load_words()["release"]["end"], state.environment, {})
     is_held = state.is_running or state.is_in_maintenance
     choices = [step for writer in writers for step in writer.write_choice()]
@@ -88,11 +88,6 @@ class _Writer:
 
     def write_backup(self) -> list[AdviceStep]:
         return self._render(self.steps["backup"])
-
-    def write_refresh(self) -> list[AdviceStep]:
-        """Return the probe that shows the cluster what the reader has changed; DRBD's names are not the cluster's."""
-        is_named = is_valid("resource", self.copies.resource) and self.copies.software.provides != "drbd"
-        return self._render(_load_words()["release"]["refresh"]) if is_named and self.copies.rivals else []
 
     def write_choice(self) -> list[AdviceStep]:
         """Return how to go on with either copy; nothing if only the primary has writes of its own."""
