@@ -20,6 +20,7 @@ from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Store
 
 BEFORE_S, AFTER_S = 10.0, 120.0  # before and after an incident, in which a service that goes down belongs to it
+ELECTION_S = 30.0  # which a service waits after any start of the whole cluster
 ROLES = 2  # started and promoted: so many outages of a resource can be under way at once
 CLEAN = ("stopped", "removed")
 
@@ -45,9 +46,9 @@ Claims = Iterator[tuple[Outage, int]]
 
 
 def assign_outages(
-    outages: Sequence[Outage], owners: Sequence[Owner], shut_down: Sequence[Outage] = ()
+    outages: Sequence[Outage], owners: Sequence[Owner], shut_down: Sequence[Outage] = (), barred: Sequence[Outage] = ()
 ) -> list[tuple[Outage, ...]]:
-    """Return the outages of each owner.  All three are in order of time; see `select_shut_down` for the last.
+    """Return the outages of each owner.  All are in order of time; see `select_shut_down` and `list_barred`.
 
     The strongest claim wins, and the rest of a group goes with the member that was claimed.
     """
@@ -61,9 +62,11 @@ def assign_outages(
     book.grant(book.claim_by_time("failed", "recovery", NO_WRITES))
     book.grant(book.claim_disturbed())
     book.grant(book.claim_halted(shut_down))
+    book.grant(book.claim_kept_down(shut_down))
     book.grant(book.claim_remote())
     book.grant(book.claim_split())
     book.grant(book.claim_groups())
+    book.grant_barred(barred)
     found: list[list[Outage]] = [[] for _ in owners]
     for row, place in sorted(book.granted.items(), key=lambda one: (one[0].began, one[0].resource, one[0].role)):
         found[place].append(row)
@@ -88,6 +91,12 @@ class _Assignment:
         for row, place in claims:
             if self._owners[place].may_own(row):
                 self.granted.setdefault(row, place)
+
+    def grant_barred(self, barred: Sequence[Outage]) -> None:
+        """Give an outage to the failure that had taken its other node away, although that seemed to be over."""
+        for row in barred:
+            for hit in self._hits.between([row.resource], row.began - AFTER_S, row.began)[-1:]:
+                self.granted.setdefault(row, hit.id)
 
     def claim_failed(self) -> Claims:
         """Claim an outage for the fault of its resource with which the cluster noticed it."""
@@ -161,6 +170,14 @@ class _Assignment:
         for place, owner in enumerate(self._owners):
             for since, until in () if place in served else list_halts(owner.faults)[:1]:
                 yield from ((row, place) for row in shut_down if row.began <= since <= until <= (row.ended or inf))
+
+    def claim_kept_down(self, shut_down: Sequence[Outage]) -> Claims:
+        """Claim the outages of an earlier shutdown that went on because Pacemaker gave up at its next start."""
+        for fault, place in self._faults:
+            if fault.at is not None and fault.code in load_graph().fatal_stops:
+                yield from (
+                    (row, place) for row in shut_down if row.covers(fault.at) and row.covers(fault.at + ELECTION_S)
+                )
 
     def _list_hits(self, outage: Outage, name: str) -> list[int]:
         """Return the owners with a fault of a node or resource when an outage was noticed, the latest first."""
