@@ -32,6 +32,7 @@ from pcmklog.state.disruptions import RELAPSE_S, Disruptions, Harm, Recovery, fi
 from pcmklog.state.fact import Fact
 from pcmklog.state.nodes.absences import Absence, list_absences
 from pcmklog.state.placement.history import find_input, load_cib
+from pcmklog.state.resources.blocked import list_barred
 from pcmklog.state.resources.places import ServiceHistory, read_service_history
 from pcmklog.state.resources.tables import NO_SERVICES, Outage, list_outages
 from pcmklog.store import Row, Store
@@ -107,6 +108,7 @@ class History(NamedTuple):
     load_ties: Callable[[], Ties] = dict
     load_services: Callable[[], ServiceHistory] = lambda: ServiceHistory({}, {})
     lasting: frozenset[str] = frozenset()  # the findings that keep a node out up to the end
+    barred: Sequence[Outage] = ()
 
 
 def find_incidents(store: Store, findings: Sequence[Finding]) -> list[Incident]:
@@ -117,7 +119,9 @@ def find_incidents(store: Store, findings: Sequence[Finding]) -> list[Incident]:
     history = History(find_disruptions(store), outages, select_shut_down(store, outages), absences, ties, services)
     of_stack = (one for one in findings if not one.code.startswith("SYS"))  # a stopped node may fill its disk, too
     lasting = {} if is_excerpt(store) else find_lasting_faults(store, of_stack)
-    return group_findings(findings, history._replace(lasting=frozenset().union(*lasting.values())))
+    return group_findings(
+        findings, history._replace(lasting=frozenset().union(*lasting.values()), barred=list_barred(store))
+    )
 
 
 def _load_ties(store: Store) -> Ties:
@@ -145,7 +149,7 @@ def group_findings(findings: Sequence[Finding], history: History | None = None) 
         groups = _join_halted(groups, assign_outages(history.outages, owners))
     drafts = [draft for group in groups for draft in _list_drafts(group, periods, history)]
     drafts.sort(key=lambda draft: draft.owner.began)
-    down = assign_outages(history.outages, [draft.owner for draft in drafts], history.shut_down)
+    down = assign_outages(history.outages, [draft.owner for draft in drafts], history.shut_down, history.barred)
     return order_incidents([*_point_back([*map(_Draft.finish, drafts, down)], findings), *undated], findings)
 
 

@@ -121,6 +121,23 @@ def find_short_blockage(store: Store, finding: Finding) -> Blockage | None:
     return min(finder.find_past(rows, SLACK_S), key=lambda one: len(one.chain), default=None)
 
 
+def list_barred(store: Store) -> list[Outage]:
+    """Return the orderly stops after which a service had no node, because its probe or start had just failed there."""
+    failed: dict[str, list[float]] = {}
+    for failure in find_failures(store):
+        if failure.task in ("probe", "start") and failure.ts is not None:
+            failed.setdefault(strip_instance(failure.rsc), []).append(failure.ts)
+    stops = (
+        (row for row in list_outages(store) if row.cause == "stopped" and row.form not in NO_SERVICES) if failed else ()
+    )
+    rows = [row for row in stops if any(0 < row.began - ts <= SAME_TIME_S for ts in failed.get(row.resource, ()))]
+    if not rows:
+        return []
+    blockages = (*_Finder(store).find_past(rows, SLACK_S), *find_blockages(store))
+    barred = [one for one in blockages if one.intent == "failure" and any(root.kind in FAILED for root in one.roots)]
+    return [row for row in rows if any(row.resource in one.resources and row.covers(one.at or -inf) for one in barred)]
+
+
 def list_holds(store: Store, outage: Outage) -> list[Reason]:
     """Return the settings that held a resource back on purpose during an outage."""
     return [
