@@ -15,6 +15,7 @@
   or were stopped together with a disabled resource.
 - Services that the scheduler stopped although no fault, command or change came in the five minutes before, if the
   bundle would show one.
+- Resources of a kind that Pacemaker 3 no longer supports (nagios, upstart, rkt), which its scheduler leaves out.
 - Services whose systemd unit failed while they were unmanaged or in maintenance.
 - Managed services whose systemd unit failed or was stopped outside the cluster, and that no monitor found in time.
 - Resources that status output (`pcs status`, `crm_mon`, `clustat`) shows as stopped, failed or blocked on all nodes,
@@ -84,12 +85,35 @@ def resource_not_running(store: Store) -> Iterator[Finding]:
     explained = [one.resources for one in blockages if one.is_present and one.intent != "failure"]
     explained += (one.resources for one in stranded if one.until is None)
     told = {name for names in explained for name in names}
+    dropped = [*_report_dropped(store)]
+    yield from dropped
+    told.update(name for one in dropped for name in one.resources)
     yield from _report_status(store, told)
     yield from report_left_stopped(store, told)
     unrestarted = [*_report_unrestarted(store, told)]
     yield from unrestarted
-    yield from (one for one in _report_unrequested(store) if not _is_covered(one, [*blocked, *stranded, *unrestarted]))
+    yield from (
+        one for one in _report_unrequested(store) if not _is_covered(one, [*blocked, *stranded, *unrestarted, *dropped])
+    )
     yield from _unrecovered(store)
+
+
+def _report_dropped(store: Store) -> Iterator[Finding]:
+    """Yield the resources that the scheduler leaves out when it converts the CIB, by their kind."""
+    groups: dict[str, dict[str, Event]] = {}
+    for event in store.events("cib.resource_dropped"):
+        groups.setdefault(event.fields["what"], {}).setdefault(event.fields["rsc"], event)
+    for what, events in groups.items():
+        names, first = tuple(events), next(iter(events.values()))
+        yield Finding(
+            None,
+            f"The scheduler on {first.node} left {listing(names[:NAMED])} out of the CIB at {clock(first.ts)}.",
+            at=first.ts,
+            evidence=tuple(events[name].id for name in names[:MAX_REPEATS]),
+            extra={"resource": names[0], "what": what},
+            resources=names,
+            variant="class-dropped",
+        )
 
 
 def _report_unrestarted(store: Store, told: set[str]) -> Iterator[Finding]:

@@ -31,7 +31,7 @@ from pcmklog.rule import rule
 from pcmklog.rules.versions._mixtures import Mixture, NodeValue, compare_listed_releases, find_mixtures
 from pcmklog.state.releases.compatibility import Request, find_request, shorten_release
 from pcmklog.store import Query, Store
-from pcmklog.words import NOBODY, clock, times, version_key
+from pcmklog.words import NOBODY, clock, listing, times, version_key
 
 UNKNOWN_REQUESTS = ("controller.request_unexpected", "cib.operation_refused")
 MAX_EVIDENCE = 6
@@ -85,6 +85,8 @@ def _report_mixture(mixture: Mixture) -> Finding:
     began, until = clock(mixture.at), mixture.until
     ended = f"from {began} to {clock(until)}" if until is not None else f"since {began}"
     is_incompatible = mixture.is_incompatible("pacemaker")
+    newest = max(mixture.values, key=version_key)
+    behind = [node for node in mixture.nodes if node not in mixture.values[newest]] if until is None else []
     return Finding(
         None,
         f"Nodes ran {'incompatible' if is_incompatible else 'different'} releases of Pacemaker {ended}: "
@@ -94,7 +96,8 @@ def _report_mixture(mixture: Mixture) -> Finding:
         evidence=tuple(mixture.events),
         nodes=mixture.nodes,
         severity="error" if is_incompatible else "info" if mixture.settled else None,
-        variant="incompatible" if is_incompatible else "",
+        variant="incompatible" if is_incompatible else "unfinished" if behind else "",
+        extra={"behind": listing(behind), "release": newest} if behind else {},
     )
 
 

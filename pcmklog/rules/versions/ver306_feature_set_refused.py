@@ -7,7 +7,8 @@
 - `Discarding update with feature set ... greater than our own` on a node with an older CIB manager.
 - An executor, usually of a Pacemaker Remote node, that does not support the protocol of the cluster.
 
-The finding names the node with the older feature set.
+The finding names the node with the older feature set. If a tool pushed the CIB of a newer release, and its own node
+refused it, the finding says that instead.
 
 ## Why it matters
 The node runs no resources: its controller exits, and Pacemaker stays down there until it is started again. A node can
@@ -30,6 +31,7 @@ from pcmklog.database.near import index_by_time
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
 from pcmklog.state.disruptions import split_episodes
+from pcmklog.state.releases.refusals import RefusedChange, find_refused_change
 from pcmklog.store import Store
 from pcmklog.words import clock, times
 
@@ -53,7 +55,11 @@ def feature_set_refused(store: Store) -> Iterator[Finding]:
     """Report nodes that were refused for their CRM feature set, in one finding for each node and episode."""
     groups: list[tuple[str | None, list[Event]]] = []
     last: dict[str | None, list[Event]] = {}
-    for event in store.events(*KINDS):
+    pushed = _find_pushed(store)
+    own = [one for one in store.events(*KINDS) if one.id in pushed and pushed[one.id].origin == one.node]
+    for node, attempts in split_episodes(store, own, EPISODE):
+        yield _report_push(node, attempts, pushed[attempts[0].id])
+    for event in (one for one in store.events(*KINDS) if one.id not in pushed):
         subject = _subject(event)
         group = last.get(subject)
         if group is None or (event.ts or 0.0) - (group[-1].ts or 0.0) > EPISODE:
@@ -64,6 +70,28 @@ def feature_set_refused(store: Store) -> Iterator[Finding]:
         yield _finding(store, subject, group)
     for node, refused in split_episodes(store, store.events("executor.version_refused"), EPISODE):
         yield _executor(node, refused)
+
+
+def _find_pushed(store: Store) -> dict[int, RefusedChange]:
+    """Return the discarded updates that came from a tool whose own node discarded them too, by their events."""
+    discarded = store.events("feature_set.update_discarded")
+    changes = [(event, change) for event in discarded if (change := find_refused_change(store, event.node, event.ts))]
+    refusing = {event.node for event, change in changes if event.node == change.origin}
+    return {event.id: change for event, change in changes if change.origin in refusing}
+
+
+def _report_push(node: str, attempts: list[Event], change: RefusedChange) -> Finding:
+    first = attempts[0]
+    again = f" ({times(len(attempts))})" if len(attempts) > 1 else ""
+    return Finding(
+        node,
+        f"A CIB that {change.tool} pushed on {node} was refused at {clock(first.ts)}{again}.",
+        at=first.ts,
+        until=attempts[-1].ts if again else None,
+        evidence=(*(event.id for event in attempts[:12]), change.event),
+        extra={"pushed": first.fields.get("feature_set", ""), "supported": first.fields.get("own", "")},
+        variant="pushed",
+    )
 
 
 def _executor(node: str, group: list[Event]) -> Finding:

@@ -24,6 +24,8 @@ from collections.abc import Iterator
 
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
+from pcmklog.state.releases.compatibility import is_dropped_schema
+from pcmklog.state.releases.installed import compare_releases, find_release_change, list_releases
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, times
 
@@ -41,6 +43,13 @@ where (kind = 'cib.invalid' and text not like '%NOT contain valid XML%')
 order by node, ts nulls first, id
 """,
 )
+DEPRECATED = Query(
+    requires="cib.invalid",
+    sql=r"""
+select node, ts, regexp_extract(text, 'pacemaker-(next|\d\.\d+)') as name from event
+where ts is not null and text like '%is deprecated%' and regexp_matches(text, 'schema|validate-with') order by ts
+""",
+)
 WRITTEN = Query(
     requires="setting:cib.xml",
     sql="""
@@ -54,13 +63,17 @@ order by s.node, regexp_matches(f.path, '(^|/)var/lib/') desc, s.source
 
 @rule("VER310", "schema-differs", "warning", reads=("cib.invalid", "cib.reading", "cib.written", "cib.upgraded"))
 def schema_differs(store: Store) -> Iterator[Finding]:
-    """Report the daemons' errors about the CIB schema, once for each node; else files with different schemas."""
+    """Report the daemons' errors about the CIB schema, by node and release; else files with different schemas."""
     groups: dict[str | None, list[Row]] = {}
+    latest: dict[str | None, list[Row]] = {}
     for row in store.rows(FAILED):
-        groups.setdefault(row.node, []).append(row)
-    for node, rows in groups.items():
-        first, until = rows[0], rows[-1].ts
+        is_latest = row.kind == "cib.upgrade_refused" and "already the latest" in row.text
+        (latest if is_latest else groups).setdefault(row.node, []).append(row)
+    yield from (_report_latest(store, rows[0]) for rows in latest.values())
+    for rows in (part for own in groups.values() for part in _split_by_release(store, own)):
+        node, first, until = rows[0].node, rows[0], rows[-1].ts
         key = "schema" if first.unknown_schema else "used schema"
+        schema = _name_schema(store, first) if first.used_schema == "unknown" else first.used_schema
         again = f" ({times(len(rows))})" if len(rows) > 1 else ""
         yield Finding(
             node,
@@ -69,10 +82,39 @@ def schema_differs(store: Store) -> Iterator[Finding]:
             until=until if until != first.ts else None,
             evidence=tuple(row.id for row in rows[:12]),
             severity="error" if any(row.kind == "cib.invalid" for row in rows) else None,
-            extra={key: first.used_schema, "reader": first.reader or ""} if first.used_schema else {},
+            extra={key: schema, "reader": first.reader or ""} if first.used_schema else {},
         )
     if not groups:
         yield from _files_differ(store)
+
+
+def _split_by_release(store: Store, errors: list[Row]) -> list[list[Row]]:
+    """Return the errors of a node apart for each release that it ran."""
+    change = find_release_change(store, errors[-1].node or "", errors[-1].ts)
+    earlier = [row for row in errors if change and (row.ts or 0.0) < (change.startup.ts or 0.0)]
+    return [*_split_by_release(store, earlier), errors[len(earlier) :]] if earlier else [errors]
+
+
+def _report_latest(store: Store, refusal: Row) -> Finding:
+    """Return that the DC knew no newer schema; that matters only while other nodes have a newer release."""
+    mismatch = compare_releases("pacemaker", list_releases(store, "pacemaker", refusal.ts))
+    is_behind = mismatch is not None and any(one.node == refusal.node for one in mismatch.behind)
+    why = "has an older release of Pacemaker, which knows" if is_behind else "knows"
+    return Finding(
+        refusal.node,
+        f"The schema of the CIB was not upgraded at {clock(refusal.ts)}: the DC {refusal.node} {why} no newer one.",
+        at=refusal.ts,
+        evidence=(refusal.id,),
+        severity=None if is_behind else "info",
+        variant="already-latest",
+    )
+
+
+def _name_schema(store: Store, error: Row) -> str:
+    """Return the schema that Pacemaker 3 only calls unknown: by the node's last warning about one, or by its file."""
+    warned = [row.name for row in store.rows(DEPRECATED) if row.node == error.node and row.ts <= (error.ts or 0.0)]
+    written = [row.value for row in store.rows(WRITTEN) if row.node == error.node][:1]
+    return next(filter(is_dropped_schema, (*written, *warned[-1:])), "unknown")
 
 
 def _files_differ(store: Store) -> Iterator[Finding]:

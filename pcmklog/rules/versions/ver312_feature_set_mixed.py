@@ -23,7 +23,8 @@ from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.versions._mixtures import NodeValue, find_mixtures
 from pcmklog.state.releases.compatibility import find_feature_set
-from pcmklog.store import Query, Store
+from pcmklog.state.releases.installed import find_release_change
+from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, version_key
 
 ATTRIBUTES = Query(
@@ -86,6 +87,8 @@ def _followed(store: Store) -> Iterator[Finding]:
     rows = store.rows(FOLLOWED)
     own |= {row.node: row.value for row in rows if row.dc == row.node}
     others = [row for row in rows if row.dc != row.node and own.get(row.node) and own[row.node] != row.value]
+    led = {row.node: row.ts for row in rows if row.dc == row.node}
+    others = [row for row in others if _has_same_release(store, row, led.get(row.node, row.ts))]
     if others:
         first = others[0]
         yield Finding(
@@ -97,6 +100,11 @@ def _followed(store: Store) -> Iterator[Finding]:
             evidence=tuple(row.id for row in (*others[:8], *(r for r in rows if r.dc == r.node)))[:12],
             nodes=tuple(sorted({name for row in others for name in (row.node, row.dc)})),
         )
+
+
+def _has_same_release(store: Store, join: Row, at: float) -> bool:
+    """Return whether a node had the release of a join at another time, too."""
+    return find_release_change(store, join.node, join.ts) == find_release_change(store, join.node, at)
 
 
 def _by_release(version: str | None) -> str | None:

@@ -77,7 +77,24 @@ def find_first_release(kind: Literal["feature_set", "schema"], value: str) -> st
 
 def is_dropped_schema(schema: str) -> bool:
     """Return whether later releases no longer know a schema, such as `pacemaker-1.1`."""
-    return _parse(schema) in map(_parse, _load_table()["schema"]["dropped"])
+    table = _load_table()["schema"]
+    return schema in table["dropped_names"] or _parse(schema) in map(_parse, table["dropped"])
+
+
+def has_dropped_schema(release: str, schema: str) -> bool:
+    """Return whether a release of Pacemaker is too new for a schema."""
+    return is_dropped_schema(schema) and _parse(release) >= _parse(_load_table()["schema"]["dropped_since"])
+
+
+def find_newest_schema(release: str) -> str:
+    """Return the newest schema that a release of Pacemaker knows.
+
+    >>> find_newest_schema("2.1.6")
+    'pacemaker-3.9'
+    """
+    first: dict[str, str] = _load_table()["schema"]["first"]
+    known = (value for value, since in reversed(first.items()) if _parse(since) <= _parse(release))
+    return f"pacemaker-{next(known, '1.0')}"
 
 
 def find_request(name: str) -> Request | None:

@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from itertools import pairwise
+from math import inf
 from typing import NamedTuple
 
-from pcmklog.model import Line
+from pcmklog.model import Event, Line
 from pcmklog.state.releases.compatibility import Fit, Product, can_host, judge_releases, shorten_release
 from pcmklog.state.status.status_facts import AT_ONCE
 from pcmklog.store import Store
@@ -51,6 +53,26 @@ class Mismatch(NamedTuple):
         for one in (*self.behind, *self.ahead):
             nodes.setdefault(one.release, []).append(one.node)
         return ", ".join(f"{release} on {listing(names)}" for release, names in nodes.items())
+
+
+class ReleaseChange(NamedTuple):
+    """A node had run Pacemaker `before`, and has run the release `after` since a `startup`."""
+
+    before: str
+    after: str
+    startup: Event
+
+    @property
+    def is_upgrade(self) -> bool:
+        return version_key(self.before) < version_key(self.after)
+
+
+def find_release_change(store: Store, node: str, at: float | None) -> ReleaseChange | None:
+    """Return the last change of a node's Pacemaker up to a time, as its startups show it."""
+    startups = (one for one in store.events(STARTUPS["pacemaker"], node=node) if (one.ts or inf) <= (at or 0.0))
+    stated = [(release, one) for one in startups if (release := shorten_release(one.fields.get("version", "")))]
+    changes = [ReleaseChange(old, new, startup) for (old, _), (new, startup) in pairwise(stated) if old != new]
+    return changes[-1] if changes else None
 
 
 def find_unfinished_upgrades(store: Store, at: float | None = None) -> list[Mismatch]:

@@ -21,15 +21,18 @@ from pcmklog.incidents.diagnosis.questions import SLACK_S, Case, Link, WhyFound
 from pcmklog.incidents.diagnosis.rulings import POSSIBLE, Suspect, link_suspect
 from pcmklog.incidents.failures.successes import list_joins
 from pcmklog.model import Finding
+from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.engine.causes import list_ancestors
 from pcmklog.state.config import config_files
 from pcmklog.state.releases import compatibility
 from pcmklog.state.releases.compatibility import PRODUCT_NAMES, Product
-from pcmklog.state.releases.installed import Mismatch, compare_releases, list_releases
+from pcmklog.state.releases.installed import Mismatch, compare_releases, find_release_change, list_releases
+from pcmklog.state.resources.tables import list_runs
 from pcmklog.store import Store
-from pcmklog.words import listing, version_key
+from pcmklog.words import clock, listing, version_key
 
 ABOUT = "releases"  # of the remedies
+RECENT_S = 30 * 86400.0  # from a change of the release to a failure beside which it is named
 
 
 class Symptom(NamedTuple):
@@ -39,16 +42,24 @@ class Symptom(NamedTuple):
     products: Sequence[Product]
     variant: str | None = None
     suspects: Sequence[UsualReason] = ()
+    cause: str = ""
 
 
 def judge_symptom(case: Case, question: WhyFound) -> Link | None:
     """Return the releases as the cause of a finding, or the candidates for it."""
-    store, finding = case.store, question.finding
+    finding = question.finding
     # Repeated refusals are one finding, and that is part of the first of their incidents only.
     finding = next((one for one in list_ancestors(finding, case.by_id) if one.extra.get("feature_set")), finding)
     symptom = _find_symptom(finding)
     if symptom is None:
         return None
+    if symptom.cause:
+        return Link((Concluded(role="cause", kind=symptom.cause, values=(*finding.extra.items(),), **_cite(finding)),))
+    return _explain_dropped_schema(case) or _judge_releases(case, finding, symptom)
+
+
+def _judge_releases(case: Case, finding: Finding, symptom: Symptom) -> Link | None:
+    store = case.store
     if request := compatibility.find_request(finding.extra.get("request", "")):
         return Link(
             (ReleaseTooOld(role="cause", kind="request", name=request.name, since=request.since, **_cite(finding)),)
@@ -73,6 +84,62 @@ def judge_symptom(case: Case, question: WhyFound) -> Link | None:
     return _list_candidates(finding, symptom, cleared, rolling)
 
 
+def note_release_change(case: Case, question: WhyFound) -> Link | None:
+    """Return that a node got another release, if the resource that fails to start there has not run there since."""
+    store, finding = case.store, question.finding
+    if finding.operation not in ("probe", "start") or finding.node is None or finding.at is None:
+        return None
+    change = find_release_change(store, finding.node, finding.at)
+    if change is None or (since := change.startup.ts) is None or finding.at - since > RECENT_S:
+        return None
+    names = {*map(strip_instance, finding.resources)}
+    runs = (run for run in list_runs(store) if run.resource in names and run.node == finding.node)
+    if any(since <= run.first_seen < finding.at for run in runs):
+        return None
+    values = {"node": finding.node, "before": change.before, "after": change.after, "time": clock(since)}
+    kind = "came-back-upgraded" if change.is_upgrade else "came-back-downgraded"
+    support = cite("logged", change.startup.id, since, finding.node)
+    return Link((Concluded(role="before", kind=kind, values=(*values.items(),), **support),))
+
+
+def _explain_dropped_schema(case: Case) -> Link | None:
+    """Return that nodes call the schema of their CIB unknown because their release no longer has it."""
+    store = case.store
+    rejections = {one.node: one for one in case.findings if one.node and one.extra.get("schema")}
+    if not rejections:
+        return None
+    node, first = next(iter(rejections.items()))
+    releases = {one.node: one.release for one in list_releases(store, "pacemaker", first.at)}
+    schema = first.extra["schema"]
+    if node not in releases or not compatibility.has_dropped_schema(releases[node], schema):
+        return None
+    # The CIB fits the schemas of the release that wrote it, and Pacemaker converts it from there.
+    change = find_release_change(store, node, first.at)
+    values = {"node": node, "nodes": listing(sorted(rejections)), "release": releases[node], "dropped": schema}
+    if change and change.is_upgrade:
+        values["schema"] = compatibility.find_newest_schema(change.before)
+    claim = Concluded(role="cause", kind="schema-dropped", values=(*values.items(),), **_cite(first))
+    if all(
+        any(join.at > (one.until or one.at or inf) for join in list_joins(store, name))
+        for name, one in rejections.items()
+    ):
+        return Link((claim,), remedies=(make_remedy("schema-accepted-now", ABOUT, values),))
+    older = [
+        one.node
+        for one in list_releases(store, "pacemaker")
+        if not (one.is_remote or compatibility.has_dropped_schema(one.release, schema))
+    ]
+    running = [name for name in older if _runs_pacemaker(store, name)]
+    entry = "schema-dropped-rolling" if running else "schema-dropped"
+    if running and all(_runs_pacemaker(store, name) for name in rejections):
+        entry = "schema-dropped-running"
+    return Link((claim,), remedies=(make_remedy(entry, ABOUT, values | {"node": next(iter(running), node)}),))
+
+
+def _runs_pacemaker(store: Store, node: str) -> bool:
+    return any(life.node == node and life.role == "controller" and life.ended is None for life in store.table("life"))
+
+
 def _has_joined_since(case: Case, finding: Finding) -> bool:
     joins = (one.at for node in case.incident.nodes for one in list_joins(case.store, node))
     return max(joins, default=-inf) > (finding.until or finding.at or inf) - SLACK_S
@@ -85,6 +152,10 @@ def _explain_refusal(store: Store, refusal: Finding, mismatch: Mismatch | None) 
     if mismatch and node in {one.node for one in mismatch.behind}:
         claim = replace(_claim_mismatch(mismatch, "cause"), is_refused=True, evidence=refusal.evidence[:1])
         target = f"{mismatch.ahead[0].release}, as on {listing(one.node for one in mismatch.ahead)}"
+        if (change := find_release_change(store, node, refusal.at)) and not change.is_upgrade:
+            values = {"node": node, "old": change.after, "new": change.before, "releases": mismatch.format_releases()}
+            claim = Concluded(role="cause", kind="downgraded-and-refused", values=(*values.items(),), **_cite(refusal))
+            claim = replace(claim, evidence=(*claim.evidence, *mismatch.evidence))
         if _is_finished(store, mismatch):
             return Link((claim,), remedies=(make_remedy("upgrade-finished", ABOUT),))
     else:
@@ -123,8 +194,15 @@ def _explain_downgrade(store: Store, node: str | None, release: str, finding: Fi
     if not (node and newer):
         return None
     values = {"node": node, "old": release, "new": newer[-1].fields["version"]}
-    claim = Concluded(role="cause", kind="downgraded", values=(*values.items(),), **cite("inferred", newer[-1].id))
-    return Link((claim,), remedies=(make_remedy("downgraded", ABOUT, values),))
+    members = [one for one in list_releases(store, "pacemaker") if not one.is_remote]
+    changes = (find_release_change(store, one.node, inf) for one in members)
+    is_rollback = len(members) > 1 and all(one and not one.is_upgrade for one in changes)
+    entry = "rolled-back" if is_rollback else "downgraded"
+    values |= {"nodes": listing(one.node for one in members), "schema": compatibility.find_newest_schema(release)}
+    claim = Concluded(role="cause", kind=entry, values=(*values.items(),), **cite("inferred", newer[-1].id))
+    if is_rollback and all(_runs_pacemaker(store, one.node) for one in members):
+        entry = "schema-accepted-now"
+    return Link((claim,), remedies=(make_remedy(entry, ABOUT, values),))
 
 
 def _plan_upgrade(store: Store, mismatch: Mismatch) -> Iterator[Remedy]:
