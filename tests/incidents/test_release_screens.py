@@ -1,0 +1,37 @@
+"""The first screens of upgrades and downgrades name the right release, with a step that fits the state at the end."""
+
+import pytest
+
+from tests.support.consistency import list_contradictions
+from tests.support.paths import SAMPLES
+from tests.support.reports import sample_report
+from tools.golden import render_screen
+
+pytestmark = pytest.mark.slow
+
+
+@pytest.mark.parametrize(
+    ("name", "said", "unsaid"),
+    [
+        ("newer-cib-pushed", ["cibadmin pushed on prod-a was refused", "only 3.16.1"], "systemctl start"),
+        ("schema-dropped", ["app is down because", "schema pacemaker-next", '"pacemaker-3.9"'], "--live-check"),
+        ("schema-dropped-rolling", ["on n2 no longer supports", "On n1: cibadmin --modify"], "cib.xml.sig"),
+        ("upgrade-lost-program", ["ord-pg was down for 29 s", "db-sued was upgraded"], "no downtime"),
+        ("back-with-older-release", ["g3 came back with Pacemaker 2.1.5"], "half done"),
+        ("rolled-back", ["vip is down because", "n1 and n2 went back", "cib.xml.sig"], "old image"),
+        ("schema-repaired-twice", ["schema pacemaker-next", "has since started on n1"], "cib.xml.sig"),
+        ("schema-upgrade-too-early", ["the DC n2 has an older release", "on n2 to 3.0.0"], "did not match"),
+    ],
+)
+def test_the_screen_tells_what_the_releases_did(name, said, unsaid):
+    report = sample_report(SAMPLES / "daemons" / f"{name}.tar.xz")
+    screen = " ".join(render_screen(report).split())
+    assert [text for text in said if text not in screen] == []
+    assert unsaid not in screen
+    assert not [*list_contradictions(report)]
+
+
+def test_a_full_upgrade_drops_a_nagios_resource_and_mixes_no_feature_sets():
+    findings = sample_report(SAMPLES / "daemons/class-dropped.tar.xz")["findings"]
+    assert "class-dropped" in {finding["variant"] for finding in findings}
+    assert "VER312" not in {finding["code"] for finding in findings}
