@@ -44,6 +44,7 @@ NAMES = {
     "FRK208": "child-killed-in-shutdown",
     "FRK209": "child-unresponsive",
     "FRK210": "child-disabled",
+    "FRK211": "alert-failed",
     "VER301": "plugin-v0-in-use",
     "VER302": "plugin-ver-differs",
     "VER303": "plugin-ver-vs-start-mode",
