@@ -2,7 +2,8 @@
 
 ## What it finds
 Failures to create a process: pacemakerd, or Corosync with the plugin's `ver: 0`, that aborts on the assertion
-`child->pid != -1`; an executor or controller that cannot run an agent (`Resource temporarily unavailable`); a CIB
+`child->pid != -1`; an executor or controller that cannot run an agent (`Resource temporarily unavailable`, or
+`Too many open files` for its pipes); a CIB
 manager that logs `Disabling disk writes after fork failure`; the kernel's `fork rejected by pids controller` for a
 unit of the cluster. What belongs to one failure is one finding.
 
@@ -42,9 +43,11 @@ from pcmklog.words import clock, listing, times
 EPISODE = 300.0
 NEAR = 10.0  # seconds between the kernel's word and the face that it explains
 REFUSED = compile_lazily(
-    r"temporarily unavailable|cannot allocate memory|\bEAGAIN\b|\bENOMEM\b|fork rc=(?:11|12)\b", re.IGNORECASE
+    r"temporarily unavailable|cannot allocate memory|too many open files|\bEAGAIN\b|\bENOMEM\b|fork rc=(?:11|12)\b",
+    re.IGNORECASE,
 )
-REASON = compile_lazily(r"Resource temporarily unavailable|Cannot allocate memory")
+REASON = compile_lazily(r"Resource temporarily unavailable|Cannot allocate memory|Too many open files")
+NO_FILES = "Too many open files"  # for the pipes to the new process
 OURS = compile_lazily(r"pacemaker|corosync|cman|heartbeat|sbd", re.IGNORECASE)
 FACES = {
     "parent": "could not create a process and aborted",
@@ -118,6 +121,9 @@ def _finding(node: str, face: str, group: list[Event], more: list[Event]) -> Fin
     who = listing(event.daemon for event in forks if event.daemon)
     until = f", the last at {clock(forks[-1].ts)}" if clock(forks[-1].ts) != clock(first.ts) else ""
     often = f" ({times(len(forks))}{until})" if len(forks) > 1 else ""
+    variant = "task-limit" if any("pacemaker.service" in event.text for event in (*group, *more)) else ""
+    if NO_FILES in first.text:
+        variant, often = "file-limit", f": {NO_FILES}{often}"
     return Finding(
         node,
         f"{who} on {node} {FACES[face]} at {clock(first.ts)}{often}.",
@@ -126,5 +132,5 @@ def _finding(node: str, face: str, group: list[Event], more: list[Event]) -> Fin
         evidence=tuple(event.id for event in (*group[:MAX_COURSE_LINES], *more[:3])),
         daemon=first.daemon,
         extra={"aborted": first.daemon} if face == "parent" else {},
-        variant="task-limit" if any("pacemaker.service" in event.text for event in (*group, *more)) else "",
+        variant=variant,
     )
