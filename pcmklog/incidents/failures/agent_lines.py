@@ -7,7 +7,7 @@ from collections.abc import Iterable, Mapping
 
 from pcmklog.incidents.failures.errors import is_unanswered
 from pcmklog.incidents.failures.line_ties import AGENT
-from pcmklog.incidents.failures.reasons import OPEN_REASONS, classify_reason, list_named_things
+from pcmklog.incidents.failures.reasons import OPEN_REASONS, classify_reason, is_failed_launch, list_named_things
 from pcmklog.parsers.software.declarations import find_declaration
 from pcmklog.parsers.software.facts import UNKNOWN, Software, find_software, list_software
 from pcmklog.parsers.software.meanings import LineMeaning, list_meanings
@@ -55,6 +55,8 @@ def _count_own_letters(meaning: LineMeaning) -> int:
 
 def _gives_reason(line: str, symptom: LineMeaning) -> bool:
     """Return whether the rest of a line says more; a long text or any class of errors beats a general form."""
+    if is_failed_launch(line):
+        return True
     rest = line.replace(symptom.matched, " ")
     reason = classify_reason(rest)
     if reason is None or reason.name in OPEN_REASONS:

@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 import posixpath
+import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from functools import cache, partial
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pcmklog import packaged
-from pcmklog.incidents.failures.reasons import list_named_things
+from pcmklog.incidents.failures.reasons import classify_reason, list_named_things
 from pcmklog.incidents.failures.subjects import names_program
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.parsers.software.facts import list_program_names, strip_agent
@@ -78,6 +79,16 @@ def list_resource_needs(store: Store, resource: Resource, node: str | None) -> I
 
 def _list_unit_files(unit: str) -> Iterator[Need]:
     return (Need("unit file", pattern.format(name=unit), unit) for pattern in load_footprints()["software"]["units"])
+
+
+def list_limit_needs(resource: Resource, error: str) -> Iterator[Need]:
+    """Yield the files that set the limit of an error for what an agent runs: Pacemaker's unit, and those of PAM."""
+    reason = classify_reason(error)
+    if reason is None or not (reason.item or reason.stops_commands) or not find_agent_file(resource):
+        return
+    yield from (need._replace(part="inherited") for need in _list_unit_files("pacemaker"))
+    if reason.item and (find_account(resource) or error.startswith(("su: ", "runuser: "))):
+        yield from (Need("limits", path, reason.item) for path in load_footprints()["limits"])
 
 
 def list_sandboxes(store: Store, node: str | None, needs: Sequence[Need], errors: Sequence[str]) -> Iterator[Need]:
@@ -152,6 +163,13 @@ def list_daemon_needs(store: Store, unit: str, node: str | None) -> Iterator[Nee
         logging = {row.path: row.value for row in rows}
         if logging.get("logging.to_logfile") == "yes" and (file := logging.get("logging.logfile")):
             yield Need("folder", posixpath.dirname(file), f"its logfile {posixpath.basename(file)}")
+
+
+def select_libraries(unit: str, paths: Iterable[str]) -> Iterator[Need]:
+    """Yield those paths that are shared libraries of a daemon; their folders and versions differ between systems."""
+    if names := load_footprints()["daemon"][unit].get("libraries"):
+        pattern = rf"(?:/usr)?/lib(?:64|/[\w-]+-gnu\w*)?/lib(?:{names})\.so[.*][\d.*]*"
+        yield from (Need("file", path) for path in dict.fromkeys(paths) if re.fullmatch(pattern, path))
 
 
 def find_agent_file(resource: Resource) -> str | None:

@@ -26,7 +26,7 @@ from pcmklog.incidents.failures.line_ties import (
     read_tied_range,
     unwrap,
 )
-from pcmklog.incidents.failures.reasons import classify_reason, lacks_pid_file
+from pcmklog.incidents.failures.reasons import classify_reason, is_failed_launch, lacks_pid_file
 from pcmklog.incidents.failures.subjects import AFTER_S, Subject, find_beginning, find_stems, load_results
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.ingest.files.records import is_filler
@@ -105,6 +105,7 @@ def find_telling_lines(
     namesakes = {line for line, tie in candidates if tie is Tie.NAMESAKE}
     if ties.knows_software or any(telling.is_cause and telling.line not in namesakes for telling in ranked):
         ranked = [telling._replace(is_cause=False) if telling.line in namesakes else telling for telling in ranked]
+    ranked = _drop_conclusions(ranked)
     routine = find_routine(store, [clue.line for clue in ranked if not clue.is_cause], subject.since, troubled)
     best = _choose_best(telling for telling in ranked if telling.line not in routine)
     if any(one.is_cause or one.line in own for one in best) or find_systemd_stop(store, subject):
@@ -229,6 +230,14 @@ def _meets_old_copy(line: LogLine) -> bool:
     """Return whether an error is one that a restart gets from the copy before it, which the stop has missed."""
     reason = classify_reason(line.message)
     return reason is not None and reason.name == "address in use"
+
+
+def _drop_conclusions(ranked: Sequence[Telling]) -> list[Telling]:
+    """Return the lines without what an agent said once it could not run a command: it takes that for a failed test."""
+    own = [one for one in ranked if is_of_agent(one.line.program)]
+    launches = [one for one in own if one.is_cause and is_failed_launch(one.line.message)]
+    since = min((one.line.ts for one in launches), default=inf) - LAGGING_S
+    return [one for one in ranked if one in launches or one not in own or one.line.ts < since]
 
 
 def _choose_best(ranked: Iterable[Telling]) -> list[Telling]:

@@ -62,6 +62,8 @@ class Reason(NamedTuple):
     unless: re.Pattern[str] | None = None
     is_shared: bool = False  # a limit that clients on other hosts can use up
     is_aftermath: bool = False  # a failure of the service leaves this behind
+    stops_commands: bool = False  # a fork or exec failed
+    item: str = ""  # of limits.conf
 
 
 @lru_cache(4096)
@@ -76,6 +78,11 @@ def names_obstacle(message: str) -> bool:
     """Return whether a message says what was busy or absent; that is no cause yet, but its class has a step."""
     reason = classify_reason(message)
     return reason is not None and (reason.name in ("busy", "missing device") or lacks_pid_file(message))
+
+
+def is_failed_launch(message: str) -> bool:
+    """Return whether a message says that a limit kept a command from being run; bash's retry may yet succeed."""
+    return (reason := classify_reason(message)) is not None and reason.stops_commands and ": retry: " not in message
 
 
 def lacks_pid_file(message: str) -> bool:
@@ -186,6 +193,8 @@ def _load_reasons() -> list[Reason]:
             compile_lazily(entry["unless"], re.IGNORECASE) if "unless" in entry else None,
             entry.get("is_shared", False),
             entry.get("is_aftermath", False),
+            entry.get("stops_commands", False),
+            entry.get("item", ""),
         )
         for entry in (*list_service_reasons(), *limits, *packaged.table(PACKAGE, "reasons.toml")["reason"])
     ]
