@@ -13,7 +13,7 @@ from pcmklog.incidents.failures.errors import Error, describe_error
 from pcmklog.incidents.failures.footprints import Need
 from pcmklog.incidents.failures.harm import Harm, Kind, Success
 from pcmklog.incidents.failures.ranking import ERROR_LEVELS
-from pcmklog.incidents.failures.reasons import classify_reason
+from pcmklog.incidents.failures.reasons import classify_reason, is_failed_launch
 from pcmklog.incidents.failures.successes import find_good_peer, list_daemon_successes, list_operation_successes
 from pcmklog.model import Event, Finding
 from pcmklog.parsers import daemons
@@ -86,9 +86,9 @@ class Failure:
         """What it said, the most telling first."""
         said = [telling.line.message for telling in self.lines]
         if self.is_operation:
-            return [*said, self.finding.quote]
+            return said if self.has_spoken and any(map(is_failed_launch, said[:1])) else [*said, self.finding.quote]
         own = (event for event in self._own_events if not event.kind.startswith("unit.") and self.unit)
-        logged = [event.text for event in own if event.level in ERROR_LEVELS]
+        logged = [event.text for event in own if event.level in ERROR_LEVELS or event.kind == "process.fork_failed"]
         return [*said, *logged] if self.has_spoken else [*logged, *said]
 
     @cached_property

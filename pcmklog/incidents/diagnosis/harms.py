@@ -22,6 +22,7 @@ from pcmklog.incidents.failures.reasons import classify_reason, extract_argument
 from pcmklog.incidents.failures.subjects import AFTER_S, LOOK_BACK_S
 from pcmklog.incidents.failures.successes import list_daemon_successes, list_joins, list_operation_successes
 from pcmklog.incidents.grades import is_symptom
+from pcmklog.lazy_regex import compile_lazily
 from pcmklog.parsers import daemons
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.parsers.software.facts import find_software, list_other_names
@@ -48,6 +49,7 @@ NOTICED_S = {"run": REACTION_S, "hang": 180.0}  # within which it shows that a d
 QDEVICE_LOSSES = ("qdevice.connect_failed", "qdevice.echo_missed", "qdevice.disconnected")
 COROSYNC_PORT, QNETD_PORT, REMOTE_PORT = 5405, "5403", "3121"
 SIGNALLED = "Main process exited, code=killed"  # systemd: src/core/unit.c
+NOT_LOADED = compile_lazily(r"status[ =]127\b|loading shared libraries")  # of ld.so
 NEAR_PIDS = 100
 COMM_CHARS = 15  # of the name by which pkill finds a process
 
@@ -98,6 +100,8 @@ def _list_of_operation(failure: Failure) -> Iterator[Harm]:
     needs += footprints.list_storage_needs([*needs, *footprints.list_error_needs(errors)], mounts.values())
     if failure.reason == "login refused":
         needs[:0] = (Need("login rules", file) for file in failure.subject.software.login_rules)
+    if failure.reason and failure.resource:
+        needs += footprints.list_limit_needs(failure.resource, errors[0])
     runs = (run for run in list_runs(store) if run.resource in mounts)
     yield Harm(
         kind=kind,
@@ -307,6 +311,8 @@ def _describe_daemon(failure: Failure, node: str, unit: str, kind: Kind) -> Harm
     needs += [Need("pid", str(finding.pid), finding.daemon)] if is_own and finding.pid else ()
     ends = (event.text for event in failure.events if alive and event.id == finding.evidence[0])  # of any level
     errors = [*filter(None, (*ends, *failure.errors, finding.quote))]
+    if any(NOT_LOADED.search(event.text) for event in failure.events):
+        needs += footprints.select_libraries(unit, (one.target for one in read_change_history(store).dated))
     return Harm(
         kind=kind,
         name=footprints.load_footprints()["daemon"][unit]["title"],

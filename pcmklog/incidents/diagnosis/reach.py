@@ -35,6 +35,7 @@ OF_ACCESS = ("permission", "owner or mode")
 COMMON_VALUES = frozenset({"true", "false", "yes", "off", "none", "auto", "default", "start", "stop", "error", HIDDEN})
 MIN_VALUE_CHARS, MIN_WORD_CHARS = 3, 4  # a shorter one may stand in an error by chance
 NOT_EXECUTABLE = compile_lazily(r"[0-7]?[0246]{3}|a?-[rw]*x[rw]*|ugo-x")
+CLOSED_TO_OTHERS = compile_lazily(r"[0-7]{2,3}[0246]|g?og?(?:-[rw]*x[rw]*|=r?)")
 LETS_ALL_PASS = compile_lazily(r"[0-7]{2,3}[1357]|[ugoa]*-w")
 PACKAGE_SUFFIX = compile_lazily(r"(?:-(?:server|core|common|bin|base|daemon|full|light|[\d.]+))+$")
 OLD_FILE = compile_lazily(r"\.(?:log|gz|xz|bz2|old|bak|orig|tmp|pid|lock|\d+)$|\*.|~$")
@@ -140,7 +141,9 @@ def _has_old_value(change: Change, harm: Harm) -> bool:
 def _refine(change: Change, need: Need, harm: Harm) -> Change:
     """Return a change as the narrower kind that it is for a need."""
     if change.kind == "mode" and (need.part in EXECUTED or "bin/" in need.name) and is_within(change.target, need.name):
-        return change._replace(kind="not-executable")
+        is_partly = CLOSED_TO_OTHERS.fullmatch(change.detail) and not NOT_EXECUTABLE.fullmatch(change.detail)
+        is_denied = need.part == "program" and harm.reason == "permission"  # root, who runs agents, still may
+        return change if is_partly and is_denied else change._replace(kind="not-executable")
     if change.kind == "network-restarted" and change.target != ANY and change.call.program != "ip":
         return change._replace(kind="reactivated")
     if change.kind != "written" or change.is_comment:
@@ -150,7 +153,7 @@ def _refine(change: Change, need: Need, harm: Harm) -> Change:
         return change._replace(kind="copied")
     if change.target.endswith("/corosync/authkey"):
         return change._replace(kind="key-written")
-    return change._replace(kind="unit-written") if need.part in ("unit file", "sandbox") else change
+    return change._replace(kind="unit-written") if need.part in ("unit file", "sandbox", "inherited") else change
 
 
 def _rate(change: Change, need: Need, harm: Harm, siblings: Sequence[Change]) -> Hit:
@@ -213,7 +216,7 @@ def _judge_value(change: Change, need: Need, harm: Harm, siblings: Sequence[Chan
             is_idle = harm.reason != "owner or mode" and denies_access(alike, accounts, is_folder=is_folder) is False
             is_idle |= change.kind == "owner" and re.split("[:.]", change.detail)[0] in accounts
         case _:
-            is_idle = change.is_comment
+            is_idle = change.is_comment or (need.part == "limits" and need.source not in (change.new or need.source))
     return False if is_idle else None
 
 

@@ -211,6 +211,8 @@ def _advise_login_rules(failure: Failure, hit: Hit, values: dict[str, str], load
 
 def _advise_edit(failure: Failure, harm: Harm, hit: Hit, values: dict[str, str]) -> Iterable[Remedy]:
     """Return how to take an edit back, unless the program itself says better what to correct."""
+    if hit.need.part == "limits":
+        return [make_remedy("raise-account-limit", failure.finding, values | {"name": hit.need.source})]
     change, folder = hit.change, posixpath.dirname(hit.change.target)
     named = footprints.list_absolute_paths(harm.errors[:1] if harm.has_spoken and harm.reason in OF_PAIRS else ())
     beside = [path for path in named if posixpath.dirname(path) == folder != "/etc" and change.target not in named]
