@@ -14,6 +14,7 @@ declarations.py   a parameter or a timeout that departs from what the agent decl
 owners/           the state of the thing that an error names
 ordering/         what came up too late, or went down too early
 jobs.py           what ran at each failure of a series
+killers.py        the program that killed a daemon
 progress.py, agents.py  the operation itself: slow or stuck, or with a result that it must not give
 monitors.py, policies.py, start_states.py  why a service was not recovered
 second_copies.py, wrong_node.py, together.py, network/  why one fault took more with it
