@@ -180,6 +180,8 @@ class NoPlace(Claim):
         """Return whether both are one fact; a setting of the whole cluster is a reason for each resource and node."""
         if isinstance(other, NoPlace) and self.reason.subject == other.reason.subject == "crm_config":
             return (self.reason.ids, self.effect) == (other.reason.ids, other.effect)
+        if isinstance(other, NoPlace) and self.role == other.role == "worse" and self.reason.kind == "standby":
+            return (other.reason.kind, other.reason.node) == ("standby", self.reason.node)
         return Claim.says_the_same(self, other)
 
 
