@@ -33,6 +33,7 @@ from pcmklog.store import Store
 from pcmklog.words import clock
 
 BEFORE = 10.0
+READ_ONLY = "Read-only file system"
 
 
 @rule(
@@ -51,12 +52,16 @@ def cib_writes_disabled(store: Store) -> Iterator[Finding]:
             told.setdefault((event.node, event.pid, reused), []).append(event)
     for (node, *_), group in told.items():
         first = group[0]
-        before = [e.id for e in failed if e.node == node and -BEFORE <= (e.ts or 0.0) - (first.ts or 0.0) <= 1.0]
+        before = [e for e in failed if e.node == node and -BEFORE <= (e.ts or 0.0) - (first.ts or 0.0) <= 1.0]
         reason = f": {first.fields['reason']}" if first.fields.get("reason") else ""
+        refused = [event for event in before if READ_ONLY in event.text][:1]
+        reason = f": {READ_ONLY}" if refused else reason
+        others = [event for event in before if event not in refused]
         yield Finding(
             node,
             f"Pacemaker on {node} stopped writing the CIB to disk at {clock(first.ts)}{reason}.",
             at=first.ts,
             until=group[-1].ts if group[-1].ts != first.ts else None,
-            evidence=(*(event.id for event in group[:MAX_REPEATS]), *before[:MAX_REPEATS]),
+            evidence=tuple(event.id for event in (*refused, *group[:MAX_REPEATS], *others[:MAX_REPEATS])),
+            variant="read-only" if refused else "",
         )
