@@ -112,7 +112,9 @@ def _choose_start(store: Store, report: IncidentReport, failure: Finding, path: 
     if path.startswith(COROSYNC_FILES) and has_pacemaker_started(store, failure.node or "", failure.at):
         return "restart-for-file"
     is_hung = any(is_broken(one) and one.name == failure.node for one in report.state)
-    return "restart-pacemaker" if is_hung else "start-if-down"
+    is_outdated = "/pacemaker.service" in path and failure.variant in ("file-limit", "task-limit")
+    is_outdated = is_outdated and not has_pacemaker_started(store, failure.node or "", failure.until or failure.at)
+    return "restart-pacemaker" if is_hung or is_outdated else "start-if-down"
 
 
 def _list_error_signs(report: IncidentReport, finding: Finding) -> Iterator[str]:
