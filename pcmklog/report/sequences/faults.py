@@ -16,6 +16,7 @@ from pcmklog.state.sequences.model import StepModel, load_stack_model
 
 SLACK_S = 1.0  # timestamps of whole seconds
 MAX_STARTUP_S = 900.0  # a startup that never completes has no end; a later fault is no part of it
+STARTS = ("pacemakerd started", "Corosync started")
 STOPPING = "stopping "  # with a daemon, a step of the stack models
 
 
@@ -115,6 +116,8 @@ def _name_step(model: FaultModel, finding: Row, times: Row) -> str | None:
     if "<awaited>" in model.step:
         awaited = _find_awaited(times)
         return model.step.replace("<awaited>", awaited) if awaited else "Pacemaker stopped"
+    if model.step == "<started>":
+        return next((step for step in STARTS if step in times), STARTS[0])
     if "<resource>" in model.step:
         return model.step.replace("<resource>", finding["resources"][0]) if finding.get("resources") else None
     return model.step.replace("<daemon>", finding.get("daemon") or "a daemon")

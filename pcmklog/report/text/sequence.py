@@ -58,6 +58,8 @@ def _select_rows(table: ComparisonTable) -> list[int]:
     done = [place for place, cell in enumerate(cells[: marked[0]]) if cell.row and cell.row.get("daemon")]
     forks = [place for place in done if table.rows[place][0].startswith(FORKED)]
     last = [place for place in done[-1:] if not forks]
+    done = [place for place in done if place not in forks] or done  # another log may have a fork before its parent
+    forks = [place for place in forks if place >= done[0]]
     return sorted([*dict.fromkeys((*marked, *done[:1], *forks[:1], *last))][:MAX_ROWS])
 
 

@@ -136,7 +136,8 @@ where m.role = 'messaging' and m.ended is not null and m.how in ('killed', 'lost
   )
   and not exists (
     select 1 from life p where p.node = m.node and p.role = 'mcp'
-      and p.stopping_event < m.ended_event and coalesce(p.ended, m.ended) > m.ended - 300
+      and (p.stopping_event < m.ended_event or p.stopping < m.stopping and p.ended <= m.stopping)
+      and coalesce(p.ended, m.ended) > m.ended - 300
   )
   and exists (
     select 1 from event e

@@ -9,7 +9,8 @@ from __future__ import annotations
 from bisect import bisect_left, bisect_right
 from collections.abc import Sequence
 from dataclasses import dataclass, field
-from itertools import zip_longest
+from itertools import pairwise, zip_longest
+from math import inf
 
 from pcmklog.model import Event
 from pcmklog.parsers import daemons
@@ -82,10 +83,12 @@ def reconstruct_sequences(
     sequences.sort(key=lambda w: (w.began, w.kind))
     step_kinds = {kind for step in (*model.startup, *model.shutdown) for kind in step.kinds}
     events = [event for event in events if event.ts is not None and event.kind in step_kinds]
+    turns = _map_turns(runs)
     for sequence in sequences:
         sequence.version = next((run.version for run in sequence.runs if run.role == MCP and run.version), version)
         steps = model.startup if sequence.kind == "startup" else model.shutdown
-        _match_steps(sequence, steps, events, end_of_log)
+        turn = next((turns[run.id] for run in sequence.runs if run.id in turns), (-inf, inf))
+        _match_steps(sequence, steps, events, end_of_log, turn)
         _judge_outcome(sequence, steps)
         if sequence.outcome == "incomplete" and _is_cut_off(sequence, covered):
             sequence.outcome = "cut off"
@@ -162,6 +165,7 @@ def _find_shutdowns(node: str, runs: Sequence[DaemonRun], stack: str, end_of_log
         (run for run in runs if _get_layer_role(run, stack) and run.stopping is not None),
         key=lambda run: run.stopping or 0.0,
     )
+    starts = sorted(run.began for run in runs if run.role == MESSAGING and run.began and run.how != "refused")
     for run in asked:
         assert run.stopping is not None
         layer = MESSAGING if _get_layer_role(run, stack) == MESSAGING else "pacemaker"
@@ -170,6 +174,7 @@ def _find_shutdowns(node: str, runs: Sequence[DaemonRun], stack: str, end_of_log
             sequence is not None
             and layer not in sequence.layers
             and run.stopping - max(sequence.ended or 0.0, sequence.began) < SAME_SHUTDOWN_S
+            and bisect_right(starts, sequence.began) >= bisect_left(starts, run.stopping)  # no restart in between
         ):
             sequence.runs.append(run)
             sequence.layers = (*sequence.layers, layer)
@@ -184,8 +189,25 @@ def _find_shutdowns(node: str, runs: Sequence[DaemonRun], stack: str, end_of_log
 # ---------------------------------------------------------------------- steps
 
 
+def _map_turns(runs: Sequence[DaemonRun]) -> dict[int, tuple[float, float]]:
+    """Return from when to when Pacemaker's lines are of each pacemakerd; a restart may take less than a second.
+
+    The border is the middle of the pause, because two logs give one line slightly different times.
+    """
+    own = sorted((run for run in runs if run.role == MCP and run.how != "refused"), key=lambda run: run.began or 0.0)
+    since, until = {}, {}
+    for old, new in pairwise(own):
+        if old.how == "stopped" and old.ended and new.began and old.ended % 1 and old.ended < new.began:
+            until[old.id] = since[new.id] = (old.ended + new.began) / 2
+    return {run.id: (since.get(run.id, -inf), until.get(run.id, inf)) for run in own}
+
+
 def _match_steps(
-    sequence: NodeSequence, models: Sequence[StepModel], events: Sequence[Event], end_of_log: float
+    sequence: NodeSequence,
+    models: Sequence[StepModel],
+    events: Sequence[Event],
+    end_of_log: float,
+    turn: tuple[float, float],
 ) -> None:
     low = sequence.began - SLACK_S
     high = (sequence.ended if sequence.ended is not None else end_of_log) + SLACK_S
@@ -197,6 +219,8 @@ def _match_steps(
             break
         for model in models:
             if (done is not None and not (trail and model.late)) or not _is_step(model, event, sequence):
+                continue
+            if model.layer != MESSAGING and _get_time(event) % 1 and not turn[0] <= _get_time(event) <= turn[1]:
                 continue
             sequence.steps.append(
                 ObservedStep(_name_step(model, event), event.daemon, _get_pid(event), event.ts, event.id)

@@ -19,6 +19,7 @@ UNITS = r"\b(corosync|sbd)\.service|Corosync Cluster Engine|Shared-storage based
 
 def end_unlogged_stops(store: Store, runs: Sequence[DaemonRun]) -> None:
     """Take Corosync and its companions as stopped if they fell silent when their turn came in an orderly shutdown."""
+    _refine_whole_seconds(runs)
     lost = [run for run in runs if run.how == "lost" and run.role not in (MCP, *daemons.PACEMAKER_CHILDREN)]
     if not lost:
         return
@@ -36,6 +37,16 @@ def end_unlogged_stops(store: Store, runs: Sequence[DaemonRun]) -> None:
     for run in runs:
         if run.role == MESSAGING and run.parent in mended:
             run.parent = None
+
+
+def _refine_whole_seconds(runs: Sequence[DaemonRun]) -> None:
+    """Put a stop of Corosync that is logged in whole seconds after a clean end of Pacemaker in that second."""
+    harmed = {run.parent for run in runs if run.how != "stopped" or run.status}
+    clean = (run for run in runs if run.role == MCP and run.how == "stopped" and run.id not in harmed)
+    ends = {(run.node, run.ended // 1): run.ended for run in clean if run.ended and run.stopping and not run.status}
+    for run in runs:
+        if run.role == MESSAGING and run.how == "stopped" and (end := ends.get((run.node, run.stopping or 0.0))):
+            run.stopping, run.ended = end, max(run.ended or end, end)
 
 
 @once
