@@ -163,7 +163,7 @@ def find_node_aliases(store: Store) -> frozenset[str]:
     mute = {row.name for row in nodes if not row.has_logs} - with_files
     if not mute or not any(row.has_logs for row in nodes):
         return frozenset()
-    return frozenset(mute - {row.name for row in store.rows(MISSING)})
+    return frozenset(mute - ({row.name for row in store.rows(MISSING)} - list_own_names(store)))
 
 
 def _format_day(store: Store, ts: float) -> str:
@@ -247,6 +247,8 @@ def _answers(store: Store, questions: Sequence[Section]) -> Iterator[MissingInpu
     """
     ranges: list[LogRequest] = []
     for case in (one for one in questions if one["kind"] != "node" or is_valid("node", one["node"])):
+        if case["kind"] == "node" and case["node"] in find_node_aliases(store):
+            continue
         asked: dict[str, list[Section]] = {}
         for answer in case["answers"]:
             if answer["verdict"] == "unknown" and answer["collect"]:

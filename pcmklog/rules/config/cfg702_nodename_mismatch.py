@@ -178,6 +178,7 @@ def _unnamed(store: Store, hosts: list[str]) -> Iterator[Finding]:
                     *(line for entry in sorted(named, key=lambda entry: entry.name in hosts) for line in entry.lines),
                     *(row.id for row in store.rows(INVOKED, file.node)),
                 ),
+                variant="no-entry",
             )
 
 

@@ -15,7 +15,7 @@ from typing import NamedTuple
 
 from pcmklog.database.rows import group_rows
 from pcmklog.model import Line
-from pcmklog.state.config.config_files import NodeEntry, list_nodes, read_files
+from pcmklog.state.config.config_files import NodeEntry, list_nodes, read_files, shorten_name
 from pcmklog.store import Query, Row, Store, once
 
 START_SLACK_S = 0.5
@@ -86,8 +86,21 @@ def find_own_entry(store: Store, node: str) -> NodeEntry | None:
 
 @once
 def list_own_names(store: Store) -> set[str]:
-    """Return what the nodes with logs are called in their own corosync.conf."""
-    return {entry.name for row in store.table("node") if row.has_logs and (entry := find_own_entry(store, row.name))}
+    """Return what the nodes with logs are called in their own corosync.conf or cluster.conf."""
+    hosts = [row.name for row in store.table("node") if row.has_logs]
+    return {entry.name for host in hosts if (entry := find_own_entry(store, host))} | _find_misnamed(store, hosts)
+
+
+def _find_misnamed(store: Store, hosts: list[str]) -> set[str]:
+    """Return the only entry of cluster.conf that fits no host and never joined, if only its own host has no entry."""
+    short = {*map(shorten_name, hosts)}
+    for file in read_files(store, "cluster.conf"):
+        names = {shorten_name(entry.name): entry.name for entry in list_nodes(file) if entry.name}
+        spare = {names[name] for name in names.keys() - short}
+        if len(spare) == 1 and short - names.keys() == {shorten_name(file.node or "")}:
+            views = (row.value for row in store.table("state") if row.aspect == "members")
+            return spare - {name for view in views for name in view.split(", ")}
+    return set()
 
 
 def _list_of_run(node: str, began: float | None, rows: list[Row]) -> list[BoundAddress]:
