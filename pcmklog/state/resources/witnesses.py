@@ -43,7 +43,13 @@ class Sight:
         nodes = [
             one for one in self.nodes if self._lacks_log(one, since, until) and not self._is_away(one, since, until)
         ]
-        return [one for one in nodes if one in asked] if nodes and self._is_watched(since, until) else nodes
+        is_watched = nodes and self._is_watched(since, until) and not self._is_alone_since_reset(nodes, since, until)
+        return [one for one in nodes if one in asked] if is_watched else nodes
+
+    def _is_alone_since_reset(self, unlogged: Collection[str], since: float, until: float) -> bool:
+        """Return whether the only logged node of two went down and has not met its peer since, so cannot see it."""
+        logged = [node for node in self.nodes if node not in unlogged] if len(self.nodes) == 2 else []
+        return any(not away.is_planned for node in logged for away in self._list_absences(node, since, until))
 
     def list_unlogged_majority(self, at: float) -> list[str]:
         """Return the lost nodes without logs, if they are enough to have carried on by themselves."""
