@@ -63,6 +63,7 @@ END_MAINTENANCE = """\
 ENABLE = "\n2. If <node> is to rejoin by itself after a boot, enable the cluster there:\n   @enable-cluster"
 LEFT_OUT = {
     "not started": ("it booted at {at}, and the cluster was not started there", START + ENABLE),
+    "disabled": ("it booted at {at} without the cluster, because a command had disabled its units", START + ENABLE),
     "stopped": ("its Pacemaker was shut down at {at}, and not started again", START),
     "standby": (
         "it has been in standby since {at}",
