@@ -30,10 +30,12 @@ from pcmklog.database.near import index_by_time
 from pcmklog.database.rows import add_columns, coalesce, make_row
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
-from pcmklog.state.host.actions.activities import read_effects
+from pcmklog.state.host.actions.activities import read_activities, read_effects
 from pcmklog.state.host.collected.inventory import find_inventory
+from pcmklog.state.host.commands.kinds import is_command_of_kind
 from pcmklog.state.nodes.left_out import BOOTS
 from pcmklog.state.nodes.run_index import RunIndex, list_started_runs, make_run_lookup
+from pcmklog.state.nodes.switched_off import find_standing_mask
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.state.sequences.daemon_run import read_runs
 from pcmklog.state.sequences.readiness import is_pacemaker_seen_by_peer
@@ -41,10 +43,11 @@ from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, duration, listing
 
 PACEMAKER = ("mcp", "cib", "controller", "fencer", "executor", "attrd")
-ENABLED, DISABLED = "enabled", "disabled"  # effects of commands, not kinds of events
+ENABLED, DISABLED, MASKED, UNMASKED = "enabled", "disabled", "masked", "unmasked"  # effects of commands
 LONG = 60.0  # seconds without Pacemaker that are no mere pause between two commands
 SHORT = 30.0  # the same when the log, or Corosync itself, ends before Pacemaker came
 MENDED = 15.0  # the same when it had been disabled
+QUIET = 3.0  # the same when a command left it out and the logs end: an idle cluster logs nothing more
 MANY = 3  # messages that nobody took
 TICK = 1e-6  # seconds; no stamp tells less
 LATE = 300.0  # seconds after which a start still counts as forgotten
@@ -100,6 +103,8 @@ def pacemaker_never_started(store: Store) -> Iterator[Finding]:
         needed = LATE if run.pacemaker is not None else SHORT if run.until == run.ended or run.ended is None else LONG
         if MENDED <= alone < needed and _was_switched_off(store, run):
             needed = MENDED
+        if QUIET <= alone < needed and _is_left_alone(store, run):
+            needed = QUIET
         if alone < needed:
             continue
         peers = [*_ran(store, run.node, until - needed / 2, until - 1)]
@@ -113,13 +118,24 @@ def pacemaker_never_started(store: Store) -> Iterator[Finding]:
                 yield _finding(store, run, until, "although another node runs it")
 
 
+def _is_left_alone(store: Store, run: Row) -> bool:
+    """Return whether the logs end with a Corosync that a command, or a boot after one, started without Pacemaker."""
+    if run.pacemaker is not None or run.ended is not None or run.stack != "corosync":
+        return False
+    acts = [act.subject for act in read_activities(store, run.began - QUIET, run.until) if act.node == run.node]
+    is_typed = any(is_command_of_kind(act, "starts_corosync") and "restart" not in act for act in acts)
+    return (is_typed and not any("pacemaker" in act for act in acts)) or _was_switched_off(store, run)
+
+
 def _was_switched_off(store: Store, run: Row) -> bool:
     """Return whether a Pacemaker was disabled between its last start and a boot, or had to be enabled again."""
     starts = (one.began or 0.0 for one in read_runs(store) if one.node == run.node and one.role == "mcp")
     if (last := max((at for at in starts if at < run.up), default=None)) is None:
         return False
     own = [one for one in read_effects(store) if (one.target, one.node) == ("pacemaker", run.node)]
-    earlier = [one for one in own if one.kind in (ENABLED, DISABLED) and last < one.ts < run.up]
+    earlier = [one for one in own if one.kind in (ENABLED, DISABLED, MASKED, UNMASKED) and last < one.ts < run.up]
+    if earlier and earlier[-1].kind == MASKED and earlier[-1].detail != "runtime":
+        return True
     if earlier and earlier[-1].kind == DISABLED:
         return any(earlier[-1].ts < (one.ts or 0.0) <= run.up + MENDED for one in store.events(*BOOTS, node=run.node))
     return any(one.kind == ENABLED and run.up <= one.ts <= coalesce(run.pacemaker, -inf) + LONG for one in own)
@@ -151,14 +167,19 @@ def _finding(store: Store, run: Row, until: float, meanwhile: str) -> Finding:
     said = _signs(store).between([run.node], run.began - 1, until + 1)
     signs = [row.id for row in sorted(said, key=lambda row: row.rank)[:15]]
     lines = [Line(row.source, row.line) for row in store.settings("corosync.conf", "service[%].ver", run.node)]
+    title = f"Pacemaker {how} on {run.node}, {meanwhile}{after}."
+    if _is_left_alone(store, run) and not _was_switched_off(store, run):
+        title = f"Pacemaker was not started on {run.node}: only Corosync was started, by hand, at {clock(run.began)}."
+    mask = find_standing_mask(store, run.node)
+    is_masked = mask is not None and mask.target == "pacemaker" and mask.ts < run.up
     return Finding(
         run.node,
-        f"Pacemaker {how} on {run.node}, {meanwhile}{after}.",
+        title,
         at=run.up,
         until=until,
         evidence=(*signs, *own, *lines),
         severity=None if run.pacemaker is None else "warning",
-        variant="" if _may_be_disabled(store, run) else "by-hand",
+        variant="unit-masked" if is_masked else "" if _may_be_disabled(store, run) else "by-hand",
     )
 
 
@@ -167,6 +188,8 @@ def _may_be_disabled(store: Store, run: Row) -> bool:
     if _was_switched_off(store, run):
         return True
     if any(one.unit == "pacemaker.service" for one in find_inventory(store, run.node, -inf).enabled_units or ()):
+        return False
+    if _is_left_alone(store, run):
         return False
     boots = [event.ts for event in store.events(*BOOTS, node=run.node) if event.ts is not None]
     return run.stack != "corosync" or not boots or any(0 <= run.began - ts <= BOOT_S for ts in boots)

@@ -107,6 +107,8 @@ _steps = index_by_time(STEPS)
 MOST_STEPS = 15
 DROP_IN = compile_lazily(r"/etc/systemd/system/pacemaker\.service\.d/[^/]+\.conf")
 STOP_TIMEOUT = compile_lazily(r"Timeout(?:Stop)?Sec ?= ?\d[\w .]*")
+AFTER_RESET = """1. Give pacemaker.service on <node> a TimeoutStopSec above the sum of the resources' stop timeouts:
+   @edit-unit unit=pacemaker"""
 LEFT_RUNNING = (
     "Unless <node> has rebooted since, make sure that no resource is left running there outside the cluster. "
 )
@@ -194,10 +196,11 @@ def _name_drop_in(store: Store, found: Finding) -> Finding:
         return found
     files = read_etc_files(store, found.node, lambda path: bool(DROP_IN.fullmatch(path)))
     settings = [(path, line) for path in sorted(files) for line in files[path] if STOP_TIMEOUT.fullmatch(line.text)]
+    ends = (max(gone.booted or 0.0, gone.fenced or 0.0) for gone in read_absences(store) if gone.node == found.node)
+    has_booted = any(end > (found.at or inf) for end in ends)
     if not settings:
-        return found
+        return replace(found, advice=AFTER_RESET) if has_booted else found
     path, line = settings[-1]
-    has_booted = any(one.node == found.node and (one.booted or 0.0) > (found.at or inf) for one in read_absences(store))
     return replace(
         found,
         title=f"{found.title.removesuffix('.')} ({line.text} in {path}).",

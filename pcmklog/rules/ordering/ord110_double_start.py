@@ -26,7 +26,8 @@ from pcmklog.model import Event, Finding, Line
 from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_REPEATS
 from pcmklog.state.disruptions import split_episodes
-from pcmklog.state.nodes.run_index import make_run_lookup
+from pcmklog.state.nodes.run_index import has_pacemaker_started, make_run_lookup
+from pcmklog.state.nodes.units import name_service
 from pcmklog.store import Store
 from pcmklog.words import clock, times
 
@@ -37,6 +38,7 @@ BOTH = """1. Disable the one that does not belong on this node; a full member ne
 3. Restart Pacemaker:
    @restart-pacemaker"""
 EPISODE = 120.0  # seconds between attempts of one story
+UNIT_START_S = 5.0  # from systemd's "Starting" to the refusal
 KINDS = (
     "pacemakerd.duplicate",
     "pacemakerd.needs_plugin_v1",
@@ -150,5 +152,26 @@ def _finding(store: Store, group: list[Event], said: dict[int, list[int]]) -> Fi
         variant = "during-stop"
     elif first.daemon == "cman" and not any((one.ts or at) < at for one in store.events("cman.started", node=node)):
         variant = "before-cman"
+    elif first.daemon == "corosync" and (outside := _find_start_by_hand(store, node, at)):
+        title = (
+            f"Corosync had been started outside systemd on {node} at {clock(outside.ts)}, "
+            f"so the one of corosync.service was refused at {clock(at)}{again}."
+        )
+        proofs.append(outside.id)
+        is_over = running is not None and running.ended is not None and has_pacemaker_started(store, node, until)
+        variant = "outside-unit-ended" if is_over else "outside-unit"
     evidence = tuple(dict.fromkeys(proofs))
     return Finding(node, title, at=at, until=until if until > at else None, evidence=evidence, variant=variant)
+
+
+def _find_start_by_hand(store: Store, node: str, refused: float) -> Event | None:
+    """Return the start of a Corosync while its unit was not active, if the one that was refused is the unit's."""
+    kinds = ("unit.starting", "unit.started", "unit.stopped", "unit.failed")
+    of_unit = [e for e in store.events(*kinds, node=node) if e.ts and e.ts <= refused and name_service(e) == "Corosync"]
+    if not of_unit or of_unit[-1].kind != "unit.starting" or refused - (tried := of_unit[-1].ts or 0.0) > UNIT_START_S:
+        return None
+    if of_unit[1:] and of_unit[-2].kind in ("unit.starting", "unit.started"):
+        return None
+    since = (of_unit[-2].ts or 0.0) if of_unit[1:] else tried - EPISODE
+    starts = [event for event in store.events("corosync.started", node=node) if since < (event.ts or 0.0) < tried - 1]
+    return starts[-1] if starts else None

@@ -3,7 +3,8 @@
 ## What it finds
 systemd's `Dependency failed for` Pacemaker or Corosync, with the units that failed in the two minutes before. Without
 systemd: sbd that refuses to start (an old fencing message in its slot, no device), and the init script of cman that
-refuses to start because NetworkManager is running.
+refuses to start because NetworkManager is running. Also a boot or a typed start after a command had masked
+Corosync or Pacemaker.
 
 ## Why it matters
 The node runs no resources. The daemon itself logged nothing because it never ran: the cause is usually Corosync,
@@ -31,6 +32,7 @@ from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate
 from pcmklog.rules.forks._failed_units import detect_failed_units
+from pcmklog.rules.ordering._masked import report_masked_units
 from pcmklog.state.disruptions import split_episodes
 from pcmklog.state.nodes.run_index import index_starts, list_started_runs
 from pcmklog.state.nodes.units import identify_unit
@@ -74,6 +76,7 @@ def start_blocked_by_dependency(store: Store) -> Iterator[Finding]:
             known.append([event])
     for (node, name), known in groups.items():
         yield from (_finding(store, node, name, group) for group in known)
+    yield from report_masked_units(store)
     told = {node for node, _ in groups}
     for node, group in split_episodes(store, store.events(*REFUSED), EPISODE):
         if node not in told:

@@ -22,6 +22,7 @@ enough. Only working fencing prevents this.
 from __future__ import annotations
 
 from collections.abc import Iterator
+from dataclasses import replace
 
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
@@ -53,7 +54,7 @@ def two_node_misuse(store: Store) -> Iterator[Finding]:
         disabled = _disabled(store)
         if disabled:
             proof = [Line(row.source, row.line) for row in disabled]
-            yield _finding("fencing is disabled", configs, list(proof), "warning")
+            yield replace(_finding("fencing is disabled", configs, list(proof), "warning"), variant="two-unfenced")
 
 
 def _disabled(store: Store) -> list[Row]:

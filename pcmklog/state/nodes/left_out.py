@@ -9,6 +9,7 @@ from typing import Literal, NamedTuple
 from pcmklog.state.nodes.absences import read_absences
 from pcmklog.state.nodes.intervals import group_intervals, select_intervals
 from pcmklog.state.nodes.presence import NodeState, find_node_states
+from pcmklog.state.nodes.switched_off import find_standing_mask, list_switch_offs
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.state.sequences.daemon_run import MCP, read_runs
 from pcmklog.store import Store
@@ -16,7 +17,7 @@ from pcmklog.store import Store
 STARTUP_S = 60.0  # after a boot, in which the cluster is usually started
 MAINTENANCE_S = 600.0  # for which a node may be out before that is worth a word
 BOOTS = ("kernel.booted", "system.booted", "syslog.started")
-Reason = Literal["not started", "stopped", "standby"]
+Reason = Literal["not started", "disabled", "stopped", "standby"]
 
 
 class LeftOut(NamedTuple):
@@ -35,16 +36,24 @@ def find_left_out(store: Store) -> list[LeftOut]:
     found = [one for state in states.values() for one in _examine_absent(store, state)]
     found += (one for name in sorted(members) for one in _examine_member(store, name))
     active = members - {one.node for one in found}
-    return [one for one in found if len(active) == 1 or (active and one.reason == "not started")]
+    return [one for one in found if len(active) == 1 or (active and one.reason in ("not started", "disabled"))]
 
 
 def _examine_absent(store: Store, state: NodeState) -> Iterator[LeftOut]:
     node, absence, coverage = state.node, state.absence, find_coverage(store)
     runs = [run for run in read_runs(store) if run.node == node]
+    if state.state == "booted" and find_standing_mask(store, node):
+        return  # it could not start, which is a fault of its own
     if state.state == "booted" and absence and absence.is_planned and (booted := absence.booted) is not None:
-        if coverage.covers(booted, STARTUP_S) and not any((run.began or -inf) > absence.left for run in runs):
+        offs = (off for off in list_switch_offs(store, "disabled") if off.change.node == node)
+        is_off = any(
+            off.change.target == "pacemaker" and off.change.ts < booted < min(off.undone, off.started) for off in offs
+        )
+        if (is_off or coverage.covers(booted, STARTUP_S)) and not any(
+            (run.began or -inf) > absence.left for run in runs
+        ):
             boots = [event.id for event in store.events(*BOOTS, node=node) if event.ts == booted]
-            yield from (LeftOut(node, "not started", booted, event) for event in boots[:1])
+            yield from (LeftOut(node, "disabled" if is_off else "not started", booted, event) for event in boots[:1])
         return
     last = next((run for run in reversed(runs) if run.role == MCP), None)
     if last is None or last.how != "stopped" or last.ended is None or last.ended_event is None:

@@ -1,0 +1,52 @@
+"""First screens on units that were masked, disabled or started by hand, and on restarts within a second."""
+
+import os
+from pathlib import Path
+
+import pytest
+
+from tests.support.consistency import list_contradictions
+from tests.support.paths import SAMPLES
+from tests.support.reports import sample_report
+from tools.golden import render_screen
+
+pytestmark = pytest.mark.slow
+
+
+def check_screen(path, said, unsaid):
+    report = sample_report(path)
+    screen = " ".join(render_screen(report).split())
+    assert [text for text in said if text not in screen] == []
+    assert [text for text in unsaid if text in screen] == []
+    assert not [*list_contradictions(report)]
+
+
+@pytest.mark.parametrize(
+    ("name", "said", "unsaid"),
+    [
+        ("quick-restart", ["job2 pacemakerd started"], ["job2 joined"]),
+        ("one-of-two-booted", ["waits for filiale2"], ["lost Corosync", "Not shown to have", "stonith-enabled"]),
+        ("pacemaker-disabled", ["because pacemaker was not enabled", "systemctl enable pacemaker"], []),
+        ("corosync-by-hand", ["started outside systemd"], ["Not established", "reset-failed", "pacemakerd started"]),
+        ("stop-timeout-fenced", ["TimeoutStopSec"], ["Make sure that erp-queue"]),
+        ("corosync-masked", ["corosync.service had been masked", "systemctl unmask corosync"], ["No faults"]),
+        ("pacemaker-masked", ["because pacemaker was masked on n2", "unmask pacemaker"], ["systemctl enable"]),
+        ("cluster-disabled", ["had disabled its units"], ["No faults"]),
+        ("only-corosync-started", ["only Corosync was started", "systemctl start pacemaker"], ["systemctl enable"]),
+    ],
+)
+def test_the_screen_names_the_fault_and_its_steps_fit(name, said, unsaid):
+    check_screen(SAMPLES / f"daemons/{name}.tar.xz", said, unsaid)
+
+
+@pytest.mark.skipif(not os.environ.get("PCMKLOG_CORPUS"), reason="needs the corpus")
+@pytest.mark.parametrize(
+    ("case", "said", "unsaid"),
+    [
+        ("modern/s02b*", ["Pacemaker stopped not by then"], ["too late"]),
+        ("modern/s07b*", ["pcmk-1 went down uncleanly", "whether pcmk-2 took over"], ["g-web is down"]),
+        ("historic/opt3-wrong-nodename", ["service cman start"], ["logs of pcmk-two"]),
+    ],
+)
+def test_screens_of_the_corpus(case, said, unsaid):
+    check_screen(next(Path(os.environ["PCMKLOG_CORPUS"]).glob(f"{case}/*.tar.*")), said, unsaid)
