@@ -31,8 +31,6 @@ from pcmklog.state.config.properties import is_on, list_property_settings
 from pcmklog.store import Row, Store
 from pcmklog.words import listing
 
-ADD_FENCING = "1. [changes] Configure and test fencing, delay it for one of the nodes, and keep `wait_for_all`."
-
 
 @rule("QRM503", "two-node-misuse", "error", reads=("quorum.provider", "cman.started", "quorum.config_warned"))
 def two_node_misuse(store: Store) -> Iterator[Finding]:
@@ -56,7 +54,7 @@ def two_node_misuse(store: Store) -> Iterator[Finding]:
         disabled = _disabled(store)
         if disabled:
             proof = [Line(row.source, row.line) for row in disabled]
-            yield replace(_finding("fencing is disabled", configs, list(proof), "warning"), advice=ADD_FENCING)
+            yield replace(_finding("fencing is disabled", configs, list(proof), "warning"), variant="two-unfenced")
 
 
 def _disabled(store: Store) -> list[Row]:
