@@ -76,7 +76,7 @@ def test_the_steps_repair_and_then_start(name, steps):
         ("daemon-frozen", "kill -CONT"),  # it has been replaced
         ("corosync3-killed-and-fenced", "dmesg"),  # the node has rebooted
         ("stop-refused-quorum-ignored", "service pacemaker stop"),  # it has been stopped
-        ("mode-restored", "0755"),  # Pacemaker has started since
+        ("daemon-closed-to-others", "0755"),  # Pacemaker has started since
         ("respawn-limit", "had recovered"),
         ("stop-refused-then-forced", "stopped its cluster software"),  # pacemakerd still retries
         ("remote-cut-off", "went down uncleanly"),

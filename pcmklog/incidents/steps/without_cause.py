@@ -59,8 +59,7 @@ def advise_without_cause(
     if is_told and steps and only_runs(steps[0], SYSTEM_LOG):
         return render_step(store, finding, get_step("correct-reported-error"), {})
     if subject and steps and (entry := _choose_for_daemon(store, subject, steps[0])):
-        search = "check-oom-killer-before-boot" if _has_rebooted(store, finding) else "check-oom-killer"
-        more = "" if entry == "check-daemon" or has_kernel_log(store, subject) else get_step(search)
+        more = "" if entry == "check-daemon" or has_kernel_log(store, subject) else get_step("check-oom-killer")
         return render_step(store, finding, f"{get_step(entry)}\n{more}", {"daemon": finding.daemon or "pacemakerd"})
     if not subject or not steps or not only_runs(steps[0], answered):
         return next(iter(steps), None)
@@ -72,13 +71,6 @@ def advise_without_cause(
     reading = (step for step in steps if step.effect == "reads" and only_runs(step, list_reading_commands()))
     unanswered = (step for step in reading if not only_runs(step, answered))
     return next(unanswered, None)
-
-
-def _has_rebooted(store: Store, finding: Finding) -> bool:
-    """Return whether the node of a finding has booted or was fenced since, which empties the kernel's buffer."""
-    boots = (row.ts for row in store.table("boot") if row.node == finding.node)
-    resets = (row.ended for row in store.table("fencing") if (row.target, row.outcome) == (finding.node, "succeeded"))
-    return any((ts or 0.0) > (finding.at or 0.0) for ts in (*boots, *resets))
 
 
 def _choose_for_daemon(store: Store, subject: Subject, first: AdviceStep) -> str:

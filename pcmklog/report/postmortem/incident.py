@@ -77,6 +77,8 @@ def _write_parts(report: IncidentReport, number: int, local_time: str | None, *,
     trigger = _write_triggers(report)
     if report.first_failure and not explained:
         _leave_to_headline(report, report.first_failure, [*cause, *trigger], evidence)
+        if report.open_trigger and trigger[1:] and trigger[0].get("brief") == "":
+            trigger[-1]["brief"] = ""  # it would refer to nothing
     facts = [_write_claim(report, cite_finding(finding)) | {"is_main_fact": True} for finding in report.main_facts]
     worse = [_write_claim(report, claim) for claim in report.worse]
     if report.second_fault and not explained:

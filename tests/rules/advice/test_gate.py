@@ -103,7 +103,8 @@ def test_a_step_is_dropped_if_and_only_if_its_reason_has_passed(cases):
             if "REBUILD" in opening:
                 assert (opening in given) == (state.started.get(("db", node), 0) < FAILED_AT)
             elif "Start all" in opening and "REBUILD" not in given:
-                assert (opening in given) == (state.started.get(("", node), 0) < FAILED_AT)
+                is_given = opening in given or f"Corosync is not running on {node}." in given  # the same start
+                assert is_given == (state.started.get(("", node), 0) < FAILED_AT)
             elif "Start" not in opening:
                 assert opening in given
 
