@@ -47,7 +47,7 @@ from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.advice.gate import PLAIN_STARTS, Action, FinalState, is_risky, plan_actions
 from pcmklog.rules.advice.next_step import find_first_safe_step, list_safe_steps, prefix_step
 from pcmklog.rules.advice.render import PLACEHOLDER
-from pcmklog.rules.advice.table import Stage, load_commands
+from pcmklog.rules.advice.table import Stage, find_stage, load_commands
 from pcmklog.rules.engine import causes
 from pcmklog.state.history.change import Change
 from pcmklog.state.history.changes import read_change_history
@@ -233,6 +233,8 @@ def _choose_actions(store: Store, report: IncidentReport) -> Iterator[Action]:
                     fault=first,
                 )
             ]
+    if any(map(_repairs_and_starts, own)):  # the checks of suspects matter only if that does not help
+        additions = [action._replace(stage=Stage.START) for action in additions]
     is_only_search = all(only_runs(one.step, list_reading_commands()) or _only_asks(one.step) for one in own)
     yield from (*additions, *own) if is_only_search else (*own, *additions)
     yield from remedies
@@ -253,6 +255,11 @@ def _choose_actions(store: Store, report: IncidentReport) -> Iterator[Action]:
         )
         if step and step.effect == "reads" and not any(map(PLACEHOLDER.search, step.command_lines)):
             yield Action(step, restores=is_first)
+
+
+def _repairs_and_starts(action: Action) -> bool:
+    changing = {*action.step.commands} - {*list_reading_commands()}
+    return has_stage(action.step, Stage.START) and any(find_stage([name]) < Stage.START for name in changing)
 
 
 def _only_asks(step: AdviceStep) -> bool:

@@ -24,7 +24,7 @@ FIRST_STEPS = {
     "ORD107/bad-no-quorum-in-time": "Start CMAN on the other nodes",
     "ORD107/bad-sbd-trigger": "SBD_SYNC_RESOURCE_STARTUP",
     "ORD107/bad-uncontrolled-lockspace": "Reboot node1",
-    "ORD108/bad-cannot-shut-down": "crm_resource --cleanup -r fs -N node1",
+    "ORD108/bad-cannot-shut-down": "Make sure that fs is down on node1",
     "ORD108/bad-stop-sigterm-timed-out": "TimeoutStopSec",
     "ORD109/bad-during-stop": "Find out what killed pacemakerd",
     "ORD110/bad-cman-corosync-running": "chkconfig corosync off",

@@ -169,6 +169,8 @@ class IncidentWriter:
         """Return the rank of an entry of the first incident: its cause and its only quoted proof always stay."""
         if entry.get("is_main_fact") or (part == "evidence" and entry["lines"] and self.is_only_proof):
             return ALWAYS
+        if part == "worse" and not at and self.incident.get("precautions"):  # such as why a copy does not start
+            return ALWAYS
         if part == "cause":
             return ESSENTIAL if entry.get("is_minor") else ALWAYS
         if (part == "trigger" and not at and entry["finding"]) or (part == "grounds" and entry["basis"] == UNKNOWN):

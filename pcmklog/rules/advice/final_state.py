@@ -10,6 +10,7 @@ from pcmklog.rules.advice.environment import detect_environment
 from pcmklog.rules.advice.gate import FinalState
 from pcmklog.state.config.properties import find_maintenance
 from pcmklog.state.nodes.presence import find_node_states
+from pcmklog.state.placement.history import find_input
 from pcmklog.state.replication.copies import list_differing_copies, list_differing_in_cib
 from pcmklog.state.resources.places import read_service_history
 from pcmklog.state.sequences.daemon_run import read_runs
@@ -42,6 +43,7 @@ def read_final_state(store: Store) -> FinalState:
         is_running=len(names) < 2 or any(nodes.get(name, "member") in WITH_PACEMAKER for name in names),
         is_in_maintenance=bool(differing and find_maintenance(store, inf)),
         find_environment=lambda node: detect_environment(store, Finding(node, "")),
+        single={row.resource for row in store.table("service") if row.form == "primitive"} if find_input(store) else (),
     )
 
 

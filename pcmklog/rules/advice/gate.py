@@ -51,6 +51,7 @@ class FinalState:
     is_running: bool = True  # on any node
     is_in_maintenance: bool = False
     find_environment: Callable[[str], Environment] | None = None  # of one node
+    single: Container[str] = ()  # the resources with one instance, and so without copies
 
     @cached_property
     def safeguards(self) -> Safeguards:
@@ -191,6 +192,8 @@ def _is_copy_mended(action: Action, state: FinalState) -> bool:
         return action.step.effect == LOSES_DATA or (is_risky(action.step) and not state.differing)
     if not (fault.resources and fault.operation and (action.guards_data or action.step.effect == LOSES_DATA)):
         return False
+    if strip_instance(fault.resources[0]) in state.single and not action.guards_data:
+        return False
     started = state.started.get((strip_instance(fault.resources[0]), fault.node or ""), -inf)
     return fault.operation == "start" and started > (fault.until or fault.at or inf)
 
@@ -262,7 +265,9 @@ def _join_pieces(pieces: Sequence[_Piece]) -> Iterator[Action]:
     for _, group in groupby(pieces, lambda piece: id(piece.whole)):
         own = [*group]
         parts, whole = [piece.part for piece in own], own[0].whole.step
-        if tuple(part.step for part in parts) == whole.parts and not any(map(_is_by_hand, whole.parts[:-1])):
+        may_move = any(part.step.effect == "interrupts" and part.stage != Stage.START for part in parts[1:])
+        needs_pause = may_move or any(map(_is_by_hand, whole.parts[:-1]))
+        if tuple(part.step for part in parts) == whole.parts and not needs_pause:
             yield parts[-1]._replace(step=whole)
         else:
             yield from parts

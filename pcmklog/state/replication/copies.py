@@ -160,6 +160,7 @@ def _read_cib(placement: Placement, name: str) -> Iterator[Copy]:
         return
     well = [node for node in state.running_on if node not in state.failed_on]
     lost = {failure.node for failure in state.failures}.union(state.failed_on)
+    lost |= placement.status.fail_counts.get(name, {}).keys() - {*well}
     if len(well) == 1 and not lost:
         lost = {node for node, own in placement.nodes.items() if own.kind == "cluster" and not own.is_online}
     for node in sorted({*well, *lost}):

@@ -17,7 +17,7 @@ def test_the_line_of_an_unknown_program_is_the_cause_and_not_the_summary_below_i
     assert said(report, "cause") == ["widgetd: listener 3: Address already in use for 0.0.0.0:8443"]
     (statement,) = report["incidents"][0]["diagnosis"]["statements"]
     assert (statement["basis"], statement["evidence"][0]["text"][-len(BOUND) :]) == ("inferred", BOUND)
-    assert report["verdict"]["next"].split("\n")[1::2] == [
+    assert [step.split("\n")[1] for step in report["postmortem"]["incidents"][0]["actions"]] == [
         "`ss -ltunp 'sport = :8443'`",
         "`crm_resource --cleanup -r shop`",
     ]
@@ -64,7 +64,8 @@ def test_a_command_that_touched_the_path_of_the_cause_is_named(tmp_path):
     ids=["runs-elsewhere", "runs-there-again"],
 )
 def test_the_way_back_depends_on_the_last_state(tmp_path, later, cleanup):
-    step = report_of(tmp_path, *start(2000, "error", BOUND), *later)["verdict"]["next"]
+    report = report_of(tmp_path, *start(2000, "error", BOUND), *later)
+    step = "\n".join(report["postmortem"]["incidents"][0]["actions"])
     assert [part for part in step.split("\n") if "--cleanup" in part] == cleanup
 
 
@@ -119,11 +120,13 @@ def test_the_cause_is_a_row_in_sql_also_of_a_saved_database(tmp_path, run):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(("has_kernel_log", "asked"), [(False, "-t kernel"), (True, "coredumpctl")])
-def test_the_kernel_log_is_asked_for_only_where_the_bundle_lacks_it(tmp_path, has_kernel_log, asked):
+@pytest.mark.parametrize("has_kernel_log", [False, True])
+def test_the_kernel_log_is_asked_for_only_where_the_bundle_lacks_it(tmp_path, has_kernel_log):
     kernel = [line(10, "kernel: [    0.000000] Linux version 6.1.0-13-amd64 (builder@example.org) #1 SMP")]
     killed = line(2000, "pacemakerd[100]:  warning: pacemaker-attrd[128] terminated with signal 9 (Killed)")
-    assert asked in report_of(tmp_path, *kernel * has_kernel_log, killed)["verdict"]["next"]
+    step = report_of(tmp_path, *kernel * has_kernel_log, killed)["verdict"]["next"]
+    assert ("in the kernel's log" in step) != has_kernel_log
+    assert "coredumpctl" not in step  # signal 9 leaves none
 
 
 @pytest.mark.slow

@@ -168,4 +168,4 @@ def test_a_database_is_counted_by_its_roles_and_its_barred_copy_is_backed_up_fir
     assert answer["clusters"][0]["roles"] == [{"resource": "db", "running_on": ["a"], "promoted_on": ["a"]}]
     (trap,) = by_status(answer, "failed")["fail-counts"]["traps"]
     assert "cleanup" in trap["advice"]
-    assert answer["clusters"][0]["precautions"][-1].startswith("Back up each copy.")
+    assert answer["clusters"][0]["precautions"][2].startswith("Back up each copy.")

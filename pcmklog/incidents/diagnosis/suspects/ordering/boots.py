@@ -61,7 +61,7 @@ def list_late_remote_nodes(failure: Failure) -> Iterator[Suspect]:
     if (boot := find_remote_boot(failure.store, node, failure.subject.began, failure.at)) is None:
         return
     values = {"node": node, "resource": node, "time": clock(boot.ts)}
-    kind, support = f"remote-{boot.state}", cite("inferred", boot.event, boot.ts, node)
+    kind, support = f"remote-{boot.state}", cite("inferred", boot.event, min(boot.ts, failure.at), node)
     claims = [Concluded(kind=kind, values=tuple(values.items()), **support)]
     remedies = [make_remedy(kind, node, values)]
     if not (resource.parameters.seconds("reconnect_interval") or resource.meta.seconds("failure-timeout")):
