@@ -123,6 +123,8 @@ def _name_outer_cause(report: IncidentReport) -> str:
     events, cause = [claim.finding for claim in list_headline_events(report)], report.main_cause
     if cause is None or cause.finding in events or not events[0].code.startswith(load_graph().of_stack):
         return ""
+    if isinstance(cause, concluded.TookOverUnfenced) or (report.diagnosis and report.diagnosis.is_trigger):
+        return ""  # it explains the harm, and not the failure
     is_repeat = isinstance(cause, concluded.EffectStands) or {*cause.evidence} & {*events[0].evidence[:1]}
     return "" if is_repeat else f"The cause: {name_cause(cause)}."
 

@@ -34,6 +34,8 @@ def told_of(name):
         ("daemon-frozen", "pacemaker-based on beaver did not respond"),
         ("old-release-refused", r"fs-old \(feature set 3.16.1\) was refused .* at 20:30:04\. "),
         ("plugin-v0-with-v1", "node2 could not join"),
+        ("unit-without-corosync", "Pacemaker on spool2, .* found no running Corosync and gave up after 15 s"),
+        ("corosync-emptied", "corosync could not be executed on enc3"),
         ("stop-refused-quorum-ignored", "Corosync on web1 refused to stop"),
     ],
 )
@@ -61,6 +63,7 @@ def test_a_main_fact_is_on_the_screen(name, fact):
     [
         ("fork-failed", "raise the limit .* End the daemons .* service corosync start .* change to `ver: 1`"),
         ("pacemakerd-fork-fails", "raise the limit .* End the daemons .* service pacemaker start"),
+        ("cib-writer-fork-fails", "raise the limit .* systemctl restart pacemaker"),
         ("respawn-limit", "who or which script killed .* systemctl restart pacemaker"),
         ("agent-fork-fails", "raise the limit .* Make sure that vip is down .* --cleanup"),
         ("stop-refused-then-forced", "start corosync pacemaker .* Pacemaker has to be stopped before Corosync"),
@@ -82,6 +85,8 @@ def test_the_steps_repair_and_then_start(name, steps):
         ("remote-cut-off", "went down uncleanly"),
         ("agent-fork-fails", "and pacemaker-controld"),  # it only reports the results
         ("plugin-v0-with-v1", "Trigger"),
+        ("frozen-device-removed", "a device is configured"),
+        ("corosync-emptied", "<resource>"),
     ],
 )
 def test_nothing_is_said_that_the_logs_refute(name, wrong):

@@ -17,6 +17,7 @@ from pcmklog.rules.advice.final_state import read_final_state
 from pcmklog.rules.advice.gate import Action
 from pcmklog.rules.advice.table import Stage
 from pcmklog.rules.engine.causes import load_graph
+from pcmklog.state.nodes.away import find_last_run
 from pcmklog.state.nodes.presence import find_node_states
 from pcmklog.state.nodes.run_index import has_pacemaker_started
 from pcmklog.state.nodes.stacks import find_stack
@@ -33,6 +34,9 @@ def advise_on_stack(store: Store, report: IncidentReport, chosen: Sequence[Actio
     if any(has_stage(action.step, Stage.START) for action in chosen):
         orphaned = (finding for finding in report.findings if finding.code in graph.orphans and not finding.variant)
         yield from _make_action(store, next((f for f in orphaned if _are_in_the_way(store, f)), None), "end-orphans")
+    elif report.root.code in graph.daemon_ends:
+        unsaved = (f for f in report.findings if f.code in graph.unsaved and _is_running_since(store, f))
+        yield from _make_action(store, next(unsaved, None), "restart-for-writes")
     if not any(has_stage(action.step, Stage.CLEAN_UP) for action in chosen):
         yield from _make_action(store, _find_blocking_stop(store, report), "clean-up-failed-stop")
     forks = (f for f in (report.root, *report.main_facts) if f.code in graph.of_forks and f.variant != "killed")
@@ -59,6 +63,12 @@ def _is_of_child(finding: Finding) -> bool:
 def _make_action(store: Store, finding: Finding | None, entry: str) -> Iterator[Action]:
     if finding and (step := render_step(store, finding, get_step(entry), {})):
         yield Action(step, (finding.node,), origin=(entry,))
+
+
+def _is_running_since(store: Store, finding: Finding) -> bool:
+    """Return whether the Pacemaker of a finding still runs when the logs end."""
+    run = find_last_run(store, finding.node or "", "mcp", inf)
+    return run is not None and run.how == "running" and (run.began or -inf) < (finding.at or -inf)
 
 
 def _are_in_the_way(store: Store, orphans: Finding) -> bool:

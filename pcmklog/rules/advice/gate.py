@@ -265,8 +265,8 @@ def _join_pieces(pieces: Sequence[_Piece]) -> Iterator[Action]:
     for _, group in groupby(pieces, lambda piece: id(piece.whole)):
         own = [*group]
         parts, whole = [piece.part for piece in own], own[0].whole.step
-        may_move = any(part.step.effect == "interrupts" and part.stage != Stage.START for part in parts[1:])
-        needs_pause = may_move or any(map(_is_by_hand, whole.parts[:-1]))
+        has_second_repair = any(part.stage == Stage.REPAIR for part in parts[1:])  # it may move a running service
+        needs_pause = has_second_repair or any(map(_is_by_hand, whole.parts[:-1]))
         if tuple(part.step for part in parts) == whole.parts and not needs_pause:
             yield parts[-1]._replace(step=whole)
         else:

@@ -123,6 +123,7 @@ class Graph(NamedTuple):
     retried: tuple[str, ...]
     of_stack: tuple[str, ...]
     barring_start: tuple[str, ...]
+    unsaved: tuple[str, ...]
     failed_joins: tuple[str, ...]
     of_forks: tuple[str, ...]
     daemon_ends: tuple[str, ...]
