@@ -227,7 +227,8 @@ def describe_conclusion(claim: Conclusion) -> str:  # noqa: C901, PLR0911, PLR09
         case concluded.FenceRace():
             apart = "in the same second" if claim.seconds < MOMENT_S else f"{duration(claim.seconds)} apart"
             delay = "; there is no fencing delay to let one survive" * claim.is_undelayed
-            return f"the nodes {listing(claim.nodes)} fenced each other at {at}, {apart}, and both went down{delay}"
+            begun = f"begun at {at}, {apart}"
+            return f"the nodes {listing(claim.nodes)} fenced each other ({begun}), and both went down{delay}"
         case concluded.ReleasesDiffer():
             return _describe_releases(claim)
         case concluded.ReleaseTooOld():

@@ -48,7 +48,8 @@ def list_main_facts(findings: Iterable[Finding], told: Sequence[Finding]) -> Ite
     own = [finding for finding in findings if finding.code in codes and _classify(finding) not in seen]
     own = [finding for finding in own if finding.severity in GRAVE or not finding.caused_by]
     own = [finding for finding in own if not any(is_restated(other, finding) for other in told)]
-    firsts = {finding.code: finding for finding in sorted(own, key=lambda finding: -(finding.at or 0.0))}
+    own.sort(key=lambda finding: ("aborted" in finding.extra, -(finding.at or 0.0)))
+    firsts = {finding.code: finding for finding in own}
     yield from [firsts[code] for code in codes if code in firsts and firsts[code].severity != "info"][:MAX_MAIN_FACTS]
 
 

@@ -22,6 +22,7 @@ from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.lessons import find_lesson
 from pcmklog.incidents.steps.action import (
     has_stage,
+    is_being_reset,
     is_restored,
     list_reading_commands,
     only_runs,
@@ -201,7 +202,16 @@ def _mention_power(store: Store, report: IncidentReport, chosen: Sequence[Action
         ):
             note = render_step(store, report.root, get_step("still-off"), {"node": node, "action": off.pop(node)})
             step = prefix_step(note.text, step) if note else step
+        elif action is chosen[0] and is_being_reset(report, node) and _repairs_on_node(step):
+            note = render_step(store, report.root, get_step("power-on-first"), {"node": node})
+            step = prefix_step(note.text, step) if note else step
         yield action._replace(step=step)
+
+
+def _repairs_on_node(step: AdviceStep) -> bool:
+    """Return whether all that a step does is to change something on one node."""
+    is_local = bool(step.changes) and all(line and on == "node" for line, on, _ in step.changes)
+    return is_local and len(step.changes) == len(step.command_lines) and find_stage(step.commands) < Stage.START
 
 
 def _choose_actions(store: Store, report: IncidentReport) -> Iterator[Action]:

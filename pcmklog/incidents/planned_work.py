@@ -56,7 +56,8 @@ def list_orderly_moves(store: Store, incident: Incident, node: str | None, claim
     last = bisect_right(outages, began + TOGETHER_S, key=attrgetter("began"))
     if not (moves := [row for row in outages[first:last] if _is_orderly(row) and row not in incident.outages]):
         return []
-    left = {one.node: one.left for one in list_absences_at_begin(store, incident)}
+    absences = list_absences_at_begin(store, incident)
+    left = {one.node: one.left for one in absences if node in (None, one.node) or one.left <= began + TOGETHER_S}
     stops = [row for row in incident.outages if row.cause == "stopped" or row.sign == "operation"]
 
     barred = {one.reason.node for one in claims if isinstance(one, NoPlace) and one.role == "cause"}

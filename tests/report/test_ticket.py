@@ -24,7 +24,7 @@ every_report = pytest.mark.parametrize("make", [rich, healthy, minimal, evil, va
 @pytest.mark.parametrize("width", [20, 72, 100, 200])
 def test_terminal_view_fits_the_screen(make: Callable[[], Report], width: int) -> None:
     lines = summary.render(make(), width=width).splitlines()
-    assert len(lines) < (40 if width > 20 else 70)  # impact, cause and first step are never left out
+    assert len(lines) < (40 if width > 20 else 90)  # first failure, impact, cause, proof and first step always stay
     assert max(len(line) for line in lines) <= width
     assert summary.render(make(), colour=True, width=width).count("\n") == len(lines)
 
@@ -39,7 +39,7 @@ def test_terminal_view_counts_wide_characters_twice() -> None:
 
 def test_terminal_view_has_the_incidents_with_the_proof_of_the_first() -> None:
     said = summary.render(rich())
-    assert "i1 critical: pcmk-2 was fenced by pcmk-1 at 06:46:44." in said
+    assert "i1 critical: Corosync was stopped while Pacemaker still ran. pcmk-2 was fenced" in said
     assert "i2 critical: fork failed three times on pcmk-3 at 06:40:20." in said
     assert re.search(r"Proof crmd: Corosync was .*\(pcmk-2/corosync.log:101\)", " ".join(said.split()))
 
@@ -114,7 +114,10 @@ def test_ticket_begins_with_the_incidents_and_has_commands_to_copy() -> None:
     said = ticket.render(report)
     assert re.findall(r"(?m)^## .*", said)[:3] == [
         "## 2 incidents",
-        "## Incident i1 (critical, 2026-11-22): pcmk-2 was fenced by pcmk-1 at 06:46:44",
+        (
+            "## Incident i1 (critical, 2026-11-22): Corosync was stopped while Pacemaker still ran. "
+            "pcmk-2 was fenced by pcmk-1 at 06:46:44"
+        ),
         "## Incident i2 (critical, 2026-11-22): fork failed three times on pcmk-3 at 06:40:20",
     ]
     assert "This also happened" not in said

@@ -22,7 +22,7 @@ from pcmklog.state.nodes.presence import find_node_states
 from pcmklog.state.nodes.run_index import has_pacemaker_started
 from pcmklog.state.nodes.stacks import find_stack
 from pcmklog.store import Store
-from pcmklog.words import clock
+from pcmklog.words import clock, listing
 
 SAME_START_S = 2.0
 WITHOUT_ADOPTION = {"pacemaker": "1.0.0-1.1.8"}
@@ -39,6 +39,7 @@ def advise_on_stack(store: Store, report: IncidentReport, chosen: Sequence[Actio
         yield from _make_action(store, next(unsaved, None), "restart-for-writes")
     if not any(has_stage(action.step, Stage.CLEAN_UP) for action in chosen):
         yield from _make_action(store, _find_blocking_stop(store, report), "clean-up-failed-stop")
+    yield from _advise_on_leftovers(store, report)
     forks = (f for f in (report.root, *report.main_facts) if f.code in graph.of_forks and f.variant != "killed")
     inside = (f for f in forks if not f.resources and _is_of_child(f) and find_stack(store, f) == "plugin-v0")
     for action in _make_action(store, next(inside, None), "leave-plugin-v0"):
@@ -63,6 +64,16 @@ def _is_of_child(finding: Finding) -> bool:
 def _make_action(store: Store, finding: Finding | None, entry: str) -> Iterator[Action]:
     if finding and (step := render_step(store, finding, get_step(entry), {})):
         yield Action(step, (finding.node,), origin=(entry,))
+
+
+def _advise_on_leftovers(store: Store, report: IncidentReport) -> Iterator[Action]:
+    """Yield the check for a resource whose failed stop a shutdown gave up on, on nodes that have stayed stopped."""
+    left = (finding.node or "" for finding in report.findings if finding.code in load_graph().left_running)
+    states = (state for node in left if (state := find_node_states(store).get(node)))
+    nodes = sorted({state.node for state in states if state.state in ("stopped", "no pacemaker")})
+    if nodes and report.root.operation == "stop":
+        step = render_step(store, report.root, get_step("stop-left-running"), {"place": listing(nodes)})
+        yield from [Action(step, is_sequel=True, origin=("stop-left-running",))] if step else ()
 
 
 def _is_running_since(store: Store, finding: Finding) -> bool:

@@ -65,7 +65,7 @@ def write_impact(report: IncidentReport) -> list[Entry]:
             "for_customer": whole,
             "brief": shared.get(id(claim), brief),
         }
-        is_told = is_in_headline or not is_lasting(claim.outage)
+        is_told = (is_in_headline or not is_lasting(claim.outage)) and not claim.may_have_run
         outages.append(words | {"is_minor": True} if outages and is_told and not data else words)
     entries = _limit(outages, MAX_OUTAGES, "outage")
     for one in report.impact:

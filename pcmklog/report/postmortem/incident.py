@@ -190,7 +190,8 @@ def _describe_lack(report: IncidentReport) -> str:
     if report.grade == "cause" or report.diagnosis is None:
         return ""
     searched = report.diagnosis.nothing_found
-    return f"Not established: {describe_claim(searched)}." if searched else "Not established."
+    lack = "Not established for the first failure" if report.second_fault else "Not established"
+    return f"{lack}: {describe_claim(searched)}." if searched else f"{lack}."
 
 
 def _rank_suspect(claim: AnyClaim) -> tuple[int, bool]:

@@ -225,13 +225,15 @@ def _tie_to_isolation(store: Store, finding: Finding, own: dict[str, Facts], dif
             is_renamed = (
                 entry and entry.name and f"node {config_files.shorten_name(entry.name)} nodeid" not in own[peer]
             )
+            last = last_runs[run.node]
+            again = "" if last is run else f", also after a restart at {clock(last.began)}. Its last file has"
             return replace(
                 finding,
                 node=run.node,
                 title=f"corosync.conf differs on {run.node}, which has been isolated since it started at "
-                f"{clock(run.began)}: {'; '.join(_difference(pair, key) for key in keys[:2])}{more}.",
+                f"{clock(run.began)}{again}: {'; '.join(_difference(pair, key) for key in keys[:2])}{more}.",
                 at=run.began,
-                until=last_runs[run.node].began if last_runs[run.node] is not run else None,
+                until=last.began if last is not run else None,
                 variant="alone-renamed" if is_renamed else "alone",
                 extra={"working node": peer, "name": entry.name if entry else ""},
             )

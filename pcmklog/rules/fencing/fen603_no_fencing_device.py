@@ -119,7 +119,8 @@ order by c.ts, c.id
 # a messaging layer that ended under a controller that lived, while another node lived on; one that had been refused its
 # stop leaves when the controller has gone
 LOST = """
-select m.ended_event as id, m.ended as ts, m.node, m.last_event, m.how = 'lost' and exists (
+select m.ended_event as id, if(m.ended - m.stopping < 5, m.stopping, m.ended) as ts, m.node,
+  m.last_event, m.how = 'lost' and exists (
   select 1 from life p
   where p.node = m.node and p.role = 'executor' and p.how = 'lost' and p.ended_event = m.ended_event
 ) as with_node

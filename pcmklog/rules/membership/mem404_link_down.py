@@ -16,8 +16,8 @@ continues, but the next failure may separate the nodes.
 1. [reads] Find what took the link down: its interface, cable, switch port, a route or a firewall rule for its UDP
    port. Check which links are down:
    @show-links on=each
-2. [reads] Check the interface of that link, its cable, switch port and bond, and the routes and packet filters
-   between its nodes:
+2. [reads] Check the network between the nodes that lost each other: interfaces, cables, switch ports, bonds,
+   routes and packet filters:
    @show-interface-counters on=each
    @show-interface on=each
 3. [changes] If the MTU is the problem, set the same one on all nodes and switches, and test it (1472 for an MTU of

@@ -49,6 +49,7 @@ where stage = 'result' and task = 'stop' and kind in ('resource.failed', 'resour
 _index_failed_stops = index_by_time(FAILED_STOPS)
 UNASKED, IN_SHUTDOWN = "went down uncleanly", "terminated during its shutdown"
 EITHER = f"either it {UNASKED}, or the node or only its Corosync hung"
+UNSEEN_KILL = " or crashed, as its daemons lost their connection while Corosync ran on"
 OR_CUT_OFF = "it was cut off, hung or down"  # a remote node has no Corosync that would log a lost link
 
 
@@ -230,7 +231,7 @@ def find_pacemakerd_breaks(store: Store, gone: list[UncleanStop]) -> Iterator[Un
             back = (
                 f"it was started again at {clock(row.back)}" if row.back is not None else "no later startup in this log"
             )
-            how = f"it was killed{'' if row.signal else ' or crashed'}; {back}" if row.how == "killed" else back
+            how = f"it was killed{UNSEEN_KILL * _is_inferred(store, row)}; {back}" if row.how == "killed" else back
             proofs = tuple(event for event in row.events if event is not None)
             when = f"{'at' if row.how == 'killed' else 'after'} {clock(row.moment)}"
             one = UncleanStop(row.node, "pacemakerd", row.moment, row.back, how, proofs, when)
@@ -247,17 +248,23 @@ def find_pacemakerd_breaks(store: Store, gone: list[UncleanStop]) -> Iterator[Un
             how = "its daemons lost Corosync, and it logged nothing more"
             if held := row.stopping is not None and find_running_stop(store, row.node, begun, row.moment):
                 how = f"its shutdown was waiting for the stop of {held.resource}, and it logged nothing more"
-            proofs = (*(event for event in (row.stopping_event, row.last_event) if event is not None), *row.events[:5])
+            own = held.proof if held else None, row.last_event, row.stopping_event
+            lines = (*(event for event in own if event is not None), *row.events[:5])
             yield UncleanStop(
                 row.node,
                 "pacemakerd",
                 begun,
                 row.moment,
                 how,
-                proofs,
+                lines,
                 f"between {clock(begun)} and {clock(row.moment)}" if row.moment - begun >= 1 else f"at {clock(begun)}",
                 stopping=held.resource if held else "",
             )
+
+
+def _is_inferred(store: Store, killed: Row) -> bool:
+    """Return whether only the lost connections of its children show the end of a pacemakerd."""
+    return any(event.id == killed.ended_event for event in store.events("pacemaker.messaging_lost", node=killed.node))
 
 
 def _find_last_before_restart(store: Store, lost: Row) -> float:

@@ -12,7 +12,8 @@ to be restarted.
 ## What to do
 1. Start the cluster on <node> again once the shutdown is complete:
    @start-cluster
-2. [changes] Make the restart script wait for `Shutdown complete`; a restart by systemd already waits.
+2. [changes] Find the person or script that started it so early. Start Pacemaker only through the init system, or wait
+   for `Shutdown complete`.
 3. [reads] If shutdowns are slow, find the resource that takes the time (ORD108).
 4. [changes] Old init scripts of cman returned before Corosync had ended: update cman to 3.0.12 or later.
 """

@@ -129,6 +129,7 @@ def test_each_command_that_writes_the_configuration_says_what_it_changes():
     stop_on_purpose = {"disable-resource", "start-standby"}
     outside_the_model = {
         "mark-postgresql-latest",
+        "set-schema",
         "set-postgresql-score",
         "delete-transient-attribute",
         "remove-node-id",
