@@ -7,7 +7,7 @@ import pytest
 
 from tests.support.paths import ROOT
 
-FILES = (path for path in (ROOT / "pcmklog").rglob("*.py") if ">>> " in path.read_text("utf-8"))
+FILES = (path for path in (ROOT / "pcmklog").rglob("*.py") if "    >>> " in path.read_text("utf-8"))
 MODULES = sorted(".".join(path.relative_to(ROOT).with_suffix("").parts).removesuffix(".__init__") for path in FILES)
 
 

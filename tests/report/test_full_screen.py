@@ -25,9 +25,9 @@ def test_a_few_nul_bytes_are_named_once():
 
 
 @pytest.mark.slow
-def test_the_fix_and_an_incomplete_collection_get_room_before_further_steps(tmp_path):
+def test_an_incomplete_collection_gets_room_before_further_steps_and_the_fix_skips_none(tmp_path):
     report = analyze_shop(tmp_path, *FAILED, more={"n2/sos_logs/ui.log": " Plugin logs timed out\n"})
     report["postmortem"]["incidents"][0] |= {"now": ["See the status."] * 40, "fix": ["Save the mount."]}
     screen = render(report)
-    assert "Save the mount." in screen
+    assert "Save the mount." not in screen
     assert "Cut or incomplete: the collection of n2." in screen

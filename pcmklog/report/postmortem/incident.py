@@ -98,6 +98,8 @@ def _write_parts(report: IncidentReport, number: int, local_time: str | None, *,
     quoted = (line["text"] for entry in (*evidence, *cause) for line in entry["lines"])
     if not is_diagnosed and (numbers := describe_numbers(quoted)):
         evidence.append(make_entry(numbers))
+    opening = report.first_failure.finding.id if report.first_failure and not explained else ""
+    symptoms = (entry for entry in cause if entry["grade"] == "failure" and entry["finding"] != opening)
     is_about_headline = report.next_step == find_first_safe_step(headline.finding.steps)
     return {
         "id": report.incident.id,
@@ -109,7 +111,7 @@ def _write_parts(report: IncidentReport, number: int, local_time: str | None, *,
         "impact": write_impact(report),
         "trigger": trigger,
         "grade": report.grade,
-        "failure": [*failure, *(entry.copy() for entry in cause if entry["grade"] == "failure"), *facts],
+        "failure": [*failure, *(entry.copy() for entry in symptoms), *facts],
         "cause": cause,
         "not_established": _describe_lack(report),
         "grounds": [*_write_grounds(report), *_write_open_failures(report)],
@@ -140,9 +142,12 @@ def _write_parts(report: IncidentReport, number: int, local_time: str | None, *,
 def _leave_to_headline(report: IncidentReport, first: Found, entries: Sequence[Entry], evidence: list[Entry]) -> None:
     """Keep a screen from repeating the failure that opens the headline, and make its line the proof."""
     for entry in (entry for entry in entries if entry["finding"] == first.finding.id):
-        entry["brief"], entry["lines"] = "", []
+        entry["brief"] = ""
+        if entry.get("grade") != "failure":  # no view shows that one
+            entry["lines"] = []
+    others = [entry for entry in entries if entry["finding"] != first.finding.id]
     proof = _make_entry(report, first, Sentence(""), has_line=True)
-    if proof["lines"] and not any(entry["lines"] == proof["lines"] for entry in entries):
+    if proof["lines"] and not any(entry["lines"] == proof["lines"] for entry in others):
         evidence[:] = [proof | {"at": None, "finding": None}]
 
 

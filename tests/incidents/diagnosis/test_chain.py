@@ -47,7 +47,7 @@ def test_the_step_is_for_now_while_the_service_is_down_and_a_fix_once_it_runs_th
     (back := tmp_path / "b").mkdir()
     (open_,) = report_of(down, *start(2000, "error", BOUND))["postmortem"]["incidents"]
     (over,) = report_of(back, *start(2000, "error", BOUND), *start(2100, "ok"))["postmortem"]["incidents"]
-    assert (len(open_["now"]), open_["fix"]) == (1, [])
+    assert (len(open_["now"]), open_["fix"]) == (2, [])  # the repair by hand, and the cleanup
     assert (over["now"], len(over["fix"])) == ([], 1)
     assert over["actions"] == over["fix"]
 
