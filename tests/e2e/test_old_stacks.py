@@ -29,13 +29,14 @@ def test_a_node_id_in_status_output_is_no_further_node():
 
 
 def test_the_fault_of_a_node_comes_before_the_loss_of_quorum_when_it_is_shut_down():
-    fault, loss = list_incidents("pacemaker-not-started")
+    (fault,) = list_incidents("pacemaker-not-started")
+    (loss,) = load_report("pacemaker-not-started")["postmortem"]["further_incidents"]  # the policy is ignore
     assert fault["title"]["text"].startswith("Pacemaker was not started on node1")
-    assert loss["title"]["text"].endswith("when node1 was shut down.")
+    assert loss["text"].endswith("when node1 was shut down.")
 
 
 def test_a_headline_with_a_mismatch_is_a_sentence_that_names_it():
-    assert list_incidents("beside-cman")[0]["title"]["text"].startswith("Fencing of beta failed")
+    assert list_incidents("beside-cman")[0]["title"]["text"].startswith("beta could not join the cluster, because")
     assert "Pacemaker's plugin" in list_incidents("no-service-block")[0]["title"]["text"]
 
 

@@ -303,7 +303,7 @@ Nov  2 10:15:01 n1 crmd[62]:    error: Connection to the CPG API failed: Library
 def test_what_stopped_corosync_is_asked_only_if_no_line_shows_it(tmp_path, command):
     typed = f"Nov  2 10:15:00 n1 sudo:      ops : PWD=/ ; USER=root ; COMMAND=/usr/bin/{command}\n" * bool(command)
     steps = " ".join(first(tell_paste(tmp_path, typed + COROSYNC_STOPPED))["actions"])
-    assert ("what stopped Corosync" in steps) is not bool(command)
+    assert ("who stopped Corosync" in steps) is not bool(command)
     assert command or "Start the cluster" in steps
 
 

@@ -47,7 +47,6 @@ MOVES: Mapping[type[Question], Sequence[Move]] = {
         explain_undated_line,
         explain_listed_orphan,
         releases.judge_symptom,
-        releases.note_release_change,
         pings.explain_eviction,
         replication.explain_lag,
         replication.explain_stall,

@@ -5,7 +5,7 @@ The executor's `Could not send alert` and `Alert [PID] completed but exited with
 `Unable to execute`, that line gives the name of the alert and the reason.
 
 ## Why it matters
-The recipients may not have been told of failures, moves or fencing. Pacemaker does not send an alert again.
+The recipients may not have been notified of failures, moves or fencing. Pacemaker does not send an alert again.
 
 ## What to do
 1. [changes] Run the agent of the alert (its `path` in the CIB) on <node> as the user hacluster, and correct what makes

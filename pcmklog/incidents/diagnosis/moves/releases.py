@@ -52,7 +52,7 @@ def judge_symptom(case: Case, question: WhyFound) -> Link | None:
     finding = next((one for one in list_ancestors(finding, case.by_id) if one.extra.get("feature_set")), finding)
     symptom = _find_symptom(finding)
     if symptom is None:
-        return None
+        return _note_release_change(case, question)
     if symptom.cause:
         return Link((Concluded(role="cause", kind=symptom.cause, values=(*finding.extra.items(),), **_cite(finding)),))
     return _explain_dropped_schema(case) or _judge_releases(case, finding, symptom)
@@ -84,7 +84,7 @@ def _judge_releases(case: Case, finding: Finding, symptom: Symptom) -> Link | No
     return _list_candidates(finding, symptom, cleared, rolling)
 
 
-def note_release_change(case: Case, question: WhyFound) -> Link | None:
+def _note_release_change(case: Case, question: WhyFound) -> Link | None:
     """Return that a node got another release, if the resource that fails to start there has not run there since."""
     store, finding = case.store, question.finding
     if finding.operation not in ("probe", "start") or finding.node is None or finding.at is None:
