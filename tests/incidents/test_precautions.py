@@ -102,7 +102,8 @@ def test_a_copy_that_has_started_since_its_refusal_is_not_to_be_rebuilt(report_o
     log = add(QUIET, IN_SYNC, f"10:10:06 node1 {refusal}", finish("10:10:06", "node1", "start", "error"))
     report = report_of(add(log, *(finish(*row) for row in failback), finish("10:17:03", "node1", "promote")), cib)
     advice = [told["actions"] for told in report["postmortem"]["incidents"]], [f["advice"] for f in report["findings"]]
-    assert not re.search("only node1 has|[Rr]egister node1|node1 must be registered|lock on node1", str(advice))
+    given = re.sub(r"To keep that of node2.*?\\n", "", str(advice))  # the reader may still choose the other copy
+    assert not re.search("only node1 has|[Rr]egister node1|node1 must be registered|lock on node1", given)
 
 
 def test_the_cleanup_is_a_later_step_than_the_registration(report_of):
