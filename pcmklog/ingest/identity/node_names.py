@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 
+from pcmklog.ingest.identity.renamed_hosts import NodeRename, find_renamed_nodes
 from pcmklog.store import Store
 
 # Fields whose value is a node; others, such as what a configuration expects, are kept as they were written.
@@ -22,12 +23,22 @@ REPLACE = r"""
 update event set fields = regexp_replace(fields, '"(' || ? || ')": ?"' || ? || '"', '"\1": "' || ? || '"', 'g')
 where contains(fields, ?)
 """
+FORMER_NAME = "renamed_from"
+"""The field with the old name, in the event of a node's first startup under a new one."""
+STARTUP = "select event from witness where source = ? and line = ?"
+MARK = "update event set fields = json_merge_patch(coalesce(fields, '{}'), json_object(?, ?)) where id = ?"
+# Once a node knows the new name, the old one is an entry that was left behind, and no longer the machine.
+BEFORE_RENAME = """
+and id < coalesce((select min(n.id) from event n where n.node = event.node and (n.fields->>'node') = ?), ?)
+"""
 MAX_NAMES = 500  # names; a cluster has some dozen
 
 
 def normalize_node_names(store: Store) -> None:
     """Give each node the name that it has in the table `node_alias`, or its own without the domain."""
     known = {row.host: row.node for row in store.rows(KNOWN)}
+    for rename in find_renamed_nodes(store):
+        _apply_rename(store, rename, known.get(rename.new, rename.new))
     for row in store.rows(WRITTEN, POSSIBLE_NODE_FIELDS)[:MAX_NAMES]:
         plain = row.name.replace('\\"', "")
         short = plain.partition(".")[0]
@@ -35,3 +46,10 @@ def normalize_node_names(store: Store) -> None:
         if node != row.name:
             fields = POSSIBLE_NODE_FIELDS if node else NODE_FIELDS
             store.execute(REPLACE, fields, re.escape(row.name), node or short, row.name)
+
+
+def _apply_rename(store: Store, rename: NodeRename, name: str) -> None:
+    if startup := store.one(STARTUP, *rename.startup):
+        values = f"{POSSIBLE_NODE_FIELDS}|source", re.escape(rename.old), name, rename.old, rename.new, startup.event
+        store.execute(REPLACE + BEFORE_RENAME, *values)
+        store.execute(MARK, FORMER_NAME, rename.old, startup.event)

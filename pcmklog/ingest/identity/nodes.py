@@ -278,6 +278,9 @@ def _collect_names(store: Store, sources: list[Row], ran: Iterable[str]) -> Node
     for host, name in renamed_hosts.find_renamed_hosts(store).items():
         if _shorten(host) in speaking and _shorten(name) not in speaking:
             preferred[_shorten(host)] = preferred.setdefault(_shorten(name), name)
+    for old, new, host, _ in renamed_hosts.find_renamed_nodes(store):
+        preferred[_shorten(old)] = preferred[host] = preferred.setdefault(_shorten(new), new)
+        members += old, new
     alias = {name: preferred[_shorten(name)] for name in (*members, *folders, *hosts)}
     alias |= {_shorten(name): node for name, node in alias.items()}
     nodes = dict.fromkeys(alias[name] for name in (*folders, *hosts))

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from pcmklog.ingest.time.daylight_saving import get_utc_offset
+from pcmklog.state.renames import list_node_renames
 from pcmklog.store import Store
 
 TIMES = """
@@ -17,6 +18,12 @@ where t.place = {table}.rowid
 """
 NAMED = """
 update {table} set {column} = a.node from node_alias a where a.host = {table}.{column}
+"""
+# Output that lists a renamed node under both names has an entry that was left behind.
+NOT_LEFT_BEHIND = """
+and not (a.host in (select unnest(?::varchar[])) and (snapshot_fact.snapshot, a.node) in (
+  select (snapshot, name) from snapshot_fact where subject = 'node'
+))
 """
 RUN_ON = """
 update snapshot set node = coalesce(
@@ -33,9 +40,12 @@ def resolve_nodes_and_times(store: Store) -> None:
     store.execute(RUN_ON)
     for table, column in (("snapshot", "dc"), ("snapshot_fact", "node")):
         store.execute(NAMED.format(table=table, column=column))
-    store.execute(
-        NAMED.format(table="snapshot_fact", column="name") + " and snapshot_fact.subject in ('node', 'fencing')"
-    )
+    former = [rename.old for rename in list_node_renames(store)]
+    named = NAMED.format(table="snapshot_fact", column="name") + " and snapshot_fact.subject in ('node', 'fencing')"
+    if former:
+        store.execute(named + NOT_LEFT_BEHIND, former)
+    else:
+        store.execute(named)
     _convert_times(store)
 
 
