@@ -25,6 +25,7 @@ from pcmklog.incidents.claims.concluded import (
     ReleasesDiffer,
     TookOverUnfenced,
     goes_deeper,
+    is_misstep,
 )
 from pcmklog.incidents.claims.observed import Found, NoPlace, ProgramLogged, StopTimedOut
 from pcmklog.incidents.diagnosis.result import Diagnosis
@@ -96,7 +97,7 @@ class Chains(NamedTuple):
     @property
     def is_trigger(self) -> bool:
         """Whether the fault only exposed another one, which kept the service down and is no less well known."""
-        if causes.is_setting(self.fault) or self.fault.operation in BLOCKING:
+        if causes.is_setting(self.fault) or self.fault.operation in BLOCKING or any(map(is_misstep, self.down)):
             return False
         second, _ = self._split_recovery()
         if any(isinstance(one, NodeUnavailable) and one.finding is self.fault for one in second):

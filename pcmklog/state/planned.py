@@ -3,7 +3,7 @@
 An interruption is planned if it has its command, no operation failed and no node was lost or fenced while it lasted,
 and what went away is back.  It is no fault.  Root's shell logs no commands, so the orderly restart of a node stands
 for its command.  Any other clean stop without one is neither planned nor a fault.
-A fencing is planned too if it has its command, worked at once, hit no service, and the node has rejoined.
+A fencing is planned too if a person asked for it, it worked at once, hit no service, and the node has rejoined.
 """
 
 from __future__ import annotations
@@ -16,13 +16,15 @@ from typing import NamedTuple
 
 from pcmklog.database.near import has_time_between
 from pcmklog.state.config.changes import WORD, Change, read_changes
-from pcmklog.state.fencing.episodes import list_fencing_episodes
 from pcmklog.state.host.actions.activities import Activity, read_activities
 from pcmklog.state.host.commands.kinds import is_command_of_kind
 from pcmklog.state.host.commands.logged import changes_cluster
 from pcmklog.state.nodes.absences import Absence, read_absences
 from pcmklog.state.nodes.restarts import Restart, find_restart
 from pcmklog.state.nodes.shutdowns import find_shutdown
+from pcmklog.state.procedures.model import WorkStep
+from pcmklog.state.procedures.witnesses.commands import add_command
+from pcmklog.state.procedures.witnesses.nodes import find_request_to_fence
 from pcmklog.state.resources.failures import find_failures
 from pcmklog.state.resources.stranded import find_stranded
 from pcmklog.state.resources.tables import (
@@ -44,8 +46,8 @@ REACTION_S = 3.0  # from a change of the CIB to the first stop
 SLACK_S = 1.0  # timestamps of whole seconds
 FIRST_START_S = 300.0  # from the first start of a clone to that of the services on top of it
 
-Order = Activity | Change | Restart
-"""The command that was typed; where no log has it, the change of the CIB or the restart that it led to."""
+Order = Activity | Change | Restart | WorkStep
+"""The command that was typed; where no log has it, the change of the CIB, restart or step that it led to."""
 
 
 class Interruption(NamedTuple):
@@ -115,30 +117,25 @@ def find_planned_fencings(store: Store) -> list[Interruption]:
     returned = [one for one in read_absences(store) if one.fenced is not None and one.rejoined is not None]
     found = []
     for absence in returned[-MAX_EXAMINED:]:
-        order = _find_order_of_fencing(store, absence)
-        if order and not _has_harm(store, absence, order.ts):
-            found.append(Interruption(order, absences=(absence,)))
+        for step in find_request_to_fence(store, absence):
+            order = add_command(store, step).command or step
+            if not _has_harm(store, absence, order.ts):
+                found.append(Interruption(order, absences=(absence,)))
     return found
 
 
-def _find_order_of_fencing(store: Store, absence: Absence) -> Activity | None:
-    """Return the command that had a member fenced; none if an attempt failed, or the node was lost before."""
-    episodes = (one for one in list_fencing_episodes(store) if one.target == absence.node)
-    episode = next((one for one in episodes if one.fenced == absence.fenced), None)
-    if episode is None or episode.began is None or episode.failures or episode.is_confirmed:
-        return None
-    if not episode.manual_command or (absence.lost or inf) < episode.began:
-        return None
-    commands = (one for one in _list_commands(store, episode.began) if is_command_of_kind(one.subject, "fences"))
-    return next((one for one in commands if absence.node in WORD.findall(one.subject)), None)
+def has_lost_service(store: Store, since: float, until: float) -> bool:
+    """Return whether a service went down in a time range, other than by an orderly stop."""
+    lost = (row for row in list_outages(store) if row.form not in NO_SERVICES and row.cause != "stopped")
+    return any(since - SLACK_S <= row.latest <= until for row in lost)
 
 
 def _has_harm(store: Store, absence: Absence, since: float) -> bool:
     """Return whether a service went down, an operation failed or another node was lost until a node was back."""
-    times = [row.latest for row in list_outages(store) if row.form not in NO_SERVICES and row.cause != "stopped"]
-    times += (failure.ts for failure in find_failures(store) if failure.ts is not None)
+    times = [failure.ts for failure in find_failures(store) if failure.ts is not None]
     times += (one.left for one in read_absences(store) if not one.is_planned and one != absence)
-    return has_time_between(sorted(times), since - SLACK_S, absence.rejoined or inf)
+    until = absence.rejoined or inf
+    return has_lost_service(store, since, until) or has_time_between(sorted(times), since - SLACK_S, until)
 
 
 def _get_end(rows: Iterable[Outage]) -> float:

@@ -18,6 +18,8 @@ OwnerState = Literal["not started", "not running", "stopped", "elsewhere"]
 OrderGap = Literal["one-way", "optional", "missing"]
 DeviceValue = Literal["plug", "login", "address"]
 
+MISSTEP = "misstep"  # the entry of the catalogue for a deviation from a procedure
+
 
 class Concluded(Claim):
     """A cause that the catalogue words: the name of its entry, and the values of its placeholders."""
@@ -537,3 +539,8 @@ Conclusion = (
 def goes_deeper(claim: Claim) -> bool:
     """Return whether a claim is a conclusion that says more than the finding or quotation that it rests on."""
     return isinstance(claim, Conclusion) and not isinstance(claim, Circumstance)
+
+
+def is_misstep(claim: Claim) -> bool:
+    """Return whether a claim blames a deviation from a procedure."""
+    return isinstance(claim, Concluded) and claim.kind == MISSTEP

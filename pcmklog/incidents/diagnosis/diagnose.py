@@ -13,7 +13,7 @@ from math import inf
 from pcmklog.incidents.assessment import Chains, drop_guesses, order_claims
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Basis, Claim, Role, cite
-from pcmklog.incidents.claims.concluded import EffectStands, ParameterChanged, RecoveryWaited
+from pcmklog.incidents.claims.concluded import EffectStands, ParameterChanged, RecoveryWaited, is_misstep
 from pcmklog.incidents.claims.observed import FencingDelayed, Found, HostRecorded, NothingStandsOut, ProgramLogged
 from pcmklog.incidents.diagnosis.aggravations import find_aggravations
 from pcmklog.incidents.diagnosis.catalogue import FENCE_DEVICE, Remedy, get_step, make_remedy
@@ -39,6 +39,7 @@ from pcmklog.incidents.diagnosis.result import Diagnosis
 from pcmklog.incidents.diagnosis.ruled_out import find_missing_time, get_log_span, has_system_log, lacks_logs, rule_out
 from pcmklog.incidents.diagnosis.rulings import link_suspect, select_links
 from pcmklog.incidents.diagnosis.suspects.leads import OpenCase, has_own_error, list_lead_suspects
+from pcmklog.incidents.diagnosis.suspects.missteps import blame_misstep
 from pcmklog.incidents.downtime import is_lasting
 from pcmklog.incidents.failures.line_ties import LOST_WITHIN_S
 from pcmklog.incidents.failures.reasons import classify_reason
@@ -257,7 +258,9 @@ def _ask_why_down(case: Case) -> list[Answer]:
     path = [*reversed([*causes.list_ancestors(headline, case.by_id)]), headline]
     is_about_operation = causes.is_setting(root) and root in path and is_operation(root)
     failure = next((one for one in path if not causes.is_setting(one)), root) if is_about_operation else root
-    answers = [*follow_chain(case, WhyFound(failure))]
+    case.recorder.question = asked = WhyFound(failure)
+    misstep = try_step(case, blame_misstep, case)  # it says why the failure came, so nothing else is suspected
+    answers = [Answer(asked, (misstep,))] if misstep else [*follow_chain(case, asked)]
     if root not in path and not _has_role(answers, "cause", "candidate", "clue"):
         answers += follow_chain(case, WhyFound(headline))
     stopped = [row for row in case.incident.outages if row.cause == "stopped"]
@@ -359,7 +362,7 @@ def _drop_candidates(chain: Iterable[Answer]) -> list[Answer]:
 
 
 def _has_tested_cause(answers: Iterable[Answer]) -> bool:
-    return any(claim.grounds and claim.role == "cause" for claim in _list_claims(answers))
+    return any((claim.grounds or is_misstep(claim)) and claim.role == "cause" for claim in _list_claims(answers))
 
 
 def _is_other_service(case: Case, finding: Finding) -> bool:
@@ -436,6 +439,8 @@ def _choose_remedies(chains: Iterable[Sequence[Answer]]) -> tuple[Remedy, ...]:
         for remedy in (remedy for answer in chain for link in answer.links for remedy in link.remedies):
             if remedy.about not in (settled if remedy.is_proven else chosen):
                 chosen[remedy.about] = remedy
+    if needless := {name for remedy in chosen.values() for name in remedy.instead_of}:
+        chosen = {about: remedy for about, remedy in chosen.items() if needless.isdisjoint(remedy.commands)}
     if (device := chosen.get(FENCE_DEVICE)) and (path := device.values.get("path")):  # one step for the agent's file
         chosen = {about: one for about, one in chosen.items() if one is device or one.values.get("path") != path}
     elif device and _is_repair_told(device, chosen.get(device.values.get("resource", ""))):

@@ -36,7 +36,7 @@ from pcmklog.report.data.impact import describe_impact
 from pcmklog.report.data.incidents import build_incident_row
 from pcmklog.report.data.missing_files import list_missing_inputs, select_open_questions
 from pcmklog.report.data.missing_host_data import list_missing_host_data
-from pcmklog.report.data.planned import describe_others, describe_planned, find_stops
+from pcmklog.report.data.planned import describe_others, describe_planned, describe_work, find_stops
 from pcmklog.report.data.processes import list_processes
 from pcmklog.report.data.sections import build_activity_keys
 from pcmklog.report.data.sequences import build_sequence_rows
@@ -44,7 +44,7 @@ from pcmklog.report.data.services import list_services, list_unobserved
 from pcmklog.report.data.settings_matrix import list_settings
 from pcmklog.report.data.snapshots import list_hana_secondaries, list_snapshots
 from pcmklog.report.data.types import Report
-from pcmklog.report.postmortem.build import BuildStory, build_postmortem
+from pcmklog.report.postmortem.build import BuildStory, add_planned_work, build_postmortem
 from pcmklog.report.postmortem.lines import list_known_problems, write_line_entries
 from pcmklog.report.postmortem.scope import list_log_limits
 from pcmklog.report.postmortem.span import build_span
@@ -167,6 +167,7 @@ def build_report_data(  # noqa: PLR0913 - all that was found
         _add_omissions(store, readable, postmortem["not_covered"])
         postmortem["incomplete"] = summarize_omissions(store)
         postmortem["other_stops"] = [entry for own in stops for entry in describe_others(own)]
+        add_planned_work(readable, postmortem, [entry for own in stops for entry in describe_work(own)])
         postmortem["span"] = build_span(stops, incidents, window)
         return result | {"postmortem": postmortem}
 

@@ -12,12 +12,14 @@ from pcmklog.incidents.findings.evidence import build_evidence_row
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.outage_sentences import describe_outage
 from pcmklog.incidents.window import Window
-from pcmklog.report.postmortem.types import Entry, make_entry
+from pcmklog.report.data.planned_work import ToldWork, select_work, write_work_entry
+from pcmklog.report.postmortem.types import Entry, WorkEntry, make_entry
 from pcmklog.state.config.changes import Change
 from pcmklog.state.nodes.absences import find_absence, read_absences
 from pcmklog.state.nodes.restarts import Restart
 from pcmklog.state.nodes.shutdowns import find_shutdown
 from pcmklog.state.planned import MAX_EXAMINED, Interruption, Order, find_planned, list_interrupted
+from pcmklog.state.procedures.model import WorkStep
 from pcmklog.state.resources.blocked import list_holds
 from pcmklog.state.resources.tables import Outage, group_by_service
 from pcmklog.state.unexplained import Stop, find_other_stops
@@ -37,6 +39,7 @@ class Stops(NamedTuple):
     planned: Sequence[Stop]
     others: Sequence[Stop]
     older: Sequence[Sequence[Outage]]
+    work: Sequence[ToldWork] = ()
 
 
 def find_stops(store: Store, reports: Sequence[IncidentReport] = (), window: Window | None = None) -> Stops:
@@ -57,22 +60,47 @@ def find_stops(store: Store, reports: Sequence[IncidentReport] = (), window: Win
         one for one in read_absences(store) if one.is_planned and one not in away and since <= one.left <= until
     ]
     others = find_other_stops(store, left[-MAX_EXAMINED:], [] if reports else absences[-MAX_EXAMINED:])
+    work = select_work(store, reports, window)
+    others = [stop._replace(order=stop.order or _find_order_in_work(stop, work)) for stop in others]
     return Stops(
         store,
         [Stop(one.order.ts, *one) for one in planned if window.is_about(row.resource for row in one.outages)],
         [one for one in others if window.is_about(row.resource for row in one.outages)],
         [rows for rows in left[:-MAX_EXAMINED] if window.is_about(row.resource for row in rows)],
+        work,
     )
+
+
+def _find_work(stop: Stop, work: Sequence[ToldWork]) -> ToldWork | None:
+    """Return the work whose entry tells all of a stop."""
+    for told in work:
+        holds = told.work.select("stop", "fence")
+        is_out = (any(hold.node == away.node and hold.covers(away.noticed) for hold in holds) for away in stop.absences)
+        if {*stop.outages} <= {*told.outages} and all(is_out):
+            return told
+    return None
+
+
+def _find_order_in_work(stop: Stop, work: Sequence[ToldWork]) -> Order | None:
+    """Return the command for a whole procedure that was running at a stop."""
+    told = _find_work(stop, work)
+    commands = (mark.command for mark in (told.work.marks if told else ()))
+    return next((command for command in commands if command and command.ts <= stop.ts <= (command.until or -inf)), None)
+
+
+def describe_work(stops: Stops) -> list[WorkEntry]:
+    """Return the key `planned_work`."""
+    return [write_work_entry(stops.store, told) for told in stops.work]
 
 
 def describe_planned(stops: Stops) -> list[Entry]:
     """Return the key `planned`."""
-    return _write_entries(stops.store, stops.planned)
+    return _write_entries(stops.store, stops.planned, stops.work)
 
 
 def describe_others(stops: Stops) -> list[Entry]:
     """Return the key `other_stops`."""
-    return [*_count_older(stops.older), *_write_entries(stops.store, stops.others)]
+    return [*_count_older(stops.older), *_write_entries(stops.store, stops.others, stops.work)]
 
 
 def _count_older(stops: Sequence[Sequence[Outage]]) -> Iterator[Entry]:
@@ -81,7 +109,7 @@ def _count_older(stops: Sequence[Sequence[Outage]]) -> Iterator[Entry]:
         yield make_entry(text, (), at=format_iso(stops[0][0].began), basis="logged")
 
 
-def _write_entries(store: Store, stops: Sequence[Stop]) -> list[Entry]:
+def _write_entries(store: Store, stops: Sequence[Stop], work: Sequence[ToldWork]) -> list[Entry]:
     proofs = iter(store.evidences([one.order.proof for one in stops if one.order], most=1))
     return [
         make_entry(
@@ -97,6 +125,7 @@ def _write_entries(store: Store, stops: Sequence[Stop]) -> list[Entry]:
             at=format_iso(one.order.ts if one.order else one.ts),
             basis="inferred" if one.order else "not in the logs",
         )
+        | {"is_of_work": _find_work(one, work) is not None}
         for one in stops
     ]
 
@@ -151,6 +180,8 @@ def _is_step_of(row: Row, move: Row) -> bool:
 def _describe_order(order: Order | None) -> str:
     if order is None:
         return "No logged command requested this."
+    if isinstance(order, WorkStep):
+        return "The command is not in the logs."
     if isinstance(order, Restart):
         what = f"{order.node} was rebooted" if order.is_reboot else f"Pacemaker on {order.node} was stopped"
         return f"At {clock(order.ts)}, {what} cleanly; the command is not in the logs."

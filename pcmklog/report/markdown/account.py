@@ -26,6 +26,7 @@ from pcmklog.report.postmortem.types import (
     Note,
     Postmortem,
     has_code,
+    list_stop_sections,
     name_basis,
     select_entries,
 )
@@ -33,6 +34,7 @@ from pcmklog.report.postmortem.types import (
 LONGEST = 30_000
 """Characters: a field of Jira takes 32,767, a comment on GitHub 65,536."""
 MAX_ROWS = 30
+MAX_DETAILED_WORK = 8
 IN_THE_PAGE = "*The HTML report has this incident in full.*"
 TIMELINE_IN_THE_PAGE = "*The HTML report has the timeline of this incident.*"
 OVERVIEW_HEADS = ("Incident", "When", "What", "Downtime", "Cause", "State")
@@ -41,7 +43,7 @@ OVERVIEW_HEADS = ("Incident", "When", "What", "Downtime", "Cause", "State")
 def write_blocks(report: Report, room: int) -> list[str]:
     """Return the post-mortem's Markdown blocks; beyond `room` characters later timelines go first, then incidents."""
     postmortem = report["postmortem"]
-    opening, closing = [*_write_opening(report, postmortem)], [*_write_closing(postmortem)]
+    opening, closing = [*_write_opening(report, postmortem)], [*_write_work(report), *_write_closing(postmortem)]
     room -= _measure(*opening, *closing)
     sections = []
     for incident in postmortem["incidents"]:
@@ -131,15 +133,23 @@ def _write_timeline(incident: Incident) -> list[str]:
     return ["### Timeline", *write_timeline_blocks(*table)] if incident["timeline"] else []
 
 
+def _write_work(report: Report) -> Iterator[str]:
+    """Yield the planned work; where there is no incident, with the steps of the latest."""
+    work = report["postmortem"].get("planned_work", [])
+    detailed = [] if report["postmortem"]["incidents"] else work[-MAX_DETAILED_WORK:]
+    yield "## Planned work" if work else ""
+    for entry in work:
+        yield escape_markdown(wording.date_work(report, entry))
+        yield write_list(step["text"] for step in entry["steps"][:MAX_ROWS]) if entry in detailed else ""
+
+
 def _write_closing(postmortem: Postmortem) -> Iterator[str]:
     if lines := postmortem.get("lines"):
         yield from (f"## {LINES_HEADING}", *_write_entries(lines))
     if problems := postmortem.get("known_problems"):
         yield from ("## Matching known problems", "\n".join(map(_write_problem, problems)))
-    if postmortem["planned"]:
-        yield from ("## Planned interruptions", *_write_entries(postmortem["planned"]))
-    if others := postmortem.get("other_stops"):
-        yield from ("## Other stops", *_write_entries(others))
+    for heading, entries in list_stop_sections(postmortem):
+        yield from (f"## {heading}", *_write_entries(entries))
     notes = [note for note in postmortem["notes"] if note["severity"] != "info"]
     has_incidents = bool(postmortem["incidents"])
     yield from _write_notes("## Also noted" if has_incidents else "## Findings", notes)

@@ -25,7 +25,17 @@ from pcmklog.report.postmortem.scope import (
     list_limitations,
 )
 from pcmklog.report.postmortem.timeline import add_leads, add_timeline
-from pcmklog.report.postmortem.types import LABELS, Entry, Incident, LineEntry, Note, Postmortem, Waterfall, make_entry
+from pcmklog.report.postmortem.types import (
+    LABELS,
+    Entry,
+    Incident,
+    LineEntry,
+    Note,
+    Postmortem,
+    Waterfall,
+    WorkEntry,
+    make_entry,
+)
 from pcmklog.rules.engine.causes import restates_cause
 from pcmklog.words import day, full_stop, listing
 
@@ -98,6 +108,17 @@ def build_postmortem(  # noqa: PLR0913 - all but two have a default
             for step in facts.get_rows(report, "collect_steps")
         ],
     }
+
+
+def add_planned_work(report: Report, postmortem: Postmortem, work: Sequence[WorkEntry]) -> None:
+    """Add the planned work.  Without an incident, the post-mortem is the record of that, and asks for what is left."""
+    postmortem["planned_work"] = [*work]
+    if postmortem["incidents"] or all(entry["is_routine"] and not entry["nodes"] for entry in work):
+        return
+    postmortem["title"] = f"Change record: {facts.format_cluster_name(report)}"
+    if left := [*dict.fromkeys(step for entry in work for step in entry["actions"])]:
+        postmortem["actions"] = [*left, *filter(None, [report["verdict"]["next"]])]
+        postmortem["result"] += "; planned work is unfinished"
 
 
 def _write_incidents(

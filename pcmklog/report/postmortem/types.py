@@ -28,6 +28,7 @@ LABELS: dict[Part, str] = {
 }
 """The parts of an incident in the order of reading, with their headings."""
 PeriodKind = Literal["gap", "change", "planned", "stop", "outage", "fault"]
+WorkOutcome = Literal["finished", "deviated", "unfinished", "incident"]
 NOTES = "notes"  # the basis of an author's statement
 LINES_HEADING = "What the warnings and errors mean"
 
@@ -51,6 +52,25 @@ class Entry(TypedDict):
     message: NotRequired[str]  # the words of its line that an author quotes
     local_time: NotRequired[str]  # of `at` on its node, where that is not the time that is shown
     unverified: NotRequired[bool]  # a citation of the notes that failed its check
+    is_of_work: NotRequired[bool]  # a stop that an entry of `planned_work` tells too
+
+
+class WorkEntry(TypedDict):
+    """A procedure that was carried out on the cluster."""
+
+    procedure: str  # its name in state/procedures/procedures.toml
+    text: str
+    began: str
+    ended: str
+    nodes: list[str]
+    outcome: WorkOutcome
+    is_routine: bool  # too ordinary for the first screen of an incident
+    is_cause: bool  # the cause of an incident tells it, with all its deviations
+    downtime_s: float  # of the outages that are over, and in no incident
+    incidents: list[str]  # that began during it
+    steps: list[Entry]
+    deviations: list[str]
+    actions: list[str]  # that complete it
 
 
 class LineEntry(Entry):
@@ -397,6 +417,7 @@ class Postmortem(TypedDict):
     further_incidents: list[Note]
     other_incidents: NotRequired[list[Incident]]  # those after `incidents`, without pictures and timelines
     span: NotRequired[Span | None]
+    planned_work: NotRequired[list[WorkEntry]]
     planned: list[Entry]  # interruptions that somebody asked for, and that are over
     other_stops: list[Entry]  # in no incident, and not planned: not back, without a request, or followed by a fault
     lines: list[LineEntry]
@@ -409,6 +430,13 @@ class Postmortem(TypedDict):
     needed: list[str]
     requests: list[CollectionRequest]
     statements: NotRequired[list[Statement]]  # only with notes
+
+
+def list_stop_sections(postmortem: Postmortem) -> list[tuple[str, list[Entry]]]:
+    """Return the headings and entries of the stops that no planned work tells."""
+    sections = ("Planned interruptions", postmortem["planned"]), ("Other stops", postmortem.get("other_stops", []))
+    left = ((heading, [entry for entry in own if not entry.get("is_of_work")]) for heading, own in sections)
+    return [(heading, entries) for heading, entries in left if entries]
 
 
 def select_entries(incident: Incident, part: Part) -> list[Entry]:

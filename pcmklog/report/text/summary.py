@@ -16,7 +16,9 @@ from pcmklog.report.postmortem.types import (
     Incident,
     Note,
     Postmortem,
+    WorkEntry,
     has_code,
+    list_stop_sections,
     make_entry,
     select_entries,
 )
@@ -47,7 +49,7 @@ ONE_FAULT, HEIGHT = 25, 39
 
 NARROWEST, WIDTH = 20, 80
 MAX_NODE_NAME = 24  # cells to which the names of nodes are padded
-MAX_TOLD = 4
+MAX_TOLD, MAX_WORK = 4, 8
 LEFT_OUT = "The report has more details."
 REQUEST_LEFT_OUT = "The report has the command that collects what is still needed."
 ALL_WELL = "If a service failed anyway, see `pcmklog evidence`. The report has more details."
@@ -69,8 +71,12 @@ def render(report: Report, colour: bool = False, width: int = WIDTH, *, details:
 def _is_planned_work(report: Report) -> bool:
     """Return whether the logs show planned interruptions, and nothing to act on or to doubt."""
     told: Postmortem = report["postmortem"]
-    has_more = told["incidents"] or told["summary"] or told.get("other_stops") or facts.get_section(report, "window")
-    return told["mood"] == "healthy" and bool(told["planned"]) and not (has_more or facts.is_excerpt(report))
+    work = told.get("planned_work", [])
+    is_open = any(entry["actions"] for entry in work)
+    is_open |= not all(entry.get("is_of_work") for entry in told.get("other_stops", ()))
+    is_planned = told["planned"] or any(entry["nodes"] or not entry["is_routine"] for entry in work)
+    has_more = told["incidents"] or told["summary"] or is_open or facts.get_section(report, "window")
+    return told["mood"] == "healthy" and bool(is_planned) and not (has_more or facts.is_excerpt(report))
 
 
 def _is_first_urgent(report: Report) -> bool:
@@ -145,6 +151,10 @@ class _Screen(ParagraphWriter):
             yield from self._write_background(self.postmortem["notes"])
             yield from self._write_not_covered(FOURTH)
             return
+        work = (entry for entry in self.postmortem.get("planned_work", ()) if not entry["is_routine"])
+        yield from self._write_work(
+            SECOND, [entry for entry in work if entry["outcome"] != "finished" and not entry["is_cause"]]
+        )
         is_open = any(one.get("grade") != "cause" for one in self.told)
         if is_open or any(row["kind"] == "logs" for row in facts.get_rows(self.report, "lacks")):
             yield from self._write_needed(SECOND if is_open else FOURTH)
@@ -306,9 +316,17 @@ class _Screen(ParagraphWriter):
                 quote = self.wrap(format_message(line["text"]), StyledText("  "), indent="  ", style="quiet")
                 yield LineBlock(FOURTH if at else rank + 1, quote, before)
 
+    def _write_work(self, rank: int, work: Sequence[WorkEntry]) -> Iterator[LineBlock]:
+        """Yield the entries in order of time; of many, those that did not go well and then the latest."""
+        shown = sorted(work[::-1], key=lambda entry: (entry["outcome"] == "finished", entry["is_routine"]))[:MAX_WORK]
+        texts = [wording.date_work(self.report, entry) for entry in work if entry in shown]
+        texts += [f"The report has {len(work) - MAX_WORK} more."] if work[MAX_WORK:] else []
+        lines = (self.wrap(text, StyledText("- "), indent="  ") for text in texts)
+        yield from chain_blocks(rank, lines, write_heading("Planned work"))
+
     def _write_planned(self, rank: int) -> Iterator[LineBlock]:
-        planned, others = self.postmortem["planned"], self.postmortem.get("other_stops", [])
-        for title, own in (("Planned interruptions", planned), ("Other stops", others)):
+        yield from self._write_work(rank, self.postmortem.get("planned_work", []))
+        for title, own in list_stop_sections(self.postmortem):
             entries = (self.wrap(entry["text"], StyledText("- "), indent="  ") for entry in own)
             yield from chain_blocks(rank, entries, write_heading(title))
 

@@ -34,9 +34,10 @@ from collections.abc import Iterator
 from dataclasses import replace
 from math import inf
 
-from pcmklog.model import Finding, Line
+from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.state.config import config_files
+from pcmklog.state.config.shared_settings import SharedSettings, get_shared_value, read_shared_settings
 from pcmklog.state.host.network.bound_addresses import find_own_entry
 from pcmklog.state.membership.isolation import find_isolation, find_last_membership
 from pcmklog.state.nodes.failed_starts import find_failed_start, find_last_words
@@ -45,26 +46,8 @@ from pcmklog.state.sequences.daemon_run import MESSAGING, read_runs
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, listing
 
-MATTERS = re.compile(
-    r"totem\.(?:version|cluster_name|config_version|transport|token\w*|consensus|join|hold|merge|send_join|fail_recv_const|crypto_\w+"
-    r"|secauth|rrp_mode|ip_version|netmtu|window_size|max_messages|link_mode|knet_\w+|vsftype|clear_node_high_bit|block_unlisted_ips"
-    r"|interface\[\d+\]\.(?:ringnumber|linknumber|mcastaddr|mcastport|broadcast|ttl|transport|knet_\w+))"
-    r"|quorum\.(?!device\.net\.host$).+|service\[\d+\]\.(?:name|ver)|compatibility"
-    r"|cluster\.(?:name|config_version|cman\.(?!nodename)\w+|totem\.\w+|multicast\.addr|quorumd\.\w+)"
-    r"|cluster\.clusternodes\.clusternode\[\d+\]\.(?:name|nodeid|votes)"
-)
 OWN_SETTING = re.compile(r"totem\.nodeid|cman\.nodename|totem\.interface\[\d+\]\.bindnetaddr")
 PARTS_NODES = re.compile(r"totem\.(?:transport|crypto_\w+|secauth|ip_version|interface .*)|node .*")
-# What Corosync takes where the key is missing: 3.x has no encryption, `secauth` is on in 1.x and 2.x.
-DEFAULTS = {
-    "crypto_cipher": "none",
-    "crypto_hash": "none",
-    "ver": "0",
-    "two_node": "0",
-    "ringnumber": "0",
-    "linknumber": "0",
-}
-WORDS = {"on": "yes", "off": "no", "true": "yes", "false": "no", "1": "1"}
 SYMPTOMS = """
 select id from event
 where kind in ('knet.decrypt_failed', 'knet.digest_invalid', 'totem.digest_invalid', 'totem.crypto_differs',
@@ -100,7 +83,6 @@ where kind = 'corosync.sync_mode' and node is not null
 group by node order by node
 """,
 )
-Facts = dict[str, tuple[str, tuple[Line, ...]]]
 NOT_RELOADED = ("crypto_", "secauth", "transport", "addr", "quorum.provider")
 
 
@@ -114,9 +96,9 @@ def config_differs(store: Store) -> Iterator[Finding]:
     """Report settings that differ between the nodes' copies of corosync.conf or cluster.conf."""
     for kind in ("corosync.conf", "cluster.conf"):
         files = [file for file in config_files.read_files(store, kind) if not _is_refused(store, file)]
-        own = {file.node: _facts(file) for file in files if file.node is not None}
+        own = {file.node: read_shared_settings(file) for file in files if file.node is not None}
         keys = sorted({key for facts in own.values() for key in facts})
-        different = [key for key in keys if len({_value(facts, key) for facts in own.values()}) > 1]
+        different = [key for key in keys if len({get_shared_value(facts, key) for facts in own.values()}) > 1]
         if len(own) > 1 and different:
             finding = _finding(store, kind, own, different)
             if kind == "corosync.conf":
@@ -173,7 +155,7 @@ def _heard(node: str, row: Row) -> str:
     return f"{node} received a configuration that differs from its own at {clock(row.ts)}: {row.text.rstrip('!. ')}."
 
 
-def _finding(store: Store, kind: str, own: dict[str, Facts], different: list[str]) -> Finding:
+def _finding(store: Store, kind: str, own: dict[str, SharedSettings], different: list[str]) -> Finding:
     odd = _odd_one(own, different)
     shown = "; ".join(_difference(own, key) for key in different[:4])
     more = f" and {len(different) - 4} more" if len(different) > 4 else ""
@@ -189,7 +171,7 @@ def _finding(store: Store, kind: str, own: dict[str, Facts], different: list[str
     )
 
 
-def _tie_to_exit(store: Store, finding: Finding, own: dict[str, Facts], different: list[str]) -> Finding:
+def _tie_to_exit(store: Store, finding: Finding, own: dict[str, SharedSettings], different: list[str]) -> Finding:
     """Return the finding for the node whose Corosync ended over one of the settings; a running node's file is right."""
     last_runs = {run.node: run for run in read_runs(store) if run.role == MESSAGING and run.node in own}
     running = sorted(node for node, run in last_runs.items() if run.how == "running")
@@ -198,14 +180,18 @@ def _tie_to_exit(store: Store, finding: Finding, own: dict[str, Facts], differen
             continue
         said = f" {' '.join(re.findall('[a-z0-9]+', words.text.lower()))} "
         named = [key for key in different if f" {re.split('[. ]', key)[-1].replace('_', ' ')} " in said]
-        sources = [peer for peer in running if any(_value(own[peer], key) != _value(own[node], key) for key in named)]
+        sources = [
+            peer
+            for peer in running
+            if any(get_shared_value(own[peer], key) != get_shared_value(own[node], key) for key in named)
+        ]
         if sources:
             variant = "" if run.stack == "proxmox" else "left-behind"
             return replace(finding, node=node, at=words.ts, variant=variant, extra={"working node": sources[0]})
     return finding
 
 
-def _tie_to_isolation(store: Store, finding: Finding, own: dict[str, Facts], different: list[str]) -> Finding:
+def _tie_to_isolation(store: Store, finding: Finding, own: dict[str, SharedSettings], different: list[str]) -> Finding:
     """Return the finding for a node that has been alone since a start; a peer that ran on has the right file."""
     runs = [run for run in read_runs(store) if run.role == MESSAGING and run.node in own and run.stack != "proxmox"]
     last_runs = {run.node: run for run in runs}
@@ -215,7 +201,9 @@ def _tie_to_isolation(store: Store, finding: Finding, own: dict[str, Facts], dif
         isolation = find_isolation(store, run.node, run.began) if run.began and run.began > joined[run.node] else None
         for peer in (peer for peer in working if isolation and peer in isolation.peers):
             pair = {node: own[node] for node in (run.node, peer)}
-            keys = [key for key in different if _value(own[run.node], key) != _value(own[peer], key)]
+            keys = [
+                key for key in different if get_shared_value(own[run.node], key) != get_shared_value(own[peer], key)
+            ]
             if not any(map(PARTS_NODES.fullmatch, keys)):
                 continue
             keys.sort(key=lambda key: (not PARTS_NODES.fullmatch(key), run.node not in key))
@@ -259,18 +247,18 @@ def _is_about_plugin(store: Store, different: list[str]) -> bool:
     return is_block and any(node.stack in PLUGIN for node in store.table("node"))
 
 
-def _odd_one(own: dict[str, Facts], different: list[str]) -> str | None:
+def _odd_one(own: dict[str, SharedSettings], different: list[str]) -> str | None:
     """The one node that differs where all the others agree."""
     alone: Counter[str] = Counter()
     for key in different:
-        values = Counter(_value(facts, key) for facts in own.values())
+        values = Counter(get_shared_value(facts, key) for facts in own.values())
         for node, facts in own.items():
-            alone[node] += values[_value(facts, key)] == 1 and len(values) == 2 and len(own) > 2
+            alone[node] += values[get_shared_value(facts, key)] == 1 and len(values) == 2 and len(own) > 2
     (node, count), *_ = alone.most_common(1)
     return node if count == len(different) else None
 
 
-def _difference(own: dict[str, Facts], key: str) -> str:
+def _difference(own: dict[str, SharedSettings], key: str) -> str:
     held: dict[str, list[str]] = {}
     for node, facts in own.items():
         held.setdefault(facts[key][0] if key in facts else "not set", []).append(node)
@@ -278,37 +266,3 @@ def _difference(own: dict[str, Facts], key: str) -> str:
         values = (f"{value} in the file of {listing(nodes)}" for value, nodes in held.items())
         return f"the address of {key.removesuffix(' addresses')} is {', '.join(values)}"
     return f"{key} {', '.join(f'{value} on {listing(nodes)}' for value, nodes in held.items())}"
-
-
-def _value(facts: Facts, key: str) -> str:
-    return facts[key][0] if key in facts else DEFAULTS.get(key.rpartition(".")[2], "")
-
-
-def _facts(file: config_files.ConfigFile) -> Facts:
-    """What has to be equal, by keys that do not depend on the order of blocks."""
-    facts: Facts = {}
-    for path, row in file.values.items():
-        if MATTERS.fullmatch(path) and not path.startswith("cluster.clusternodes"):
-            facts[_key(file, path)] = (_plain(row.value), (Line(file.source, row.line),))
-    for entry in config_files.list_nodes(file):
-        who = config_files.shorten_name(entry.name) if entry.name else entry.nodeid
-        facts[f"node {who} nodeid"] = (entry.nodeid, entry.lines[:1])
-        if entry.addresses:
-            facts[f"node {who} addresses"] = (", ".join(entry.addresses), entry.lines[-len(entry.addresses) :])
-    return facts
-
-
-def _key(file: config_files.ConfigFile, path: str) -> str:
-    """Service blocks go by their names, interfaces by their numbers."""
-    section, _, last = path.rpartition(".")
-    if section.startswith("service["):
-        return f"service {file.get(f'{section}.name')}.{last}"
-    if section.startswith("totem.interface["):
-        number = file.get(f"{section}.linknumber") or file.get(f"{section}.ringnumber", "0")
-        return f"totem.interface {number}.{last}"
-    return path
-
-
-def _plain(value: str) -> str:
-    text = value.strip().lower()
-    return WORDS.get(text, text)

@@ -1,6 +1,6 @@
 """Turn what the rules detect into findings.
 
-    detect -> suppress -> merge -> limit -> attach repeated errors -> demote bystanders and planned fencings
+    detect -> suppress -> merge -> limit -> attach repeated errors -> demote bystanders and planned work
 
 The detectors of the rules run in this order: their functions, what they find in status output, their line entries,
 in a paste `detect_last`, and the entries that only quote.  The engine knows no rule by its code and reads no title.
@@ -25,7 +25,7 @@ from pcmklog.rules.engine.identities import add_identities
 from pcmklog.rules.engine.limit import MAX_LISTED, MAX_OF_RULE, limit_findings
 from pcmklog.rules.engine.lines import MAX_PASTE_LINES, InputSize, applies_to, classify_input, detect_lines
 from pcmklog.rules.engine.merge import AcceptedFindings, attach_repeated_errors
-from pcmklog.rules.engine.planned_fencings import demote_planned_fencings
+from pcmklog.rules.engine.planned_work import demote_planned_work
 from pcmklog.rules.engine.status import status_facts
 from pcmklog.rules.engine.tables import LineEntry
 from pcmklog.rules.engine.titles import date_other_days
@@ -60,7 +60,7 @@ def _apply_rules(store: Store, checks: Sequence[Rule], step: Callable[[], None])
         run.detect_last()
     run.detect_in_lines(size, only_quotes=True)
     findings = [*demote_bystanders(store, [*attach_repeated_errors(store, run.limit(), run.line_entries)])]
-    findings = demote_planned_fencings(store, findings)
+    findings = demote_planned_work(store, findings)
     if size is not InputSize.EXCERPT:
         run.record_long_input(findings)
     save_dropped(store, run.dropped)

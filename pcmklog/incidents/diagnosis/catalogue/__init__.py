@@ -5,7 +5,7 @@ failures/reasons.toml), an error with the pattern `error`, or a finding with one
 `test` are steps of advice (see rules/advice/render.py), and `prevent` is a sentence without commands.  Who names the
 entry gives the values of its placeholders.  With `restores = false`, what is down can come back without the step.
 With `is_check`, the step only tells suspects apart.  With `in_headline`, the cause is named there even if no outage is.
-With `is_link`, a deeper cause takes its place in the headline.
+With `is_link`, a deeper cause takes its place in the headline.  An entry has all keys of the one that it `extends`.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ from typing import Any
 from pcmklog import packaged
 from pcmklog.incidents.failures.reasons import classify_reason
 from pcmklog.model import Finding
-from pcmklog.rules.advice.render import PLACEHOLDER
+from pcmklog.rules.advice.render import PLACEHOLDER, REFERENCE, parse_reference
 from pcmklog.rules.engine.user_causes import USER_CAUSES
 
 LIKE = ("reasons", "error", "unless_reasons", "breaks", "below")
@@ -49,7 +49,13 @@ class Remedy:
     entries: tuple[str, ...] = ()  # of the catalogue, from which its step is made
     lapse: Finding | None = None  # the state that it ends, where that is no failure
     look: str = ""  # the command that shows whether a boot has made it needless
+    instead_of: tuple[str, ...] = ()  # commands of other remedies that it makes needless
     signs: tuple[str, ...] = ()  # of the damage, beside those of the failure; see rules/advice/damages.toml
+
+    @property
+    def commands(self) -> set[str]:
+        """The entries of the table of commands that its step refers to."""
+        return {parse_reference(line).name for line in REFERENCE.findall(self.step)}
 
 
 def make_remedy(entry: str, about: str | Finding, values: Mapping[str, str] | None = None) -> Remedy:
@@ -61,6 +67,7 @@ def make_remedy(entry: str, about: str | Finding, values: Mapping[str, str] | No
         values={name: text.replace("`", "'") for name, text in (values or {}).items()},  # backticks mark our commands
         prevention=table.get("prevent", ""),
         entries=(entry,),
+        instead_of=tuple(table.get("instead_of", ())),
         failure=failure,
         restores=table.get("restores", True),
         is_proven=not table.get("is_check", False),
@@ -115,5 +122,6 @@ def load_catalogue() -> dict[str, Any]:
     names = sorted(file.name for file in files(__name__).iterdir() if file.name.endswith(".toml"))
     entries = {key: entry for name in names for key, entry in packaged.table(__name__, name).items()}
     for name, entry in entries.items():
-        entries[name] = {key: value for key, value in entries.get(entry.get("like"), {}).items() if key in LIKE} | entry
+        alike = {key: value for key, value in entries.get(entry.get("like"), {}).items() if key in LIKE}
+        entries[name] = entries.get(entry.get("extends"), {}) | alike | entry
     return entries

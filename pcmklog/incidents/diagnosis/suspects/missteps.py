@@ -1,0 +1,51 @@
+"""Blame the deviation from a procedure, where the first fault of an incident is what that deviation leads to."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from pcmklog.incidents.claims import AnyClaim
+from pcmklog.incidents.claims.base import cite
+from pcmklog.incidents.claims.concluded import MISSTEP, Concluded
+from pcmklog.incidents.claims.observed import HostRecorded
+from pcmklog.incidents.diagnosis.catalogue import get_entry, make_remedy
+from pcmklog.incidents.diagnosis.citations import cite_activity
+from pcmklog.incidents.diagnosis.questions import Case, Link
+from pcmklog.incidents.work_sentences import describe_misstep, describe_step, name_work
+from pcmklog.model import Finding
+from pcmklog.state.procedures.model import SLACK_S, Misstep, WorkStep
+from pcmklog.state.procedures.work import list_work
+
+WITHIN_S = 180.0  # from a deviation to its harm: the token timeout, or the next monitor
+
+
+def blame_misstep(case: Case) -> Link | None:
+    """Return the deviation of the latest work that explains the incident, with the step that set it off."""
+    fault = case.by_id[case.incident.root]
+    for work in reversed(list_work(case.store)):
+        if misstep := next(
+            (misstep for misstep in work.missteps if leads_to(misstep, fault, case.incident.began)), None
+        ):
+            fact = describe_misstep(misstep)
+            values = {"work": name_work(work), "fact": fact, "so": describe_misstep(misstep, "so")}
+            values["brief"] = describe_misstep(misstep, "brief") or fact
+            cause = Concluded(role="cause", kind=MISSTEP, values=(*values.items(),), **cite("inferred", misstep.proof))
+            about = misstep.values.get("resource") or misstep.values.get("node", "")
+            remedy = make_remedy(misstep.kind, about, misstep.values)
+            return Link((cause, *_cite_trigger(misstep.trigger)), remedies=(remedy,))
+    return None
+
+
+def leads_to(misstep: Misstep, fault: Finding, began: float | None) -> bool:
+    """Return whether a fault fits a deviation by its kind, its time and whom it hit; its incident `began` then."""
+    entry, at = get_entry(misstep.kind), fault.at or began
+    is_in_time = misstep.is_open if at is None else -SLACK_S <= at - misstep.at <= entry.get("within_s", WITHIN_S)
+    is_own = not misstep.about or not {fault.node, *fault.nodes, *fault.resources}.isdisjoint(misstep.about)
+    return is_in_time and is_own and fault.code.startswith((*entry.get("leads_to", ()),))
+
+
+def _cite_trigger(step: WorkStep | None) -> Iterator[AnyClaim]:
+    if step and step.command:
+        yield cite_activity(step.command, "trigger", "inferred")
+    elif step:
+        yield HostRecorded(role="trigger", text=describe_step(step), **cite("inferred", step.proof, step.ts))

@@ -1,0 +1,38 @@
+"""Word planned work: its name, its steps and its deviations."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+from pcmklog.incidents.diagnosis.catalogue import fill_entry
+from pcmklog.rules.advice.render import PLACEHOLDER
+from pcmklog.state.procedures.model import Misstep, Work, WorkStep, load_step_kinds
+from pcmklog.words import list_first, natural
+
+MAX_NAMES = 4
+
+
+def name_work(work: Work) -> str:
+    """Return what was done as a noun phrase: `rolling upgrade of a and b from Pacemaker 2.1.5 to 3.0.0`."""
+    marks = work.marks
+    fields = {"nodes": "node", "subjects": "subject", "old": "old", "new": "new"}
+    names = {key: [*filter(None, dict.fromkeys(getattr(mark, name) for mark in marks))] for key, name in fields.items()}
+    names["nodes"].sort(key=natural)
+    text = _fill(work.procedure.text, {key: list_first(own, MAX_NAMES) for key, own in names.items()})
+    is_setting = "setting" in load_step_kinds()[marks[0].kind] and marks[0].old and marks[-1].new
+    return f"{text} from {marks[0].old} to {marks[-1].new}" if is_setting else text
+
+
+def describe_step(step: WorkStep, key: str = "text") -> str:
+    """Return a step as a clause, or with the key `ended` how it was taken back; empty if that has no words."""
+    values = {"node": step.node, "subject": step.subject, "old": step.old, "new": step.new}
+    return _fill(load_step_kinds()[step.kind].get(key, ""), values)
+
+
+def describe_misstep(misstep: Misstep, key: str = "fact") -> str:
+    """Return a deviation as a clause, or another text of its entry."""
+    return fill_entry(misstep.kind, key, misstep.values)
+
+
+def _fill(template: str, values: Mapping[str, str]) -> str:
+    return PLACEHOLDER.sub(lambda found: values[found[1]], template).strip()

@@ -1,0 +1,163 @@
+"""The key `planned_work` of the post-mortem: what was done to the cluster, what it cost, and what is left."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from math import inf
+from typing import NamedTuple
+
+from pcmklog.database.rows import group_rows
+from pcmklog.incidents.claims.concluded import is_misstep
+from pcmklog.incidents.diagnosis.catalogue import get_entry
+from pcmklog.incidents.downtime import measure_downtime, merge_outages
+from pcmklog.incidents.findings.evidence import build_evidence_row
+from pcmklog.incidents.grouping import Incident
+from pcmklog.incidents.incident_report import IncidentReport
+from pcmklog.incidents.steps.action import render_step
+from pcmklog.incidents.window import Window
+from pcmklog.incidents.work_sentences import describe_misstep, describe_step, name_work
+from pcmklog.model import Finding, Line
+from pcmklog.report.postmortem.types import Entry, WorkEntry, WorkOutcome, make_entry
+from pcmklog.rules.advice.final_state import read_final_state
+from pcmklog.rules.advice.gate import Action, plan_actions
+from pcmklog.state.planned import list_interrupted
+from pcmklog.state.procedures.model import SETTLING_S, SLACK_S, Work
+from pcmklog.state.procedures.work import list_work
+from pcmklog.state.resources.tables import Outage
+from pcmklog.store import Row, Store
+from pcmklog.words import clock, duration, format_iso, list_first, listing, natural, times, told_on
+
+MAX_SERVICES = 3  # that are named in an entry
+
+
+class ToldWork(NamedTuple):
+    """A piece of work with the outages that no incident has, and the incidents that began during it."""
+
+    work: Work
+    outages: tuple[Outage, ...]
+    incidents: tuple[Incident, ...]
+    is_cause: bool
+
+    @property
+    def outcome(self) -> WorkOutcome:
+        if self.incidents:
+            return "incident"
+        if any(misstep.is_open for misstep in self.work.missteps):
+            return "unfinished"
+        return "deviated" if self.work.missteps else "finished"
+
+
+def select_work(store: Store, reports: Sequence[IncidentReport], window: Window) -> list[ToldWork]:
+    """Return the work of a time range.  What began in the course of an incident is its repair, and was not planned."""
+    incidents = [*(report.incident for report in reports), *window.others]
+    planned = [work for work in list_work(store) if not any(_is_repair(work, incident) for incident in incidents)]
+    told = {row for incident in incidents for row in incident.outages}
+    costs: dict[int, list[Outage]] = {}
+    for row in (row for row in list_interrupted(store) if row not in told) if planned else ():
+        steps = ((at, number) for number, work in enumerate(planned) if (at := work.date_step_for(row)) is not None)
+        costs.setdefault(max(steps, default=(0.0, -1))[1], []).append(row)
+    causes = ((claim, report.incident) for report in reports for claim in report.cause if is_misstep(claim))
+    blamed = {claim.evidence[0]: incident for claim, incident in causes}
+    found = []
+    for number, work in enumerate(planned):
+        if work.began <= window.until and window.since <= work.ended:
+            caused = [blamed.get(misstep.proof) for misstep in work.missteps]
+            hit = tuple(incident for incident in incidents if incident in caused or _is_hit(work, incident))
+            found.append(ToldWork(work, (*costs.get(number, ()),), hit, is_cause=bool(caused) and all(caused)))
+    return [told for told in found if window.is_about(row.resource for row in told.outages)]
+
+
+def _is_repair(work: Work, incident: Incident) -> bool:
+    if incident.began is None or work.began <= incident.began + SLACK_S:
+        return False
+    is_down = incident.is_open and work.procedure.is_routine
+    return is_down or work.began <= max(incident.ended or -inf, incident.recovered or -inf)
+
+
+def _is_hit(work: Work, incident: Incident) -> bool:
+    return incident.began is not None and work.began - SLACK_S <= incident.began <= work.ended + SETTLING_S
+
+
+def write_work_entry(store: Store, told: ToldWork) -> WorkEntry:
+    """Return the entry of a piece of work."""
+    work = told.work
+    ended = max([work.ended, *filter(None, (row.ended for row in told.outages))])
+    with told_on(work.began):
+        span = " to ".join(dict.fromkeys((clock(work.began), clock(ended))))
+        opening = f"{span}, {name_work(work)}"
+        text = " ".join(("; ".join((opening, *_describe_cost(told))) + ".", *_describe_outcome(told)))
+        steps = _write_steps(store, work)
+    return {
+        "procedure": work.procedure.name,
+        "text": text,
+        "began": format_iso(work.began) or "",
+        "ended": format_iso(ended) or "",
+        "nodes": sorted({step.node for step in work.steps} - {""}, key=natural),
+        "outcome": told.outcome,
+        "is_routine": work.procedure.is_routine and not work.missteps,
+        "is_cause": told.is_cause,
+        "downtime_s": length.seconds if (length := measure_downtime(told.outages)) else 0.0,
+        "incidents": [incident.id for incident in told.incidents],
+        "steps": steps,
+        "deviations": [*map(describe_misstep, work.missteps)],
+        "actions": _advise_completion(store, work),
+    }
+
+
+def _describe_cost(told: ToldWork) -> Iterator[str]:
+    """Yield what was down, and for how long the cluster did not watch."""
+    services = [*group_rows(merge_outages(told.outages), "resource").values()]
+    yield from map(_describe_downtime, services[:MAX_SERVICES])
+    if more := len(services[MAX_SERVICES:]):
+        yield f"{more} more {'service was' if more == 1 else 'services were'} interrupted"
+    if holds := told.work.select("maintenance") or told.work.select("unmanaged"):
+        what = list_first([*dict.fromkeys(hold.subject or "the services" for hold in holds)], MAX_SERVICES)
+        until = max(hold.until or inf for hold in holds)
+        when = f"since {clock(holds[0].ts)}" if until == inf else f"for {duration(until - holds[0].ts)}"
+        yield f"the cluster {'has not watched' if until == inf else 'did not watch'} {what} {when}"
+    elif not (services or told.incidents):
+        yield "no outage is logged"
+
+
+def _describe_downtime(rows: Sequence[Row]) -> str:
+    name, state = rows[0].resource, "without a promoted instance" if rows[0].role == "promoted" else "down"
+    if rows[0].ended is None:
+        return f"{name} {'was stopped at' if rows[0].is_removed else f'has been {state} since'} {clock(rows[0].began)}"
+    length = measure_downtime(rows)
+    total = duration(length.seconds) if length and length.seconds else "under a second"
+    return f"{name} was {state} {times(len(rows))}, {total} in all" if rows[1:] else f"{name} was {state} for {total}"
+
+
+def _describe_outcome(told: ToldWork) -> Iterator[str]:
+    for label, is_open in (("Out of order", False), ("Unfinished", True)):
+        if own := [describe_misstep(misstep) for misstep in told.work.missteps if misstep.is_open == is_open]:
+            yield f"{label}: {'; '.join(own)}."
+    if told.incidents:
+        yield f"See {listing(incident.id for incident in told.incidents)}."
+
+
+def _write_steps(store: Store, work: Work) -> list[Entry]:
+    """Return the record of the work: each step and its end, with the command where a log has it."""
+    rows: dict[tuple[str, int], tuple[float, int | Line]] = {}
+    for step in work.steps:
+        if step.command:
+            rows.setdefault((step.command.text, int(step.command.ts)), (step.began, step.command.proof))
+        rows.setdefault((describe_step(step), int(step.ts)), (step.ts, step.proof))
+        if step.end_proof is not None:
+            rows.setdefault((describe_step(step, "ended"), int(step.last_seen)), (step.last_seen, step.end_proof))
+    ordered = sorted(rows.items(), key=lambda row: row[1][0])
+    proofs = store.evidences([proof for _, (_, proof) in ordered], most=1)
+    return [
+        make_entry(f"{clock(at)}: {text}", map(build_evidence_row, lines), at=format_iso(at), basis="logged")
+        for ((text, _), (at, _)), lines in zip(ordered, proofs, strict=True)
+    ]
+
+
+def _advise_completion(store: Store, work: Work) -> list[str]:
+    actions = []
+    for misstep in (misstep for misstep in work.missteps if misstep.is_open):
+        node = next(iter(misstep.about), None) or work.marks[0].node or None
+        place = Finding(node, "", at=work.ended, evidence=(misstep.proof,))
+        if step := render_step(store, place, get_entry(misstep.kind)["step"], misstep.values):
+            actions.append(Action(step, (node,)))
+    return [action.step.text for action in plan_actions(actions, read_final_state(store)).actions] if actions else []

@@ -1,0 +1,54 @@
+"""Lower to information what a procedure brings with it: the codes under `normal` in state/procedures/procedures.toml.
+
+Beside any other fault in the time of the work they stay faults, because they may have led to it.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+from math import inf
+
+from pcmklog.model import Finding
+from pcmklog.rules.engine.causes import STAMP_SLACK, is_fault, is_remark
+from pcmklog.state.planned import has_lost_service
+from pcmklog.state.procedures.model import SETTLING_S, Work
+from pcmklog.state.procedures.work import list_work
+from pcmklog.store import Store
+
+PLANNED = "That was planned: it is part of the work at that time."
+
+
+def demote_planned_work(store: Store, findings: Sequence[Finding]) -> list[Finding]:
+    """Return the findings; those that are normal for the work of their time are lowered."""
+    faults, planned = [*filter(is_fault, findings)], dict[int, Finding]()
+    for work in list_work(store) if faults else ():
+        near = [fault for fault in faults if _is_during(fault, work)]
+        normal = {id(fault): _lower(store, fault, work) for fault in near if _is_normal(fault, work)}
+        if all(id(fault) in normal or is_remark(fault) for fault in near):
+            planned |= normal
+    return [planned.get(id(finding), finding) for finding in findings]
+
+
+def _lower(store: Store, fault: Finding, work: Work) -> Finding:
+    """A fencing that took a service down stays a warning: a test and a slip look the same."""
+    if any(has_lost_service(store, step.ts, step.last_seen) for step in work.select("fence")):
+        return replace(fault, severity="warning")
+    return replace(fault, severity="info", title=f"{fault.title} {PLANNED}")
+
+
+def _is_normal(fault: Finding, work: Work) -> bool:
+    """Return whether the procedure brings a fault with it, on a node that it is for, and has ended it."""
+    nodes = {mark.node for mark in work.marks}
+    is_own = "" in nodes or fault.node is None or not nodes.isdisjoint((fault.node, *fault.nodes))
+    is_over = (fault.until or -inf) <= work.ended + SETTLING_S and all(mark.until != inf for mark in work.marks)
+    return fault.code in work.procedure.normal and is_own and is_over
+
+
+def _is_during(finding: Finding, work: Work) -> bool:
+    """Return whether a finding began then; the end of a quiet node is dated by its last line, however old."""
+    if finding.at is None:
+        return False
+    is_fenced = any(step.node == finding.node for step in work.select("fence"))
+    times = (finding.at, finding.until or finding.at) if is_fenced else (finding.at,)
+    return any(work.began - STAMP_SLACK <= at <= work.ended + SETTLING_S for at in times)

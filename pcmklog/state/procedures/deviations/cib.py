@@ -1,0 +1,99 @@
+"""Deviations that the CIB shows: what the work has lost, or has not adapted to a new member or name."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+
+from pcmklog.state.config.config_files import list_nodes
+from pcmklog.state.procedures.deviations.inspection import Inspection
+from pcmklog.state.procedures.deviations.order import make_end_of_maintenance
+from pcmklog.state.procedures.model import Misstep
+from pcmklog.state.procedures.witnesses.cib import load_cib_before
+from pcmklog.state.procedures.witnesses.corosync import map_last_files
+from pcmklog.words import list_first, listing
+
+MAX_NAMES = 4
+HOST = re.compile(r"[^\s,;]+")
+
+
+def find_lost_resources(inspection: Inspection) -> Iterator[Misstep]:
+    """Yield the resources that the CIB had before a restore or a new setup, and lacks since."""
+    work, after = inspection.work, inspection.last_cib
+    before = load_cib_before(inspection.store, work.steps[0].ts)
+    if before is None or after is None or not inspection.is_last_with("lost-resources"):
+        return
+    later = (step for step in inspection.list_steps("deleted", "renamed") if step not in work.steps)
+    meant = {step.old or step.subject for step in later}
+    gone = [
+        resource
+        for resource in before.resources.values()
+        if resource.id not in after.resources and meant.isdisjoint(outer.id for outer in before.ancestors(resource))
+    ]
+    names = tuple(resource.id for resource in gone)
+    if any(resource.kind == "primitive" for resource in gone):
+        mark, tops = work.marks[0], [resource.id for resource in gone if resource.parent not in names]
+        kind = "old-backup" if after.resources else "not-loaded-again"
+        yield Misstep(kind, work.began, mark.proof, {"resources": list_first(tops, MAX_NAMES)}, trigger=mark)
+
+
+def find_old_name(inspection: Inspection) -> Iterator[Misstep]:
+    """Yield the constraints and the node entry that still have the old name of a node."""
+    if (cib := inspection.last_cib) is None:
+        return
+    for rename in inspection.work.marks:
+        names = {"node": rename.node, "old": rename.old}
+        for location in (location for location in cib.locations if location.node == rename.old):
+            score = cib.elements[location.id].get("score", "0") if location.id in cib.elements else "0"
+            values = names | {"constraint": location.id, "resource": location.resource, "score": score}
+            is_needed = location.score >= 0 and not cib.properties.flag("symmetric-cluster", default=True)
+            kind = "permit-has-old-name" if is_needed else "constraint-has-old-name"
+            yield Misstep(kind, rename.ts, inspection.cite_cib(location.line), values, cib.units(location.resource))
+        if rename.old in cib.nodes and rename.node in cib.nodes:
+            proof = inspection.cite_cib(cib.nodes[rename.old].line)
+            yield Misstep("still-in-cib", inspection.work.began, proof, {"old": rename.old}, (rename.old, rename.node))
+
+
+def find_remains_of_node(inspection: Inspection) -> Iterator[Misstep]:
+    """Yield that a node was removed from only one of corosync.conf and the CIB."""
+    cib, files = inspection.last_cib, map_last_files(inspection.store)
+    remaining = [version.file for node, version in files.items() if node not in inspection.removed]
+    for node, mark in {mark.node: mark for mark in inspection.work.marks if mark.node in inspection.removed}.items():
+        entries = [entry for file in remaining for entry in list_nodes(file) if entry.name == node]
+        if entries and len(entries) == len(remaining):
+            yield Misstep("still-in-nodelist", mark.ts, entries[0].lines[0], {"old": node})
+        elif cib and node in cib.nodes and not entries:
+            yield Misstep("still-in-cib", mark.ts, inspection.cite_cib(cib.nodes[node].line), {"old": node}, (node,))
+
+
+def find_unlisted_node(inspection: Inspection) -> Iterator[Misstep]:
+    """Yield that all fence devices have a list of nodes, and none has the new name."""
+    cib = inspection.last_cib
+    if cib is None or not cib.is_fencing_enabled or cib.properties.flag("have-watchdog"):
+        return
+    devices = [resource for resource in cib.resources.values() if resource.is_fence_device]
+    lists = [HOST.findall(device.parameters.text("pcmk_host_list")) for device in devices]
+    if not (lists and all(lists)) or any(device.parameters.text("pcmk_host_map") for device in devices):
+        return
+    listed = {host.lower().partition(".")[0] for hosts in lists for host in hosts}
+    for node, mark in {mark.node: mark for mark in inspection.work.marks}.items():
+        if node.lower().partition(".")[0] not in listed and node not in inspection.removed:
+            hosts = " ".join((*(host for host in lists[0] if host != mark.old), node))
+            values = {"node": node, "fence device": listing(device.id for device in devices), "nodes": hosts}
+            proof = inspection.cite_cib(devices[0].parameters["pcmk_host_list"].line)
+            kind = "not-in-host-list" if len(devices) == 1 and len(lists[0]) > 1 else "without-fence-device"
+            yield Misstep(kind, mark.ts, proof, values, (node,))
+
+
+def find_running_rename(inspection: Inspection) -> Iterator[Misstep]:
+    """Yield that a resource still ran under its old name, so that the cluster stopped it as an orphan."""
+    store = inspection.store
+    for rename in inspection.work.marks:
+        stops = (event for event in store.events("resource.stop_planned") if event.fields.get("rsc") == rename.old)
+        stop = next((event for event in stops if (event.ts or 0.0) >= rename.ts - 1), None)
+        if stop is None or stop.ts is None or inspection.work.select("disabled"):
+            continue
+        ends = (make_end_of_maintenance(inspection, step) for step in inspection.work.select("maintenance"))
+        values = {"old": rename.old, "new": rename.new, "resource": rename.new}
+        trigger = next(filter(None, ends), rename)
+        yield Misstep("renamed-running", stop.ts, stop.id, values, (rename.old, rename.new), trigger, is_open=False)

@@ -1,0 +1,134 @@
+"""Deviations in a change of Corosync's configuration: it reached only some nodes, or was not loaded."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator
+from math import inf
+
+from pcmklog.model import Line
+from pcmklog.state.config.shared_settings import get_shared_value, read_shared_settings
+from pcmklog.state.nodes.away import find_last_run
+from pcmklog.state.nodes.intervals import group_intervals, select_intervals
+from pcmklog.state.procedures.deviations.inspection import Inspection
+from pcmklog.state.procedures.model import SLACK_S, Misstep, WorkStep
+from pcmklog.state.procedures.witnesses.corosync import LOADING_S, FileVersion, list_reloads, map_last_files
+from pcmklog.state.resources.tables import list_runs
+from pcmklog.state.sequences.daemon_run import MESSAGING
+from pcmklog.store import Store
+from pcmklog.words import clock, listing
+
+
+def _map_files(inspection: Inspection) -> dict[str, FileVersion]:
+    """Return the files of the members, if this work was the last to write one."""
+    work, files = inspection.work, map_last_files(inspection.store)
+    files = {node: version for node, version in sorted(files.items()) if node not in inspection.removed}
+    written = max((version.written or -inf for version in files.values()), default=-inf)
+    is_own = work.began - LOADING_S <= written <= work.ended + LOADING_S and inspection.is_last_with("same-files")
+    return files if is_own else {}
+
+
+def _find_reload(inspection: Inspection) -> WorkStep | None:
+    return next(reversed(inspection.work.select("reload")), None)
+
+
+def compare_files(inspection: Inspection) -> Iterator[Misstep]:
+    """Yield that only some nodes have the new corosync.conf."""
+    if not (files := _map_files(inspection)):
+        return
+    settings = {node: read_shared_settings(version.file) for node, version in files.items()}
+    newest = max(files, key=lambda node: files[node].written or -inf)
+    differences = [
+        (node, key)
+        for node, own in settings.items()
+        for key in sorted({*own, *settings[newest]} - {"totem.config_version"})
+        if get_shared_value(own, key) != get_shared_value(settings[newest], key)
+    ]
+    if not differences:
+        return
+    other, key = differences[0]
+    behind = sorted({node for node, _ in differences})
+    ahead = [node for node in files if node not in behind]
+    new, old = (get_shared_value(settings[node], key) or "not set" for node in (newest, other))
+    values = {"ahead": listing(ahead), "behind": listing(behind), "setting": key, "new": new, "old": old}
+    proof = (settings[newest].get(key) or settings[other][key])[1][0]
+    ending, places = _choose_repair(inspection.store, ahead, behind)
+    at = inspection.work.marks[0].ts
+    yield Misstep(f"file-on-some{ending}", at, proof, values | places, trigger=_find_reload(inspection))
+
+
+def _choose_repair(store: Store, ahead: Collection[str], behind: Collection[str]) -> tuple[str, dict[str, str]]:
+    """Return the ending of the entry, and from where to where to copy: in a split, from the side that works."""
+    last = {node: _get_last_value(store, node, "members") for node in (*ahead, *behind)}
+    is_split = any(view and not {*view.split(", ")} >= {*last} for view in last.values())
+    serving = {run.node for run in list_runs(store) if run.until is None}
+
+    def rate_side(nodes: Collection[str]) -> tuple[bool, bool, int]:
+        is_quorate = any(_get_last_value(store, node, "quorum") != "no" and _is_running(store, node) for node in nodes)
+        return is_quorate, not serving.isdisjoint(nodes), len(nodes)
+
+    source, targets = (behind, ahead) if is_split and rate_side(behind) > rate_side(ahead) else (ahead, behind)
+    return "-split" if is_split else "", {"working node": min(source), "node": listing(targets)}
+
+
+def _get_last_value(store: Store, node: str, aspect: str) -> str:
+    return next((row.value for row in reversed(select_intervals(group_intervals(store, aspect)[node], -inf, inf))), "")
+
+
+def _is_running(store: Store, node: str) -> bool:
+    run = find_last_run(store, node, MESSAGING, inf)
+    return run is None or run.how == "running"
+
+
+def compare_encryption(inspection: Inspection) -> Iterator[Misstep]:
+    """Yield that a reload gave only some nodes the new key, and that the others could not read them."""
+    store, work = inspection.store, inspection.work
+    for reload in (reload for reload in list_reloads(store) if work.began <= reload.ts <= work.ended):
+        changed = reload.select("totem.crypto_changed")
+        ahead = sorted({event.node or "" for event in changed})
+        behind = sorted({event.node or "" for event in reload.select("totem.link_configured")} - {*ahead})
+        if ahead and behind:
+            ending, places = _choose_repair(store, ahead, behind)
+            values = {"ahead": listing(ahead), "behind": listing(behind)} | places
+            trigger = _find_reload(inspection)
+            yield Misstep(f"key-on-some{ending}", reload.ts, changed[0].id, values, (), trigger, is_open=bool(ending))
+            return
+
+
+def find_unloaded_files(inspection: Inspection) -> Iterator[Misstep]:
+    """Yield that the nodes have the same new corosync.conf, but some got it after the reload, or there was none."""
+    store, files, reload = inspection.store, _map_files(inspection), _find_reload(inspection)
+    if not files or any(compare_files(inspection)):
+        return
+    written = {node: version.written for node, version in files.items() if version.written}
+    if not (stale := [node for node, at in written.items() if _runs_with_older_file(store, node, at)]):
+        return
+    first = min(written[node] for node in stale)
+    values = {"behind": listing(stale), "node": listing(stale), "time": clock(first)}
+    if reload:
+        yield Misstep("reloaded-early", reload.ts, reload.proof, values, trigger=reload)
+    else:
+        yield Misstep("not-reloaded", first, Line(files[stale[0]].file.source, 1), values)
+
+
+def _runs_with_older_file(store: Store, node: str, written: float) -> bool:
+    run = find_last_run(store, node, MESSAGING, inf)
+    loads = [event.ts or inf for reload in list_reloads(store) for event in reload.requests]
+    return _is_running(store, node) and max([(run and run.began) or -inf, *loads]) < written
+
+
+def find_running_retiree(inspection: Inspection) -> Iterator[Misstep]:
+    """Yield that a node was taken out of the nodelist while it ran."""
+    reload = _find_reload(inspection)
+    asked = (
+        event for own in list_reloads(inspection.store) if reload and own.ts == reload.ts for event in own.requests
+    )
+    for event in asked:
+        if reload and event.node in {
+            mark.node for mark in inspection.work.marks if abs(mark.ts - reload.ts) <= SLACK_S
+        }:
+            is_open = _is_running(inspection.store, event.node)
+            yield Misstep("removed-running", reload.ts, event.id, {"node": event.node}, (), reload, is_open)
+
+
+def find_idle_device(inspection: Inspection) -> Iterator[Misstep]:
+    return iter(())

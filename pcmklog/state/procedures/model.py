@@ -1,0 +1,136 @@
+"""The values that describe planned work, and the tables of steps and procedures."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from functools import cache
+from math import inf
+from typing import Any, NamedTuple
+
+from pcmklog import packaged
+from pcmklog.model import Line
+from pcmklog.state.host.actions.activity import Activity
+from pcmklog.state.resources.tables import Outage
+
+SLACK_S = 2.0  # timestamps of whole seconds, and what clocks differ by
+SETTLING_S = 30.0  # after a step, in which the cluster reacts to it
+
+
+class WorkStep(NamedTuple):
+    """Something that was done to the cluster; `steps.toml` has the kinds.
+
+    A step that has to be taken back, such as a standby, lasts `until` then: `inf` if the logs do not show its end.
+    It is about a `node`, or else the whole cluster; `subject` is a resource, link or setting, and `old` and `new` are
+    its values.  `setting` is the meta attribute that holds a resource.
+    """
+
+    ts: float
+    kind: str
+    proof: int | Line
+    node: str = ""
+    subject: str = ""
+    old: str = ""
+    new: str = ""
+    until: float | None = None
+    end_proof: int | Line | None = None
+    command: Activity | None = None
+    setting: str = ""
+
+    @property
+    def began(self) -> float:
+        """When it was asked for, or else when it took effect."""
+        return min(self.ts, self.command.ts) if self.command else self.ts
+
+    @property
+    def last_seen(self) -> float:
+        """The last time at which the logs show work on it."""
+        return self.ts if self.until is None or self.until == inf else self.until
+
+    def covers(self, at: float) -> bool:
+        """Return whether it was in force at a time."""
+        return self.until is not None and self.ts - SLACK_S <= at <= self.until + SLACK_S
+
+
+class Procedure(NamedTuple):
+    """An entry of `procedures.toml`, which describes the fields."""
+
+    name: str
+    text: str
+    marks: tuple[str, ...]
+    before: tuple[str, ...] = ()
+    within: tuple[str, ...] = ()
+    after: tuple[str, ...] = ()
+    needs: tuple[str, ...] = ()
+    lasting: tuple[str, ...] = ()
+    normal: tuple[str, ...] = ()
+    checks: tuple[str, ...] = ()
+    pause_s: float = 600.0
+    is_routine: bool = False
+
+
+class Misstep(NamedTuple):
+    """A deviation from a procedure: its `kind` in the catalogue of causes, and the `values` of the placeholders.
+
+    It can do harm from `at` on, to the nodes and resources that it is `about`, or else to any.  The `trigger` is the
+    step that put it into effect.  One that `is_open` still stands when the logs end.
+    """
+
+    kind: str
+    at: float
+    proof: int | Line
+    values: Mapping[str, str]
+    about: tuple[str, ...] = ()
+    trigger: WorkStep | None = None
+    is_open: bool = True
+
+
+class Work(NamedTuple):
+    """One run of a procedure, with its steps in order of time."""
+
+    procedure: Procedure
+    steps: tuple[WorkStep, ...]
+    missteps: tuple[Misstep, ...] = ()
+
+    @property
+    def began(self) -> float:
+        return min(step.began for step in self.steps)
+
+    @property
+    def ended(self) -> float:
+        """The time of its last step."""
+        return max(step.last_seen for step in self.steps)
+
+    @property
+    def marks(self) -> list[WorkStep]:
+        """The steps for whose sake it was done."""
+        return self.select(*self.procedure.marks)
+
+    def select(self, *kinds: str) -> list[WorkStep]:
+        """Return its steps of some kinds."""
+        return [step for step in self.steps if step.kind in kinds]
+
+    def date_step_for(self, outage: Outage) -> float | None:
+        """Return when the last step was taken that can have led to an orderly stop of a service."""
+        if outage.cause not in ("stopped", "removed"):
+            return None
+        steps = (step for step in self.steps if step.node in ("", outage.source, outage.target))
+        times = (at for step in steps for at in (step.ts, step.last_seen))
+        stops = (step.ts for step in self.select("stop") if step.node == outage.source and step.covers(outage.began))
+        return max((*stops, *(at for at in times if -SLACK_S <= outage.began - at <= SETTLING_S)), default=None)
+
+
+@cache
+def load_step_kinds() -> dict[str, dict[str, Any]]:
+    """Return the entries of `steps.toml`."""
+    return packaged.table(__package__, "steps.toml")
+
+
+@cache
+def load_procedures() -> tuple[Procedure, ...]:
+    """Return the procedures, the most specific first."""
+    tables = packaged.table(__package__, "procedures.toml")
+    return tuple(Procedure(name, **_freeze_lists(table)) for name, table in tables.items())
+
+
+def _freeze_lists(table: Mapping[str, Any]) -> dict[str, Any]:
+    return {key: tuple(value) if isinstance(value, list) else value for key, value in table.items()}

@@ -1,0 +1,72 @@
+"""Join the steps that were taken on a cluster to runs of the known procedures."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from operator import attrgetter
+
+from pcmklog.database.rows import group_rows
+from pcmklog.state.procedures.model import SLACK_S, Procedure, Work, WorkStep, load_procedures
+
+NEAR_S = 600.0  # from one step of a procedure to the next
+SAME_WINDOW_S = 3 * 86400.0  # a standby or the like that began earlier was not meant for this work
+
+ByKind = Mapping[str, Sequence[WorkStep]]
+
+
+def recognise_work(steps: Iterable[WorkStep]) -> list[Work]:
+    """Return the pieces of work in order of time.  A step that serves one procedure is not the mark of a later one."""
+    by_kind: ByKind = group_rows(sorted(steps, key=attrgetter("ts")), "kind")
+    found: list[Work] = []
+    taken: set[WorkStep] = set()
+    for procedure in load_procedures():
+        free = [step for kind in procedure.marks for step in by_kind.get(kind, ()) if step not in taken]
+        parts = [_gather_steps(procedure, mark, by_kind, taken) for mark in sorted(free, key=attrgetter("ts"))]
+        for work in _join_parts(part for part in parts if all(map(part.select, procedure.needs))):
+            found.append(work)
+            taken.update(work.steps)
+    return sorted(found, key=attrgetter("began"))
+
+
+def _gather_steps(procedure: Procedure, mark: WorkStep, by_kind: ByKind, taken: set[WorkStep]) -> Work:
+    """Return a mark with the steps that were in force around it, and those that came just before and after."""
+    own = [mark]
+    for kind in reversed(procedure.within):
+        own += [step for step in by_kind.get(kind, ()) if any(_encloses(step, inner) for inner in own)]
+    first, last = min(step.ts for step in own), max(step.last_seen for step in own)
+    for kinds, since, until in (
+        (procedure.before, first - NEAR_S, mark.ts + SLACK_S),
+        (procedure.after, mark.ts - SLACK_S, last + NEAR_S),
+    ):
+        for kind in kinds:
+            near = (step for step in by_kind.get(kind, ()) if since <= step.ts <= until and step not in taken)
+            fitting = [step for step in near if _is_about_same(step, mark)]
+            nearest = min(fitting, key=lambda step: abs(step.ts - mark.ts), default=mark)
+            own += (step for step in fitting if abs(step.ts - nearest.ts) <= SLACK_S or step.node)
+    return Work(procedure, tuple(own))
+
+
+def _encloses(outer: WorkStep, inner: WorkStep) -> bool:
+    """Return whether a step was in force for another: not that of one node or resource for anything else."""
+    if not outer.covers(inner.ts) or inner.ts - outer.ts > SAME_WINDOW_S:
+        return False
+    if outer.node:
+        return inner.kind == "all-stopped" or outer.node in (inner.node, inner.old)
+    return outer.subject in ("", inner.subject, inner.old) or inner.ts - outer.ts <= NEAR_S
+
+
+def _is_about_same(step: WorkStep, other: WorkStep) -> bool:
+    return not (step.node and other.node) or step.node in (other.node, other.old)
+
+
+def _join_parts(parts: Iterable[Work]) -> Iterator[Work]:
+    """Yield the parts of one procedure as one, up to a long pause: the nodes are done in turn."""
+    groups: list[list[Work]] = []
+    for part in parts:
+        if groups and part.began - groups[-1][-1].ended <= part.procedure.pause_s:
+            groups[-1].append(part)
+        else:
+            groups.append([part])
+    for group in groups:
+        steps = dict.fromkeys(step for part in group for step in part.steps)
+        yield Work(group[0].procedure, tuple(sorted(steps, key=attrgetter("ts"))))
