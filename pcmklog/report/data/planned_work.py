@@ -22,6 +22,7 @@ from pcmklog.rules.advice.final_state import read_final_state
 from pcmklog.rules.advice.gate import Action, plan_actions
 from pcmklog.state.planned import list_interrupted
 from pcmklog.state.procedures.model import SETTLING_S, SLACK_S, Work
+from pcmklog.state.procedures.recognition import NEAR_S
 from pcmklog.state.procedures.work import list_work
 from pcmklog.state.resources.tables import Outage
 from pcmklog.store import Row, Store
@@ -36,7 +37,7 @@ class ToldWork(NamedTuple):
     work: Work
     outages: tuple[Outage, ...]
     incidents: tuple[Incident, ...]
-    is_cause: bool
+    is_minor: bool
 
     @property
     def outcome(self) -> WorkOutcome:
@@ -63,7 +64,9 @@ def select_work(store: Store, reports: Sequence[IncidentReport], window: Window)
         if work.began <= window.until and window.since <= work.ended:
             caused = [blamed.get(misstep.proof) for misstep in work.missteps]
             hit = tuple(incident for incident in incidents if incident in caused or _is_hit(work, incident))
-            found.append(ToldWork(work, (*costs.get(number, ()),), hit, is_cause=bool(caused) and all(caused)))
+            is_near = any(_is_hit(work, incident, NEAR_S) or incident.began is None for incident in incidents)
+            is_minor = all(caused) if work.missteps else work.procedure.is_routine or not is_near
+            found.append(ToldWork(work, (*costs.get(number, ()),), hit, is_minor))
     return [told for told in found if window.is_about(row.resource for row in told.outages)]
 
 
@@ -74,8 +77,8 @@ def _is_repair(work: Work, incident: Incident) -> bool:
     return is_down or work.began <= max(incident.ended or -inf, incident.recovered or -inf)
 
 
-def _is_hit(work: Work, incident: Incident) -> bool:
-    return incident.began is not None and work.began - SLACK_S <= incident.began <= work.ended + SETTLING_S
+def _is_hit(work: Work, incident: Incident, after_s: float = SETTLING_S) -> bool:
+    return incident.began is not None and work.began - SLACK_S <= incident.began <= work.ended + after_s
 
 
 def write_work_entry(store: Store, told: ToldWork) -> WorkEntry:
@@ -94,8 +97,7 @@ def write_work_entry(store: Store, told: ToldWork) -> WorkEntry:
         "ended": format_iso(ended) or "",
         "nodes": sorted({step.node for step in work.steps} - {""}, key=natural),
         "outcome": told.outcome,
-        "is_routine": work.procedure.is_routine and not work.missteps,
-        "is_cause": told.is_cause,
+        "is_minor": told.is_minor,
         "downtime_s": length.seconds if (length := measure_downtime(told.outages)) else 0.0,
         "incidents": [incident.id for incident in told.incidents],
         "steps": steps,
@@ -129,6 +131,9 @@ def _describe_downtime(rows: Sequence[Row]) -> str:
 
 
 def _describe_outcome(told: ToldWork) -> Iterator[str]:
+    if told.work.procedure.name == "edit":
+        token = told.work.marks[-1].new
+        yield f"The bundle does not show which setting changed{f'; the token timeout is now {token} ms' if token else ''}."
     for label, is_open in (("Out of order", False), ("Unfinished", True)):
         if own := [describe_misstep(misstep) for misstep in told.work.missteps if misstep.is_open == is_open]:
             yield f"{label}: {'; '.join(own)}."

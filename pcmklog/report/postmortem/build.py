@@ -113,7 +113,7 @@ def build_postmortem(  # noqa: PLR0913 - all but two have a default
 def add_planned_work(report: Report, postmortem: Postmortem, work: Sequence[WorkEntry]) -> None:
     """Add the planned work.  Without an incident, the post-mortem is the record of that, and asks for what is left."""
     postmortem["planned_work"] = [*work]
-    if postmortem["incidents"] or all(entry["is_routine"] and not entry["nodes"] for entry in work):
+    if postmortem["incidents"] or not work:
         return
     postmortem["title"] = f"Change record: {facts.format_cluster_name(report)}"
     if left := [*dict.fromkeys(step for entry in work for step in entry["actions"])]:

@@ -64,8 +64,7 @@ class WorkEntry(TypedDict):
     ended: str
     nodes: list[str]
     outcome: WorkOutcome
-    is_routine: bool  # too ordinary for the first screen of an incident
-    is_cause: bool  # the cause of an incident tells it, with all its deviations
+    is_minor: bool  # beside incidents, the first screen omits it: it is ordinary, long ago, or told as their cause
     downtime_s: float  # of the outages that are over, and in no incident
     incidents: list[str]  # that began during it
     steps: list[Entry]

@@ -74,9 +74,8 @@ def _is_planned_work(report: Report) -> bool:
     work = told.get("planned_work", [])
     is_open = any(entry["actions"] for entry in work)
     is_open |= not all(entry.get("is_of_work") for entry in told.get("other_stops", ()))
-    is_planned = told["planned"] or any(entry["nodes"] or not entry["is_routine"] for entry in work)
     has_more = told["incidents"] or told["summary"] or is_open or facts.get_section(report, "window")
-    return told["mood"] == "healthy" and bool(is_planned) and not (has_more or facts.is_excerpt(report))
+    return told["mood"] == "healthy" and bool(told["planned"] or work) and not (has_more or facts.is_excerpt(report))
 
 
 def _is_first_urgent(report: Report) -> bool:
@@ -151,9 +150,8 @@ class _Screen(ParagraphWriter):
             yield from self._write_background(self.postmortem["notes"])
             yield from self._write_not_covered(FOURTH)
             return
-        work = (entry for entry in self.postmortem.get("planned_work", ()) if not entry["is_routine"])
         yield from self._write_work(
-            SECOND, [entry for entry in work if entry["outcome"] != "finished" and not entry["is_cause"]]
+            SECOND, [row for row in self.postmortem.get("planned_work", ()) if not row["is_minor"]]
         )
         is_open = any(one.get("grade") != "cause" for one in self.told)
         if is_open or any(row["kind"] == "logs" for row in facts.get_rows(self.report, "lacks")):
@@ -318,7 +316,7 @@ class _Screen(ParagraphWriter):
 
     def _write_work(self, rank: int, work: Sequence[WorkEntry]) -> Iterator[LineBlock]:
         """Yield the entries in order of time; of many, those that did not go well and then the latest."""
-        shown = sorted(work[::-1], key=lambda entry: (entry["outcome"] == "finished", entry["is_routine"]))[:MAX_WORK]
+        shown = sorted(work, key=lambda entry: entry["outcome"] != "finished")[-MAX_WORK:]
         texts = [wording.date_work(self.report, entry) for entry in work if entry in shown]
         texts += [f"The report has {len(work) - MAX_WORK} more."] if work[MAX_WORK:] else []
         lines = (self.wrap(text, StyledText("- "), indent="  ") for text in texts)

@@ -42,7 +42,8 @@ def _is_normal(fault: Finding, work: Work) -> bool:
     nodes = {mark.node for mark in work.marks}
     is_own = "" in nodes or fault.node is None or not nodes.isdisjoint((fault.node, *fault.nodes))
     is_over = (fault.until or -inf) <= work.ended + SETTLING_S and all(mark.until != inf for mark in work.marks)
-    return fault.code in work.procedure.normal and is_own and is_over
+    is_right = all(misstep.kind not in work.procedure.unless for misstep in work.missteps)
+    return fault.code in work.procedure.normal and is_own and is_over and is_right
 
 
 def _is_during(finding: Finding, work: Work) -> bool:

@@ -60,10 +60,13 @@ class Procedure(NamedTuple):
     before: tuple[str, ...] = ()
     within: tuple[str, ...] = ()
     after: tuple[str, ...] = ()
+    brings: tuple[str, ...] = ()
     needs: tuple[str, ...] = ()
     lasting: tuple[str, ...] = ()
     normal: tuple[str, ...] = ()
+    unless: tuple[str, ...] = ()
     checks: tuple[str, ...] = ()
+    risks: tuple[str, ...] = ("",)
     pause_s: float = 600.0
     is_routine: bool = False
 

@@ -33,9 +33,12 @@ def _gather_steps(procedure: Procedure, mark: WorkStep, by_kind: ByKind, taken: 
     own = [mark]
     for kind in reversed(procedure.within):
         own += [step for step in by_kind.get(kind, ()) if any(_encloses(step, inner) for inner in own)]
+    stops = [step for step in own if step.kind == "stop"]
+    own += [boot for boot in by_kind.get("reboot", ()) if any(_encloses(stop, boot) for stop in stops)]
     first, last = min(step.ts for step in own), max(step.last_seen for step in own)
     for kinds, since, until in (
         (procedure.before, first - NEAR_S, mark.ts + SLACK_S),
+        (procedure.brings, mark.ts, mark.ts),
         (procedure.after, mark.ts - SLACK_S, last + NEAR_S),
     ):
         for kind in kinds:

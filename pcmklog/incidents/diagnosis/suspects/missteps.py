@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from operator import attrgetter
 
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import cite
@@ -13,7 +14,8 @@ from pcmklog.incidents.diagnosis.citations import cite_activity
 from pcmklog.incidents.diagnosis.questions import Case, Link
 from pcmklog.incidents.work_sentences import describe_misstep, describe_step, name_work
 from pcmklog.model import Finding
-from pcmklog.state.procedures.model import SLACK_S, Misstep, WorkStep
+from pcmklog.rules.engine.causes import is_fault
+from pcmklog.state.procedures.model import SLACK_S, Misstep, Work, WorkStep
 from pcmklog.state.procedures.work import list_work
 
 WITHIN_S = 180.0  # from a deviation to its harm: the token timeout, or the next monitor
@@ -21,19 +23,23 @@ WITHIN_S = 180.0  # from a deviation to its harm: the token timeout, or the next
 
 def blame_misstep(case: Case) -> Link | None:
     """Return the deviation of the latest work that explains the incident, with the step that set it off."""
-    fault = case.by_id[case.incident.root]
+    dated = (fault for fault in case.findings if is_fault(fault) and fault.at is not None)
+    root = case.by_id[case.incident.root]
+    faults = root, min(dated, key=attrgetter("at"), default=root)
     for work in reversed(list_work(case.store)):
-        if misstep := next(
-            (misstep for misstep in work.missteps if leads_to(misstep, fault, case.incident.began)), None
-        ):
-            fact = describe_misstep(misstep)
-            values = {"work": name_work(work), "fact": fact, "so": describe_misstep(misstep, "so")}
-            values["brief"] = describe_misstep(misstep, "brief") or fact
-            cause = Concluded(role="cause", kind=MISSTEP, values=(*values.items(),), **cite("inferred", misstep.proof))
-            about = misstep.values.get("resource") or misstep.values.get("node", "")
-            remedy = make_remedy(misstep.kind, about, misstep.values)
-            return Link((cause, *_cite_trigger(misstep.trigger)), remedies=(remedy,))
+        risked = [fault for fault in faults if fault.code.startswith(work.procedure.risks)]
+        for misstep in work.missteps:
+            if any(leads_to(misstep, fault, case.incident.began) for fault in risked):
+                return _make_link(work, misstep)
     return None
+
+
+def _make_link(work: Work, misstep: Misstep) -> Link:
+    values = {key: describe_misstep(misstep, key) for key in ("fact", "so", "brief")}
+    values |= {"work": name_work(work), "brief": values["brief"] or values["fact"]}
+    cause = Concluded(role="cause", kind=MISSTEP, values=(*values.items(),), **cite("inferred", misstep.proof))
+    remedy = make_remedy(misstep.kind, misstep.values.get("resource") or misstep.values.get("node", ""), misstep.values)
+    return Link((cause, *_cite_trigger(misstep.trigger)), remedies=(remedy,))
 
 
 def leads_to(misstep: Misstep, fault: Finding, began: float | None) -> bool:

@@ -79,6 +79,7 @@ class CibUpdate:
     client: str = ""
     user: str = ""
     is_logged: bool = True
+    is_replacement: bool = False  # the client sent a whole section, and not a difference
 
 
 def read_logged_updates(store: Store) -> Iterator[CibUpdate]:
@@ -139,7 +140,7 @@ class _Reader:
             known = len(self.now.edits) if self.now else 0
             text = line[found.start() :].decode("utf-8", "replace").rstrip()
             if done := DONE.match(text):
-                yield from self.done(done[1], done[2], done[3], lines.chunk.node)
+                yield from self.done(done, lines.chunk.node)
             elif version := VERSION.match(text):
                 self.begin(version[1], lines, index)
             elif old := OLD.match(text):
@@ -157,13 +158,15 @@ class _Reader:
         self.waiting = [*self.waiting[-3:], self.now]
         self.is_status = True
 
-    def done(self, origin: str, client: str, version: str, node: str | None) -> Iterator[CibUpdate]:
-        """Yield the daemon says who asked for the version."""
+    def done(self, line: re.Match[str], node: str | None) -> Iterator[CibUpdate]:
+        """Yield the update that a line says is done, with who asked for it."""
+        origin, client, version = line.groups()
         for change in self.waiting:
             if change.version == version and change.edits:
                 # The attributes of the older form may still be those of the update before.
                 change.user = change.user if client == change.client else ""
                 change.origin, change.client = (node or "") if origin == "local" else origin, client
+                change.is_replacement = " cib_replace " in line[0]
                 yield change
         self.waiting = [change for change in self.waiting if change.version != version]
 

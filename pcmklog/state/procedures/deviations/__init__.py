@@ -20,7 +20,7 @@ CHECKS: Mapping[str, Check] = {
     "loaded": corosync.find_unloaded_files,
     "stopped-first": corosync.find_running_retiree,
     "forgotten": cib.find_remains_of_node,
-    "device-runs": corosync.find_idle_device,
+    "key-loaded": corosync.find_unloaded_key,
     "lost-resources": cib.find_lost_resources,
     "old-name": cib.find_old_name,
     "fenceable": cib.find_unlisted_node,
@@ -28,7 +28,7 @@ CHECKS: Mapping[str, Check] = {
     "same-releases": order.find_nodes_not_upgraded,
     "one-at-a-time": order.find_overlap,
 }
-OF_ALL_WORK: tuple[Check, ...] = (order.find_early_end, order.find_open_steps)
+OF_ALL_WORK: tuple[Check, ...] = (order.find_early_end, corosync.find_idle_device, order.find_open_steps)
 
 
 def find_missteps(inspection: Inspection) -> list[Misstep]:

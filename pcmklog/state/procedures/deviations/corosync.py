@@ -6,16 +6,25 @@ from collections.abc import Collection, Iterator
 from math import inf
 
 from pcmklog.model import Line
+from pcmklog.state.config.changes import WORD
 from pcmklog.state.config.shared_settings import get_shared_value, read_shared_settings
 from pcmklog.state.nodes.away import find_last_run
 from pcmklog.state.nodes.intervals import group_intervals, select_intervals
 from pcmklog.state.procedures.deviations.inspection import Inspection
 from pcmklog.state.procedures.model import SLACK_S, Misstep, WorkStep
-from pcmklog.state.procedures.witnesses.corosync import LOADING_S, FileVersion, list_reloads, map_last_files
+from pcmklog.state.procedures.witnesses.commands import list_commands
+from pcmklog.state.procedures.witnesses.corosync import UNREADABLE, list_reloads
+from pcmklog.state.procedures.witnesses.corosync_files import (
+    DEVICE,
+    LOADING_S,
+    FileVersion,
+    list_device_events,
+    map_last_files,
+)
 from pcmklog.state.resources.tables import list_runs
 from pcmklog.state.sequences.daemon_run import MESSAGING
 from pcmklog.store import Store
-from pcmklog.words import clock, listing
+from pcmklog.words import listing
 
 
 def _map_files(inspection: Inspection) -> dict[str, FileVersion]:
@@ -99,11 +108,14 @@ def find_unloaded_files(inspection: Inspection) -> Iterator[Misstep]:
     store, files, reload = inspection.store, _map_files(inspection), _find_reload(inspection)
     if not files or any(compare_files(inspection)):
         return
+    if early := next(compare_encryption(inspection), None):  # that shows it even if the nodes have restarted since
+        yield early._replace(kind="reloaded-early", values={**early.values, "node": "each node"})
+        return
     written = {node: version.written for node, version in files.items() if version.written}
     if not (stale := [node for node, at in written.items() if _runs_with_older_file(store, node, at)]):
         return
     first = min(written[node] for node in stale)
-    values = {"behind": listing(stale), "node": listing(stale), "time": clock(first)}
+    values = {"behind": listing(stale), "node": stale[0]}
     if reload:
         yield Misstep("reloaded-early", reload.ts, reload.proof, values, trigger=reload)
     else:
@@ -113,7 +125,7 @@ def find_unloaded_files(inspection: Inspection) -> Iterator[Misstep]:
 def _runs_with_older_file(store: Store, node: str, written: float) -> bool:
     run = find_last_run(store, node, MESSAGING, inf)
     loads = [event.ts or inf for reload in list_reloads(store) for event in reload.requests]
-    return _is_running(store, node) and max([(run and run.began) or -inf, *loads]) < written
+    return _is_running(store, node) and max([(run and run.began) or -inf, *loads]) < written - 1
 
 
 def find_running_retiree(inspection: Inspection) -> Iterator[Misstep]:
@@ -130,5 +142,31 @@ def find_running_retiree(inspection: Inspection) -> Iterator[Misstep]:
             yield Misstep("removed-running", reload.ts, event.id, {"node": event.node}, (), reload, is_open)
 
 
+def find_unloaded_key(inspection: Inspection) -> Iterator[Misstep]:
+    """Yield that a new key was copied to all nodes and never reloaded, so that only restarted nodes use it."""
+    store, key = inspection.store, inspection.work.marks[-1]
+    if key.command is None or any(event.ts and event.ts >= key.began for event in store.events("totem.crypto_changed")):
+        return
+    members = [node.name for node in store.table("node") if node.has_logs and node.name not in inspection.removed]
+    copies = list_commands(store, "key-copied", key.began, key.began + LOADING_S)
+    reached = {key.command.node, *(word for copy in copies for word in WORD.findall(copy.subject))}
+    stale = [node for node in members if _runs_with_older_file(store, node, key.ts)]
+    if stale and reached.issuperset(members) and store.has(*UNREADABLE):
+        yield Misstep("key-not-reloaded", key.ts, key.proof, {"behind": listing(stale), "node": stale[0]})
+
+
 def find_idle_device(inspection: Inspection) -> Iterator[Misstep]:
-    return iter(())
+    """Yield the nodes on which systemd has started Corosync with a quorum device, and not the daemon for that."""
+    store, work = inspection.store, inspection.work
+    files = {node: version.file for node, version in map_last_files(store).items() if version.file.get(DEVICE)}
+    if not files or not work.select("all-stopped", "qdevice-added"):
+        return
+    since = work.began - SLACK_S
+    last = {event.node: event.kind for event in list_device_events(store)}
+    logged = {event.node for event in store.events("unit.started") if (event.ts or -inf) >= since}
+    idle = sorted(
+        node for node in files if node in logged and last.get(node) != "unit.started" and _is_running(store, node)
+    )
+    if idle:
+        values = {"node": listing(idle)}
+        yield Misstep("device-not-started", work.marks[0].ts, next(files[idle[0]].locate(DEVICE)), values)

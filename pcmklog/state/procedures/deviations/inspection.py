@@ -32,7 +32,7 @@ class Inspection:
     def is_last_with(self, check: str) -> bool:
         """Return whether no later work has a check, so that what is wrong at the end is left by this one."""
         own = (work for work in self.all_work if check in work.procedure.checks)
-        return max(own, key=lambda work: (work.procedure.name != "reload", work.marks[-1].ts)) is self.work
+        return max(own, key=lambda work: work.marks[-1].ts) is self.work
 
     @cached_property
     def removed(self) -> set[str]:

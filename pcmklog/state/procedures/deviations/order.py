@@ -27,6 +27,7 @@ def find_open_steps(inspection: Inspection) -> Iterator[Misstep]:
             continue
         for step in steps:
             entry = "left-node-maintenance" if kind == "unmanaged" and step.node else f"left-{kind}"
+            entry = f"restored-{kind}" if kind in work.procedure.brings else entry
             values = {"node": step.node, "resource": step.subject, "name": step.setting, "value": step.old}
             yield Misstep(entry, step.ts, step.proof, values)
 

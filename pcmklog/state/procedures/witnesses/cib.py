@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
+from itertools import pairwise
 from math import inf
 from typing import TYPE_CHECKING
 
@@ -12,13 +13,17 @@ from pcmklog.state.config.changes import Change, ValueChange, read_changes
 from pcmklog.state.config.properties import is_on
 from pcmklog.state.config.updates import list_updates
 from pcmklog.state.config.updates.edit import Edit
+from pcmklog.state.config.updates.logged import CibUpdate
 from pcmklog.state.config.values import RESOURCES
+from pcmklog.state.host.actions.activity import Activity
 from pcmklog.state.membership.members import map_member_names
 from pcmklog.state.nodes.intervals import group_intervals
 from pcmklog.state.placement.history import list_inputs, load_cib
 from pcmklog.state.procedures.model import SLACK_S, WorkStep
 from pcmklog.state.procedures.witnesses.commands import add_command, list_commands
+from pcmklog.state.procedures.witnesses.nodes import date_first_start
 from pcmklog.state.renames import list_renames
+from pcmklog.state.resources.tables import NO_SERVICES, index_services, list_runs
 from pcmklog.store import Store
 
 if TYPE_CHECKING:
@@ -26,6 +31,8 @@ if TYPE_CHECKING:
 
 MAX_CHANGES = 200  # the latest are examined
 MAX_RESTRUCTURINGS = 12  # each needs a CIB parsed
+FIRST_CONFIGURATION_S = 600.0
+HOLDS = ("standby", "maintenance", "maintenance-mode", "is-managed", "target-role")
 STARTUP_S = 120.0  # from the start of the first node to the first run of the scheduler
 
 Switch = tuple[WorkStep, bool]
@@ -48,15 +55,21 @@ def list_cib_steps(store: Store, node_steps: Sequence[WorkStep]) -> list[WorkSte
         else WorkStep(rename.at, "node-renamed", rename.lines[0], rename.new, old=rename.old)
         for rename in list_renames(store)
     ]
-    structure = [*_list_restructurings(store, changes)]
+    structure = [step for step in _list_restructurings(store, changes) if not _is_first_configuration(store, step)]
     holds = _join_switches([*_list_switches(store, changes), *_end_holds(structure)], renames)
     renamed = {name for step in renames for name in (step.old, step.new) if name}
     return [
         *holds,
         *renames,
         *(step for step in structure if step.subject not in renamed),
+        *_list_replacements(store, changes),
         *_list_single_changes(store, changes),
-        *(step for stop in node_steps if stop.kind == "all-stopped" for step in _compare_across_stop(store, stop)),
+        *(
+            step
+            for stop in node_steps
+            if stop.kind == "all-stopped"
+            for step in _compare_across_stop(store, stop, node_steps)
+        ),
     ]
 
 
@@ -122,9 +135,13 @@ def _join_switches(switches: Iterable[Switch], renames: Sequence[WorkStep]) -> l
     return [*over, *held.values()]
 
 
+def _map_updates(store: Store) -> dict[tuple[float, str], CibUpdate]:
+    return {(update.ts, update.version): update for update in list_updates(store)}
+
+
 def _list_restructurings(store: Store, changes: Sequence[Change]) -> Iterator[WorkStep]:
     """Yield the resources that were created, deleted or put elsewhere, and the nodes that were removed."""
-    updates = {(update.ts, update.version): update for update in list_updates(store)}
+    updates = _map_updates(store)
     edited = ((change, [*filter(_is_structural, updates[change.ts, change.version].edits)]) for change in changes)
     for change, edits in [pair for pair in edited if pair[1]][-MAX_RESTRUCTURINGS:]:
         step = WorkStep(change.ts, "", change.proof)
@@ -140,6 +157,14 @@ def _list_restructurings(store: Store, changes: Sequence[Change]) -> Iterator[Wo
             yield from (step._replace(kind=kind, subject=name) for name in own if moved.isdisjoint(own[name]))
 
 
+def _is_first_configuration(store: Store, step: WorkStep) -> bool:
+    """Return whether resources were created in a cluster that had just started, and had not run a service yet."""
+    if step.kind not in ("created", "replaced") or step.ts - date_first_start(store) > FIRST_CONFIGURATION_S:
+        return False
+    services = {name for name, service in index_services(store).items() if service.form not in NO_SERVICES}
+    return not any(run.resource in services and run.first_seen < step.ts - SLACK_S for run in list_runs(store))
+
+
 def _is_structural(edit: Edit) -> bool:
     return (edit.how, edit.tag) == ("removed", "node") or (edit.how in ("added", "removed") and edit.tag in RESOURCES)
 
@@ -148,10 +173,40 @@ def _list_primitives(edit: Edit) -> set[str]:
     return {part.id for part in (edit, *edit.inside) if part.tag == "primitive"}
 
 
+def _list_replacements(store: Store, changes: Sequence[Change]) -> Iterator[WorkStep]:
+    """Yield the replacements of the whole configuration; one that takes earlier changes back is a restore.
+
+    pcs replaces it for small changes too, so without its command only a restore counts.
+    """
+    updates = _map_updates(store)
+    used: set[Activity] = set()
+    for previous, change in pairwise((None, *changes)):
+        step = add_command(store, WorkStep(change.ts, "replaced", change.proof))
+        is_asked = (
+            step.command
+            and step.command not in used
+            and change.command.endswith(step.command.subject if change.command else "")
+        )
+        used.update(filter(None, [step.command]))
+        update = updates[change.ts, change.version]
+        is_whole = is_asked or (not change.command and update.is_replacement)
+        if is_whole and previous and _takes_back(update, change, previous):
+            yield step._replace(kind="restored", command=step.command if is_asked else None)
+        elif is_asked and not _is_first_configuration(store, step):
+            yield step
+
+
+def _takes_back(update: CibUpdate, change: Change, previous: Change) -> bool:
+    """Return whether a change undoes a setting of the one before it; the end of a standby or the like does not count."""
+    values = {value.element_id: value.new for value in change.values}
+    settings = [value for value in previous.values if not value.name.endswith(HOLDS) and value.kind != "operation"]
+    removed = {edit.id for edit in update.edits if edit.how == "removed" and edit.tag.endswith("_attributes")}
+    is_reset = any(values.get(value.element_id, "") == value.old for value in settings)
+    return is_reset or bool(settings and removed.intersection(previous.ids))
+
+
 def _list_single_changes(store: Store, changes: Sequence[Change]) -> Iterator[WorkStep]:
     for change in changes:
-        if (step := add_command(store, WorkStep(change.ts, "replaced", change.proof))).command:
-            yield step
         for value in (value for value in change.values if value.name.endswith(("pcmk_host_list", "pcmk_host_map"))):
             yield WorkStep(change.ts, "fence-list", change.proof, subject=value.owner)
     for change in read_changes(store):
@@ -162,7 +217,7 @@ def _list_single_changes(store: Store, changes: Sequence[Change]) -> Iterator[Wo
             yield WorkStep(event.ts, "schema", event.id)
 
 
-def _compare_across_stop(store: Store, stop: WorkStep) -> Iterator[WorkStep]:
+def _compare_across_stop(store: Store, stop: WorkStep, node_steps: Sequence[WorkStep]) -> Iterator[WorkStep]:
     """Yield that the cluster came back from a full stop without its CIB, or with a saved one."""
     if stop.until is None or stop.until == inf:
         return
@@ -174,3 +229,11 @@ def _compare_across_stop(store: Store, stop: WorkStep) -> Iterator[WorkStep]:
         if commands and (lines or kind == "restored"):
             yield WorkStep(stop.until, kind, lines[0].id if lines else commands[0].proof, command=commands[0])
             return
+    # Without a command: a node that was not rebooted does not lose its CIB, or the digest of that, by accident.
+    stopped = {step.node for step in node_steps if step.kind == "stop" and step.covers(stop.ts)}
+    if not any(step.kind == "reboot" and stop.covers(step.ts) for step in node_steps):
+        unsigned = [event for event in signs if event.text.startswith("No on-disk digest")]
+        for kind, lines in (("set-up", emptied), ("restored", unsigned)):
+            if {event.node for event in lines} >= stopped:
+                yield WorkStep(stop.until, kind, lines[0].id)
+                return

@@ -1,35 +1,28 @@
-"""The steps that change Corosync's configuration: by its files and their backups, its reloads, and new members.
+"""The steps that change Corosync's configuration: by its reloads and starts, its files, and new members.
 
 Source: corosync 3.1.9, exec/cfg.c (each node reads its own file at a reload) and exec/totemconfig.c (a new key counts
-as new encryption); pcs 0.12.0, pcsd/cfgsync.rb (a backup has the time at which it was replaced in its name).
+as new encryption).
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from itertools import pairwise
 from math import inf
-from re import fullmatch
 from typing import NamedTuple
 
-from pcmklog.database.rows import group_rows
-from pcmklog.ingest.identity.backups import BACKUP
-from pcmklog.model import Event, Line
-from pcmklog.state.config.config_files import ConfigFile, list_nodes, read_files
-from pcmklog.state.config.corosync import COROSYNC_CONF
-from pcmklog.state.procedures.model import SLACK_S, WorkStep, load_step_kinds
+from pcmklog.model import Event
+from pcmklog.state.config.changes import WORD
+from pcmklog.state.procedures.model import SETTLING_S, SLACK_S, WorkStep
 from pcmklog.state.procedures.witnesses.cib import load_cib_before
 from pcmklog.state.procedures.witnesses.commands import list_commands
-from pcmklog.state.procedures.witnesses.nodes import group_parent_runs
-from pcmklog.state.sequences.coverage import find_coverage
+from pcmklog.state.procedures.witnesses.corosync_files import LOADING_S, list_file_steps, map_last_files
+from pcmklog.state.procedures.witnesses.nodes import date_first_start, group_parent_runs
 from pcmklog.store import Store, once
 
 MAX_RELOADS = 50  # the latest are examined
-LOADING_S = 600.0  # from an edit to the reload that is meant for it
-COLLECTING_S = 5.0  # a file that is younger at the end of the logs may only have been copied by the collector
 NEWCOMER_S = 30.0  # by which the first start of a new node follows the begin of the logs at least
 BY_COMMAND = ("cipher", "key", "token", "qdevice-added", "qdevice-removed")
-DEVICE = "quorum.device.model"
+UNREADABLE = ("knet.decrypt_failed", "knet.digest_invalid", "totem.digest_invalid", "totem.crypto_differs")
 
 
 class Reload(NamedTuple):
@@ -42,13 +35,6 @@ class Reload(NamedTuple):
     def select(self, *kinds: str) -> list[Event]:
         """Return its results of some kinds."""
         return [event for event in self.results if event.kind in kinds]
-
-
-class FileVersion(NamedTuple):
-    """A corosync.conf or a backup of it; `written` is None unless that was in the time of the logs."""
-
-    file: ConfigFile
-    written: float | None
 
 
 @once
@@ -69,30 +55,15 @@ def list_reloads(store: Store) -> list[Reload]:
     return found[-MAX_RELOADS:]
 
 
-@once
-def map_last_files(store: Store) -> dict[str, FileVersion]:
-    """Return the corosync.conf of each node that has one."""
-    files = read_files(store, COROSYNC_CONF)
-    return {file.node: FileVersion(file, _date_file(store, file)) for file in files if file.node}
-
-
-def _date_file(store: Store, file: ConfigFile) -> float | None:
-    mtime = next(source.mtime for source in store.table("source") if source.id == file.source)
-    began, ended = find_coverage(store).find_extent() or (inf, -inf)
-    return mtime if mtime and began - SLACK_S <= mtime <= ended - COLLECTING_S else None
-
-
 def list_corosync_steps(store: Store, node_steps: Sequence[WorkStep]) -> list[WorkStep]:
     """Return the changes, and the reloads.  A change that several witnesses show comes once, by the best of them."""
     reloads = list_reloads(store)
-    starts = [
-        step._replace(ts=step.until) for step in node_steps if step.kind == "stop" and step.until and step.end_proof
-    ]
-    loads = sorted([*(reload.ts for reload in reloads), *(step.ts for step in starts)])
-    edits = [*_compare_files(store), *_read_commands(store, loads)]
-    edits = [step._replace(ts=next((at for at in loads if -1 <= at - step.ts <= LOADING_S), step.ts)) for step in edits]
+    stops = [step for step in node_steps if step.kind == "stop" and step.end_proof is not None]
+    loads = sorted([*(reload.ts for reload in reloads), *(stop.last_seen for stop in stops)])
+    edits = [_date_by_reload(step, reloads) for step in (*list_file_steps(store), *_read_commands(store, loads))]
+    logged = *_read_reloads(store, reloads), *_compare_links(store, reloads), *_compare_addresses(store, loads)
     found: dict[tuple[str, str, float], WorkStep] = {}
-    for step in (*edits, *_read_reloads(store, reloads)):
+    for step in (*edits, *logged, *_infer_encryption(store, edits)):
         if step.kind != "key" or ("cipher", "", step.ts) not in found:
             known = found.setdefault(key := (step.kind, step.node, step.ts), step)
             found[key] = known._replace(command=known.command or step.command)
@@ -103,45 +74,32 @@ def list_corosync_steps(store: Store, node_steps: Sequence[WorkStep]) -> list[Wo
     ]
 
 
-def _compare_files(store: Store) -> Iterator[WorkStep]:
-    """Yield what the files that were written in the time of the logs changed, against backups or else older peers."""
-    last = map_last_files(store)
-    edited = {node: version for node, version in last.items() if version.written}
-    if not edited:
-        return
-    backups = group_rows(store.settings(f"{COROSYNC_CONF}{BACKUP}"), "node", "source")
-    sources = {source.id: source for source in store.table("source")}
-    oldest = min(last.values(), key=lambda version: version.written or -inf)
-    for node, version in edited.items():
-        own = [ConfigFile(*key, {row.path: row for row in rows}) for key, rows in backups.items() if key[0] == node]
-        own.sort(key=lambda file: sources[file.source].mtime or -inf)
-        for old, new in pairwise([*(own or [oldest.file]), version.file]):
-            is_of_pcsd = sources[old.source].path.rpartition(".")[2].isdecimal()
-            if at := version.written if new is version.file else is_of_pcsd and _date_file(store, old):
-                yield from compare_versions(old, new, at)
+def _date_by_reload(step: WorkStep, reloads: Sequence[Reload]) -> WorkStep:
+    """Return a change at the time of the reload that put it into effect, if there is one."""
+    later = (reload.ts for reload in reloads if -1 <= reload.ts - step.ts <= LOADING_S)
+    return step if step.kind == "edit" else step._replace(ts=next(later, step.ts))
 
 
-def compare_versions(old: ConfigFile, new: ConfigFile, at: float) -> Iterator[WorkStep]:
-    """Yield the steps that turn one corosync.conf into another."""
-    for path in sorted(path for path in {*old.values, *new.values} if old.get(path) != new.get(path)):
-        step = WorkStep(
-            at, "", next(new.locate(path), None) or next(old.locate(path)), "", path, old.get(path), new.get(path)
-        )
-        if path == DEVICE:
-            yield step._replace(kind="qdevice-added" if step.new else "qdevice-removed")
-        kinds = (kind for kind, entry in load_step_kinds().items() if fullmatch(entry.get("setting", ""), path))
-        yield from (step._replace(kind=kind) for kind in kinds)
-    before, after = ({entry.nodeid or entry.name: entry for entry in list_nodes(file)} for file in (old, new))
-    for kind, own, other in (("node-added", after, before), ("node-removed", before, after)):
-        yield from (WorkStep(at, kind, own[key].lines[0], own[key].name) for key in own if other and key not in other)
-    for key in sorted(before.keys() & after.keys()):
-        for link in map(str, range(8)):
-            paths = (f"{entries[key].section}.ring{link}_addr" for entries in (before, after))
-            was, now = (file.values.get(path) for file, path in zip((old, new), paths, strict=True))
-            if was and now and was.value != now.value and before[key].name == after[key].name:
-                yield WorkStep(at, "address", Line(new.source, now.line), after[key].name, link, was.value, now.value)
-            elif (row := was or now) and not (was and now):
-                yield WorkStep(at, "link-added" if now else "link-removed", Line(row.source, row.line), subject=link)
+def _infer_encryption(store: Store, edits: Sequence[WorkStep]) -> Iterator[WorkStep]:
+    """Yield that an edit of unknown content was one of the encryption, if packets were unreadable only after it."""
+    if [step.kind for step in edits] == ["edit"] and not store.has("totem.crypto_changed"):
+        first = next(store.events(*UNREADABLE), None)
+        if first and 0 <= (first.ts or inf) - edits[0].ts <= LOADING_S:
+            yield WorkStep(edits[0].ts, "cipher", first.id)
+
+
+def _compare_addresses(store: Store, loads: Sequence[float]) -> Iterator[WorkStep]:
+    """Yield the links that got another address than a node had logged before, or one that it was just given."""
+    known: dict[tuple[str, str], str] = {}
+    for event in store.events("totem.link_configured") if loads else ():
+        if event.node is None or event.ts is None:
+            continue
+        link, address = event.fields["link"], event.fields["address"]
+        old, known[event.node, link] = known.get((event.node, link), ""), address
+        earlier = list_commands(store, "address", event.ts - LOADING_S, event.ts) if old != address else []
+        command = next((typed for typed in earlier if address in WORD.findall(typed.subject)), None)
+        if old not in ("", address) or (command and link == "0"):
+            yield WorkStep(event.ts, "address", event.id, event.node, link, old, address, command=command)
 
 
 def _read_commands(store: Store, loads: Sequence[float]) -> Iterator[WorkStep]:
@@ -154,7 +112,7 @@ def _read_commands(store: Store, loads: Sequence[float]) -> Iterator[WorkStep]:
 
 
 def _read_reloads(store: Store, reloads: Sequence[Reload]) -> Iterator[WorkStep]:
-    """Yield what the lines of a reload show: new encryption, and links that came or went."""
+    """Yield the reloads that brought new encryption; unless corosync.conf was edited for one, that was the key."""
     files = map_last_files(store)
     for reload in reloads:
         for event in reload.select("totem.crypto_changed")[:1]:
@@ -165,11 +123,33 @@ def _read_reloads(store: Store, reloads: Sequence[Reload]) -> Iterator[WorkStep]
             yield WorkStep(reload.ts, "cipher" if is_edited else "key", event.id)
 
 
+def _compare_links(store: Store, reloads: Sequence[Reload]) -> Iterator[WorkStep]:
+    """Yield the links that came or went: a reload lists those that stay; a new one comes up, an old one is reset."""
+    events = (
+        [*store.events("totem.link_configured", "knet.link_up", "knet.link_down", "knet.mtu_reset")] if reloads else []
+    )
+    for reload in reloads:
+        configured = reload.select("totem.link_configured")
+        now = {event.fields["link"]: event for event in configured}
+        earlier = [event for event in events if (event.ts or inf) < reload.ts and event not in configured]
+        lists = [event for event in earlier if event.kind == "totem.link_configured"]
+        before = {event.fields["link"] for event in lists if (event.ts or 0.0) >= (lists[-1].ts or 0.0) - SLACK_S}
+        soon = [event for event in events if 0 <= (event.ts or inf) - reload.ts <= SETTLING_S]
+        risen = {event.fields.get("link") for event in soon if event.kind == "knet.link_up"}
+        is_newcomer = risen >= now.keys()  # all links to a node come up
+        for link, event in now.items():
+            is_first_up = link in risen and not is_newcomer and all(old.fields.get("link") != link for old in earlier)
+            if link not in before and (before or is_first_up):
+                yield WorkStep(reload.ts, "link-added", event.id, subject=link)
+        reset = {event.fields["link"] for event in soon if (event.ts or inf) <= reload.ts + SLACK_S}
+        for link in sorted((before | reset) - now.keys()) if now else ():
+            yield WorkStep(reload.ts, "link-removed", reload.requests[0].id, subject=link)
+
+
 def _find_newcomers(store: Store) -> Iterator[WorkStep]:
     """Yield the first start of each node that the CIB of the running cluster did not have."""
-    firsts = [runs[0] for runs in group_parent_runs(store).values()]
-    began = min((run.began or -inf for run in firsts), default=inf)
-    for run in firsts:
+    began = date_first_start(store)
+    for run, *_ in group_parent_runs(store).values():
         if run.began and run.began_event is not None and run.began > began + NEWCOMER_S:
             cib = load_cib_before(store, run.began)
             if (

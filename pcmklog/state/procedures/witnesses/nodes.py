@@ -16,7 +16,7 @@ from pcmklog.state.placement.history import list_inputs, load_cib
 from pcmklog.state.procedures.model import SLACK_S, WorkStep
 from pcmklog.state.releases.compatibility import shorten_release
 from pcmklog.state.sequences.daemon_run import MCP, MESSAGING, DaemonRunRow, read_runs
-from pcmklog.store import Store
+from pcmklog.store import Store, once
 from pcmklog.words import version_key
 
 STACKS = {"plugin-v0": "the plugin with ver: 0", "plugin-v1": "the plugin with ver: 1", "cman": "CMAN"}
@@ -34,10 +34,25 @@ def list_node_steps(store: Store) -> list[WorkStep]:
             steps += _read_peer_logs(store, absence)
         elif absence.fenced is not None:
             steps += find_request_to_fence(store, absence)
+    for episode in list_fencing_episodes(store)[-MAX_STOPS:]:
+        if (
+            episode.manual_command
+            and episode.failures
+            and episode.began
+            and not _was_away(store, episode.target, episode.began)
+        ):
+            steps.append(WorkStep(episode.began, "fence-failed", episode.rows[0].id, episode.target))
     members = {node.name for node in store.table("node") if node.name in parents or not node.has_logs}
     return [*steps, *_find_full_stops([step for step in steps if step.kind == "stop"], members)]
 
 
+@once
+def date_first_start(store: Store) -> float:
+    """Return when the first daemon of the cluster was started; -inf if one ran when the logs begin."""
+    return min((run.began or -inf for run in read_runs(store)), default=-inf)
+
+
+@once
 def group_parent_runs(store: Store) -> dict[str, list[DaemonRunRow]]:
     """Return for each node the runs of the process that starts Pacemaker's daemons."""
     runs = (run for run in read_runs(store) if run.role == MCP or (run.role, run.stack) == (MESSAGING, "plugin-v0"))
@@ -102,6 +117,10 @@ def find_request_to_fence(store: Store, absence: Absence) -> Iterator[WorkStep]:
         was_member = (absence.lost or inf) >= episode.began
         if episode.manual_command and was_member and not (episode.failures or episode.is_confirmed):
             yield WorkStep(episode.began, "fence", episode.rows[0].id, absence.node, until=absence.rejoined or inf)
+
+
+def _was_away(store: Store, node: str, at: float) -> bool:
+    return any(away.node == node and away.noticed < at < (away.rejoined or inf) for away in read_absences(store))
 
 
 def _find_full_stops(stops: Sequence[WorkStep], members: set[str]) -> Iterator[WorkStep]:

@@ -1,0 +1,117 @@
+"""The steps that the nodes' corosync.conf shows: by its time, and against its backups or an older copy on a peer.
+
+Source: pcs 0.12.0, pcsd/cfgsync.rb (a backup is written when the file is replaced, and has that time in its name).
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from itertools import pairwise
+from math import inf
+from re import fullmatch
+from typing import NamedTuple
+
+from pcmklog.database.rows import group_rows
+from pcmklog.ingest.identity.backups import BACKUP
+from pcmklog.model import Event, Line
+from pcmklog.state.config.config_files import ConfigFile, list_nodes, read_files
+from pcmklog.state.config.corosync import COROSYNC_CONF
+from pcmklog.state.procedures.model import SETTLING_S, SLACK_S, WorkStep, load_step_kinds
+from pcmklog.state.procedures.witnesses.nodes import date_first_start
+from pcmklog.state.sequences.coverage import find_coverage
+from pcmklog.store import Store, once
+
+LOADING_S = 600.0  # from an edit to the reload or start that is meant for it
+COLLECTING_S = 120.0  # that it takes to copy the files of a node
+MAX_LINKS = 8  # of knet
+DEVICE = "quorum.device.model"
+
+
+class FileVersion(NamedTuple):
+    """A corosync.conf; `written` is None unless that is known to have been in the time of the logs."""
+
+    file: ConfigFile
+    written: float | None
+
+
+@once
+def map_last_files(store: Store) -> dict[str, FileVersion]:
+    """Return the corosync.conf of each node that has one."""
+    files = read_files(store, COROSYNC_CONF)
+    return {file.node: FileVersion(file, _date_file(store, file)) for file in files if file.node}
+
+
+def _date_file(store: Store, file: ConfigFile) -> float | None:
+    """Return when a file was written, if the collector has kept its time; crm_report keeps neither time nor folder."""
+    own = {source.id: source for source in store.table("source") if source.node == file.node and source.mtime}
+    if file.source not in own or "etc/corosync/" not in own[file.source].path:
+        return None
+    ahead = next((row.offset_s or 0.0 for row in store.table("clock") if row.node == file.node), 0.0)
+    written, oldest = own[file.source].mtime - ahead, min(source.mtime for source in own.values()) - ahead
+    began, ended = find_coverage(store).find_extent() or (inf, -inf)
+    are_times_kept = oldest < max(began + SLACK_S, ended - COLLECTING_S) or written < ended - SETTLING_S
+    since = max(began - SETTLING_S, date_first_start(store) + SLACK_S)
+    return written if are_times_kept and since <= written <= ended + SETTLING_S else None
+
+
+def list_file_steps(store: Store) -> Iterator[WorkStep]:
+    """Yield what the files changed that were written in the time of the logs; where that is not known, the edit."""
+    last = map_last_files(store)
+    edited = sorted((version.written, node) for node, version in last.items() if version.written)
+    if not edited:
+        return
+    backups = group_rows(store.settings(f"{COROSYNC_CONF}{BACKUP}"), "node", "source")
+    sources = {source.id: source for source in store.table("source")}
+    oldest = min(last.values(), key=lambda version: version.written or -inf).file
+    for written, node in edited:
+        own = [ConfigFile(*key, {row.path: row for row in rows}) for key, rows in backups.items() if key[0] == node]
+        recent = sorted((at, file.source, file) for file in own if (at := _date_file(store, file)))
+        for (at, _, old), (_, _, new) in pairwise(recent):
+            if sources[old.source].path.rpartition(".")[2].isdecimal():
+                yield from compare_versions(old, new, at)
+        is_own = recent and recent[-1][0] >= written - LOADING_S  # an older backup lacks other changes too
+        yield from compare_versions(recent[-1][2] if is_own else oldest, last[node].file, written)
+    file = last[edited[-1][1]].file
+    first = next(at for at, _ in edited if at >= edited[-1][0] - LOADING_S)
+    yield WorkStep(first, "edit", Line(file.source, 1), new=file.get("totem.token"))
+    yield from _compare_with_device(store, file, first)
+
+
+def list_device_events(store: Store) -> list[Event]:
+    """Return the starts and stops of corosync-qdevice."""
+    events = store.events("unit.started", "unit.stopped")
+    return [event for event in events if event.ts is not None and "qdevice" in event.text.lower()]
+
+
+def _compare_with_device(store: Store, file: ConfigFile, at: float) -> Iterator[WorkStep]:
+    """Yield that a file has a quorum device whose daemon is new, or none although the daemon ran until then."""
+    events = list_device_events(store)
+    if file.get(DEVICE):
+        first = events[0] if events else None
+        if first and first.kind == "unit.started" and -SETTLING_S <= (first.ts or inf) - at <= LOADING_S:
+            yield WorkStep(at, "qdevice-added", first.id)
+    elif last := next((event for event in events if abs((event.ts or inf) - at) <= LOADING_S), None):
+        yield WorkStep(at, "qdevice-removed", last.id)
+
+
+def compare_versions(old: ConfigFile, new: ConfigFile, at: float) -> Iterator[WorkStep]:
+    """Yield the steps that turn one corosync.conf into another."""
+    for path in sorted(path for path in {*old.values, *new.values} if old.get(path) != new.get(path)):
+        step = WorkStep(
+            at, "", next(new.locate(path), None) or next(old.locate(path)), "", path, old.get(path), new.get(path)
+        )
+        if path == DEVICE:
+            yield step._replace(kind="qdevice-added" if step.new else "qdevice-removed")
+        kinds = (kind for kind, entry in load_step_kinds().items() if fullmatch(entry.get("setting", ""), path))
+        yield from (step._replace(kind=kind) for kind in kinds)
+    before, after = ({entry.nodeid or entry.name: entry for entry in list_nodes(file)} for file in (old, new))
+    for kind, own, other in (("node-added", after, before), ("node-removed", before, after)):
+        yield from (WorkStep(at, kind, own[key].lines[0], own[key].name) for key in own if other and key not in other)
+    for key in sorted(before.keys() & after.keys()):
+        for link in map(str, range(MAX_LINKS)):
+            paths = (f"{entries[key].section}.ring{link}_addr" for entries in (before, after))
+            was, now = (file.values.get(path) for file, path in zip((old, new), paths, strict=True))
+            if was and now and was.value != now.value and before[key].name == after[key].name:
+                yield WorkStep(at, "address", Line(new.source, now.line), after[key].name, link, was.value, now.value)
+            elif (row := was or now) and not (was and now):
+                yield WorkStep(at, "link-added" if now else "link-removed", Line(row.source, row.line), subject=link)
