@@ -132,8 +132,10 @@ def _describe_downtime(rows: Sequence[Row]) -> str:
 
 def _describe_outcome(told: ToldWork) -> Iterator[str]:
     if told.work.procedure.name == "edit":
-        token = told.work.marks[-1].new
-        yield f"The bundle does not show which setting changed{f'; the token timeout is now {token} ms' if token else ''}."
+        now = f"; the token timeout is now {token} ms" if (token := told.work.marks[-1].new) else ""
+        yield f"The bundle does not show which setting changed{now}."
+    if told.outages and told.work.select("all-stopped") and not told.work.select("maintenance", "reboot", "standby"):
+        yield "Without maintenance mode, the services stopped with the cluster."
     for label, is_open in (("Out of order", False), ("Unfinished", True)):
         if own := [describe_misstep(misstep) for misstep in told.work.missteps if misstep.is_open == is_open]:
             yield f"{label}: {'; '.join(own)}."

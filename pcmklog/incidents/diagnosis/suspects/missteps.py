@@ -29,7 +29,7 @@ def blame_misstep(case: Case) -> Link | None:
     for work in reversed(list_work(case.store)):
         risked = [fault for fault in faults if fault.code.startswith(work.procedure.risks)]
         for misstep in work.missteps:
-            if any(leads_to(misstep, fault, case.incident.began) for fault in risked):
+            if any(leads_to(misstep, fault, work.ended, case.incident.began) for fault in risked):
                 return _make_link(work, misstep)
     return None
 
@@ -42,10 +42,14 @@ def _make_link(work: Work, misstep: Misstep) -> Link:
     return Link((cause, *_cite_trigger(misstep.trigger)), remedies=(remedy,))
 
 
-def leads_to(misstep: Misstep, fault: Finding, began: float | None) -> bool:
-    """Return whether a fault fits a deviation by its kind, its time and whom it hit; its incident `began` then."""
+def leads_to(misstep: Misstep, fault: Finding, ended: float, began: float | None) -> bool:
+    """Return whether a fault fits a deviation by its kind, its time and whom it hit.
+
+    The work `ended`, and the incident of the fault `began`, at the given times.
+    """
     entry, at = get_entry(misstep.kind), fault.at or began
-    is_in_time = misstep.is_open if at is None else -SLACK_S <= at - misstep.at <= entry.get("within_s", WITHIN_S)
+    latest = max(misstep.at, ended) + entry.get("within_s", WITHIN_S)
+    is_in_time = misstep.is_open if at is None else misstep.at - SLACK_S <= at <= latest
     is_own = not misstep.about or not {fault.node, *fault.nodes, *fault.resources}.isdisjoint(misstep.about)
     return is_in_time and is_own and fault.code.startswith((*entry.get("leads_to", ()),))
 

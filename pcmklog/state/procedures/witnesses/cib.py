@@ -116,9 +116,9 @@ def _name_node(store: Store, key: str, at: float) -> str:
 
 
 def _end_holds(structure: Iterable[WorkStep]) -> Iterator[Switch]:
-    """Yield that the holds of what was deleted went with it."""
-    for step in (step for step in structure if step.kind == "deleted"):
-        yield from ((step._replace(kind=kind), False) for kind in ("disabled", "unmanaged"))
+    """Return that the holds of what was deleted went with it."""
+    holds = {"deleted": ("disabled", "unmanaged"), "node-removed": ("standby",)}
+    return ((step._replace(kind=kind), False) for step in structure for kind in holds.get(step.kind, ()))
 
 
 def _join_switches(switches: Iterable[Switch], renames: Sequence[WorkStep]) -> list[WorkStep]:
@@ -197,7 +197,7 @@ def _list_replacements(store: Store, changes: Sequence[Change]) -> Iterator[Work
 
 
 def _takes_back(update: CibUpdate, change: Change, previous: Change) -> bool:
-    """Return whether a change undoes a setting of the one before it; the end of a standby or the like does not count."""
+    """Return whether a change undoes a setting of the one before it, other than a standby or the like."""
     values = {value.element_id: value.new for value in change.values}
     settings = [value for value in previous.values if not value.name.endswith(HOLDS) and value.kind != "operation"]
     removed = {edit.id for edit in update.edits if edit.how == "removed" and edit.tag.endswith("_attributes")}

@@ -75,6 +75,15 @@ def list_file_steps(store: Store) -> Iterator[WorkStep]:
     first = next(at for at, _ in edited if at >= edited[-1][0] - LOADING_S)
     yield WorkStep(first, "edit", Line(file.source, 1), new=file.get("totem.token"))
     yield from _compare_with_device(store, file, first)
+    yield from _compare_with_links(store, file, first)
+
+
+def _compare_with_links(store: Store, file: ConfigFile, at: float) -> Iterator[WorkStep]:
+    """Yield a link that Corosync still logs about at the time of a file which lacks it."""
+    links = {found[1] for path in file.values if (found := fullmatch(r"nodelist\..*\.ring(\d)_addr", path))}
+    near = (event for event in store.events("knet.link_down") if abs((event.ts or inf) - at) <= LOADING_S)
+    if links and (gone := next((event for event in near if event.fields["link"] not in links), None)):
+        yield WorkStep(at, "link-removed", gone.id, subject=gone.fields["link"])
 
 
 def list_device_events(store: Store) -> list[Event]:
