@@ -28,6 +28,7 @@ from pcmklog.state.resources.tables import Outage
 from pcmklog.store import Row, Store
 from pcmklog.words import clock, duration, format_iso, list_first, listing, natural, times, told_on
 
+NO_CHOICE = ("maintenance", "standby", "reboot", "set-up", "restored")  # beside these, no maintenance mode was missing
 MAX_SERVICES = 3  # that are named in an entry
 
 
@@ -134,7 +135,7 @@ def _describe_outcome(told: ToldWork) -> Iterator[str]:
     if told.work.procedure.name == "edit":
         now = f"; the token timeout is now {token} ms" if (token := told.work.marks[-1].new) else ""
         yield f"The bundle does not show which setting changed{now}."
-    if told.outages and told.work.select("all-stopped") and not told.work.select("maintenance", "reboot", "standby"):
+    if told.outages and told.work.select("all-stopped") and not told.work.select(*NO_CHOICE):
         yield "Without maintenance mode, the services stopped with the cluster."
     for label, is_open in (("Out of order", False), ("Unfinished", True)):
         if own := [describe_misstep(misstep) for misstep in told.work.missteps if misstep.is_open == is_open]:

@@ -15,7 +15,12 @@ from pcmklog.state.config.changes import WORD
 from pcmklog.state.procedures.model import SETTLING_S, SLACK_S, WorkStep
 from pcmklog.state.procedures.witnesses.cib import load_cib_before
 from pcmklog.state.procedures.witnesses.commands import list_commands
-from pcmklog.state.procedures.witnesses.corosync_files import LOADING_S, list_file_steps, map_last_files
+from pcmklog.state.procedures.witnesses.corosync_files import (
+    LOADING_S,
+    list_device_events,
+    list_file_steps,
+    map_last_files,
+)
 from pcmklog.state.procedures.witnesses.nodes import date_first_start, group_parent_runs
 from pcmklog.store import Store, once
 
@@ -71,7 +76,14 @@ def list_corosync_steps(store: Store, node_steps: Sequence[WorkStep]) -> list[Wo
         *found.values(),
         *(WorkStep(reload.ts, "reload", reload.requests[0].id) for reload in reloads),
         *_find_newcomers(store),
+        *(_list_device_stops(store) if any(step.kind == "qdevice-removed" for step in edits) else ()),
     ]
+
+
+def _list_device_stops(store: Store) -> Iterator[WorkStep]:
+    for event in list_device_events(store):
+        if event.kind == "unit.stopped" and event.ts and event.node:
+            yield WorkStep(event.ts, "qdevice-stop", event.id, event.node)
 
 
 def _date_by_reload(step: WorkStep, reloads: Sequence[Reload]) -> WorkStep:

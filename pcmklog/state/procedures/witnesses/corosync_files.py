@@ -63,11 +63,12 @@ def list_file_steps(store: Store) -> Iterator[WorkStep]:
     backups = group_rows(store.settings(f"{COROSYNC_CONF}{BACKUP}"), "node", "source")
     sources = {source.id: source for source in store.table("source")}
     oldest = min(last.values(), key=lambda version: version.written or -inf).file
+    began, _ = find_coverage(store).find_extent() or (inf, inf)
     for written, node in edited:
         own = [ConfigFile(*key, {row.path: row for row in rows}) for key, rows in backups.items() if key[0] == node]
         recent = sorted((at, file.source, file) for file in own if (at := _date_file(store, file)))
         for (at, _, old), (_, _, new) in pairwise(recent):
-            if sources[old.source].path.rpartition(".")[2].isdecimal():
+            if at >= began and sources[old.source].path.rpartition(".")[2].isdecimal():
                 yield from compare_versions(old, new, at)
         is_own = recent and recent[-1][0] >= written - LOADING_S  # an older backup lacks other changes too
         yield from compare_versions(recent[-1][2] if is_own else oldest, last[node].file, written)
