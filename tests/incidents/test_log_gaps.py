@@ -121,3 +121,14 @@ def test_the_first_failure_that_a_node_reports_is_work(tmp_path, failed, count):
     assert (
         len(select(analyze_logs(tmp_path, node1=[*BEGIN, told, LATER], node2=[*BEGIN, own, LATER]), "LOG002")) == count
     )
+
+
+@pytest.mark.parametrize(("lost_at", "is_gap"), [(22, True), (39, False)])
+def test_quiet_seconds_before_lost_lines_are_no_gap(tmp_path, lost_at, is_gap):
+    def write(seconds):
+        text = "n1 pacemaker-controld[65]:  notice: Result of probe operation for r{} on n1: Not running\n"
+        return "".join(f"2026-11-02T10:00:{at:06.3f}+00:00 {text.format(round(at * 10))}" for at in sorted(seconds))
+
+    both = [*range(20), 40, 41]
+    files = {"n1/messages": write(both), "n1/ha-log": write([*both, *(lost_at + n / 10 for n in range(4))])}
+    assert any(finding["code"] == "LOG002" for finding in analyze([bundle(tmp_path, files)])["findings"]) == is_gap

@@ -90,17 +90,18 @@ with told as (
 ), share as (
   select source, avg((line is not null)::integer) as part, count(line) as n from expected group by all
 ), missing as (
-  select source, node, heard_before, count(*) - 1 as n, min(ts) as began, max(line) as before_line
+  select source, node, heard_before, count(*) - 1 as n, min(ts) as began, max(line) as before_line,
+    min(ts) filter (line is null) as first_missing  -- until then the node may have been quiet
   from expected group by all having n >= ?
 )
 select m.node, m.source, m.n, m.began, e.ts as until, m.before_line, e.line as after_line, f.path
 from missing m join share s using (source) join source f on f.id = m.source
 join expected e on e.source = m.source and e.heard_before = m.heard_before + 1 and e.line is not null
-where s.n > ? and s.part >= 0.5 and e.ts - m.began >= ?
+where s.n > ? and s.part >= 0.5 and e.ts - m.first_missing >= ?
 qualify row_number() over (partition by m.node order by m.n desc, m.began, m.source) = 1
 order by m.began, m.source
 """  # noqa: S608
-FEW, KNOWN, SHORT = 4, 10, 5.0  # events that a log must lack, that it must have, and seconds between its lines
+FEW, KNOWN, SHORT = 4, 10, 5.0  # events that a log must lack, that it must have, and seconds for which it lacks them
 BOOT_S = 10.0  # from the first sign of a boot to the first line that the syslog daemon writes
 LOST = ("syslog.rate_limited", "journal.suppressed", "log.dropped", "corosync.log_lost")
 WORKS = {
