@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import replace
 from datetime import datetime
+from math import inf
 from typing import Literal, NamedTuple
 
 from pcmklog.incidents.incident_report import IncidentReport
@@ -17,6 +18,7 @@ from pcmklog.rules.engine.identities import BY_TIME
 from pcmklog.rules.logs.log001_node_missing import MISSING
 from pcmklog.state.host.collected.collection import map_collectors
 from pcmklog.state.host.network.bound_addresses import list_own_names
+from pcmklog.state.membership.tenures import is_outside_tenure
 from pcmklog.state.nodes.remote_hosts import map_remote_hosts
 from pcmklog.state.questions.answers import LEAD_S, TRAIL_S, CommandRequest, LogRequest, Request
 from pcmklog.state.sequences.coverage import find_coverage
@@ -141,6 +143,10 @@ def _nodes(store: Store, findings: Sequence[Finding]) -> Iterator[MissingInput]:
     logs = [row for row in store.table("source") if row.role == "log"]
     quiet = [name for name in mute if any(row.node == name for row in logs)]
     times = [finding.at for finding in told if finding.at is not None]
+    # Without a fault, only the present members count.
+    mute = [
+        name for name in mute if not is_outside_tenure(store, name, min(times, default=inf), max(times, default=inf))
+    ]
     if not times and (extent := find_coverage(store).find_extent()):
         times = [max(extent[0], extent[1] - WEEK), extent[1]]
     span = (min(times) - LEAD_S, max(times) + TRAIL_S) if times else ()

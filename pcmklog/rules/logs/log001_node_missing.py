@@ -1,7 +1,8 @@
 """The bundle has no logs of a cluster member.
 
 ## What it finds
-A node that the configuration or the logs of other nodes name as a member, without a log in the bundle.
+A node that the configuration or the logs of other nodes name as a member, without a log in the bundle. One that was
+shut down and removed from corosync.conf is not reported.
 
 ## Why it matters
 What happened on that node, and why it failed, is known only from the logs of the others.
@@ -21,6 +22,7 @@ from collections.abc import Iterator
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
 from pcmklog.state.host.network.bound_addresses import list_own_names
+from pcmklog.state.membership.tenures import date_removals
 from pcmklog.store import Query, Store
 
 MISSING = Query(
@@ -63,6 +65,8 @@ order by ts, id limit 12
 def node_missing(store: Store) -> Iterator[Finding]:
     """Report cluster members without logs in the bundle, with the lines that name them."""
     for row in (row for row in store.rows(MISSING) if row.name not in list_own_names(store)):
+        if row.name in date_removals(store):
+            continue
         named = [Line(found.source, found.line) for found in store.rows(SETTINGS, row.name)]
         seen = [found.id for found in store.rows(SEEN, row.name, row.name)]
         if not named and not seen:

@@ -23,6 +23,7 @@ from itertools import combinations
 from pcmklog.database.rows import group_rows, make_row
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
+from pcmklog.state.membership.tenures import date_additions, date_removals
 from pcmklog.store import Row, Store
 from pcmklog.words import duration
 
@@ -34,7 +35,7 @@ def no_overlap(store: Store) -> Iterator[Finding]:
     """Report pairs of nodes whose logs have no time in common."""
     for a, b in combinations(_spans(store), 2):
         early, late = (a, b) if a.begin <= b.begin else (b, a)
-        if late.begin - early.finish < LEAST:
+        if late.begin - early.finish < LEAST or _has_replaced(store, late.node, early.node):
             continue
         yield Finding(
             None,
@@ -44,6 +45,11 @@ def no_overlap(store: Store) -> Iterator[Finding]:
             evidence=(Line(early.last_source, early.last_line), Line(late.source, 1)),
             nodes=(early.node, late.node),
         )
+
+
+def _has_replaced(store: Store, new: str, old: str) -> bool:
+    """Return whether a node was only added after another had been removed."""
+    return old in date_removals(store) and date_removals(store)[old] < date_additions(store).get(new, 0.0)
 
 
 def _spans(store: Store) -> Iterator[Row]:

@@ -2,15 +2,19 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
 from pcmklog.model import Line
+from pcmklog.state.membership.tenures import date_removals
 from pcmklog.state.releases.compatibility import Product, judge_releases
 from pcmklog.state.releases.installed import Mismatch, compare_releases, list_releases
+from pcmklog.state.sequences.daemon_run import MESSAGING, read_runs
 from pcmklog.store import Store
-from pcmklog.words import listing, version_key
+from pcmklog.words import clock, listing, version_key
+
+UNLOGGED_ENDS = ("lost", "killed")  # of a run of Corosync
 
 
 class NodeValue(NamedTuple):
@@ -31,7 +35,7 @@ class Mixture:
 
     at: float
     until: float | None = None
-    settled: bool = False  # it ended because a node came back with the value of the others
+    settled: bool = False  # it ended, and the nodes that remained in the cluster came to have one value
     values: dict[str, list[str]] = field(default_factory=dict)  # value -> nodes
     events: list[int] = field(default_factory=list)
 
@@ -60,19 +64,35 @@ class Mixture:
         return ", ".join(f"{value} on {listing(sorted(nodes))}" for value, nodes in by_age)
 
 
-def find_mixtures(signs: Iterable[NodeValue]) -> list[Mixture]:
+def describe_period(since: float | None, until: float | None) -> str:
+    """Return `from 06:29:10 to 06:29:54`, or `since 06:29:10` for what has no end."""
+    return f"since {clock(since)}" if until is None else f"from {clock(since)} to {clock(until)}"
+
+
+def read_mixtures(store: Store, signs: Iterable[NodeValue]) -> list[Mixture]:
+    """Return the mixtures in a bundle, where a node also stops showing its value when its machine goes down."""
+    signs = [*signs]
+    if len({sign.value for sign in signs} - {None}) < 2:
+        return []
+    runs = (run for run in read_runs(store) if run.role == MESSAGING and run.how in UNLOGGED_ENDS)
+    ends = (NodeValue(run.ended, run.node, None, 0) for run in runs if run.ended is not None)
+    return find_mixtures([*signs, *ends], date_removals(store))
+
+
+def find_mixtures(signs: Iterable[NodeValue], removed: Collection[str] = ()) -> list[Mixture]:
     """Return the periods of at least a second in which the running nodes showed different values.
 
     The same mixture with breaks, because a node was restarted, is one.
     """
     current: dict[str, NodeValue] = {}
     found: list[Mixture] = []
+    last: dict[str, str] = {}  # also of the nodes that are down
     mixed = False
     for sign in sorted(signs, key=lambda s: (s.ts, s.event)):
         if sign.value is None:
             current.pop(sign.node, None)
         else:
-            current[sign.node] = sign
+            current[sign.node], last[sign.node] = sign, sign.value
         values = {s.value for s in current.values()}
         if len(values) > 1:
             if not mixed and not (found and values <= set(found[-1].values)):
@@ -80,7 +100,9 @@ def find_mixtures(signs: Iterable[NodeValue]) -> list[Mixture]:
             found[-1].add(current)
             found[-1].until, found[-1].settled, mixed = None, False, True
         elif mixed:
-            found[-1].until, found[-1].settled, mixed = sign.ts, sign.value is not None, False
+            found[-1].until, mixed = sign.ts, False
+        if found and not mixed:
+            found[-1].settled |= len({last[node] for node in found[-1].nodes if node not in removed}) == 1
     return [mixture for mixture in found if mixture.until is None or mixture.until - mixture.at >= 1]
 
 

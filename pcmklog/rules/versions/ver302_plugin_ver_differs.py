@@ -23,17 +23,20 @@ membership looks healthy meanwhile.
 from __future__ import annotations
 
 from collections.abc import Iterator
+from math import inf
 
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
+from pcmklog.rules.versions._mixtures import describe_period
 from pcmklog.state.config import config_files
 from pcmklog.store import Query, Row, Store
-from pcmklog.words import clock, listing
+from pcmklog.words import listing
 
 PAIRS = Query(
     requires=["life:plugin-v0", "life:plugin-v1"],
     sql="""
-select a.node as old, b.node as new, max(greatest(a.began, b.began)) as began
+select a.node as old, b.node as new, max(greatest(a.began, b.began)) as began,
+  max(least(coalesce(a.ended, 'infinity'::double), coalesce(b.ended, 'infinity'::double))) as ended
 from life a
 join life b on b.node <> a.node and b.role = 'messaging' and b.stack = 'plugin-v1'
 where a.role = 'messaging' and a.stack = 'plugin-v0'
@@ -88,12 +91,13 @@ def plugin_ver_differs(store: Store) -> Iterator[Finding]:
     nodes = (*old, *new)
     ids = [event.id for node in nodes for event in store.rows(PROOF, node)]
     symptoms = [event.id for event in (*skipped[:8], *looped[:8])] if shows else []
+    ended = None if any(pair.ended == inf for pair in pairs) else max(pair.ended for pair in pairs)
     yield Finding(
         None,
         f"{listing(old)} ran the Pacemaker plugin with ver: 0 and {listing(new)} with ver: "
-        f"1{_effect(new, skipped, looped, shows=shows)}.",
+        f"1{_effect(new, skipped, looped, ended, shows=shows)}.",
         at=seen[0] if shows else pairs[0].began,
-        until=seen[-1] if shows else None,
+        until=seen[-1] if shows else ended,
         evidence=(*ids, *_blocks(store, nodes), *symptoms),
         nodes=nodes,
         severity="error" if shows else "warning",
@@ -105,12 +109,12 @@ def _again(events: list[Row]) -> bool:
     return len(events) > 1 and events[-1].ts - events[0].ts > 15
 
 
-def _effect(new: list[str], skipped: list[Row], looped: list[Row], *, shows: bool) -> str:
+def _effect(new: list[str], skipped: list[Row], looped: list[Row], ended: float | None, *, shows: bool) -> str:
     if not shows:
         return ""
     if skipped:
-        return f"; the DC did not let {listing(new)} join since {clock(skipped[0].ts)}"
-    return f"; {listing(new)} found no DC since {clock(looped[0].ts)}"
+        return f"; the DC did not let {listing(new)} join {describe_period(skipped[0].ts, ended and skipped[-1].ts)}"
+    return f"; {listing(new)} found no DC {describe_period(looped[0].ts, ended and looped[-1].ts)}"
 
 
 def _blocks(store: Store, nodes: tuple[str, ...]) -> Iterator[Line]:

@@ -24,9 +24,11 @@ cannot exchange messages with Pacemaker on another stack.
 from __future__ import annotations
 
 from collections.abc import Iterator
+from math import inf
 
 from pcmklog.model import Finding
 from pcmklog.rule import rule
+from pcmklog.rules.versions._mixtures import describe_period
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, listing
 
@@ -97,10 +99,10 @@ def stack_differs(store: Store) -> Iterator[Finding]:
     """Report, once for the cluster, that nodes ran different stacks, as their runs or each other's messages show."""
     lives = store.rows(LIVES)
     several = len({FAMILIES[life.stack] for life in lives}) > 1
-    began = [moment for a in lives for b in lives if (moment := _together(a, b)) is not None] if several else []
+    pairs = [(a, b) for a in lives for b in lives if _are_together(a, b)] if several else []
     symptoms = store.rows(SYMPTOMS)
-    if began:
-        yield _finding(store, lives, symptoms, min(began))
+    if pairs:
+        yield _finding(store, pairs, symptoms)
         return
     groups: dict[tuple[str | None, str | None], list[Row]] = {}
     for row in symptoms:
@@ -119,19 +121,19 @@ def stack_differs(store: Store) -> Iterator[Finding]:
             return
 
 
-def _together(a: Row, b: Row) -> float | None:
-    """When the two lives of different families began to be up together."""
+def _are_together(a: Row, b: Row) -> bool:
+    """Return whether two nodes ran stacks of different families at the same time."""
     if a.node == b.node or FAMILIES[a.stack] == FAMILIES[b.stack]:
-        return None
-    begin = max(a.began or 0.0, b.began or 0.0)
-    if begin > min(a.ended or float("inf"), b.ended or float("inf")):
-        return None
-    return begin
+        return False
+    return max(a.began or 0.0, b.began or 0.0) <= min(a.ended or inf, b.ended or inf)
 
 
-def _finding(store: Store, lives: list[Row], symptoms: list[Row], began: float) -> Finding:
+def _finding(store: Store, pairs: list[tuple[Row, Row]], symptoms: list[Row]) -> Finding:
+    began = min(max(a.began or 0.0, b.began or 0.0) for a, b in pairs)
+    ends = [min(a.ended or inf, b.ended or inf) for a, b in pairs]
+    ended = None if inf in ends else max(ends)
     nodes: dict[str, list[str]] = {}
-    for life in lives:
+    for life, _ in pairs:
         held = nodes.setdefault(FAMILIES[life.stack], [])
         if life.node not in held:
             held.append(life.node)
@@ -142,9 +144,9 @@ def _finding(store: Store, lives: list[Row], symptoms: list[Row], began: float) 
     last = max((row.ts for row in seen if row.ts is not None), default=None)
     return Finding(
         None,
-        f"Nodes ran incompatible cluster stacks since {clock(began or None)}: {told}.",
+        f"Nodes ran incompatible cluster stacks {describe_period(began or None, ended)}: {told}.",
         at=began or None,
-        until=last,
+        until=ended or last,
         evidence=(*(row.id for row in seen[:4]), *proof, *(row.id for row in seen[4:12])),
         nodes=all_nodes,
     )

@@ -28,7 +28,7 @@ from itertools import islice
 
 from pcmklog.model import Event, Finding, Line
 from pcmklog.rule import rule
-from pcmklog.rules.versions._mixtures import Mixture, NodeValue, compare_listed_releases, find_mixtures
+from pcmklog.rules.versions._mixtures import Mixture, NodeValue, compare_listed_releases, describe_period, read_mixtures
 from pcmklog.state.releases.compatibility import Request, find_request, shorten_release
 from pcmklog.store import Query, Store
 from pcmklog.words import NOBODY, clock, listing, times, version_key
@@ -60,7 +60,7 @@ order by ts, id
 )
 def pacemaker_version_differs(store: Store) -> Iterator[Finding]:
     """Report periods in which nodes with different Pacemaker releases were up together, and requests of a later one."""
-    mixtures = find_mixtures(_signs(store))
+    mixtures = read_mixtures(store, _signs(store))
     for finding in _report_unknown_requests(store):  # those of peers are part of a rolling upgrade
         yield replace(finding, severity="info") if mixtures and finding.variant == "peer-request" else finding
     if mixtures:
@@ -82,8 +82,7 @@ def pacemaker_version_differs(store: Store) -> Iterator[Finding]:
 
 
 def _report_mixture(mixture: Mixture) -> Finding:
-    began, until = clock(mixture.at), mixture.until
-    ended = f"from {began} to {clock(until)}" if until is not None else f"since {began}"
+    until, ended = mixture.until, describe_period(mixture.at, mixture.until)
     is_incompatible = mixture.is_incompatible("pacemaker")
     newest = max(mixture.values, key=version_key)
     behind = [node for node in mixture.nodes if node not in mixture.values[newest]] if until is None else []

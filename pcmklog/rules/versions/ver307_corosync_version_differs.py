@@ -26,7 +26,7 @@ from collections.abc import Iterator
 
 from pcmklog.model import Finding
 from pcmklog.rule import rule
-from pcmklog.rules.versions._mixtures import Mixture, NodeValue, compare_listed_releases, find_mixtures
+from pcmklog.rules.versions._mixtures import Mixture, NodeValue, compare_listed_releases, describe_period, read_mixtures
 from pcmklog.state.releases.compatibility import shorten_release
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, listing, times, version_key
@@ -63,7 +63,9 @@ def corosync_version_differs(store: Store) -> Iterator[Finding]:
     rejected = store.rows(REJECTED)
     rows = store.rows(SIGNS)
     families = dict.fromkeys(row.family for row in rows)
-    found = [_report_mixture(one, rejected) for family in families for one in find_mixtures(_signs(rows, family))]
+    found = [
+        _report_mixture(one, rejected) for family in families for one in read_mixtures(store, _signs(rows, family))
+    ]
     listed = None if found else compare_listed_releases(store, "corosync")
     if listed and listed.fit == "incompatible":
         title = f"The nodes have incompatible releases of Corosync installed: {listed.format_releases()}."
@@ -106,7 +108,7 @@ def _report_mixture(mixture: Mixture, rejected: list[Row]) -> Finding:
     kind = "incompatible" if apart else "different"
     return Finding(
         None,
-        f"Nodes ran {kind} releases of Corosync since {clock(mixture.at)}: {mixture.words()}.",
+        f"Nodes ran {kind} releases of Corosync {describe_period(mixture.at, mixture.until)}: {mixture.words()}.",
         at=mixture.at,
         until=mixture.until,
         evidence=(*mixture.events, *(row.id for row in rejected[:8] if apart)),

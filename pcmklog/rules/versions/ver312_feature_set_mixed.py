@@ -2,7 +2,8 @@
 
 ## What it finds
 A node that joined a DC with another feature set (`Set DC to <node> (<feature set>)`), or different values of the
-attribute `#feature-set`, which each node publishes since Pacemaker 2.1.5.
+attribute `#feature-set`, which each node publishes since Pacemaker 2.1.5. Once all nodes have the same, it is
+information.
 
 ## Why it matters
 Services are not affected: this is the normal state of a rolling upgrade. When the last old node leaves, it cannot
@@ -18,14 +19,15 @@ rejoin with its old release (VER306).
 from __future__ import annotations
 
 from collections.abc import Iterator
+from math import inf
 
 from pcmklog.model import Finding
 from pcmklog.rule import rule
-from pcmklog.rules.versions._mixtures import NodeValue, find_mixtures
+from pcmklog.rules.versions._mixtures import NodeValue, describe_period, read_mixtures
 from pcmklog.state.releases.compatibility import find_feature_set
-from pcmklog.state.releases.installed import find_release_change
+from pcmklog.state.releases.installed import find_release_change, find_unfinished_upgrades
 from pcmklog.store import Query, Row, Store
-from pcmklog.words import clock, version_key
+from pcmklog.words import version_key
 
 ATTRIBUTES = Query(
     requires="attrd.set",
@@ -60,11 +62,11 @@ order by ts, id
 def feature_set_mixed(store: Store) -> Iterator[Finding]:
     """Report mixed CRM feature sets, from the nodes' attribute, else from nodes that joined a DC with another set."""
     found = False
-    for mixture in find_mixtures(_published(store)):
+    for mixture in read_mixtures(store, _published(store)):
         found = True
         yield Finding(
             None,
-            f"Nodes had different CRM feature sets since {clock(mixture.at)}: {mixture.words()}.",
+            f"Nodes had different CRM feature sets {describe_period(mixture.at, mixture.until)}: {mixture.words()}.",
             at=mixture.at,
             until=mixture.until,
             evidence=tuple(mixture.events),
@@ -90,16 +92,27 @@ def _followed(store: Store) -> Iterator[Finding]:
     led = {row.node: row.ts for row in rows if row.dc == row.node}
     others = [row for row in others if _has_same_release(store, row, led.get(row.node, row.ts))]
     if others:
-        first = others[0]
+        first, last = others[0], others[-1]
+        stops = (row for row in store.rows(STOPPED) if row.node in (last.node, last.dc))
+        ended = next((row.ts for row in stops if row.ts > last.ts), None)
+        is_settled = ended is not None and _is_upgrade_finished(store, last)
         yield Finding(
             None,
-            f"Nodes had different CRM feature sets since {clock(first.ts)}: "
+            f"Nodes had different CRM feature sets {describe_period(first.ts, ended)}: "
             f"{own[first.node]} on {first.node}, {first.value} on {first.dc}.",
             at=first.ts,
-            until=others[-1].ts if others[-1].ts > first.ts else None,
+            until=ended or (last.ts if last.ts > first.ts else None),
+            severity="info" if is_settled else None,
             evidence=tuple(row.id for row in (*others[:8], *(r for r in rows if r.dc == r.node)))[:12],
             nodes=tuple(sorted({name for row in others for name in (row.node, row.dc)})),
         )
+
+
+def _is_upgrade_finished(store: Store, join: Row) -> bool:
+    """Return whether a node or its DC got another release after a join, and all have the same in the end."""
+    changes = (find_release_change(store, node, inf) for node in (join.node, join.dc))
+    has_changed = any(change and (change.startup.ts or 0.0) > join.ts for change in changes)
+    return has_changed and not find_unfinished_upgrades(store)
 
 
 def _has_same_release(store: Store, join: Row, at: float) -> bool:

@@ -8,6 +8,7 @@ from math import inf
 from typing import NamedTuple
 
 from pcmklog.model import Event, Line
+from pcmklog.state.membership.tenures import date_removals
 from pcmklog.state.releases.compatibility import Fit, Product, can_host, judge_releases, shorten_release
 from pcmklog.state.status.status_facts import AT_ONCE
 from pcmklog.store import Store
@@ -99,7 +100,8 @@ def compare_releases(product: Product, releases: Sequence[NodeRelease]) -> Misma
 def list_releases(store: Store, product: Product, at: float | None = None) -> list[NodeRelease]:
     """Return each node's release at a time, or its last: by its startups, else by its packages, else as a DC.
 
-    A node whose first logged startup comes after that time may have been upgraded for it, and is left out.
+    A node whose first logged startup comes after that time may have been upgraded for it, and is left out; so is
+    one that had been removed from the cluster.
     """
     stated = {node: (version, proof) for node, version, proof in _list_undated(store, product)}
     startups = [one for one in store.events(STARTUPS[product]) if version_key(one.fields.get("version"))]
@@ -110,6 +112,9 @@ def list_releases(store: Store, product: Product, at: float | None = None) -> li
             stated[event.node] = event.fields["version"], event.id
     for node in _find_unannounced(store, at) if product == "corosync" and startups else ():
         stated.pop(node, None)
+    for node, left in date_removals(store).items() if len(stated) > 1 else ():
+        if at is None or left < at:
+            stated.pop(node, None)
     remote = find_remote_nodes(store)
     return [
         NodeRelease(node, shorten_release(version), proof, node in remote)

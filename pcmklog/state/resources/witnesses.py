@@ -13,6 +13,7 @@ from operator import attrgetter, itemgetter
 from typing import NamedTuple
 
 from pcmklog.database.rows import coalesce, group_rows
+from pcmklog.state.membership.tenures import date_additions, date_removals
 from pcmklog.state.nodes.absences import Absence, read_absences
 from pcmklog.state.resources.operations import CHANGING_TASKS, ResourceOperation, Sighting, select_operations
 from pcmklog.state.sequences.coverage import Coverage, Span, find_coverage
@@ -34,6 +35,7 @@ class Sight:
     absences: Mapping[str, Sequence[Absence]] = field(default_factory=dict)
     watches: tuple[tuple[str, float, float], ...] = ()
     resumed: tuple[tuple[str, float, float], ...] = ()  # the same after an absence, of which the node saw nothing
+    added: Mapping[str, float] = field(default_factory=dict)  # when nodes were added to the cluster
 
     def list_unseen(self, since: float, until: float, asked: Collection[str] = ()) -> list[str]:
         """Return the nodes that may have started a service in a time range without a line in these logs.
@@ -62,7 +64,7 @@ class Sight:
         return has_ended or self.coverage.is_logged(node, since, until).is_no
 
     def _is_away(self, node: str, since: float, until: float) -> bool:
-        return bool(self._list_absences(node, since, until))
+        return until < self.added.get(node, -inf) or bool(self._list_absences(node, since, until))
 
     def _list_absences(self, node: str, since: float, until: float) -> list[Absence]:
         own = self.absences.get(node, ())
@@ -104,7 +106,9 @@ def read_witnesses(store: Store) -> Witnesses:
     requests = [row for row in rows if row.stage == "request"]
     watches, sightings = [*_list_dc_terms(store)], list[Sighting]()
     resumed: list[tuple[str, float, float]] = []
-    if rows and (spans := [span for node in nodes for span in _list_blanks(coverage, node, reporting, rows[-1].ts)]):
+    spans = [span for node in nodes for span in _list_blanks(coverage, node, reporting, rows[-1].ts)] if rows else []
+    spans += ((-inf, left) for node, left in date_removals(store).items() if node not in nodes)
+    if rows and spans:
         from pcmklog.state.resources.cib_records import read_status_diffs  # noqa: PLC0415 - only where logs are missing
 
         diffs = read_status_diffs(store, spans)
@@ -116,7 +120,8 @@ def read_witnesses(store: Store) -> Witnesses:
         resumed += [(node, since, inf) for node, since in returns if diffs.watchers.get(node, inf) < since]
     own = [row for row in rows if row.stage != "confirmation"]
     operations = sorted([*own, *added], key=attrgetter("ts", "event"))
-    sight = Sight(nodes, coverage, group_rows(read_absences(store), "node"), tuple(watches), tuple(resumed))
+    added_at = date_additions(store) if spans else {}
+    sight = Sight(nodes, coverage, group_rows(read_absences(store), "node"), tuple(watches), tuple(resumed), added_at)
     return Witnesses(operations, sorted([*sightings, *filter(is_unlogged, _infer_starts(operations))]), sight)
 
 
