@@ -27,6 +27,7 @@ from pcmklog.state.nodes.node_losses import NodeLoss, find_node_losses
 from pcmklog.state.nodes.shutdowns import FOLLOWING_S, find_shutdown
 from pcmklog.state.onset import Onset
 from pcmklog.state.placement.history import find_input
+from pcmklog.state.renames import Rename, list_renames
 from pcmklog.state.resources.first_roles import list_first_roles
 from pcmklog.state.resources.monitors import Monitors
 from pcmklog.state.resources.operations import NO_EVENT, ResourceOperation, Sighting
@@ -81,6 +82,7 @@ class Downtime:
     resumed: float | None = None
     asked: set[str] = field(default_factory=set)  # the nodes that were to start it, and whose result is not logged
     unseen_on: Sequence[str] = ()
+    is_of_former_name: bool = False  # it was stopped under that, so the cluster may take it to be running
 
     @property
     def idle_since(self) -> float:
@@ -126,6 +128,8 @@ class Course:
     runs: list[Run] = field(default_factory=list)
     unconfirmed: dict[str, int] = field(default_factory=dict)  # by node: the run that ended without a stop so far
     first_result: dict[str, float] = field(default_factory=dict)  # by node: of a start, stop or probe
+    started_on: set[str] = field(default_factory=set)  # the nodes that started it under this name
+    inherited: set[str] = field(default_factory=set)  # those on which it is only known to run under a former name
     configured: float = -inf  # its last start or probe, which a deleted resource does not get
 
     def get_role(self, name: str) -> _Role:
@@ -170,6 +174,27 @@ class Course:
                 self.unconfirmed[node] = len(self.runs)
             until, event = (at.ts, at.event) if at else (None, None)
             self.runs.append(Run(self.name, role.name, node, since, until, ending, began.event, event, began.ts))
+
+    def take_over(self, former: Course, at: float) -> None:
+        """Continue the runs and the open outage of the resource that was renamed to this one."""
+        for old, new in ((former.running, self.running), (former.promoted, self.promoted)):
+            down, old.down = old.down, None
+            if down:
+                former.outages.remove(down)
+            if not new.known:
+                new.nodes, new.found, new.changed = {**old.nodes}, old.found, old.changed
+                new.known, new.down = old.known, down
+                self.outages += filter(None, [down])
+            elif down and new.nodes:  # the new one was created first
+                down.target, down.ended = min(new.nodes.items(), key=lambda run: run[1].ts)
+                self.outages += [down] if down.ended.ts > down.onset.ts else []
+            if former.outages:
+                for node in [*old.nodes]:
+                    former.end_run(old, node, Step(at, None), "unknown")
+        self.stopping |= former.stopping
+        self.inherited = self.running.nodes.keys() - self.started_on
+        if not former.outages:  # nothing is left to be told under the old name
+            self.runs += (run._replace(resource=self.name) for run in former.runs)
 
     def close(self, down: Downtime, seen: Sighting) -> None:
         """End an outage at the latest when the service was seen again."""
@@ -217,6 +242,7 @@ class Tracker:
         self._store = store
         self._quorum = group_intervals(store, "quorum")
         self._recovering_until = -inf
+        self._successors: dict[str, Course] = {}  # by the former name
         self._starts: dict[str, _StartSeries] = defaultdict(_StartSeries)
         self._departures = TimeIndex(
             make_row(id=row.event, node=row.observer, ts=row.ts, is_planned=row.is_planned)
@@ -238,24 +264,55 @@ class Tracker:
         rows: Iterable[Row] = merge(
             seen.operations, seen.sightings, _list_unit_steps(self._store), key=attrgetter("ts")
         )
+        renames = (
+            [rename for rename in list_renames(self._store) if rename.kind == "resource"] if seen.operations else []
+        )
         for row in rows:
+            while renames and renames[0].at <= row.ts:
+                self._rename(renames.pop(0))
             while at < len(losses) and _precedes(losses[at], row):
                 self._lose(losses[at])
                 at += 1
             if place := bisect_left(reactions, row.ts):
                 self._recover_from(reactions[place - 1])
-            service = self._get_service(row.resource)
-            if isinstance(row, ResourceOperation):
-                self._apply(service, row)
-            elif isinstance(row, Sighting):
-                self._apply_sighting(service, row)
-            else:
-                self._apply_unit(service, row)
+            self._apply_row(row)
+        for rename in renames:
+            self._rename(rename)
         for loss in losses[at:]:
             self._lose(loss)
         for service in self.services.values():
             self._end_if_removed(service, inf)
         self._end_before_fencing(seen.operations)
+
+    def _apply_row(self, row: Row) -> None:
+        if isinstance(row, Sighting):
+            self._apply_sighting(self._get_service(row.resource), row)
+        elif not isinstance(row, ResourceOperation):
+            self._apply_unit(self._get_service(row.resource), row)
+        elif row.resource in self._successors and row.task != "start":
+            self._apply_to_successor(row)
+        else:
+            self._successors.pop(row.resource, None)  # the name is in use again
+            self._apply(self._get_service(row.resource), row)
+
+    def _rename(self, rename: Rename) -> None:
+        """Go on under the new name; a failure stays with the name that its findings have."""
+        former = self._get_service(rename.old)
+        self._successors.pop(rename.new, None)
+        if former.running.down is None or former.running.down.cause == "stopped":
+            successor = self._get_service(rename.new)
+            successor.take_over(former, rename.at)
+            self._successors[rename.old] = successor
+            if not former.outages:
+                del self.services[former.name]
+
+    def _apply_to_successor(self, row: ResourceOperation) -> None:
+        """Apply the stop of a former name: it ends the service, unless that was started apart under the new name."""
+        service = self._successors[row.resource]
+        if row.task in ("stop", "demote") and row.node not in service.started_on:
+            self._apply(service, row)
+            if service.running.down:
+                service.running.down.is_of_former_name = True
 
     def _end_before_fencing(self, operations: Iterable[ResourceOperation]) -> None:
         """End the runs on a node whose failed stop or requested fencing is the last that the logs show."""
@@ -379,6 +436,7 @@ class Tracker:
         if row.task == "stop" or (row.task in ("monitor", "probe") and row.result == "not running"):
             service.confirm_stop(row)
         service.monitors[row.node].paused.clear()
+        service.inherited.discard(row.node)
 
     def _explain_stop(self, row: ResourceOperation) -> str:
         """Return the cause of an outage that begins with a stop."""
@@ -398,6 +456,7 @@ class Tracker:
         if role.down:
             role.down.asked.discard(row.node)
         if ok:
+            service.started_on.add(row.node)
             service.failed.pop(row.node, None)
             service.stopping.pop(row.node, None)
             if role.down:
@@ -464,11 +523,13 @@ class Tracker:
             service.up(service.running, row.node, at, is_found=is_found)
             if row.result == "promoted":
                 service.up(service.promoted, row.node, at, is_found=is_found or not service.promoted.known)
-        elif row.task == "monitor" or row.node in service.running.nodes:
+        elif row.task == "monitor" or row.node in service.running.nodes.keys() - service.inherited:
             since = service.running.nodes[row.node].ts if row.node in service.running.nodes else -inf
             onset = self._find_reboot(row, since) or service.monitors[row.node].bound_failure(self._store, row, since)
             onset = service.failed.setdefault(row.node, onset._replace(event=at.event))
             self._recover_from(row.ts)
+            if (down := service.running.down) and down.is_of_former_name and down.cause == "stopped":
+                down.cause, down.stopped, down.onset = "failed", None, down.onset._replace(noticed=row.ts)
             if row.task == "probe" or not row.timed_out:
                 for role in [service.promoted] * service.promoted.known + [service.running]:
                     service.off(role, row.node, onset, "failed")
