@@ -4,7 +4,7 @@
 A cib.xml that does not match its checksum, was edited while the cluster ran, is not valid XML or cannot be read; a
 startup from a backup; and a daemon that found no configuration although it had written one on this node before. The
 first startup of a node without a configuration is normal and not reported; one after `crm cluster init` or `join`,
-which remove the CIB, is information.
+which remove the CIB, or under a new node name is information.
 
 ## Why it matters
 Pacemaker ignores a cib.xml that it cannot trust and continues with a backup or an empty configuration. If this node
@@ -37,6 +37,7 @@ from pcmklog.rules.engine.candidates import Candidate
 from pcmklog.rules.engine.status import AFTER_FACTS, status_candidate, status_finding
 from pcmklog.state.host.logs.records import LogLine
 from pcmklog.state.host.logs.service_logs import select_service_logs
+from pcmklog.state.renames import list_node_renames
 from pcmklog.state.status.status_facts import group_by_snapshot
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock
@@ -109,7 +110,16 @@ def cib_modified_or_corrupt(store: Store) -> Iterator[Finding]:
         if first.kind == "cib.emptied" and (setup := _find_setup(store, first)):
             title = f"{first.node} started with an empty CIB at {clock(found.at)}, after a new setup of the cluster."
             found = replace(found, title=title, severity="info", evidence=(*found.evidence, setup.proof))
+        elif first.kind == "cib.emptied" and _is_renamed(store, first):
+            title = f"{first.node} started with an empty CIB at {clock(found.at)}, under its new name."
+            found = replace(found, title=title, severity="info")
         yield found
+
+
+def _is_renamed(store: Store, emptied: Row) -> bool:
+    return any(
+        rename.new == emptied.node and abs(emptied.ts - rename.at) <= EPISODE for rename in list_node_renames(store)
+    )
 
 
 def _find_setup(store: Store, emptied: Row) -> LogLine | None:
