@@ -17,16 +17,16 @@ NODE_KINDS = {"cluster": "cluster", "remote": "remote", "guest": "container", "b
 LAST_TIMESTAMP = 1 << 33
 
 
-def parse_cib(text: CibText | Element | bytes, now: float | None = None) -> Cib:
+def parse_cib(text: CibText | Element | bytes, now: float | None = None, rerun: float | None = None) -> Cib:
     """Parse a CIB that was found in a text, its elements or plain XML; raise PcmklogError if it cannot be read.
 
-    `now` is used if it has no execution-date.
+    `now` is used if it has no execution-date; `rerun` replaces that date.
     """
     text = CibText(text) if isinstance(text, bytes) else text
     root = text if isinstance(text, Element) else parse_tree(text)
     if root.tag != "cib" or not root.find_all("configuration"):
         raise PcmklogError(f"The CIB has no configuration. {SEND}")
-    executed = parse_int(root.get("execution-date"))
+    executed = rerun or parse_int(root.get("execution-date"))
     # The file on disk has no status section; an empty one counts only in a CIB that names a DC.
     has_status = bool(root.find_all("status", "node_state") or (root.find_all("status") and root.get("dc-uuid")))
     cib = Cib(

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from pcmklog.database.once import once_per_bundle
 from pcmklog.ingest.files.cib_text import read_cib_text, take_tree
-from pcmklog.model import INCOMPLETE_CIB, UNREAD_CIB, PcmklogError
+from pcmklog.model import INCOMPLETE_CIB, UNREAD_CIB, Event, PcmklogError
 from pcmklog.store import Query, Row, Store, once
 from pcmklog.words import natural
 
@@ -19,6 +19,8 @@ if TYPE_CHECKING:
 
 SCHEDULER_INPUT, CIB_FILE = "scheduler input", "cib.xml"
 MAX_CACHED = 16
+MAX_LINES = 100_000  # of a CIB that are searched for a rule
+RUN_S = 2.0  # from the time in an input, which has whole seconds, to the lines of its transition
 INPUTS = Query(
     requires="setting:cib.xml | setting:scheduler input",
     sql="""
@@ -52,6 +54,7 @@ class Input(NamedTuple):
     kind: str
     has_status: bool
     is_exact: bool
+    rerun: float | None = None  # by the DC's clock, if `ts` is that of a later run on the same input
 
 
 @once_per_bundle
@@ -64,8 +67,28 @@ def list_inputs(store: Store) -> tuple[Input, ...]:
         version = row.admin, row.epoch, row.updates
         found.append(Input(row.id, row.path, row.node, ts, version, row.kind, row.has_status, bool(row.executed)))
     inputs = sorted((each for each in found if each.kind != CIB_FILE), key=_make_sort_key)
+    if inputs and (rerun := _find_timed_stop(store, inputs[-1])):
+        inputs[-1] = inputs[-1]._replace(ts=rerun.ts, rerun=rerun.logged)
     copies = sorted((each for each in found if each.kind == CIB_FILE), key=lambda e: (e.has_status, e.version))
     return (*inputs, *copies)
+
+
+def _find_timed_stop(store: Store, last: Input) -> Event | None:
+    """Return the later run on the last input in which a rule on dates stopped a resource.
+
+    The scheduler does not save an unchanged input again, so its file has the time of the first run.
+    """
+    if last.ts is None or not last.is_exact or not store.has("resource.stop_planned"):
+        return None
+    stops = (event.ts for event in store.events("resource.stop_planned") if event.ts)
+    stop = next((ts for ts in stops if ts >= last.ts - RUN_S), last.ts)
+    if stop <= last.ts + RUN_S:
+        return None
+    run = next((event for event in store.events("transition.calculated") if (event.ts or 0.0) >= stop), None)
+    name = last.path.rpartition("/")[2].partition(".")[0]
+    if run is None or run.node != last.node or f"/{name}." not in run.fields.get("path", ""):
+        return None
+    return run if any("<date_expression" in line for line in store.raw_lines(last.source, 1, MAX_LINES)) else None
 
 
 def find_input(store: Store, ts: float | None = None) -> Input | None:
@@ -116,13 +139,23 @@ def describe_omissions(store: Store, used: Input | None) -> list[str]:
 
 def load_placement(store: Store, source: int) -> Placement | None:
     """Return the placement in one of the inputs; None if its XML is broken or cut.  The last few are cached."""
-    loaded = _make_loader(store)(source)
+    return load_placement_at(store, source, _map_reruns(store).get(source))
+
+
+@once
+def _map_reruns(store: Store) -> dict[int, float]:
+    return {each.source: each.rerun for each in list_inputs(store) if each.rerun}
+
+
+def load_placement_at(store: Store, source: int, rerun: float | None) -> Placement | None:
+    """Return the placement at the time of a later run, or else at the CIB's own; this needs no events or clocks."""
+    loaded = _make_loader(store)(source, rerun)
     return None if isinstance(loaded, str) else loaded
 
 
 def describe_problem(store: Store, source: int) -> str:
     """Return why one of the inputs cannot be read; nothing if it can."""
-    loaded = _make_loader(store)(source)
+    loaded = _make_loader(store)(source, None)
     return loaded if isinstance(loaded, str) else ""
 
 
@@ -133,7 +166,7 @@ def load_cib(store: Store, source: int) -> Cib | None:
 
 
 @once
-def _make_loader(store: Store) -> Callable[[int], Placement | str]:
+def _make_loader(store: Store) -> Callable[[int, float | None], Placement | str]:
     return lru_cache(MAX_CACHED)(partial(_load, store, {row.id: row for row in store.table("source")}))
 
 
@@ -144,7 +177,7 @@ def explain_cib(cib: Cib) -> Placement:
     return explain(cib)
 
 
-def _load(store: Store, sources: dict[int, Row], source: int) -> Placement | str:
+def _load(store: Store, sources: dict[int, Row], source: int, rerun: float | None) -> Placement | str:
     """Return the placement in a source, or why there is none."""
     from pcmklog.parsers.cib.document import parse_cib  # noqa: PLC0415 - a bundle without a CIB does not need it
 
@@ -152,6 +185,6 @@ def _load(store: Store, sources: dict[int, Row], source: int) -> Placement | str
         return problem
     try:
         text = take_tree(store, source) or read_cib_text(store, source)
-        return explain_cib(parse_cib(text, sources[source].mtime)) if text else "It has no CIB."
+        return explain_cib(parse_cib(text, sources[source].mtime, rerun)) if text else "It has no CIB."
     except PcmklogError as error:
         return str(error)

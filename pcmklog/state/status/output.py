@@ -69,10 +69,10 @@ def _read_cibs(store: Store) -> Iterator[tuple[int, Snapshot]]:
         return
     sources = store.rows(LIVE_CIBS) or store.rows(LAST_INPUT)
     for source in sources:
-        from pcmklog.state.placement.history import describe_problem, load_placement  # noqa: PLC0415 - most have no CIB
+        from pcmklog.state.placement.history import describe_problem, load_placement_at  # noqa: PLC0415 - needs a CIB
         from pcmklog.state.placement.snapshot import build_snapshot  # noqa: PLC0415
 
-        placement = load_placement(store, source.id)
+        placement = load_placement_at(store, source.id, None)
         if placement is None:
             store.execute(NOTE, UNREAD_CIB, source.path, describe_problem(store, source.id))
         elif placement.cib.has_status:
