@@ -17,6 +17,7 @@ from pcmklog.state.membership.link_losses import find_cut_off
 from pcmklog.state.nodes.absences import find_absence
 from pcmklog.state.nodes.ends.pauses import LOOK_SHARE, Pause, find_pauses
 from pcmklog.state.onset import Onset, Sign
+from pcmklog.state.placement.history import find_input, load_cib
 from pcmklog.state.resources.tables import IN_PLACE, NO_WRITES, Outage, Run, Service
 from pcmklog.state.resources.tracker import PLANNING_S, REACTION_S, Course, Downtime, Step, Tracker
 from pcmklog.state.resources.witnesses import Sight, read_witnesses
@@ -94,7 +95,7 @@ def _write(store: Store, services: list[Course], config: Config, forms: Mapping[
     rows: list[Service] = []
     outages: list[Outage] = []
     for service in services:
-        keys = config.get(service.name, {})
+        keys = config.get(service.name) or (_find_former_group(store, service) if config else {})
         has_copies = any(key in keys for key in WRAPPERS) if keys else len(service.running.nodes) > 1
         form = (
             "promotable" if service.promoted.known else forms.get(service.name, "clone" if has_copies else "primitive")
@@ -123,6 +124,16 @@ def _write(store: Store, services: list[Course], config: Config, forms: Mapping[
     outages.sort(key=lambda row: (row.began, row.resource))
     store.add("outage", outages if config else join_dependents(outages))
     store.add("resource_run", [run for service in services for run in service.runs])
+
+
+def _find_former_group(store: Store, service: Course) -> dict[str, str]:
+    """Return the group that a resource was in when it last went down, for one that the CIB no longer has."""
+    used = find_input(store, service.outages[-1].onset.ts - REACTION_S) if service.outages else None
+    cib = load_cib(store, used.source) if used else None
+    resource = cib.resources.get(service.name) if cib else None
+    if cib is None or resource is None or resource.is_cloned or not resource.parent:
+        return {}
+    return {"group": resource.parent} if cib.resources[resource.parent].kind == "group" else {}
 
 
 def join_dependents(outages: Sequence[Outage]) -> list[Outage]:
