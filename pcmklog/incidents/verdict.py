@@ -66,7 +66,9 @@ def write_verdict(  # noqa: PLR0913 - what is known beside the findings
         if left := sections.get("left_down"):
             nothing = f"No fault is logged, but {list_first(left, MAX_EFFECTS)} stopped, and no later start is seen."
         remarks = [] if has_logs else [finding.title for finding in findings[:MAX_REMARKS]]  # what a command answered
-        words = [*_describe_open_lines(unexplained)] or remarks or [nothing, *_describe_invariants(sections)]
+        words = (
+            [*_describe_open_lines(unexplained, left or ())] or remarks or [nothing, *_describe_invariants(sections)]
+        )
         words = [*unread, *words]
         return Verdict(" ".join([*words, *_describe_unknown(unknown)]), (), "", unknown, tuple(words))
     if reports:
@@ -82,13 +84,16 @@ def write_verdict(  # noqa: PLR0913 - what is known beside the findings
     return Verdict(summary, tuple(root.id for root in roots), step.text if step else "", unknown, tuple(words))
 
 
-def _describe_open_lines(lines: Sequence[OpenLine]) -> Iterator[str]:
+def _describe_open_lines(lines: Sequence[OpenLine], left_down: Sequence[str]) -> Iterator[str]:
     """Errors without a finding, the gravest in its own words."""
     if lines:
         count, first = sum(line.often for line in lines), lines[0]
         errors = "1 error in the logs was" if count == 1 else f"{count:,} errors in the logs were"
         where = f" on {listing(first.nodes)}" if first.nodes else ""
-        yield f"No known fault was found, but {errors} not recognised."
+        if left_down:
+            yield f"{list_first(left_down, MAX_EFFECTS)} stopped, and no later start is seen; {errors} not recognised."
+        else:
+            yield f"No known fault was found, but {errors} not recognised."
         yield f"{first.daemon}{where} at {clock(first.at)}: {full_stop(first.text)}"
 
 

@@ -90,9 +90,10 @@ def is_only_quoted(finding: Row) -> bool:
 
 
 def classify_health(report: Row) -> str:
-    """Return the overall status of a report: `faulty`, `warned` or `healthy`; the last only if all logs were read."""
+    """Return the overall status of a report: `faulty`, `warned` or `healthy`; the last only if nothing is in doubt."""
     health = _rate_findings(report)
-    return "warned" if health == "healthy" and describe_unread_logs(report) else health
+    is_doubtful = describe_unread_logs(report) or get_section(report, "present").get("left_down")
+    return "warned" if health == "healthy" and is_doubtful else health
 
 
 def describe_unread_logs(report: Row) -> str:
@@ -122,18 +123,19 @@ def format_headline(report: Report, *, counts_info: bool = True) -> str:
     if is_unread and health == "healthy" and not (get_rows(report, "snapshots") or is_configured):
         return "No result: none of these lines was recognised"
     told = {"faulty": "Faults found", "warned": NOT_SERIOUS, "healthy": "No faults found"}[health]
+    found = [format_severity_counts(report)] if number and (counts_info or health != "healthy") else []
+    errors = sum(int(row.get("count") or 0) for row in get_rows(report, "open_lines"))
+    is_unwatched = any(not row["until"] for row in get_rows(report, "not_observed"))
+    if health == "warned" and (is_unwatched or any(map(is_only_quoted, get_rows(report, "findings")))):
+        told = "Warnings found" if "warning" in count_by_severity(report) else told  # how serious is not known
+    if errors and health == "warned":
+        told = "Warnings found" if "warning" in count_by_severity(report) else "No known fault found"
+        found.append(f"{wording.format_count(errors, 'error')} not recognised")
     services = get_rows(get_section(report, "present"), "services")
     if health != "faulty" and get_section(report, "present").get("left_down"):
         told = "A service stopped and is not seen running again"
     if health != "faulty" and any(row.get("state") in ("down", "unpromoted") for row in services):
         told = "A service is down"
-    found = [format_severity_counts(report)] if number and (counts_info or health != "healthy") else []
-    errors = sum(int(row.get("count") or 0) for row in get_rows(report, "open_lines"))
-    if health == "warned" and any(map(is_only_quoted, get_rows(report, "findings"))):
-        told = "Warnings found" if "warning" in count_by_severity(report) else told  # how serious is not known
-    if errors and health == "warned":
-        told = "Warnings found" if "warning" in count_by_severity(report) else "No known fault found"
-        found.append(f"{wording.format_count(errors, 'error')} not recognised")
     if told == NOT_SERIOUS and is_excerpt(report):
         told = "Found in this excerpt"  # a few lines do not show how serious it is
     if health != "faulty":
@@ -298,10 +300,15 @@ def format_product_name(named: str) -> str:
     return "CMAN" if named == "cman" else named.capitalize()
 
 
+def list_members(report: Report) -> list[Row]:
+    """Return the nodes without those that were removed from the cluster."""
+    return [node for node in get_rows(report, "nodes") if not node.get("removed")]
+
+
 def format_releases(report: Report) -> str:
     """List each product of the cluster with the releases that its nodes run."""
     found: dict[str, dict[str, None]] = {}
-    for node in get_rows(report, "nodes"):
+    for node in list_members(report):
         for name, version in get_versions(node).items():
             if name != "feature_set":
                 found.setdefault(format_product_name(name), {})[version] = None

@@ -27,6 +27,7 @@ from pcmklog.cli.fleet.rows import Tables, extract_rows
 from pcmklog.report.text import summary as text
 from tests.corpus.dates import dates_agree
 from tests.support.consistency import list_contradictions
+from tests.support.down_invariants import list_untold_true_outages
 from tests.support.paths import corpus_folder
 from tests.support.shared import shared
 from tools.score import codes
@@ -186,7 +187,7 @@ def result(case: Path) -> Result:
             report["bundle"]["parsed"],
             frozenset(node["name"] for node in report["nodes"]),
             dates_agree(examined.store) if case.parent.name == "public" else None,
-            tuple(list_contradictions(report)),
+            (*list_contradictions(report), *list_untold_true_outages(report, truth)),
             {key: report[key] for key in COMPARED_KEYS},
         )
         examined.store.close()

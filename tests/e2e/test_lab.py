@@ -5,6 +5,7 @@ import json
 import pytest
 
 from tests.support.consistency import list_muddled_answers
+from tests.support.down_invariants import list_untold_true_outages
 from tests.support.paths import SAMPLES
 from tests.support.reports import sample_report
 from tools.lab.collectors import LARGEST_SAMPLE_BYTES
@@ -19,6 +20,8 @@ pytestmark = pytest.mark.slow
 LAB = SAMPLES / "lab"
 CASES = find_cases([LAB])
 MISSES = load_misses(LAB)
+UNSEEN_OUTAGES = {"address_and_proxy_apart", "maintenance_left_on"}
+"""The cluster has the service as started to the end; the screen names the fault, but not that it is down."""
 
 
 @pytest.mark.needs("journalctl")
@@ -28,6 +31,7 @@ def test_a_case_fails_exactly_the_checks_that_are_listed_for_it(case):
     output = render_output(sample_report(*list_bundles(case, truth)))
     assert "It failed:" not in json.dumps(output.report["unread"])
     assert list_muddled_answers(output.report) == []
+    assert len(list_untold_true_outages(output.report, truth)) == (case.name in UNSEEN_OUTAGES)
     missed = set(list_misses(truth, output.report, answers.judge(truth, output, case.name)))
     listed = set(MISSES.get(case.name, []))
     assert missed <= listed, output.screen

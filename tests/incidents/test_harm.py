@@ -155,7 +155,7 @@ def test_the_shutdown_of_a_whole_cluster_is_no_fault_but_is_told(analyze, peer):
     report = analyze(*peer, *LAST_STOP)
     assert select(report, "RSC810") == []
     assert [entry["text"] for entry in report["postmortem"]["summary"]] == [
-        "db and vip were stopped cleanly, and not started again in these logs."
+        "shop was stopped cleanly, and not started again in these logs."
     ]
 
 

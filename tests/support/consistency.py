@@ -5,6 +5,7 @@ from collections import Counter
 from datetime import datetime
 
 from pcmklog.incidents.failures.reasons import classify_reason
+from tests.support.down_invariants import list_untold_outages
 from tests.support.stack_invariants import list_mistold
 
 SLACK_S = 1.0
@@ -49,6 +50,7 @@ def list_muddled_answers(report):
         _steps_that_ask_for_quotes,
         _unfounded_timeouts,
         list_mistold,
+        list_untold_outages,
     )
     return [text for check in checks for text in check(report)]
 

@@ -34,6 +34,7 @@ from pcmklog.report.data.coverage import build_coverage_keys, describe_releases
 from pcmklog.report.data.file_list import list_sources
 from pcmklog.report.data.impact import describe_impact
 from pcmklog.report.data.incidents import build_incident_row
+from pcmklog.report.data.left_down import describe_down_services
 from pcmklog.report.data.missing_files import list_missing_inputs, select_open_questions
 from pcmklog.report.data.missing_host_data import list_missing_host_data
 from pcmklog.report.data.planned import describe_others, describe_planned, describe_work, find_stops
@@ -54,6 +55,9 @@ from pcmklog.rules.advice.final_state import read_final_state
 from pcmklog.rules.engine.dropped import report_dropped
 from pcmklog.state.host.collected.collection import describe_omissions, map_omissions, summarize_omissions
 from pcmklog.state.host.collected.unread import describe_unread_logs
+from pcmklog.state.membership.tenures import date_additions, date_removals
+from pcmklog.state.renames import list_node_renames
+from pcmklog.state.resources.left_down import list_down_services
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.state.unexplained import list_left_down
 from pcmklog.store import Query, Row, Store
@@ -163,6 +167,8 @@ def build_report_data(  # noqa: PLR0913 - all that was found
         postmortem = build_postmortem(
             readable, incidents, planned, build_story, build_waterfall, lines=lines, noted=noted
         )
+        down = [service for own in stores for service in list_down_services(own)]
+        postmortem["summary"][:0] = describe_down_services(down, incidents)
         postmortem["known_problems"] = list_known_problems(meanings, incidents)
         _add_omissions(store, readable, postmortem["not_covered"])
         postmortem["incomplete"] = summarize_omissions(store)
@@ -311,9 +317,20 @@ def _nodes(store: Store) -> list[Section]:
                 },
                 "span": [*map(format_iso, span)] if span else [None, None],
                 "files": sorted(row.path for row in files[node.name]),
+                **_describe_tenure(store, node.name),
             }
         )
     return found
+
+
+def _describe_tenure(store: Store, node: str) -> Section:
+    """Return the keys that only a node has which was added, removed or renamed in the logs."""
+    keys = {
+        "added": format_iso(date_additions(store).get(node)),
+        "removed": format_iso(date_removals(store).get(node)),
+        "former_names": [rename.old for rename in list_node_renames(store) if rename.new == node],
+    }
+    return {key: value for key, value in keys.items() if value}
 
 
 def _is_known(clock: Row) -> bool:

@@ -273,6 +273,9 @@ class NodeRow(TypedDict):
     clock: ClockRow
     span: list[str | None]
     files: list[str]
+    added: NotRequired[str]  # to the running cluster
+    removed: NotRequired[str]  # when it left for good
+    former_names: NotRequired[list[str]]
 
 
 class GeneratorRow(TypedDict):

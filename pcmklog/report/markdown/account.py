@@ -88,7 +88,7 @@ def _write_opening(report: Report, postmortem: Postmortem) -> Iterator[str]:
     if not postmortem["incidents"]:
         yield "## What pcmklog found" * bool(postmortem.get("statements"))
         yield f"**{escape_markdown(postmortem['result'])}.**"
-        yield from _write_entries(postmortem["summary"])
+    yield from _write_entries(postmortem["summary"])
     if rows := select_urgent(postmortem["overview"], MAX_ROWS):
         count = len(facts.get_rows(report, "incidents"))
         cells = (

@@ -80,6 +80,7 @@ def _write_story(report: Report, incident: Incident) -> Iterator[str]:
     yield f"# Post-mortem: {escape_markdown(subject)}"
     yield f"**{escape_markdown(full_stop(_get_text(incident['title'])))}**"
     yield write_unread(report["postmortem"])
+    yield from _write_entries(report["postmortem"]["summary"])
     if len(facts.get_rows(report, "incidents")) > 1 and not _is_one_story(report) and "attribution" not in incident:
         yield _point_to_others(report["postmortem"], incident)
     yield escape_markdown(f"All times are {wording.get_zone_name()}. {report['postmortem']['assumed']}")
@@ -290,7 +291,7 @@ def _describe_basis(report: Report, told: Sequence[Incident], others: int) -> It
     span = f", with logs of {wording.format_short_range(first, last)}" if first and last else ""
     about = f"Incident {listing(one['id'] for one in told)} in" if told else "From"
     yield f"{about} {bundle.get('name') or 'the bundle'}{span}."
-    if unlogged := [node["name"] for node in facts.get_rows(report, "nodes") if not any(node.get("span") or ())]:
+    if unlogged := [node["name"] for node in facts.list_members(report) if not any(node.get("span") or ())]:
         yield f"There are no logs from {listing(unlogged)}."
     yield from islice(_describe_gaps(report, told), MAX_OPEN)
     if others := others + facts.get_section(facts.get_section(report, "window"), "outside").get("incidents", 0):

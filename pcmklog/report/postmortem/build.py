@@ -20,7 +20,6 @@ from pcmklog.report.postmortem.overview import build_overview
 from pcmklog.report.postmortem.picture import PictureBuilder
 from pcmklog.report.postmortem.scope import (
     describe_assumed_year,
-    describe_stopped_services,
     list_checked,
     list_limitations,
 )
@@ -167,12 +166,12 @@ def _summarize(report: Report) -> list[Entry]:
     """Return what there is to say where nothing failed; findings, errors and checks have parts of their own."""
     if nearest := facts.get_rows(facts.get_section(report, "window"), "nearest"):
         named = (f"{row['id']} began at {wording.format_timestamp(row['at'])[:19]}: {row['title']}" for row in nearest)
-        texts = (*describe_stopped_services(report), "There is no incident in this time range. The nearest:", *named)
+        texts = ("There is no incident in this time range. The nearest:", *named)
         return [make_entry(text) for text in texts]
     if facts.has_no_logs(report):
         return [make_entry("The bundle has no logs, only configuration or the output of commands.")]
     if facts.get_rows(report, "nodes") or facts.get_rows(report, "findings"):
-        return [*map(make_entry, describe_stopped_services(report))]
+        return []
     return [make_entry("The bundle has no cluster logs.")]
 
 

@@ -28,17 +28,6 @@ def describe_assumed_year(report: Report) -> str:
     )
 
 
-def describe_stopped_services(report: Report) -> list[str]:
-    """Return a sentence on the services that were stopped cleanly and run nowhere when the logs end."""
-    rows = (row for row in facts.get_rows(report, "services") if row.get("nodes") == [] and not row.get("may_run"))
-    last = {row["resource"]: row["outages"][-1] for row in rows if row.get("outages")}
-    stops = [name for name, one in last.items() if one["cause"] == "stopped" and not one["up"]]
-    if not stops:
-        return []
-    names, verb = list_first(sorted(stops), MAX_LISTED), "was" if len(stops) == 1 else "were"
-    return [f"{names} {verb} stopped cleanly, and not started again in these logs."]
-
-
 def list_checked(report: Report) -> list[str]:
     """Return sentences on what the analysis read and checked."""
     checked = [full_stop(facts.capitalize_sentence(sentence)) for sentence in facts.describe_coverage(report)]
@@ -115,7 +104,11 @@ def _describe_limits(report: Report) -> list[str]:
         f"The logs of {node['name']} cover only {wording.format_short_range(*span)}."
         for node in facts.get_rows(report, "nodes")
         if all(span := node.get("span") or [None])
-        and max(wording.measure_seconds(first, span[0]) or 0, wording.measure_seconds(span[1], last) or 0) > SHORTER_S
+        and max(
+            wording.measure_seconds(node.get("added", first), span[0]) or 0,
+            wording.measure_seconds(span[1], node.get("removed", last)) or 0,
+        )
+        > SHORTER_S
     ]
     return [usual[0], *short[:MAX_LISTED], *usual[1:]]
 

@@ -409,7 +409,7 @@ class Postmortem(TypedDict):
     assumed: str  # what all times rest on and the logs do not show
     incomplete: str  # whose collector cut a log or timed out; `not_covered` has the details
     unread: NotRequired[str]  # which logs could not be read; empty if all could
-    summary: list[Entry]  # of a report without incidents
+    summary: list[Entry]  # what is down in the end, beside the first incident; and why there is no incident
     actions: list[str]  # likewise
     overview: list[OverviewRow]  # of a report with several incidents
     incidents: list[Incident]
