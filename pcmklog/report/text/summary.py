@@ -406,7 +406,7 @@ def _drop_told(incident: Incident, incidents: Sequence[Incident]) -> Incident:
 
 def _list_releases(report: Report) -> set[str]:
     """Return what the nodes run, in words; one for all when they are alike."""
-    return {_name_releases(node) for node in facts.get_rows(report, "nodes")} - {""}
+    return {_name_releases(node) for node in facts.list_members(report)} - {""}
 
 
 def _name_releases(node: Row) -> str:
