@@ -34,9 +34,11 @@ def test_a_machine_that_starts_under_another_name_is_one_node(tmp_path, rotated)
     assert {run.node for run in done.store.table("resource_run")} == {"m1"}
 
 
-def test_a_node_may_get_a_new_name_on_the_same_host(tmp_path):
+def test_a_node_may_get_a_new_name_on_the_same_host_if_its_peers_know_it(tmp_path):
     probe = controller(210, "n1", "Result of probe operation for db on m1: Not running")
-    store = examine_shop(tmp_path, *shutdown(100, "n1"), *start(200, "n1")[:2], probe).store
+    lines = *shutdown(100, "n1"), *start(200, "n1")[:2], probe
+    assert not list_names(examine_shop(tmp_path / "a", *lines).store)
+    store = examine_shop(tmp_path / "b", *lines, controller(205, "n2", "Node m1 state is now member")).store
     assert list_names(store) == [("node", "n1", "m1")]
 
 

@@ -39,6 +39,10 @@ from raw_event where lower(split_part(host, '.', 1)) in (select unnest(?::varcha
 )
 order by source, line
 """
+KNOWN_TO_PEERS = """
+select count(distinct fields->>'node') as names from raw_event
+where lower(split_part(host, '.', 1)) not in (?, '') and (fields->>'node') in (?, ?)
+"""
 MAX_NAMES = 2  # of one machine; more are those of a central log, or of remote nodes
 
 
@@ -103,7 +107,9 @@ def _list_candidates(store: Store) -> Iterator[tuple[str, str, list[str]]]:
     resources = {name for nodes in reported.values() for own in nodes.values() for name in own}
     for host, nodes in reported.items():
         names = sorted(nodes.keys() - resources - {""})  # the connection to a remote node is a resource
-        if host and len(names) == MAX_NAMES and {*map(_shorten, names)} & spelled.keys() <= {_shorten(host)}:
+        is_own = host and len(names) == MAX_NAMES and {*map(_shorten, names)} & spelled.keys() <= {_shorten(host)}
+        # A name that no peer knows comes from a wrong corosync.conf, such as that of the package.
+        if is_own and store.rows(KNOWN_TO_PEERS, _shorten(host), *names)[0].names == MAX_NAMES:
             yield from ((old, new, [_shorten(host)]) for old, new in permutations(names))
     folders = {row.id: row.path.lower().replace("!", "/").rpartition("/")[0] for row in store.table("source")}
     places: dict[str, set[str]] = defaultdict(set)
