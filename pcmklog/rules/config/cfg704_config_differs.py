@@ -40,6 +40,7 @@ from pcmklog.state.config import config_files
 from pcmklog.state.config.shared_settings import SharedSettings, get_shared_value, read_shared_settings
 from pcmklog.state.host.network.bound_addresses import find_own_entry
 from pcmklog.state.membership.isolation import find_isolation, find_last_membership
+from pcmklog.state.membership.tenures import date_removals
 from pcmklog.state.nodes.failed_starts import find_failed_start, find_last_words
 from pcmklog.state.nodes.stacks import PLUGIN
 from pcmklog.state.sequences.daemon_run import MESSAGING, read_runs
@@ -96,6 +97,7 @@ def config_differs(store: Store) -> Iterator[Finding]:
     """Report settings that differ between the nodes' copies of corosync.conf or cluster.conf."""
     for kind in ("corosync.conf", "cluster.conf"):
         files = [file for file in config_files.read_files(store, kind) if not _is_refused(store, file)]
+        files = [file for file in files if file.node not in date_removals(store)]
         own = {file.node: read_shared_settings(file) for file in files if file.node is not None}
         keys = sorted({key for facts in own.values() for key in facts})
         different = [key for key in keys if len({get_shared_value(facts, key) for facts in own.values()}) > 1]
