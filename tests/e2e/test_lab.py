@@ -20,8 +20,8 @@ pytestmark = pytest.mark.slow
 LAB = SAMPLES / "lab"
 CASES = find_cases([LAB])
 MISSES = load_misses(LAB)
-UNSEEN_OUTAGES = {"address_and_proxy_apart", "maintenance_left_on"}
-"""The cluster has the service as started to the end; the screen names the fault, but not that it is down."""
+UNSEEN_OUTAGES = {"address_and_proxy_apart", "maintenance_left_on", "one_node_after_blackout"}
+"""The logs last have the service as started; the screen names the fault, but not that it is down."""
 
 
 @pytest.mark.needs("journalctl")

@@ -58,6 +58,12 @@ def test_a_removed_node_is_not_missing(tmp_path):
     assert select(analyze_shop(tmp_path / "b", *LEAVES, nodes=["n2"], more=listed), "LOG001")
 
 
+def test_the_files_of_a_removed_node_count_only_if_it_is_started_again(tmp_path):
+    more = ALONE | {"n1/corosync.conf": write_nodelist("n1", "n2")}
+    assert not select(analyze_shop(tmp_path / "a", *LEAVES, more=more), "CFG704")
+    assert select(analyze_shop(tmp_path / "b", *LEAVES, *start(400, "n1")[:2], more=more), "CFG704")
+
+
 def test_the_stop_on_a_removed_node_is_read_from_the_cib_lines_of_its_peer(tmp_path):
     log = "".join(
         f"Nov 02 10:04:{second}.000 n2 pacemaker-based [60] (cib_perform_op) \tinfo: +  /cib/status/node_state[@id='1']"

@@ -10,7 +10,7 @@ from pcmklog.model import Line
 from pcmklog.state.membership.tenures import date_removals
 from pcmklog.state.releases.compatibility import Product, judge_releases
 from pcmklog.state.releases.installed import Mismatch, compare_releases, list_releases
-from pcmklog.state.sequences.daemon_run import MESSAGING, read_runs
+from pcmklog.state.sequences.daemon_run import MCP, MESSAGING, read_runs
 from pcmklog.store import Store
 from pcmklog.words import clock, listing, version_key
 
@@ -67,6 +67,14 @@ class Mixture:
 def describe_period(since: float | None, until: float | None) -> str:
     """Return `from 06:29:10 to 06:29:54`, or `since 06:29:10` for what has no end."""
     return f"since {clock(since)}" if until is None else f"from {clock(since)} to {clock(until)}"
+
+
+def describe_lines_period(store: Store, nodes: Collection[str | None], first: float | None, last: float | None) -> str:
+    """Return the period of repeated lines; it has an end if one of their nodes was started again after the last."""
+    starts = (run.began for run in read_runs(store) if run.node in nodes and run.role in (MESSAGING, MCP))
+    if last is None or not any(began and began > last for began in starts):
+        return describe_period(first, None)
+    return f"at {clock(first)}" if clock(first) == clock(last) else describe_period(first, last)
 
 
 def read_mixtures(store: Store, signs: Iterable[NodeValue]) -> list[Mixture]:

@@ -30,6 +30,7 @@ from collections.abc import Iterator
 from pcmklog.database.near import index_by_time
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
+from pcmklog.rules.versions._mixtures import describe_lines_period
 from pcmklog.state.disruptions import split_episodes
 from pcmklog.state.releases.refusals import RefusedChange, find_refused_change
 from pcmklog.store import Store
@@ -125,7 +126,8 @@ def _finding(store: Store, subject: str | None, group: list[Event]) -> Finding:
     count = sum(event.kind == first.kind for event in group)
     again = f" ({times(count)})" if count > 1 else ""
     if first.kind == "feature_set.update_discarded":
-        told = f"has discarded CIB updates with feature set {other} since {clock(first.ts)}"
+        period = describe_lines_period(store, [subject], first.ts, until)
+        told = f"discarded CIB updates with feature set {other} {period}"
     elif first.kind == "feature_set.unsupported":
         told = f"did not support the CIB of the cluster ({other}) at {clock(first.ts)}"
     else:

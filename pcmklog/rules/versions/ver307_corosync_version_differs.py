@@ -26,10 +26,17 @@ from collections.abc import Iterator
 
 from pcmklog.model import Finding
 from pcmklog.rule import rule
-from pcmklog.rules.versions._mixtures import Mixture, NodeValue, compare_listed_releases, describe_period, read_mixtures
+from pcmklog.rules.versions._mixtures import (
+    Mixture,
+    NodeValue,
+    compare_listed_releases,
+    describe_lines_period,
+    describe_period,
+    read_mixtures,
+)
 from pcmklog.state.releases.compatibility import shorten_release
 from pcmklog.store import Query, Row, Store
-from pcmklog.words import clock, listing, times, version_key
+from pcmklog.words import listing, times, version_key
 
 SIGNS = Query(
     requires="corosync.started | corosync.exited",
@@ -74,16 +81,17 @@ def corosync_version_differs(store: Store) -> Iterator[Finding]:
         )
     yield from found
     if rejected and not any(one.variant == "incompatible" for one in found):
-        yield _report_rejections(rejected)
+        yield _report_rejections(store, rejected)
 
 
-def _report_rejections(rejected: list[Row]) -> Finding:
+def _report_rejections(store: Store, rejected: list[Row]) -> Finding:
     is_certain = any(not row.may_be_knet for row in rejected)
     nodes = tuple(dict.fromkeys(row.node for row in rejected if row.node))
+    period = describe_lines_period(store, nodes, rejected[0].ts, rejected[-1].ts)
     what = "of another release of Corosync" if is_certain else "of another format"
     return Finding(
         None,
-        f"{listing(nodes)} rejected packets {what} since {clock(rejected[0].ts)} ({times(len(rejected))}).",
+        f"{listing(nodes)} rejected packets {what} {period} ({times(len(rejected))}).",
         at=rejected[0].ts,
         until=rejected[-1].ts,
         evidence=tuple(row.id for row in rejected[:12]),

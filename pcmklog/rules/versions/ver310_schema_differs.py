@@ -24,6 +24,7 @@ from collections.abc import Iterator
 
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
+from pcmklog.state.membership.tenures import date_removals
 from pcmklog.state.releases.compatibility import is_dropped_schema
 from pcmklog.state.releases.installed import compare_releases, find_release_change, list_releases
 from pcmklog.store import Query, Row, Store
@@ -120,7 +121,8 @@ def _name_schema(store: Store, error: Row) -> str:
 def _files_differ(store: Store) -> Iterator[Finding]:
     written: dict[str, Row] = {}
     for row in store.rows(WRITTEN):
-        written.setdefault(row.node, row)
+        if row.node not in date_removals(store):
+            written.setdefault(row.node, row)
     if len({row.value for row in written.values()}) > 1:
         told = ", ".join(f"{row.value} on {node}" for node, row in written.items())
         yield Finding(

@@ -20,11 +20,12 @@ def date_removals(store: Store) -> dict[str, float]:
     """Return when each node left that was shut down for good, and is in the corosync.conf of no remaining node."""
     last = {absence.node: absence for absence in read_absences(store)}
     gone = {node: absence.left for node, absence in last.items() if absence.is_planned and absence.rejoined is None}
+    retried = {run.node for run in read_runs(store) if coalesce(run.began, -inf) > gone.get(run.node, inf)}
     logged = [row.name for row in store.table("node") if row.has_logs]
     return {
         node: left
         for node, left in gone.items()
-        if _is_unlisted(store, node, {other for other in logged if gone.get(other, inf) > left})
+        if node not in retried and _is_unlisted(store, node, {other for other in logged if gone.get(other, inf) > left})
     }
 
 
@@ -43,7 +44,10 @@ def date_additions(store: Store) -> dict[str, float]:
         for edit in update.edits:
             if (edit.how, edit.tag) == ("added", "node") and "uname" in edit.values:
                 since = update.ts - JOINING_S
-                is_new = _was_member(store, update.node, since) and not _was_member(store, edit.values["uname"], since)
+                is_new = not _has_started(store, update.node, update.ts) and not _was_member(
+                    store, edit.values["uname"], since
+                )
+                is_new &= edit.values["uname"] != update.node
                 found.setdefault(edit.values["uname"], update.ts if is_new else -inf)
     return {node: added for node, added in found.items() if added > -inf}
 
@@ -53,7 +57,12 @@ def is_outside_tenure(store: Store, node: str, since: float, until: float) -> bo
     return date_removals(store).get(node, inf) < since or until < date_additions(store).get(node, -inf) - JOINING_S
 
 
-def _was_member(store: Store, node: str | None, before: float) -> bool:
+def _has_started(store: Store, node: str | None, at: float) -> bool:
+    """Return whether a node had just started: it logs all that its old copy of the CIB lacked as added."""
+    return any(run.node == node and 0 <= at - coalesce(run.began, inf) <= JOINING_S for run in read_runs(store))
+
+
+def _was_member(store: Store, node: str, before: float) -> bool:
     has_run = any(run.node == node and coalesce(run.began, -inf) < before for run in read_runs(store))
     return has_run or any(
         absence.node == node and absence.left < before + JOINING_S for absence in read_absences(store)
