@@ -16,7 +16,7 @@ COUNTED = re.compile(r"\b\d+ (?:more|others?)\b")
 
 def list_untold_outages(report):
     """Return a sentence for each breach, by the report's own tables."""
-    if not report.keys() >= {"postmortem", "services"}:
+    if "incidents" not in report.get("postmortem", {}):  # there is no screen
         return []
     down = [row["resource"] for row in report["services"] if _is_down(row)]
     down += (row["service"] for row in report["present"]["services"] if row["state"] in {"down", "unpromoted"})

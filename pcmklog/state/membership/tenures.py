@@ -43,12 +43,9 @@ def date_additions(store: Store) -> dict[str, float]:
     for update in list_updates(store):
         for edit in update.edits:
             if (edit.how, edit.tag) == ("added", "node") and "uname" in edit.values:
-                since = update.ts - JOINING_S
-                is_new = not _has_started(store, update.node, update.ts) and not _was_member(
-                    store, edit.values["uname"], since
-                )
-                is_new &= edit.values["uname"] != update.node
-                found.setdefault(edit.values["uname"], update.ts if is_new else -inf)
+                node = edit.values["uname"]
+                is_known = node == update.node or _was_member(store, node, update.ts - JOINING_S)
+                found.setdefault(node, -inf if is_known or _has_started(store, update.node, update.ts) else update.ts)
     return {node: added for node, added in found.items() if added > -inf}
 
 
