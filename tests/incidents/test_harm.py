@@ -196,10 +196,17 @@ def test_the_fencing_of_an_idle_node_on_request_is_planned(analyze):
 
 
 @pytest.mark.slow
+def test_the_tool_that_asked_for_a_fencing_stands_for_its_command(analyze):
+    report = analyze(*FENCED, *BACK)
+    assert report["incidents"] == []
+    assert [work["procedure"] for work in report["postmortem"]["planned_work"]] == ["fencing-test"]
+
+
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "lines",
-    [BACK, [ASKED], [ASKED, *BACK, result(330, "n1", "monitor", "db", 7)]],
-    ids=["no command", "not back", "a service failed"],
+    [[ASKED], [ASKED, *BACK, result(330, "n1", "monitor", "db", 7)]],
+    ids=["not back", "a service failed"],
 )
 def test_any_other_fencing_by_hand_is_a_fault(analyze, lines):
     assert [row["severity"] for row in select(analyze(*FENCED, *lines), "FEN601")] == ["critical"]

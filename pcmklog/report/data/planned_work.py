@@ -65,8 +65,8 @@ def select_work(store: Store, reports: Sequence[IncidentReport], window: Window)
         if work.began <= window.until and window.since <= work.ended:
             caused = [blamed.get(misstep.proof) for misstep in work.missteps]
             hit = tuple(incident for incident in incidents if incident in caused or _is_hit(work, incident))
-            is_near = any(_is_hit(work, incident, NEAR_S) or incident.began is None for incident in incidents)
-            is_minor = all(caused) if work.missteps else work.procedure.is_routine or not is_near
+            is_near = any(_find_work_before(planned, incident) is work for incident in incidents)
+            is_minor = all(caused) if work.missteps else not is_near
             found.append(ToldWork(work, (*costs.get(number, ()),), hit, is_minor))
     return [told for told in found if window.is_about(row.resource for row in told.outages)]
 
@@ -76,6 +76,12 @@ def _is_repair(work: Work, incident: Incident) -> bool:
         return False
     is_down = incident.is_open and work.procedure.is_routine
     return is_down or work.began <= max(incident.ended or -inf, incident.recovered or -inf)
+
+
+def _find_work_before(planned: Sequence[Work], incident: Incident) -> Work | None:
+    """Return the last work shortly before an incident that is more than routine."""
+    near = (work for work in reversed(planned) if incident.began is None or _is_hit(work, incident, NEAR_S))
+    return next((work for work in near if not work.procedure.is_routine), None)
 
 
 def _is_hit(work: Work, incident: Incident, after_s: float = SETTLING_S) -> bool:

@@ -39,7 +39,8 @@ def _make_link(work: Work, misstep: Misstep) -> Link:
     values |= {"work": name_work(work), "brief": values["brief"] or values["fact"]}
     cause = Concluded(role="cause", kind=MISSTEP, values=(*values.items(),), **cite("inferred", misstep.proof))
     remedy = make_remedy(misstep.kind, misstep.values.get("resource") or misstep.values.get("node", ""), misstep.values)
-    return Link((cause, *_cite_trigger(misstep.trigger)), remedies=(remedy,))
+    remedies = () if get_entry(misstep.kind).get("keeps_advice") else (remedy,)
+    return Link((cause, *_cite_trigger(misstep.trigger)), remedies=remedies)
 
 
 def leads_to(misstep: Misstep, fault: Finding, ended: float, began: float | None) -> bool:

@@ -60,12 +60,13 @@ def compare_files(inspection: Inspection) -> Iterator[Misstep]:
     new, old = (get_shared_value(settings[node], key) or "not set" for node in (newest, other))
     values = {"ahead": listing(ahead), "behind": listing(behind), "setting": key, "new": new, "old": old}
     proof = (settings[newest].get(key) or settings[other][key])[1][0]
-    ending, places = "", {"working node": ahead[0], "node": listing(behind), "reloading node": behind[0]}
-    if inspection.work.select("cipher"):
-        ending, chosen = _choose_repair(inspection.store, ahead, behind)
-        places |= chosen
-    if not ending and inspection.work.select("all-stopped", "address", "node-renamed"):
-        ending = "-started"
+    work, (ending, places) = inspection.work, _choose_repair(inspection.store, ahead, behind)
+    if ending and not work.select("reload", "all-stopped", "node-added"):
+        return  # a single node was restarted with another file: nothing says that the others were to get it
+    if work.select("node-added", "node-removed", "address", "node-renamed", "all-stopped"):  # there is no way back
+        ending = "-started" if work.select("address", "node-renamed", "all-stopped") else ""
+        places = {"working node": ahead[0], "node": listing(behind)}
+    places["reloading node"] = behind[0]
     at = inspection.work.marks[0].ts
     yield Misstep(f"file-on-some{ending}", at, proof, values | places, trigger=_find_reload(inspection))
 

@@ -104,7 +104,7 @@ def _compare_addresses(store: Store, loads: Sequence[float]) -> Iterator[WorkSte
     """Yield the links that got another address than a node had logged before, or one that it was just given."""
     known: dict[tuple[str, str], str] = {}
     for event in store.events("totem.link_configured") if loads else ():
-        if event.node is None or event.ts is None:
+        if event.node is None or event.ts is None or event.fields["address"].startswith("127."):
             continue
         link, address = event.fields["link"], event.fields["address"]
         old, known[event.node, link] = known.get((event.node, link), ""), address

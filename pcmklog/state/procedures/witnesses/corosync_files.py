@@ -36,8 +36,11 @@ class FileVersion(NamedTuple):
 
 @once
 def map_last_files(store: Store) -> dict[str, FileVersion]:
-    """Return the corosync.conf of each node that has one."""
+    """Return the corosync.conf of each node; none if one is broken or of another cluster, which no plan intends."""
     files = read_files(store, COROSYNC_CONF)
+    broken = {row.source for row in store.table("config_error")} if files else ()
+    if len({file.get("totem.cluster_name") for file in files}) > 1 or any(file.source in broken for file in files):
+        return {}
     return {file.node: FileVersion(file, _date_file(store, file)) for file in files if file.node}
 
 
