@@ -27,7 +27,7 @@ from pcmklog.incidents.claims.concluded import (
     goes_deeper,
     is_misstep,
 )
-from pcmklog.incidents.claims.observed import Found, NoPlace, ProgramLogged, StopTimedOut
+from pcmklog.incidents.claims.observed import Found, NoPlace, ProgramLogged, ShutdownRequested, StopTimedOut
 from pcmklog.incidents.diagnosis.result import Diagnosis
 from pcmklog.incidents.failures.line_ties import load_vocabulary
 from pcmklog.incidents.failures.reasons import classify_reason
@@ -290,6 +290,8 @@ class Assessment:
         failed = first.at if first else None if self.incident.outages else get_time_of_effect(self.headline)
         latest = inf if failed is None else failed + causes.STAMP_SLACK
         claims = [claim for claim in self.diagnosis.select("trigger") if claim.at is None or claim.at <= latest]
+        if self.root.code in causes.load_graph().automatic_stops:
+            claims = [claim for claim in claims if not isinstance(claim, ShutdownRequested)]
         is_told = self.is_root_restated or self.is_root_on_absent_node or self.root in (self.headline, self.prolonging)
         if self.diagnosis.is_trigger and not (is_told or self.is_coincidence):
             claims.append(replace(self.cite_finding(self.root, self._find_basis()), role="trigger"))

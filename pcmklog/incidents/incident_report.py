@@ -33,13 +33,13 @@ from pcmklog.incidents.downtime import merge_outages
 from pcmklog.incidents.first_failure import find_first_failure, find_second_fault, list_last_repeat, list_main_facts
 from pcmklog.incidents.grades import ACTS, Grade, is_symptom
 from pcmklog.incidents.grouping import Incident
-from pcmklog.incidents.impact import get_impact
+from pcmklog.incidents.impact import get_impact, get_time_of_effect
 from pcmklog.incidents.lessons import describe_risk, find_lesson
 from pcmklog.incidents.open_failures import list_open_failures, list_relapses
 from pcmklog.incidents.outage_bounds import bound_by_changes
 from pcmklog.model import GRAVE, AdviceStep, Evidence, Finding
 from pcmklog.rules.advice.gate import Plan
-from pcmklog.rules.engine.causes import load_graph
+from pcmklog.rules.engine.causes import STAMP_SLACK, load_graph
 from pcmklog.state.resources.blocked import REPORTING_VARIANTS
 from pcmklog.store import Row
 from pcmklog.words import natural, told_on
@@ -130,6 +130,20 @@ class IncidentReport:
     def is_answered(self) -> bool:
         """Whether the diagnosis names a cause, or a known problem that fits."""
         return any(isinstance(one, KnownProblem) or (one.role == "cause" and goes_deeper(one)) for one in self.cause)
+
+    @property
+    def exposures(self) -> list[AnyClaim]:
+        """The claims of `trigger` that came after the first failure, and so only brought it to light."""
+        failures = (claim.at for claim in (self.headline, *self.select_graded("failure")))
+        failed = min(filter(None, (*failures, *map(get_time_of_effect, self.main_facts))), default=inf)
+        dated = [claim for claim in self.trigger if claim.at]
+        late = [claim for claim in dated if (claim.at or -inf) > failed + STAMP_SLACK]
+        return [*self.trigger] if late and late == dated else late  # a state without a time goes with its act
+
+    @property
+    def first_triggers(self) -> list[AnyClaim]:
+        """The claims of `trigger` that set off the first failure."""
+        return [claim for claim in self.trigger if claim not in self.exposures]
 
     @property
     def open_trigger(self) -> Found | None:

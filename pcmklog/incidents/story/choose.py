@@ -36,7 +36,10 @@ MIN_QUOTE = 12  # characters; a shorter one, such as "failed", stands in other l
 AGAIN, MIN_WEIGHT = -8, 35  # the change of weight for each earlier entry of its sort, and the least that is shown
 MAX_LEADS, LEAST_SCORE = 5, 4.0  # of each list
 FAULTS = ("cause", "worse", "fault", "down")
-ORDER = ("good", "clue", "command", "trigger", "change", "job", "unit", "host", "line", *get_args(LinkedKind)[2:])
+ORDER = (
+    "good", "clue", "command", "trigger", "exposure", "change", "job", "unit", "host", "line",
+    *get_args(LinkedKind)[3:],
+)  # fmt: skip
 """Of the kinds of entries that have the same time."""
 
 

@@ -18,8 +18,9 @@ if TYPE_CHECKING:
     from pcmklog.state.host.changes import HostChange
 
 LinkedKind = Literal[
-    "good", "trigger", "left", "cause", "worse", "fault", "consequence", "down", "repair", "start", "booted", "up"
-]
+    "good", "trigger", "exposure", "left", "cause", "worse", "fault", "consequence", "down", "repair", "start",
+    "booted", "up",
+]  # fmt: skip
 """The kinds of entries that belong to the incident."""
 ContextKind = Literal["clue", "command", "change", "job", "unit", "host", "line"]
 """The kinds of entries that are only of the same time."""

@@ -66,7 +66,7 @@ def list_links(store: Store, report: IncidentReport) -> list[StoryEntry]:
         *_find_last_start(store, outages),
         *chains,
         *_list_findings([claim for claim in report.related if claim.finding.id not in told]),
-        *_list_outages(outages, [one.at for one in chains if one.at and one.kind in ("trigger", "cause")]),
+        *_list_outages(outages, [one.at for one in chains if one.at and one.kind in ("trigger", "exposure", "cause")]),
         *_list_repairs(store, report),
         *_list_node_events(store, report, {entry.proof for entry in chains}),
     ]
@@ -137,7 +137,12 @@ def _list_repairs(store: Store, report: IncidentReport) -> Iterator[StoryEntry]:
 
 
 def _list_chains(report: IncidentReport) -> Iterator[StoryEntry]:
-    parts: dict[Kind, Sequence[AnyClaim]] = {"trigger": report.trigger, "cause": report.cause, "worse": report.worse}
+    parts: dict[Kind, Sequence[AnyClaim]] = {
+        "trigger": report.first_triggers,
+        "exposure": report.exposures,
+        "cause": report.cause,
+        "worse": report.worse,
+    }
     failures, causes = report.select_graded("failure"), report.select_graded("cause")
     acts = {one.evidence for one in report.list_reasons() if isinstance(one, ACTS)}
     for kind, claims in parts.items():

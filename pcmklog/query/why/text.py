@@ -9,7 +9,7 @@ from typing import cast
 
 from pcmklog.query.why.chains import Json
 from pcmklog.report.facts import format_location
-from pcmklog.report.postmortem.types import Incident, select_entries
+from pcmklog.report.postmortem.types import LABELS, Incident, select_entries
 from pcmklog.report.wording import AFTER_CHANGES, BEFORE_CHANGES, escape_json_controls, flatten_text
 from pcmklog.words import COMMAND, full_stop, listing
 
@@ -141,9 +141,9 @@ class _Writer:
     def write_incident(self, incident: Json, told: list[str]) -> Iterator[str]:
         yield from self.wrap(f"Incident {incident['id']}: {incident['title']}")
         indent = " " * LABEL_WIDTH
-        for part in ("trigger", "failure", "cause", "grounds", "suspects"):
+        for part in ("trigger", "failure", "exposure", "cause", "grounds", "suspects"):
             for number, entry in enumerate(select_entries(cast("Incident", incident), part)):
-                label = f"  {part.capitalize()}" * (not number)
+                label = f"  {LABELS[part]} " * (not number)
                 yield from self.wrap(f"{entry['text']} {entry['quote']}".strip(), label.ljust(LABEL_WIDTH))
                 yield from (line for one in entry["lines"] for line in self.wrap(format_location(one), indent))
         for part in ("now", "fix"):

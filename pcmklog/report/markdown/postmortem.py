@@ -44,6 +44,7 @@ KINDS = (
     "repair",
     "cause",
     "trigger",
+    "exposure",
     "left",
     "fault",
     "booted",
@@ -132,12 +133,14 @@ def _write_cause(incident: Incident, label: str = "") -> Iterator[str]:
     )
     yield from _write_entries(cited)
     failures = [one for one in (*effects, *incident.get("failure", ())) if one.get("brief") != ""]
-    yield _write_paragraph("Trigger", incident["trigger"]) or _write_stop_before(incident)
+    yield _write_paragraph("Trigger", select_entries(incident, "trigger"))
+    yield "" if incident["trigger"] else _write_stop_before(incident)
     failures = _sort_by_time((*failures, *_recall_failure(incident)))[:MAX_FAILURES]
     yield _write_paragraph(
         "What failed" if failures else "Background",
         [*failures, *incident.get("reactions", ())],
     )
+    yield _write_paragraph("Exposed by", select_entries(incident, "exposure"))
     yield _write_paragraph("Made worse by", incident["worse"])
 
 

@@ -25,7 +25,6 @@ from pcmklog.report.postmortem.scope import (
 )
 from pcmklog.report.postmortem.timeline import add_leads, add_timeline
 from pcmklog.report.postmortem.types import (
-    LABELS,
     Entry,
     Incident,
     LineEntry,
@@ -33,6 +32,7 @@ from pcmklog.report.postmortem.types import (
     Postmortem,
     Waterfall,
     WorkEntry,
+    list_entries,
     make_entry,
 )
 from pcmklog.rules.engine.causes import restates_cause
@@ -71,7 +71,7 @@ def build_postmortem(  # noqa: PLR0913 - all but two have a default
     incidents = [*_write_incidents(report, in_full, build_story, repeats=bool(noted))]
     for incident, one in zip(incidents, in_full, strict=False):
         incident["waterfall"] = build_waterfall(one) if build_waterfall else None
-    entries = [entry for incident in incidents for part in LABELS for entry in incident.get(part, ())]
+    entries = [entry for incident in incidents for entry in list_entries(incident)]
     claims = (claim for one in in_full for claim in (*one.cause, *one.nearby, *one.worse))
     named = {name for claim in claims if isinstance(claim, NoPlace) for name in claim.reason.ids}
     checks = facts.get_section(report, "checks")

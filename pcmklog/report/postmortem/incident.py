@@ -165,8 +165,12 @@ def write_plan(plan: Plan) -> Steps:
 
 def _write_triggers(report: IncidentReport) -> list[Entry]:
     entries = [_write_claim(report, claim, has_line=True) for claim in report.trigger]
+    for claim, entry in zip(report.trigger, entries, strict=True):
+        if claim in report.exposures:
+            entry["is_exposure"] = True
     if (trigger := report.open_trigger) and entries and trigger.finding not in report.open_failures:
-        entries.append(make_entry(OPEN_TRIGGER, basis="not in the logs"))
+        doubt = make_entry(OPEN_TRIGGER, basis="not in the logs")
+        entries.append(doubt | {"is_exposure": True} if report.exposures else doubt)
     return entries
 
 

@@ -12,7 +12,6 @@ from pcmklog.report.facts import Report
 from pcmklog.report.postmortem.scope import describe_open_errors
 from pcmklog.report.postmortem.timeline import list_marked
 from pcmklog.report.postmortem.types import (
-    LABELS,
     NOTES,
     CaseNotes,
     CheckedCitation,
@@ -22,6 +21,7 @@ from pcmklog.report.postmortem.types import (
     Postmortem,
     Statement,
     TimelineEntry,
+    list_entries,
     make_entry,
 )
 from pcmklog.words import full_stop, list_first
@@ -78,7 +78,7 @@ def _recount_open_errors(report: Report, notes: CaseNotes) -> None:
     cited = [row["line"] for conclusion in notes["conclusions"] for row in conclusion["evidence"] if row["line"]]
     limits = postmortem["not_covered"]
     if cited and (place := next((at for at, entry in enumerate(limits) if entry["lines"]), None)) is not None:
-        entries = (entry for incident in postmortem["incidents"] for part in LABELS for entry in incident.get(part, ()))
+        entries = (entry for incident in postmortem["incidents"] for entry in list_entries(incident))
         quoted = [*cited, *(line for entry in (*entries, *postmortem["lines"]) for line in entry["lines"])]
         limits[place : place + 1] = describe_open_errors(report, quoted)
 

@@ -16,6 +16,7 @@ MAX_RECURRING = 5
 KINDS = {
     "good": "Last good",
     "trigger": "Trigger",
+    "exposure": "Exposed by",
     "left": "Left",
     "cause": "Cause",
     "worse": "Made it worse",

@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from typing import Final
 
 from pcmklog.incidents.story.choose import Story
 from pcmklog.incidents.story.entry import WentDown
 from pcmklog.incidents.story.wording import describe_entry
 from pcmklog.report import facts
 from pcmklog.report.leads import write_lead_rows
-from pcmklog.report.postmortem.types import Entry, Incident, Part, TimelineEntry
+from pcmklog.report.postmortem.types import Entry, Incident, TimelineEntry
 from pcmklog.words import NOBODY, format_iso
 
 
@@ -49,7 +50,7 @@ def add_leads(incident: Incident, story: Story) -> None:
 
 def list_marked(incident: Incident) -> list[Entry]:
     """Return the statements that may be entries of the timeline, the most important first."""
-    parts: tuple[Part, ...] = "trigger", "cause", "failure", "suspects", "nearby", "worse", "related"
+    parts: Final = "trigger", "cause", "failure", "suspects", "nearby", "worse", "related"
     return [incident["title"], *(statement for part in parts for statement in incident[part])]
 
 

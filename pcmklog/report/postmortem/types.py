@@ -8,12 +8,13 @@ from typing import Any, Literal, NotRequired, TypedDict
 
 Part = Literal[
     "impact", "trigger", "failure", "cause", "suspects", "evidence", "nearby", "worse", "related", "ruled_out", "state",
-    "done", "remarks", "grounds",
+    "done", "remarks", "grounds", "exposure",
 ]  # fmt: skip
 LABELS: dict[Part, str] = {
     "impact": "Impact",
     "trigger": "Trigger",
     "failure": "Failure",
+    "exposure": "Exposed by",
     "cause": "Cause",
     "grounds": "Grounds",
     "suspects": "Suspects",
@@ -47,6 +48,7 @@ class Entry(TypedDict):
     test: NotRequired[str]  # of a suspect: the step that would decide
     for_customer: NotRequired[str]  # its words in `--format postmortem`, where they differ
     brief: NotRequired[str]  # its words on the first screen, where they differ; empty if that has said it
+    is_exposure: NotRequired[bool]  # under `trigger`: it came after the first failure, and only brought it to light
     is_main_fact: NotRequired[bool]  # no summary leaves it out
     is_minor: NotRequired[bool]  # a further outage that says nothing on lost data, or a line whose meaning is told
     message: NotRequired[str]  # the words of its line that an author quotes
@@ -440,6 +442,9 @@ def list_stop_sections(postmortem: Postmortem) -> list[tuple[str, list[Entry]]]:
 
 def select_entries(incident: Incident, part: Part) -> list[Entry]:
     """Return what a view shows under a heading: under "Cause" only causes, or that none is established."""
+    if part in ("trigger", "exposure"):
+        is_wanted = part == "exposure"
+        return [entry for entry in incident.get("trigger", ()) if entry.get("is_exposure", False) == is_wanted]
     if part == "grounds" and is_concluded(incident):
         return []
     if part != "cause" or "grade" not in incident:  # a stored report of an earlier release has no grades
@@ -449,6 +454,11 @@ def select_entries(incident: Incident, part: Part) -> list[Entry]:
     if incident["not_established"]:
         return [make_entry(incident["not_established"])]
     return [entry for entry in incident["cause"] if entry["grade"] == "cause"]
+
+
+def list_entries(incident: Incident) -> list[Entry]:
+    """Return the statements of all parts, also those that no view shows."""
+    return [entry for part in LABELS if part != "exposure" for entry in incident.get(part, ())]
 
 
 def is_concluded(incident: Incident) -> bool:
@@ -469,7 +479,7 @@ def name_basis(incident: Incident, part: Part) -> str:
         return ""
     bases = (
         {entry["basis"] for entry in select_entries(incident, part)} & {"logged", "inferred"}
-        if part in ("trigger", "cause")
+        if part in ("trigger", "exposure", "cause")
         else set()
     )
     return "inferred" if "inferred" in bases else "logged" if bases else ""

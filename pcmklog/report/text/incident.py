@@ -32,6 +32,7 @@ PARTS: tuple[tuple[Part, str, int, int | None], ...] = (
     ("trigger", "Trigger", SECOND, FOURTH),
     ("failure", "Failure", SECOND, FOURTH),
     ("evidence", "Proof", THIRD, None),
+    ("exposure", "Exposed by:", SECOND, FOURTH),
     ("cause", "Cause", FIRST, FIRST),
     ("grounds", "Grounds", SECOND, LAST),
     ("suspects", "Suspects", FIRST, THIRD),
@@ -44,6 +45,7 @@ PARTS: tuple[tuple[Part, str, int, int | None], ...] = (
 )
 """Parts of an incident with their labels, and their ranks in the first incident and in the others."""
 
+TRIGGERING: tuple[Part, ...] = ("trigger", "exposure")
 QUOTING: tuple[Part, ...] = ("failure", "cause", "nearby")  # the parts that cite a line
 OF_STACK = ("FRK", "ORD", "VER", "CFG")  # as a cause, such a finding always comes with its line
 UNKNOWN = "not in the logs"  # a basis
@@ -109,7 +111,7 @@ class IncidentWriter:
 
     def _is_urgent(self, part: Part, first: Entry) -> bool:
         """Return whether a part tells of a fault that the cause does not."""
-        if part == "trigger":
+        if part in TRIGGERING:
             return bool(first["finding"])
         is_alone = not self.out.report["postmortem"]["overview"]
         return part == "failure" and (bool(first["quote"] and is_alone) or not self.has_cause)
@@ -173,7 +175,7 @@ class IncidentWriter:
             return ALWAYS
         if part == "cause":
             return ESSENTIAL if entry.get("is_minor") else ALWAYS
-        if (part == "trigger" and not at and entry["finding"]) or (part == "grounds" and entry["basis"] == UNKNOWN):
+        if (part in TRIGGERING and not at and entry["finding"]) or (part == "grounds" and entry["basis"] == UNKNOWN):
             return ESSENTIAL  # a fault that the cause does not explain
         if part == "failure" and not at and self.is_failure_proof:
             return ALWAYS if entry["quote"] else FIRST

@@ -121,6 +121,7 @@ class Graph(NamedTuple):
     main_facts: tuple[str, ...]
     failed_recoveries: tuple[str, ...]
     retried: tuple[str, ...]
+    automatic_stops: tuple[str, ...]
     of_stack: tuple[str, ...]
     barring_start: tuple[str, ...]
     unsaved: tuple[str, ...]
