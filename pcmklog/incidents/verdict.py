@@ -110,11 +110,13 @@ def _list_sentences(report: IncidentReport, *, with_effects: bool) -> Iterator[s
     yield from filter(None, map(describe_claim, report.takeovers))
     causes_, nearby = ([claim for claim in part if claim.role == "cause"] for part in (report.cause, report.nearby))
     nearby += (claim for claim in causes_ if _is_unlinked(claim))
-    if report.trigger:
-        yield " ".join(["Trigger:", *map(state_claim, report.trigger)])
+    if report.first_triggers:
+        yield " ".join(["Trigger:", *map(state_claim, report.first_triggers)])
     for grade in ("failure", "cause"):
         if linked := [claim for claim in report.select_graded(grade) if claim in causes_ and not _is_unlinked(claim)]:
             yield " ".join([f"{grade.capitalize()}:", *map(state_claim, linked)])
+    if report.exposures:
+        yield " ".join(["Exposed by:", *map(state_claim, report.exposures)])
     if nearby:
         yield " ".join(["Around the same time:", *map(state_claim, nearby)])
     named = {finding.id for finding in (report.root, headline.finding, *headline.also_on)}
