@@ -39,14 +39,14 @@ from pcmklog.incidents.open_failures import list_open_failures, list_relapses
 from pcmklog.incidents.outage_bounds import bound_by_changes
 from pcmklog.model import GRAVE, AdviceStep, Evidence, Finding
 from pcmklog.rules.advice.gate import Plan
-from pcmklog.rules.engine.causes import STAMP_SLACK, load_graph
+from pcmklog.rules.engine.causes import load_graph
 from pcmklog.state.resources.blocked import REPORTING_VARIANTS
 from pcmklog.store import Row
 from pcmklog.words import natural, told_on
 
 MAX_PREVENTION = 3
 MAX_RISKS = 3
-EARLIER_S = 1.0  # by which an outage ended before a fault, if it is not its impact
+EARLIER_S = 1.0  # by which two times differ, if their order is to count
 EITHER_SIDE = (
     "It is not known which node lost its network. If it was {node}, clients may not have reached the services there."
 )
@@ -137,7 +137,7 @@ class IncidentReport:
         failures = (claim.at for claim in (self.headline, *self.select_graded("failure")))
         failed = min(filter(None, (*failures, *map(get_time_of_effect, self.main_facts))), default=inf)
         dated = [claim for claim in self.trigger if claim.at]
-        late = [claim for claim in dated if (claim.at or -inf) > failed + STAMP_SLACK]
+        late = [claim for claim in dated if (claim.at or -inf) > failed + EARLIER_S]
         return [*self.trigger] if late and late == dated else late  # a state without a time goes with its act
 
     @property

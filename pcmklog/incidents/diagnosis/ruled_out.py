@@ -3,18 +3,20 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from dataclasses import replace
 from math import inf
 
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import LogSpan, cite
 from pcmklog.incidents.claims.observed import HostRecorded, KernelFaultsAbsent
-from pcmklog.incidents.failures.subjects import Subject
+from pcmklog.incidents.failures.subjects import Subject, describe_subject
 from pcmklog.ingest.files.excerpts import is_excerpt
+from pcmklog.model import Finding
 from pcmklog.state.host.measurements.gather import read_measurements
 from pcmklog.state.nodes.ends.traces import has_left_nothing
 from pcmklog.state.sequences.coverage import LogFile, Span, find_coverage
 from pcmklog.state.sequences.gaps import DELAY_S
-from pcmklog.store import Query, Store, once
+from pcmklog.store import Query, Row, Store, once
 
 KERNEL_TROUBLE = {
     "OOM kill": ("kernel.oom_invoked", "kernel.oom_killed"),
@@ -29,6 +31,31 @@ KERNEL_SOURCES = Query(
     requires="kernel.*",
     sql="select distinct source from raw_event where daemon = 'kernel'",
 )
+DAEMON_SOURCES = """
+select distinct r.source, d.role from raw_event r join daemon d on d.name = r.daemon
+where d.role in ('messaging', 'controller')
+"""
+
+
+def has_log(store: Store, finding: Finding, log: str, node: str | None) -> bool:
+    """Return whether the bundle has a `log` of the table of commands, of a node and for the time of a finding."""
+    subject = None if is_excerpt(store) else describe_subject(store, replace(finding, node=node))
+    if subject is None:
+        return False
+    if log == "kernel":
+        return has_kernel_log(store, subject)
+    if log != "detail" and has_system_log(store, subject):
+        return True
+    own = {file.source for file in _list_searched(store, subject) if not file.format.startswith(SYSTEM_LOGS)}
+    if log == "system" or not own:
+        return False
+    roles = {row.role for row in _list_daemon_sources(store) if row.source in own}
+    return "controller" in roles and (log == "detail" or "messaging" in roles)
+
+
+@once
+def _list_daemon_sources(store: Store) -> list[Row]:
+    return store.rows(DAEMON_SOURCES)
 
 
 def has_system_log(store: Store, subject: Subject) -> bool:

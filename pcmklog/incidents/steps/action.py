@@ -3,10 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Mapping, Sequence
+from dataclasses import replace
+from functools import partial
 from itertools import chain
+from math import inf
 
 from pcmklog.incidents.claims.concluded import NodeUnavailable
 from pcmklog.incidents.claims.observed import EndState, NodeEndState
+from pcmklog.incidents.diagnosis.ruled_out import has_log
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.steps.lasting_harms import has_replication_gap
 from pcmklog.model import AdviceStep, Finding
@@ -16,6 +20,8 @@ from pcmklog.rules.advice.next_step import find_first_safe_step
 from pcmklog.rules.advice.render import render_steps
 from pcmklog.rules.advice.signs import list_signs
 from pcmklog.rules.advice.table import Stage, find_stage, load_commands
+from pcmklog.rules.engine.causes import load_graph
+from pcmklog.state.nodes.intervals import NO_VALUE, group_intervals
 from pcmklog.store import Store
 
 
@@ -59,12 +65,25 @@ def only_runs(step: AdviceStep | None, names: Collection[str]) -> bool:
     return step is not None and bool(step.commands) and all(name in names for name in step.commands)
 
 
+def is_needless_search(store: Store, finding: Finding, step: AdviceStep) -> bool:
+    """Return whether a step of a rule only searches logs that the bundle has; the DC logs why a node is fenced."""
+    table = load_commands()
+    logs = {table[name].default.log if name in table else "" for name in step.commands}
+    if not logs or "" in logs:
+        return False
+    nodes = {finding.node}
+    if "detail" in logs and finding.code in load_graph().fencings:
+        views = chain.from_iterable(group_intervals(store, "dc").values())
+        nodes = {view.value for view in views if view.since <= (finding.at or -inf) <= view.until} - {*NO_VALUE}
+    return bool(nodes) and all(has_log(store, finding, log, node) for log in logs for node in nodes)
+
+
 def render_step(
     store: Store, finding: Finding, step: str, values: Mapping[str, str], signs: Sequence[str] = ()
 ) -> AdviceStep | None:
     """Return a template as a step for the release and tools of a finding, unless it is unsafe there."""
     arguments = Arguments(EvidenceEvents(store, [finding]), finding)
-    environment = detect_environment(store, finding)
+    environment = replace(detect_environment(store, finding), has_log=partial(has_log, store, finding))
     return find_first_safe_step(
         render_steps(
             f"1. {step}",

@@ -11,6 +11,7 @@ from pcmklog.incidents.diagnosis.ruled_out import has_kernel_log, has_system_log
 from pcmklog.incidents.failures.errors import is_killed
 from pcmklog.incidents.failures.subjects import Subject
 from pcmklog.incidents.steps.action import (
+    is_needless_search,
     list_reading_commands,
     only_runs,
     render_step,
@@ -61,6 +62,9 @@ def advise_without_cause(
     if subject and steps and (entry := _choose_for_daemon(store, subject, steps[0])):
         more = "" if entry == "check-daemon" or has_kernel_log(store, subject) else get_step("check-oom-killer")
         return render_step(store, finding, f"{get_step(entry)}\n{more}", {"daemon": finding.daemon or "pacemakerd"})
+    answered += (
+        name for step in steps if subject and is_needless_search(store, finding, step) for name in step.commands
+    )
     if not subject or not steps or not only_runs(steps[0], answered):
         return next(iter(steps), None)
     if subject.is_operation and is_killed(finding.quote):

@@ -85,7 +85,7 @@ class Environment:
     """The facts and releases of a node that decide which commands advice shows.
 
     A missing fact or release is not known. `companions` fill the placeholder of that name. `forecast` tries
-    a change on the configuration of the bundle.
+    a change on the configuration of the bundle. `has_log` tells whether the bundle has a `log` of the table for a node.
     """
 
     facts: Mapping[str, str] = field(default_factory=dict)
@@ -93,6 +93,7 @@ class Environment:
     companions: tuple[str, ...] = ()
     nodes: frozenset[str] = field(default=frozenset(), compare=False)  # all that the bundle names
     forecast: Callable[[tuple[Edit, ...]], Forecast] | None = field(default=None, compare=False)
+    has_log: Callable[[str, str | None], bool] | None = field(default=None, compare=False)
 
     def satisfies(self, conditions: Conditions) -> bool | None:
         """Return whether all conditions hold; None if none fails but some cannot be decided."""

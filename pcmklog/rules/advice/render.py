@@ -54,6 +54,7 @@ STACK_LABELS = {"With CMAN:": CMAN, "With Corosync 1.x:": PLUGIN, "On SysV:": SY
 PLACES = {"any": "any node", "each": "each node"}
 INDENT = "   "
 SAME_CAUTION = "Caution: the same applies here."
+IN_BUNDLE = "The bundle has that log."
 DANGER = "Danger:"
 """Begins the warning above a command that forces an operation, resets a node or discards data."""
 
@@ -209,6 +210,13 @@ def _introduce(step: _Step, warning: str, place: str, releases: str) -> None:
         step.lines.append(f"{INDENT}{where}")
 
 
+def _refer_to_bundle(step: _Step) -> None:
+    """Say, in the place of a command that would search a log on the node, that the reader has that log."""
+    step.add_effect("reads", is_harmless=False)
+    if step.place is None and step.lines and not step.lines[-1].endswith(IN_BUNDLE):
+        step.lines[-1] = f"{step.lines[-1].rstrip(':.')}. {IN_BUNDLE}"
+
+
 def _render_commands(choice: Choice, lookup: Lookup) -> Iterator[str]:
     for spelling in (choice.spelling, *choice.alternatives):
         if spelling is not choice.spelling:
@@ -329,6 +337,14 @@ class _Renderer:
         on = fill_command(reference.arguments["on"], self.lookup) if "on" in reference.arguments else spelling.on
         place = describe_place(on, lookup("node"), self.environment.nodes)
         if place == step.place and set(commands) <= set(step.lines):
+            return
+        if (
+            spelling.log
+            and on == "node"
+            and (has_log := self.environment.has_log)
+            and has_log(spelling.log, lookup("node"))
+        ):
+            _refer_to_bundle(step)
             return
         forecast = self._try_edits(step, spelling, lookup)
         if forecast.caution and not spelling.precondition:

@@ -6,6 +6,7 @@ An entry of `commands/*.toml` has these keys:
     effect         reads, changes (configuration or state), interrupts (a service), or loses-data
     is_harmless    true if it changes something, but nothing that a service or its data depends on
     stage          start (of a node's stack), clean-up, or follow-up (it needs a cluster that acts); else it is a repair
+    log            the log that it reads for the time of a finding: system, kernel, cluster, or Pacemaker's detail log
     drastic        true if it forces an operation, resets a node or cannot be undone; implied by loses-data
     precondition   completes "Do it only if ..."; required unless the effect is reads or changes
     consequence    completes "This ..."; required with a precondition
@@ -71,6 +72,7 @@ class Spelling:
     label: str = ""
     is_harmless: bool = False
     stage: str = "repair"
+    log: str = ""
     drastic: bool = False
     precondition: str = ""
     consequence: str = ""
