@@ -29,6 +29,7 @@ from pcmklog.database.near import index_by_time
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Event, Finding, Line
 from pcmklog.rule import rule
+from pcmklog.rules.engine.tables import get_advice
 from pcmklog.rules.engine.titles import add_recovery
 from pcmklog.state.nodes.failed_starts import find_failed_start
 from pcmklog.state.sequences.model import version_key
@@ -76,18 +77,6 @@ order by c.node nulls first, c.source, c.line
 """,
 )
 NOT_YET = "The cluster may still run, but this node will not come back after its next restart or fencing."
-NO_KEY = """1. [changes] Copy /etc/corosync/authkey to <node> from a node that has it (owner root, mode 0400).
-2. If no node has one, make it on one of them and copy it to all others:
-   @make-authkey"""
-CHECK = """1. [changes] Correct the line, on every node that has it. Check the file without starting Corosync:
-   @check-corosync-conf
-2. [reads] If you do not find the error, compare the file with that of another node."""
-CORRECTED = """1. [reads] Corosync on <node> has started since. In future, check its file after each change:
-   @check-corosync-conf"""
-CORRECT_AND_START = """1. Correct line <line> of <file> on <node>, and check the file:
-   @check-corosync-conf
-   Then start the cluster on <node>:
-   @start-cluster"""
 
 
 @rule("CFG701", "parse-error", "critical", reads=("corosync.started", "cman.started", *REFUSALS))
@@ -107,11 +96,13 @@ def parse_error(store: Store) -> Iterator[Finding]:
             at=first.ts,
             evidence=(*(event.id for event in group), *(row.id for row in echoes if row.id != first.id)),
             variant="unresolved" if HOST_NAME.fullmatch(first.fields.get("address", "")) else "",
-            advice=NO_KEY if first.kind == "corosync.key_unreadable" else "",
+            advice=get_advice("CFG701", "no-key") if first.kind == "corosync.key_unreadable" else "",
         )
         mended = add_recovery(store, finding, [first])
         is_over = mended is not finding and not find_failed_start(store, first.node or "")
-        yield replace(mended, advice=CORRECTED) if is_over and not finding.variant else mended
+        yield (
+            replace(mended, advice=get_advice("CFG701", "started-since")) if is_over and not finding.variant else mended
+        )
     yield from _broken_files(store, told)
 
 
@@ -162,7 +153,7 @@ def _broken_files(store: Store, told: set[str | None]) -> Iterator[Finding]:
                 f"line {row.shown}, {row.text}.",
                 at=failure.at,
                 evidence=(Line(row.source, row.line), *filter(None, [failure.event])),
-                advice=CORRECT_AND_START,
+                advice=get_advice("CFG701", "invalid-line"),
                 extra={"line": str(row.shown), "file": key[1]},
             )
             continue
@@ -172,7 +163,7 @@ def _broken_files(store: Store, told: set[str | None]) -> Iterator[Finding]:
             f"{row.text}.",
             evidence=(Line(row.source, row.line),),
             explanation=NOT_YET,
-            advice=CHECK,
+            advice=get_advice("CFG701", "not-yet-read"),
             severity="error",
             confidence=0.7,
         )

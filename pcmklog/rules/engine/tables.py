@@ -172,6 +172,11 @@ def find_table(code: str) -> RuleTable:
     return _user_tables.get(code) or packaged_tables().get(code) or RuleTable(code)
 
 
+def get_advice(code: str, variant: str) -> str:
+    """Return the advice of a `[variant.NAME]`, for a finding whose own variant says something else of it."""
+    return find_table(code).variants[variant]["advice"]
+
+
 @cache
 def packaged_tables(*, thorough: bool = False) -> Mapping[str, RuleTable]:
     """Return the tables of the package by code."""

@@ -30,6 +30,7 @@ from pcmklog.model import Finding
 from pcmklog.parsers import daemons
 from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_REPEATS
+from pcmklog.rules.engine.tables import get_advice
 from pcmklog.rules.forks._ending import Ending, find_daemon_by_unit
 from pcmklog.rules.forks._endings import list_endings, split_series
 from pcmklog.store import Store
@@ -56,10 +57,6 @@ select id, node, ts, fields->>'pid' as pid, if(kind = 'child.respawn_inhibited',
 from event where kind in ('child.forked', 'child.respawn_inhibited')
 """
 _forked = index_by_time(FORKED)
-RESTORE_GLUE = """1. [changes] Restore lrmd or its missing library on <node>: reinstall the package
-   cluster-glue, which has it up to Pacemaker 1.1.7.
-2. Start Pacemaker again:
-   @restart-pacemaker"""
 
 
 class ExecFailure(NamedTuple):
@@ -96,7 +93,9 @@ def exec_failed(store: Store) -> Iterator[Finding]:
                 daemon=what if daemons.get_role(what) else "",
                 variant=_choose_variant(first),
                 extra={"program": what},
-                advice=RESTORE_GLUE if _choose_variant(first) == "missing" and _is_of_glue(store, node, what) else "",
+                advice=get_advice("FRK202", "missing-glue")
+                if _choose_variant(first) == "missing" and _is_of_glue(store, node, what)
+                else "",
             )
 
 

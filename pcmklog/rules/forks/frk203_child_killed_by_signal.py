@@ -31,6 +31,7 @@ from pcmklog.model import Finding
 from pcmklog.parsers.result_codes import find_code
 from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate
+from pcmklog.rules.engine.tables import get_advice
 from pcmklog.rules.forks._ending import Ending
 from pcmklog.rules.forks._endings import group_episodes, list_endings
 from pcmklog.rules.forks._failed_units import detect_failed_units
@@ -39,18 +40,6 @@ from pcmklog.state.disruptions import find_disruptions
 from pcmklog.store import Store
 from pcmklog.words import clock, listing, times
 
-CRASH = """1. [reads] On <node>, save the core dump, and note the exact release:
-   @show-core-dump
-2. [reads] Look for a known bug in the change log of later releases, and report it with the backtrace.
-3. [reads] SIGBUS often means that /dev/shm is full:
-   @show-free-space-of files=/dev/shm"""
-SILENT = """1. [reads] On <node>, look for the OOM killer, then for scripts and operators who sent a SIGKILL:
-   @search-kernel-log pattern='oom|killed process'
-2. [reads] Look for a core dump:
-   @list-core-dumps"""
-KILLED = """1. [reads] On <node>, check whether the OOM killer sent the signal; if not, look for a script or operator
-   who used `kill`:
-   @search-kernel-log pattern='oom|killed process'"""
 LEFT = """The node left the cluster at once: Pacemaker's daemons exit, and the resources keep running without
 supervision. The other nodes fence it, or start the same resources a second time if fencing is not available."""
 CRASHES = (4, 6, 7, 8, 11)
@@ -109,10 +98,10 @@ def _choose_variant(end: Ending) -> str:
 def _advice(end: Ending) -> str:
     """What to do where the page would speak of too much."""
     if end.teller == "life" and end.signal is None:
-        return SILENT
+        return get_advice("FRK203", "silent")
     if end.signal in KILLS:
-        return KILLED
-    return CRASH if end.signal in CRASHES and end.daemon != "pacemakerd" else ""
+        return get_advice("FRK203", "find-sender")
+    return get_advice("FRK203", "save-core") if end.signal in CRASHES and end.daemon != "pacemakerd" else ""
 
 
 def _cause(end: Ending) -> str:

@@ -36,6 +36,7 @@ from math import inf
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Finding
 from pcmklog.rule import rule
+from pcmklog.rules.engine.tables import get_advice
 from pcmklog.state.config.properties import find_change, is_on
 from pcmklog.state.nodes.left_out import LeftOut, find_left_out
 from pcmklog.state.resources.outside.units import find_unmanaged_deaths
@@ -51,24 +52,11 @@ WORDS = {
     "disallowed": "not allowed to take part (disallowed by CMAN)",
 }
 GONE = ("offline", "pending")
-START = "1. Start the cluster on <node>, unless it is to stay out:\n   @start-cluster"
-START_IF_MEANT = """\
-1. [reads] Check whether somebody stopped the cluster on purpose.
-2. If the cluster is not running there, start it:
-   @start-cluster"""
-END_MAINTENANCE = """\
-1. [interrupts] If the work is finished, end the maintenance mode; the cluster then checks all services, and
-   restarts those that are down:
-   @set-property property=maintenance-mode value=false"""
-ENABLE = "\n2. If <node> is to rejoin by itself after a boot, enable the cluster there:\n   @enable-cluster"
 LEFT_OUT = {
-    "not started": ("it booted at {at}, and the cluster was not started there", START + ENABLE),
-    "disabled": ("it booted at {at} without the cluster, because a command had disabled its units", START + ENABLE),
-    "stopped": ("its Pacemaker was shut down at {at}, and not started again", START),
-    "standby": (
-        "it has been in standby since {at}",
-        "1. When the work on <node> is done, end its standby:\n   @end-standby",
-    ),
+    "not started": ("it booted at {at}, and the cluster was not started there", "left-out-by-boot"),
+    "disabled": ("it booted at {at} without the cluster, because a command had disabled its units", "left-out-by-boot"),
+    "stopped": ("its Pacemaker was shut down at {at}, and not started again", "left-stopped"),
+    "standby": ("it has been in standby since {at}", "left-in-standby"),
 }
 
 ERRORS = "select 1 as one from event where level in ('emerg', 'alert', 'crit', 'error') limit 1"
@@ -140,7 +128,6 @@ def _report_maintenance(store: Store) -> Finding | None:
         evidence=(change.proof,),
         severity="info" if _keeps_service_down(store, change.ts) else "warning",
         explanation="A service may have died since: the status still shows what ran when the maintenance began.",
-        advice=END_MAINTENANCE,
         variant="in-maintenance",
     )
 
@@ -151,7 +138,8 @@ def _keeps_service_down(store: Store, since: float) -> bool:
 
 
 def _report_left_out(one: LeftOut) -> Finding:
-    what, advice = LEFT_OUT[one.reason]
+    what, entry = LEFT_OUT[one.reason]
+    advice = get_advice("MEM414", entry)
     title = f"{one.node} cannot take over: {what.format(at=clock(one.since))}."
     return Finding(
         one.node, title, at=one.since, evidence=(one.event,), severity="warning", advice=advice, variant="left-out"
@@ -159,7 +147,7 @@ def _report_left_out(one: LeftOut) -> Finding:
 
 
 def _report_not_running(what: str, fact: Stated) -> Finding:
-    return replace(_finding(fact.host, what, fact), advice=START_IF_MEANT)
+    return replace(_finding(fact.host, what, fact), advice=get_advice("MEM414", "not-running"))
 
 
 def _finding(node: str | None, what: str, fact: Stated) -> Finding:

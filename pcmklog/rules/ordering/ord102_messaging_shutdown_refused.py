@@ -27,6 +27,7 @@ from itertools import pairwise
 from pcmklog.database.near import index_by_time
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
+from pcmklog.rules.engine.tables import get_advice
 from pcmklog.state.disruptions import split_episodes
 from pcmklog.state.nodes.away import find_last_run
 from pcmklog.store import Query, Store
@@ -41,8 +42,6 @@ select id, node, ts from event where kind = 'corosync.unloading'
 )
 _unloading = index_by_time(UNLOADING)
 MOMENT = 2.0  # seconds in which all daemons of Pacemaker tell of one and the same question
-NEXT_TIME = """1. [changes: harmless] Pacemaker on <node> has been stopped since. In future stop it first, and
-   only then Corosync or CMAN; correct the script or runbook that has the other order."""
 
 
 @rule(
@@ -81,5 +80,5 @@ def _finding(store: Store, node: str, group: list[Event]) -> Finding:
         at=first.ts,
         until=last.ts if last.ts != first.ts else None,
         evidence=(*(event.id for event in group), *(event.id for event in unloading)),
-        advice=NEXT_TIME if _has_stopped_since(store, node, last.ts) else "",
+        advice=get_advice("ORD102", "stopped-since") if _has_stopped_since(store, node, last.ts) else "",
     )

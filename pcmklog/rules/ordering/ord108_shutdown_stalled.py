@@ -41,6 +41,7 @@ from pcmklog.parsers import daemons
 from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate
 from pcmklog.rules.engine.status import FIRST, facts_about, status_candidate, status_finding
+from pcmklog.rules.engine.tables import get_advice
 from pcmklog.rules.forks._endings import split_series
 from pcmklog.rules.forks._failed_units import detect_failed_units
 from pcmklog.rules.ordering._held_stops import (
@@ -107,14 +108,6 @@ _steps = index_by_time(STEPS)
 MOST_STEPS = 15
 DROP_IN = compile_lazily(r"/etc/systemd/system/pacemaker\.service\.d/[^/]+\.conf")
 STOP_TIMEOUT = compile_lazily(r"Timeout(?:Stop)?Sec ?= ?\d[\w .]*")
-AFTER_RESET = """1. Give pacemaker.service on <node> a TimeoutStopSec above the sum of the resources' stop timeouts:
-   @edit-unit unit=pacemaker"""
-LEFT_RUNNING = (
-    "Unless <node> has rebooted since, make sure that no resource is left running there outside the cluster. "
-)
-RAISE_TIMEOUT = """Remove the short stop timeout, or raise it above the sum of the resources' stop timeouts. Do
-   the same on other nodes that have this setting, and in any configuration management that deploys it:
-   @remove-stop-timeout"""
 
 
 @rule(
@@ -199,14 +192,14 @@ def _name_drop_in(store: Store, found: Finding) -> Finding:
     ends = (max(gone.booted or 0.0, gone.fenced or 0.0) for gone in read_absences(store) if gone.node == found.node)
     has_booted = any(end > (found.at or inf) for end in ends)
     if not settings:
-        return replace(found, advice=AFTER_RESET) if has_booted else found
+        return replace(found, advice=get_advice("ORD108", "killed-and-reset")) if has_booted else found
     path, line = settings[-1]
     return replace(
         found,
         title=f"{found.title.removesuffix('.')} ({line.text} in {path}).",
         evidence=(*found.evidence[:2], line.proof, *found.evidence[2:]),
         extra={**found.extra, "path": path},
-        advice=f"1. {'' if has_booted else LEFT_RUNNING}{RAISE_TIMEOUT}",
+        advice=get_advice("ORD108", "short-timeout-and-reset" if has_booted else "short-timeout"),
     )
 
 

@@ -36,6 +36,7 @@ from math import inf
 
 from pcmklog.model import Finding
 from pcmklog.rule import rule
+from pcmklog.rules.engine.tables import get_advice
 from pcmklog.rules.known.lines import is_short_input
 from pcmklog.rules.ordering._breaks import OR_CUT_OFF, UncleanStop, find_node_breaks, find_pacemakerd_breaks
 from pcmklog.state.host.logs.lines import read_lines
@@ -43,14 +44,6 @@ from pcmklog.state.nodes.absences import read_absences
 from pcmklog.store import Store
 from pcmklog.words import clock
 
-ORPHANED = """1. Start Pacemaker again; since 1.1.9 it adopts the daemons that still run, before that stop them first:
-   @start-pacemaker
-2. [reads] Find out what killed pacemakerd: the OOM killer, a script or an operator with `kill -9`:
-   @search-kernel-log pattern='oom|killed process'"""
-CUT_OFF = """1. [reads] Check the network between <node> and the cluster for that time: its cable, switch port, and
-   any firewall on TCP port 3121. If that was in order, look in the log of its BMC or hypervisor for a crash or hang."""
-SILENT = """1. [reads] Look for a crash dump on <node>; without one, in the log of its BMC or hypervisor:
-   @list-folder path=/var/crash"""
 FLUSH_S = 35.0  # in which the lines of a node that is only cut off reach its disk
 LAST_LINE_S = 120.0
 MOST_AROUND = 200  # ends whose surroundings are looked up
@@ -104,7 +97,7 @@ def unclean_stop(store: Store) -> Iterator[Finding]:
             until=found.back if found.back is not None and found.back > found.at else None,
             evidence=tuple(dict.fromkeys((*found.proofs, *around.get(place, ())))),
             extra={"stopping": found.stopping} if found.stopping else {},
-            advice=CUT_OFF if found.how == OR_CUT_OFF else "" if is_of_node else ORPHANED,
+            advice=get_advice("ORD109", "cut-off") if found.how == OR_CUT_OFF else "",
             variant="crashed-or-hung" if found.may_have_hung else "" if is_of_node else "pacemakerd",
         )
     yield from _report_silent(store, {end.node for end in ends})
@@ -124,7 +117,7 @@ def _report_silent(store: Store, told: Container[str]) -> Iterator[Finding]:
                 at=lines[-1].ts,
                 until=away.booted,
                 evidence=(lines[-1].proof,),
-                advice=SILENT,
+                advice=get_advice("ORD109", "silent"),
                 confidence=0.7,
             )
 
