@@ -27,6 +27,7 @@ from pcmklog.incidents.steps.action import (
     list_reading_commands,
     only_runs,
     render_step,
+    write_power_note,
 )
 from pcmklog.incidents.steps.completion import (
     advise_verification,
@@ -45,8 +46,9 @@ from pcmklog.incidents.trace import Recorder
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import GRAVE, KNOWN_LINE, AdviceStep, Finding
 from pcmklog.parsers.resource_names import strip_instance
-from pcmklog.rules.advice.gate import PLAIN_STARTS, Action, FinalState, is_risky, plan_actions
+from pcmklog.rules.advice.gate import PLAIN_STARTS, Action, is_risky, plan_actions
 from pcmklog.rules.advice.next_step import find_first_safe_step, list_safe_steps, prefix_step
+from pcmklog.rules.advice.precautions import FinalState
 from pcmklog.rules.advice.render import PLACEHOLDER
 from pcmklog.rules.advice.table import Stage, find_stage, load_commands
 from pcmklog.rules.engine import causes
@@ -193,19 +195,20 @@ def _advise_separate_faults(report: IncidentReport) -> Iterator[Action]:
 
 
 def _mention_power(store: Store, report: IncidentReport, chosen: Sequence[Action]) -> Iterable[Action]:
-    """Yield the actions; the first with a command for a node that is still off says so."""
+    """Yield the actions, with a note on those that have a command for a node which may be off."""
     off, table = find_fenced_off(store) if report.diagnosis else {}, load_commands()
     for action in chosen:
-        step, node = action.step, next(iter(action.nodes), None) or ""
+        step, node, entry = action.step, next(iter(action.nodes), None) or "", ""
         if node in off and any(
             name not in table or table[name].default.on in ("node", "each") for name in step.commands
         ):
-            note = render_step(store, report.root, get_step("still-off"), {"node": node, "action": off.pop(node)})
-            step = prefix_step(note.text, step) if note else step
+            entry = "still-off"
+        elif "start-real-node" in action.origin:
+            entry = "power-on"
         elif action is chosen[0] and is_being_reset(report, node) and _repairs_on_node(step):
-            note = render_step(store, report.root, get_step("power-on-first"), {"node": node})
-            step = prefix_step(note.text, step) if note else step
-        yield action._replace(step=step)
+            entry = "power-on-first"
+        is_due = entry and action.power_note is None
+        yield action._replace(power_note=write_power_note(store, entry, node, off.get(node, ""))) if is_due else action
 
 
 def _repairs_on_node(step: AdviceStep) -> bool:

@@ -10,6 +10,7 @@ from math import inf
 
 from pcmklog.incidents.claims.concluded import NodeUnavailable
 from pcmklog.incidents.claims.observed import EndState, NodeEndState
+from pcmklog.incidents.diagnosis.catalogue import get_step
 from pcmklog.incidents.diagnosis.ruled_out import has_log
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.steps.lasting_harms import has_replication_gap
@@ -92,3 +93,9 @@ def render_step(
             lambda: chain(signs, list_signs(arguments)),
         )
     )
+
+
+def write_power_note(store: Store, entry: str, node: str, fence_action: str = "") -> str | None:
+    """Return a sentence of the catalogue on a node that may be off."""
+    note = render_step(store, Finding(node, ""), get_step(entry), {"action": fence_action})
+    return note.text if note else None

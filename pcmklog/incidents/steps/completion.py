@@ -18,6 +18,7 @@ from pcmklog.incidents.steps.action import (
     is_doubted,
     is_restored,
     render_step,
+    write_power_note,
 )
 from pcmklog.incidents.steps.lasting_harms import Harm, list_barriers, list_stray_copies, list_ways_back
 from pcmklog.incidents.steps.stack import advise_on_stack
@@ -58,11 +59,7 @@ def complete_actions(store: Store, report: IncidentReport, chosen: Sequence[Acti
     started = {node for one in actions if has_stage(one.step, Stage.START) for node in one.nodes}
     absent = [one for one in report.state if isinstance(one, NodeEndState) and not (one.is_well or one.is_premature)]
     away = [one for one in absent if one.state.state != "separated" and one.name not in started]
-    starts = (
-        _advise_blocked_start(report, node.name) or _advise_start(store, report, node)
-        for node in away[:MAX_STARTED_NODES]
-    )
-    actions += (Action(step, (node.name,)) for node, step in zip(away, starts, strict=False) if step)
+    actions += filter(None, (_advise_start(store, report, node) for node in away[:MAX_STARTED_NODES]))
     actions += _advise_return(store, report, started)
     actions += [*advise_on_stack(store, report, [*actions, *barriers])] if report.diagnosis else []
     can_wait = not any(map(is_lasting, report.incident.outages))  # then no move is risked before the repair
@@ -127,21 +124,25 @@ def _advise_blocked_start(report: IncidentReport, node: str) -> AdviceStep | Non
     return next((step for step in steps if step and has_stage(step, Stage.START)), None)
 
 
-def _advise_start(store: Store, report: IncidentReport, node: NodeEndState) -> AdviceStep | None:
-    """Return the step that brings a node back, with the command for its stack."""
-    steps = {
-        "no pacemaker": get_step("start-after-repair" if node.has_failed else "start-pacemaker-after-work"),
-        "broken pacemaker": get_step("restart-pacemaker"),
-        "down": get_step("power-on"),
-    }
+def _advise_start(store: Store, report: IncidentReport, node: NodeEndState) -> Action | None:
+    """Return the action that brings a node back, with the command for its stack."""
+    if step := _advise_blocked_start(report, node.name):
+        return Action(step, (node.name,))
     if node.may_be_joining and is_executor_started(store, node.name):
         return None
+    entries = {
+        "no pacemaker": "start-after-repair" if node.has_failed else "start-pacemaker-after-work",
+        "broken pacemaker": "restart-pacemaker",
+    }
     remedies, headline = report.diagnosis.remedies if report.diagnosis else (), report.headline.finding
     if is_being_reset(report, node.name):
-        is_powered = any(one.look and one.values.get("place") == node.name for one in remedies)
-        steps["down"] = get_step("start-if-late") if is_powered else get_step("power-on")
+        if any(one.look and one.values.get("place") == node.name for one in remedies):
+            entries["down"] = "start-if-late"
     elif headline.node == node.name and any(one.about == FENCE_DEVICE for one in remedies):
-        steps["down"] = get_step("start-after-fencing")
-    step = steps.get(node.state.state, get_step("start-if-late") if node.may_be_joining else get_step("start-if-away"))
+        entries["down"] = "start-after-fencing"
+    entry = entries.get(node.state.state, "start-if-late" if node.may_be_joining else "start-if-away")
     environment = detect_environment(store, Finding(node.name, ""))
-    return find_first_safe_step(render_steps(f"1. {step}", environment, {"node": node.name}.get))
+    step = find_first_safe_step(render_steps(f"1. {get_step(entry)}", environment, {"node": node.name}.get))
+    is_off = (node.state.state, entry) == ("down", "start-if-away")
+    note = write_power_note(store, "power-on", node.name) if is_off else None
+    return Action(step, (node.name,), power_note=note) if step else None

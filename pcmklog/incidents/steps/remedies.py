@@ -82,7 +82,8 @@ def apply_remedy(store: Store, report: IncidentReport, remedy: Remedy) -> Iterat
                 values, left = values | {"constraint": left.id, "moved": left.resource}, None
         elif finding.node and _needs_start(report, finding) and not _starts_node(repair):
             sequels.append(_choose_start(store, report, finding, values.get("path", "")))
-    if remedy.look and is_being_reset(report, values.get("place")):
+    is_reset = bool(remedy.look) and is_being_reset(report, values.get("place"))
+    if is_reset:
         repair = f"{get_step('look-after-reset').format(look=remedy.look)}\n{continue_sentence('Otherwise,', repair)}"
     signs = *remedy.signs, *_list_error_signs(report, finding)
     if step := render_step(store, finding, f"\n{THEN} ".join((repair, *map(get_step, sequels))), values, signs):
@@ -91,7 +92,13 @@ def apply_remedy(store: Store, report: IncidentReport, remedy: Remedy) -> Iterat
         offer = get_recorder(store, report.incident.id).find_offer(remedy)
         origin = *([offer.source] if offer else ()), *remedy.entries, *sequels
         yield Action(
-            step, nodes, restores, guards_data=guards_data, fault=remedy.failure or remedy.lapse, origin=origin
+            step,
+            nodes,
+            restores,
+            guards_data=guards_data,
+            fault=remedy.failure or remedy.lapse,
+            origin=origin,
+            power_note="" if is_reset and values["place"] == nodes[0] else None,
         )
     yield from _advise_clearing(store, finding, left)
 

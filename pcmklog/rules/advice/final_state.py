@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 from pcmklog.model import Finding
 from pcmklog.rules.advice.environment import detect_environment
-from pcmklog.rules.advice.gate import FinalState
+from pcmklog.rules.advice.precautions import FinalState
 from pcmklog.state.config.properties import find_maintenance
 from pcmklog.state.nodes.presence import find_node_states
 from pcmklog.state.placement.history import find_input

@@ -9,24 +9,18 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
-from functools import cached_property
+from collections.abc import Container, Iterable, Iterator, Sequence
 from itertools import groupby
 from math import inf
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from pcmklog.model import AdviceStep, Finding
 from pcmklog.parsers.resource_names import strip_instance
-from pcmklog.rules.advice.environment import Environment
 from pcmklog.rules.advice.guard import LOSES_DATA
-from pcmklog.rules.advice.next_step import join_steps, list_safe_steps
-from pcmklog.rules.advice.precautions import Cluster, Safeguards, write_safeguards
+from pcmklog.rules.advice.next_step import join_steps, list_safe_steps, prefix_step
+from pcmklog.rules.advice.precautions import FinalState, Safeguards
 from pcmklog.rules.advice.render import render_steps
 from pcmklog.rules.advice.table import Stage, find_stage
-
-if TYPE_CHECKING:
-    from pcmklog.state.replication.copies import CopySet
 
 PLAIN_STARTS = ("start-cluster", "start-pacemaker")
 NEED_COROSYNC = ("start-pacemaker", "restart-pacemaker")
@@ -34,30 +28,6 @@ LAGS = ("RSC817", "RSC818")  # their findings end when the copy follows again, o
 WITHOUT_COROSYNC = ("stopped", "no corosync", "down")
 START_BOTH = "1. Corosync is not running on <node>. Start it, and then Pacemaker:\n@start-cluster"
 NOTHING_LEFT = AdviceStep("Nothing is left to do for this: it was over before the logs end.", effect="reads")
-
-
-@dataclass(frozen=True)
-class FinalState:
-    """What the gate knows of the end of the logs.
-
-    `nodes` has the states of `presence.py`; a node without one has never left.  `started` has the last good start of
-    each resource on each node, and under the name "" that of a Pacemaker which still runs.
-    """
-
-    environment: Environment = field(default_factory=Environment)
-    differing: Sequence[CopySet] = ()
-    nodes: Mapping[str, str] = field(default_factory=dict)
-    started: Mapping[tuple[str, str], float] = field(default_factory=dict)
-    is_running: bool = True  # on any node
-    is_in_maintenance: bool = False
-    find_environment: Callable[[str], Environment] | None = None  # of one node
-    single: Container[str] = ()  # the resources with one instance, and so without copies
-
-    @cached_property
-    def safeguards(self) -> Safeguards:
-        """The steps around risky ones; none where no copies may differ."""
-        cluster = Cluster(self.environment, self.differing, self.nodes, self.is_running, self.is_in_maintenance)
-        return write_safeguards(cluster) if self.differing else Safeguards()
 
 
 class Action(NamedTuple):
@@ -72,6 +42,7 @@ class Action(NamedTuple):
     stage: Stage | None = None  # where the commands of the step do not decide that
     origin: tuple[str, ...] = ()  # the entries of the catalogue, the rule or the function that it is from
     is_sequel: bool = False  # it completes an earlier step
+    power_note: str | None = None  # that its node may be off; empty if the step says so itself
 
 
 class Plan(NamedTuple):
@@ -122,7 +93,19 @@ def plan_actions(actions: Iterable[Action], state: FinalState, *, is_at_stake: b
     for piece in _sort_pieces(pieces):
         step, nodes = piece.part.step, frozenset(_list_nodes(piece.part))
         distinct.setdefault((step.commands, nodes) if nodes and _only_runs(step, PLAIN_STARTS) else step, piece)
-    return Plan([*_join_pieces([*distinct.values()])])
+    return Plan([*_note_power_once(_join_pieces([*distinct.values()]), state)])
+
+
+def _note_power_once(actions: Iterable[Action], state: FinalState) -> Iterator[Action]:
+    """Yield the actions; only the first that needs a node which may be off says so."""
+    powered: set[str | None] = set()
+    for action in actions:
+        if action.stage == Stage.PRECAUTION:
+            powered |= state.off_with_copies
+        note = action.power_note if powered.isdisjoint(action.nodes[:1]) else None
+        if note is not None:
+            powered.update(action.nodes[:1])
+        yield action._replace(step=prefix_step(note, action.step), power_note="") if note else action
 
 
 def select_current(steps: Iterable[AdviceStep], state: FinalState, fault: Finding | None = None) -> list[AdviceStep]:

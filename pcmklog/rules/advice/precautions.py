@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import replace
+from collections.abc import Callable, Container, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from functools import cached_property
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pcmklog import packaged
@@ -26,17 +27,35 @@ class Safeguards(NamedTuple):
     release: Sequence[AdviceStep] = ()
 
 
-class Cluster(NamedTuple):
-    """What the safeguards depend on; the fields are those of the gate's `FinalState`."""
+@dataclass(frozen=True)
+class FinalState:
+    """What the gate knows of the end of the logs.
 
-    environment: Environment
-    differing: Sequence[CopySet]
-    nodes: Mapping[str, str]
-    is_running: bool
-    is_in_maintenance: bool
+    `nodes` has the states of `presence.py`; a node without one has never left.  `started` has the last good start of
+    each resource on each node, and under the name "" that of a Pacemaker which still runs.
+    """
+
+    environment: Environment = field(default_factory=Environment)
+    differing: Sequence[CopySet] = ()
+    nodes: Mapping[str, str] = field(default_factory=dict)
+    started: Mapping[tuple[str, str], float] = field(default_factory=dict)
+    is_running: bool = True  # on any node
+    is_in_maintenance: bool = False
+    find_environment: Callable[[str], Environment] | None = None  # of one node
+    single: Container[str] = ()  # the resources with one instance, and so without copies
+
+    @cached_property
+    def safeguards(self) -> Safeguards:
+        """The steps around risky ones; none where no copies may differ."""
+        return write_safeguards(self) if self.differing else Safeguards()
+
+    @property
+    def off_with_copies(self) -> set[str]:
+        """The nodes that the precautions have powered on, for their copies."""
+        return {copy.node for own in self.differing for copy in own.copies if self.nodes.get(copy.node) == "down"}
 
 
-def write_safeguards(state: Cluster) -> Safeguards:
+def write_safeguards(state: FinalState) -> Safeguards:
     """Return the steps that hold the cluster, show the roles and back up each copy, and those that end this."""
     writers = [_Writer(copies, state.environment) for copies in state.differing]
     precautions = [*_write_hold(state)]
@@ -59,13 +78,13 @@ def _render(template: str, environment: Environment, values: Mapping[str, str]) 
     return list_safe_steps(render_steps(f"1. {template}", untried, values.get, lambda: [DATA_GUARD]))
 
 
-def _write_hold(state: Cluster) -> list[AdviceStep]:
+def _write_hold(state: FinalState) -> list[AdviceStep]:
     """Return the step that keeps the cluster from acting; each side of a partition has a CIB of its own."""
     words, away = _load_words()["hold"], {*state.nodes.values()} - {"member"}
     text = words["running"].format(place="each node where the cluster runs" if away else "any")
     if state.is_in_maintenance or not state.is_running:
         text = words["held" if state.is_in_maintenance else "stopped"]
-    off = {copy.node for own in state.differing for copy in own.copies if state.nodes.get(copy.node) == "down"}
+    off = state.off_with_copies
     sentences = [text, words["clients"]] if any(own.writers[1:] for own in state.differing) else [text]
     values = {"resources": listing(own.resource for own in state.differing), "off nodes": listing(sorted(off))}
     return _render("\n".join([*sentences, words["off"]] if off else sentences), state.environment, values)
