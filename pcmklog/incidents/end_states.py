@@ -19,6 +19,7 @@ from pcmklog.rules.engine.causes import load_graph
 from pcmklog.state.membership.retired import find_retired_nodes
 from pcmklog.state.nodes.absences import Absence
 from pcmklog.state.nodes.away import list_quorum_losses
+from pcmklog.state.nodes.history import read_node_histories
 from pcmklog.state.nodes.presence import NodeState, find_node_states, lacks_pacemaker
 from pcmklog.state.resources.places import Place, find_places, find_requested_stops
 from pcmklog.state.resources.tables import NO_SERVICES
@@ -132,7 +133,8 @@ def is_without_pacemaker(store: Store, absence: Absence, states: Iterable[EndSta
     own = (one for one in states if isinstance(one, NodeEndState) and one.name == absence.node)
     if absence.rejoined and any(one.has_failed and one.state.state in FAILED_PACEMAKER for one in own):
         runs = [run for run in read_runs(store) if run.node == absence.node and (run.began or -inf) > absence.left]
-        if any(run.role == MCP for run in runs) and not any(run.role == "controller" and run.ready for run in runs):
+        began = min((run.began for run in runs if run.role == MCP and run.began), default=None)
+        if began and not read_node_histories(store)[absence.node].has_worked(began):
             return True
     return lacks_pacemaker(store, absence)
 

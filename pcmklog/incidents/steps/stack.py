@@ -13,13 +13,11 @@ from pcmklog.model import GRAVE, AdviceStep, Finding
 from pcmklog.parsers.daemons import get_role
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.advice.environment import detect_environment
-from pcmklog.rules.advice.final_state import read_final_state
 from pcmklog.rules.advice.gate import Action
 from pcmklog.rules.advice.table import Stage
 from pcmklog.rules.engine.causes import load_graph
-from pcmklog.state.nodes.away import find_last_run
-from pcmklog.state.nodes.presence import find_node_states
-from pcmklog.state.nodes.run_index import has_pacemaker_started
+from pcmklog.state.nodes.presence import find_lasting_start, find_node_states
+from pcmklog.state.nodes.run_index import find_running_pacemaker, has_pacemaker_started
 from pcmklog.state.nodes.stacks import find_stack
 from pcmklog.store import Store
 from pcmklog.words import clock, listing
@@ -49,7 +47,7 @@ def advise_on_stack(store: Store, report: IncidentReport, chosen: Sequence[Actio
 def advise_after_start(store: Store, report: IncidentReport, fault: Finding) -> AdviceStep | None:
     """Return what takes the place of the repair of a failed start, if the node has started since and stayed well."""
     is_of_daemon = fault.code in load_graph().barring_start and (fault.daemon or "program" not in fault.extra)
-    since = read_final_state(store).started.get(("", fault.node or "")) if is_of_daemon else None
+    since = find_lasting_start(store, fault.node or "") if is_of_daemon else None
     ends = (f.until or f.at or inf for f in report.findings if f.code == fault.code and f.node == fault.node)
     if since is None or since <= max(ends, default=inf) + SAME_START_S:
         return None
@@ -78,8 +76,8 @@ def _advise_on_leftovers(store: Store, report: IncidentReport) -> Iterator[Actio
 
 def _is_running_since(store: Store, finding: Finding) -> bool:
     """Return whether the Pacemaker of a finding still runs when the logs end."""
-    run = find_last_run(store, finding.node or "", "mcp", inf)
-    return run is not None and run.how == "running" and (run.began or -inf) < (finding.at or -inf)
+    run = find_running_pacemaker(store, finding.node, "mcp")
+    return run is not None and (run.began or -inf) < (finding.at or -inf)
 
 
 def _are_in_the_way(store: Store, orphans: Finding) -> bool:

@@ -41,6 +41,7 @@ from pcmklog.report.postmortem.types import Entry, Incident, Steps, make_entry
 from pcmklog.rules.advice.gate import Plan
 from pcmklog.rules.advice.next_step import find_first_safe_step
 from pcmklog.rules.advice.table import Stage
+from pcmklog.rules.engine.causes import load_graph
 from pcmklog.state.resources.blocked import REPORTING_VARIANTS
 from pcmklog.words import day, format_iso, listing, local
 
@@ -283,6 +284,8 @@ def _write_causes(report: IncidentReport, claims: Sequence[AnyClaim], *, is_near
             entry["for_customer"] = entry["brief"] = introduce_claim(claim, lead=lead).text
         if isinstance(claim, ProgramLogged) and claim.evidence in meant:
             entry["is_minor"] = True
+        if claim.finding and claim.finding.code.startswith((*load_graph().of_stack, *load_graph().of_setup)):
+            entry["needs_proof"] = True
         if claim in repeated:
             entry["brief"] = ""
         yield entry if sentence.text else entry | {"at": None}

@@ -49,6 +49,7 @@ class Entry(TypedDict):
     for_customer: NotRequired[str]  # its words in `--format postmortem`, where they differ
     brief: NotRequired[str]  # its words on the first screen, where they differ; empty if that has said it
     is_exposure: NotRequired[bool]  # under `trigger`: it came after the first failure, and only brought it to light
+    needs_proof: NotRequired[bool]  # no summary shows this cause without its line
     is_main_fact: NotRequired[bool]  # no summary leaves it out
     is_minor: NotRequired[bool]  # a further outage that says nothing on lost data, or a line whose meaning is told
     message: NotRequired[str]  # the words of its line that an author quotes

@@ -47,7 +47,6 @@ PARTS: tuple[tuple[Part, str, int, int | None], ...] = (
 
 TRIGGERING: tuple[Part, ...] = ("trigger", "exposure")
 QUOTING: tuple[Part, ...] = ("failure", "cause", "nearby")  # the parts that cite a line
-OF_STACK = ("FRK", "ORD", "VER", "CFG")  # as a cause, such a finding always comes with its line
 UNKNOWN = "not in the logs"  # a basis
 READ_EVIDENCE = "Look for the cause among the changes and unusual log lines of that time:"
 
@@ -160,10 +159,7 @@ class IncidentWriter:
             if not at or not (part == "impact" or entry.get("is_minor")):  # nothing waits for a minor entry
                 before = block
             if self.is_first and part in QUOTING and entry["finding"] and entry["text"] and is_proof:
-                is_of_stack = (
-                    part == "cause" and self.out.by_id.get(entry["finding"], {}).get("code", "")[:3] in OF_STACK
-                )
-                later = FOURTH if quoted or at else ALWAYS if is_of_stack else SECOND
+                later = FOURTH if quoted or at else ALWAYS if part == "cause" and entry.get("needs_proof") else SECOND
                 proofs = (self._write_proof(line, "Proof") for line in entry["lines"])
                 yield from (LineBlock(later, proof, block, is_firm=True) for proof in proofs)
 

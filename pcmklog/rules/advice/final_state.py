@@ -9,11 +9,10 @@ from pcmklog.model import Finding
 from pcmklog.rules.advice.environment import detect_environment
 from pcmklog.rules.advice.precautions import FinalState
 from pcmklog.state.config.properties import find_maintenance
-from pcmklog.state.nodes.presence import find_node_states
+from pcmklog.state.nodes.presence import find_lasting_start, find_node_states
 from pcmklog.state.placement.history import find_input
 from pcmklog.state.replication.copies import list_differing_copies, list_differing_in_cib
 from pcmklog.state.resources.places import read_service_history
-from pcmklog.state.sequences.daemon_run import read_runs
 from pcmklog.store import Store, once
 
 if TYPE_CHECKING:
@@ -28,13 +27,8 @@ def read_final_state(store: Store) -> FinalState:
     nodes = {node: state.state for node, state in find_node_states(store).items()}
     history, differing = read_service_history(store), list_differing_copies(store)
     started = {(name, row.node): row.ts for name in history.results for row in history.list_successes(name, "start")}
-    startups = (row for row in store.table("sequence") if (row.kind, row.outcome) == ("startup", "complete"))
-    joined = {row.node: row.ended for row in startups if row.ended}
-    for node, run in {run.node: run for run in read_runs(store) if run.role == "controller"}.items():
-        is_member = run.how == "running" and nodes.get(node, "member") == "member"
-        if is_member and run.began and joined.get(node, -inf) >= run.began:
-            started["", node] = run.began
     names = {row.name for row in store.table("node")}
+    started |= {("", node): since for node in names if (since := find_lasting_start(store, node))}
     return FinalState(
         detect_environment(store),
         differing,

@@ -122,6 +122,7 @@ class Graph(NamedTuple):
     failed_recoveries: tuple[str, ...]
     retried: tuple[str, ...]
     automatic_stops: tuple[str, ...]
+    of_setup: tuple[str, ...]
     of_stack: tuple[str, ...]
     barring_start: tuple[str, ...]
     unsaved: tuple[str, ...]

@@ -83,6 +83,10 @@ class NodeHistory:
             return Fact.yes(line.event)
         return UNKNOWN if self.coverage.list_gaps(self.node, ended, until) else Fact.no()
 
+    def has_worked(self, since: float) -> bool:
+        """Return whether the logs show that the DC accepted the node's controller after a time."""
+        return _find_first(self.work, since, inf) is not None
+
     def find_controller(self, at: float) -> ControllerSpan | None:
         """Return the last start or end of the controller up to a time."""
         place = bisect_right(self.controller, at, key=lambda span: span.since)

@@ -11,6 +11,7 @@ from pcmklog.state.nodes.absences import NO_START, REBOOT_S, Absence, read_absen
 from pcmklog.state.nodes.failed_starts import find_failed_start
 from pcmklog.state.nodes.history import read_node_histories
 from pcmklog.state.nodes.intervals import group_intervals
+from pcmklog.state.nodes.run_index import find_running_pacemaker
 from pcmklog.state.resources.witnesses import read_witnesses
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.state.sequences.daemon_run import DaemonRunRow, read_runs
@@ -103,6 +104,17 @@ def _is_pacemaker_unseen(store: Store, node: str, rejoined: float) -> bool:
         return False
     has_worked = any(row.node == node and row.ts >= since for row in read_witnesses(store).operations)
     return not has_worked and not store.rows(GREETINGS, node, since)
+
+
+def find_lasting_start(store: Store, node: str) -> float | None:
+    """Return when the Pacemaker started with which a node has joined, and is a member in the end."""
+    run, state = find_running_pacemaker(store, node), find_node_states(store).get(node)
+    if run is None or run.began is None or (state and state.state != "member"):
+        return None
+    startups = (row for row in store.table("sequence") if (row.node, row.kind) == (node, "startup"))
+    return (
+        run.began if any(row.outcome == "complete" and (row.ended or -inf) >= run.began for row in startups) else None
+    )
 
 
 def lacks_pacemaker(store: Store, absence: Absence) -> bool:

@@ -95,6 +95,17 @@ def has_pacemaker_started(store: Store, node: str | None, after: float | None) -
     return after is not None and _map_last_starts(store).get(node, -inf) > after
 
 
+def find_running_pacemaker(store: Store, node: str | None, role: str = "controller") -> DaemonRunRow | None:
+    """Return the run of the controller, or of pacemakerd, that goes on when the logs of a node end."""
+    run = _map_last_runs(store).get((node, role))
+    return run if run and run.how == "running" else None
+
+
+@once
+def _map_last_runs(store: Store) -> dict[tuple[str | None, str], DaemonRunRow]:
+    return {(run.node, run.role): run for run in read_runs(store) if run.how not in ("refused", "unknown")}
+
+
 @once
 def _map_last_starts(store: Store) -> dict[str | None, float]:
     runs = list_started_runs(store, "mcp", "controller")

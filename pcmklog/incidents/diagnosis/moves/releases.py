@@ -24,6 +24,7 @@ from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.engine.causes import list_ancestors
 from pcmklog.state.config import config_files
+from pcmklog.state.nodes.run_index import find_running_pacemaker
 from pcmklog.state.releases import compatibility
 from pcmklog.state.releases.compatibility import PRODUCT_NAMES, Product
 from pcmklog.state.releases.installed import Mismatch, compare_releases, find_release_change, list_releases
@@ -129,15 +130,11 @@ def _explain_dropped_schema(case: Case) -> Link | None:
         for one in list_releases(store, "pacemaker")
         if not (one.is_remote or compatibility.has_dropped_schema(one.release, schema))
     ]
-    running = [name for name in older if _runs_pacemaker(store, name)]
+    running = [name for name in older if find_running_pacemaker(store, name)]
     entry = "schema-dropped-rolling" if running else "schema-dropped"
-    if running and all(_runs_pacemaker(store, name) for name in rejections):
+    if running and all(find_running_pacemaker(store, name) for name in rejections):
         entry = "schema-dropped-running"
     return Link((claim,), remedies=(make_remedy(entry, ABOUT, values | {"node": next(iter(running), node)}),))
-
-
-def _runs_pacemaker(store: Store, node: str) -> bool:
-    return any(life.node == node and life.role == "controller" and life.ended is None for life in store.table("life"))
 
 
 def _has_joined_since(case: Case, finding: Finding) -> bool:
@@ -200,7 +197,7 @@ def _explain_downgrade(store: Store, node: str | None, release: str, finding: Fi
     entry = "rolled-back" if is_rollback else "downgraded"
     values |= {"nodes": listing(one.node for one in members), "schema": compatibility.find_newest_schema(release)}
     claim = Concluded(role="cause", kind=entry, values=(*values.items(),), **cite("inferred", newer[-1].id))
-    if is_rollback and all(_runs_pacemaker(store, one.node) for one in members):
+    if is_rollback and all(find_running_pacemaker(store, one.node) for one in members):
         entry = "schema-accepted-now"
     return Link((claim,), remedies=(make_remedy(entry, ABOUT, values),))
 
