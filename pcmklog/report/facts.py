@@ -47,6 +47,7 @@ class StartStopSummary(NamedTuple):
     is_complete: bool
 
 
+BAD_STARTS = ("skipped-at-boot", "isolated-start")  # variants that are over, but may come again with the next boot
 NOT_SERIOUS = "No serious fault found"
 NO_NODE = "no node was recognised in this bundle"
 
@@ -136,11 +137,18 @@ def format_headline(report: Report, *, counts_info: bool = True) -> str:
         told = "A service stopped and is not seen running again"
     if health != "faulty" and any(row.get("state") in ("down", "unpromoted") for row in services):
         told = "A service is down"
-    if told == NOT_SERIOUS and is_excerpt(report):
-        told = "Found in this excerpt"  # a few lines do not show how serious it is
+    if told == NOT_SERIOUS:
+        told = _describe_warnings(report)
     if health != "faulty":
         told = _qualify_result(report, told, lacks_cib=lacks_cib)
     return f"{told}: {', '.join(found)}" if found else told
+
+
+def _describe_warnings(report: Report) -> str:
+    if is_excerpt(report):
+        return "Found in this excerpt"  # a few lines do not show how serious it is
+    has_bad_start = any(row.get("variant") in BAD_STARTS for row in get_rows(report, "findings"))
+    return "A startup went wrong" if has_bad_start else NOT_SERIOUS
 
 
 def _qualify_result(report: Report, result: str, *, lacks_cib: bool) -> str:

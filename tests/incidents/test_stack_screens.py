@@ -1,12 +1,17 @@
 """The first screen of a fault of the stack leads with the first failure, and its steps leave the node working."""
 
+import os
 import re
+from datetime import datetime
 
 import pytest
 
+from pcmklog.incidents.steps.action import is_needless_search, render_step
+from pcmklog.report import render
+from pcmklog.state.nodes.presence import find_node_states
 from tests.support.consistency import list_contradictions
 from tests.support.paths import SAMPLES
-from tests.support.reports import sample_report
+from tests.support.reports import analyze_briefly, examine_once, sample_report
 from tools.golden import render_screen
 
 pytestmark = pytest.mark.slow
@@ -117,3 +122,63 @@ def test_the_invariants_notice_their_breach():
     told["actions"] = ["On zebra:\n`journalctl --since '2026-12-17 20:09:00'`"]
     found = " ".join(list_contradictions(report))
     assert re.search("after its failure .* has recovered, but pacemaker-attrd .* searches a log", found)
+
+
+@pytest.mark.parametrize(
+    ("name", "said", "unsaid"),
+    [
+        ("ordering-cycle", "not started on arc2 by the boot .* enabled archive-prep.* systemd-analyze", "No serious"),
+        (
+            "alone-until-address",
+            "stayed alone .* Suspects .* site-network.service .*After=site-network",
+            "No serious|authkey",
+        ),
+        ("packaged-file-after-upgrade", "corosync.conf differs on nas2", "member again"),
+        ("corosync-hung", "pop1 went down uncleanly or hung at", "uncleanly at"),
+        ("remounted-noexec", "because /opt/lb was remounted with noexec .* remount,exec /opt/lb", "namei"),
+        ("older-program-restored", "was overwritten .* ops ran: rsync .* reinstall its package", "whether the change"),
+        ("agent-package-upgraded", "site-agents was changed .* spool_dir .* from 1.4 to 2.0", "Reinstall"),
+        ("fenced-by-unseen-peer", "Cause Not established. Made worse by: pcmk-1 gets no quorum", "Cause pcmk-1"),
+    ],
+)
+def test_the_screen_says_what_the_logs_show_and_no_more(name, said, unsaid):
+    assert re.search(said, screen_of(name))
+    assert not re.search(unsaid, screen_of(name))
+    assert list_contradictions(report_of(name)) == []
+
+
+def test_a_node_with_a_quorum_of_its_own_runs_apart():
+    (path,) = SAMPLES.glob("daemons/packaged-file-after-upgrade.*")
+    assert find_node_states(examine_once(path).store)["nas2"].state == "separated"
+
+
+@pytest.mark.parametrize("view", ["text", "postmortem", "md"])
+def test_a_standby_after_a_failed_startup_is_no_trigger(view):
+    report = sample_report(*SAMPLES.glob("lab/startup/log_folder_removed/*.tar.*"))
+    assert "Exposed by" in render(report, view)
+    assert "Trigger" not in render(report, view)
+    assert all(entry["is_exposure"] for entry in report["postmortem"]["incidents"][0]["trigger"])
+
+
+def test_no_step_searches_a_log_that_the_bundle_has():
+    examined = examine_once(SAMPLES / "daemons/corosync-hung.tar.xz")
+    store, (fencing,) = examined.store, (finding for finding in examined.findings if finding.code == "FEN601")
+    assert is_needless_search(store, fencing, fencing.steps[0])
+    step = render_step(
+        store, fencing, "[reads] Look:\n@read-agent-output\n@read-log\n@read-kernel-log", {"node": "pop2"}
+    )
+    assert step.commands == ("read-kernel-log",)  # a container has none
+    assert "The bundle has that log." in step.text
+    assert render_step(store, fencing, "[reads] Look:\n@read-log", {"node": "pop9"}).commands == ("read-log",)
+
+
+@pytest.mark.parametrize(("age_s", "is_named"), [(0, True), (86400, False)])
+def test_a_core_dump_of_that_time_in_the_bundle_is_not_asked_for(tmp_path, age_s, is_named):
+    crash, core = "2026-11-22T09:08:13+00:00", tmp_path / "n1/cores/core"
+    core.parent.mkdir(parents=True)
+    core.write_bytes(b"\x7fELF".ljust(16, b"\0") + b"\x04".ljust(500, b"\0"))
+    os.utime(core, (datetime.fromisoformat(crash).timestamp() - age_s,) * 2)
+    line = "n1 pacemakerd[90]:  error: pacemaker-schedulerd[104] terminated with signal 6 (Aborted)"
+    (tmp_path / "n1/syslog").write_text(f"{crash} {line}\n", "utf-8")
+    (finding,) = (finding for finding in analyze_briefly([tmp_path])["findings"] if finding["code"] == "FRK203")
+    assert ("n1/cores/core" in finding["advice"]) == is_named

@@ -24,7 +24,8 @@ every_report = pytest.mark.parametrize("make", [rich, healthy, minimal, evil, va
 @pytest.mark.parametrize("width", [20, 72, 100, 200])
 def test_terminal_view_fits_the_screen(make: Callable[[], Report], width: int) -> None:
     lines = summary.render(make(), width=width).splitlines()
-    assert len(lines) < (40 if width > 20 else 90)  # first failure, impact, cause, proof and first step always stay
+    # The only proof always stays; twice the hostile name makes it 21 lines of 20 columns.
+    assert len(lines) < (40 if width > 20 else 88 if make is evil else 70)
     assert max(len(line) for line in lines) <= width
     assert summary.render(make(), colour=True, width=width).count("\n") == len(lines)
 

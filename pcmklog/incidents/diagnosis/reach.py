@@ -147,13 +147,21 @@ def _refine(change: Change, need: Need, harm: Harm) -> Change:
     if change.kind == "network-restarted" and change.target != ANY and change.call.program != "ip":
         return change._replace(kind="reactivated")
     if change.kind != "written" or change.is_comment:
-        return change
+        is_of_agent = change.kind == "installed" and "agents" in need.name and _gives_error("agent-installed", harm)
+        has_worked = any(success.at < change.ts for success in harm.successes)  # else it may always have been missing
+        return change._replace(kind="agent-installed") if is_of_agent and has_worked else change
     is_new_tree = change.call.program == "cp" and change.call.has("-r", "-R", "--recursive")
     if is_new_tree and harm.reason in OF_ACCESS and not change.call.has("-a", "-p", "--archive", "--preserve"):
         return change._replace(kind="copied")
     if change.target.endswith("/corosync/authkey"):
         return change._replace(kind="key-written")
-    return change._replace(kind="unit-written") if need.part in ("unit file", "sandbox", "inherited") else change
+    is_unloadable = need.part == "program" and _gives_error("program-written", harm)
+    is_of_unit = need.part in ("unit file", "sandbox", "inherited")
+    return change._replace(kind="unit-written" if is_of_unit else "program-written" if is_unloadable else change.kind)
+
+
+def _gives_error(kind: str, harm: Harm) -> bool:
+    return any(explains(get_entry(kind), error) for error in harm.errors)
 
 
 def _rate(change: Change, need: Need, harm: Harm, siblings: Sequence[Change]) -> Hit:

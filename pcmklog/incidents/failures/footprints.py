@@ -63,6 +63,9 @@ def list_resource_needs(store: Store, resource: Resource, node: str | None) -> I
         yield from (Need("package", one) for one in ("fence-agents", name.replace("fence_", "fence-agents-")))
     elif resource.agent.startswith("ocf:heartbeat:"):
         yield Need("package", "resource-agents")
+    elif standard == "ocf":
+        provider = resource.agent.split(":")[1]
+        yield from (Need("package", pattern.format(provider=provider)) for pattern in table["agent_packages"])
     yield from (Need("parameter", folder, "folders") for folder in fill_paths(resource, resource.software.folders))
     if resource.software.is_infrastructure or standard == "stonith":
         return

@@ -7,7 +7,7 @@ from dataclasses import replace
 from datetime import datetime
 
 from pcmklog.incidents.claims import AnyClaim
-from pcmklog.incidents.claims.concluded import Conclusion, EffectStands, KnownProblem, NotRuledOut
+from pcmklog.incidents.claims.concluded import Conclusion, EffectStands, KnownProblem, NotRuledOut, WaitsForAll
 from pcmklog.incidents.claims.observed import (
     Found,
     HostRecorded,
@@ -81,7 +81,7 @@ def _write_parts(report: IncidentReport, number: int, local_time: str | None, *,
         if report.open_trigger and trigger[1:] and trigger[0].get("brief") == "":
             trigger[-1]["brief"] = ""  # it would refer to nothing
     facts = [_write_claim(report, cite_finding(finding)) | {"is_main_fact": True} for finding in report.main_facts]
-    worse = [_write_claim(report, claim) for claim in report.worse]
+    worse = [_write_aggravation(report, claim) for claim in report.worse]
     if report.second_fault and not explained:
         for entry in (entry for entry in (*facts, *worse) if entry["finding"] == report.second_fault.finding.id):
             entry["brief"] = ""
@@ -173,6 +173,12 @@ def _write_triggers(report: IncidentReport) -> list[Entry]:
         doubt = make_entry(OPEN_TRIGGER, basis="not in the logs")
         entries.append(doubt | {"is_exposure": True} if report.exposures else doubt)
     return entries
+
+
+def _write_aggravation(report: IncidentReport, claim: AnyClaim) -> Entry:
+    """Return what made it worse; no summary leaves out a wait for all nodes, since the steps are about that."""
+    entry = _write_claim(report, claim)
+    return entry | {"is_main_fact": True} if isinstance(claim, WaitsForAll) else entry
 
 
 def _write_grounds(report: IncidentReport) -> list[Entry]:

@@ -145,6 +145,8 @@ class IncidentWriter:
         for at, entry in enumerate(entries):
             is_main = at < main or (part == "cause" and self.is_first and not is_concluded(self.incident))
             own = rank if is_main else max(rank, THIRD)
+            if part == "failure" and at and select_entries(self.incident, "exposure"):
+                own = max(own, THIRD)  # the event that began the outage says more than a second failure
             if entry.get("is_minor"):
                 own += min(at, 2)
             is_core = (part == "cause" and at < (main if quoted else 1)) or (part == "impact" and not at)

@@ -26,6 +26,7 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 
 from pcmklog.model import Finding
 from pcmklog.parsers.result_codes import find_code
@@ -42,6 +43,7 @@ from pcmklog.words import clock, listing, times
 
 LEFT = """The node left the cluster at once: Pacemaker's daemons exit, and the resources keep running without
 supervision. The other nodes fence it, or start the same resources a second time if fencing is not available."""
+DUMP_S = 30.0  # between a crash and the time of its core dump
 CRASHES = (4, 6, 7, 8, 11)
 KILLS = (9, 15)  # another process sends these
 
@@ -68,7 +70,17 @@ def child_killed_by_signal(store: Store) -> Iterator[Finding]:
             alike[end.node, end.daemon, end.signal, end.teller].append(end)
     for ends in alike.values():
         for series in group_episodes(((end.ts, end) for end in ends), GAP):
-            yield from map(_finding, find_disruptions(store).split_repeats(series, lambda end: end.ts))
+            for group in find_disruptions(store).split_repeats(series, lambda end: end.ts):
+                yield _name_core(store, _finding(group), group[-1])
+
+
+def _name_core(store: Store, finding: Finding, end: Ending) -> Finding:
+    """Return a crash with the advice to report the core dump that its node wrote then, if the bundle has that."""
+    if end.signal not in CRASHES or end.daemon == "pacemakerd":
+        return finding
+    cores = (row for row in store.table("source") if (row.node, row.format) == (end.node, "core dump") and row.mtime)
+    path = next((row.path for row in cores if abs(row.mtime - end.ts) <= DUMP_S), None)
+    return replace(finding, advice=get_advice("FRK203", "core-in-bundle"), extra={"core": path}) if path else finding
 
 
 def _finding(group: Sequence[Ending]) -> Finding:

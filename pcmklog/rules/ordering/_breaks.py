@@ -121,7 +121,9 @@ def _date_break(store: Store, found: UncleanStop) -> UncleanStop:
     earliest = max(last, coalesce(loss.last_line, last))
     if onset.basis == "seen" or (onset.sign == "fencing" and onset.latest - max(earliest, loss.since) <= SAME_MOMENT_S):
         at = max(last, min(onset.ts, back))
-        return found._replace(at=at, when=f"at {clock(at)}")
+        found = found._replace(at=at, when=f"at {clock(at)}")
+        may_have_hung = onset.sign == "last line" and _was_fenced_in_silence(store, found, back)
+        return found._replace(ended=f"{UNASKED} or hung", may_have_hung=True) if may_have_hung else found
     if onset.sign == "no response":
         missed = min(onset.latest, back - EARLY_LINES_S, coalesce(loss.silent_by, onset.ts) + NEAR)
         last_line = _read_last_time(store, found.node, earliest, max(onset.ts, missed))
@@ -180,12 +182,18 @@ def _read_last_time(store: Store, node: str, since: float, until: float) -> floa
     return max((line.ts for line in lines if line.node == node), default=since)
 
 
+def _was_fenced_in_silence(store: Store, found: UncleanStop, missed: float) -> bool:
+    """Return whether the absence in which a node was missed has a fencing, and no boot before that."""
+    absence = find_absence(store, found.node, missed + NEAR)
+    if found.ended != UNASKED or absence is None or absence.fenced is None:
+        return False
+    return not read_returns(store)[found.node].find_first(["boot"], found.at, absence.fenced)
+
+
 def _mark_silence(store: Store, found: UncleanStop, last_line: float, missed: float) -> UncleanStop:
     """Return the break of a node that stopped responding; if it was fenced before it booted, it may only have hung."""
     when = f"at about {clock(found.at)} (last log line: {clock(last_line)})"
-    absence = find_absence(store, found.node, missed + NEAR)
-    fenced = absence.fenced if absence else None
-    if found.ended == UNASKED and fenced and not read_returns(store)[found.node].find_first(["boot"], found.at, fenced):
+    if _was_fenced_in_silence(store, found, missed):
         when = f"{when} and was then fenced"
         return found._replace(ended="stopped responding", when=when, how=EITHER, may_have_hung=True)
     return found._replace(when="", how=f"it stopped responding {when}")

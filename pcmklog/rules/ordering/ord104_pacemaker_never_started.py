@@ -4,8 +4,8 @@
 A node whose Corosync or CMAN expects a separate pacemakerd (`ver: 1`, CMAN, Corosync 2 and later) and ran for at
 least a minute, or until the end of the log, without any attempt to start Pacemaker, while Pacemaker ran on other
 members. Also a Pacemaker that was started more than five minutes after Corosync, or was left out by a boot
-because it had just been disabled. Not reported: a Pacemaker that was started and failed, or was stopped on request,
-and a node without a log in which Pacemaker would appear.
+because it had just been disabled, or although the boot before had started it. Not reported: a Pacemaker that was
+started and failed, or was stopped on request, and a node without a log in which Pacemaker would appear.
 
 ## Why it matters
 The node is a member and has a vote, but it runs no resources. The other nodes wait for it in elections.
@@ -31,6 +31,8 @@ from pcmklog.database.rows import add_columns, coalesce, make_row
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
 from pcmklog.state.host.actions.activities import read_activities, read_effects
+from pcmklog.state.host.boots.boot_spans import BootSpan, list_boot_spans
+from pcmklog.state.host.boots.units import read_unit_changes
 from pcmklog.state.host.collected.inventory import find_inventory
 from pcmklog.state.host.commands.kinds import is_command_of_kind
 from pcmklog.state.nodes.left_out import BOOTS
@@ -101,7 +103,7 @@ def pacemaker_never_started(store: Store) -> Iterator[Finding]:
         until = run.until if run.pacemaker is None else run.pacemaker
         alone = until - run.up
         needed = LATE if run.pacemaker is not None else SHORT if run.until == run.ended or run.ended is None else LONG
-        if MENDED <= alone < needed and _was_switched_off(store, run):
+        if MENDED <= alone < needed and (_was_switched_off(store, run) or _find_better_boot(store, run)):
             needed = MENDED
         if QUIET <= alone < needed and _is_left_alone(store, run):
             needed = QUIET
@@ -141,6 +143,28 @@ def _was_switched_off(store: Store, run: Row) -> bool:
     return any(one.kind == ENABLED and run.up <= one.ts <= coalesce(run.pacemaker, -inf) + LONG for one in own)
 
 
+def _find_better_boot(store: Store, run: Row) -> BootSpan | None:
+    """Return the boot before that of a Corosync, if only the earlier one tried to start Pacemaker too."""
+    boots = [boot for boot in list_boot_spans(store, run.node) if boot.is_exact and boot.began <= run.began]
+    if len(boots) < 2 or not run.began <= boots[-1].ended < coalesce(run.pacemaker, inf) - QUIET:
+        return None
+    before, own = boots[-2:]
+    starts = (start.began or inf for start in list_started_runs(store, "mcp") if start.node == run.node)
+    if not any(before.began <= at <= before.ended + QUIET for at in starts) or _was_switched_off(store, run):
+        return None
+    changes = read_unit_changes(store, run.node, own.began, own.ended)
+    return None if any(change.name.lower().startswith("pacemaker") for change in changes) else before
+
+
+def _describe_boot(store: Store, run: Row, before: BootSpan) -> str:
+    """Return that a boot left Pacemaker out, with the units that were new in it."""
+    own = (effect for effect in read_effects(store) if (effect.node, effect.kind) == (run.node, ENABLED))
+    units = listing(effect.target for effect in own if before.ended < effect.ts < run.began)
+    later = f"; it was started {duration(run.pacemaker - run.up)} later" if run.pacemaker else ""
+    title = f"Pacemaker was not started on {run.node} by the boot at {clock(run.up)}, unlike the boot before{later}."
+    return f"{title} Between these boots, a command enabled {units}." if units else title
+
+
 def _ran(store: Store, node: str, begun: float, until: float) -> Iterator[str]:
     """The other nodes whose Pacemaker ran from one time to another."""
     for peer in _peers(store).nodes:
@@ -172,6 +196,9 @@ def _finding(store: Store, run: Row, until: float, meanwhile: str) -> Finding:
         title = f"Pacemaker was not started on {run.node}: only Corosync was started, by hand, at {clock(run.began)}."
     mask = find_standing_mask(store, run.node)
     is_masked = mask is not None and mask.target == "pacemaker" and mask.ts < run.up
+    variant = "unit-masked" if is_masked else "" if _may_be_disabled(store, run) else "by-hand"
+    if not is_masked and (before := _find_better_boot(store, run)):
+        title, variant = _describe_boot(store, run, before), "skipped-at-boot"
     return Finding(
         run.node,
         title,
@@ -179,7 +206,7 @@ def _finding(store: Store, run: Row, until: float, meanwhile: str) -> Finding:
         until=until,
         evidence=(*signs, *own, *lines),
         severity=None if run.pacemaker is None else "warning",
-        variant="unit-masked" if is_masked else "" if _may_be_disabled(store, run) else "by-hand",
+        variant=variant,
     )
 
 

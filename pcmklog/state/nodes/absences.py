@@ -211,7 +211,7 @@ def _list_joins(store: Store) -> Iterator[Row]:
             quorate = (
                 one for one in group_intervals(store, "quorum")[observer] if one.value == "yes" and one.since >= last
             )
-            signs += [(observer, one.since) for one in quorate][:1]
+            signs += [(observer, one.since) for one in quorate if not _has_rival(store, observer, one.since)][:1]
     for node, own in group_intervals(store, "dc").items():  # where the lines of Corosync are missing
         signs += [(node, interval.since) for interval in own if node not in views and interval.value not in NO_VALUE]
     for event in store.events("node.state", "node.status"):
@@ -222,6 +222,14 @@ def _list_joins(store: Store) -> Iterator[Row]:
         ):
             signs.append((get_first_field(event, "node"), event.ts))
     return (make_row(id=number, node=node, ts=ts) for number, (node, ts) in enumerate(signs) if ts is not None)
+
+
+def _has_rival(store: Store, node: str, at: float) -> bool:
+    """Return whether a peer had quorum already when a lone node got it, and has carried on without being fenced."""
+    fenced = {row.target for row in read_fencings(store) if row.is_done and coalesce(row.ended, inf) >= at}
+    others = (own for peer, own in group_intervals(store, "quorum").items() if peer != node and peer not in fenced)
+    last = (state for own in others for state in [state for state in own if state.value != "unknown"][-1:])
+    return any(state.value == "yes" and state.since < at < state.until for state in last)
 
 
 def describe_return(absence: Absence, *, is_plural: bool = False) -> str:

@@ -10,7 +10,7 @@ from pcmklog.state.membership.members import map_node_ids
 from pcmklog.state.nodes.absences import NO_START, REBOOT_S, Absence, read_absences
 from pcmklog.state.nodes.failed_starts import find_failed_start
 from pcmklog.state.nodes.history import read_node_histories
-from pcmklog.state.nodes.intervals import group_intervals
+from pcmklog.state.nodes.intervals import NO_VALUE, group_intervals
 from pcmklog.state.nodes.run_index import find_running_pacemaker
 from pcmklog.state.resources.witnesses import read_witnesses
 from pcmklog.state.sequences.coverage import find_coverage
@@ -177,7 +177,7 @@ def _describe_absent(
         since = absence.booted - REBOOT_S
         runs = (run and run.how == "running" and coalesce(run.began, -inf) >= since for run in (corosync, pacemaker))
         views = (view for view in group_intervals(store, "members").get(node, ()) if view.since >= since)
-        is_alone = all(runs) and any(view.value == node for view in views)
+        is_alone = all(runs) and any(view.value not in NO_VALUE and ", " not in view.value for view in views)
         return NodeState(node, "separated" if is_alone else "booted", absence)
     if absence.fenced is None and corosync is not None:
         if corosync.how == "running" and coalesce(corosync.last, -inf) >= absence.left - SLACK_S:

@@ -143,3 +143,13 @@ def test_the_advice_of_a_rule_does_not_end_the_hold_before_its_other_steps(cases
     actions = [make_action(template, "n1") for template in templates]
     text = " ".join(step.text for step in guard_options([action.step for action in actions], state, actions[0].fault))
     assert text.index("CLEAN") < text.index("--update false")
+
+
+def test_a_node_is_to_be_powered_on_once_and_before_its_first_step():
+    actions = [make_action(TEMPLATES[place], "n1", power_note="POWER on n1.") for place in (8, 6)]
+    first, *others = list_texts(plan_actions(actions, FinalState(ENVIRONMENT, nodes={"n1": "down"})))
+    assert first.startswith("POWER on n1. REPAIR")
+    assert "POWER" not in "".join(others)
+    copies = CopySet("db", find_software("pgsql"), [Copy("n1", "former primary"), Copy("n2", "behind")], {})
+    plan = plan_actions(actions, FinalState(ENVIRONMENT, [copies], {"n1": "down"}))
+    assert "".join(list_texts(plan)).lower().count("power on n1") == 1

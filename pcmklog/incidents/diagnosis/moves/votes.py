@@ -57,9 +57,12 @@ def find_awaited_nodes(case: Case, _question: WhyNoTakeover) -> Link | None:
     missing = [row.name for row in store.table("node") if row.name not in seen and row.name not in without_vote]
     if not missing or node not in running or running.intersection(missing) or any(row.value == "yes" for row in states):
         return None
-    claim = WaitsForAll(role="cause", missing=tuple(missing), **cite("logged", first.id, first.ts, node))
     values = {"node": missing[0], "missing": listing(missing), "waiting": node}
     is_seen = find_coverage(store).find_end(missing[0]) is not None or find_absence(store, missing[0], first.ts or 0.0)
+    # A peer of which nothing is known may have fenced this node, and run the services: then the wait is only an effect.
+    is_effect = not is_seen and any(away.node == node and not away.is_planned for away in case.incident.absences)
+    support = cite("logged", first.id, first.ts, node)
+    claim = WaitsForAll(role="worse" if is_effect else "cause", missing=tuple(missing), **support)
     entry = "start-awaited-node" if is_seen else "check-awaited-node"
     return Link((claim,), remedies=(make_remedy(entry, missing[0], values),))
 

@@ -84,6 +84,8 @@ def list_isolating_changes(asked: tuple[Case, WhyNotJoined]) -> Iterator[Suspect
         yield best
     else:
         enabled = find_enabled_firewall(store, reboot) if reboot else None
+        if not enabled and any((fault.node, fault.variant) == (node, "isolated-start") for fault in case.findings):
+            return  # the same Corosync joined later, so its key and its file are right
         yield Suspect(
             POSSIBLE, [], [make_remedy("check-isolation", node, values)], commands=[enabled] if enabled else ()
         )

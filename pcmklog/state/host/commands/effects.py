@@ -26,7 +26,8 @@ ON_SHARED_FILES = (
     "removed", "moved", "written", "created", "filled", "mode", "opened", "owner", "immutable", "mutable",
 )  # fmt: skip
 """The effects that go with a file system to the next node."""
-ON_PATHS = (*ON_SHARED_FILES, "swept", "read-only", "writable", "mounted", "unmounted", "entered", "shrunk", "enlarged")
+ON_MOUNTS = ("read-only", "writable", "noexec", "exec", "mounted", "unmounted", "shrunk", "enlarged")
+ON_PATHS = (*ON_SHARED_FILES, *ON_MOUNTS, "swept", "entered")
 SHELLS = frozenset({"sh", "bash", "dash", "ksh", "zsh", "su"})
 REMOTE_PATH = re.compile(r"(?:[^@/:]+@)?([\w.-]+):(/(?!/).*)")
 VARIABLE = re.compile(r"\w+=")

@@ -39,6 +39,7 @@ ABSENT = ("missing file", "missing or unreadable", "timeout", None)
 """The classes of errors that a file system which is not mounted leads to."""
 ANNOUNCED_S = 30.0  # before a unit is ready, in which its program logs where it listens
 SAME_FAILURE_S = 5.0
+LINK_UP_S = 15.0  # from a working network to the new membership
 STARTUP_S = 10.0  # from the start of Corosync to its first use of its address
 
 
@@ -210,6 +211,8 @@ def _find_late_network(failure: Failure) -> Suspect | None:
         return None
     if (phase := find_phase(store, finding.node, finding.at)) is None or phase.kind != "boot":
         return None
+    if finding.variant == "isolated-start":
+        return _find_unit_before_join(failure, phase)
     at = min((one.ts for one in failure.events if one.ts is not None and misses_address(one)), default=None)
     starts = (one.ts or inf for one in store.events("corosync.started", node=finding.node))
     if at is None or (began := next((ts for ts in starts if 0 <= at - ts <= STARTUP_S), None)) is None:
@@ -223,6 +226,15 @@ def _find_late_network(failure: Failure) -> Suspect | None:
         return None
     need = needs.select_by_order(services, failed, good, "network")
     return _suspect_units(store, need, phase, finding, "Corosync", "network") if need.jobs else None
+
+
+def _find_unit_before_join(failure: Failure, phase: Phase) -> Suspect | None:
+    """Return the units upon whose end a lone node joined; knet logs no missing address, so they stay suspects."""
+    store, finding = failure.store, failure.finding
+    ready = (job for job in read_unit_jobs(store, phase) if 0 <= (finding.until or inf) - job.done <= LINK_UP_S)
+    jobs = [job for job in _select_foreign(store, failure.subject, ready) if not job.mount_point]
+    is_telling = 0 < len(jobs) <= needs.MAX_CANDIDATES
+    return _suspect_units(store, Need(jobs), phase, finding, "Corosync", "network") if is_telling else None
 
 
 def misses_address(event: Event) -> bool:
