@@ -122,7 +122,8 @@ def _date_break(store: Store, found: UncleanStop) -> UncleanStop:
     if onset.basis == "seen" or (onset.sign == "fencing" and onset.latest - max(earliest, loss.since) <= SAME_MOMENT_S):
         at = max(last, min(onset.ts, back))
         found = found._replace(at=at, when=f"at {clock(at)}")
-        may_have_hung = onset.sign == "last line" and _was_fenced_in_silence(store, found, back)
+        is_of_cluster = onset.sign == "last line" and at - last <= NEAR  # no other program fell silent with it
+        may_have_hung = is_of_cluster and _was_fenced_in_silence(store, found, back)
         return found._replace(ended=f"{UNASKED} or hung", may_have_hung=True) if may_have_hung else found
     if onset.sign == "no response":
         missed = min(onset.latest, back - EARLY_LINES_S, coalesce(loss.silent_by, onset.ts) + NEAR)

@@ -59,8 +59,9 @@ def find_awaited_nodes(case: Case, _question: WhyNoTakeover) -> Link | None:
         return None
     values = {"node": missing[0], "missing": listing(missing), "waiting": node}
     is_seen = find_coverage(store).find_end(missing[0]) is not None or find_absence(store, missing[0], first.ts or 0.0)
-    # A peer of which nothing is known may have fenced this node, and run the services: then the wait is only an effect.
-    is_effect = not is_seen and any(away.node == node and not away.is_planned for away in case.incident.absences)
+    # After a split, a peer without logs may have fenced this node and run the services: the wait is then an effect.
+    splits = (event for event in store.events("totem.token_lost", node=node) if event.id in evidence)
+    is_effect = not is_seen and any((event.ts or inf) < (first.ts or 0.0) for event in splits)
     support = cite("logged", first.id, first.ts, node)
     claim = WaitsForAll(role="worse" if is_effect else "cause", missing=tuple(missing), **support)
     entry = "start-awaited-node" if is_seen else "check-awaited-node"
