@@ -18,7 +18,7 @@ OFF = [(at, node, text.replace("(reboot)", "(off)")) for at, node, text in LOST]
 SCREENS = {
     "storage/iscsi_startup_manual": ["return to plans1", "--cleanup"],
     "storage/drbd_split_brain": ["1. The copies of r0 may differ", "3. Back up both copies", "Repair the link"],
-    "storage/all_paths_lost": ["1. scans1 was fenced (off)", "multipath -ll", "power it on"],
+    "storage/all_paths_lost": ["1. scans1 was fenced (off)", "powered on", "multipath -ll", "2. Start the cluster"],
 }
 
 
