@@ -33,7 +33,9 @@ def _map_files(inspection: Inspection) -> dict[str, FileVersion]:
     files = {node: version for node, version in sorted(files.items()) if node not in inspection.removed}
     written = max((version.written or -inf for version in files.values()), default=-inf)
     is_own = work.began - LOADING_S <= written <= work.ended + LOADING_S and inspection.is_last_with("same-files")
-    return files if is_own else {}
+    # The file of another cluster, such as the example of the package, must never be spread.
+    clusters = {get_shared_value(read_shared_settings(own.file), "totem.cluster_name") for own in files.values()}
+    return files if is_own and len(clusters) == 1 else {}
 
 
 def _find_reload(inspection: Inspection) -> WorkStep | None:
