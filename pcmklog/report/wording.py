@@ -208,6 +208,6 @@ def _visible(char: str) -> str:
     return f"\\x{code:02x}" if code <= 0xFF else f"\\u{code:04x}" if code <= 0xFFFF else f"\\U{code:08x}"
 
 
-def date_work(report: Mapping[str, Any], work: Mapping[str, Any]) -> str:
-    """Return the text of a piece of planned work, behind its date if the logs span several days."""
-    return str(work["text"]) if find_single_date(report) else f"{format_timestamp(work['began'])[:10]} {work['text']}"
+def date_work(report: Mapping[str, Any], work: Mapping[str, Any], key: str = "text") -> str:
+    """Return a text of a piece of planned work, behind its date if the logs span several days."""
+    return str(work[key]) if find_single_date(report) else f"{format_timestamp(work['began'])[:10]} {work[key]}"

@@ -44,7 +44,7 @@ class ToldWork(NamedTuple):
     def outcome(self) -> WorkOutcome:
         if self.incidents:
             return "incident"
-        if any(misstep.is_open for misstep in self.work.missteps):
+        if any(misstep.is_open for misstep in self.work.missteps) or self.work.marks[-1].until == inf:
             return "unfinished"
         return "deviated" if self.work.missteps else "finished"
 
@@ -66,7 +66,7 @@ def select_work(store: Store, reports: Sequence[IncidentReport], window: Window)
             caused = [blamed.get(misstep.proof) for misstep in work.missteps]
             hit = tuple(incident for incident in incidents if incident in caused or _is_hit(work, incident))
             is_near = any(_find_work_before(planned, incident) is work for incident in incidents)
-            is_minor = all(caused) if work.missteps else not is_near
+            is_minor = work.procedure.is_routine or (all(caused) if work.missteps else not is_near)
             found.append(ToldWork(work, (*costs.get(number, ()),), hit, is_minor))
     return [told for told in found if window.is_about(row.resource for row in told.outages)]
 
@@ -96,10 +96,12 @@ def write_work_entry(store: Store, told: ToldWork) -> WorkEntry:
         span = " to ".join(dict.fromkeys((clock(work.began), clock(ended))))
         opening = f"{span}, {name_work(work)}"
         text = " ".join(("; ".join((opening, *_describe_cost(told))) + ".", *_describe_outcome(told)))
+        brief = " ".join((f"{opening}.", *_describe_missteps(work)))
         steps = _write_steps(store, work)
     return {
         "procedure": work.procedure.name,
         "text": text,
+        "brief": brief,
         "began": format_iso(work.began) or "",
         "ended": format_iso(ended) or "",
         "nodes": sorted({step.node for step in work.steps} - {""}, key=natural),
@@ -141,13 +143,17 @@ def _describe_outcome(told: ToldWork) -> Iterator[str]:
     if told.work.procedure.name == "edit":
         now = f"; the token timeout is now {token} ms" if (token := told.work.marks[-1].new) else ""
         yield f"The bundle does not show which setting changed{now}."
-    if told.outages and told.work.select("all-stopped") and not told.work.select(*NO_CHOICE):
+    if any(row.ended for row in told.outages) and told.work.select("all-stopped") and not told.work.select(*NO_CHOICE):
         yield "Without maintenance mode, the services stopped with the cluster."
-    for label, is_open in (("Out of order", False), ("Unfinished", True)):
-        if own := [describe_misstep(misstep) for misstep in told.work.missteps if misstep.is_open == is_open]:
-            yield f"{label}: {'; '.join(own)}."
+    yield from _describe_missteps(told.work)
     if told.incidents:
         yield f"See {listing(incident.id for incident in told.incidents)}."
+
+
+def _describe_missteps(work: Work) -> Iterator[str]:
+    for label, is_open in (("Out of order", False), ("Unfinished", True)):
+        if own := [describe_misstep(misstep) for misstep in work.missteps if misstep.is_open == is_open]:
+            yield f"{label}: {'; '.join(own)}."
 
 
 def _write_steps(store: Store, work: Work) -> list[Entry]:

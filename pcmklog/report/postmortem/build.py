@@ -114,7 +114,8 @@ def add_planned_work(report: Report, postmortem: Postmortem, work: Sequence[Work
     postmortem["planned_work"] = [*work]
     if postmortem["incidents"] or not work:
         return
-    postmortem["title"] = f"Change record: {facts.format_cluster_name(report)}"
+    if any(entry["outcome"] != "unfinished" or entry["actions"] for entry in work):  # more than the last shutdown
+        postmortem["title"] = f"Change record: {facts.format_cluster_name(report)}"
     if left := [*dict.fromkeys(step for entry in work for step in entry["actions"])]:
         postmortem["actions"] = [*left, *filter(None, [report["verdict"]["next"]])]
         postmortem["result"] += "; planned work is unfinished"

@@ -63,6 +63,7 @@ class WorkEntry(TypedDict):
 
     procedure: str  # its name in state/procedures/procedures.toml
     text: str
+    brief: str  # without what it cost
     began: str
     ended: str
     nodes: list[str]

@@ -49,7 +49,8 @@ ONE_FAULT, HEIGHT = 25, 39
 
 NARROWEST, WIDTH = 20, 80
 MAX_NODE_NAME = 24  # cells to which the names of nodes are padded
-MAX_TOLD, MAX_WORK = 4, 8
+MAX_TOLD = 4
+MAX_WORK, MAX_BRIEF_WORK = 8, 2
 LEFT_OUT = "The report has more details."
 REQUEST_LEFT_OUT = "The report has the command that collects what is still needed."
 ALL_WELL = "If a service failed anyway, see `pcmklog evidence`. The report has more details."
@@ -72,7 +73,7 @@ def _is_planned_work(report: Report) -> bool:
     """Return whether the logs show planned interruptions, and nothing to act on or to doubt."""
     told: Postmortem = report["postmortem"]
     work = told.get("planned_work", [])
-    is_open = any(entry["actions"] for entry in work)
+    is_open = any(entry["outcome"] == "unfinished" for entry in work)
     is_open |= not all(entry.get("is_of_work") for entry in told.get("other_stops", ()))
     has_more = told["incidents"] or told["summary"] or is_open or facts.get_section(report, "window")
     return told["mood"] == "healthy" and bool(told["planned"] or work) and not (has_more or facts.is_excerpt(report))
@@ -140,6 +141,7 @@ class _Screen(ParagraphWriter):
         if not self.told:
             yield from self._write_review()
             return
+        yield from self._write_work_briefly() if not self.details else ()
         yield LineBlock(ALWAYS, self.overview)
         yield from self._write_incidents()
         yield from self._write_lines(SECOND)
@@ -150,9 +152,6 @@ class _Screen(ParagraphWriter):
             yield from self._write_background(self.postmortem["notes"])
             yield from self._write_not_covered(FOURTH)
             return
-        yield from self._write_work(
-            SECOND, [row for row in self.postmortem.get("planned_work", ()) if not row["is_minor"]]
-        )
         is_open = any(one.get("grade") != "cause" for one in self.told)
         if is_open or any(row["kind"] == "logs" for row in facts.get_rows(self.report, "lacks")):
             yield from self._write_needed(SECOND if is_open else FOURTH)
@@ -313,6 +312,13 @@ class _Screen(ParagraphWriter):
             for at, line in enumerate(entry["lines"]):
                 quote = self.wrap(format_message(line["text"]), StyledText("  "), indent="  ", style="quiet")
                 yield LineBlock(FOURTH if at else rank + 1, quote, before)
+
+    def _write_work_briefly(self) -> Iterator[LineBlock]:
+        """Yield the work that bears on the incidents."""
+        work = [entry for entry in self.postmortem.get("planned_work", ()) if not entry["is_minor"]]
+        for entry in work[-MAX_BRIEF_WORK:]:
+            text = wording.date_work(self.report, entry, "brief")
+            yield LineBlock(FIRST, self.wrap(text, StyledText("Planned work: ", "head"), indent="  "))
 
     def _write_work(self, rank: int, work: Sequence[WorkEntry]) -> Iterator[LineBlock]:
         """Yield the entries in order of time; of many, those that did not go well and then the latest."""

@@ -60,6 +60,7 @@ class Procedure(NamedTuple):
     before: tuple[str, ...] = ()
     within: tuple[str, ...] = ()
     after: tuple[str, ...] = ()
+    during: tuple[str, ...] = ()
     brings: tuple[str, ...] = ()
     needs: tuple[str, ...] = ()
     lasting: tuple[str, ...] = ()
@@ -68,6 +69,7 @@ class Procedure(NamedTuple):
     checks: tuple[str, ...] = ()
     risks: tuple[str, ...] = ("",)
     pause_s: float = 600.0
+    needs_end: bool = False
     is_routine: bool = False
 
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
+from math import inf
 from operator import attrgetter
 
 from pcmklog.database.rows import group_rows
@@ -21,6 +22,7 @@ def recognise_work(steps: Iterable[WorkStep]) -> list[Work]:
     taken: set[WorkStep] = set()
     for procedure in load_procedures():
         free = [step for kind in procedure.marks for step in by_kind.get(kind, ()) if step not in taken]
+        free = [step for step in free if not (procedure.needs_end and step.until == inf)]
         parts = [_gather_steps(procedure, mark, by_kind, taken) for mark in sorted(free, key=attrgetter("ts"))]
         for work in _join_parts(part for part in parts if all(map(part.select, procedure.needs))):
             found.append(work)
@@ -38,6 +40,7 @@ def _gather_steps(procedure: Procedure, mark: WorkStep, by_kind: ByKind, taken: 
     first, last = min(step.ts for step in own), max(step.last_seen for step in own)
     for kinds, since, until in (
         (procedure.before, first - NEAR_S, mark.ts + SLACK_S),
+        (procedure.during, first, mark.ts + SLACK_S),
         (procedure.brings, mark.ts, mark.ts),
         (procedure.after, mark.ts - SLACK_S, last + NEAR_S),
     ):

@@ -15,10 +15,8 @@ from pcmklog.state.procedures.model import SLACK_S, Misstep, WorkStep
 from pcmklog.state.procedures.witnesses.commands import list_commands
 from pcmklog.state.procedures.witnesses.corosync import UNREADABLE, list_reloads
 from pcmklog.state.procedures.witnesses.corosync_files import (
-    DEVICE,
     LOADING_S,
     FileVersion,
-    list_device_events,
     map_last_files,
 )
 from pcmklog.state.resources.tables import list_runs
@@ -33,9 +31,7 @@ def _map_files(inspection: Inspection) -> dict[str, FileVersion]:
     files = {node: version for node, version in sorted(files.items()) if node not in inspection.removed}
     written = max((version.written or -inf for version in files.values()), default=-inf)
     is_own = work.began - LOADING_S <= written <= work.ended + LOADING_S and inspection.is_last_with("same-files")
-    # The file of another cluster, such as the example of the package, must never be spread.
-    clusters = {get_shared_value(read_shared_settings(own.file), "totem.cluster_name") for own in files.values()}
-    return files if is_own and len(clusters) == 1 else {}
+    return files if is_own else {}
 
 
 def _find_reload(inspection: Inspection) -> WorkStep | None:
@@ -161,20 +157,3 @@ def find_unloaded_key(inspection: Inspection) -> Iterator[Misstep]:
     stale = [node for node in members if _runs_with_older_file(store, node, key.ts)]
     if stale and reached.issuperset(members) and store.has(*UNREADABLE):
         yield Misstep("key-not-reloaded", key.ts, key.proof, {"behind": listing(stale), "node": stale[0]})
-
-
-def find_idle_device(inspection: Inspection) -> Iterator[Misstep]:
-    """Yield the nodes on which systemd has started Corosync with a quorum device, and not the daemon for that."""
-    store, work = inspection.store, inspection.work
-    files = {node: version.file for node, version in map_last_files(store).items() if version.file.get(DEVICE)}
-    if not files or not work.select("all-stopped", "qdevice-added"):
-        return
-    since = work.began - SLACK_S
-    last = {event.node: event.kind for event in list_device_events(store)}
-    logged = {event.node for event in store.events("unit.started") if (event.ts or -inf) >= since}
-    idle = sorted(
-        node for node in files if node in logged and last.get(node) != "unit.started" and _is_running(store, node)
-    )
-    if idle:
-        values = {"node": listing(idle)}
-        yield Misstep("device-not-started", work.marks[0].ts, next(files[idle[0]].locate(DEVICE)), values)

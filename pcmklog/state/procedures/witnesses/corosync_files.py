@@ -119,7 +119,9 @@ def compare_versions(old: ConfigFile, new: ConfigFile, at: float) -> Iterator[Wo
         yield from (step._replace(kind=kind) for kind in kinds)
     before, after = ({entry.nodeid or entry.name: entry for entry in list_nodes(file)} for file in (old, new))
     for kind, own, other in (("node-added", after, before), ("node-removed", before, after)):
-        yield from (WorkStep(at, kind, own[key].lines[0], own[key].name) for key in own if other and key not in other)
+        names = {entry.name for entry in other.values()}
+        entries = (entry for key, entry in own.items() if other and key not in other and entry.name not in names)
+        yield from (WorkStep(at, kind, entry.lines[0], entry.name) for entry in entries)
     for key in sorted(before.keys() & after.keys()):
         for link in map(str, range(MAX_LINKS)):
             paths = (f"{entries[key].section}.ring{link}_addr" for entries in (before, after))
