@@ -117,7 +117,12 @@ def write_work_entry(store: Store, told: ToldWork) -> WorkEntry:
 
 def _describe_cost(told: ToldWork) -> Iterator[str]:
     """Yield what was down, and for how long the cluster did not watch."""
-    services = [*group_rows(merge_outages(told.outages), "resource").values()]
+    merged = merge_outages(told.outages)
+    if lasting := [row for row in merged if row.ended is None]:
+        names = list_first(sorted({row.resource for row in lasting}, key=natural), MAX_SERVICES)
+        yield f"{names} stopped at {clock(lasting[0].began)}"
+    left = {row.resource for row in lasting}
+    services = [*group_rows((row for row in merged if row.resource not in left), "resource").values()]
     yield from map(_describe_downtime, services[:MAX_SERVICES])
     if more := len(services[MAX_SERVICES:]):
         yield f"{more} more {'service was' if more == 1 else 'services were'} interrupted"
@@ -126,14 +131,12 @@ def _describe_cost(told: ToldWork) -> Iterator[str]:
         until = max(hold.until or inf for hold in holds)
         when = f"since {clock(holds[0].ts)}" if until == inf else f"for {duration(until - holds[0].ts)}"
         yield f"the cluster {'has not watched' if until == inf else 'did not watch'} {what} {when}"
-    elif not (services or told.incidents):
+    elif not (merged or told.incidents):
         yield "no outage is logged"
 
 
 def _describe_downtime(rows: Sequence[Row]) -> str:
     name, state = rows[0].resource, "without a promoted instance" if rows[0].role == "promoted" else "down"
-    if rows[0].ended is None:
-        return f"{name} {'was stopped at' if rows[0].is_removed else f'has been {state} since'} {clock(rows[0].began)}"
     length = measure_downtime(rows)
     total = duration(length.seconds) if length and length.seconds else "under a second"
     return f"{name} was {state} {times(len(rows))}, {total} in all" if rows[1:] else f"{name} was {state} for {total}"
@@ -143,7 +146,11 @@ def _describe_outcome(told: ToldWork) -> Iterator[str]:
     if told.work.procedure.name == "edit":
         now = f"; the token timeout is now {token} ms" if (token := told.work.marks[-1].new) else ""
         yield f"The bundle does not show which setting changed{now}."
-    if any(row.ended for row in told.outages) and told.work.select("all-stopped") and not told.work.select(*NO_CHOICE):
+    if (
+        told.outages
+        and any(step.until != inf for step in told.work.select("all-stopped"))
+        and not told.work.select(*NO_CHOICE)
+    ):
         yield "Without maintenance mode, the services stopped with the cluster."
     yield from _describe_missteps(told.work)
     if told.incidents:

@@ -118,7 +118,8 @@ class Work(NamedTuple):
         """Return when the last step was taken that can have led to an orderly stop of a service."""
         if outage.cause not in ("stopped", "removed"):
             return None
-        steps = (step for step in self.steps if step.node in ("", outage.source, outage.target))
+        own = "", outage.source, outage.target
+        steps = (step for step in self.steps if step.node in own or abs(outage.began - step.ts) <= SLACK_S)
         times = (at for step in steps for at in (step.ts, step.last_seen))
         stops = (step.ts for step in self.select("stop") if step.node == outage.source and step.covers(outage.began))
         return max((*stops, *(at for at in times if -SLACK_S <= outage.began - at <= SETTLING_S)), default=None)
