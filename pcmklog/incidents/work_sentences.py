@@ -1,10 +1,11 @@
-"""Word planned work: its name, its steps and its deviations."""
+"""Word planned work: its name, its steps its deviations, and what mends these."""
 
 from __future__ import annotations
 
 from collections.abc import Mapping
+from dataclasses import replace
 
-from pcmklog.incidents.diagnosis.catalogue import fill_entry
+from pcmklog.incidents.diagnosis.catalogue import Remedy, fill_entry, make_remedy
 from pcmklog.rules.advice.render import PLACEHOLDER
 from pcmklog.state.procedures.model import Misstep, Work, WorkStep, load_step_kinds
 from pcmklog.words import list_first, natural
@@ -32,6 +33,18 @@ def describe_step(step: WorkStep, key: str = "text") -> str:
 def describe_misstep(misstep: Misstep, key: str = "fact") -> str:
     """Return a deviation as a clause, or another text of its entry."""
     return fill_entry(misstep.kind, key, misstep.values)
+
+
+def advise_on_misstep(misstep: Misstep) -> Remedy:
+    """Return the step that completes the procedure, or takes it back."""
+    targets = {f"target {number}": node for number, node in enumerate(misstep.targets)}
+    about = misstep.values.get("resource") or misstep.values.get("node", "")
+    remedy = make_remedy(misstep.kind, about, {**misstep.values, **targets})
+    lines = remedy.step.splitlines()
+    copies = (
+        line.replace("<target>", f"<{name}>") for line in lines for name in (targets if "<target>" in line else [""])
+    )
+    return replace(remedy, step="\n".join(copies))
 
 
 def _fill(template: str, values: Mapping[str, str]) -> str:

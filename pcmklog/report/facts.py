@@ -48,6 +48,7 @@ class StartStopSummary(NamedTuple):
 
 
 BAD_STARTS = ("skipped-at-boot", "isolated-start")  # variants that are over, but may come again with the next boot
+RETRY_S = 120.0  # from an attempt to start that failed to the next
 NOT_SERIOUS = "No serious fault found"
 NO_NODE = "no node was recognised in this bundle"
 
@@ -411,11 +412,22 @@ def _names(report: Report) -> str:
     return join_names(str(node.get("name")) for node in get_rows(report, "nodes")) or "none recognised"
 
 
+def has_open_error(report: Report, sequence: Row) -> bool:
+    """Return whether the node of a startup or shutdown logged an unexplained error in it, or shortly before."""
+    began, ended = sequence.get("began"), sequence.get("ended")
+    own = (
+        row["at"] for row in get_rows(report, "open_lines") if row.get("at") and sequence.get("node") in row["nodes"]
+    )
+    return any((wording.measure_seconds(at, began) or 0) <= RETRY_S and at <= (ended or began or "") for at in own)
+
+
 def _sequences(report: Report) -> str:
     found = get_rows(report, "sequences")
     if not found:
         return "no startup or shutdown in these logs"
-    outcomes = [sequence.get("outcome") for sequence in found if not _bad(sequence)]
+    outcomes = [
+        sequence.get("outcome") for sequence in found if not (_bad(sequence) or has_open_error(report, sequence))
+    ]
     cut = outcomes.count("cut off")
     unfinished = f", {cut:,} not finished when the log ends" if cut else ""
     total = wording.format_count(len(found), "startup or shutdown sequence")

@@ -8,14 +8,13 @@ from typing import NamedTuple
 
 from pcmklog.database.rows import group_rows
 from pcmklog.incidents.claims.concluded import is_misstep
-from pcmklog.incidents.diagnosis.catalogue import get_entry
 from pcmklog.incidents.downtime import measure_downtime, merge_outages
 from pcmklog.incidents.findings.evidence import build_evidence_row
 from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.steps.action import render_step
 from pcmklog.incidents.window import Window
-from pcmklog.incidents.work_sentences import describe_misstep, describe_step, name_work
+from pcmklog.incidents.work_sentences import advise_on_misstep, describe_misstep, describe_step, name_work
 from pcmklog.model import Finding, Line
 from pcmklog.report.postmortem.types import Entry, WorkEntry, WorkOutcome, make_entry
 from pcmklog.rules.advice.final_state import read_final_state
@@ -123,7 +122,10 @@ def _describe_cost(told: ToldWork) -> Iterator[str]:
         yield f"{names} stopped at {clock(lasting[0].began)}"
     left = {row.resource for row in lasting}
     services = [*group_rows((row for row in merged if row.resource not in left), "resource").values()]
-    yield from map(_describe_downtime, services[:MAX_SERVICES])
+    has_moved = any(misstep.kind == "restored-value" for misstep in told.work.missteps)  # so clients may still miss it
+    yield from (
+        f"{'as the cluster saw it, ' * has_moved}{_describe_downtime(rows)}" for rows in services[:MAX_SERVICES]
+    )
     if more := len(services[MAX_SERVICES:]):
         yield f"{more} more {'service was' if more == 1 else 'services were'} interrupted"
     if holds := told.work.select("maintenance") or told.work.select("unmanaged"):
@@ -144,7 +146,7 @@ def _describe_downtime(rows: Sequence[Row]) -> str:
 
 def _describe_outcome(told: ToldWork) -> Iterator[str]:
     if told.work.procedure.name == "edit":
-        now = f"; the token timeout is now {token} ms" if (token := told.work.marks[-1].new) else ""
+        now = f"; the file has a token timeout of {token} ms" if (token := told.work.marks[-1].new) else ""
         yield f"The bundle does not show which setting changed{now}."
     if (
         told.outages
@@ -158,7 +160,7 @@ def _describe_outcome(told: ToldWork) -> Iterator[str]:
 
 
 def _describe_missteps(work: Work) -> Iterator[str]:
-    for label, is_open in (("Out of order", False), ("Unfinished", True)):
+    for label, is_open in (("Deviation", False), ("Unfinished", True)):
         if own := [describe_misstep(misstep) for misstep in work.missteps if misstep.is_open == is_open]:
             yield f"{label}: {'; '.join(own)}."
 
@@ -183,8 +185,9 @@ def _write_steps(store: Store, work: Work) -> list[Entry]:
 def _advise_completion(store: Store, work: Work) -> list[str]:
     actions = []
     for misstep in (misstep for misstep in work.missteps if misstep.is_open):
-        node = next(iter(misstep.about), None) or work.marks[0].node or None
+        node = next((row.name for row in store.table("node") if row.name == misstep.values.get("node")), None)
         place = Finding(node, "", at=work.ended, evidence=(misstep.proof,))
-        if step := render_step(store, place, get_entry(misstep.kind)["step"], misstep.values):
+        remedy = advise_on_misstep(misstep)
+        if step := render_step(store, place, remedy.step, remedy.values):
             actions.append(Action(step, (node,)))
     return [action.step.text for action in plan_actions(actions, read_final_state(store)).actions] if actions else []

@@ -118,7 +118,11 @@ def add_planned_work(report: Report, postmortem: Postmortem, work: Sequence[Work
         postmortem["title"] = f"Change record: {facts.format_cluster_name(report)}"
     if left := [*dict.fromkeys(step for entry in work for step in entry["actions"])]:
         postmortem["actions"] = [*left, *filter(None, [report["verdict"]["next"]])]
-        postmortem["result"] += "; planned work is unfinished"
+    if any(entry["deviations"] for entry in work):
+        verdict = f"Planned work {'is unfinished' if left else 'departed from its procedure'}"
+        is_clear = postmortem["mood"] == "healthy" and not postmortem["summary"]
+        postmortem["result"] = verdict if is_clear else f"{postmortem['result']}. {verdict}"
+        postmortem["mood"] = "warned" if is_clear else postmortem["mood"]
 
 
 def _write_incidents(

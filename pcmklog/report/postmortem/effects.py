@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from math import inf
 
+from pcmklog.incidents.claims.concluded import is_misstep
 from pcmklog.incidents.claims.observed import (
     EndState,
     NodeEndState,
@@ -143,7 +144,8 @@ def write_states(report: IncidentReport, *, is_alone: bool) -> list[Entry]:
         entries = [make_entry(f"The cluster had recovered from this incident by {clock(incident.recovered)}.")]
     if entries and (remarks := [*_explain_states(report)]):
         entries[-1]["for_customer"] = " ".join((entries[-1]["text"], *remarks))
-    return [*entries, *(make_entry(ALSO_OUT.format(state=text)) for text in describe_end_states(report.also_out))]
+    also_out = "{state}" if any(map(is_misstep, report.cause)) else ALSO_OUT  # the same work has left them out
+    return [*entries, *(make_entry(also_out.format(state=text)) for text in describe_end_states(report.also_out))]
 
 
 def _explain_states(report: IncidentReport) -> Iterator[str]:

@@ -127,6 +127,7 @@ def describe_good_sequences(report: Report, width: int) -> str:
     """Return one line on what started and stopped well, with the nodes if they fit; "" if nothing did."""
     walks = map(build_timed_sequence, list_marked_sequences(report))
     good = [walk for walk in walks if walk.well and walk.sequence.get("outcome") == "complete"]
+    good = [walk for walk in good if not facts.has_open_error(report, walk.sequence)]
     named, counted = [], []
     for kind, verb in (("startup", "started"), ("shutdown", "stopped")):
         if own := [walk for walk in good if walk.sequence.get("kind") == kind]:

@@ -48,7 +48,7 @@ CONFIRMED = """
 1. [reads] Make sure that <node> was really off when its fencing was confirmed.
 2. [interrupts] Find out why no fencing device did it, and test the devices.
 """.strip()
-TERMINATED = ("termination was requested", "fencing was requested")  # the scheduler's reason, old and new
+
 ANSWER = 3.0  # seconds from the last word of a device to the result
 LATE_S = 2.0  # a notification that comes later is mentioned
 CRASHED = "1. [reads] Read the kernel's last messages in the dump of <node>, by default in /var/crash."
@@ -150,7 +150,7 @@ def _explain_occasion(store: Store, episode: FencingEpisode) -> FencingRemark:
     nodes = dict.fromkeys(row.node or "" for row in episode.rows)
     for event in _dumps(store).between(nodes, (episode.fenced or 0.0) - ANSWER, episode.successes[0].ts or 0.0):
         return FencingRemark(": its kernel had crashed, according to fence_kdump", CRASHED, (event.id,))
-    if any(words in row.text for row in episode.rows for words in TERMINATED):
+    if episode.is_by_attribute:
         return FencingRemark(", on request: its node attribute terminate was set", BY_HAND, variant="requested")
     startup = _explain_startup(store, episode)
     return startup if startup.variant or not is_excerpt(store) else _quote_reason(episode)

@@ -26,6 +26,8 @@ CROSSING_S = 30.0  # from a request to the fencing of the node that made it
 SAME_SECOND_S = 1.0  # a request that is logged so soon after the success came before it
 # `pcs stonith fence` and `crm node fence` run it too; so does CMAN's agent fence_pcmk, which adds a tag.
 MANUAL_CLIENT = re.compile(r"\bstonith_admin\b(?!\.cman\b)")
+ON_REQUEST = ("termination was requested", "fencing was requested")
+"""The scheduler's reason, old and new, for fencing a node that has the attribute `terminate`."""
 CLUSTER_REQUEST_KINDS = ("fencing.asked_by_cman", "fencing.scheduled", "fencing.planned", "fencing.requested")
 
 
@@ -81,6 +83,11 @@ class FencingEpisode:
         if is_by_cluster or any(row.kind.startswith("fenced.") for row in self.rows):
             return ""
         return next((found[0] for row in self.rows if (found := MANUAL_CLIENT.search(row.client or ""))), "")
+
+    @property
+    def is_by_attribute(self) -> bool:
+        """Whether the node attribute `terminate` asked for it, which `crm node fence` sets."""
+        return any(words in row.text for row in self.rows for words in ON_REQUEST)
 
     @property
     def askers(self) -> frozenset[str]:

@@ -14,6 +14,7 @@ from pcmklog.state.resources.tables import Outage
 
 SLACK_S = 2.0  # timestamps of whole seconds, and what clocks differ by
 SETTLING_S = 30.0  # after a step, in which the cluster reacts to it
+MAINTENANCES = ("maintenance", "unmanaged")  # the kinds of steps that keep the cluster from acting
 
 
 class WorkStep(NamedTuple):
@@ -87,6 +88,7 @@ class Misstep(NamedTuple):
     about: tuple[str, ...] = ()
     trigger: WorkStep | None = None
     is_open: bool = True
+    targets: tuple[str, ...] = ()  # the nodes to which something has to be copied
 
 
 class Work(NamedTuple):

@@ -7,10 +7,12 @@ from math import inf
 from operator import attrgetter
 
 from pcmklog.database.rows import group_rows
-from pcmklog.state.procedures.model import SLACK_S, Procedure, Work, WorkStep, load_procedures
+from pcmklog.state.procedures.model import MAINTENANCES, SLACK_S, Procedure, Work, WorkStep, load_procedures
 
 NEAR_S = 600.0  # from one step of a procedure to the next
 SAME_WINDOW_S = 3 * 86400.0  # a standby or the like that began earlier was not meant for this work
+
+LATE_S = 120.0
 
 ByKind = Mapping[str, Sequence[WorkStep]]
 
@@ -38,9 +40,10 @@ def _gather_steps(procedure: Procedure, mark: WorkStep, by_kind: ByKind, taken: 
     stops = [step for step in own if step.kind == "stop"]
     own += [boot for boot in by_kind.get("reboot", ()) if any(_encloses(stop, boot) for stop in stops)]
     first, last = min(step.ts for step in own), max(step.last_seen for step in own)
+    inside = (step for kind in procedure.during for step in by_kind.get(kind, ()) if step not in taken)
+    own += (step for step in inside if first <= step.ts <= mark.ts + SLACK_S)
     for kinds, since, until in (
         (procedure.before, first - NEAR_S, mark.ts + SLACK_S),
-        (procedure.during, first, mark.ts + SLACK_S),
         (procedure.brings, mark.ts, mark.ts),
         (procedure.after, mark.ts - SLACK_S, last + NEAR_S),
     ):
@@ -49,7 +52,17 @@ def _gather_steps(procedure: Procedure, mark: WorkStep, by_kind: ByKind, taken: 
             fitting = [step for step in near if _is_about_same(step, mark)]
             nearest = min(fitting, key=lambda step: abs(step.ts - mark.ts), default=mark)
             own += (step for step in fitting if abs(step.ts - nearest.ts) <= SLACK_S or step.node)
-    return Work(procedure, tuple(own))
+    return Work(procedure, (*own, *_find_late_maintenance(own, by_kind, taken)))
+
+
+def _find_late_maintenance(own: Sequence[WorkStep], by_kind: ByKind, taken: set[WorkStep]) -> Iterator[WorkStep]:
+    """Yield the sign that a stop outside of a maintenance was meant to be in one: that came late, or only its end."""
+    stops = [step for step in own if step.kind in ("stop", "by-hand")]
+    if stops and all(step.kind not in MAINTENANCES for step in own):
+        first, last = min(step.ts for step in stops), max(step.last_seen for step in stops)
+        for kind in (*MAINTENANCES, "idle-end"):
+            until = last + LATE_S * (kind == "idle-end" or stops[0].kind == "by-hand")
+            yield from (step for step in by_kind.get(kind, ()) if first < step.ts <= until and step not in taken)
 
 
 def _encloses(outer: WorkStep, inner: WorkStep) -> bool:

@@ -11,6 +11,7 @@ from pcmklog.state.procedures.witnesses.cib import list_cib_steps
 from pcmklog.state.procedures.witnesses.commands import add_command
 from pcmklog.state.procedures.witnesses.corosync import list_corosync_steps
 from pcmklog.state.procedures.witnesses.nodes import list_node_steps
+from pcmklog.state.procedures.witnesses.services import list_service_steps
 from pcmklog.store import Store
 
 MAX_WORK = 50  # pieces; the latest are examined
@@ -21,5 +22,6 @@ def list_work(store: Store) -> list[Work]:
     """Return the pieces of work in order of time."""
     steps = list_node_steps(store)
     steps += [*list_cib_steps(store, steps), *list_corosync_steps(store, steps)]
+    steps += [*list_service_steps(store, steps)]
     found = recognise_work(add_command(store, step) for step in steps)[-MAX_WORK:]
     return [work._replace(missteps=tuple(find_missteps(Inspection(store, work, found)))) for work in found]

@@ -1,4 +1,4 @@
-"""When resources were deleted from the configuration."""
+"""When resources were deleted from the configuration, or from their group."""
 
 from __future__ import annotations
 
@@ -27,3 +27,17 @@ def _index_removals(store: Store) -> TimeIndex:
                 (name, update.ts, None) for tag, name in gone if tag in ("primitive", "bundle") and name not in kept
             ]
     return TimeIndex(make_row(id=place, node=name, ts=ts, event=event) for place, (name, ts, event) in enumerate(signs))
+
+
+def is_regrouped_in(store: Store, resource: str, since: float, until: float) -> bool:
+    """Return whether a resource was taken from its place in the configuration to another one in a time range."""
+    return _index_regroupings(store).has(resource, since, until)
+
+
+@once
+def _index_regroupings(store: Store) -> TimeIndex:
+    moves = []
+    for update in list_updates(store):
+        kept = {name for edit in update.edits for name in list_ids(edit)}
+        moves += [(edit.id, update.ts) for edit in update.edits if edit.how == "removed" and edit.id in kept]
+    return TimeIndex(make_row(id=place, node=name, ts=ts) for place, (name, ts) in enumerate(moves))

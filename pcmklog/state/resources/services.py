@@ -18,6 +18,7 @@ from pcmklog.state.nodes.absences import find_absence
 from pcmklog.state.nodes.ends.pauses import LOOK_SHARE, Pause, find_pauses
 from pcmklog.state.onset import Onset, Sign
 from pcmklog.state.placement.history import find_input, load_cib
+from pcmklog.state.resources.removals import is_regrouped_in
 from pcmklog.state.resources.tables import IN_PLACE, NO_WRITES, Outage, Run, Service
 from pcmklog.state.resources.tracker import PLANNING_S, REACTION_S, Course, Downtime, Step, Tracker
 from pcmklog.state.resources.witnesses import Sight, read_witnesses
@@ -104,7 +105,8 @@ def _write(store: Store, services: list[Course], config: Config, forms: Mapping[
         lacks_logs = bool(unlogged - {run.node for run in service.runs} - {*service.running.nodes})
         own = [
             Outage(
-                resource=service.name, form=form, parent=keys.get("group"), **_describe_outage(one, fencings),
+                resource=service.name, form=form, **_describe_outage(one, fencings),
+                parent=_select_group(store, service.name, keys.get("group"), one),
                 is_partial=is_clone and one.role == "started" and (lacks_logs or _may_run_unseen(store, service, one)),
                 is_removed=one.is_removed
                 or (one.ended is None and _is_removed(store, service.name, one.onset.latest, config)),
@@ -124,6 +126,12 @@ def _write(store: Store, services: list[Course], config: Config, forms: Mapping[
     outages.sort(key=lambda row: (row.began, row.resource))
     store.add("outage", outages if config else join_dependents(outages))
     store.add("resource_run", [run for service in services for run in service.runs])
+
+
+def _select_group(store: Store, resource: str, group: str | None, outage: Downtime) -> str | None:
+    """Return the group of a resource, unless it was put there while it was down: the group still ran then."""
+    until = outage.ended.ts if outage.ended else inf
+    return None if group and is_regrouped_in(store, resource, outage.onset.latest + 1, until) else group
 
 
 def _find_former_group(store: Store, service: Course) -> dict[str, str]:

@@ -9,10 +9,10 @@ from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import MISSTEP, Concluded
 from pcmklog.incidents.claims.observed import HostRecorded
-from pcmklog.incidents.diagnosis.catalogue import get_entry, make_remedy
+from pcmklog.incidents.diagnosis.catalogue import get_entry
 from pcmklog.incidents.diagnosis.citations import cite_activity
 from pcmklog.incidents.diagnosis.questions import Case, Link
-from pcmklog.incidents.work_sentences import describe_misstep, describe_step, name_work
+from pcmklog.incidents.work_sentences import advise_on_misstep, describe_misstep, describe_step, name_work
 from pcmklog.model import Finding
 from pcmklog.rules.engine.causes import is_fault
 from pcmklog.state.procedures.model import SLACK_S, Misstep, Work, WorkStep
@@ -38,8 +38,7 @@ def _make_link(work: Work, misstep: Misstep) -> Link:
     values = {key: describe_misstep(misstep, key) for key in ("fact", "so", "brief")}
     values |= {"work": name_work(work), "brief": values["brief"] or values["fact"]}
     cause = Concluded(role="cause", kind=MISSTEP, values=(*values.items(),), **cite("inferred", misstep.proof))
-    remedy = make_remedy(misstep.kind, misstep.values.get("resource") or misstep.values.get("node", ""), misstep.values)
-    remedies = () if get_entry(misstep.kind).get("keeps_advice") else (remedy,)
+    remedies = () if get_entry(misstep.kind).get("keeps_advice") else (advise_on_misstep(misstep),)
     return Link((cause, *_cite_trigger(misstep.trigger)), remedies=remedies)
 
 

@@ -17,18 +17,20 @@ Check = Callable[[Inspection], Iterable[Misstep]]
 CHECKS: Mapping[str, Check] = {
     "same-files": corosync.compare_files,
     "same-keys": corosync.compare_encryption,
+    "keys-at-start": corosync.compare_keys_at_start,
     "loaded": corosync.find_unloaded_files,
     "stopped-first": corosync.find_running_retiree,
     "forgotten": cib.find_remains_of_node,
     "key-loaded": corosync.find_unloaded_key,
     "lost-resources": cib.find_lost_resources,
+    "old-values": cib.find_old_values,
     "old-name": cib.find_old_name,
     "fenceable": cib.find_unlisted_node,
     "stopped-for-rename": cib.find_running_rename,
     "same-releases": order.find_nodes_not_upgraded,
     "one-at-a-time": order.find_overlap,
 }
-OF_ALL_WORK: tuple[Check, ...] = (order.find_early_end, order.find_open_steps)
+OF_ALL_WORK: tuple[Check, ...] = (order.find_unguarded_stop, order.find_early_end, order.find_open_steps)
 
 
 def find_missteps(inspection: Inspection) -> list[Misstep]:

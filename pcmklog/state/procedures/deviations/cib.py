@@ -5,10 +5,11 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
+from pcmklog.state.config.changes import read_changes
 from pcmklog.state.config.config_files import list_nodes
 from pcmklog.state.procedures.deviations.inspection import Inspection
 from pcmklog.state.procedures.deviations.order import make_end_of_maintenance
-from pcmklog.state.procedures.model import Misstep
+from pcmklog.state.procedures.model import SETTLING_S, Misstep
 from pcmklog.state.procedures.witnesses.cib import load_cib_before
 from pcmklog.state.procedures.witnesses.corosync_files import map_last_files
 from pcmklog.words import list_first, listing
@@ -35,6 +36,32 @@ def find_lost_resources(inspection: Inspection) -> Iterator[Misstep]:
         mark, tops = work.marks[0], [resource.id for resource in gone if resource.parent not in names]
         kind = "old-backup" if after.resources else "not-loaded-again"
         yield Misstep(kind, work.began, mark.proof, {"resources": list_first(tops, MAX_NAMES)}, trigger=mark)
+
+
+def find_old_values(inspection: Inspection) -> Iterator[Misstep]:
+    """Yield that a saved configuration disables a service, or gives it another address or folder than it long had."""
+    store, work, after = inspection.store, inspection.work, inspection.last_cib
+    before = load_cib_before(store, work.steps[0].ts)
+    if before is None or after is None or not inspection.is_last_with("old-values"):
+        return
+    others = (change for change in read_changes(store) if not work.began <= change.ts <= work.ended + SETTLING_S)
+    meant = {
+        (value.owner, value.name)
+        for change in others
+        if change.by_hand
+        for value in change.values
+        if not value.is_added or change.ts > work.ended
+    }
+    for new in (resource for resource in after.resources.values() if resource.id in before.resources):
+        old, name, role = before.resources[new.id], new.software.parameter, new.meta.get("target-role")
+        if old.provided and new.provided and old.provided != new.provided and (new.id, name) not in meant:
+            values = {"resource": new.id, "name": name, "value": old.provided, "new": new.provided}
+            yield Misstep("restored-value", work.began, inspection.cite_cib(new.parameters[name].line), values)
+        is_new = (
+            role and role.owner == new.id and role.value.lower() == "stopped" != old.meta.text("target-role").lower()
+        )
+        if role and is_new and (new.id, "target-role") not in meant and not work.select("disabled"):
+            yield Misstep("restored-disabled", work.began, inspection.cite_cib(role.line), {"resource": new.id})
 
 
 def find_old_name(inspection: Inspection) -> Iterator[Misstep]:

@@ -8,10 +8,11 @@ from math import inf
 from pcmklog.model import Line
 from pcmklog.state.config.changes import WORD
 from pcmklog.state.config.shared_settings import get_shared_value, read_shared_settings
+from pcmklog.state.membership.isolation import find_isolation
 from pcmklog.state.nodes.away import find_last_run
 from pcmklog.state.nodes.intervals import group_intervals, select_intervals
 from pcmklog.state.procedures.deviations.inspection import Inspection
-from pcmklog.state.procedures.model import SLACK_S, Misstep, WorkStep
+from pcmklog.state.procedures.model import SETTLING_S, SLACK_S, Misstep, WorkStep
 from pcmklog.state.procedures.witnesses.commands import list_commands
 from pcmklog.state.procedures.witnesses.corosync import UNREADABLE, list_reloads
 from pcmklog.state.procedures.witnesses.corosync_files import (
@@ -55,21 +56,21 @@ def compare_files(inspection: Inspection) -> Iterator[Misstep]:
     other, key = differences[0]
     behind = sorted({node for node, _ in differences})
     ahead = [node for node in files if node not in behind]
-    new, old = (get_shared_value(settings[node], key) or "not set" for node in (newest, other))
+    new, old = (get_shared_value(settings[node], key) or "nothing" for node in (newest, other))
     values = {"ahead": listing(ahead), "behind": listing(behind), "setting": key, "new": new, "old": old}
     proof = (settings[newest].get(key) or settings[other][key])[1][0]
-    work, (ending, places) = inspection.work, _choose_repair(inspection.store, ahead, behind)
+    work, (ending, source, targets) = inspection.work, _choose_repair(inspection.store, ahead, behind)
     if ending and not work.select("reload", "all-stopped", "node-added"):
         return  # a single node was restarted with another file: nothing says that the others were to get it
     if work.select("node-added", "node-removed", "address", "node-renamed", "all-stopped"):  # there is no way back
         ending = "-started" if work.select("address", "node-renamed", "all-stopped") else ""
-        places = {"working node": ahead[0], "node": listing(behind)}
-    places["reloading node"] = behind[0]
+        source, targets = ahead[0], (*behind,)
+    values |= {"working node": source, "node": listing(targets), "reloading node": behind[0]}
     at = inspection.work.marks[0].ts
-    yield Misstep(f"file-on-some{ending}", at, proof, values | places, trigger=_find_reload(inspection))
+    yield Misstep(f"file-on-some{ending}", at, proof, values, trigger=_find_reload(inspection), targets=targets)
 
 
-def _choose_repair(store: Store, ahead: Collection[str], behind: Collection[str]) -> tuple[str, dict[str, str]]:
+def _choose_repair(store: Store, ahead: Collection[str], behind: Collection[str]) -> tuple[str, str, tuple[str, ...]]:
     """Return the ending of the entry, and from where to where to copy: in a split, from the side that works."""
     last = {node: _get_last_value(store, node, "members") for node in (*ahead, *behind)}
     is_split = any(view and not {*view.split(", ")} >= {*last} for view in last.values())
@@ -80,7 +81,7 @@ def _choose_repair(store: Store, ahead: Collection[str], behind: Collection[str]
         return is_quorate, not serving.isdisjoint(nodes), len(nodes)
 
     source, targets = (behind, ahead) if is_split and rate_side(behind) > rate_side(ahead) else (ahead, behind)
-    return "-split" if is_split else "", {"working node": min(source), "node": listing(targets)}
+    return "-split" if is_split else "", min(source), (*targets,)
 
 
 def _get_last_value(store: Store, node: str, aspect: str) -> str:
@@ -100,10 +101,15 @@ def compare_encryption(inspection: Inspection) -> Iterator[Misstep]:
         ahead = sorted({event.node or "" for event in changed})
         behind = sorted({event.node or "" for event in reload.select("totem.link_configured")} - {*ahead})
         if ahead and behind:
-            ending, places = _choose_repair(store, ahead, behind)
-            values = {"ahead": listing(ahead), "behind": listing(behind)} | places
+            ending, source, targets = _choose_repair(store, ahead, behind)
+            values = {
+                "ahead": listing(ahead),
+                "working node": source,
+                "behind": listing(behind),
+                "node": listing(targets),
+            }
             trigger = _find_reload(inspection)
-            yield Misstep(f"key-on-some{ending}", reload.ts, changed[0].id, values, (), trigger, is_open=bool(ending))
+            yield Misstep(f"key-on-some{ending}", reload.ts, changed[0].id, values, (), trigger, bool(ending), targets)
             return
 
 
@@ -148,7 +154,7 @@ def find_running_retiree(inspection: Inspection) -> Iterator[Misstep]:
 
 def find_unloaded_key(inspection: Inspection) -> Iterator[Misstep]:
     """Yield that a new key was copied to all nodes and never reloaded, so that only restarted nodes use it."""
-    store, key = inspection.store, inspection.work.marks[-1]
+    store, key = inspection.store, inspection.work.select("key")[-1]
     if key.command is None or any(event.ts and event.ts >= key.began for event in store.events("totem.crypto_changed")):
         return
     members = [node.name for node in store.table("node") if node.has_logs and node.name not in inspection.removed]
@@ -157,3 +163,21 @@ def find_unloaded_key(inspection: Inspection) -> Iterator[Misstep]:
     stale = [node for node in members if _runs_with_older_file(store, node, key.ts)]
     if stale and reached.issuperset(members) and store.has(*UNREADABLE):
         yield Misstep("key-not-reloaded", key.ts, key.proof, {"behind": listing(stale), "node": stale[0]})
+
+
+def compare_keys_at_start(inspection: Inspection) -> Iterator[Misstep]:
+    """Yield that nodes which started after a change of the key have stayed alone, and cannot be read."""
+    store, keys = inspection.store, inspection.work.select("key")
+    if not keys or store.has("totem.crypto_changed") or any(find_unloaded_key(inspection)):
+        return
+    if keys[0].command and not inspection.work.select("all-stopped"):
+        return  # the command itself is the cause on its node
+    proof = next(
+        (event.id for event in store.events(*UNREADABLE) if (event.ts or 0.0) >= keys[0].ts - SETTLING_S), None
+    )
+    members = sorted(node.name for node in store.table("node") if node.name not in inspection.removed)
+    alone = [node for node in members if find_isolation(store, node, inf)]
+    others = [node for node in members if node not in alone] or [alone.pop(0)]
+    if proof is not None and alone:
+        values = {"node": listing(alone), "working node": others[0], "others": listing(others)}
+        yield Misstep("started-with-other-key", keys[0].ts - SETTLING_S, proof, values, targets=(*alone,))

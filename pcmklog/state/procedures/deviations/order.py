@@ -2,15 +2,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from math import inf
 
 from pcmklog.state.nodes.absences import read_absences
+from pcmklog.state.nodes.away import find_last_run
 from pcmklog.state.procedures.deviations.inspection import Inspection
-from pcmklog.state.procedures.model import SLACK_S, Misstep, WorkStep
+from pcmklog.state.procedures.model import MAINTENANCES, SLACK_S, Misstep, WorkStep
 from pcmklog.state.procedures.witnesses.commands import add_command
 from pcmklog.state.procedures.witnesses.nodes import group_parent_runs
 from pcmklog.state.releases.compatibility import shorten_release
+from pcmklog.state.sequences.daemon_run import MESSAGING
 from pcmklog.words import listing
 
 HOLDS = ("stop", "standby", "maintenance", "unmanaged", "disabled")  # in the order in which they are taken back
@@ -23,13 +25,23 @@ def find_open_steps(inspection: Inspection) -> Iterator[Misstep]:
         steps = [step for step in work.select(kind) if step.until == inf and step.node not in inspection.removed]
         if kind == "stop" and steps:
             nodes = sorted(step.node for step in steps)
-            yield Misstep("left-stop", steps[0].ts, steps[0].proof, {"node": listing(nodes)}, (*nodes,))
+            entry = "started-on-some" if _is_minority_left_alone(inspection, steps) else "left-stop"
+            yield Misstep(entry, steps[0].ts, steps[0].proof, {"node": listing(nodes)})
             continue
         for step in steps:
             entry = "left-node-maintenance" if kind == "unmanaged" and step.node else f"left-{kind}"
             entry = f"restored-{kind}" if kind in work.procedure.brings else entry
             values = {"node": step.node, "resource": step.subject, "name": step.setting, "value": step.old}
             yield Misstep(entry, step.ts, step.proof, values)
+
+
+def _is_minority_left_alone(inspection: Inspection, stops: Sequence[WorkStep]) -> bool:
+    """Return whether after a stop of all nodes, most have logged no attempt to start; wait_for_all is another cause."""
+    store = inspection.store
+    runs = ((stop, find_last_run(store, stop.node, MESSAGING, inf)) for stop in stops)
+    idle = [stop for stop, run in runs if run and (run.began or -inf) < stop.ts]
+    is_restart = any(step.until != inf for step in inspection.work.select("all-stopped"))
+    return is_restart and 2 * len(idle) >= len(group_parent_runs(store)) and not store.has("quorum.waiting_for_all")
 
 
 def make_end_of_maintenance(inspection: Inspection, maintenance: WorkStep) -> WorkStep | None:
@@ -48,6 +60,16 @@ def find_early_end(inspection: Inspection) -> Iterator[Misstep]:
             if out:
                 values = {"node": listing(sorted(out))}
                 yield Misstep("maintenance-ended-early", end.ts, end.proof, values, (*out,), end, is_open=False)
+
+
+def find_unguarded_stop(inspection: Inspection) -> Iterator[Misstep]:
+    """Yield that the work has a maintenance, or the end of one, and that its first stop came outside of it."""
+    work = inspection.work
+    stops, guards = work.select("stop", "by-hand"), work.select(*MAINTENANCES) or work.select("idle-end")
+    if stops and guards and guards[0].ts > stops[0].ts + SLACK_S:
+        kind = "maintenance-not-set" if guards[0].kind == "idle-end" else "maintenance-set-late"
+        values = {"stopped": stops[0].subject or f"the cluster on {stops[0].node}"}
+        yield Misstep(kind, stops[0].ts, guards[0].proof, values, is_open=False)
 
 
 def date_return(inspection: Inspection, hold: WorkStep) -> float:

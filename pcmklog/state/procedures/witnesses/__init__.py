@@ -1,1 +1,1 @@
-"""The witnesses of the steps of planned work: the runs of the daemons, the CIB, and Corosync's configuration."""
+"""The witnesses of the steps of planned work: the daemons, the CIB, Corosync's configuration, and systemd."""

@@ -19,7 +19,7 @@ from pcmklog.state.host.actions.activity import Activity
 from pcmklog.state.membership.members import map_member_names
 from pcmklog.state.nodes.intervals import group_intervals
 from pcmklog.state.placement.history import list_inputs, load_cib
-from pcmklog.state.procedures.model import SLACK_S, WorkStep
+from pcmklog.state.procedures.model import SETTLING_S, SLACK_S, WorkStep
 from pcmklog.state.procedures.witnesses.commands import add_command, list_commands
 from pcmklog.state.procedures.witnesses.nodes import date_first_start
 from pcmklog.state.renames import list_renames
@@ -32,7 +32,8 @@ if TYPE_CHECKING:
 MAX_CHANGES = 200  # the latest are examined
 MAX_RESTRUCTURINGS = 12  # each needs a CIB parsed
 FIRST_CONFIGURATION_S = 600.0
-HOLDS = ("standby", "maintenance", "maintenance-mode", "is-managed", "target-role")
+MAINTENANCE = ("maintenance", "maintenance-mode")
+HOLDS = (*MAINTENANCE, "standby", "is-managed", "target-role")
 STARTUP_S = 120.0  # from the start of the first node to the first run of the scheduler
 
 Switch = tuple[WorkStep, bool]
@@ -61,7 +62,8 @@ def list_cib_steps(store: Store, node_steps: Sequence[WorkStep]) -> list[WorkSte
     return [
         *holds,
         *renames,
-        *(step for step in structure if step.subject not in renamed),
+        *_list_idle_ends(store, changes, holds),
+        *(step for step in structure if step.subject not in renamed and not _is_part_of_creation(step, structure)),
         *_list_replacements(store, changes),
         *_list_single_changes(store, changes),
         *(
@@ -71,6 +73,35 @@ def list_cib_steps(store: Store, node_steps: Sequence[WorkStep]) -> list[WorkSte
             for step in _compare_across_stop(store, stop, node_steps)
         ),
     ]
+
+
+def _is_part_of_creation(step: WorkStep, structure: Sequence[WorkStep]) -> bool:
+    created = (other.ts for other in structure if (other.kind, other.subject) == ("created", step.subject))
+    return step.kind == "regrouped" and any(0 <= step.ts - at <= SETTLING_S for at in created)
+
+
+def _list_idle_ends(store: Store, changes: Sequence[Change], holds: Sequence[WorkStep]) -> Iterator[WorkStep]:
+    """Yield the attempts to end a maintenance that was not set."""
+    tries = [
+        WorkStep(change.ts, "idle-end", change.proof)
+        for change in changes
+        if [(value.name in MAINTENANCE, value.is_added, parse_bool(value.new or "")) for value in change.values]
+        == [(True, True, False)]
+    ]
+    commands = list_commands(store, "idle-end", -inf, inf)
+    tries += (WorkStep(command.ts, "idle-end", command.proof, command=command) for command in commands)
+    for step in tries[-MAX_RESTRUCTURINGS:]:
+        own = (hold for hold in holds if hold.kind in ("maintenance", "unmanaged"))
+        if not any(hold.ts <= step.ts <= (hold.until or inf) + STARTUP_S for hold in own):
+            cib = load_cib_before(store, step.ts)
+            if cib and not _has_maintenance(cib):
+                yield step
+
+
+def _has_maintenance(cib: Cib) -> bool:
+    sets = *(node.attributes for node in cib.nodes.values()), *(resource.meta for resource in cib.resources.values())
+    is_partly = any(values.flag("maintenance") or not values.flag("is-managed", default=True) for values in sets)
+    return is_partly or cib.properties.flag("maintenance-mode")
 
 
 def _list_switches(store: Store, changes: Sequence[Change]) -> Iterator[Switch]:

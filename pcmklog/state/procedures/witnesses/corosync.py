@@ -12,6 +12,7 @@ from typing import NamedTuple
 
 from pcmklog.model import Event
 from pcmklog.state.config.changes import WORD
+from pcmklog.state.membership.isolation import find_isolation
 from pcmklog.state.procedures.model import SETTLING_S, SLACK_S, WorkStep
 from pcmklog.state.procedures.witnesses.cib import load_cib_before
 from pcmklog.state.procedures.witnesses.commands import list_commands
@@ -68,7 +69,7 @@ def list_corosync_steps(store: Store, node_steps: Sequence[WorkStep]) -> list[Wo
     edits = [_date_by_reload(step, reloads) for step in (*list_file_steps(store), *_read_commands(store, loads))]
     logged = *_read_reloads(store, reloads), *_compare_links(store, reloads), *_compare_addresses(store, loads)
     found: dict[tuple[str, str, float], WorkStep] = {}
-    for step in (*edits, *logged, *_infer_encryption(store, edits)):
+    for step in (*edits, *logged, *_infer_encryption(store, edits), *_infer_key(store, node_steps, edits)):
         if step.kind != "key" or ("cipher", "", step.ts) not in found:
             known = found.setdefault(key := (step.kind, step.node, step.ts), step)
             found[key] = known._replace(command=known.command or step.command)
@@ -98,6 +99,29 @@ def _infer_encryption(store: Store, edits: Sequence[WorkStep]) -> Iterator[WorkS
         first = next(store.events(*UNREADABLE), None)
         if first and 0 <= (first.ts or inf) - edits[0].ts <= LOADING_S:
             yield WorkStep(edits[0].ts, "cipher", first.id)
+
+
+def _infer_key(store: Store, node_steps: Sequence[WorkStep], edits: Sequence[WorkStep]) -> Iterator[WorkStep]:
+    """Yield that the key had changed, if members could not read each other after a restart that changed nothing else.
+
+    A reboot can change much else.
+    """
+    first = next(store.events(*UNREADABLE), None) if store.has(*UNREADABLE) else None
+    if first is None or first.ts is None or edits or store.has("totem.crypto_changed"):
+        return
+    files = map_last_files(store)
+    settings = {
+        tuple(sorted((path, version.file.get(path)) for path in version.file.values)) for version in files.values()
+    }
+    near = [step for step in node_steps if abs(first.ts - step.last_seen) <= SETTLING_S]
+    is_unchanged = len(settings) == 1 < len(files) == len(store.table("node"))
+    is_restart = {step.kind for step in near} <= {"stop", "all-stopped"}
+    if (
+        is_unchanged
+        and is_restart
+        and any(step.node and find_isolation(store, step.node, step.last_seen) for step in near)
+    ):
+        yield WorkStep(min(step.last_seen for step in near), "key", first.id)
 
 
 def _compare_addresses(store: Store, loads: Sequence[float]) -> Iterator[WorkStep]:

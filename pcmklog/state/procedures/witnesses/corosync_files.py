@@ -17,6 +17,7 @@ from pcmklog.model import Event, Line
 from pcmklog.state.config.config_files import ConfigFile, list_nodes, read_files
 from pcmklog.state.config.corosync import COROSYNC_CONF
 from pcmklog.state.procedures.model import SETTLING_S, SLACK_S, WorkStep, load_step_kinds
+from pcmklog.state.procedures.witnesses.cib import load_cib_before
 from pcmklog.state.procedures.witnesses.nodes import date_first_start
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Store, once
@@ -80,14 +81,39 @@ def list_file_steps(store: Store) -> Iterator[WorkStep]:
     yield WorkStep(first, "edit", Line(file.source, 1), new=file.get("totem.token"))
     yield from _compare_with_device(store, file, first)
     yield from _compare_with_links(store, file, first)
+    yield from _compare_with_members(store, file, first)
+
+
+def _compare_with_members(store: Store, file: ConfigFile, at: float) -> Iterator[WorkStep]:
+    """Yield the nodes that only one of a new file and the CIB from before it has, by their ids."""
+    cib, listed = load_cib_before(store, at), {entry.nodeid: entry for entry in list_nodes(file)}
+    known = {node.id: node.name for node in cib.nodes.values() if node.kind == "cluster"} if cib else {}
+    if not any(known.get(key) == entry.name for key, entry in listed.items()):
+        return
+    names = {entry.name for entry in listed.values()}
+    for key, entry in listed.items():
+        if entry.name and entry.name not in known.values():
+            yield WorkStep(
+                at, "node-renamed" if key in known else "node-added", entry.lines[0], entry.name, old=known.get(key, "")
+            )
+    for key in sorted(known.keys() - listed.keys()):
+        if known[key] not in names:
+            yield WorkStep(at, "node-removed", Line(file.source, 1), known[key])
 
 
 def _compare_with_links(store: Store, file: ConfigFile, at: float) -> Iterator[WorkStep]:
-    """Yield a link that Corosync still logs about at the time of a file which lacks it."""
+    """Yield the links that only one of a new file and the running Corosync has."""
     links = {found[1] for path in file.values if (found := fullmatch(r"nodelist\..*\.ring(\d)_addr", path))}
-    near = (event for event in store.events("knet.link_down") if abs((event.ts or inf) - at) <= LOADING_S)
-    if links and (gone := next((event for event in near if event.fields["link"] not in links), None)):
-        yield WorkStep(at, "link-removed", gone.id, subject=gone.fields["link"])
+    events = [*store.events("knet.link_down", "knet.link_up", "totem.link_configured")]
+    near = [event for event in events if abs((event.ts or inf) - at) <= LOADING_S]
+    lost = {event.fields["link"]: event for event in near if event.kind == "knet.link_down"}
+    for link in sorted(lost.keys() - links) if links else ():
+        yield WorkStep(at, "link-removed", lost[link].id, subject=link)
+    # When a node leaves, all its links go down: one that did not, and was never up, is new.
+    for link in sorted(links - lost.keys()) if lost else ():
+        own = [event for event in events if event.fields["link"] == link]
+        if own and all(event.kind == "totem.link_configured" and (event.ts or 0.0) > at for event in own):
+            yield WorkStep(at, "link-added", own[0].id, subject=link)
 
 
 def list_device_events(store: Store) -> list[Event]:

@@ -36,7 +36,7 @@ def list_node_steps(store: Store) -> list[WorkStep]:
             steps += find_request_to_fence(store, absence)
     for episode in list_fencing_episodes(store)[-MAX_STOPS:]:
         if (
-            episode.manual_command
+            (episode.manual_command or episode.is_by_attribute)
             and episode.failures
             and episode.began
             and not _was_away(store, episode.target, episode.began)
@@ -115,7 +115,11 @@ def find_request_to_fence(store: Store, absence: Absence) -> Iterator[WorkStep]:
         if (episode.target, episode.fenced) != (absence.node, absence.fenced) or episode.began is None:
             continue
         was_member = (absence.lost or inf) >= episode.began
-        if episode.manual_command and was_member and not (episode.failures or episode.is_confirmed):
+        if (
+            (episode.manual_command or episode.is_by_attribute)
+            and was_member
+            and not (episode.failures or episode.is_confirmed)
+        ):
             yield WorkStep(episode.began, "fence", episode.rows[0].id, absence.node, until=absence.rejoined or inf)
 
 

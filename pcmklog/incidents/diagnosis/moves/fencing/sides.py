@@ -11,12 +11,10 @@ from pcmklog.incidents.claims.concluded import FenceRace
 from pcmklog.incidents.claims.observed import FencingRequested
 from pcmklog.incidents.diagnosis.catalogue import make_remedy
 from pcmklog.incidents.diagnosis.questions import Case, Link, WhyFenced, WhyFound
-from pcmklog.state.fencing.episodes import list_fencing_episodes
+from pcmklog.state.fencing.episodes import ON_REQUEST, list_fencing_episodes
 from pcmklog.state.fencing.requests import read_fencings
 from pcmklog.store import Store
 
-ON_REQUEST = ("termination was requested", "fencing was requested")
-"""The scheduler's reason for fencing a node that has the attribute `terminate`."""
 RACE_S = 5.0  # between two requests that cross; any useful delay is longer
 CUT_S = 15.0  # from a request to the last line of its target
 
