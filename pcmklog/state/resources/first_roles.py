@@ -1,11 +1,11 @@
-"""Which role each instance of a promotable resource had when the logs begin.
+"""Where resources ran when the logs begin, and in which role.
 
 A primary may run for months without a line.  The CIB on which the cluster first acted shows where it was.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from math import inf
 
 from pcmklog.state.placement.history import find_input, list_inputs, load_placement
@@ -30,3 +30,22 @@ def list_first_roles(store: Store, operations: Sequence[ResourceOperation]) -> I
         if state := first.resources.get(name) if first else None:
             yield from (Sighting(began, node, name) for node in state.running_on if node not in found)
             yield from (Sighting(began, node, name, "promoted") for node in state.promoted_on if node not in found)
+
+
+def list_taken_over(store: Store, node: str, lost: float, started: Collection[str]) -> list[str]:
+    """Return which of the resources that were `started` right after the loss of a node had run on that.
+
+    No line says so if the node was fenced first.  A CIB from before the logs need not show the last move.
+    """
+    saved = find_input(store, lost) if started else None
+    if saved is None or (placement := load_placement(store, saved.source)) is None:
+        return []
+    is_old = all((saved.ts or inf) < (row.first_ts or inf) for row in store.table("node"))
+    single = (
+        name for name in started if name in placement.cib.resources and not placement.cib.resources[name].is_cloned
+    )
+    return [
+        name
+        for name in single
+        if is_old or (name in placement.resources and node in placement.resources[name].running_on)
+    ]

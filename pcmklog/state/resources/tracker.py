@@ -12,6 +12,7 @@ from bisect import bisect_left
 from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
+from functools import cached_property
 from heapq import merge
 from math import inf
 from operator import attrgetter
@@ -28,7 +29,7 @@ from pcmklog.state.nodes.shutdowns import FOLLOWING_S, find_shutdown
 from pcmklog.state.onset import Onset
 from pcmklog.state.placement.history import find_input
 from pcmklog.state.renames import Rename, list_renames
-from pcmklog.state.resources.first_roles import list_first_roles
+from pcmklog.state.resources.first_roles import list_first_roles, list_taken_over
 from pcmklog.state.resources.monitors import Monitors
 from pcmklog.state.resources.operations import NO_EVENT, ResourceOperation, Sighting
 from pcmklog.state.resources.removals import find_removal
@@ -348,6 +349,7 @@ class Tracker:
     def _lose(self, loss: NodeLoss) -> None:
         if loss.onset:
             self._place_as_planned(loss, coalesce(loss.onset.noticed, loss.onset.latest))
+            self._place_by_takeover(loss, coalesce(loss.onset.noticed, loss.onset.latest))
         for service in self.services.values():
             stopping, failed = service.stopping.pop(loss.node, None), service.failed.pop(loss.node, None)
             for role in (role for role in (service.promoted, service.running) if loss.node in role.nodes):
@@ -368,6 +370,22 @@ class Tracker:
                 is_known_down = role.down is not None and loss.node in (role.down.source, role.down.failed_on)
                 if not role.nodes and not is_known_down:
                     service.up(role, loss.node, Step(loss.since, plan.id), is_found=True)
+
+    def _place_by_takeover(self, loss: NodeLoss, noticed: float) -> None:
+        """Learn what ran on a fenced node from the starts that the scheduler planned at once."""
+        absence = find_absence(self._store, loss.node, noticed)
+        if absence is None or absence.fenced is None:
+            return
+        until = max(noticed, absence.lost or noticed) + REACTION_S
+        plans = self._planned_starts.between([""], noticed - REACTION_S, until)
+        unknown = {name: plan.id for plan in plans if (name := plan.fields.get("rsc")) and name not in self.services}
+        for name in list_taken_over(self._store, loss.node, loss.since, unknown):
+            service = self._get_service(name)
+            service.up(service.running, loss.node, Step(loss.since, unknown[name]), is_found=True)
+
+    @cached_property
+    def _planned_starts(self) -> TimeIndex:
+        return TimeIndex(event._replace(node="") for event in self._store.events("resource.start_planned"))
 
     def _apply_sighting(self, service: Course, seen: Sighting) -> None:
         """Apply a start whose result is not in the logs."""

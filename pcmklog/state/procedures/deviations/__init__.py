@@ -18,6 +18,9 @@ CHECKS: Mapping[str, Check] = {
     "same-files": corosync.compare_files,
     "same-keys": corosync.compare_encryption,
     "keys-at-start": corosync.compare_keys_at_start,
+    "device-answers": corosync.find_silent_device,
+    "started": order.find_idle_nodes,
+    "service-started": order.find_stopped_service,
     "loaded": corosync.find_unloaded_files,
     "stopped-first": corosync.find_running_retiree,
     "forgotten": cib.find_remains_of_node,
@@ -36,4 +39,7 @@ OF_ALL_WORK: tuple[Check, ...] = (order.find_unguarded_stop, order.find_early_en
 def find_missteps(inspection: Inspection) -> list[Misstep]:
     """Return the deviations of a piece of work, the most telling first."""
     checks = *(CHECKS[name] for name in inspection.work.procedure.checks), *OF_ALL_WORK
-    return [misstep for check in checks for misstep in check(inspection)]
+    found: dict[tuple[str, ...], Misstep] = {}  # several witnesses of a step show the same deviation
+    for misstep in (misstep for check in checks for misstep in check(inspection)):
+        found.setdefault((misstep.kind, *misstep.values.values()), misstep)
+    return [*found.values()]

@@ -10,7 +10,7 @@ from pcmklog.state.config.config_files import list_nodes
 from pcmklog.state.procedures.deviations.inspection import Inspection
 from pcmklog.state.procedures.deviations.order import make_end_of_maintenance
 from pcmklog.state.procedures.model import SETTLING_S, Misstep
-from pcmklog.state.procedures.witnesses.cib import load_cib_before
+from pcmklog.state.procedures.witnesses.cib_history import load_cib_before
 from pcmklog.state.procedures.witnesses.corosync_files import map_last_files
 from pcmklog.words import list_first, listing
 

@@ -18,12 +18,16 @@ from pcmklog.state.procedures.witnesses.corosync import UNREADABLE, list_reloads
 from pcmklog.state.procedures.witnesses.corosync_files import (
     LOADING_S,
     FileVersion,
+    list_device_events,
     map_last_files,
 )
 from pcmklog.state.resources.tables import list_runs
+from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.state.sequences.daemon_run import MESSAGING
 from pcmklog.store import Store
 from pcmklog.words import listing
+
+CONNECTING_S = 10.0  # from the start of corosync-qdevice to the end of its first attempt
 
 
 def _map_files(inspection: Inspection) -> dict[str, FileVersion]:
@@ -181,3 +185,14 @@ def compare_keys_at_start(inspection: Inspection) -> Iterator[Misstep]:
     if proof is not None and alone:
         values = {"node": listing(alone), "working node": others[0], "others": listing(others)}
         yield Misstep("started-with-other-key", keys[0].ts - SETTLING_S, proof, values, targets=(*alone,))
+
+
+def find_silent_device(inspection: Inspection) -> Iterator[Misstep]:
+    """Yield that a new quorum device could not be reached from the first start of its daemon on."""
+    store, began = inspection.store, inspection.work.began
+    started = min((event.ts for event in list_device_events(store) if event.ts and event.ts >= began), default=inf)
+    failures = [event for event in store.events("qdevice.connect_failed") if (event.ts or -inf) >= began]
+    first, last = (failures[0].ts or inf, failures[-1].ts or -inf) if failures else (inf, -inf)
+    if first - started <= CONNECTING_S < last - first:
+        is_open = last >= (find_coverage(store).find_end() or inf) - SETTLING_S
+        yield Misstep("device-not-reached", first, failures[0].id, {"node": failures[0].node or ""}, is_open=is_open)

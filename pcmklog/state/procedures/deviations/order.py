@@ -111,3 +111,24 @@ def find_nodes_not_upgraded(inspection: Inspection) -> Iterator[Misstep]:
     if behind:
         values = {"node": listing(behind), "old": upgrade.old, "new": upgrade.new}
         yield Misstep("not-upgraded", upgrade.ts, upgrade.proof, values, (*behind,))
+
+
+def find_idle_nodes(inspection: Inspection) -> Iterator[Misstep]:
+    """Yield a new or fenced node on which no later Corosync runs, and which no peer has seen."""
+    store = inspection.store
+    for step in inspection.work.select("node-added", "fence"):
+        run = find_last_run(store, step.node, MESSAGING, inf)
+        is_running = run and run.how != "failed" and (run.began or -inf) >= inspection.work.began - SLACK_S
+        has_joined = any(step.node in row.members and (row.ts or -inf) >= step.ts for row in store.table("membership"))
+        if step.until in (None, inf) and not (is_running or has_joined):
+            yield Misstep("not-started", step.ts, step.proof, {"node": step.node})
+
+
+def find_stopped_service(inspection: Inspection) -> Iterator[Misstep]:
+    """Yield that a maintenance was ended while the service that had been stopped in it was still down."""
+    for hold in (hold for hold in inspection.work.select(*MAINTENANCES) if hold.end_proof is not None):
+        for stop in inspection.work.marks:
+            if hold.ts <= stop.ts < hold.last_seen < (stop.until or inf):
+                yield Misstep(
+                    "service-not-started", hold.last_seen, stop.proof, {"resource": stop.subject}, is_open=False
+                )

@@ -14,7 +14,7 @@ from pcmklog.model import Event
 from pcmklog.state.config.changes import WORD
 from pcmklog.state.membership.isolation import find_isolation
 from pcmklog.state.procedures.model import SETTLING_S, SLACK_S, WorkStep
-from pcmklog.state.procedures.witnesses.cib import load_cib_before
+from pcmklog.state.procedures.witnesses.cib_history import load_cib_before
 from pcmklog.state.procedures.witnesses.commands import list_commands
 from pcmklog.state.procedures.witnesses.corosync_files import (
     LOADING_S,

@@ -17,7 +17,7 @@ from pcmklog.model import Event, Line
 from pcmklog.state.config.config_files import ConfigFile, list_nodes, read_files
 from pcmklog.state.config.corosync import COROSYNC_CONF
 from pcmklog.state.procedures.model import SETTLING_S, SLACK_S, WorkStep, load_step_kinds
-from pcmklog.state.procedures.witnesses.cib import load_cib_before
+from pcmklog.state.procedures.witnesses.cib_history import load_cib_before
 from pcmklog.state.procedures.witnesses.nodes import date_first_start
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Store, once

@@ -43,7 +43,7 @@ def list_node_steps(store: Store) -> list[WorkStep]:
         ):
             steps.append(WorkStep(episode.began, "fence-failed", episode.rows[0].id, episode.target))
     members = {node.name for node in store.table("node") if node.name in parents or not node.has_logs}
-    return [*steps, *_find_full_stops([step for step in steps if step.kind == "stop"], members)]
+    return [*steps, *_find_full_stops(steps, members)]
 
 
 @once
@@ -127,10 +127,13 @@ def _was_away(store: Store, node: str, at: float) -> bool:
     return any(away.node == node and away.noticed < at < (away.rejoined or inf) for away in read_absences(store))
 
 
-def _find_full_stops(stops: Sequence[WorkStep], members: set[str]) -> Iterator[WorkStep]:
-    """Yield the times in which all members of a cluster were stopped."""
+def _find_full_stops(steps: Sequence[WorkStep], members: set[str]) -> Iterator[WorkStep]:
+    """Yield the times in which all members were stopped; if one was rebooted first, they were to be done in turn."""
     out: dict[str, float] = {}
-    for stop in sorted(stops, key=lambda step: step.ts) if len(members) > 1 else ():
-        out = {node: back for node, back in out.items() if back > stop.ts} | {stop.node: stop.until or inf}
-        if out.keys() >= members:
-            yield WorkStep(stop.ts, "all-stopped", stop.proof, until=min(out.values()))
+    for step in sorted(steps, key=lambda step: step.ts) if len(members) > 1 else ():
+        if step.kind == "reboot":
+            out.pop(step.node, None)
+        elif step.kind == "stop":
+            out = {node: back for node, back in out.items() if back > step.ts} | {step.node: step.until or inf}
+            if out.keys() >= members:
+                yield WorkStep(step.ts, "all-stopped", step.proof, until=min(out.values()))

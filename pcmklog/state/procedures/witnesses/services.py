@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from math import inf
 
 from pcmklog.state.procedures.model import WorkStep
 from pcmklog.state.resources.outside.actions import find_outside_stop
@@ -24,4 +25,6 @@ def list_service_steps(store: Store, steps: Sequence[WorkStep]) -> Iterator[Work
         resources = [name for name, units in map_units(store).items() if row.unit in units]
         is_shutdown = any(step.kind == "stop" and step.node == row.node and step.covers(row.ts) for step in steps)
         if not is_shutdown and (stop := find_outside_stop(store, resources, row.node, row.ts + row.ts.is_integer())):
-            yield WorkStep(row.ts, "by-hand", row.id, row.node, stop.resource)
+            later = (other for other in index.between(nodes, row.ts, inf) if other.unit == row.unit)
+            until, proof = next(((other.ts, other.id) for other in later if other.kind == "unit.started"), (None, None))
+            yield WorkStep(row.ts, "by-hand", row.id, row.node, stop.resource, until=until, end_proof=proof)

@@ -1,0 +1,115 @@
+"""The settings that hold a node, a resource or the whole cluster: standby, maintenance, and target-role."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+from math import inf
+from typing import TYPE_CHECKING
+
+from pcmklog.parsers.cib.values import parse_bool
+from pcmklog.state.attributes.properties import list_changes
+from pcmklog.state.config.changes import Change, ValueChange
+from pcmklog.state.config.properties import is_on
+from pcmklog.state.nodes.intervals import group_intervals
+from pcmklog.state.procedures.model import WorkStep
+from pcmklog.state.procedures.witnesses.cib_history import (
+    STARTUP_S,
+    load_cib_before,
+    name_node,
+)
+from pcmklog.state.procedures.witnesses.commands import list_commands
+from pcmklog.store import Store
+
+if TYPE_CHECKING:
+    from pcmklog.parsers.cib.model import Cib
+
+MAX_IDLE_ENDS = 12  # each needs a CIB parsed
+MAINTENANCE = ("maintenance", "maintenance-mode")
+HOLDS = (*MAINTENANCE, "standby", "is-managed", "target-role")
+Switch = tuple[WorkStep, bool]
+"""A hold, and whether it was set or ended."""
+
+
+def list_holds(
+    store: Store, changes: Sequence[Change], structure: Sequence[WorkStep], renames: Sequence[WorkStep]
+) -> list[WorkStep]:
+    """Return each hold with its end, and the ends of holds that were not set."""
+    holds = _join_switches([*_list_switches(store, changes), *_end_holds(structure)], renames)
+    return [*holds, *_list_idle_ends(store, changes, holds)]
+
+
+def _list_switches(store: Store, changes: Sequence[Change]) -> Iterator[Switch]:
+    for setting in list_changes(store, "maintenance-mode"):
+        if setting.ts > -inf:
+            yield WorkStep(setting.ts, "maintenance", setting.proof), is_on(setting)
+    in_standby = set()
+    for change in changes:
+        for value in change.values:
+            if switch := _read_switch(store, change, value):
+                in_standby.add(switch[0].node)
+                yield switch
+    for node, intervals in group_intervals(store, "standby").items():  # one until the next boot is in no change
+        for interval in () if node in in_standby else intervals:
+            if interval.proof is not None and interval.value in ("yes", "no"):
+                yield WorkStep(interval.since, "standby", interval.proof, node), interval.value == "yes"
+
+
+def _read_switch(store: Store, change: Change, value: ValueChange) -> Switch | None:
+    step, new = WorkStep(change.ts, "", change.get_proof(value.element_id)), value.new or ""
+    if value.kind == "node attribute" and (name := value.name.rpartition("-")[2]) in ("standby", "maintenance"):
+        node = name_node(store, value.owner, change.ts)
+        kind, subject = ("standby", "") if name == "standby" else ("unmanaged", node)
+        return step._replace(kind=kind, node=node, subject=subject), parse_bool(new)
+    if value.kind != "meta":
+        return None
+    if value.name == "target-role":
+        return step._replace(kind="disabled", subject=value.owner), new.lower() == "stopped"
+    if value.name in ("maintenance", "is-managed"):
+        is_set = parse_bool(new) if value.name == "maintenance" else not parse_bool(new, default=True)
+        usual = "false" if value.name == "maintenance" else "true"
+        return step._replace(kind="unmanaged", subject=value.owner, setting=value.name, old=usual), is_set
+    return None
+
+
+def _end_holds(structure: Iterable[WorkStep]) -> Iterator[Switch]:
+    """Return that the holds of what was deleted went with it."""
+    holds = {"deleted": ("disabled", "unmanaged"), "node-removed": ("standby",)}
+    return ((step._replace(kind=kind), False) for step in structure for kind in holds.get(step.kind, ()))
+
+
+def _join_switches(switches: Iterable[Switch], renames: Sequence[WorkStep]) -> list[WorkStep]:
+    """Return each hold with its end."""
+    held: dict[tuple[str, str, str], WorkStep] = {}
+    over = []
+    for step, is_set in sorted(switches, key=lambda switch: switch[0].ts):
+        key = step.kind, step.node, step.subject
+        if is_set:
+            held.setdefault(key, step._replace(until=inf))
+        elif hold := held.pop(key, None):
+            end = next((other.ts for other in renames if other.old == step.subject and other.ts >= step.ts), step.ts)
+            over.append(hold._replace(until=end, end_proof=step.proof))
+    return [*over, *held.values()]
+
+
+def _list_idle_ends(store: Store, changes: Sequence[Change], holds: Sequence[WorkStep]) -> Iterator[WorkStep]:
+    """Yield the attempts to end a maintenance that was not set."""
+    tries = [
+        WorkStep(change.ts, "idle-end", change.proof)
+        for change in changes
+        if [(value.name in MAINTENANCE, value.is_added, parse_bool(value.new or "")) for value in change.values]
+        == [(True, True, False)]
+    ]
+    commands = list_commands(store, "idle-end", -inf, inf)
+    tries += (WorkStep(command.ts, "idle-end", command.proof, command=command) for command in commands)
+    for step in tries[-MAX_IDLE_ENDS:]:
+        own = (hold for hold in holds if hold.kind in ("maintenance", "unmanaged"))
+        if not any(hold.ts <= step.ts <= (hold.until or inf) + STARTUP_S for hold in own):
+            cib = load_cib_before(store, step.ts)
+            if cib and not _has_maintenance(cib):
+                yield step
+
+
+def _has_maintenance(cib: Cib) -> bool:
+    sets = *(node.attributes for node in cib.nodes.values()), *(resource.meta for resource in cib.resources.values())
+    is_partly = any(values.flag("maintenance") or not values.flag("is-managed", default=True) for values in sets)
+    return is_partly or cib.properties.flag("maintenance-mode")

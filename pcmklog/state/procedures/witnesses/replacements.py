@@ -1,0 +1,74 @@
+"""The steps that give the cluster a whole new CIB: while it runs, or on the disks of its stopped nodes."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from itertools import pairwise
+from math import inf
+
+from pcmklog.state.config.changes import Change
+from pcmklog.state.config.updates.logged import CibUpdate
+from pcmklog.state.host.actions.activity import Activity
+from pcmklog.state.procedures.model import SLACK_S, WorkStep
+from pcmklog.state.procedures.witnesses.cib_history import (
+    STARTUP_S,
+    is_first_configuration,
+    map_updates,
+)
+from pcmklog.state.procedures.witnesses.commands import add_command, list_commands
+from pcmklog.state.procedures.witnesses.holds import HOLDS
+from pcmklog.store import Store
+
+
+def list_replacements(store: Store, changes: Sequence[Change]) -> Iterator[WorkStep]:
+    """Yield the replacements of the whole configuration; one that takes earlier changes back is a restore.
+
+    pcs replaces it for small changes too, so without its command only a restore counts.
+    """
+    updates = map_updates(store)
+    used: set[Activity] = set()
+    for previous, change in pairwise((None, *changes)):
+        step = add_command(store, WorkStep(change.ts, "replaced", change.proof))
+        is_asked = (
+            step.command
+            and step.command not in used
+            and change.command.endswith(step.command.subject if change.command else "")
+        )
+        used.update(filter(None, [step.command]))
+        update = updates[change.ts, change.version]
+        is_whole = is_asked or (not change.command and update.is_replacement)
+        if is_whole and previous and _takes_back(update, change, previous):
+            yield step._replace(kind="restored", command=step.command if is_asked else None)
+        elif is_asked and not is_first_configuration(store, step):
+            yield step
+
+
+def _takes_back(update: CibUpdate, change: Change, previous: Change) -> bool:
+    """Return whether a change undoes a setting of the one before it, other than a standby or the like."""
+    values = {value.element_id: value.new for value in change.values}
+    settings = [value for value in previous.values if not value.name.endswith(HOLDS) and value.kind != "operation"]
+    removed = {edit.id for edit in update.edits if edit.how == "removed" and edit.tag.endswith("_attributes")}
+    is_reset = any(values.get(value.element_id, "") == value.old for value in settings)
+    return is_reset or bool(settings and removed.intersection(previous.ids))
+
+
+def compare_across_stop(store: Store, stop: WorkStep, node_steps: Sequence[WorkStep]) -> Iterator[WorkStep]:
+    """Yield that the cluster came back from a full stop without its CIB, or with a saved one."""
+    if stop.until is None or stop.until == inf:
+        return
+    events = store.events("cib.emptied", "cib.digest_wrong")
+    signs = [event for event in events if stop.until <= (event.ts or inf) + SLACK_S <= stop.until + STARTUP_S]
+    emptied = [event for event in signs if event.kind == "cib.emptied"]
+    for kind, lines in (("set-up", emptied), ("restored", signs)):
+        commands = list_commands(store, kind, stop.ts - STARTUP_S, stop.until)
+        if commands and (lines or kind == "restored"):
+            yield WorkStep(stop.until, kind, lines[0].id if lines else commands[0].proof, command=commands[0])
+            return
+    # Without a command: a node that was not rebooted does not lose its CIB, or the digest of that, by accident.
+    stopped = {step.node for step in node_steps if step.kind == "stop" and step.covers(stop.ts)}
+    if not any(step.kind == "reboot" and stop.covers(step.ts) for step in node_steps):
+        unsigned = [event for event in signs if event.text.startswith("No on-disk digest")]
+        for kind, lines in (("set-up", emptied), ("restored", unsigned)):
+            if {event.node for event in lines} >= stopped:
+                yield WorkStep(stop.until, kind, lines[0].id)
+                return

@@ -1,0 +1,123 @@
+"""Planned work on lab clusters: done right it is told and no fault, done wrong its deviation is the cause."""
+
+import pytest
+
+from pcmklog.report import use_report_zone
+from pcmklog.report.markdown import postmortem
+from tests.support.consistency import list_contradictions
+from tests.support.paths import SAMPLES
+from tests.support.reports import sample_report
+from tools.golden import render_screen
+
+pytestmark = pytest.mark.slow
+
+
+def read(name):
+    report = sample_report(SAMPLES / f"procedures/{name}.tar.xz")
+    assert not [*list_contradictions(report)]
+    return report, " ".join(render_screen(report).split())
+
+
+@pytest.mark.parametrize(
+    ("name", "said"),
+    [
+        ("rolling-upgrade", "rolling upgrade of ash and elm from Pacemaker 2.1.5 to 3.0.0; cache was down for 14 s"),
+        ("reattach-upgrade", "(detach and reattach); the cluster did not watch the services for 55 s"),
+        ("set-up-again", "destruction and new setup of the cluster"),
+        ("link-removed", "removal of Corosync's link 1; no outage is logged"),
+        ("quorum-device-removed", "removal of the quorum device"),
+        ("node-removed", "removal of node lx-app02; books was down for"),
+        ("node-readdressed", "change of the address of lx-app01"),
+        ("service-in-maintenance", "maintenance of cache-kv, with a stop by hand"),
+        ("resource-regrouped", "regrouping of status-page; status-page was down for 30 s; cache-kv was down for 19 s"),
+    ],
+)
+def test_work_that_was_done_right_is_told_once_and_is_no_fault(name, said):
+    report, screen = read(name)
+    assert said in screen
+    assert report["postmortem"]["result"] == "No faults found"
+    assert {work["outcome"] for work in report["postmortem"]["planned_work"]} == {"finished"}
+    assert "Planned interruptions" not in screen
+    assert "No logged command" not in screen
+
+
+@pytest.mark.parametrize(("name", "said"), [("fencing-by-attribute", "cache"), ("fencing-of-active-node", "shop")])
+def test_a_requested_fencing_that_takes_a_service_down_is_a_warning_with_its_outage(name, said):
+    report, screen = read(name)
+    assert [incident["severity"] for incident in report["incidents"]] == ["warning"]
+    assert f"{said} was down for 2" in screen
+    assert "as in a test" in screen
+
+
+@pytest.mark.parametrize(
+    ("name", "cause", "step"),
+    [
+        ("renamed-while-running", "shop-ip was not stopped first", "cleanup shop-vip"),
+        ("maintenance-ended-early", "maintenance mode was ended before por2 had rejoined", "crm_mon"),
+        ("old-backup-restored", "the configuration that was put back lacks cache", "cibadmin --replace"),
+        ("constraint-keeps-old-name", "docs-second still names test2", 'id="docs-second" node="doc2"'),
+        ("reload-before-copy", "only lab1 got the new corosync.conf", "lab1:/etc/corosync/corosync.conf"),
+        ("cipher-not-reloaded", "no reload is logged on kyiv", "On kyiv: corosync-cfgtool -R"),
+        ("key-not-copied", "only prd7a had the new key", "prd7b:/etc/corosync/authkey"),
+        ("started-before-key-copy", "ash started with another key", "sha256sum /etc/corosync/authkey"),
+        ("token-on-one-node", "with 30000 as totem.token", "ash:/etc/corosync/corosync.conf scp"),
+        ("started-on-one-node", "started again on ash and elm", "start the cluster on ash and elm"),
+        ("qnetd-not-started", "corosync-qnetd did not answer", "enable --now corosync-qnetd"),
+    ],
+)
+def test_the_deviation_is_the_cause_and_the_advice_mends_it(name, cause, step):
+    report, screen = read(name)
+    (incident,) = report["postmortem"]["incidents"]
+    assert any(cause in entry["text"] and entry["grade"] == "cause" for entry in incident["cause"])
+    assert cause in screen
+    assert step in screen
+
+
+@pytest.mark.parametrize(
+    ("name", "command"),
+    [
+        ("reload-before-copy", "corosync-cfgtool -R"),
+        ("maintenance-ended-early", "maintenance-mode=false"),
+        ("old-backup-restored", "pcs config restore"),
+    ],
+)
+def test_what_put_the_deviation_into_effect_is_the_trigger(name, command):
+    (trigger,) = read(name)[0]["postmortem"]["incidents"][0]["trigger"]
+    assert command in trigger["text"] + trigger["quote"]
+
+
+@pytest.mark.parametrize(
+    ("name", "said"),
+    [
+        ("upgrade-on-one-node", "Unfinished: Pacemaker 2.1.5 was not upgraded on lima"),
+        ("backup-with-old-address", "changes ip of shop-ip from 10.20.0.50 to 10.20.0.70"),
+        ("maintenance-not-set", "a maintenance was ended that had never been set"),
+        ("maintenance-set-late", "cache-kv was stopped before the maintenance was set"),
+        ("next-node-too-early", "prd7b was taken out with prd7a still stopped"),
+        ("not-in-host-list", "prd7c was not added to pcmk_host_list of fence-pdu"),
+    ],
+)
+def test_any_other_deviation_is_on_the_screen_and_gets_no_all_clear(name, said):
+    _, screen = read(name)
+    assert said in screen
+    assert "No faults found" not in screen
+
+
+@pytest.mark.parametrize(
+    "case", ["startup/packaged_corosync_conf", "network/token_lowered", "healthy/third_node_added"]
+)
+def test_a_foreign_file_and_the_times_of_a_collector_show_no_deviation(case):
+    (bundle,) = (SAMPLES / "lab" / case).glob("*.tar*")
+    work = sample_report(bundle)["postmortem"]["planned_work"]
+    assert work
+    assert [text for entry in work for text in entry["deviations"]] == []
+
+
+def test_without_an_incident_the_postmortem_is_the_record_of_the_change():
+    report, _ = read("rolling-upgrade")
+    with use_report_zone(report):
+        text = postmortem.render(report)
+    assert text.startswith("# Change record")
+    steps = "elm was put in standby", "elm started with Pacemaker 3.0.0", "ash was put in standby"
+    assert sorted(steps, key=text.index) == [*steps]
+    assert all(step["lines"] for step in report["postmortem"]["planned_work"][0]["steps"])
