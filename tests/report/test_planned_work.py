@@ -1,9 +1,14 @@
 """Planned work on lab clusters: done right it is told and no fault, done wrong its deviation is the cause."""
 
+import tarfile
+
 import pytest
 
+from pcmklog.incidents.work_sentences import name_work
+from pcmklog.pipeline import examine
 from pcmklog.report import use_report_zone
 from pcmklog.report.markdown import postmortem
+from pcmklog.state.procedures.work import list_work
 from tests.support.consistency import list_contradictions
 from tests.support.paths import SAMPLES
 from tests.support.reports import sample_report
@@ -121,3 +126,14 @@ def test_without_an_incident_the_postmortem_is_the_record_of_the_change():
     steps = "elm was put in standby", "elm started with Pacemaker 3.0.0", "ash was put in standby"
     assert sorted(steps, key=text.index) == [*steps]
     assert all(step["lines"] for step in report["postmortem"]["planned_work"][0]["steps"])
+
+
+def test_the_move_from_plugin_ver_0_to_ver_1_is_seen_in_the_startups(tmp_path):
+    for name, day in (("plugin-v0-child-killed", b"Nov 22"), ("plugin-v1-stop-refused", b"Nov 23")):
+        with tarfile.open(SAMPLES / f"bundles/{name}.tar.bz2") as bundle:
+            for member in (member for member in bundle if member.name.endswith("ha-log.txt")):
+                with (tmp_path / f"{member.name.split('/')[1]}.log").open("ab") as log:
+                    log.write(bundle.extractfile(member).read().replace(b"Nov 22", day))
+    (move,) = (work for work in list_work(examine([tmp_path]).store) if work.select("stack"))
+    assert name_work(move) == "move from the plugin with ver: 0 to the plugin with ver: 1"
+    assert {mark.node for mark in move.marks} == {"node1", "node2"}

@@ -111,7 +111,7 @@ def build_postmortem(  # noqa: PLR0913 - all but two have a default
 
 def add_planned_work(report: Report, postmortem: Postmortem, work: Sequence[WorkEntry]) -> None:
     """Add the planned work.  Without an incident, the post-mortem is the record of that, and asks for what is left."""
-    postmortem["planned_work"] = [*work]
+    postmortem["planned_work"] = sorted(work, key=lambda entry: entry["began"])
     if postmortem["incidents"] or not work:
         return
     if any(entry["outcome"] != "unfinished" or entry["actions"] for entry in work):  # more than the last shutdown

@@ -162,6 +162,7 @@ class IncidentWriter:
                 before = block
             if self.is_first and part in QUOTING and entry["finding"] and entry["text"] and is_proof:
                 later = FOURTH if quoted or at else ALWAYS if part == "cause" and entry.get("needs_proof") else SECOND
+                later = min(later, own) if part == "failure" and not (at or quoted or self.has_cause) else later
                 proofs = (self._write_proof(line, "Proof") for line in entry["lines"])
                 yield from (LineBlock(later, proof, block, is_firm=True) for proof in proofs)
 
@@ -177,6 +178,8 @@ class IncidentWriter:
             return ESSENTIAL  # a fault that the cause does not explain
         if part == "failure" and not at and self.is_failure_proof:
             return ALWAYS if entry["quote"] else FIRST
+        if part == "failure" and not (at or self.has_cause):  # with its proof, it is all that is known
+            return FIRST
         return FIRST if part == "failure" and self._is_leading_fencing(entry) else rank
 
     def _write_suspects(self, entries: Sequence[Entry], rank: int) -> Iterator[LineBlock]:
