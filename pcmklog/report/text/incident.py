@@ -178,9 +178,8 @@ class IncidentWriter:
             return ESSENTIAL  # a fault that the cause does not explain
         if part == "failure" and not at and self.is_failure_proof:
             return ALWAYS if entry["quote"] else FIRST
-        if part == "failure" and not (at or self.has_cause):  # with its proof, it is all that is known
-            return FIRST
-        return FIRST if part == "failure" and self._is_leading_fencing(entry) else rank
+        is_all_known = not (at or self.has_cause)
+        return FIRST if part == "failure" and (is_all_known or self._is_leading_fencing(entry)) else rank
 
     def _write_suspects(self, entries: Sequence[Entry], rank: int) -> Iterator[LineBlock]:
         before = self.title
