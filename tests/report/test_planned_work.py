@@ -32,6 +32,7 @@ def read(name):
         ("link-removed", "removal of Corosync's link 1; no outage is logged"),
         ("quorum-device-removed", "removal of the quorum device"),
         ("node-removed", "removal of node lx-app02; books was down for"),
+        ("backup-loaded", "restore of a backup"),
         ("node-readdressed", "change of the address of lx-app01"),
         ("service-in-maintenance", "maintenance of cache-kv, with a stop by hand"),
         ("resource-regrouped", "regrouping of status-page; status-page was down for 30 s; cache-kv was down for 19 s"),
@@ -67,6 +68,8 @@ def test_a_requested_fencing_that_takes_a_service_down_is_a_warning_with_its_out
         ("started-before-key-copy", "ash started with another key", "sha256sum /etc/corosync/authkey"),
         ("token-on-one-node", "with 30000 as totem.token", "ash:/etc/corosync/corosync.conf scp"),
         ("started-on-one-node", "started again on ash and elm", "start the cluster on ash and elm"),
+        ("service-not-started", "ended before cache-kv had been started again", "cleanup cache-kv"),
+        ("fenced-in-reload", "reloaded before ash had the new corosync.conf", "On each node: corosync-cfgtool -R"),
         ("qnetd-not-started", "corosync-qnetd did not answer", "enable --now corosync-qnetd"),
     ],
 )
@@ -99,6 +102,7 @@ def test_what_put_the_deviation_into_effect_is_the_trigger(name, command):
         ("maintenance-not-set", "a maintenance was ended that had never been set"),
         ("maintenance-set-late", "cache-kv was stopped before the maintenance was set"),
         ("next-node-too-early", "prd7b was taken out with prd7a still stopped"),
+        ("link-removed-on-one-node", "link 1; no outage is logged. Unfinished: Corosync was reloaded before lima"),
         ("not-in-host-list", "prd7c was not added to pcmk_host_list of fence-pdu"),
     ],
 )

@@ -22,6 +22,7 @@ class ElementHistory:
     def __init__(self, store: Store) -> None:
         self._store = store
         self._known: dict[tuple[str, str], tuple[Version, Attributes]] = {}  # by tag and id, with when they were so
+        self._pairs: dict[tuple[str, str], dict[str, str]] = {}  # the paths of the nvpairs that updates put in a set
         self._version: Version = (0, 0)
         self._complete_since: Version = (0, 0)  # no update after this version is missing
         self._parsed: set[Version] = set()
@@ -36,11 +37,19 @@ class ElementHistory:
             self._complete_since = admin, epoch - 1
         self._version = admin, epoch
         removed = {one.steps[-1] for edit in update.edits if edit.how == "removed" for one in (edit, *edit.inside)}
-        edits = [self._add_old_values(edit, removed) for edit in update.edits]
+        edits = [self._add_old_values(self._add_pairs(edit), removed) for edit in update.edits]
         for edit in sorted(edits, key=lambda edit: edit.how != "removed"):
             for one in (edit, *edit.inside):
                 self._remember(one)
         return [edit for edit in map(_drop_unchanged, edits) if edit.values or edit.how != "set"]
+
+    def _add_pairs(self, edit: Edit) -> Edit:
+        """Return the removal of a set with the nvpairs that are known to have gone too: a log has only its path."""
+        if edit.how != "removed" or edit.inside:
+            return edit
+        pairs = self._pairs.pop(edit.steps[-1], {})
+        left = (path for name, path in pairs.items() if self._known["nvpair", name][1])
+        return replace(edit, inside=[Edit("removed", path) for path in left])
 
     def _add_old_values(self, edit: Edit, removed: set[tuple[str, str]]) -> Edit:
         old = edit.old
@@ -87,6 +96,8 @@ class ElementHistory:
         else:
             now = edit.values if edit.how == "added" else {}
         self._known[edit.steps[-1]] = self._version, now
+        if edit.tag == "nvpair" and edit.steps[1:]:
+            self._pairs.setdefault(edit.steps[-2], {})[edit.id] = edit.path
 
 
 def _drop_unchanged(edit: Edit) -> Edit:

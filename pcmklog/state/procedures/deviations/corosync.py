@@ -14,11 +14,12 @@ from pcmklog.state.nodes.intervals import group_intervals, select_intervals
 from pcmklog.state.procedures.deviations.inspection import Inspection
 from pcmklog.state.procedures.model import SETTLING_S, SLACK_S, Misstep, WorkStep
 from pcmklog.state.procedures.witnesses.commands import list_commands
-from pcmklog.state.procedures.witnesses.corosync import UNREADABLE, list_reloads
+from pcmklog.state.procedures.witnesses.corosync import UNREADABLE, list_new_encryption, list_reloads
 from pcmklog.state.procedures.witnesses.corosync_files import (
     LOADING_S,
     FileVersion,
     list_device_events,
+    list_links,
     map_last_files,
 )
 from pcmklog.state.resources.tables import list_runs
@@ -101,7 +102,7 @@ def compare_encryption(inspection: Inspection) -> Iterator[Misstep]:
     """Yield that a reload gave only some nodes the new key, and that the others could not read them."""
     store, work = inspection.store, inspection.work
     for reload in (reload for reload in list_reloads(store) if work.began <= reload.ts <= work.ended):
-        changed = reload.select("totem.crypto_changed")
+        changed = list_new_encryption(store, reload)
         ahead = sorted({event.node or "" for event in changed})
         behind = sorted({event.node or "" for event in reload.select("totem.link_configured")} - {*ahead})
         if ahead and behind:
@@ -123,10 +124,15 @@ def find_unloaded_files(inspection: Inspection) -> Iterator[Misstep]:
     if not files or any(compare_files(inspection)):
         return
     if early := next(compare_encryption(inspection), None):  # that shows it even if the nodes have restarted since
-        yield early._replace(kind="reloaded-early", values={**early.values, "node": "each node"})
+        yield early._replace(kind="reloaded-early-split" if early.is_open else "reloaded-early")
         return
     written = {node: version.written for node, version in files.items() if version.written}
-    if not (stale := [node for node, at in written.items() if _runs_with_older_file(store, node, at)]):
+    stale = [
+        node
+        for node, at in written.items()
+        if _runs_with_older_file(store, node, at) or _has_other_links(store, node, files[node])
+    ]
+    if not stale:
         return
     first = min(written[node] for node in stale)
     values = {"behind": listing(stale), "node": stale[0]}
@@ -134,6 +140,13 @@ def find_unloaded_files(inspection: Inspection) -> Iterator[Misstep]:
         yield Misstep("reloaded-early", reload.ts, reload.proof, values, trigger=reload)
     else:
         yield Misstep("not-reloaded", first, Line(files[stale[0]].file.source, 1), values)
+
+
+def _has_other_links(store: Store, node: str, version: FileVersion) -> bool:
+    """Return whether a node last set up other links than its file has: a copy can keep the time of its original."""
+    events = [*store.events("totem.link_configured", node=node)]
+    last = {event.fields["link"] for event in events if (event.ts or 0.0) >= (events[-1].ts or 0.0) - SLACK_S}
+    return bool(last) and last != list_links(version.file) and _is_running(store, node)
 
 
 def _runs_with_older_file(store: Store, node: str, written: float) -> bool:

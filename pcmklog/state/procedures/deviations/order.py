@@ -130,5 +130,10 @@ def find_stopped_service(inspection: Inspection) -> Iterator[Misstep]:
         for stop in inspection.work.marks:
             if hold.ts <= stop.ts < hold.last_seen < (stop.until or inf):
                 yield Misstep(
-                    "service-not-started", hold.last_seen, stop.proof, {"resource": stop.subject}, is_open=False
+                    "service-not-started",
+                    hold.last_seen,
+                    stop.proof,
+                    {"resource": stop.subject},
+                    (stop.subject,),
+                    is_open=False,
                 )

@@ -61,6 +61,19 @@ def list_reloads(store: Store) -> list[Reload]:
     return found[-MAX_RELOADS:]
 
 
+def list_new_encryption(store: Store, reload: Reload) -> list[Event]:
+    """Return a line of each node that got a new key or cipher from a reload.
+
+    One whose log breaks off in the reload got it, if the others could not read a packet from then on.
+    """
+    if changed := reload.select("totem.crypto_changed"):
+        return changed
+    first = next(store.events(*UNREADABLE), None)
+    done = {event.node for event in reload.select("totem.link_configured")}
+    is_split = done and first and 0 <= (first.ts or inf) - reload.ts <= SLACK_S
+    return [event for event in reload.requests if event.node not in done] if is_split else []
+
+
 def list_corosync_steps(store: Store, node_steps: Sequence[WorkStep]) -> list[WorkStep]:
     """Return the changes, and the reloads.  A change that several witnesses show comes once, by the best of them."""
     reloads = list_reloads(store)
@@ -68,9 +81,10 @@ def list_corosync_steps(store: Store, node_steps: Sequence[WorkStep]) -> list[Wo
     loads = sorted([*(reload.ts for reload in reloads), *(stop.last_seen for stop in stops)])
     edits = [_date_by_reload(step, reloads) for step in (*list_file_steps(store), *_read_commands(store, loads))]
     logged = *_read_reloads(store, reloads), *_compare_links(store, reloads), *_compare_addresses(store, loads)
+    ciphers = [step.ts for step in edits if step.kind == "cipher"]  # the file may be written again after the reload
     found: dict[tuple[str, str, float], WorkStep] = {}
     for step in (*edits, *logged, *_infer_encryption(store, edits), *_infer_key(store, node_steps, edits)):
-        if step.kind != "key" or ("cipher", "", step.ts) not in found:
+        if step.kind != "key" or step.command or not any(-SLACK_S <= at - step.ts <= SETTLING_S for at in ciphers):
             known = found.setdefault(key := (step.kind, step.node, step.ts), step)
             found[key] = known._replace(command=known.command or step.command)
     return [
@@ -151,7 +165,7 @@ def _read_reloads(store: Store, reloads: Sequence[Reload]) -> Iterator[WorkStep]
     """Yield the reloads that brought new encryption; unless corosync.conf was edited for one, that was the key."""
     files = map_last_files(store)
     for reload in reloads:
-        for event in reload.select("totem.crypto_changed")[:1]:
+        for event in list_new_encryption(store, reload)[:1]:
             written = files[event.node].written if event.node in files else None
             is_edited = (
                 written and written <= reload.ts and not any(written <= other.ts < reload.ts for other in reloads)

@@ -101,16 +101,21 @@ def _compare_with_members(store: Store, file: ConfigFile, at: float) -> Iterator
             yield WorkStep(at, "node-removed", Line(file.source, 1), known[key])
 
 
+def list_links(file: ConfigFile) -> set[str]:
+    """Return the numbers of the links that the nodelist of a file has."""
+    return {found[1] for path in file.values if (found := fullmatch(r"nodelist\..*\.ring(\d)_addr", path))}
+
+
 def _compare_with_links(store: Store, file: ConfigFile, at: float) -> Iterator[WorkStep]:
     """Yield the links that only one of a new file and the running Corosync has."""
-    links = {found[1] for path in file.values if (found := fullmatch(r"nodelist\..*\.ring(\d)_addr", path))}
+    links = list_links(file)
     events = [*store.events("knet.link_down", "knet.link_up", "totem.link_configured")]
     near = [event for event in events if abs((event.ts or inf) - at) <= LOADING_S]
     lost = {event.fields["link"]: event for event in near if event.kind == "knet.link_down"}
     for link in sorted(lost.keys() - links) if links else ():
         yield WorkStep(at, "link-removed", lost[link].id, subject=link)
     # When a node leaves, all its links go down: one that did not, and was never up, is new.
-    for link in sorted(links - lost.keys()) if lost else ():
+    for link in sorted(links - lost.keys()) if lost and lost.keys() <= links else ():
         own = [event for event in events if event.fields["link"] == link]
         if own and all(event.kind == "totem.link_configured" and (event.ts or 0.0) > at for event in own):
             yield WorkStep(at, "link-added", own[0].id, subject=link)
@@ -118,7 +123,7 @@ def _compare_with_links(store: Store, file: ConfigFile, at: float) -> Iterator[W
 
 def list_device_events(store: Store) -> list[Event]:
     """Return the starts and stops of corosync-qdevice."""
-    events = store.events("unit.started", "unit.stopped")
+    events = store.events("unit.starting", "unit.stopped")
     return [event for event in events if event.ts is not None and "qdevice" in event.text.lower()]
 
 
@@ -127,7 +132,7 @@ def _compare_with_device(store: Store, file: ConfigFile, at: float) -> Iterator[
     events = list_device_events(store)
     if file.get(DEVICE):
         first = events[0] if events else None
-        if first and first.kind == "unit.started" and -SETTLING_S <= (first.ts or inf) - at <= LOADING_S:
+        if first and first.kind == "unit.starting" and -SETTLING_S <= (first.ts or inf) - at <= LOADING_S:
             yield WorkStep(at, "qdevice-added", first.id)
     elif last := next((event for event in events if abs((event.ts or inf) - at) <= LOADING_S), None):
         yield WorkStep(at, "qdevice-removed", last.id)

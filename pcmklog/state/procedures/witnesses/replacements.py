@@ -7,8 +7,9 @@ from itertools import pairwise
 from math import inf
 
 from pcmklog.state.config.changes import Change
-from pcmklog.state.config.updates.logged import CibUpdate
 from pcmklog.state.host.actions.activity import Activity
+from pcmklog.state.host.commands.kinds import is_command_of_kind
+from pcmklog.state.host.commands.logged import FOLDER
 from pcmklog.state.procedures.model import SLACK_S, WorkStep
 from pcmklog.state.procedures.witnesses.cib_history import (
     STARTUP_S,
@@ -29,27 +30,22 @@ def list_replacements(store: Store, changes: Sequence[Change]) -> Iterator[WorkS
     used: set[Activity] = set()
     for previous, change in pairwise((None, *changes)):
         step = add_command(store, WorkStep(change.ts, "replaced", change.proof))
-        is_asked = (
-            step.command
-            and step.command not in used
-            and change.command.endswith(step.command.subject if change.command else "")
-        )
+        is_other = change.command and not is_command_of_kind(FOLDER.sub("", change.command), "replaces_cib")
+        is_asked = step.command and step.command not in used and not is_other
         used.update(filter(None, [step.command]))
         update = updates[change.ts, change.version]
         is_whole = is_asked or (not change.command and update.is_replacement)
-        if is_whole and previous and _takes_back(update, change, previous):
+        if is_whole and previous and _takes_back(change, previous):
             yield step._replace(kind="restored", command=step.command if is_asked else None)
         elif is_asked and not is_first_configuration(store, step):
             yield step
 
 
-def _takes_back(update: CibUpdate, change: Change, previous: Change) -> bool:
+def _takes_back(change: Change, previous: Change) -> bool:
     """Return whether a change undoes a setting of the one before it, other than a standby or the like."""
     values = {value.element_id: value.new for value in change.values}
     settings = [value for value in previous.values if not value.name.endswith(HOLDS) and value.kind != "operation"]
-    removed = {edit.id for edit in update.edits if edit.how == "removed" and edit.tag.endswith("_attributes")}
-    is_reset = any(values.get(value.element_id, "") == value.old for value in settings)
-    return is_reset or bool(settings and removed.intersection(previous.ids))
+    return any(values.get(value.element_id, "") == value.old for value in settings)
 
 
 def compare_across_stop(store: Store, stop: WorkStep, node_steps: Sequence[WorkStep]) -> Iterator[WorkStep]:
