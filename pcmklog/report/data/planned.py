@@ -62,13 +62,21 @@ def find_stops(store: Store, reports: Sequence[IncidentReport] = (), window: Win
     others = find_other_stops(store, left[-MAX_EXAMINED:], [] if reports else absences[-MAX_EXAMINED:])
     work = select_work(store, reports, window)
     others = [stop._replace(order=stop.order or _find_order_in_work(stop, work)) for stop in others]
+    of_work = [
+        stop for stop in others if (own := _find_work(stop, work)) and own.outcome == "finished" and _is_over(stop)
+    ]
+    stops = sorted([*(Stop(one.order.ts, *one) for one in planned), *of_work], key=lambda stop: stop.ts)
     return Stops(
         store,
-        [Stop(one.order.ts, *one) for one in planned if window.is_about(row.resource for row in one.outages)],
-        [one for one in others if window.is_about(row.resource for row in one.outages)],
+        [one for one in stops if window.is_about(row.resource for row in one.outages)],
+        [one for one in others if one not in of_work and window.is_about(row.resource for row in one.outages)],
         [rows for rows in left[:-MAX_EXAMINED] if window.is_about(row.resource for row in rows)],
         work,
     )
+
+
+def _is_over(stop: Stop) -> bool:
+    return all((*(row.ended for row in stop.outages), *(away.rejoined for away in stop.absences)))
 
 
 def _find_work(stop: Stop, work: Sequence[ToldWork]) -> ToldWork | None:

@@ -169,8 +169,9 @@ def _write_steps(store: Store, work: Work) -> list[Entry]:
     """Return the record of the work: each step and its end, with the command where a log has it."""
     rows: dict[tuple[str, int], tuple[float, int | Line]] = {}
     for step in work.steps:
-        if step.command:
-            rows.setdefault((step.command.text, int(step.command.ts)), (step.began, step.command.proof))
+        if typed := step.command:
+            text = f"on {typed.node}, {typed.text}" if typed.node else typed.text
+            rows.setdefault((text, int(typed.ts)), (typed.ts, typed.proof))
         rows.setdefault((describe_step(step), int(step.ts)), (step.ts, step.proof))
         if step.end_proof is not None:
             rows.setdefault((describe_step(step, "ended"), int(step.last_seen)), (step.last_seen, step.end_proof))

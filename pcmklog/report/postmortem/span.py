@@ -88,8 +88,9 @@ def _list_of_nodes(stops: Stops, reports: Sequence[IncidentReport]) -> Iterator[
         yield _Item(("node", node), "gap", -inf, first - QUIET_S)
         yield from (_Item(("node", node), "gap", gap.began, gap.until) for gap in coverage.list_gaps(node))
     owners = {away: report.incident.id for report in reversed(reports) for away in report.incident.absences}
+    asked = {away for stop in stops.planned for away in stop.absences}
     for away in read_absences(store):
-        kind: PeriodKind = "planned" if away.is_planned and away not in owners else "outage"
+        kind: PeriodKind = "planned" if (away.is_planned or away in asked) and away not in owners else "outage"
         yield _Item(
             ("node", away.node), kind, date_absence(store, away), coalesce(away.rejoined, inf), owners.get(away)
         )

@@ -14,7 +14,7 @@ from pcmklog.state.procedures.witnesses.nodes import list_node_steps
 from pcmklog.state.procedures.witnesses.services import list_service_steps
 from pcmklog.store import Store
 
-MAX_WORK = 50  # pieces; the latest are examined
+MAX_WORK, MAX_STEPS = 50, 1000  # the latest are examined
 
 
 @once_per_bundle
@@ -23,5 +23,6 @@ def list_work(store: Store) -> list[Work]:
     steps = list_node_steps(store)
     steps += [*list_cib_steps(store, steps), *list_corosync_steps(store, steps)]
     steps += [*list_service_steps(store, steps)]
-    found = recognise_work(add_command(store, step) for step in steps)[-MAX_WORK:]
+    latest = sorted(steps, key=lambda step: step.ts)[-MAX_STEPS:]
+    found = recognise_work(add_command(store, step) for step in latest)[-MAX_WORK:]
     return [work._replace(missteps=tuple(find_missteps(Inspection(store, work, found)))) for work in found]

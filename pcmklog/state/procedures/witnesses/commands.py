@@ -14,7 +14,7 @@ from pcmklog.store import Store
 
 COMMAND_S = 30.0  # from the end of a command, or from its begin if that is not logged, to its effect
 SLOWEST_S = 600.0  # that a command takes which works on all nodes
-LOCAL_KINDS = ("stop", "reboot", "standby")  # whose commands are for the own node, unless they name another
+LOCAL_KINDS = ("stop", "reboot", "standby", "by-hand")  # whose commands are for the own node, or one that they name
 
 
 def list_commands(store: Store, kind: str, since: float, until: float) -> list[Activity]:
@@ -38,11 +38,13 @@ def add_command(store: Store, step: WorkStep) -> WorkStep:
         return step
     earlier = list_commands(store, step.kind, step.ts - SLOWEST_S, step.ts + SLACK_S)
     own = [typed for typed in earlier if step.ts <= (typed.until or typed.ts) + COMMAND_S and _is_for(typed, step)]
-    return step._replace(command=max(own, key=lambda typed: (typed.user != "pcsd", typed.ts), default=None))
+    return step._replace(
+        command=max(own, key=lambda typed: (typed.ts <= step.ts, typed.user != "pcsd", typed.ts), default=None)
+    )
 
 
 def _is_for(command: Activity, step: WorkStep) -> bool:
-    if step.kind not in (*LOCAL_KINDS, "fence"):
+    if step.kind not in (*LOCAL_KINDS, "fence", "fence-failed"):
         return True
     is_local = step.kind in LOCAL_KINDS and command.node == step.node
     return is_local or not {step.node, "--all"}.isdisjoint(WORD.findall(command.subject))
