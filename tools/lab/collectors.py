@@ -30,7 +30,7 @@ def pack_folders(nodes: Sequence[Node], name: str, also: Sequence[str], work: Pa
     """Pack the logs and the cluster's files of all nodes, on or off, as NODE/var/log/..."""
     for node in nodes:
         for path in (*TAR_FOLDERS, *(path.lstrip("/") for path in also)):
-            source, target = node.upper / path, work / name / node.name / path
+            source, target = node.upper / path, work / name / node.hostname / path
             if source.is_dir():
                 shutil.copytree(source, target, symlinks=True, ignore=list_left_out, dirs_exist_ok=True)
             elif source.is_file():

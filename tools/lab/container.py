@@ -84,7 +84,7 @@ class Container(Node):
 
     def is_joined(self) -> bool:
         try:
-            state = self.try_run(f"timeout 8 crmadmin --status {self.name}").stdout
+            state = self.try_run(f"timeout 8 crmadmin --status {self.hostname}").stdout
         except LabError:
             return False
         return "S_IDLE" in state or "S_NOT_DC" in state

@@ -15,6 +15,7 @@ from tools.lab.journal import Journal
 from tools.lab.machine import LabError
 
 COMMAND_TIMEOUT_S = 300
+SUDO = "setpriv --reuid ops --regid users --clear-groups sudo"
 SWITCHED_OFF = "has switched itself off"
 REBOOTED = "has ended, to reboot"
 
@@ -36,6 +37,7 @@ class Node(ABC):
 
     def __init__(self, name: str, number: int, suite: str, work: Path, cgroup: Path, journal: Journal) -> None:
         self.name = name
+        self.hostname = name  # differs once the node is renamed; its outlet keeps the name
         self.number = number
         self.suite = suite
         self.address = network.get_address(number)
@@ -144,7 +146,7 @@ class Node(ABC):
     def sudo(self, command: str) -> subprocess.CompletedProcess[str]:
         """Run one command as the operator types it: sudo logs it. It may fail."""
         self._journal.add(self.name, f"sudo {command}")
-        done = self.try_run(f"cd ~ops; setpriv --reuid ops --regid users --clear-groups sudo {command}")
+        done = self.try_run(f"cd ~ops; {SUDO} {command}")
         if done.returncode:
             self._journal.add(self.name, f"status {done.returncode}: {done.stdout.strip()[:400]}")
         return done
@@ -203,6 +205,10 @@ class Node(ABC):
         finally:
             freezer.write_text("0")
         self._journal.add(self.name, "is no longer paused")
+
+    @property
+    def is_about_to_boot(self) -> bool:
+        return bool(self._next_boot and self._next_boot.is_alive())
 
     def _cancel_boot(self) -> None:
         if self._next_boot:

@@ -70,11 +70,14 @@ def parse_proc(text: str, services: Sequence[Service]) -> dict[str, Any]:
 class Recorder:
     """Keeps each state of the nodes that differs from the one before. A node that is off has None."""
 
-    def __init__(self, cluster: Cluster, services: Sequence[Service], copies: Copies | None = None) -> None:
+    def __init__(
+        self, cluster: Cluster, services: Sequence[Service], copies: Copies | None = None, slowness: float = 1
+    ) -> None:
         self.copies = copies  # of a replicated database
         self.states: list[dict[str, Any]] = []
         self.now: dict[str, Any] = {}
         self._cluster, self._services = cluster, services
+        self._slowness = slowness  # stretches the pauses, which saves CPU
         self._members: dict[str, list[str]] = {}
         for node in cluster.nodes:
             threading.Thread(target=self._ask_members, args=[node], daemon=True).start()
@@ -106,8 +109,8 @@ class Recorder:
             with suppress(LabError):  # the node has gone
                 if "corosync" in (self.now.get(node.name) or {}).get("daemons", ()):
                     answer = node.try_run("exec timeout 5 corosync-quorumtool -l").stdout.split()
-            self._members[node.name] = [name for name in self._cluster.setup.nodes if name in answer]
-            time.sleep(7 if answer and isinstance(node, Guest) else 2)
+            self._members[node.name] = [one.name for one in self._cluster.nodes if {one.name, one.hostname} & {*answer}]
+            time.sleep(7 if answer and isinstance(node, Guest) else 2 * self._slowness)
 
     def _inspect(self, node: Node) -> dict[str, Any] | None:
         if node.pid is None:
@@ -132,4 +135,4 @@ class Recorder:
             if now != self.now:
                 self.now = now
                 self.states.append({"at": round(time.time(), 1), "nodes": now})
-            time.sleep(INTERVAL_S)
+            time.sleep(INTERVAL_S * self._slowness)
