@@ -4,6 +4,7 @@ import argparse
 import re
 import subprocess
 import sys
+import time
 from pathlib import Path
 
 from tools.lab import runs
@@ -11,6 +12,10 @@ from tools.lab.campaign.driver import Campaign, play_campaign
 from tools.lab.machine import HOME, LabError, check_machine
 from tools.lab.plays.driver import PLAYS, perform_play
 from tools.lab.plays.judge import PASSED
+from tools.lab.procedures.desk import TOOLS
+from tools.lab.procedures.draw import draw_batch
+from tools.lab.procedures.driver import count_results, play_series
+from tools.lab.procedures.manual import PROCEDURES
 from tools.lab.scenario import analyze_case, load_scenario, play_scenario
 from tools.lab.trees import build_tree
 from tools.lab.trial.driver import Trial, play_trial
@@ -54,6 +59,8 @@ def build_parser() -> argparse.ArgumentParser:
     trial.add_argument("--inside", action="store_true", help=argparse.SUPPRESS)
     trial.set_defaults(handle=run_trial)
 
+    add_procedures(commands.add_parser("procedures", help="play planned work, right or with one mistake"))
+
     play = commands.add_parser("play", help="make the copies of a database differ, and note their records")
     play.add_argument("name", choices=PLAYS)
     play.add_argument("--out", type=Path, default=HOME / "cases", help="the folder of cases (%(default)s)")
@@ -77,6 +84,22 @@ def build_parser() -> argparse.ArgumentParser:
     tell.add_argument("nodes", nargs="*")
     tell.set_defaults(handle=lambda options: print(runs.send_request(options.run, [options.request, *options.nodes])))
     return parser
+
+
+def add_procedures(parser: argparse.ArgumentParser) -> None:
+    """Give the command `procedures` its arguments."""
+    parser.add_argument("seed", type=int, help="chooses the clusters, the procedures and the mistakes")
+    parser.add_argument("--episodes", type=int, default=8, help="how many cases to record (%(default)s)")
+    parser.add_argument("--clusters", type=int, default=4, help="how many run side by side (%(default)s)")
+    parser.add_argument(
+        "--only", nargs="+", default=(), choices=PROCEDURES, metavar="PROCEDURE", help="draw from these"
+    )
+    parser.add_argument("--tools", nargs="+", default=TOOLS, choices=TOOLS, help="draw from these")
+    parser.add_argument("--right", type=float, default=0.45, help="the share without a mistake (%(default)s)")
+    parser.add_argument("--out", type=Path, default=HOME / "cases", help="the folder of cases (%(default)s)")
+    parser.add_argument("--series", type=int, help=argparse.SUPPRESS)
+    parser.add_argument("--inside", action="store_true", help=argparse.SUPPRESS)
+    parser.set_defaults(handle=run_procedures)
 
 
 def run_scenario(options: argparse.Namespace) -> int:
@@ -134,6 +157,32 @@ def run_trial(options: argparse.Namespace) -> int:
     if status or not options.check:
         return status
     return subprocess.run([sys.executable, "-m", "tools.score", "trial", out], check=False).returncode
+
+
+def run_procedures(options: argparse.Namespace) -> int:
+    """Launch a run for each cluster; inside it, play the episodes that are not yet recorded."""
+    batch = draw_batch(options.seed, options.episodes, options.clusters, options.only, options.right)
+    out = options.out.resolve()
+    if options.series is not None:
+        series = batch[options.series]._replace(tools=options.tools)
+        if not options.inside:
+            build_tree("trixie")  # for the upgrades
+            return runs.launch(series.run, series.build_setup(), [*sys.argv[1:], "--inside"])
+        play_series(series, runs.create_cluster(series.run, series.build_setup(), out), out)
+        return 0
+    command = ["setpriv", "--pdeathsig", "TERM", sys.executable, "-m", "tools.lab", *sys.argv[1:], "--series"]
+    (logs := out / ".lab").mkdir(parents=True, exist_ok=True)
+    print(f"The cases go to {out}, and the progress of each cluster to {logs}.", flush=True)
+    processes = []
+    for index, series in enumerate(batch):
+        if series.list_open(out):
+            with (logs / f"{series.run}.log").open("a") as log:
+                processes.append(subprocess.Popen([*command, str(index)], stdout=log, stderr=log))
+            time.sleep(15)  # boots are dear
+    for process in processes:
+        process.wait()
+    print(", ".join(f"{count} {result}" for result, count in count_results(options.seed, out).items()))
+    return 2 if any(series.list_open(out) for series in batch) else 0
 
 
 def run_play(options: argparse.Namespace) -> int:
