@@ -44,6 +44,7 @@ class Stage:
             node.boot_s = BOOT_S
             node.install("/usr/local/bin/vi", EDITOR, 0o755)
             node.extend("/etc/default/pcsd", FRUGAL_PCSD)
+            node.install("/etc/sudoers.d/root", "Defaults:root !log_allowed\n", 0o440)  # crmsh 5 calls sudo itself
         cluster.start()
         lines = list_resources(self._with_spare, self.plan)
         cluster.configure(
@@ -54,6 +55,7 @@ class Stage:
         for service in self.plan.list_services():
             cluster.watch(service.resource, service.number, service.port)
         for node in self.machines.values():
+            node.run("sed -i 's/sleep .*/sleep 2/' /etc/systemd/system/*/drain.conf")  # nginx's unit allows only 5 s
             node.run("cp /root/.ssh/* ~ops/.ssh; chown -R ops: ~ops/.ssh")  # under sudo, crmsh logs in as ops
             node.run("echo hacluster:hacluster | chpasswd; systemctl start pcsd")
         first.run(f"pcs host auth {' '.join(self.machines)} -u hacluster -p hacluster")
