@@ -12,7 +12,7 @@ from tools.lab.procedures.desk import CONF, KEY
 from tools.lab.procedures.steps import Procedure
 
 Finding = tuple[str, str]  # its kind and its text
-LONGEST_OUTAGE_S = {"none": 1.5, "moves": 25, "planned": float("inf")}
+LONGEST_OUTAGE_S = {"none": 1.5, "moves": 10, "planned": float("inf")}
 NODE_FLAGS = ("unclean", "pending", "standby", "maintenance")
 
 
