@@ -8,6 +8,7 @@ from pcmklog.incidents.diagnosis.suspects.missteps import leads_to
 from pcmklog.incidents.work_sentences import name_work
 from pcmklog.model import Finding
 from pcmklog.pipeline import load_rules
+from pcmklog.rules.engine.planned_work import list_normal_codes
 from pcmklog.state.procedures.deviations import CHECKS
 from pcmklog.state.procedures.model import Misstep, WorkStep, load_procedures, load_step_kinds
 from pcmklog.state.procedures.recognition import recognise_work
@@ -83,5 +84,5 @@ def test_procedures_name_only_steps_checks_and_codes_that_exist():
     for procedure in load_procedures():
         parts = "marks", "within", "before", "during", "brings", "after", "needs", "lasting"
         assert {kind for part in parts for kind in getattr(procedure, part)} <= load_step_kinds().keys()
-        assert {*procedure.normal} <= codes
+        assert {*list_normal_codes(procedure)} <= codes
     assert {check for procedure in load_procedures() for check in procedure.checks} == CHECKS.keys()

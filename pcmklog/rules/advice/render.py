@@ -335,6 +335,8 @@ class _Renderer:
         spelling, lookup = choice.spelling, self._bind(reference.arguments)
         commands = [f"{INDENT}{line}" for line in _render_commands(choice, lookup)]
         on = fill_command(reference.arguments["on"], self.lookup) if "on" in reference.arguments else spelling.on
+        if any(map(self.lookup, PLACEHOLDER.findall(on))):  # no name for a command, but good in a sentence
+            on = self._fill_text(on, self.lookup)
         place = describe_place(on, lookup("node"), self.environment.nodes)
         if place == step.place and set(commands) <= set(step.lines):
             return

@@ -10,9 +10,9 @@ from dataclasses import replace
 from math import inf
 
 from pcmklog.model import Finding
-from pcmklog.rules.engine.causes import STAMP_SLACK, is_fault, is_remark
+from pcmklog.rules.engine.causes import STAMP_SLACK, is_fault, is_remark, load_graph
 from pcmklog.state.planned import has_lost_service
-from pcmklog.state.procedures.model import SETTLING_S, Work
+from pcmklog.state.procedures.model import SETTLING_S, Procedure, Work
 from pcmklog.state.procedures.work import list_work
 from pcmklog.store import Store
 
@@ -37,13 +37,18 @@ def _lower(store: Store, fault: Finding, work: Work) -> Finding:
     return replace(fault, severity="info", title=f"{fault.title} {PLANNED}")
 
 
+def list_normal_codes(procedure: Procedure) -> list[str]:
+    """Return the codes that a procedure brings with it."""
+    return [code for name in procedure.normal for code in (getattr(load_graph(), name) if name.islower() else [name])]
+
+
 def _is_normal(fault: Finding, work: Work) -> bool:
     """Return whether the procedure brings a fault with it, on a node that it is for, and has ended it."""
     nodes = {mark.node for mark in work.marks}
     is_own = "" in nodes or fault.node is None or not nodes.isdisjoint((fault.node, *fault.nodes))
     is_over = (fault.until or -inf) <= work.ended + SETTLING_S and all(mark.until != inf for mark in work.marks)
     is_right = all(misstep.kind not in work.procedure.unless for misstep in work.missteps)
-    return fault.code in work.procedure.normal and is_own and is_over and is_right
+    return fault.code in list_normal_codes(work.procedure) and is_own and is_over and is_right
 
 
 def _is_during(finding: Finding, work: Work) -> bool:
