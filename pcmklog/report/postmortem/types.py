@@ -299,6 +299,8 @@ class Conclusion(TypedDict):
     prevention: list[str]
     actions: list[str]
     remarks: list[str]
+    precautions: NotRequired[list[str]]  # pcmklog's steps before those of a language model
+    closing_steps: NotRequired[list[str]]  # and after them
 
 
 class NoteWarning(TypedDict):
@@ -312,6 +314,7 @@ class CaseNotes(TypedDict):
     """The report's key `case_notes`."""
 
     author: str
+    by_model: NotRequired[bool]  # a language model wrote them
     conclusions: list[Conclusion]
     warnings: list[NoteWarning]
 
