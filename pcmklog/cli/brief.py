@@ -17,6 +17,7 @@ RARE = frozenset(
 CHOICE = ["since", "until", "around", "within", "node", "daemon", "min_severity", "where", "exclude"]
 USUAL = {
     "analyze": ["local", "formats", "output", "show", "notes", "since", "until", "around", "database", "redact"],
+    "ask": ["command", "dry_run", "real_names", "timeout", "size", "formats", "output", "around"],
     "evidence": ["since", "until", "around", "within", "size", "no_summary", "prompt", "question", "fmt", "redact"],
     "lines": [*CHOICE, "source"],
     "redact": ["output", "quiet"],
@@ -26,7 +27,7 @@ GROUPS = {
     "Analyse": ["analyze", "check", "watch"],
     "Look closer": ["evidence", "sequences", "timeline", "lines", "show", "whois", "why", "transition", "compare",
                     "sql", "explain", "rules", "cache", "man"],
-    "Conclude": ["notes", "serve"],
+    "Conclude": ["notes", "ask", "serve"],
     "Share": ["redact", "export", "fleet"],
 }  # fmt: skip
 """The program's commands in the order of the work, as in the README."""
@@ -50,11 +51,12 @@ class BriefHelpMixin:
         return [*known, self._all]
 
     def get_help(self, ctx: Any) -> str:
-        """The help; the list of commands fits on a screen only without empty lines."""
+        """The help; the list of commands fits on a screen only directly below the usage line."""
         text: str = super().get_help(ctx)  # type: ignore[misc]
         if ctx.parent is not None or ctx.meta.get(ALL):
             return text
-        return text.replace("\n\n", "\n").replace("[OPTIONS]", f"[--version | -h | --help | {ALL}]", 1)
+        usage, *_, commands = text.split("\n\n")
+        return f"{usage}\n{commands}".replace("[OPTIONS]", f"[--version | -h | --help | {ALL}] BUNDLE |", 1)
 
     def format_options(self, ctx: Any, formatter: Any) -> None:
         """Writes the usual options; all after `--help-all`."""

@@ -27,6 +27,15 @@ def locate_config_file() -> Path:
     return Path(os.environ.get(FILE) or _at_home(f"{folder}/pcmklog/config.toml"))
 
 
+def is_in_current_folder(file: Path) -> bool:
+    """Return whether a configuration file is in the current folder, unless that is the home folder or above."""
+    if not file.is_absolute():
+        return True
+    here, home = Path.cwd(), Path(_at_home("~"))
+    is_own = file == home / ".config/pcmklog/config.toml" or home.resolve().is_relative_to(here)
+    return not is_own and any(path.resolve().is_relative_to(here) for path in (file, file.parent))
+
+
 def read_config_file() -> str:
     """Return the text of the configuration file, or ""; raise PcmklogError if a named one cannot be read."""
     path = locate_config_file()

@@ -29,7 +29,7 @@ OTHERS = {
     "transition BUNDLE 10 12": "diff wdiff",
     "timeline BUNDLE": "events history status when",
     "lines BUNDLE NAME": "cat ctx find grep journal less log logs search tail",
-    "sql BUNDLE": "ask db queries query select",
+    "sql BUNDLE": "db queries query select",
     "BUNDLE": "info open report run scan summary",
     "BUNDLE --database FILE": "save session",
 }

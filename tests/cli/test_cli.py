@@ -56,7 +56,7 @@ def one_line(text):
 def test_help_lists_the_commands_in_the_groups_of_the_manual(run, root):
     done = run("--help")
     assert done.returncode == 0
-    rows = [(line[:13].strip(), line[13:].split()[0]) for line in done.stdout.splitlines()[2:]]
+    rows = [(line[:13].strip(), line[13:].split()[0]) for line in done.stdout.splitlines()[1:]]
     assert sorted(name for _, name in rows) == sorted(list_command_names())
     table = (root / "docs/use/usage.md").read_text("utf-8").split("\n## ")[1]
     table = table.replace("`pcmklog customer", "`pcmklog analyze customer")
@@ -324,9 +324,9 @@ def test_a_reader_that_has_seen_enough_is_no_error():
     ],
 )
 def test_reports_are_named_after_the_bundle(tmp_path, name, stem):
-    from pcmklog.cli.commands.analyze import _stem  # noqa: PLC0415 - the name alone, without an analysis
+    from pcmklog.cli.commands.analyze import name_reports  # noqa: PLC0415 - the name alone, without an analysis
 
-    assert _stem(tmp_path / name) == stem
+    assert name_reports(tmp_path / name) == stem
 
 
 @pytest.mark.slow

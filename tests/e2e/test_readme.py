@@ -18,6 +18,7 @@ EXPECTED = {
     "customer.tar.gz": (1, r"pcmk-3 was fenced \(reboot\) by pcmk-1"),
     "evidence": (0, r"# New: .*\n1\. "),
     "notes": (0, r"## f\d+ \[FEN601 on pcmk-3 at "),
+    "ask": (0, r"The question: Why was node\d fenced\?"),
     "serve": (0, r"\A\Z"),  # without a client it ends silently; tests/cli/test_serve.py has one
     "sequences": (0, r"pcmk-3 +shutdown +07:00:00 +missing"),
     "timeline": (0, r"time \(UTC\) +pcmk-1 +pcmk-2 +pcmk-3"),

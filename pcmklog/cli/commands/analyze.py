@@ -152,26 +152,26 @@ def analyze(  # noqa: PLR0913 - one parameter an option
                 with_helpers=ReportFormat.HTML in chosen and reading.jobs != 1 and not reading.redact,
                 every_file=chosen != [ReportFormat.TEXT],
             )
-        _print_warnings(report, local=local)
+        print_warnings(report, local=local)
         if not (to_stdout or reading.quiet or CLOSED):  # first, so that it is there whatever becomes of the reports
-            write_stdout(f"{_summary(report, color).rstrip()}\n\n")
+            write_stdout(f"{render_summary(report, color).rstrip()}\n\n")
         if ReportFormat.HTML in chosen:
             report = add_page_data()
             save_name_map(reading, options["redact"])
         done.store.close()  # rendering reuses its memory
         del done, clean, add_page_data
         if to_stdout:
-            _to_stdout(report, chosen[0], color)
+            print_report(report, chosen[0], color)
         else:
-            stem = _stem(Path(report["bundle"]["name"]) if reading.redact else bundles[0]) + _name_choice(report)
+            stem = name_reports(Path(report["bundle"]["name"]) if reading.redact else bundles[0]) + _name_choice(report)
             inputs = list_input_paths([*bundles, baseline, database, notes], reading)
-            written = _to_folder(report, chosen, (output or REPORTS) / stem, inputs, reading)
+            written = save_reports(report, chosen, (output or REPORTS) / stem, inputs, reading)
             if show:
-                _open(written[chosen.index(ReportFormat.HTML)])
-        return _status(report)
+                open_page(written[chosen.index(ReportFormat.HTML)])
+        return choose_exit_status(report)
 
 
-def _status(report: Report) -> int:
+def choose_exit_status(report: Report) -> int:
     """Whether there are faults in the time range; what only led to them does not count."""
     causes = (report["window"] or {}).get("causes", ())
     found = {finding["severity"] for finding in report["findings"] if finding["id"] not in causes}
@@ -191,7 +191,7 @@ def _choose_note_options(notes: Path | None, bundles: list[Path], reading: ReadO
     return {"notes": notes, "notes_map": standins.load(reading.names)}
 
 
-def _print_warnings(report: Report, *, local: bool) -> None:
+def print_warnings(report: Report, *, local: bool) -> None:
     """Say what was not readable on this machine, and what is wrong in the notes."""
     from pcmklog.bundle import DENIED
     from pcmklog.report.wording import flatten_text
@@ -205,13 +205,16 @@ def _print_warnings(report: Report, *, local: bool) -> None:
         )
 
 
-def _to_stdout(report: Report, fmt: ReportFormat, color: ColourMode) -> None:
+def print_report(report: Report, fmt: ReportFormat, color: ColourMode) -> None:
+    """Write one format to standard output."""
     from pcmklog.report import render_bytes
 
-    write_stdout(f"{_summary(report, color).rstrip()}\n" if fmt is ReportFormat.TEXT else render_bytes(report, fmt))
+    write_stdout(
+        f"{render_summary(report, color).rstrip()}\n" if fmt is ReportFormat.TEXT else render_bytes(report, fmt)
+    )
 
 
-def _to_folder(
+def save_reports(
     report: Report, formats: list[ReportFormat], wanted: Path, inputs: list[Path], reading: ReadOptions
 ) -> list[Path]:
     """Write the reports as `wanted` plus a suffix, or with a number if that is taken, and say where they are."""
@@ -233,7 +236,7 @@ def _to_folder(
     return written
 
 
-def _summary(report: Report, color: ColourMode) -> str:
+def render_summary(report: Report, color: ColourMode) -> str:
     """The text for the terminal, as wide as it is; 80 cells for what is none."""
     from pcmklog.report import use_report_zone
     from pcmklog.report.text import summary
@@ -246,7 +249,7 @@ def _summary(report: Report, color: ColourMode) -> str:
     return told
 
 
-def _open(page: Path) -> None:
+def open_page(page: Path) -> None:
     """Show the page in the user's browser, or say in one sentence that there is none."""
     import webbrowser
 
@@ -261,7 +264,7 @@ def _name_choice(report: Report) -> str:
     return "-" + re.sub(r"[^\w.-]", "_", name)[:MAX_NAME] if name else ""
 
 
-def _stem(bundle: Path) -> str:
+def name_reports(bundle: Path) -> str:
     """The name of the reports: the bundle's without the suffixes of archives."""
     from pcmklog.bundle import name_special_input
 

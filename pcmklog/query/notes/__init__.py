@@ -8,4 +8,5 @@ times.py      the time and zone of an entry for the timeline
 citations.py  whether a cited line has its quotation
 conclude.py   all of that as the report's key `case_notes`
 draft.py      notes to fill in, and the instructions for a language model
+dialogue.py   a model's answer as checked notes, with one retry
 """

@@ -14,7 +14,16 @@ from markdown_it import MarkdownIt
 from markdown_it.rules_block import StateBlock, fence
 
 from pcmklog.model import PcmklogError
-from pcmklog.query.notes.labels import BULLET, LABELS, ONE_LINE, STEPS, is_boundary, split_heading, split_label
+from pcmklog.query.notes.labels import (
+    BULLET,
+    LABELS,
+    MODEL_AUTHOR,
+    ONE_LINE,
+    STEPS,
+    is_boundary,
+    split_heading,
+    split_label,
+)
 from pcmklog.query.notes.phrases import ends_sentence, is_command, is_sentence
 from pcmklog.report.postmortem.anchors import is_reference
 
@@ -287,7 +296,7 @@ class _Reader:
             self._label = block.label
         elif block.kind == "heading" or not self._label:
             self._label = "remarks" if block.kind != "heading" or self._label else ""
-        self._has_label |= block.kind == "label"
+        self._has_label |= block.kind == "label" and not block.text.startswith(MODEL_AUTHOR)  # a fence may follow that
         self._in_jira_list = block.kind == "item" and text.startswith("#")
         self._margin = self._state.sCount[line]
         self._add(block)

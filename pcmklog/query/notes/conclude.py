@@ -7,7 +7,8 @@ from collections.abc import Iterator, Sequence
 
 from pcmklog.model import PcmklogError
 from pcmklog.query.examined import Examined
-from pcmklog.query.notes.citations import CitationChecker
+from pcmklog.query.notes.citations import CitationChecker, Quotation
+from pcmklog.query.notes.labels import MODEL_AUTHOR
 from pcmklog.query.notes.parse import UNKNOWN, Field, Section
 from pcmklog.query.notes.phrases import is_agreement, is_denial, is_open
 from pcmklog.query.notes.times import read_event
@@ -19,7 +20,9 @@ from pcmklog.report.postmortem.anchors import has_title, is_reference, resolve_h
 from pcmklog.report.postmortem.types import CaseNotes, CheckedCitation, Conclusion, NotedEvent, NoteWarning
 from pcmklog.report.privacy.redactor import Redactor
 from pcmklog.report.wording import parse_epoch_ms
+from pcmklog.rules.advice.final_state import read_final_state
 
+MIN_QUOTATION = 6  # characters in a row, as in "ver: 1"; a shorter one fits almost any line
 NO = re.compile(r"(?i)(?:no|none|nothing|n/a|-)\.?")
 
 
@@ -30,10 +33,15 @@ def conclude_notes(
 
     Unless the author `knows_secrets`, a quotation is compared only with the masked line, so that none can be guessed.
     """
+    authors = [*dict.fromkeys(field.text for section in sections for field in section.select("author"))]
+    by_model = bool(authors) and authors[0].lower().startswith(MODEL_AUTHOR)
+    if by_model:
+        secrets = knows_secrets = False
     reader = FileReader(done.store, None if secrets else Redactor(done.store))
     checker = CitationChecker(reader, list_files(done.store, done.bundle.links, list), knows_secrets=knows_secrets)
     writer = _Writer(done, report, checker)
-    conclusions = [writer.write(name, section) for name, section in writer.group(sections)]
+    write = writer.write_for_model if by_model else writer.write
+    conclusions = [write(name, section) for name, section in writer.group(sections)]
     checker.locate_quotations()
     for number, citation in writer.citations:
         if not citation["verified"]:
@@ -42,8 +50,9 @@ def conclude_notes(
         writer.warn(*warning)
     if not conclusions:
         writer.warn(1, "Nothing is filled in, so the report has no conclusion of yours.")
-    authors = dict.fromkeys(field.text for section in sections for field in section.select("author"))
     warnings = sorted(writer.warnings, key=lambda warning: warning["line"])
+    if by_model:
+        return {"author": authors[0], "by_model": True, "conclusions": conclusions, "warnings": warnings}
     return {"author": ", ".join(authors), "conclusions": conclusions, "warnings": warnings}
 
 
@@ -52,6 +61,7 @@ class _Writer:
 
     def __init__(self, done: Examined, report: Report, checker: CitationChecker) -> None:
         self._zone, self._report, self._checker = done.store.zone, report, checker
+        self._done = done
         self._incidents = {row["id"]: row for row in report["incidents"]}
         self.warnings: list[NoteWarning] = []
         self.citations: list[tuple[int, CheckedCitation]] = []
@@ -106,6 +116,28 @@ class _Writer:
             "actions": list_texts("actions"),
             "remarks": [*list_texts("remarks"), *(field.text for field in unread)],
         }
+
+    def write_for_model(self, name: str | None, section: Section) -> Conclusion:
+        """Return a conclusion with the safeguards for data; without a verified quotation it overrules nothing."""
+        conclusion = self.write(name, section)
+        quotations = (Quotation(cited["quote"]) for cited in conclusion["evidence"] if cited["verified"])
+        if not any(len(part) >= MIN_QUOTATION for quotation in quotations for part in quotation.parts):
+            conclusion["is_established"] = False
+        if not conclusion["is_established"]:
+            self.warn(
+                section.line, "The model gives no cause with a verified quotation, so this does not lead the report."
+            )
+            if rejected := conclusion["rejected"]:
+                conclusion["remarks"].append(join_texts("Objections to pcmklog's cause:", rejected))
+                conclusion["rejected"] = ""
+            return conclusion
+        stores = [part.store for part in self._done.parts] or [self._done.store]
+        if name in self._incidents:
+            stores = [self._done.find_cluster(self._incidents[name]["root"])[0]]
+        guards = [read_final_state(store).safeguards for store in stores]
+        conclusion["precautions"] = [step.text for own in guards for step in (*own.precautions, *own.choices)]
+        conclusion["closing_steps"] = [step.text for own in guards for step in own.release]
+        return conclusion
 
     def _select_rejections(self, fields: Sequence[Field], unread: list[Field]) -> Iterator[str]:
         for field in fields:

@@ -19,6 +19,7 @@ LABEL = re.compile(
 )
 HEADING = re.compile(r"(?:(?P<marks>#{1,6})(?:\s+|(?=[fi]\d))|h(?P<level>[1-6])\.\s+)(?P<title>.*)")
 INCIDENT_LEVEL = 2
+MODEL_AUTHOR = "a language model"  # how the first `Author` of a model's notes begins
 
 
 def split_label(line: str) -> tuple[str, str]:

@@ -9,6 +9,7 @@ from typing import Literal
 from pcmklog.report import facts, wording
 from pcmklog.report.code_blocks import join_texts, omit_code
 from pcmklog.report.facts import Report
+from pcmklog.report.postmortem import model_notes
 from pcmklog.report.postmortem.scope import describe_open_errors
 from pcmklog.report.postmortem.timeline import list_marked
 from pcmklog.report.postmortem.types import (
@@ -40,19 +41,42 @@ def lead_with_notes(report: Report, notes: CaseNotes) -> None:
     postmortem["statements"] = []
     for conclusion in notes["conclusions"]:
         name = conclusion["incident"] or ""
+        if notes.get("by_model"):
+            _add_model_conclusion(postmortem, told.get(name), conclusion, source, events.get(name, ""))
+            continue
         if name in told:
             _conclude(told[name], conclusion, source, events[name])
         else:
             postmortem["statements"].append(_write_statement(conclusion, source, events.get(name, "")))
         _correct_overview(postmortem, conclusion, source)
-    _withdraw_from_repeats(postmortem, notes, events)
-    _recount_open_errors(report, notes)
     has_cause = any(one["cause"] and one["is_established"] for one in notes["conclusions"])
     if has_cause and postmortem["mood"] == "healthy":
         postmortem["result"], postmortem["mood"], postmortem["actions"] = NOT_FOUND_BY_RULES, "warned", []
+    if notes.get("by_model"):  # its word withdraws nothing else that the rules found or ask for
+        return
+    _withdraw_from_repeats(postmortem, notes, events)
+    _recount_open_errors(report, notes)
     if told and all(incident["title"]["basis"] == NOTES and incident["grade"] == "cause" for incident in told.values()):
         postmortem["known_problems"] = [row for row in postmortem["known_problems"] if row["confirmed"]]
         postmortem["needed"], postmortem["requests"] = [], []
+
+
+def _add_model_conclusion(
+    postmortem: Postmortem, incident: Incident | None, conclusion: Conclusion, source: str, event: str
+) -> None:
+    if not conclusion["is_established"]:
+        model_notes.add_unproven_answer(postmortem, incident, conclusion)
+        return
+    marked = model_notes.mark_conclusion(conclusion)
+    if incident:
+        ours = model_notes.describe_own_finding(incident)
+        _conclude(incident, marked, source, event)
+        incident["cause"].append(ours)
+        model_notes.guard_steps(incident, marked)
+    else:
+        statement = _write_statement(marked, source, event)
+        postmortem["statements"].append(statement | {"steps": model_notes.frame_steps(statement["steps"], marked)})
+    _correct_overview(postmortem, marked, source)
 
 
 def _withdraw_from_repeats(postmortem: Postmortem, notes: CaseNotes, events: Mapping[str, str]) -> None:

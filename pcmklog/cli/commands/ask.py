@@ -1,0 +1,256 @@
+"""`pcmklog ask`: send the evidence to the user's language model, and put its checked notes into the reports."""
+
+from __future__ import annotations
+
+import os
+import re
+import signal
+from collections.abc import Sequence
+from contextlib import suppress
+from dataclasses import dataclass, field, replace
+from itertools import count
+from pathlib import Path
+from typing import TYPE_CHECKING, Annotated
+
+import typer
+
+from pcmklog.cli import settings
+from pcmklog.cli.app import (
+    FAILED,
+    FINE,
+    app,
+    build_time_selection,
+    handle_stop_signal,
+    prepare_analysis,
+    print_error,
+    print_remark,
+    report_errors,
+)
+from pcmklog.cli.commands.analyze import (
+    REPORTS,
+    ReportFormat,
+    choose_exit_status,
+    name_reports,
+    open_page,
+    print_report,
+    print_warnings,
+    render_summary,
+    save_reports,
+)
+from pcmklog.cli.options import (
+    ColorOption,
+    ColourMode,
+    ReadOptions,
+    TimeRangeOptions,
+    check_output,
+    expand_option_groups,
+)
+from pcmklog.cli.outputs import is_input, list_input_paths
+from pcmklog.cli.terminal import CLOSED, write_stdout
+from pcmklog.cli.words import TIMES, parse_arguments
+from pcmklog.model import PcmklogError
+
+if TYPE_CHECKING:
+    from pcmklog.cli.model_command import ModelCommand
+    from pcmklog.query.notes.dialogue import CheckedAnswer, Dialogue
+    from pcmklog.report.data.types import Report
+
+MAX_TIMEOUT_S = 86_400
+
+
+@dataclass(frozen=True)
+class ModelOptions:
+    """The options that say which model is asked, and what it gets."""
+
+    command: Annotated[
+        str | None, typer.Option("--with", metavar="COMMAND", help="Reads a prompt and prints the answer.")
+    ] = None
+    dry_run: Annotated[bool, typer.Option("--dry-run", help="Print what would be sent, and send nothing.")] = False
+    real_names: Annotated[bool, typer.Option("--real-names", help="Send names and addresses unchanged.")] = False
+    timeout: Annotated[int, typer.Option(min=1, max=MAX_TIMEOUT_S, metavar="SECONDS", help="Time for each answer.")] = (
+        600
+    )
+    size: Annotated[int | None, typer.Option(metavar="BYTES", help="Maximum size of the evidence (16000).")] = None
+
+
+@dataclass(frozen=True)
+class AnswerOptions:
+    """The options that say where the answer goes."""
+
+    formats: Annotated[
+        list[ReportFormat],
+        typer.Option("--format", "-f", metavar="FORMAT", help="As for analyze; html, json and postmortem."),
+    ] = field(default_factory=list)
+    output: Annotated[
+        Path | None, typer.Option("--output", "-o", metavar="DIR|-", help="Folder for the notes and reports.")
+    ] = None
+    show: Annotated[bool, typer.Option("--open", help="Open the HTML report in the browser.")] = False
+    no_application_lines: Annotated[
+        bool, typer.Option("--no-application-lines", help="Report application log lines only if they are evidence.")
+    ] = False
+    color: ColorOption = ColourMode.AUTO
+
+    @property
+    def to_stdout(self) -> bool:
+        """Whether the report is printed."""
+        return str(self.output) == "-"
+
+    @property
+    def folder(self) -> Path:
+        """Where files are written; the notes are saved even if the report is printed."""
+        return self.output if self.output and not self.to_stdout else REPORTS
+
+    def list_formats(self) -> list[ReportFormat]:
+        """Return the formats to write."""
+        usual = (
+            [ReportFormat.TEXT] if self.to_stdout else [ReportFormat.HTML, ReportFormat.JSON, ReportFormat.POSTMORTEM]
+        )
+        return [*dict.fromkeys([*(self.formats or usual), *([ReportFormat.HTML] if self.show else [])])]
+
+
+@app.command()
+@expand_option_groups
+def ask(
+    context: typer.Context,
+    words: Annotated[list[str], typer.Argument(metavar="BUNDLE", show_default=False, hidden=True)],
+    *,
+    model: ModelOptions,
+    writing: AnswerOptions,
+    window: TimeRangeOptions,
+    reading: ReadOptions,
+) -> int:
+    """Ask your language model, and check its quotations.
+
+    pcmklog ask BUNDLE "the question" --with COMMAND sends the evidence on the most urgent incident, without passwords
+    and with names replaced.  Add i2 or --around TIME for another one.
+
+    Exit status: 0 no errors found, 1 errors found, 2 not analysed or no answer.
+    """
+    with report_errors(debug=reading.debug):
+        from pcmklog import analyze, pipeline
+        from pcmklog.query.evidence.text import SIZE, render_evidence
+        from pcmklog.query.notes.dialogue import Dialogue
+        from pcmklog.query.notes.draft import write_prompt
+        from pcmklog.words import shown_in
+
+        words, question = split_question(words)
+        bundles, window, names = parse_arguments(words, window)
+        _check_options(names, model, writing, reading)
+        wanted = build_time_selection(window)
+        with prepare_analysis(replace(reading, redact=not model.real_names, show_secrets=False), bundles) as options:
+            done, standins = pipeline.explain(pipeline.examine(bundles, **options)), options["redact"]
+            found = analyze.collect_evidence(done, options, next(iter(names), None), wanted, question=question)
+        with shown_in(done.store.zone):
+            prompt = write_prompt(render_evidence(found, model.size or SIZE), found["heading"], found["question"])
+        if model.dry_run:
+            write_stdout(prompt)
+            return FINE
+        answer = None
+        try:
+            command = _choose_command(context, model, bundles)
+            ours, _ = pipeline.assemble_in_steps(done, None, stories=False, every_file=False)
+            dialogue = Dialogue(done, ours, standins, found["heading"], command.program)
+            answer = _ask_model(dialogue, command, prompt, quiet=reading.quiet)
+        except PcmklogError as error:
+            print_error(str(error))
+        report = analyze.build_report(
+            done._replace(notes=answer.sections if answer else ()),
+            secrets=reading.show_secrets,
+            redact=standins if reading.redact else None,
+            page=ReportFormat.HTML in writing.list_formats(),
+            application_lines=not writing.no_application_lines,
+        )
+        done.store.close()
+        _write_results(report, answer, bundles, writing, reading)
+        return choose_exit_status(report) if answer else FAILED
+
+
+def split_question(words: Sequence[str]) -> tuple[list[str], str]:
+    """Return the other arguments, and the question: the last that reads like one, and is neither a file nor a time."""
+    for place in range(len(words) - 1, 0, -1):
+        word, is_time = words[place], words[place - 1].lower() in TIMES
+        if (not word.isascii() or re.search(r"[\s?]|^$", word)) and not (is_time or os.path.lexists(word)):
+            return [*words[:place], *words[place + 1 :]], word
+    return [*words], ""
+
+
+def _check_options(names: Sequence[str], model: ModelOptions, writing: AnswerOptions, reading: ReadOptions) -> None:
+    """Raise PcmklogError for what would otherwise fail only after the model has answered."""
+    from pcmklog.cli.report_files import require_writable_folder
+    from pcmklog.query.evidence.text import SMALLEST
+
+    if len(names) > 1:
+        raise PcmklogError("Put the question in quotes after the bundle, and name at most one incident, such as i2.")
+    if model.size is not None and model.size < SMALLEST:
+        raise PcmklogError(f"--size takes at least {SMALLEST} bytes.")
+    if model.real_names and (reading.redact or reading.names):
+        raise PcmklogError("--real-names cannot be used with --redact or --map.")
+    if not model.dry_run:
+        check_output(writing.list_formats(), to_stdout=writing.to_stdout, show=writing.show)
+        require_writable_folder(writing.folder)
+
+
+def _choose_command(context: typer.Context, model: ModelOptions, bundles: Sequence[Path]) -> ModelCommand:
+    """Return the command; raise PcmklogError if there is none, or if a customer could have written it."""
+    from pcmklog.cli.model_command import ModelCommand
+
+    if not (model.command and model.command.strip()):
+        raise PcmklogError("No model was asked: name its command with --with, such as --with 'ollama run MODEL'.")
+    source, file = context.get_parameter_source("command"), settings.locate_config_file()
+    origin = source.name if source else ""
+    if origin == "DEFAULT_MAP" and (settings.is_in_current_folder(file) or is_input(file, bundles)):
+        raise PcmklogError(
+            f"The command in {file} was not run, because that file is in the current folder or the bundle."
+        )
+    return ModelCommand(model.command, model.timeout, is_typed=origin == "COMMANDLINE")
+
+
+def _ask_model(dialogue: Dialogue, command: ModelCommand, prompt: str, *, quiet: bool) -> CheckedAnswer:
+    from pcmklog.report.wording import flatten_text
+
+    def say(sentence: str) -> None:
+        if not quiet:
+            print_remark(flatten_text(sentence))
+
+    for number in (signal.SIGHUP, signal.SIGQUIT):  # the terminal's signals do not reach the command's own session
+        if signal.getsignal(number) == signal.SIG_DFL:
+            signal.signal(number, handle_stop_signal)
+    names = "names replaced" if dialogue.standins else "the real names"
+    say(f"Sending {len(prompt.encode(errors='replace')):,} bytes to {command.program or 'the model'}, with {names}.")
+    return dialogue.request_notes(prompt, command.fetch_answer, say)
+
+
+def _write_results(
+    report: Report, answer: CheckedAnswer | None, bundles: list[Path], writing: AnswerOptions, reading: ReadOptions
+) -> None:
+    """Save the notes, print the summary, and write the reports."""
+    stem = name_reports(Path(report["bundle"]["name"]) if reading.redact else bundles[0])
+    notes = (answer.as_written if reading.redact else answer.text) if answer else ""
+    wanted, formats = _save_notes(writing.folder, f"{stem}-ask", notes), writing.list_formats()
+    print_warnings(report, local=False)
+    if writing.to_stdout:
+        print_report(report, formats[0], writing.color)
+        if notes and not reading.quiet:
+            print_remark(f"The notes are in {wanted}.notes.md.")
+        return
+    if not (reading.quiet or CLOSED):
+        write_stdout(f"{render_summary(report, writing.color).rstrip()}\n\n")
+        write_stdout(f"Notes: {wanted}.notes.md (to edit, for analyze --notes)\n" if notes else "")
+    written = save_reports(report, formats, wanted, list_input_paths(bundles, reading), reading)
+    if writing.show:
+        open_page(written[formats.index(ReportFormat.HTML)])
+
+
+def _save_notes(folder: Path, stem: str, notes: str) -> Path:
+    """Save the notes, if any, under a name that no file has with any suffix; return that path without a suffix."""
+    taken = [path.name for path in folder.glob("*")]
+    names = (stem if number == 1 else f"{stem}-{number}" for number in count(1))
+    free = (folder / name for name in names if not any(other.startswith(f"{name}.") for other in taken))
+    if not notes:
+        return next(free)
+    folder.mkdir(parents=True, exist_ok=True)
+    while True:
+        path = next(free)
+        with suppress(FileExistsError), Path(f"{path}.notes.md").open("x", encoding="utf-8", errors="replace") as file:
+            file.write(notes)
+            return path

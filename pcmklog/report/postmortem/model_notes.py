@@ -1,0 +1,71 @@
+"""What differs when a language model wrote the notes: each text is marked, and our finding and precautions stay."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from pcmklog.report.code_blocks import join_texts, omit_code
+from pcmklog.report.postmortem.types import NOTES, Conclusion, Entry, Incident, Postmortem, make_entry, select_entries
+from pcmklog.report.wording import flatten_text
+from pcmklog.words import full_stop
+
+SAID, UNCHECKED = "Language model:", "Language model, unchecked:"
+CAUTION = "Check each step of the language model first, and back up any data that it could change."
+MAX_REMARK = 600
+
+
+def mark_conclusion(conclusion: Conclusion) -> Conclusion:
+    """Return a conclusion whose texts name their origin, so that no view can show one without it."""
+    marked = conclusion.copy()
+    marked["heading"] = "The answer of a language model"
+    for key in ("summary", "cause", "rejected"):
+        marked[key] = _mark_text(conclusion[key])
+    for steps in ("now", "fix", "prevention", "actions", "remarks"):
+        marked[steps] = [join_texts(UNCHECKED, text) for text in conclusion[steps]]
+    marked["timeline"] = [event | {"text": _mark_text(event["text"])} for event in conclusion["timeline"]]
+    marked["evidence"] = [cited | {"remark": _mark_text(cited["remark"])} for cited in conclusion["evidence"]]
+    return marked
+
+
+def _mark_text(text: str) -> str:
+    return text and join_texts(UNCHECKED if "`" in text else SAID, text)
+
+
+def add_unproven_answer(postmortem: Postmortem, incident: Incident | None, conclusion: Conclusion) -> None:
+    """Mention an answer that may not lead, without its steps; all that the rules found stays."""
+    if not (said := flatten_text(omit_code(conclusion["cause"] or conclusion["summary"]))):
+        return
+    said = said if len(said) <= MAX_REMARK else "(too long; see its notes)"  # a cut could hide a secret from the mask
+    text = f"Language model, unchecked and without a verified cause: {said}"
+    if incident:
+        incident["remarks"] = [make_entry(text, basis=NOTES)]
+    else:
+        postmortem["notes"].append({"severity": "info", "text": text, "finding": None, "incident": None})
+
+
+def describe_own_finding(incident: Incident) -> Entry:
+    """Return the headline and cause of the rules, to stand beside the model's."""
+    causes = select_entries(incident, "cause") if incident["grade"] == "cause" else []
+    texts = [f'{entry["text"]} "{entry["quote"]}"' if entry["quote"] else entry["text"] for entry in causes[:1]]
+    texts += [] if incident["grade"] == "cause" else ["The cause is not established."]
+    text = " ".join(("pcmklog's own finding:", full_stop(incident["title"]["text"]), *texts))
+    return make_entry(text) | {"grade": "cause"}
+
+
+def frame_steps(steps: Sequence[str], conclusion: Conclusion) -> list[str]:
+    """Return steps between the safeguards of a conclusion; any step of a model counts as risky."""
+    before, after = conclusion.get("precautions", []), conclusion.get("closing_steps", [])
+    has_steps = conclusion["now"] or conclusion["fix"] or conclusion["prevention"]
+    own = [step for step in steps if step not in (*before, *after)]
+    return [*before, *([CAUTION] if has_steps else []), *own, *after]
+
+
+def guard_steps(incident: Incident, conclusion: Conclusion) -> None:
+    """Put the precautions before the steps of a model; where copies of data may differ, before all of them."""
+    if precautions := conclusion.get("precautions"):
+        steps = frame_steps([*incident["now"], *incident["fix"], *conclusion["prevention"]], conclusion)
+        incident.update({"now": steps, "fix": [], "prevention": [], "required_steps": len(steps)})
+        incident.update({"precautions": precautions, "closing_steps": conclusion["closing_steps"]})
+    elif conclusion["now"] or conclusion["fix"]:
+        incident.update({"now": frame_steps(incident["now"], conclusion), "required_steps": 2})
+    incident["actions"] = [*incident["now"], *incident["fix"]]
