@@ -203,3 +203,7 @@ def test_its_steps_stand_within_the_precautions_for_data(tmp_path):
 def test_the_question_is_told_from_times_and_incidents():
     assert split_question(["b", "Why?", "i2"]) == (["b", "i2"], "Why?")
     assert split_question(["b", "around", "2026-03-01 10:00"])[1] == ""
+
+
+def test_chatter_gets_one_warning(done, tmp_path):
+    assert len(report_answers(done, tmp_path, "1. It failed.\n" * 12)["case_notes"]["warnings"]) == 1

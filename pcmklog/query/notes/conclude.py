@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 
 from pcmklog.model import PcmklogError
 from pcmklog.query.examined import Examined
@@ -119,7 +120,8 @@ class _Writer:
 
     def write_for_model(self, name: str | None, section: Section) -> Conclusion:
         """Return a conclusion with the safeguards for data; without a verified quotation it overrules nothing."""
-        conclusion = self.write(name, section)
+        fields = [replace(field, label="remarks") if field.label == UNKNOWN else field for field in section.fields]
+        conclusion = self.write(name, replace(section, fields=fields))  # without a warning for each line of chatter
         quotations = (Quotation(cited["quote"]) for cited in conclusion["evidence"] if cited["verified"])
         if not any(len(part) >= MIN_QUOTATION for quotation in quotations for part in quotation.parts):
             conclusion["is_established"] = False
