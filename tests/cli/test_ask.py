@@ -207,3 +207,9 @@ def test_the_question_is_told_from_times_and_incidents():
 
 def test_chatter_gets_one_warning(done, tmp_path):
     assert len(report_answers(done, tmp_path, "1. It failed.\n" * 12)["case_notes"]["warnings"]) == 1
+
+
+def test_evidence_prints_the_same_prompt_in_the_display_zone(run, ask, case):
+    printed = run("evidence", case, "--prompt", "--redact", "--display-tz", "+08:00").stdout
+    assert "Evidence for i1, from 2026-03-01 18:0" in printed
+    assert printed == ask("--dry-run", "--display-tz", "+08:00").stdout

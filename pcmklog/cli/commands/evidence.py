@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import shlex
+from contextlib import closing
 from enum import StrEnum
 from typing import Annotated
 
@@ -47,10 +48,11 @@ def evidence(  # noqa: PLR0913 - one parameter an option
     Exit status: 0 done, 2 the bundle cannot be analysed or an option is wrong.
     """
     with report_errors(debug=reading.debug):
-        from pcmklog import analyze
+        from pcmklog import analyze, pipeline
         from pcmklog.query.evidence import text
         from pcmklog.query.notes.draft import write_prompt
         from pcmklog.report import json_view
+        from pcmklog.words import shown_in
 
         bundles, window, names = parse_arguments(bundles, window)
         if len(names) > 1:
@@ -63,12 +65,15 @@ def evidence(  # noqa: PLR0913 - one parameter an option
             raise PcmklogError("--prompt writes text, and cannot be used with --format json.")
         with prepare_analysis(reading, bundles) as options:
             name, wanted = next(iter(names), None), build_time_selection(window)
-            found = analyze.evidence(bundles, name, wanted, summary=not no_summary, question=question, **options)
+            done = pipeline.examine(bundles, **options)
+            with closing(done.store):
+                found = analyze.collect_evidence(done, options, name, wanted, summary=not no_summary, question=question)
         named = "BUNDLE" if reading.redact or prompt or len(bundles) > 1 else shlex.quote(str(bundles[0]))
-        if fmt is OutputFormat.JSON:
-            content = json_view.render(found if size is None else text.fit_evidence(found, size, named))
-        else:
-            content = text.render_evidence(found, size or text.SIZE, named)
+        with shown_in(done.store.zone):
+            if fmt is OutputFormat.JSON:
+                content = json_view.render(found if size is None else text.fit_evidence(found, size, named))
+            else:
+                content = text.render_evidence(found, size or text.SIZE, named)
         if prompt:
             content = write_prompt(content, found["heading"], found["question"])
         with use_pager():
