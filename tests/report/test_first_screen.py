@@ -141,3 +141,16 @@ def test_the_only_quoted_proof_stays_on_a_full_screen():
         "failure": [make_entry("db logged:", quote="no such entry")],
     }
     assert "db logged: no such entry" in render(report, "text")
+
+
+def test_a_summary_without_a_cause_ends_with_evidence_and_ask_and_loses_nothing_to_that():
+    report = sample_report(MASKED)
+    assert "`ask`" not in render(report, "text")
+    for steps in range(1, 30):
+        report["postmortem"]["incidents"][0] |= {"not_established": "Not established.", "now": ["Wait."] * steps}
+        *lines, last = render(report, "text").splitlines()
+        without = render(report | {"case_notes": {}}, "text").splitlines()
+        assert "`pcmklog evidence` or `ask`" in last
+        assert len(lines) < 25
+        assert [*filter(None, lines)] == [line for line in without if line and not line.startswith("The report has")]
+    assert "`ask`" not in render_details(report)

@@ -53,6 +53,8 @@ MAX_TOLD = 4
 MAX_WORK, MAX_BRIEF_WORK = 8, 2
 LEFT_OUT = "The report has more details."
 REQUEST_LEFT_OUT = "The report has the command that collects what is still needed."
+TRY_TOOLS = "Try `pcmklog evidence` or `ask`."
+FIND_CAUSE = "For the cause, try `pcmklog evidence` or `ask`."
 ALL_WELL = "If a service failed anyway, see `pcmklog evidence`. The report has more details."
 PRODUCTS, APART = ("corosync", "cman", "pacemaker"), 0.05
 
@@ -96,7 +98,26 @@ def _select_told(report: Report) -> list[Incident]:
 def _choose_full(screen: _Screen) -> list[LineBlock]:
     blocks = [*screen.write_blocks()]
     chosen = choose_blocks(blocks, screen.height)
-    return chosen if len(chosen) == len(blocks) else _shorten(screen, blocks)
+    if len(chosen) < len(blocks):
+        return _shorten(screen, blocks)
+    return _add_hint(screen, chosen, FIND_CAUSE) if screen.lacks_cause else chosen
+
+
+def _add_hint(screen: _Screen, chosen: Sequence[LineBlock], hint: str) -> list[LineBlock]:
+    """Return the blocks and a last line; on a full screen only an empty line gives way to it."""
+    blocks = [*chosen, LineBlock(ALWAYS, screen.write_remark(hint, ""))]
+    is_full = sum(len(block.lines) for block in blocks) > screen.height
+    gap = next((block for block in blocks if is_full and block.lines and not block.lines[0]), None)
+    return [LineBlock(block.rank, block.lines[1:]) if block is gap else block for block in blocks]
+
+
+def _write_hint(steps: int, *, lacks_request: bool) -> str:
+    """Return where to look for the cause and what is left out, within 80 cells."""
+    more = wording.format_count(steps, "more step") if steps else "more details"
+    if not lacks_request:
+        return f"{FIND_CAUSE} The report has {more}."
+    left_out = f"{more}, and what to send" if steps else "the command that collects data"
+    return f"{TRY_TOOLS} The report has {left_out}."
 
 
 def _shorten(screen: _Screen, blocks: Sequence[LineBlock]) -> list[LineBlock]:
@@ -108,7 +129,10 @@ def _shorten(screen: _Screen, blocks: Sequence[LineBlock]) -> list[LineBlock]:
             chosen = other
         else:
             end = REQUEST_LEFT_OUT
-    if steps := sum(block.steps for block in blocks if block not in chosen):
+    steps = sum(block.steps for block in blocks if block not in chosen)
+    if screen.lacks_cause:
+        return _add_hint(screen, chosen, _write_hint(steps, lacks_request=end == REQUEST_LEFT_OUT))
+    if steps:
         more = "the command that collects data" if end == REQUEST_LEFT_OUT else "more details"
         end = f"The report has {wording.format_count(steps, 'more step')}, and {more}."
     return [*chosen, LineBlock(ALWAYS, screen.write_remark(end, ""))]
@@ -123,6 +147,8 @@ class _Screen(ParagraphWriter):
         self.details = details
         self.first_request: LineBlock | None = None
         self.told = _select_told(report)
+        is_first_look = not (details or "case_notes" in report)  # else the reader is past `evidence` and `ask`
+        self.lacks_cause = is_first_look and any(incident.get("not_established") for incident in self.told[:1])
         self.overview = [*write_overview(self)]
         # Somebody chose each line of a paste, so each gets its answer.
         self.related = self.told[0]["related"] if self.told and (details or facts.is_excerpt(report)) else []
