@@ -141,3 +141,14 @@ def test_the_move_from_plugin_ver_0_to_ver_1_is_seen_in_the_startups(tmp_path):
     (move,) = (work for work in list_work(examine([tmp_path]).store) if work.select("stack"))
     assert name_work(move) == "move from the plugin with ver: 0 to the plugin with ver: 1"
     assert {mark.node for mark in move.marks} == {"node1", "node2"}
+
+
+def test_a_reload_is_not_missed_where_no_log_would_show_it(tmp_path):
+    with (
+        tarfile.open(SAMPLES / "procedures/link-removed.tar.xz") as whole,
+        tarfile.open(tmp_path / "b.tar", "w") as part,
+    ):
+        for member in (member for member in whole if not member.name.endswith(("syslog", "corosync.log"))):
+            part.addfile(member, whole.extractfile(member))
+    (work,) = list_work(examine([tmp_path / "b.tar"]).store)
+    assert (work.procedure.name, work.missteps) == ("edit", ())

@@ -11,8 +11,7 @@ from pcmklog.state.procedures.model import MAINTENANCES, SLACK_S, Procedure, Wor
 
 NEAR_S = 600.0  # from one step of a procedure to the next
 SAME_WINDOW_S = 3 * 86400.0  # a standby or the like that began earlier was not meant for this work
-
-LATE_S = 120.0
+LATE_S = 120.0  # from a stop to the maintenance that was meant for it
 
 ByKind = Mapping[str, Sequence[WorkStep]]
 
@@ -26,10 +25,17 @@ def recognise_work(steps: Iterable[WorkStep]) -> list[Work]:
         free = [step for kind in procedure.marks for step in by_kind.get(kind, ()) if step not in taken]
         free = [step for step in free if not (procedure.needs_end and step.until == inf)]
         parts = [_gather_steps(procedure, mark, by_kind, taken) for mark in sorted(free, key=attrgetter("ts"))]
-        for work in _join_parts(part for part in parts if all(map(part.select, procedure.needs))):
+        for work in _join_parts(part for part in parts if _has_needed_steps(part)):
             found.append(work)
             taken.update(work.steps)
     return sorted(found, key=attrgetter("began"))
+
+
+def _has_needed_steps(part: Work) -> bool:
+    """A maintenance that came late does not count."""
+    return all(
+        any(step.ts <= part.marks[0].ts + SLACK_S for step in part.select(kind)) for kind in part.procedure.needs
+    )
 
 
 def _gather_steps(procedure: Procedure, mark: WorkStep, by_kind: ByKind, taken: set[WorkStep]) -> Work:
@@ -61,7 +67,8 @@ def _find_late_maintenance(own: Sequence[WorkStep], by_kind: ByKind, taken: set[
     if stops and all(step.kind not in MAINTENANCES for step in own):
         first, last = min(step.ts for step in stops), max(step.last_seen for step in stops)
         for kind in (*MAINTENANCES, "idle-end"):
-            until = last + LATE_S * (kind == "idle-end" or stops[0].kind == "by-hand")
+            is_forgotten = kind == "idle-end" or stops[0].kind == "by-hand"
+            until = last + LATE_S if is_forgotten else min(last, first + LATE_S)
             yield from (step for step in by_kind.get(kind, ()) if first < step.ts <= until and step not in taken)
 
 

@@ -78,7 +78,7 @@ def find_old_name(inspection: Inspection) -> Iterator[Misstep]:
             yield Misstep(kind, rename.ts, inspection.cite_cib(location.line), values, cib.units(location.resource))
         if rename.old in cib.nodes and rename.node in cib.nodes:
             proof = inspection.cite_cib(cib.nodes[rename.old].line)
-            yield Misstep("still-in-cib", inspection.work.began, proof, {"old": rename.old}, (rename.old, rename.node))
+            yield Misstep("still-in-cib", inspection.work.began, proof, {"old": rename.old}, (rename.old,))
 
 
 def find_remains_of_node(inspection: Inspection) -> Iterator[Misstep]:

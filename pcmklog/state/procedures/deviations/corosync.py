@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Collection, Iterator
 from math import inf
 
@@ -28,6 +29,7 @@ from pcmklog.state.sequences.daemon_run import MESSAGING
 from pcmklog.store import Store
 from pcmklog.words import listing
 
+COROSYNC_LOG = re.compile(r"(?:corosync|syslog|messages|journal|daemon)[^/]*$")
 CONNECTING_S = 10.0  # from the start of corosync-qdevice to the end of its first attempt
 
 
@@ -146,10 +148,16 @@ def _has_other_links(store: Store, node: str, version: FileVersion) -> bool:
     """Return whether a node last set up other links than its file has: a copy can keep the time of its original."""
     events = [*store.events("totem.link_configured", node=node)]
     last = {event.fields["link"] for event in events if (event.ts or 0.0) >= (events[-1].ts or 0.0) - SLACK_S}
-    return bool(last) and last != list_links(version.file) and _is_running(store, node)
+    links = list_links(version.file)
+    return bool(last and links) and last != links and _is_running(store, node)
 
 
 def _runs_with_older_file(store: Store, node: str, written: float) -> bool:
+    """Return whether a node has neither reloaded nor restarted since a time, by a log that would show it."""
+    logs = (source for source in store.table("source") if source.node == node and source.role == "log")
+    own = (log for log in logs if COROSYNC_LOG.search(log.path))
+    if not any((log.last_ts or -inf) >= written for log in own) or find_coverage(store).list_gaps(node, written):
+        return False
     run = find_last_run(store, node, MESSAGING, inf)
     loads = [event.ts or inf for reload in list_reloads(store) for event in reload.requests]
     return _is_running(store, node) and max([(run and run.began) or -inf, *loads]) < written - 1
@@ -157,14 +165,11 @@ def _runs_with_older_file(store: Store, node: str, written: float) -> bool:
 
 def find_running_retiree(inspection: Inspection) -> Iterator[Misstep]:
     """Yield that a node was taken out of the nodelist while it ran."""
-    reload = _find_reload(inspection)
-    asked = (
-        event for own in list_reloads(inspection.store) if reload and own.ts == reload.ts for event in own.requests
-    )
-    for event in asked:
-        if reload and event.node in {
-            mark.node for mark in inspection.work.marks if abs(mark.ts - reload.ts) <= SLACK_S
-        }:
+    if (reload := _find_reload(inspection)) is None:
+        return
+    removed = {mark.node for mark in inspection.work.marks if abs(mark.ts - reload.ts) <= SLACK_S}
+    for event in (event for own in list_reloads(inspection.store) if own.ts == reload.ts for event in own.requests):
+        if event.node in removed:
             is_open = _is_running(inspection.store, event.node)
             yield Misstep("removed-running", reload.ts, event.id, {"node": event.node}, (), reload, is_open)
 
@@ -194,8 +199,10 @@ def compare_keys_at_start(inspection: Inspection) -> Iterator[Misstep]:
     )
     members = sorted(node.name for node in store.table("node") if node.name not in inspection.removed)
     alone = [node for node in members if find_isolation(store, node, inf)]
+    if proof is None or not alone:
+        return
     others = [node for node in members if node not in alone] or [alone.pop(0)]
-    if proof is not None and alone:
+    if alone:
         values = {"node": listing(alone), "working node": others[0], "others": listing(others)}
         yield Misstep("started-with-other-key", keys[0].ts - SETTLING_S, proof, values, targets=(*alone,))
 

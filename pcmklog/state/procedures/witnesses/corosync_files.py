@@ -69,7 +69,9 @@ def list_file_steps(store: Store) -> Iterator[WorkStep]:
     oldest = min(last.values(), key=lambda version: version.written or -inf).file
     began, _ = find_coverage(store).find_extent() or (inf, inf)
     for written, node in edited:
-        own = [ConfigFile(*key, {row.path: row for row in rows}) for key, rows in backups.items() if key[0] == node]
+        own = [
+            ConfigFile(node, key[1], {row.path: row for row in rows}) for key, rows in backups.items() if key[0] == node
+        ]
         recent = sorted((at, file.source, file) for file in own if (at := _date_file(store, file)))
         for (at, _, old), (_, _, new) in pairwise(recent):
             if at >= began and sources[old.source].path.rpartition(".")[2].isdecimal():

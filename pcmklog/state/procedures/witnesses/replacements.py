@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from itertools import pairwise
 from math import inf
 
 from pcmklog.state.config.changes import Change
+from pcmklog.state.config.edit_wording import SETS
 from pcmklog.state.host.actions.activity import Activity
 from pcmklog.state.host.commands.kinds import is_command_of_kind
 from pcmklog.state.host.commands.logged import FOLDER
@@ -24,17 +24,20 @@ from pcmklog.store import Store
 def list_replacements(store: Store, changes: Sequence[Change]) -> Iterator[WorkStep]:
     """Yield the replacements of the whole configuration; one that takes earlier changes back is a restore.
 
-    pcs replaces it for small changes too, so without its command only a restore counts.
+    pcs replaces it for small changes too, so without its command only a restore of more than one value counts.
     """
     updates = map_updates(store)
     used: set[Activity] = set()
-    for previous, change in pairwise((None, *changes)):
+    for previous, change in zip((None, *changes), changes, strict=False):
         step = add_command(store, WorkStep(change.ts, "replaced", change.proof))
         is_other = change.command and not is_command_of_kind(FOLDER.sub("", change.command), "replaces_cib")
         is_asked = step.command and step.command not in used and not is_other
         used.update(filter(None, [step.command]))
         update = updates[change.ts, change.version]
-        is_whole = is_asked or (not change.command and update.is_replacement)
+        is_broad = len(change.differences) > 1 or any(
+            edit.how == "removed" and edit.tag in SETS for edit in update.edits
+        )
+        is_whole = is_asked or (not change.command and update.is_replacement and is_broad)
         if is_whole and previous and _takes_back(change, previous):
             yield step._replace(kind="restored", command=step.command if is_asked else None)
         elif is_asked and not is_first_configuration(store, step):
