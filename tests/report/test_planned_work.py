@@ -152,3 +152,8 @@ def test_a_reload_is_not_missed_where_no_log_would_show_it(tmp_path):
             part.addfile(member, whole.extractfile(member))
     (work,) = list_work(examine([tmp_path / "b.tar"]).store)
     assert (work.procedure.name, work.missteps) == ("edit", ())
+
+
+def test_a_second_pacemakerd_that_was_refused_ends_no_later_stop():
+    work = list_work(examine([SAMPLES / "daemons/started-twice.tar.bz2"]).store)
+    assert [own.procedure.name for own in work] == ["stop-all"]

@@ -65,6 +65,8 @@ class IncidentWriter:
         self.details = details or "attribution" in incident
         self.has_cause = incident.get("grade") == "cause"
         self.is_failure_proof = self.has_cause and not any(one["quote"] for one in select_entries(incident, "cause"))
+        # Without a cause the failure and its proof are all that is known: they come before later incidents.
+        self.guards_failure = not self.has_cause and len(out.report.get("incidents", ())) > 1
         self.is_only_proof = not any(one["lines"] for part in QUOTING for one in select_entries(incident, part))
         self.indent = INDENT + " " * LABEL_WIDTH * (out.width >= MIN_WIDTH_FOR_COLUMNS)
         self.sequence, self.in_sequence = self._write_sequence()
@@ -162,7 +164,7 @@ class IncidentWriter:
                 before = block
             if self.is_first and part in QUOTING and entry["finding"] and entry["text"] and is_proof:
                 later = FOURTH if quoted or at else ALWAYS if part == "cause" and entry.get("needs_proof") else SECOND
-                later = min(later, own) if part == "failure" and not (at or quoted or self.has_cause) else later
+                later = min(later, own) if part == "failure" and self.guards_failure and not (at or quoted) else later
                 proofs = (self._write_proof(line, "Proof") for line in entry["lines"])
                 yield from (LineBlock(later, proof, block, is_firm=True) for proof in proofs)
 
@@ -178,7 +180,7 @@ class IncidentWriter:
             return ESSENTIAL  # a fault that the cause does not explain
         if part == "failure" and not at and self.is_failure_proof:
             return ALWAYS if entry["quote"] else FIRST
-        is_all_known = not (at or self.has_cause)
+        is_all_known = self.guards_failure and not at
         return FIRST if part == "failure" and (is_all_known or self._is_leading_fencing(entry)) else rank
 
     def _write_suspects(self, entries: Sequence[Entry], rank: int) -> Iterator[LineBlock]:

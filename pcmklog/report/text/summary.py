@@ -286,8 +286,8 @@ class _Screen(ParagraphWriter):
     def _write_incidents(self) -> Iterator[LineBlock]:
         rows = facts.get_rows(self.report, "incidents")
         heading = write_heading("The most urgent") if self.overview else []
-        if not heading:
-            yield LineBlock(FIRST, [()])
+        if not heading:  # a sentence on stopped services takes the empty line, and nothing of the account
+            yield LineBlock(LAST if self.postmortem["summary"] else FIRST, [()])
         later: Position = "minor" if _is_first_urgent(self.report) else "later"
         title = None
         series = () if self.details or not self.overview else self.told[0].get("series", ())

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from itertools import zip_longest
 from math import inf
 
 from pcmklog.database.rows import group_rows
@@ -27,7 +26,10 @@ def list_node_steps(store: Store) -> list[WorkStep]:
     """Return the steps of all nodes."""
     parents, steps = group_parent_runs(store), list[WorkStep]()
     for runs in parents.values():
-        for run, following in [*zip_longest(runs, runs[1:])][-MAX_STOPS:]:
+        recent = runs[-MAX_STOPS:]
+        for place, run in enumerate(recent, 1):
+            later = (other for other in recent[place:] if (other.began or other.last or inf) >= (run.stopping or inf))
+            following = next(later, None)  # not a second one that was refused while this one ran
             steps += _follow_restart(store, run, following)
     for absence in read_absences(store)[-MAX_STOPS:]:
         if absence.is_planned and absence.node not in parents:
