@@ -8,6 +8,7 @@ INFINITY = 1_000_000
 STARTED, PROMOTED, UNPROMOTED, STOPPED = "started", "promoted", "unpromoted", "stopped"
 OLD_ROLES = {"master": PROMOTED, "slave": UNPROMOTED}
 # Pacemaker 3.0.2 renamed these; the new name wins where both are set.  Source: lib/common/options.c.
+# The table of options has them as aliases; it imports this module, and a test keeps the two alike.
 OLD_PROPERTY_NAMES = {
     "fencing-enabled": "stonith-enabled",
     "fencing-action": "stonith-action",
@@ -15,6 +16,8 @@ OLD_PROPERTY_NAMES = {
     "fencing-watchdog-timeout": "stonith-watchdog-timeout",
     "fencing-max-attempts": "stonith-max-attempts",
     "fencing-reaction": "fence-reaction",
+    "stop-removed-resources": "stop-orphan-resources",
+    "cancel-removed-actions": "stop-orphan-actions",
 }
 BOOLEANS = dict.fromkeys(("true", "on", "yes", "y", "1"), True) | dict.fromkeys(("false", "off", "no", "n", "0"), False)
 INFINITIES = {"infinity": INFINITY, "+infinity": INFINITY, "-infinity": -INFINITY}

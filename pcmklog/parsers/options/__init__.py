@@ -1,9 +1,9 @@
 """The documented options of Pacemaker, Corosync and sbd, with their defaults by release: one TOML file for each scope.
 
-An entry has `what` it does, its `type`, and its `default`, which is empty if there is none or `default_text` says how it
-is computed.  `before` has earlier defaults, by the first release that no longer had each.  `since` and `until` are the
-first and last release with the option, `aliases` its other names, and `values` the meaning of each choice,
-by its name in lower case.
+An entry has `what` it does, its `type`, and its `default`, which is empty if there is none or `default_text` says how
+it is computed.  `before` has earlier defaults, by the first release that no longer had each.  `since` and `until` are
+the first and last release with the option, `aliases` its other names, and `values` the meaning of each choice, by
+its name in lower case.
 """
 
 from __future__ import annotations
@@ -50,8 +50,32 @@ class Option:
         """Return the default of a release; None if that is not known, and the default has changed."""
         if not release:
             return None if self.before else self.default
-        changes = sorted(((*map(int, first.split(".")),), value) for first, value in self.before.items())
-        return next((value for first, value in changes if release < first), self.default)
+        return self.list_defaults(release, release)[0]
+
+    def get_default_seconds(self) -> float:
+        """Return the default of a time in the newest release; 0 if it has none."""
+        return self.parse_seconds(self.default) or 0
+
+    def list_defaults(self, low: tuple[int, ...] = (), high: tuple[int, ...] = ()) -> list[str]:
+        """Return the defaults of the releases from `low` to `high`, oldest first; an empty end is open."""
+        return [value for value, _ in self._list_periods(low, high)]
+
+    def describe_default(self, low: tuple[int, ...] = (), high: tuple[int, ...] = ()) -> str:
+        """Return the default of these releases in words, with its earlier values if it changed among them."""
+        *earlier, (last, _) = self._list_periods(low, high)
+        unit = " ms" * (self.type == "milliseconds")
+        parts = [f"{last}{unit}"] if last else []
+        return "; ".join([*parts, *(f"{value}{unit} before {end}" for value, end in reversed(earlier))])
+
+    def _list_periods(self, low: tuple[int, ...], high: tuple[int, ...]) -> list[tuple[str, str]]:
+        """Return each default of these releases with the first release that no longer had it."""
+        periods = []
+        for first, end in sorted(((*map(int, end.split(".")),), end) for end in self.before):
+            if low < first:
+                periods.append((self.before[end], end))
+                if high and high < first:
+                    return periods
+        return [*periods, (self.default, "")]
 
     def parse_value(self, text: str) -> object:
         """Return a value in a form in which its spellings are equal."""

@@ -4,13 +4,11 @@ from __future__ import annotations
 
 from math import ceil
 
+from pcmklog.parsers.options import get_option
 from pcmklog.rules.checks.setup import Number, Setup, Trap, Traps, UndecidedError, join_proofs, locate_row, parse_span
 from pcmklog.state.config.properties import is_off, is_on
 
 MARGIN = 1.2
-FENCING_TIMEOUT_S = 60  # pacemaker: lib/common/options.c
-WATCHDOG_S = 5  # sbd: configure.ac
-SYNC_TIMEOUT_MS = 30_000  # corosync-qdevice(8)
 START_TIMEOUT_S = 90  # systemd's DefaultTimeoutStartSec; sbd.service sets none
 
 
@@ -33,7 +31,8 @@ def check_sbd_fencing_timeout(setup: Setup) -> Traps:
     if not setup.sbd_devices:
         return None
     msgwait = max(setup.read_sbd_header("msgwait"))
-    general = setup.read_seconds(setup.cib.properties.get("stonith-timeout"), FENCING_TIMEOUT_S)
+    default = get_option("cluster", "stonith-timeout").get_default_seconds()
+    general = setup.read_seconds(setup.cib.properties.get("stonith-timeout"), default)
     parameter = "pcmk_off_timeout" if setup.cib.fences_by_power_off else "pcmk_reboot_timeout"
     traps = []
     for device in setup.sbd_devices:
@@ -75,7 +74,7 @@ def check_qdevice_sync(setup: Setup) -> Traps:
     """Find that sbd without a disk distrusts the quorum, because the quorum device may answer too late."""
     if not setup.watchdog_fencing.value or setup.has_sbd_disk or not setup.has_qdevice:
         return None
-    sync = setup.read_corosync("quorum.device.sync_timeout", SYNC_TIMEOUT_MS)
+    sync = setup.read_corosync("quorum.device.sync_timeout", int(get_option("quorum", "sync_timeout").default))
     watchdog = min(_read_watchdog_timeouts(setup))
     if sync.value // 1000 <= watchdog.value:
         return []
@@ -122,7 +121,8 @@ def check_sbd_start_timeout(setup: Setup) -> Traps:
 
 def _read_watchdog_timeouts(setup: Setup) -> list[Number]:
     rows = setup.list_sbd_settings("SBD_WATCHDOG_TIMEOUT")
-    return [Number(parse_span(row.value) or WATCHDOG_S, locate_row(row)) for row in rows] or [Number(WATCHDOG_S)]
+    default = get_option("sbd", "SBD_WATCHDOG_TIMEOUT").get_default_seconds()
+    return [Number(parse_span(row.value) or default, locate_row(row)) for row in rows] or [Number(default)]
 
 
 def _read_fencing_wait(setup: Setup) -> float:

@@ -4,12 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
+from pcmklog.parsers.options import get_option
 from pcmklog.state.config.config_files import parse_number
 from pcmklog.store import Row, Store
 from pcmklog.words import version_key
-
-DEFAULT_MS, DEFAULT_SINCE_3_1_MS = 1000, 3000
-COEFFICIENT_MS = 650  # is added for each node of the nodelist beyond two
 
 
 def find_token_ms(store: Store, node: str) -> int | None:
@@ -29,7 +27,9 @@ def compute_token_ms(store: Store, settings: Mapping[str, Row]) -> int:
     Where the release is not known, the shorter default is assumed.
     """
     oldest = min((version_key(node.corosync) for node in store.table("node") if node.corosync), default=())
-    token = parse_number(settings.get("totem.token")) or (DEFAULT_SINCE_3_1_MS if oldest >= (3, 1) else DEFAULT_MS)
+    token = parse_number(settings.get("totem.token")) or int(get_option("totem", "token").list_defaults(oldest)[0])
     coefficient = parse_number(settings.get("totem.token_coefficient"))
+    if coefficient is None:
+        coefficient = int(get_option("totem", "token_coefficient").default)
     nodes = len({path.split(".")[1] for path in settings if path.startswith("nodelist.node[")})
-    return token + max(0, nodes - 2) * (COEFFICIENT_MS if coefficient is None else coefficient)
+    return token + max(0, nodes - 2) * coefficient
