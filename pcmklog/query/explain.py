@@ -17,6 +17,7 @@ from pcmklog.ingest.files.read import read_bundle
 from pcmklog.ingest.origins import find_function
 from pcmklog.model import Event, Line, PcmklogError
 from pcmklog.parsers.result_codes import DecodedNumber, decode_numbers
+from pcmklog.query.explain_options import describe_options
 from pcmklog.query.explain_services import TAG, describe_agent_line, describe_service
 from pcmklog.report.upstream import find_documentation
 from pcmklog.report.wording import flatten_text
@@ -109,8 +110,14 @@ def _find_excuse(template: Template | None, message: str, row: Row | None) -> Ex
 
 
 def describe_name(text: str, rules: Sequence[Rule]) -> str:
-    """Return the page of the known problem, service or rule that a text names; nothing for any other text."""
+    """Return the pages of the known problem, service, rule and options that a text names; nothing for other text."""
     name = text.strip()
+    options = (f"{heading}\n{_format_rows(rows)}" for heading, rows in describe_options(name))
+    return "\n".join(filter(None, (_describe_subject(name, rules), *options)))
+
+
+def _describe_subject(name: str, rules: Sequence[Rule]) -> str:
+    """Return the page of the known problem, service or rule of this name; nothing if there is none."""
     if problem := next((one for one in list_problems() if one.id == name.strip("[]")), None):
         return format_problem(problem)
     if AGENT_NAME.fullmatch(name) and (service := describe_service(name)):

@@ -1,4 +1,4 @@
-"""`pcmklog explain`: what a log line or the code of a rule means."""
+"""`pcmklog explain`: what a log line, the code of a rule or an option means."""
 
 from __future__ import annotations
 
@@ -20,11 +20,12 @@ def explain(
     rules: RulesOption = [],  # noqa: B006 - typer copies it
     debug: DebugOption = False,
 ) -> int:
-    """Explain a log line, rule, known problem or agent.
+    """Explain a log line, rule, known problem, agent or option.
 
     Shows what the line and its numbers mean, whether it is harmless, its known causes and their fixes, its source file
     and function, and the rules that use it.  Also shows the rule's page for a code such as ORD101, the description of a
-    known problem given by name, or what is known about an agent such as galera.
+    known problem given by name, or what is known about an agent such as galera.  For an option of Pacemaker,
+    Corosync or sbd, such as on-fail=block or totem.token, it shows the meaning, the choices and the default by release.
 
     pcmklog explain "Forked child 2143 for process cib"
 
