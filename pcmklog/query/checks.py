@@ -8,6 +8,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from pcmklog.model import AdviceStep, PcmklogError
+from pcmklog.query.changed_options import format_changed_option, list_changed_options
 from pcmklog.query.examined import Examined
 from pcmklog.query.missed_orders import find_missed_orders
 from pcmklog.report import wording
@@ -103,6 +104,7 @@ def _check_cluster(setup: Setup, name: str | None) -> Section:
         "roles": [*_describe_roles(setup)],
         "blocked": _describe_loss(losses[0])["stranded"] if losses else [],
         "failover": [_describe_loss(loss) for loss in losses[1:]],
+        "changed_options": [*list_changed_options(setup)],
     }
 
 
@@ -233,6 +235,7 @@ def _list_rows(answer: Mapping[str, Any], cluster: Mapping[str, Any]) -> Iterato
     if cluster["failover"]:
         yield from ((0, ""), *_list_losses(cluster))
     yield from _list_reboot([check for check in cluster["checks"] if check["question"] == "reboot"])
+    yield from _list_steps("Changed from the defaults", [*map(format_changed_option, cluster["changed_options"])])
     if by_status["not checked"]:
         yield from ((0, ""), (0, "Not checked"))
     for reason in dict.fromkeys(check["not_checked"] for check in by_status["not checked"]):
