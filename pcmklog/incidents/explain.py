@@ -143,7 +143,18 @@ def _explain_cluster(
         report = replace(report, impact=impact, returns=returns, state=tuple(states[incident.id]))
         series = () if place else (*list_series(report.root, by_id.values()),)
         report = replace(report, main_cause=choose_main_cause(report), series=series)
+        report = _add_decisions(store, report) if diagnosis and place < MIN_DIAGNOSED else report
         yield add_actions(store, report, read_final_state(store), get_recorder(store, incident.id))
+
+
+def _add_decisions(store: Store, report: IncidentReport) -> IncidentReport:
+    if not (store.has("setting") and report.incident.began):
+        return report
+    from pcmklog.incidents.decisions import list_incident_decisions, select_decisions  # noqa: PLC0415 - a paste has none
+
+    found = list_incident_decisions(store, report.incident, report.findings)
+    codes = {finding.code for finding in report.findings}
+    return replace(report, decisions=(*select_decisions(found, report.list_reasons(), codes),))
 
 
 def _list_second_copies(store: Store, report: IncidentReport) -> Iterator[RuleStates]:

@@ -6,6 +6,7 @@ from collections.abc import Iterator, Mapping
 from contextlib import AbstractContextManager
 from dataclasses import dataclass, field, replace
 from math import inf
+from typing import TYPE_CHECKING
 
 from pcmklog.incidents.assessment import Assessment, ReadLine, grade_claims
 from pcmklog.incidents.claims import AnyClaim
@@ -43,6 +44,9 @@ from pcmklog.rules.engine.causes import load_graph
 from pcmklog.state.resources.blocked import REPORTING_VARIANTS
 from pcmklog.store import Row
 from pcmklog.words import natural, told_on
+
+if TYPE_CHECKING:
+    from pcmklog.incidents.decisions import ToldDecision
 
 MAX_PREVENTION = 3
 MAX_RISKS = 3
@@ -87,6 +91,7 @@ class IncidentReport:
     main_facts: tuple[Finding, ...] = ()  # further failures of the stack
     series: tuple[Finding, ...] = ()  # the kills of which its root is one
     main_cause: AnyClaim | None = None  # that a headline names
+    decisions: tuple[ToldDecision, ...] = ()  # the settings behind the cluster's reactions
     cluster: str | None = None
     repairs: tuple[AnyClaim, ...] = ()  # the acts that have removed a cause
     plan: Plan = field(default_factory=Plan)

@@ -208,6 +208,11 @@ def _visible(char: str) -> str:
     return f"\\x{code:02x}" if code <= 0xFF else f"\\u{code:04x}" if code <= 0xFFFF else f"\\U{code:08x}"
 
 
+def format_short_time(report: Mapping[str, Any], at: str) -> str:
+    """Return a time in whole seconds, behind its date if the logs span several days."""
+    return format_timestamp(at)[11 if find_single_date(report) else 0 : 19]
+
+
 def date_work(report: Mapping[str, Any], work: Mapping[str, Any], key: str = "text") -> str:
     """Return a text of a piece of planned work, behind its date if the logs span several days."""
     return str(work[key]) if find_single_date(report) else f"{format_timestamp(work['began'])[:10]} {work[key]}"

@@ -73,6 +73,18 @@ class _Draft:
         for parent in self._copies.values():
             parent.children = [child for child in parent.children if child.id not in ids]
 
+    def delete_attribute(self, node: str, name: str) -> None:
+        """Remove an attribute of a node, also a transient one: then the way to it in the status is copied."""
+        pair, state = self.cib.nodes[node].attributes[name].id, self.cib.nodes[node].status
+        self.delete(pair)
+
+        def copy_without(element: Element) -> Element:
+            is_on_way = element is state or element.tag in ("status", "transient_attributes", "instance_attributes")
+            children = (copy_without(child) for child in element.children if child.id != pair or child.tag != "nvpair")
+            return replace(element, children=[*children]) if is_on_way else element
+
+        self.root.children[1:] = map(copy_without, self.root.children[1:])
+
     def clear_moves(self, resource: str, *nodes: str) -> None:
         """Remove what moves and bans have left for some nodes, or for all."""
         nodes = nodes or tuple(self.cib.nodes)
@@ -86,6 +98,16 @@ class _Draft:
     def add_monitor(self, resource: str, interval: str) -> None:
         attributes = {"id": f"{resource}-monitor-{interval}", "name": "monitor", "interval": interval}
         _get_or_add(self._find(resource), "operations").children.append(Element("op", attributes, 0, []))
+
+    def set_operation(self, resource: str, task: str, interval_ms: str, name: str, value: str) -> None:
+        """Set an attribute of an operation, which is added if the resource has none of that task and interval."""
+        own = (op for op in self.cib.resources[resource].operations if op.name == task)
+        if known := next((op.id for op in own if str(op.interval_ms) == interval_ms), None):
+            self.modify(known, name, value)
+            return
+        attributes = {"id": f"{resource}-{task}-{interval_ms}ms", "name": task, "interval": f"{interval_ms}ms"}
+        operations = _get_or_add(self._find(resource), "operations")
+        operations.children.append(Element("op", attributes | {name: value}, 0, []))
 
     def move_last(self, group: str, resource: str) -> None:
         self._find(group).children.sort(key=lambda child: child.id == resource)
@@ -123,8 +145,10 @@ EDITS: Mapping[str, Callable[..., None]] = {
     "set-capacity": _Draft.set_capacity,
     "modify": _Draft.modify,
     "delete": _Draft.delete,
+    "delete-attribute": _Draft.delete_attribute,
     "clear-moves": _Draft.clear_moves,
     "add-constraint": _Draft.add_constraint,
     "add-monitor": _Draft.add_monitor,
+    "set-operation": _Draft.set_operation,
     "move-last": _Draft.move_last,
 }

@@ -7,17 +7,22 @@ from collections.abc import Collection, Iterator, Sequence
 from itertools import pairwise
 from typing import NamedTuple
 
+from pcmklog.incidents.decision_sentences import describe_decision
+from pcmklog.incidents.decisions import select_decisions
 from pcmklog.parsers.cib.values import INFINITY, PROMOTED, STARTED
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.query.transitions.select import Plan, find_transitions
 from pcmklog.query.why.chains import Chains, Json, format_time, list_failures
+from pcmklog.report.postmortem.reactions import write_settings
 from pcmklog.state.placement.explain import Placement
 from pcmklog.state.placement.history import SCHEDULER_INPUT, find_input, list_inputs, load_placement
 from pcmklog.state.placement.propagation import Dependency, list_dependencies
 from pcmklog.state.placement.reasons import Reason
 from pcmklog.state.placement.roots import list_node_reasons
-from pcmklog.state.resources.transitions import Move, list_transitions
+from pcmklog.state.reactions.history import add_origins, list_plan_decisions
+from pcmklog.state.resources.transitions import Move, Transition, list_transitions
 from pcmklog.store import Row, Store
+from pcmklog.words import shown_in
 
 MAX_EVENTS = 5
 MAX_COMPARED = 30  # scheduler inputs that are searched for a move where no log tells of one
@@ -37,7 +42,7 @@ class Departure(NamedTuple):
     moves: list[Move]
     source: int | None
     plan: Plan | None = None
-    all_moves: Sequence[Move] = ()
+    transition: Transition | None = None
 
 
 def explain_past(answer: Json, store: Store, units: Collection[str] | None, node: str | None, until: float) -> None:
@@ -83,7 +88,7 @@ def _list_departures(
                 moves += [move._replace(resource=name)] if move.ts - last_planned.get(key, 0) > REPLANNED_S else []
                 last_planned[key] = move.ts
         if moves:
-            found.append(Departure(transition.ts, moves, plan.source if plan else None, plan, transition.moves))
+            found.append(Departure(transition.ts, moves, plan.source if plan else None, plan, transition))
     return found
 
 
@@ -128,6 +133,7 @@ def _make_event(store: Store, ts: float, kind: str, summary: str, plan: Plan | N
         "transition": plan.name if plan else None,
         "chain": [],
         "logged": [step.text for step in plan.why][:MAX_LOGGED] if plan else [],
+        "decisions": [],
         "note": None,
     }
 
@@ -139,12 +145,26 @@ def _explain_departure(store: Store, departure: Departure) -> Json:
     placement = None if departure.source is None else load_placement(store, departure.source)
     if placement is None:
         return event | {"note": NO_INPUT}
-    causes = _Causes(placement, departure.all_moves or moves)
+    causes = _Causes(placement, departure.transition.moves if departure.transition else moves)
     reasons = [reason for move in moves for reason in causes.find(move)]
     event["chain"] = Chains(placement, store, departure.ts, store.zone).build(reasons, with_lifts=False)
-    if not reasons:
+    event["decisions"] = _write_decisions(store, departure.transition, {move.resource for move in moves})
+    if not (reasons or event["decisions"]):
         event["note"] = NO_CAUSE if moves[0].action in ("restart", "recover") else BY_SCORES
     return event
+
+
+def _write_decisions(
+    store: Store, transition: Transition | None, resources: Collection[str], node: str = ""
+) -> list[Json]:
+    """Return the settings that decided what a transition does with some resources, or the fencing of a node."""
+    found = list_plan_decisions(store, transition) if transition else []
+    own = (each for each in found if each.reaction.resource in resources and node in ("", each.reaction.node))
+    with shown_in(store.zone):
+        return [
+            {"text": describe_decision(told.decision, told.resources), "settings": write_settings(told.decision)}
+            for told in select_decisions([add_origins(store, each) for each in own])
+        ]
 
 
 class _Causes:
@@ -238,4 +258,6 @@ def _explain_fencing(store: Store, row: Row, planned: Sequence[Plan]) -> Json:
     reasons += [
         each for each in list_node_reasons(placement.cib, placement.status, row.target) if each.kind == "unclean"
     ]
-    return event | {"chain": Chains(placement, store, ts, store.zone).build(reasons, with_lifts=False)}
+    transition = next((each for each in list_transitions(store) if plan and each.ts == plan.ts), None)
+    chain = Chains(placement, store, ts, store.zone).build(reasons, with_lifts=False)
+    return event | {"chain": chain, "decisions": _write_decisions(store, transition, [""], row.target)}

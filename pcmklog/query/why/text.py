@@ -156,7 +156,8 @@ class _Writer:
         number = f" Transition {event['transition']}." if event["transition"] else ""
         yield from self.wrap(event["summary"] + number, f"  {_shorten_time(event['time'])}  ")
         yield from self.write_chain(event["chain"], "    ")
-        if not event["chain"] and event["logged"]:
+        yield from (line for each in event["decisions"] for line in self.wrap(each["text"], "    Setting: "))
+        if not (event["chain"] or event["decisions"]) and event["logged"]:
             if event["logged"] == self.logged:
                 return
             self.logged = event["logged"]

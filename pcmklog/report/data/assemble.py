@@ -39,6 +39,7 @@ from pcmklog.report.data.missing_files import list_missing_inputs, select_open_q
 from pcmklog.report.data.missing_host_data import list_missing_host_data
 from pcmklog.report.data.planned import describe_others, describe_planned, describe_work, find_stops
 from pcmklog.report.data.processes import list_processes
+from pcmklog.report.data.reactions import describe_other_reactions
 from pcmklog.report.data.sections import build_activity_keys
 from pcmklog.report.data.sequences import build_sequence_rows
 from pcmklog.report.data.services import list_services, list_unobserved
@@ -174,6 +175,9 @@ def build_report_data(  # noqa: PLR0913 - all that was found
         postmortem["incomplete"] = summarize_omissions(store)
         postmortem["other_stops"] = [entry for own in stops for entry in describe_others(own)]
         add_planned_work(readable, postmortem, [entry for own in stops for entry in describe_work(own)])
+        postmortem["reactions"] = [
+            entry for own in stores for entry in describe_other_reactions(own, incidents, window)
+        ]
         postmortem["span"] = build_span(stops, incidents, window)
         return result | {"postmortem": postmortem}
 

@@ -20,6 +20,7 @@ from pcmklog.report.postmortem.types import (
     LABELS,
     LINES_HEADING,
     NOTES,
+    REACTIONS_HEADING,
     Entry,
     Incident,
     KnownProblemRow,
@@ -150,6 +151,8 @@ def _write_closing(postmortem: Postmortem) -> Iterator[str]:
         yield from ("## Matching known problems", "\n".join(map(_write_problem, problems)))
     for heading, entries in list_stop_sections(postmortem):
         yield from (f"## {heading}", *_write_entries(entries))
+    if reactions := postmortem.get("reactions"):
+        yield from (f"## {REACTIONS_HEADING}", *_write_entries(reactions))
     notes = [note for note in postmortem["notes"] if note["severity"] != "info"]
     has_incidents = bool(postmortem["incidents"])
     yield from _write_notes("## Also noted" if has_incidents else "## Findings", notes)

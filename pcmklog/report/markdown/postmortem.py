@@ -138,7 +138,7 @@ def _write_cause(incident: Incident, label: str = "") -> Iterator[str]:
     failures = _sort_by_time((*failures, *_recall_failure(incident)))[:MAX_FAILURES]
     yield _write_paragraph(
         "What failed" if failures else "Background",
-        [*failures, *incident.get("reactions", ())],
+        [*failures, *(one | {"lines": []} for one in incident.get("reactions", ()))],
     )
     yield _write_paragraph("Exposed by", select_entries(incident, "exposure"))
     yield _write_paragraph("Made worse by", incident["worse"])

@@ -116,7 +116,7 @@ def _write_parts(report: IncidentReport, number: int, local_time: str | None, *,
         "cause": cause,
         "not_established": _describe_lack(report),
         "grounds": [*_write_grounds(report), *_write_open_failures(report)],
-        "reactions": [make_entry(text, basis="inferred") for text in describe_reactions(report.findings)],
+        "reactions": [*_write_reactions(report)],
         "suspects": [*_write_suspects(report, proof)],
         "evidence": evidence,
         "nearby": [*_write_causes(report, report.nearby, is_nearby=True)],
@@ -162,6 +162,16 @@ def write_plan(plan: Plan) -> Steps:
         "closing_steps": [step.text for step in plan.select(Stage.CHOICE, Stage.RELEASE)],
         "required_steps": plan.required,
     }
+
+
+def _write_reactions(report: IncidentReport) -> Iterator[Entry]:
+    """Yield how the cluster answers such faults in general, and then the settings that decided here."""
+    for text in describe_reactions(report.findings):
+        yield make_entry(text, basis="inferred") | {"brief": ""}
+    if report.decisions:
+        from pcmklog.report.postmortem.reactions import write_decision  # noqa: PLC0415 - few bundles have any
+
+        yield from (write_decision(told, report.read_line) for told in report.decisions)
 
 
 def _write_triggers(report: IncidentReport) -> list[Entry]:

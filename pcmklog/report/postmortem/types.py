@@ -8,7 +8,7 @@ from typing import Any, Literal, NotRequired, TypedDict
 
 Part = Literal[
     "impact", "trigger", "failure", "cause", "suspects", "evidence", "nearby", "worse", "related", "ruled_out", "state",
-    "done", "remarks", "grounds", "exposure",
+    "done", "remarks", "grounds", "exposure", "reactions",
 ]  # fmt: skip
 LABELS: dict[Part, str] = {
     "impact": "Impact",
@@ -21,6 +21,7 @@ LABELS: dict[Part, str] = {
     "evidence": "Evidence",
     "nearby": "Around the same time",
     "worse": "What made it worse",
+    "reactions": "Why the cluster reacted so",
     "related": "Related events",
     "ruled_out": "Ruled out",
     "state": "When the logs end",
@@ -31,7 +32,21 @@ LABELS: dict[Part, str] = {
 PeriodKind = Literal["gap", "change", "planned", "stop", "outage", "fault"]
 WorkOutcome = Literal["finished", "deviated", "unfinished", "incident"]
 NOTES = "notes"  # the basis of an author's statement
+REACTIONS_HEADING = "Settings that decided"
 LINES_HEADING = "What the warnings and errors mean"
+
+
+class DecidingSetting(TypedDict):
+    """An option with the value that it had at a reaction; or a constraint by its id, with its unusual options."""
+
+    scope: str
+    name: str
+    value: str
+    owner: str | None  # the resource, node or section of defaults that has it
+    default: str | None  # of that release
+    is_default: bool
+    changed_at: str | None
+    changed_by: str | None
 
 
 class Entry(TypedDict):
@@ -56,6 +71,7 @@ class Entry(TypedDict):
     local_time: NotRequired[str]  # of `at` on its node, where that is not the time that is shown
     unverified: NotRequired[bool]  # a citation of the notes that failed its check
     is_of_work: NotRequired[bool]  # a stop that an entry of `planned_work` tells too
+    settings: NotRequired[list[DecidingSetting]]  # under `reactions`
 
 
 class WorkEntry(TypedDict):
@@ -426,6 +442,7 @@ class Postmortem(TypedDict):
     planned_work: NotRequired[list[WorkEntry]]
     planned: list[Entry]  # interruptions that somebody asked for, and that are over
     other_stops: list[Entry]  # in no incident, and not planned: not back, without a request, or followed by a fault
+    reactions: NotRequired[list[Entry]]  # in no incident, and decided by a setting that may surprise
     lines: list[LineEntry]
     known_problems: list[KnownProblemRow]
     notes: list[Note]

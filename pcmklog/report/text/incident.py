@@ -38,6 +38,7 @@ PARTS: tuple[tuple[Part, str, int, int | None], ...] = (
     ("suspects", "Suspects", FIRST, THIRD),
     ("nearby", "At the same time:", SECOND, FOURTH),
     ("worse", "Made worse by:", SECOND, FOURTH),
+    ("reactions", "Settings", FIRST, FOURTH),
     ("ruled_out", "Checked", FOURTH, None),
     ("state", "State at the end:", THIRD, LAST),
     ("done", "Actions", THIRD, FOURTH),
@@ -126,7 +127,7 @@ class IncidentWriter:
     def _select(self, part: Part) -> list[Entry]:
         """Return the entries of a part in their words for this screen."""
         entries = select_entries(self.incident, part)
-        if not self.details:
+        if not self.details or part == "reactions":
             if part == "ruled_out" and self.has_cause:
                 return []
             entries = [one | {"text": one.get("brief", one["text"])} for one in entries if one.get("brief") != ""]
@@ -149,7 +150,7 @@ class IncidentWriter:
             own = rank if is_main else max(rank, THIRD)
             if part == "failure" and at and select_entries(self.incident, "exposure"):
                 own = max(own, THIRD)  # the event that began the outage says more than a second failure
-            if entry.get("is_minor"):
+            if entry.get("is_minor") or part == "reactions":
                 own += min(at, 2)
             is_core = (part == "cause" and at < (main if quoted else 1)) or (part == "impact" and not at)
             if self.is_first and not self.details:

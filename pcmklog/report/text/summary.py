@@ -6,12 +6,14 @@ No sentence is cut.  What has no room is left out whole, the least important fir
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from operator import itemgetter
 
 from pcmklog.report import facts, wording
 from pcmklog.report.facts import Report, Row
 from pcmklog.report.postmortem.scope import list_log_limits, list_usual_limits
 from pcmklog.report.postmortem.types import (
     LINES_HEADING,
+    REACTIONS_HEADING,
     Entry,
     Incident,
     Note,
@@ -170,6 +172,7 @@ class _Screen(ParagraphWriter):
         yield from self._write_work_briefly() if not self.details else ()
         yield LineBlock(ALWAYS, self.overview)
         yield from self._write_incidents()
+        yield from () if self.details else self._write_reactions(SECOND)
         yield from self._write_lines(SECOND)
         yield from self._write_related(self.related)
         if self.details:
@@ -359,6 +362,14 @@ class _Screen(ParagraphWriter):
         for title, own in list_stop_sections(self.postmortem):
             entries = (self.wrap(entry["text"], StyledText("- "), indent="  ") for entry in own)
             yield from chain_blocks(rank, entries, write_heading(title))
+        yield from self._write_reactions(rank)
+
+    def _write_reactions(self, rank: int) -> Iterator[LineBlock]:
+        """Yield the settings behind what the cluster did outside of the incidents."""
+        entries = sorted((one for one in self.postmortem.get("reactions", ()) if one["brief"]), key=itemgetter("at"))
+        texts = (f"{wording.format_short_time(self.report, one['at'] or '')}: {one['brief']}" for one in entries)
+        lines = (self.wrap(text, StyledText("- "), indent="  ") for text in texts)
+        yield from chain_blocks(rank, lines, write_heading(REACTIONS_HEADING))
 
     def _write_note(self, note: Note) -> list[Line]:
         start = StyledText("- "), StyledText(f"{note['severity']}: ", note["severity"])

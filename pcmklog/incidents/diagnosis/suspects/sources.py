@@ -21,6 +21,7 @@ from pcmklog.incidents.diagnosis.suspects import (
     agents,
     changes,
     consumers,
+    deciding_settings,
     declarations,
     differences,
     holders,
@@ -77,7 +78,13 @@ OF_FAILURES: tuple[Callable[[Failure], Iterable[Suspect | Link]], ...] = (
     agent_lines.advise_on_symptom,
 )
 """A later source goes deeper, so its remedy replaces that of an earlier one; a mere check replaces none."""
-OF_RECOVERY = (start_states.list_start_states, monitors.list_gaps, policies.list_holds, policies.list_unfenced_stops)
+OF_RECOVERY = (
+    start_states.list_start_states,
+    monitors.list_gaps,
+    policies.list_holds,
+    policies.list_unfenced_stops,
+    deciding_settings.list_harmful_settings,
+)
 OF_REDUNDANCY = (
     dead_links.list_dead_link,
     tokens.list_lowered_token,

@@ -1,0 +1,170 @@
+"""Choose the decisions that belong to an incident, and those of them that a summary shows."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable, Sequence
+from typing import NamedTuple
+
+from pcmklog.incidents.claims import AnyClaim
+from pcmklog.incidents.claims.concluded import ParameterChanged, RestartedBehind
+from pcmklog.incidents.claims.observed import NoPlace
+from pcmklog.incidents.grouping import Incident
+from pcmklog.incidents.window import Window
+from pcmklog.model import Finding, Line
+from pcmklog.parsers.resource_names import strip_instance
+from pcmklog.state.reactions.history import list_decisions
+from pcmklog.state.reactions.matching import load_entries
+from pcmklog.state.reactions.model import Constraint, Decision, Setting
+from pcmklog.store import Store
+
+MAX_TOLD, MAX_SHOWN = 8, 2
+MIN_SHOWN_WEIGHT, MAX_WAIT_WEIGHT, DEFAULT_PENALTY = 30, 60, 25
+BEFORE_S, AFTER_S, OPEN_S = 5.0, 5.0, 180.0
+"""The reactions of an incident begin so long before it, and end so long after its recovery, or else its last sign."""
+REQUEST_S = 30.0  # from a command to the plan that it asks for
+REQUESTS = frozenset({"standby", "maintenance", "maintenance-mode", "is-managed", "target-role"})
+REQUEST_PREFIXES = ("cli-ban-", "cli-prefer-", "cli-standby-")
+"""The options and constraints by which people ask for a stop or a move."""
+
+
+class ToldDecision(NamedTuple):
+    """A decision with all `resources` that it holds for.  One that `is_shown` is worth a line of a summary."""
+
+    decision: Decision
+    resources: tuple[str, ...]
+    is_shown: bool = False
+
+
+def list_incident_decisions(store: Store, incident: Incident, findings: Iterable[Finding]) -> list[Decision]:
+    """Return the decisions of an incident, which has these findings."""
+    if (span := _find_span(incident)) is None:
+        return []
+    resources = _collect_resources(incident, findings)
+    return [each for each in list_decisions(store, *span) if _is_about(each, resources)]
+
+
+def list_other_decisions(
+    store: Store,
+    incidents: Iterable[tuple[Incident, Sequence[Finding]]],
+    window: Window,
+    shown: Iterable[ToldDecision],
+) -> list[ToldDecision]:
+    """Return the latest decisions that belong to no incident, and whose settings may surprise and are not `shown`."""
+    known = {_identify(setting) for told in shown for setting in told.decision.settings}
+    spans = [(span, _collect_resources(one, own)) for one, own in incidents if (span := _find_span(one))]
+    found = (
+        each
+        for each in list_decisions(store, window.since, window.until, latest_first=True)
+        if window.is_about([each.reaction.resource])
+        and not known.issuperset(map(_identify, each.settings))
+        and not any(since <= each.reaction.ts <= until and _is_about(each, own) for (since, until), own in spans)
+    )
+    return select_decisions([*filter(_is_notable, found)])
+
+
+def _find_span(incident: Incident) -> tuple[float, float] | None:
+    if incident.began is None:
+        return None
+    began = min([incident.began, *(row.began for row in incident.outages)])
+    ended = max(incident.ended or began, incident.recovered or began)
+    return began - BEFORE_S, ended + (AFTER_S if incident.recovered else OPEN_S)
+
+
+def _collect_resources(incident: Incident, findings: Iterable[Finding]) -> set[str]:
+    named = {strip_instance(name) for finding in findings for name in finding.resources}
+    return named | {name for row in incident.outages for name in (row.resource, row.parent) if name}
+
+
+def _is_about(decision: Decision, resources: Collection[str]) -> bool:
+    reaction = decision.reaction
+    return not reaction.resource or reaction.resource in resources or reaction.other in resources
+
+
+def select_decisions(
+    decisions: Sequence[Decision], claims: Sequence[AnyClaim] = (), codes: Collection[str] = ()
+) -> list[ToldDecision]:
+    """Return the weightiest decisions first, alike ones merged.
+
+    None is shown whose settings the `claims` name, or that a finding with one of the `codes` explains.
+    """
+    alike: dict[tuple[object, ...], list[Decision]] = {}
+    for each in sorted(decisions, key=lambda each: -weigh_decision(each)):
+        alike.setdefault((each.entry, *map(_identify, each.settings)), []).append(each)
+    named, told, shown = _collect_named(claims), list[ToldDecision](), 0
+    for first, *others in [*alike.values()][:MAX_TOLD]:
+        places = first.reaction.node, first.reaction.target
+        same = (each for each in others if (each.reaction.node, each.reaction.target) == places)
+        resources = (*dict.fromkeys(each.reaction.resource for each in (first, *same)),)
+        is_new = any(_is_unnamed(setting, named) for setting in first.settings)
+        is_new &= is_unusual(first) or not any(code in codes for code in load_entries()[first.entry].get("told_by", ()))
+        is_shown = is_new and shown < MAX_SHOWN and _is_notable(first)
+        told.append(ToldDecision(first, resources, is_shown))
+        if is_shown:
+            shown += 1
+            named.update(map(_identify, first.settings))
+    return told
+
+
+def weigh_decision(decision: Decision) -> float:
+    """Return how much a reader needs a decision: by its entry and its wait, and less if all is as by default."""
+    weight: float = load_entries()[decision.entry]["weight"] + min(decision.reaction.seconds, MAX_WAIT_WEIGHT)
+    return weight if is_unusual(decision) else weight - DEFAULT_PENALTY
+
+
+def is_unusual(decision: Decision) -> bool:
+    """Return whether an option differs from its default, be it one of a constraint; a score has no default."""
+    return any(
+        {*dict(each.options)} - {"score"} if isinstance(each, Constraint) else not each.is_default
+        for each in decision.settings
+    )
+
+
+def _is_notable(decision: Decision) -> bool:
+    is_surprise = is_unusual(decision) or load_entries()[decision.entry].get("is_surprise", False)
+    return is_surprise and weigh_decision(decision) >= MIN_SHOWN_WEIGHT and not _is_requested(decision)
+
+
+def _is_requested(decision: Decision) -> bool:
+    """Return whether the settings are only what the commands for a standby, a stop or a move have just made."""
+
+    def is_request(setting: Setting, changed: float | None) -> bool:
+        if isinstance(setting, Constraint):
+            is_recent = changed is not None and decision.reaction.ts - changed <= REQUEST_S
+            return is_recent and setting.element.startswith(REQUEST_PREFIXES)
+        return setting.scope == "node" or (setting.name in REQUESTS and setting.owner != "rsc_defaults")
+
+    pairs = zip(decision.settings, decision.origins, strict=True)
+    unusual = [(each, origin) for each, origin in pairs if isinstance(each, Constraint) or not each.is_default]
+    return bool(unusual) and all(is_request(each, origin and origin.ts) for each, origin in unusual)
+
+
+def _identify(setting: Setting) -> object:
+    if isinstance(setting, Constraint):
+        return setting.scope, setting.element
+    return (
+        setting.scope,
+        setting.name,
+        setting.value,
+        setting.owner if setting.is_set or setting.scope != "resource" else "",
+    )
+
+
+def _collect_named(claims: Iterable[AnyClaim]) -> set[object]:
+    """Return the CIB ids and the lines of the settings that some claims name."""
+    named: set[object] = set()
+    for claim in claims:
+        named.update(proof for proof in claim.evidence if isinstance(proof, Line))
+        if isinstance(claim, NoPlace):
+            named.update(claim.reason.ids)
+        elif isinstance(claim, RestartedBehind):
+            named.add(("group", "ordered", "true", claim.group))
+        elif isinstance(claim, ParameterChanged):
+            named.add(claim.value.element_id)
+    return named
+
+
+def _is_unnamed(setting: Setting, named: Collection[object]) -> bool:
+    """Return whether a reader has not seen a setting yet; the id of a constraint does not tell its options."""
+    if isinstance(setting, Constraint) and setting.element in named:
+        return bool(setting.options) and _identify(setting) not in named
+    return {setting.element, setting.proof, _identify(setting)}.isdisjoint(named)

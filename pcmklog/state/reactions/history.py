@@ -1,0 +1,176 @@
+"""List the decisions of a time range, each with the values that its settings had then, and with who changed them."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import dataclass
+from functools import cached_property
+from itertools import islice
+from math import inf
+from typing import TYPE_CHECKING
+
+from pcmklog.state.config.changes import WORD
+from pcmklog.state.config.origins import find_origin
+from pcmklog.state.host.actions.activities import read_activities
+from pcmklog.state.placement.history import RUN_S, Input, find_input, list_inputs, load_placement, load_placement_at
+from pcmklog.state.reactions import observed
+from pcmklog.state.reactions.actions import list_planned
+from pcmklog.state.reactions.loose_ties import LooseTies
+from pcmklog.state.reactions.matching import index_entries, match_reaction
+from pcmklog.state.reactions.model import Decision, OptionValue, Origin, Reaction, Setting
+from pcmklog.state.reactions.option_history import FILES, OptionHistory
+from pcmklog.state.reactions.plans import PlanJudge
+from pcmklog.state.resources.tables import NO_SERVICES, list_outages
+from pcmklog.state.resources.transitions import Transition, list_transitions
+from pcmklog.store import Store, once
+
+if TYPE_CHECKING:
+    from pcmklog.state.placement.explain import Placement
+
+MAX_PLANS, MAX_ACTIONS, MAX_OBSERVED = 8, 30, 60
+"""Of one time range, so many transitions with actions are examined, so many actions of each, and so many signs."""
+MIN_STAY_S = 30.0  # for which a service is down before it is asked why it stays so
+COMMAND_S = 90 * 86400.0  # in which a command that names an option is sought
+
+
+def list_decisions(store: Store, since: float, until: float, *, latest_first: bool = False) -> list[Decision]:
+    """Return the decisions in a time range, in order of time; of a reaction that repeats, only one.
+
+    Where there are more than are examined, it is the first ones, or with `latest_first` the last ones.
+    """
+    distinct: dict[tuple[object, ...], Decision] = {}
+    found = _Search(store, since, until, latest_first).list_decisions()
+    for each in sorted(found, key=lambda each: each.reaction.ts, reverse=latest_first):
+        distinct.setdefault(_identify(each), each)
+    return [add_origins(store, each) for each in sorted(distinct.values(), key=lambda each: each.reaction.ts)]
+
+
+def list_plan_decisions(store: Store, transition: Transition) -> list[Decision]:
+    """Return the decisions on the actions of a transition, and on what its loose ties left out; without origins."""
+    known, key = _get_cache(store), (transition.scheduler, transition.ts, transition.event)
+    if key not in known:
+        known[key] = [*_judge_plan(store, transition)]
+    return known[key]
+
+
+@once
+def _get_cache(_store: Store) -> dict[tuple[object, ...], list[Decision]]:
+    return {}
+
+
+def _judge_plan(store: Store, transition: Transition) -> Iterator[Decision]:
+    planned, look_up = list_planned(transition), OptionHistory(store).look_up
+    if found := find_plan_input(store, transition):
+        placement, source = found
+        judge = PlanJudge(placement, planned, source)
+        devices = {name for name, each in placement.cib.resources.items() if each.is_fence_device}
+        planned = [reaction for reaction in planned if reaction.resource not in devices]
+        yield from filter(None, map(judge.decide, planned[:MAX_ACTIONS]))
+        yield from islice(LooseTies(placement, judge.settings, planned).list_decisions(), MAX_ACTIONS)
+        online = sum(state.is_online for state in placement.nodes.values())
+        planned = [reaction._replace(number=online) for reaction in planned]
+        if not placement.cib.has_quorum and any(reaction.kind in ("stop", "demote") for reaction in planned):
+            planned.insert(0, Reaction("no-quorum", transition.ts, transition.scheduler, proof=transition.event))
+    for reaction in planned[:MAX_ACTIONS]:
+        yield from match_reaction(reaction, look_up)
+
+
+def _identify(decision: Decision) -> tuple[object, ...]:
+    settings = (setting._replace(proof=None) for setting in decision.settings)
+    return decision.entry, decision.reaction.resource, decision.reaction.node, *settings
+
+
+def add_origins(store: Store, decision: Decision) -> Decision:
+    """Return a decision with the last change of each of its settings."""
+    return decision._replace(
+        origins=tuple(_find_origin(store, each, decision.reaction.ts) for each in decision.settings)
+    )
+
+
+def _find_origin(store: Store, setting: Setting, ts: float) -> Origin | None:
+    if isinstance(setting, OptionValue) and setting.scope in FILES:
+        acts = () if setting.is_default else reversed(read_activities(store, ts - COMMAND_S, ts))
+        commands = (each for each in acts if each.kind == "command" and not each.is_undated)
+        naming = (each for each in commands if {setting.name, setting.value} <= {*WORD.findall(each.subject)})
+        return next((Origin(each.ts, each.node, each.user, each.proof) for each in naming), None)
+    change = find_origin(store, [setting.element], ts) if setting.element else None
+    if change is None or not change.by_hand:
+        return None
+    return Origin(change.ts, change.node, change.user, change.typed.proof if change.typed else change.proof)
+
+
+def find_plan_input(store: Store, transition: Transition) -> tuple[Placement, int] | None:
+    """Return the input of a transition, and its source.  An unchanged input is not saved again, so it may be older."""
+    fitting = (
+        each for each in _index_inputs(store).get(transition.saved, ()) if each.node in (transition.scheduler, None)
+    )
+    used = next((each for each in fitting if each.ts and each.ts <= transition.ts + RUN_S), None)
+    if used is None or used.ts is None:
+        return None
+    is_rerun = transition.event is not None and transition.ts - used.ts > RUN_S and used.is_exact
+    rerun = store.event(transition.event).logged if is_rerun and transition.event is not None else None
+    placement = load_placement_at(store, used.source, rerun) if rerun else load_placement(store, used.source)
+    return (placement, used.source) if placement else None
+
+
+@once
+def _index_inputs(store: Store) -> dict[str, list[Input]]:
+    index: dict[str, list[Input]] = {}
+    for each in reversed(list_inputs(store)):
+        index.setdefault(each.path.replace("!", "/").rpartition("/")[2].partition(".")[0], []).append(each)
+    return index
+
+
+@dataclass
+class _Search:
+    store: Store
+    since: float
+    until: float
+    latest_first: bool
+
+    @cached_property
+    def transitions(self) -> list[Transition]:
+        """Those with actions that are examined."""
+        own = (each for each in list_transitions(self.store) if self.since <= each.ts <= self.until)
+        busy = [each for each in own if each.moves or each.fences]
+        return busy[-MAX_PLANS:] if self.latest_first else busy[:MAX_PLANS]
+
+    def list_decisions(self) -> Iterator[Decision]:
+        for transition in self.transitions:
+            yield from list_plan_decisions(self.store, transition)
+        yield from self._list_stays()
+        look_up = OptionHistory(self.store).look_up
+        for reaction in self._list_observed():
+            yield from match_reaction(reaction, look_up)
+
+    def _list_stays(self) -> Iterator[Decision]:
+        """Yield why services stayed down, by the input with which the cluster went on waiting."""
+        rows = (row for row in list_outages(self.store) if self.since <= row.latest and row.began <= self.until)
+        rows = (row for row in rows if row.form not in NO_SERVICES and row.role == "started" and not row.is_removed)
+        for row in [row for row in rows if (row.ended or inf) - (row.noticed or row.latest) >= MIN_STAY_S][
+            :MAX_ACTIONS
+        ]:
+            began = row.noticed or row.latest
+            used = find_input(self.store, None if row.ended is None else (began + row.ended) / 2)
+            placement = load_placement(self.store, used.source) if used and (used.ts or 0) >= began - RUN_S else None
+            if used and placement and row.resource in placement.resources and placement.is_blocked(row.resource):
+                reaction = Reaction("stay-down", used.ts or began, row.source, row.resource, proof=row.began_event)
+                yield from filter(None, [PlanJudge(placement, (), used.source).decide(reaction)])
+
+    def _list_observed(self) -> Iterator[Reaction]:
+        store, span = self.store, (self.since, self.until)
+        kinds = {kind.partition(" ")[0] for kind in index_entries() if "." in kind}
+        logged = [*observed.list_logged(store, sorted(kinds), *span)]
+        sources: Sequence[Iterable[Reaction]] = (
+            logged,
+            observed.list_timed_plans(logged, self.transitions),
+            observed.list_queues(store, self.transitions, self.until),
+            observed.list_fencings(store, *span),
+            observed.list_failures(store, *span),
+            observed.list_outage_waits(store, *span),
+        )
+        for reactions in sources:
+            own = [each for each in reactions if each.kind in index_entries()]
+            ordered = own if self.latest_first else reversed(own)
+            distinct = {(each.kind, each.node, each.resource, each.operation, each.other): each for each in ordered}
+            yield from [*distinct.values()][-MAX_OBSERVED:]

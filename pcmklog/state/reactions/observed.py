@@ -1,0 +1,108 @@
+"""List the waits, failures and fencings of a time range as reactions; `reactions.toml` names them under `on`."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Sequence
+from itertools import pairwise
+
+from pcmklog.database.rows import group_rows
+from pcmklog.lazy_regex import compile_lazily
+from pcmklog.model import Event
+from pcmklog.parsers.cib.values import parse_duration_ms, parse_int
+from pcmklog.parsers.resource_names import strip_instance
+from pcmklog.state.fencing.requests import read_fencings
+from pcmklog.state.reactions.model import Reaction
+from pcmklog.state.resources.failures import find_failures
+from pcmklog.state.resources.operations import select_operations
+from pcmklog.state.resources.tables import index_services, list_outages
+from pcmklog.state.resources.transitions import Transition
+from pcmklog.store import Store
+
+TIMED_OUT = compile_lazily(r"(?i)time[dr]? ?(?:out|expired)")  # in the fencer's words
+TIMER_S = 2.0  # from a timer to its plan
+MIN_QUEUE_S = 5.0
+STARTS = "stage = 'request' and task in ('start', 'migrate_to') and ts between ? and ?"
+
+
+def list_logged(store: Store, kinds: Collection[str], since: float, until: float) -> Iterator[Reaction]:
+    """Yield the events of some kinds; that of a timer has the timer's input in its kind."""
+    for event in store.events(*filter(store.has, kinds)) if any(map(store.has, kinds)) else ():
+        if event.ts is not None and since <= event.ts <= until:
+            yield _read_event(event, event.ts)
+
+
+def _read_event(event: Event, ts: float) -> Reaction:
+    fields = event.fields
+    kind = f"{event.kind} {fields['input']}" if event.kind == "controller.timer" and "input" in fields else event.kind
+    ms = parse_duration_ms(fields.get("delay", "")) or sum(
+        parse_int(fields.get(key, "")) for key in ("ms", "consensus")
+    )
+    return Reaction(
+        kind, ts, fields.get("target") or event.node or "", strip_instance(fields.get("rsc", "")),
+        other=fields.get("device", ""), operation=fields.get("action", ""), seconds=ms / 1000,
+        number=parse_int(fields.get("count", "")), proof=event.id,
+    )  # fmt: skip
+
+
+def list_fencings(store: Store, since: float, until: float) -> Iterator[Reaction]:
+    """Yield each fencing with its duration, and with the number of nodes that were to be fenced meanwhile."""
+    timed = [(row.wanted or row.tried, row.ended, row) for row in read_fencings(store)]
+    own = [(began, ended, row) for began, ended, row in timed if began and ended and began <= until and ended >= since]
+    for began, ended, row in own:
+        kind = "fenced" if row.is_done else "fencing-failed" if row.outcome == "failed" else ""
+        kind = "fencing-timed-out" if kind == "fencing-failed" and TIMED_OUT.search(row.said or "") else kind
+        targets = {other.target for first, last, other in own if first < ended and began < last <= ended}
+        if kind and row.outcome != "confirmed":
+            yield Reaction(
+                kind, began, row.target, other=row.device or "", operation=row.action or "", seconds=ended - began,
+                number=len(targets), proof=next(iter(row.events), None),
+            )  # fmt: skip
+
+
+def list_failures(store: Store, since: float, until: float) -> Iterator[Reaction]:
+    """Yield the first failure of each operation on each node, with the number of its failures."""
+    own = (each for each in find_failures(store) if each.ts is not None and since <= each.ts <= until)
+    for (name, node, task, has_timed_out), failures in group_rows(own, "rsc", "node", "task", "timed_out").items():
+        first = failures[0]
+        yield Reaction(
+            "timed-out" if has_timed_out else "failed", first.ts, node, strip_instance(name), operation=task,
+            seconds=first.timeout_s or 0.0, number=len(failures), proof=first.events[0],
+        )  # fmt: skip
+
+
+def list_outage_waits(store: Store, since: float, until: float) -> Iterator[Reaction]:
+    """Yield how long a failure may have gone unnoticed, and the outages for lack of quorum."""
+    for row in (row for row in list_outages(store) if since <= row.latest and row.began <= until):
+        known = Reaction("", row.noticed or row.latest, row.source, row.resource, proof=row.began_event)
+        if row.cause == "failed" and row.noticed is None:
+            yield known._replace(kind="never-noticed", operation="monitor")
+        elif row.cause == "failed" and row.earliest is not None and row.noticed:
+            yield known._replace(kind="unnoticed", operation="monitor", seconds=row.noticed - row.earliest)
+        elif row.cause == "no quorum":
+            yield known._replace(kind="no-quorum", resource="")
+
+
+def list_queues(store: Store, transitions: Sequence[Transition], until: float) -> Iterator[Reaction]:
+    """Yield the transitions whose starts were spread over some time, with the last resource; a group counts once."""
+    busy = [each for each in transitions if sum(bool(move.target) for move in each.moves) > 1]
+    requests = select_operations(store, STARTS, busy[0].ts - TIMER_S, until) if busy else []
+    groups = {name: each.parent for name, each in index_services(store).items() if each.parent} if busy else {}
+    for transition in busy:
+        planned = {(strip_instance(move.resource), move.target) for move in transition.moves if move.target}
+        later = (row for row in reversed(requests) if row.ts >= transition.ts - TIMER_S)
+        own = (row for row in later if (row.resource, row.node) in planned)
+        firsts = {(groups.get(row.resource, row.resource), row.node): row for row in own}
+        starts = sorted(firsts.values(), key=lambda row: row.ts)
+        if any(then.ts - first.ts >= MIN_QUEUE_S for first, then in pairwise(starts)):
+            last, seconds = starts[-1], starts[-1].ts - starts[0].ts
+            yield Reaction(
+                "queued", transition.ts, last.node, last.resource, seconds=seconds, number=len(starts), proof=last.event
+            )
+
+
+def list_timed_plans(timers: Sequence[Reaction], transitions: Sequence[Transition]) -> Iterator[Reaction]:
+    """Yield the transitions with actions that only the periodic recheck brought about."""
+    for timer in (each for each in timers if each.kind == "controller.timer I_PE_CALC"):
+        plans = (each for each in transitions if each.moves and -1 <= each.ts - timer.ts <= TIMER_S)
+        if plan := next(plans, None):
+            yield timer._replace(kind="rechecked", resource=strip_instance(plan.moves[0].resource))

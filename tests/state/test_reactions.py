@@ -1,0 +1,179 @@
+"""The settings that decided a reaction, on small CIBs; crm_simulate plans the reactions and tests the answers."""
+
+import re
+
+import pytest
+
+from benchmarks.reactions import Case, judge_case, simulate
+from pcmklog.incidents.decision_sentences import describe_decision
+from pcmklog.parsers.options import load_options
+from pcmklog.state.placement.explain import explain
+from pcmklog.state.reactions.loose_ties import LooseTies
+from pcmklog.state.reactions.matching import TESTS, load_entries, match_reaction
+from pcmklog.state.reactions.model import Decision, OptionValue, Reaction
+from pcmklog.state.reactions.plans import PlanJudge
+from pcmklog.state.reactions.settings import CibSettings
+from tests.state.placement.cibs import LOST, NOW, QUORATE, ban, cib, history, node, pairs, place, primitive, wrap
+from tests.support.catalog import KINDS
+
+SIMULATOR = ["crm_simulate"]
+ROOT = f'{QUORATE} validate-with="none" crm_feature_set="3.0.14" execution-date="{NOW}"'
+DB, WEB = primitive("db"), primitive("web")
+STICKY = f"<rsc_defaults>{pairs('defaults', 'resource-stickiness=100')}</rsc_defaults>"
+ORDER = '<rsc_order id="db-then-web" first="db" then="web" {}/>'
+FAILED = "monitor/10000=7"
+
+
+def monitor(more=""):
+    return f'<operations><op id="db-monitor" name="monitor" interval="10s" {more}/></operations>'
+
+
+def on_a(*histories, failures="", b=None):
+    """Return the status in which resources run on a."""
+    counted = failures and f"fail-count-db#monitor_10000={failures} last-failure-db#monitor_10000={NOW - 90}"
+    return node("a", *histories, transient=counted) + (b or node("b"))
+
+
+RUNS, FAILS, WEB_RUNS = history("db", "start"), history("db", "start", FAILED), history("web", "start")
+FAILED_BEFORE = node("b", transient=f"fail-count-db#monitor_10000=1 last-failure-db#monitor_10000={NOW - 90}")
+PREFERS_B = '<rsc_location id="home" rsc="db" node="b" score="500"/>'
+WATCHED = primitive("db", inside=monitor())
+
+
+def complete(*parts, **more):
+    """Return a CIB whose histories have the agent, the key and the digest (of no parameters) that Pacemaker needs."""
+    xml = cib(*parts, root=ROOT, extra=STICKY, **more)
+    xml = re.sub(r"<lrm_resource ", r'\g<0>class="ocf" provider="heartbeat" type="Dummy" ', xml)
+    key = r'\g<0> operation_key="\1_\2_\3" op-digest="f2317cad3d54cec5d7d7aa7d0bf35cf8"'
+    return re.sub(r'<lrm_rsc_op id="(\w+?)_\w+" operation="(\w+)" interval="(\d+)"', key, xml).encode()
+
+
+CASES = {
+    "fence a because the monitor of db has on-fail=fence (default: restart).": (
+        "fence",
+        complete(primitive("db", inside=monitor('on-fail="fence"')), "", on_a(FAILS)),
+    ),
+    "fence a because the stop of db has on-fail=fence (the default).": (
+        "fence",
+        complete(DB, "", on_a(history("db", "start", "stop=1"))),
+    ),
+    "fence b because startup-fencing is true (the default).": ("fence", complete(DB, "", node("a"))),
+    "fence b, which it could no longer control, because stonith-enabled is true (the default).": (
+        "fence",
+        complete(DB, "", node("a") + node("b", state=LOST)),
+    ),
+    "restart db on a, and not to move it, because migration-threshold is INFINITY (the default).": (
+        "recover db",
+        complete(WATCHED, "", on_a(FAILS, failures="1")),
+    ),
+    "move db from a to b because db has migration-threshold=1 (default: INFINITY).": (
+        "move db",
+        complete(primitive("db", "migration-threshold=1", monitor()), "", on_a(FAILS, failures="1")),
+    ),
+    "lets db prefer b, with score=500, and the resource defaults have resource-stickiness=100 (default: 0).": (
+        "move db",
+        complete(DB, PREFERS_B, on_a(RUNS)),
+    ),
+    "could move db to b because db has failure-timeout=60s (default: 0).": (
+        "move db",
+        complete(primitive("db", "migration-threshold=1 failure-timeout=60s"), PREFERS_B, on_a(RUNS, b=FAILED_BEFORE)),
+    ),
+    "restart web on a too, because the constraint db-then-web orders web after db.": (
+        "restart web",
+        complete(WATCHED + WEB, ORDER.format(""), on_a(FAILS, WEB_RUNS)),
+    ),
+    "restart web on a too, because the group shop has ordered=true (the default).": (
+        "restart web",
+        complete(wrap("group", "shop", WATCHED, WEB), "", on_a(FAILS, WEB_RUNS)),
+    ),
+    "No other node could take over db because the constraint cli-ban-db-on-b bans db from b.": (
+        "stop db",
+        complete(DB, ban("db", "b"), on_a(RUNS), a="standby=on"),
+    ),
+    "db has target-role=Stopped (default: Started), and stop-all-resources is true (default: false).": (
+        "stop db",
+        complete(primitive("db", "target-role=Stopped"), "", on_a(RUNS), properties="stop-all-resources=true"),
+    ),
+    "move db from a to b because a has standby=on.": (
+        "move db",
+        complete(DB, "", node("a", RUNS, transient="standby=on") + node("b")),
+    ),
+    "stop db, which is no longer configured, because stop-orphan-resources is true (the default).": (
+        "stop db",
+        complete(WEB, "", on_a(RUNS)),
+    ),
+}
+
+
+@pytest.mark.needs("crm_simulate")
+@pytest.mark.parametrize("ending", CASES)
+def test_with_the_named_settings_changed_the_scheduler_no_longer_plans_the_reaction(ending):
+    asked, xml = CASES[ending]
+    planned = simulate(SIMULATOR, xml)
+    (reaction,) = (each for each in planned if f"{each.kind} {each.resource}".strip() == asked)
+    verdict, decision = judge_case(Case("", xml, reaction, planned), SIMULATOR)
+    assert describe_decision(decision).endswith(ending)
+    assert verdict == "confirmed"
+
+
+def test_no_setting_is_named_for_what_a_lost_node_forces():
+    placement = place(DB, ban("db", "a"), node("a", RUNS, state=LOST) + node("b"))
+    planned = [Reaction("fence", node="a"), Reaction("move", node="a", resource="db", target="b")]
+    assert PlanJudge(placement, planned).decide(planned[1]) is None
+
+
+def test_a_cib_that_is_too_large_to_try_gets_no_untested_answer(monkeypatch):
+    placement = place(DB, ban("db", "a"), on_a(RUNS))
+    move = Reaction("move", node="a", resource="db", target="b")
+    assert PlanJudge(placement, [move]).decide(move)
+    monkeypatch.setattr("pcmklog.state.reactions.plans.MAX_TRIED_ELEMENTS", 10)
+    assert PlanJudge(explain(placement.cib), [move]).decide(move) is None
+
+
+def judge_order(options):
+    placement = place(DB + WEB, ORDER.format(options), on_a(RUNS, WEB_RUNS))
+    ties = LooseTies(placement, CibSettings(placement.cib), [Reaction("stop", node="a", resource="db")])
+    return [*map(describe_decision, ties.list_decisions())]
+
+
+@pytest.mark.parametrize("option", ['kind="Optional"', 'symmetrical="false"'])
+def test_an_option_that_loosens_an_order_is_named_where_a_resource_did_not_follow(option):
+    (sentence,) = judge_order(option)
+    assert sentence.startswith("The cluster left web running while it stopped db, because the constraint db-then-web")
+    assert sentence.endswith(f"with {option.replace(chr(34), '')}.")
+
+
+@pytest.mark.parametrize("option", ["", 'kind="Mandatory"', 'first-action="start" then-action="start"'])
+def test_the_defaults_of_an_order_loosen_nothing(option):
+    assert not judge_order(option)
+
+
+@pytest.mark.parametrize(("release", "default"), [("2.1.5-a3f44794f94", "false"), ("3.0.0-3.0.0", "true"), ("", None)])
+def test_a_default_is_that_of_the_release_or_unknown(release, default):
+    settings = CibSettings(place(DB, properties=release and f"dc-version={release}").cib)
+    assert settings.read_property("concurrent-fencing").default == default
+
+
+def test_a_property_is_found_under_its_newer_name():
+    setting = CibSettings(place(DB, properties="fencing-action=off").cib).read_property("stonith-action")
+    assert (setting.value, setting.is_default) == ("off", False)
+
+
+@pytest.mark.parametrize(("waited", "entries"), [(32, ["fencing-slow"]), (12, []), (200, [])])
+def test_a_delay_explains_a_wait_only_if_it_fits(waited, entries):
+    def look_up(_, scope, name):
+        return [OptionValue(scope, name, "30", "0", is_set=True, owner="fence")] if name == "delay" else []
+
+    found = match_reaction(Reaction("fenced", node="a", operation="reboot", seconds=waited), look_up)
+    assert [each.entry for each in found] == entries
+
+
+@pytest.mark.parametrize("name", load_entries())
+def test_an_entry_names_only_options_tests_and_events_that_exist(name):
+    entry = load_entries()[name]
+    options = (each.split() for each in (*entry.get("options", ()), *entry.get("context", ())))
+    assert all(option in load_options(scope) for scope, option in options)
+    assert entry.get("test", "") in TESTS
+    assert {kind.split()[0] for kind in entry.get("on", ()) if "." in kind} <= KINDS
+    setting = OptionValue("cluster", "stonith-action", "off", "reboot", is_set=True)
+    assert "stonith-action is off (default: reboot)" in describe_decision(Decision(Reaction("stop"), name, (setting,)))
