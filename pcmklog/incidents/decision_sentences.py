@@ -48,9 +48,9 @@ def describe_settings(decision: Decision, *, is_bare: bool = False) -> str:
     return ", and ".join(clauses) if len(clauses) <= 2 else f"{', '.join(clauses[:-1])}, and {clauses[-1]}"
 
 
-def describe_meanings(decision: Decision) -> str:
-    """Return what the options of a decision do."""
-    options = {each.option: None for each in decision.settings[:MAX_SETTINGS] if isinstance(each, OptionValue)}
+def describe_meanings(settings: Sequence[Setting]) -> str:
+    """Return what the options among some settings do."""
+    options = {each.option: None for each in settings[:MAX_SETTINGS] if isinstance(each, OptionValue)}
     return " ".join(f"{option.name}: {option.what}" for option in options)
 
 

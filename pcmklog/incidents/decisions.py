@@ -50,13 +50,13 @@ def list_other_decisions(
     shown: Iterable[ToldDecision],
 ) -> list[ToldDecision]:
     """Return the latest decisions that belong to no incident, and whose settings may surprise and are not `shown`."""
-    known = {_identify(setting) for told in shown for setting in told.decision.settings}
+    known = {identify_setting(setting) for told in shown for setting in told.decision.settings}
     spans = [(span, _collect_resources(one, own)) for one, own in incidents if (span := _find_span(one))]
     found = (
         each
         for each in list_decisions(store, window.since, window.until, latest_first=True)
         if window.is_about([each.reaction.resource])
-        and not known.issuperset(map(_identify, each.settings))
+        and not known.issuperset(map(identify_setting, each.settings))
         and not any(since <= each.reaction.ts <= until and _is_about(each, own) for (since, until), own in spans)
     )
     return select_decisions([*filter(_is_notable, found)])
@@ -89,7 +89,7 @@ def select_decisions(
     """
     alike: dict[tuple[object, ...], list[Decision]] = {}
     for each in sorted(decisions, key=lambda each: -weigh_decision(each)):
-        alike.setdefault((each.entry, *map(_identify, each.settings)), []).append(each)
+        alike.setdefault((each.entry, *map(identify_setting, each.settings)), []).append(each)
     named, told, shown = _collect_named(claims), list[ToldDecision](), 0
     for first, *others in [*alike.values()][:MAX_TOLD]:
         places = first.reaction.node, first.reaction.target
@@ -101,7 +101,7 @@ def select_decisions(
         told.append(ToldDecision(first, resources, is_shown))
         if is_shown:
             shown += 1
-            named.update(map(_identify, first.settings))
+            named.update(map(identify_setting, first.settings))
     return told
 
 
@@ -138,7 +138,8 @@ def _is_requested(decision: Decision) -> bool:
     return bool(unusual) and all(is_request(each, origin and origin.ts) for each, origin in unusual)
 
 
-def _identify(setting: Setting) -> object:
+def identify_setting(setting: Setting) -> object:
+    """Return what is equal in a setting as several CIBs have it."""
     if isinstance(setting, Constraint):
         return setting.scope, setting.element
     return (
@@ -166,5 +167,5 @@ def _collect_named(claims: Iterable[AnyClaim]) -> set[object]:
 def _is_unnamed(setting: Setting, named: Collection[object]) -> bool:
     """Return whether a reader has not seen a setting yet; the id of a constraint does not tell its options."""
     if isinstance(setting, Constraint) and setting.element in named:
-        return bool(setting.options) and _identify(setting) not in named
-    return {setting.element, setting.proof, _identify(setting)}.isdisjoint(named)
+        return bool(setting.options) and identify_setting(setting) not in named
+    return {setting.element, setting.proof, identify_setting(setting)}.isdisjoint(named)

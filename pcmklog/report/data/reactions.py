@@ -16,10 +16,10 @@ def describe_other_reactions(store: Store, reports: Sequence[IncidentReport], wi
     if not (store.has("setting") and (store.has("transition.calculated") or store.has("totem.token_lost"))):
         return []
     from pcmklog.incidents.decisions import list_other_decisions  # noqa: PLC0415 - a paste does not need them
-    from pcmklog.report.postmortem.reactions import write_decision  # noqa: PLC0415
+    from pcmklog.report.postmortem.reactions import write_decisions  # noqa: PLC0415
 
     window = window or Window(-inf, inf)
     incidents = [*((one.incident, one.findings) for one in reports), *((one, ()) for one in window.others)]
     shown = [told for one in reports for told in one.decisions if told.is_shown]
     decisions = list_other_decisions(store, incidents, window, shown)
-    return [write_decision(told, lambda proof: next(iter(store.evidence(proof)), None)) for told in decisions]
+    return [*write_decisions(decisions, lambda proof: next(iter(store.evidence(proof)), None))]

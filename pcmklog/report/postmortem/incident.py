@@ -169,9 +169,9 @@ def _write_reactions(report: IncidentReport) -> Iterator[Entry]:
     for text in describe_reactions(report.findings):
         yield make_entry(text, basis="inferred") | {"brief": ""}
     if report.decisions:
-        from pcmklog.report.postmortem.reactions import write_decision  # noqa: PLC0415 - few bundles have any
+        from pcmklog.report.postmortem.reactions import write_decisions  # noqa: PLC0415 - few bundles have any
 
-        yield from (write_decision(told, report.read_line) for told in report.decisions)
+        yield from write_decisions(report.decisions, report.read_line)
 
 
 def _write_triggers(report: IncidentReport) -> list[Entry]:

@@ -2,33 +2,43 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
-from typing import TYPE_CHECKING
+from collections.abc import Callable, Iterable, Iterator
 
 from pcmklog.incidents.decision_sentences import describe_decision, describe_meanings
+from pcmklog.incidents.decisions import ToldDecision, identify_setting, is_unusual, weigh_decision
 from pcmklog.model import Evidence, Line
 from pcmklog.report.postmortem.types import DecidingSetting, Entry, make_entry
 from pcmklog.state.reactions.model import Constraint, Decision, Origin, Setting
 from pcmklog.words import format_iso
 
-if TYPE_CHECKING:
-    from pcmklog.incidents.decisions import ToldDecision
+MAJOR_WEIGHT = 35  # from which an unusual setting takes the room of other details
 
 
-def write_decision(told: ToldDecision, read_line: Callable[[int | Line], Evidence | None]) -> Entry:
-    """Return the entry of a decision, with the line of its first setting; the page also says what its options do."""
-    decision = told.decision
-    sentence = describe_decision(decision, told.resources)
-    proof = next((setting.proof for setting in decision.settings if setting.proof), None)
-    line = read_line(proof) if proof else None
-    entry = make_entry(
-        f"{sentence} {describe_meanings(decision)}".strip(),
-        [line._asdict()] if line else [],
-        at=format_iso(decision.reaction.ts),
-        basis="inferred",
-    )
-    short = sentence if told.is_shown else ""
-    return entry | {"brief": short, "for_customer": short, "settings": write_settings(decision)}
+def write_decisions(
+    decisions: Iterable[ToldDecision], read_line: Callable[[int | Line], Evidence | None]
+) -> Iterator[Entry]:
+    """Yield the entries of decisions.  The page also says what an option does, and quotes its line, each once."""
+    known: set[object] = set()
+    for told in decisions:
+        decision = told.decision
+        new = [setting for setting in decision.settings if identify_setting(setting) not in known]
+        known.update(map(identify_setting, new))
+        sentence = describe_decision(decision, told.resources)
+        line = next((read_line(setting.proof) for setting in new if setting.proof), None)
+        entry = make_entry(
+            f"{sentence} {describe_meanings(new)}".strip(),
+            [line._asdict()] if line else [],
+            at=format_iso(decision.reaction.ts),
+            basis="inferred",
+        )
+        short = sentence if told.is_shown else ""
+        is_minor = not is_unusual(decision) or weigh_decision(decision) < MAJOR_WEIGHT
+        yield entry | {
+            "brief": short,
+            "for_customer": short,
+            "is_minor": is_minor,
+            "settings": write_settings(decision),
+        }
 
 
 def write_settings(decision: Decision) -> list[DecidingSetting]:

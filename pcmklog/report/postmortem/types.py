@@ -66,7 +66,7 @@ class Entry(TypedDict):
     is_exposure: NotRequired[bool]  # under `trigger`: it came after the first failure, and only brought it to light
     needs_proof: NotRequired[bool]  # no summary shows this cause without its line
     is_main_fact: NotRequired[bool]  # no summary leaves it out
-    is_minor: NotRequired[bool]  # a further outage that says nothing on lost data, or a line whose meaning is told
+    is_minor: NotRequired[bool]  # a further outage without lost data, a line whose meaning is told, a usual setting
     message: NotRequired[str]  # the words of its line that an author quotes
     local_time: NotRequired[str]  # of `at` on its node, where that is not the time that is shown
     unverified: NotRequired[bool]  # a citation of the notes that failed its check

@@ -150,7 +150,9 @@ class IncidentWriter:
             own = rank if is_main else max(rank, THIRD)
             if part == "failure" and at and select_entries(self.incident, "exposure"):
                 own = max(own, THIRD)  # the event that began the outage says more than a second failure
-            if entry.get("is_minor") or part == "reactions":
+            if part == "reactions":
+                own = max(own + at, FOURTH if entry["is_minor"] else FIRST)
+            elif entry.get("is_minor"):
                 own += min(at, 2)
             is_core = (part == "cause" and at < (main if quoted else 1)) or (part == "impact" and not at)
             if self.is_first and not self.details:
