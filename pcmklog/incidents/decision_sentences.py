@@ -20,11 +20,12 @@ RELATIONS = {
     "ticket": "ties {resource} to the ticket {other}",
     "set": "does not tie the members of a set",
 }
-SECTIONS = {"rsc_defaults": "the resource defaults", "op_defaults": "the operation defaults"}
-FILES = {"totem": " in corosync.conf", "quorum": " in corosync.conf"}
+SECTIONS = {"rsc_defaults": "the resource defaults have", "op_defaults": "the operation defaults have"}
+FILES = {"totem": "corosync.conf", "quorum": "corosync.conf", "sbd": "the configuration of sbd"}
+STICKINESS = "resource-stickiness"
 WITHOUT_DEFAULT = frozenset({"interval", "standby", "maintenance", "terminate"})
 """Options whose default would tell a reader nothing."""
-MAX_SETTINGS = 3
+MAX_SETTINGS, MAX_BRIEF = 3, 2
 
 
 def describe_decision(decision: Decision, resources: Sequence[str] = ()) -> str:
@@ -39,12 +40,13 @@ def describe_decision(decision: Decision, resources: Sequence[str] = ()) -> str:
 def describe_settings(decision: Decision, *, is_bare: bool = False) -> str:
     """Return the settings of a decision as clauses; if `is_bare`, without their defaults and origins."""
     origins = decision.origins or (None,) * len(decision.settings)
-    clauses = [
-        _name_setting(setting) + ("" if is_bare else _write_remarks(setting, origin))
-        for setting, origin in zip(decision.settings, origins, strict=True)
-    ]
-    if more := len(clauses[MAX_SETTINGS:]):
-        clauses[MAX_SETTINGS:] = [f"{more} more {'setting applies' if more == 1 else 'settings apply'}"]
+    by_subject: dict[str, list[str]] = {}
+    for setting, origin in [*zip(decision.settings, origins, strict=True)][:MAX_SETTINGS]:
+        subject, rest = _name_constraint(setting) if isinstance(setting, Constraint) else _name_option(setting)
+        by_subject.setdefault(subject, []).append(rest + ("" if is_bare else _write_remarks(setting, origin)))
+    clauses = [f"{subject} {' and '.join(own)}" for subject, own in by_subject.items()]
+    if more := len(decision.settings[MAX_SETTINGS:]):
+        clauses.append(f"{more} more {'setting applies' if more == 1 else 'settings apply'}")
     return ", and ".join(clauses) if len(clauses) <= 2 else f"{', '.join(clauses[:-1])}, and {clauses[-1]}"
 
 
@@ -54,19 +56,32 @@ def describe_meanings(settings: Sequence[Setting]) -> str:
     return " ".join(f"{option.name}: {option.what}" for option in options)
 
 
-def _name_setting(setting: Setting) -> str:
-    if isinstance(setting, Constraint):
-        clause = RELATIONS[setting.relation].format(resource=setting.resource, other=setting.other)
-        options = listing(f"{name}={value}" for name, value in setting.options)
-        return f"the constraint {setting.element} {clause}" + (options and f", with {options}")
+def describe_briefly(decision: Decision, resources: Sequence[str] = ()) -> str:
+    """Return the sentence on a decision; where that gives no effect, also what its first option does."""
+    if not load_entries()[decision.entry].get("is_beside"):
+        return describe_decision(decision, resources)
+    short = decision._replace(settings=decision.settings[:MAX_BRIEF], origins=decision.origins[:MAX_BRIEF])
+    return f"{describe_decision(short, resources)} {describe_meanings(decision.settings[:1])}".strip()
+
+
+def _name_constraint(constraint: Constraint) -> tuple[str, str]:
+    clause = RELATIONS[constraint.relation].format(resource=constraint.resource, other=constraint.other)
+    options = listing(f"{name}={value}" for name, value in constraint.options)
+    return f"the constraint {constraint.element}", clause + (options and f", with {options}")
+
+
+def _name_option(setting: OptionValue) -> tuple[str, str]:
+    """Return the subject and verb of a clause, and its rest."""
     value = f'"{setting.value}"' if " " in setting.value else setting.value
+    if setting.scope in FILES:
+        unit = " ms" * (setting.option.type == "milliseconds" and value.isdecimal())
+        return f"{FILES[setting.scope]} has", f"{setting.name}={value}{unit}"
+    only = "only " * (setting.name == STICKINESS)  # it speaks against a move
     if not setting.owner or not (setting.is_set or setting.scope in ("group", "clone", "operation")):
-        unit = " ms" * (setting.option.type == "milliseconds" and setting.value.isdecimal())
-        return f"{setting.name} is {value or 'not set'}{unit}{FILES.get(setting.scope, '')}"
-    if setting.owner in SECTIONS:
-        return f"{SECTIONS[setting.owner]} have {setting.name}={value}"
+        return f"{setting.name} is", f"{only}{value or 'not set'}"
     owner = f"the {setting.operation} of {setting.owner}" if setting.operation else setting.owner
-    return f"{'the group ' * (setting.scope == 'group')}{owner} has {setting.name}={value}"
+    subject = f"{'the group ' * (setting.scope == 'group')}{owner} has"
+    return SECTIONS.get(setting.owner, subject), f"{only}{setting.name}={value}"
 
 
 def _write_remarks(setting: Setting, origin: Origin | None) -> str:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Sequence
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from typing import NamedTuple
 
 from pcmklog.incidents.claims import AnyClaim
@@ -14,11 +14,11 @@ from pcmklog.model import Finding, Line
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.reactions.history import list_decisions
 from pcmklog.state.reactions.matching import load_entries
-from pcmklog.state.reactions.model import Constraint, Decision, Setting
+from pcmklog.state.reactions.model import Constraint, Decision, OptionValue, Setting
 from pcmklog.store import Store
 
 MAX_TOLD, MAX_SHOWN = 8, 2
-MIN_SHOWN_WEIGHT, MAX_WAIT_WEIGHT, DEFAULT_PENALTY = 30, 60, 25
+MIN_SHOWN_WEIGHT, MAX_WAIT_WEIGHT, DEFAULT_PENALTY, COMMON_PENALTY = 30, 60, 25, 10
 BEFORE_S, AFTER_S, OPEN_S = 5.0, 5.0, 180.0
 """The reactions of an incident begin so long before it, and end so long after its recovery, or else its last sign."""
 REQUEST_S = 30.0  # from a command to the plan that it asks for
@@ -59,7 +59,7 @@ def list_other_decisions(
         and not known.issuperset(map(identify_setting, each.settings))
         and not any(since <= each.reaction.ts <= until and _is_about(each, own) for (since, until), own in spans)
     )
-    return select_decisions([*filter(_is_notable, found)])
+    return select_decisions([each for each in found if _is_notable(each) and not _is_fallback(each)])
 
 
 def _find_span(incident: Incident) -> tuple[float, float] | None:
@@ -72,7 +72,7 @@ def _find_span(incident: Incident) -> tuple[float, float] | None:
 
 def _collect_resources(incident: Incident, findings: Iterable[Finding]) -> set[str]:
     named = {strip_instance(name) for finding in findings for name in finding.resources}
-    return named | {name for row in incident.outages for name in (row.resource, row.parent) if name}
+    return named | {*incident.nodes} | {name for row in incident.outages for name in (row.resource, row.parent) if name}
 
 
 def _is_about(decision: Decision, resources: Collection[str]) -> bool:
@@ -88,9 +88,9 @@ def select_decisions(
     None is shown whose settings the `claims` name, or that a finding with one of the `codes` explains.
     """
     alike: dict[tuple[object, ...], list[Decision]] = {}
-    for each in sorted(decisions, key=lambda each: -weigh_decision(each)):
-        alike.setdefault((each.entry, *map(identify_setting, each.settings)), []).append(each)
     named, told, shown = _collect_named(claims), list[ToldDecision](), 0
+    for each in sorted(_narrow_fallbacks(decisions, named), key=lambda each: -weigh_decision(each)):
+        alike.setdefault((each.entry, *map(identify_setting, each.settings)), []).append(each)
     for first, *others in [*alike.values()][:MAX_TOLD]:
         places = first.reaction.node, first.reaction.target
         same = (each for each in others if (each.reaction.node, each.reaction.target) == places)
@@ -105,10 +105,36 @@ def select_decisions(
     return told
 
 
+def _is_fallback(decision: Decision) -> bool:
+    return bool(load_entries()[decision.entry].get("is_fallback"))
+
+
+def _narrow_fallbacks(decisions: Sequence[Decision], named: Collection[object]) -> Iterator[Decision]:
+    """Yield the decisions; a fallback keeps only the settings that nothing else tells."""
+    others = [each for each in decisions if not _is_fallback(each)]
+    yield from others
+    known = {*named, *(identify_setting(setting) for each in others if _is_notable(each) for setting in each.settings)}
+    answered = {each.reaction.proof for each in others if _is_notable(each) and _has_rare_option(each)}
+    for each in (each for each in decisions if _is_fallback(each) and each.reaction.proof not in answered):
+        pairs = zip(each.settings, each.origins, strict=True)
+        if left := {setting: origin for setting, origin in pairs if _is_unnamed(setting, known)}:
+            known.update(map(identify_setting, left))
+            yield each._replace(settings=(*left,), origins=(*left.values(),))
+
+
 def weigh_decision(decision: Decision) -> float:
-    """Return how much a reader needs a decision: by its entry and its wait, and less if all is as by default."""
-    weight: float = load_entries()[decision.entry]["weight"] + min(decision.reaction.seconds, MAX_WAIT_WEIGHT)
-    return weight if is_unusual(decision) else weight - DEFAULT_PENALTY
+    """Return how much a reader needs a decision: by its entry and its wait, and less for usual settings."""
+    entry = load_entries()[decision.entry]
+    weight: float = entry["weight"] + (min(decision.reaction.seconds, MAX_WAIT_WEIGHT) if "is_wait" in entry else 0)
+    if not is_unusual(decision):
+        return weight - DEFAULT_PENALTY
+    is_common = any(isinstance(each, OptionValue) for each in decision.settings) and not _has_rare_option(decision)
+    return weight - COMMON_PENALTY if is_common else weight
+
+
+def _has_rare_option(decision: Decision) -> bool:
+    options = (each for each in decision.settings if isinstance(each, OptionValue))
+    return any(not (each.is_default or each.option.is_common) for each in options)
 
 
 def is_unusual(decision: Decision) -> bool:

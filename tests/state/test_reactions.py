@@ -70,7 +70,7 @@ CASES = {
         "move db",
         complete(primitive("db", "migration-threshold=1", monitor()), "", on_a(FAILS, failures="1")),
     ),
-    "lets db prefer b, with score=500, and the resource defaults have resource-stickiness=100 (default: 0).": (
+    "lets db prefer b, with score=500, and the resource defaults have only resource-stickiness=100 (default: 0).": (
         "move db",
         complete(DB, PREFERS_B, on_a(RUNS)),
     ),
@@ -172,7 +172,7 @@ def test_a_delay_explains_a_wait_only_if_it_fits(waited, entries):
 def test_an_entry_names_only_options_tests_and_events_that_exist(name):
     entry = load_entries()[name]
     options = (each.split() for each in (*entry.get("options", ()), *entry.get("context", ())))
-    assert all(option in load_options(scope) for scope, option in options)
+    assert all(option in (*load_options(scope), "*") for scope, option in options)
     assert entry.get("test", "") in TESTS
     assert {kind.split()[0] for kind in entry.get("on", ()) if "." in kind} <= KINDS
     setting = OptionValue("cluster", "stonith-action", "off", "reboot", is_set=True)

@@ -3,7 +3,7 @@
 An entry has `what` it does, its `type`, and its `default`, which is empty if there is none or `default_text` says how
 it is computed.  `before` has earlier defaults, by the first release that no longer had each.  `since` and `until` are
 the first and last release with the option, `aliases` its other names, and `values` the meaning of each choice, by
-its name in lower case.
+its name in lower case.  One `is_common` if tools or guides set it in many clusters, so that its being set tells little.
 """
 
 from __future__ import annotations
@@ -40,6 +40,7 @@ class Option:
     until: str = ""
     aliases: tuple[str, ...] = ()
     values: Mapping[str, str] = field(default_factory=dict)
+    is_common: bool = False
 
     @property
     def product(self) -> str:

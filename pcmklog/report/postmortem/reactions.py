@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator
 
-from pcmklog.incidents.decision_sentences import describe_decision, describe_meanings
+from pcmklog.incidents.decision_sentences import describe_briefly, describe_decision, describe_meanings
 from pcmklog.incidents.decisions import ToldDecision, identify_setting, is_unusual, weigh_decision
 from pcmklog.model import Evidence, Line
 from pcmklog.report.postmortem.types import DecidingSetting, Entry, make_entry
@@ -31,7 +31,7 @@ def write_decisions(
             at=format_iso(decision.reaction.ts),
             basis="inferred",
         )
-        short = sentence if told.is_shown else ""
+        short = describe_briefly(decision, told.resources) if told.is_shown else ""
         is_minor = not is_unusual(decision) or weigh_decision(decision) < MAJOR_WEIGHT
         yield entry | {
             "brief": short,

@@ -151,7 +151,7 @@ class IncidentWriter:
             if part == "failure" and at and select_entries(self.incident, "exposure"):
                 own = max(own, THIRD)  # the event that began the outage says more than a second failure
             if part == "reactions":
-                own = max(own + at, FOURTH if entry["is_minor"] else FIRST)
+                own = FOURTH if entry["is_minor"] or not self.is_first else ESSENTIAL + at
             elif entry.get("is_minor"):
                 own += min(at, 2)
             is_core = (part == "cause" and at < (main if quoted else 1)) or (part == "impact" and not at)
@@ -183,6 +183,8 @@ class IncidentWriter:
             return ESSENTIAL  # a fault that the cause does not explain
         if part == "failure" and not at and self.is_failure_proof:
             return ALWAYS if entry["quote"] else FIRST
+        if part == "failure" and self._is_leading_fencing(entry) and self._select("reactions"):
+            return ESSENTIAL  # a setting is no reason to leave it out
         is_all_known = self.guards_failure and not at
         return FIRST if part == "failure" and (is_all_known or self._is_leading_fencing(entry)) else rank
 

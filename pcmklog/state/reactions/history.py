@@ -16,7 +16,7 @@ from pcmklog.state.placement.history import RUN_S, Input, find_input, list_input
 from pcmklog.state.reactions import observed
 from pcmklog.state.reactions.actions import list_planned
 from pcmklog.state.reactions.loose_ties import LooseTies
-from pcmklog.state.reactions.matching import index_entries, match_reaction
+from pcmklog.state.reactions.matching import index_entries, load_entries, match_reaction
 from pcmklog.state.reactions.model import Decision, OptionValue, Origin, Reaction, Setting
 from pcmklog.state.reactions.option_history import FILES, OptionHistory
 from pcmklog.state.reactions.plans import PlanJudge
@@ -42,7 +42,8 @@ def list_decisions(store: Store, since: float, until: float, *, latest_first: bo
     found = _Search(store, since, until, latest_first).list_decisions()
     for each in sorted(found, key=lambda each: each.reaction.ts, reverse=latest_first):
         distinct.setdefault(_identify(each), each)
-    return [add_origins(store, each) for each in sorted(distinct.values(), key=lambda each: each.reaction.ts)]
+    dated = (add_origins(store, each) for each in sorted(distinct.values(), key=lambda each: each.reaction.ts))
+    return [each for each in dated if each.settings]
 
 
 def list_plan_decisions(store: Store, transition: Transition) -> list[Decision]:
@@ -62,11 +63,14 @@ def _judge_plan(store: Store, transition: Transition) -> Iterator[Decision]:
     planned, look_up = list_planned(transition), OptionHistory(store).look_up
     if found := find_plan_input(store, transition):
         placement, source = found
+        if not placement.cib.has_quorum and observed.was_fenced_soon(store, transition.scheduler, transition.ts):
+            return  # the other side has decided
         judge = PlanJudge(placement, planned, source)
         devices = {name for name, each in placement.cib.resources.items() if each.is_fence_device}
         planned = [reaction for reaction in planned if reaction.resource not in devices]
         yield from filter(None, map(judge.decide, planned[:MAX_ACTIONS]))
         yield from islice(LooseTies(placement, judge.settings, planned).list_decisions(), MAX_ACTIONS)
+        yield from judge.pulls.list_shortages()
         online = sum(state.is_online for state in placement.nodes.values())
         planned = [reaction._replace(number=online) for reaction in planned]
         if not placement.cib.has_quorum and any(reaction.kind in ("stop", "demote") for reaction in planned):
@@ -82,9 +86,12 @@ def _identify(decision: Decision) -> tuple[object, ...]:
 
 def add_origins(store: Store, decision: Decision) -> Decision:
     """Return a decision with the last change of each of its settings."""
-    return decision._replace(
-        origins=tuple(_find_origin(store, each, decision.reaction.ts) for each in decision.settings)
-    )
+    origins = {each: _find_origin(store, each, decision.reaction.ts) for each in decision.settings}
+    if load_entries()[decision.entry].get("needs_origin"):
+        origins = {each: origin for each, origin in origins.items() if origin}
+    if load_entries()[decision.entry].get("is_beside"):  # of those that may matter, the one changed last comes first
+        origins = dict(sorted(origins.items(), key=lambda pair: -pair[1].ts if pair[1] else 0.0))
+    return decision._replace(settings=(*origins,), origins=(*origins.values(),))
 
 
 def _find_origin(store: Store, setting: Setting, ts: float) -> Origin | None:
@@ -168,6 +175,7 @@ class _Search:
             observed.list_fencings(store, *span),
             observed.list_failures(store, *span),
             observed.list_outage_waits(store, *span),
+            observed.list_slow_operations(store, *span),
         )
         for reactions in sources:
             own = [each for each in reactions if each.kind in index_entries()]

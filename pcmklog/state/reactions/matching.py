@@ -8,7 +8,7 @@ from typing import Any, cast
 
 from pcmklog import packaged
 from pcmklog.parsers.cib.values import parse_int
-from pcmklog.parsers.options import Scope
+from pcmklog.parsers.options import Scope, load_options
 from pcmklog.state.config.changes import WORD
 from pcmklog.state.reactions.model import Decision, OptionValue, Reaction
 
@@ -58,7 +58,9 @@ def match_reaction(reaction: Reaction, look_up: LookUp) -> Iterator[Decision]:
         if reaction.operation not in entry.get("operations", [reaction.operation]):
             continue
         asked = reaction._replace(operation=entry.get("of_operation", reaction.operation))
-        settings = [*_list_fitting(entry, asked, look_up)] if reaction.number >= entry.get("min_number", 0) else []
+        asked = asked._replace(other="") if entry.get("of_all_devices") else asked
+        fitting = _list_fitting(entry, asked, look_up) if reaction.number >= entry.get("min_number", 0) else ()
+        settings = sorted(fitting, key=lambda setting: setting.option.is_common)
         if settings and entry.get("is_always_waited"):
             asked = asked._replace(seconds=asked.seconds or max(setting.seconds for setting in settings))
         if settings and asked.seconds >= entry.get("min_s", 0):
@@ -79,4 +81,11 @@ def _list_unusual(options: list[str], reaction: Reaction, look_up: LookUp) -> It
 
 def _list_values(options: list[str], reaction: Reaction, look_up: LookUp) -> Iterator[OptionValue]:
     for scope, _, name in (option.partition(" ") for option in options):
-        yield from look_up(reaction, cast("Scope", scope), name)
+        own = cast("Scope", scope)
+        for each in _list_uncommon(own) if name == "*" else [name]:
+            yield from look_up(reaction, own, each)
+
+
+@cache
+def _list_uncommon(scope: Scope) -> list[str]:
+    return [name for name, option in load_options(scope).items() if not option.is_common]

@@ -10,7 +10,7 @@ from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Event
 from pcmklog.parsers.cib.values import parse_duration_ms, parse_int
 from pcmklog.parsers.resource_names import strip_instance
-from pcmklog.state.fencing.requests import read_fencings
+from pcmklog.state.fencing.requests import FencingRow, read_fencings
 from pcmklog.state.reactions.model import Reaction
 from pcmklog.state.resources.failures import find_failures
 from pcmklog.state.resources.operations import select_operations
@@ -21,6 +21,11 @@ from pcmklog.store import Store
 TIMED_OUT = compile_lazily(r"(?i)time[dr]? ?(?:out|expired)")  # in the fencer's words
 TIMER_S = 2.0  # from a timer to its plan
 MIN_QUEUE_S = 5.0
+FENCING_S = 60.0
+DEVICE_RESULT, REMOTE_LOST = "fencing.device_result", "controller.remote_lost"
+SIDE_STEPS = (
+    "stage in ('request', 'result') and task in ('notify', 'migrate_to', 'migrate_from') and ts between ? and ?"
+)
 STARTS = "stage = 'request' and task in ('start', 'migrate_to') and ts between ? and ?"
 
 
@@ -37,8 +42,9 @@ def _read_event(event: Event, ts: float) -> Reaction:
     ms = parse_duration_ms(fields.get("delay", "")) or sum(
         parse_int(fields.get(key, "")) for key in ("ms", "consensus")
     )
+    resource = fields.get("node" if event.kind == REMOTE_LOST else "rsc", "")  # a connection has its node's name
     return Reaction(
-        kind, ts, fields.get("target") or event.node or "", strip_instance(fields.get("rsc", "")),
+        kind, ts, fields.get("target") or event.node or "", strip_instance(resource),
         other=fields.get("device", ""), operation=fields.get("action", ""), seconds=ms / 1000,
         number=parse_int(fields.get("count", "")), proof=event.id,
     )  # fmt: skip
@@ -53,10 +59,36 @@ def list_fencings(store: Store, since: float, until: float) -> Iterator[Reaction
         kind = "fencing-timed-out" if kind == "fencing-failed" and TIMED_OUT.search(row.said or "") else kind
         targets = {other.target for first, last, other in own if first < ended and began < last <= ended}
         if kind and row.outcome != "confirmed":
+            yield from _list_failed_devices(store, row, began)
             yield Reaction(
                 kind, began, row.target, other=row.device or "", operation=row.action or "", seconds=ended - began,
                 number=len(targets), proof=next(iter(row.events), None),
             )  # fmt: skip
+
+
+def _list_failed_devices(store: Store, fencing: FencingRow, began: float) -> Iterator[Reaction]:
+    """Yield the devices that failed before another one, or another attempt, fenced a node."""
+    for event in store.events(DEVICE_RESULT) if fencing.is_done and store.has(DEVICE_RESULT) else ():
+        is_own = event.fields.get("target") == fencing.target and began <= (event.ts or 0.0) <= (fencing.ended or 0.0)
+        if is_own and event.ts and parse_int(event.fields.get("rc", "")):
+            yield _read_event(event, event.ts)._replace(kind="device-failed", seconds=event.ts - began)
+
+
+def list_slow_operations(store: Store, since: float, until: float) -> Iterator[Reaction]:
+    """Yield the notifications and migrations that took long."""
+    requested: dict[tuple[str, str, str], float] = {}
+    for row in select_operations(store, SIDE_STEPS, since, until):
+        key = row.resource, row.node, row.task
+        if row.stage == "request":
+            requested.setdefault(key, row.ts)
+        elif (seconds := row.ts - requested.pop(key, row.ts)) >= MIN_QUEUE_S:
+            yield Reaction("slow", row.ts, row.node, row.resource, operation=row.task, seconds=seconds, proof=row.event)
+
+
+def was_fenced_soon(store: Store, node: str, at: float) -> bool:
+    """Return whether a node was fenced just after it lost its quorum: then the other side had it."""
+    ends = (row.ended for row in read_fencings(store) if row.target == node and row.is_done and row.ended)
+    return any(0 <= ended - at <= FENCING_S for ended in ends)
 
 
 def list_failures(store: Store, since: float, until: float) -> Iterator[Reaction]:
@@ -78,7 +110,7 @@ def list_outage_waits(store: Store, since: float, until: float) -> Iterator[Reac
             yield known._replace(kind="never-noticed", operation="monitor")
         elif row.cause == "failed" and row.earliest is not None and row.noticed:
             yield known._replace(kind="unnoticed", operation="monitor", seconds=row.noticed - row.earliest)
-        elif row.cause == "no quorum":
+        elif row.cause == "no quorum" and not was_fenced_soon(store, row.source, row.began):
             yield known._replace(kind="no-quorum", resource="")
 
 

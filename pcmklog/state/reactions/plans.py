@@ -12,7 +12,7 @@ from pcmklog.parsers.cib.values import PROMOTED, STARTED
 from pcmklog.state.placement.explain import Placement, explain
 from pcmklog.state.reactions import barriers
 from pcmklog.state.reactions.barriers import Barriers, change_option, change_policy
-from pcmklog.state.reactions.model import Decision, Edit, Factor, OptionValue, Reaction
+from pcmklog.state.reactions.model import Constraint, Decision, Edit, Factor, OptionValue, Reaction
 from pcmklog.state.reactions.pulls import Pulls
 from pcmklog.state.reactions.settings import CibSettings
 
@@ -46,7 +46,9 @@ class PlanJudge:
         for entry, factors in answers:
             if factors:
                 settings = dict.fromkeys(setting for factor in factors for setting in factor.settings)
-                return Decision(reaction, entry, (*settings,), _list_edits(factors))
+                is_tied = any(isinstance(each, Constraint) and each.scope != "location" for each in settings)
+                name = "stop-tied" if entry == "stop" and is_tied else entry
+                return Decision(reaction, name, (*settings,), _list_edits(factors))
         return None
 
     def _try_factors(self, factors: Iterable[Factor]) -> Placement | None:
@@ -122,10 +124,10 @@ class PlanJudge:
             if kind == "recover":
                 yield "recover-in-place", self._find_threshold(resource, node)
             yield kind, [each for failure in failures for each in change_policy(self.settings, failure, "ignore")]
-        elif kind == "move":
+        elif kind == "move" and {node, reaction.target} <= self.placement.nodes.keys():
             yield "move-allowed", self._find_permission(reaction)
             yield "move-by-score", self.pulls.list_attractions(reaction)
-        elif kind != "recover":
+        elif kind not in ("recover", "move"):
             yield kind, self.pulls.list_limits(reaction) if kind != "restart" else []
             if kind == "demote":
                 yield kind, self.pulls.list_promotion_ties(reaction)

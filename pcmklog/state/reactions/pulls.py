@@ -6,13 +6,14 @@ from collections.abc import Iterator, Sequence
 from functools import cached_property
 
 from pcmklog.database.rows import group_rows
-from pcmklog.parsers.cib.values import INFINITY, PROMOTED, STARTED, parse_score
+from pcmklog.parsers.cib.values import INFINITY, PROMOTED, STARTED, parse_int, parse_score
 from pcmklog.state.placement.explain import Placement
 from pcmklog.state.placement.propagation import Dependency, list_dependencies
-from pcmklog.state.reactions.barriers import MAX_DEPTH, change_option, list_priorities, remove_constraint
-from pcmklog.state.reactions.model import Factor, OptionValue, Reaction
+from pcmklog.state.reactions.barriers import HEALTH_SCORES, MAX_DEPTH, change_option, list_priorities, remove_constraint
+from pcmklog.state.reactions.model import Decision, Factor, OptionValue, Reaction
 from pcmklog.state.reactions.settings import CibSettings
 
+LIMITS = (("few-primaries", "promoted-max", "promoted-node-max"), ("few-places", "clone-max", "clone-node-max"))
 INTERRUPTING = frozenset({"start", "stop", "move", "recover", "restart", "redefine", "promote", "demote"})
 """The actions of a resource that restart or stop what is ordered after it."""
 
@@ -80,6 +81,16 @@ class Pulls:
             return change_option(limit, str(len(active)))
         return []
 
+    def list_shortages(self) -> Iterator[Decision]:
+        """Yield the clones of the plan that are left too few nodes for their instances, or for their primaries."""
+        for name, actions in self.planned.items():
+            is_clone = name in self.placement.resources and self.cib.resources[name].is_cloned
+            places = len(self.placement.open_nodes(name)) if is_clone else 0
+            for entry, most, per_node in LIMITS if places else ():
+                total, each = (self.settings.read_meta(name, option, "clone") for option in (most, per_node))
+                if total and each and 0 < places * parse_int(each.value) < parse_int(total.value):
+                    yield Decision(actions[0], entry, (each,))
+
     def list_evictions(self, stop: Reaction) -> list[Factor]:
         """Return what makes a resource give way to another one: an anti-colocation, or the capacity of the nodes."""
         if ties := [*self._list_followed([stop.resource], stop)]:
@@ -105,15 +116,27 @@ class Pulls:
         top = [*self.cib.ancestors(self.cib.resources[move.resource])][-1]
         units = self.cib.units(top.id)
         ties = [*self._list_followed(units, move), *self._list_followers(units, move)]
-        found = [*dict.fromkeys((*ties, *self._list_preferences(units, move)))]
+        found = [*dict.fromkeys((*ties, *self._list_preferences(units, move), *self._list_health(move)))]
         stickiness = self.settings.read_meta(move.resource, "resource-stickiness")
         if stickiness is None or stickiness.equals(str(INFINITY)):
             return found
         stickiness = stickiness if stickiness.is_set else stickiness._replace(owner=top.id)
         strategy = None if found else self.settings.read_property("placement-strategy")
+        if strategy and strategy.is_default and parse_score(stickiness.value) > 1:
+            return []  # an even spread does not outweigh it, so something unknown did
         # No stickiness outweighs a mandatory tie; but without any, nothing would keep the resource in its place.
         is_forced = any(map(_is_mandatory, ties)) and parse_score(stickiness.value) > 0
         return found if is_forced else [*found, *change_option(stickiness, str(INFINITY), strategy)]
+
+    def _list_health(self, move: Reaction) -> list[Factor]:
+        """Return the health strategy, if the nodes of a move differ in their health."""
+        strategy = self.settings.read_property("node-health-strategy")
+        here, there = (
+            {name: each.value for name, each in self.cib.nodes[node].attributes.items() if name.startswith("#health")}
+            for node in (move.node, move.target)
+        )
+        scores = map(self.settings.read_property, HEALTH_SCORES)
+        return [] if strategy.is_default or here == there else change_option(strategy, "none", *scores)
 
     def list_strong_preferences(self, move: Reaction) -> list[Factor]:
         """Return the preferences for the target of a move that outweigh the stickiness."""

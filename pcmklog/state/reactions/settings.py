@@ -62,7 +62,7 @@ class CibSettings:
 
     def read_operation(self, resource: str, task: str, name: str, interval_ms: int | None = None) -> OptionValue | None:
         """Return an option of an operation; without `interval_ms`, of the first one of that name that is enabled."""
-        if (own := self.cib.resources.get(resource)) is None:
+        if (own := self.cib.resources.get(resource)) is None or not task:
             return None
         fitting = (op for op in own.operations if op.name == task and interval_ms in (None, op.interval_ms))
         operation = max(fitting, key=lambda op: (op.enabled, op.interval_ms > 0), default=None)

@@ -452,6 +452,8 @@ def _list_shortages(case: Case) -> Iterator[tuple[float, str | None]]:
     faults = [finding.at for finding in case.findings if finding.at is not None and finding.severity != "info"]
     losses = [at for at in list_quorum_losses(case.store) if case.incident.covers(at)]
     losses = losses or [one.at for one in case.findings if one.code in load_graph().quorum_losses and one.at]
+    fencings = [one.fenced for one in case.incident.absences if one.fenced]
+    losses = [at for at in losses if not any(0 < fenced - at <= REACTION_S for fenced in fencings)]  # a side had quorum
     yield from ((at, None) for at in losses if any(abs(at - fault) <= SETTLE_S for fault in faults))
     for row in case.incident.outages:
         if row.cause != "failed" and (row.requested or inf) - (row.fenced or row.noticed or row.began) >= MIN_WAIT_S:
