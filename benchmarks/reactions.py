@@ -36,10 +36,10 @@ from pcmklog.state.reactions.model import Decision, Reaction
 from pcmklog.state.reactions.plans import PlanJudge
 from pcmklog.state.resources.transitions import parse_move
 
-ACTION = re.compile(r"^ *\* (\w+) +(\S+) +\( *(.*?) *\)(?: +due to .*?)?$", re.MULTILINE)
+ACTION = re.compile(r"^ *\* (\w+) +(\S+) +\( *(.*?) *\)(?: +due to (.*?))?$", re.MULTILINE)
 FENCING = re.compile(r"^ *\* Fence \((?!on\))\w+\) (\S+)", re.MULTILINE)
 INPUT = re.compile(r"pe-(?:input|warn|error)-\d+\.bz2$")
-COUNTED = ("fence", "stop", "move", "restart", "recover", "demote")
+COUNTED = ("fence", "stop", "move", "restart", "redefine", "recover", "demote")
 OLDER_NAMES = OLD_PROPERTY_NAMES | {"stop-removed-resources": "stop-orphan-resources"}
 TIMEOUT_S = 120
 
@@ -87,7 +87,7 @@ def parse_summary(output: str) -> list[Reaction]:
     for found in ACTION.finditer(summary):
         if not found[0].endswith("(blocked)"):
             row = make_row(id=0, ts=0.0, kind=found[1].lower(), resource=found[2], place=found[3])
-            planned.append(make_reaction(parse_move(row)))
+            planned.append(make_reaction(parse_move(row)._replace(reason=found[4] or "")))
     return planned
 
 

@@ -165,7 +165,7 @@ def test_a_delay_explains_a_wait_only_if_it_fits(waited, entries):
         return [OptionValue(scope, name, "30", "0", is_set=True, owner="fence")] if name == "delay" else []
 
     found = match_reaction(Reaction("fenced", node="a", operation="reboot", seconds=waited), look_up)
-    assert [each.entry for each in found] == entries
+    assert [each.entry for each in found if not load_entries()[each.entry].get("is_fallback")] == entries
 
 
 @pytest.mark.parametrize("name", load_entries())

@@ -151,7 +151,7 @@ class IncidentWriter:
             if part == "failure" and at and select_entries(self.incident, "exposure"):
                 own = max(own, THIRD)  # the event that began the outage says more than a second failure
             if part == "reactions":
-                own = FOURTH if entry["is_minor"] or not self.is_first else ESSENTIAL + at
+                own = self._rank_setting(entry, at)
             elif entry.get("is_minor"):
                 own += min(at, 2)
             is_core = (part == "cause" and at < (main if quoted else 1)) or (part == "impact" and not at)
@@ -171,6 +171,12 @@ class IncidentWriter:
                 proofs = (self._write_proof(line, "Proof") for line in entry["lines"])
                 yield from (LineBlock(later, proof, block, is_firm=True) for proof in proofs)
 
+    def _rank_setting(self, entry: Entry, at: int) -> int:
+        """Return the rank of a deciding setting: without a cause, the first unusual one is the best that is known."""
+        if entry["is_minor"] or not self.is_first:
+            return FOURTH
+        return FIRST if at else ESSENTIAL if self.has_cause else ALWAYS
+
     def _raise_rank(self, part: Part, entry: Entry, at: int, rank: int) -> int:
         """Return the rank of an entry of the first incident: its cause and its only quoted proof always stay."""
         if entry.get("is_main_fact") or (part == "evidence" and entry["lines"] and self.is_only_proof):
@@ -183,10 +189,9 @@ class IncidentWriter:
             return ESSENTIAL  # a fault that the cause does not explain
         if part == "failure" and not at and self.is_failure_proof:
             return ALWAYS if entry["quote"] else FIRST
-        if part == "failure" and self._is_leading_fencing(entry) and self._select("reactions"):
-            return ESSENTIAL  # a setting is no reason to leave it out
         is_all_known = self.guards_failure and not at
-        return FIRST if part == "failure" and (is_all_known or self._is_leading_fencing(entry)) else rank
+        main = ESSENTIAL if self._select("reactions") else FIRST  # a setting is no reason to leave out a main failure
+        return main if part == "failure" and (is_all_known or self._is_leading_fencing(entry)) else rank
 
     def _write_suspects(self, entries: Sequence[Entry], rank: int) -> Iterator[LineBlock]:
         before = self.title
