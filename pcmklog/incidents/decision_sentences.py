@@ -16,6 +16,7 @@ RELATIONS = {
     "bans": "bans {resource} from {other}",
     "avoids": "lets {resource} avoid {other}",
     "prefers": "lets {resource} prefer {other}",
+    "places": "places {resource}",
     "only": "limits {resource} to other nodes",
     "ticket": "ties {resource} to the ticket {other}",
     "set": "does not tie the members of a set",

@@ -3,16 +3,17 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator, Sequence
+from math import inf
 from typing import NamedTuple
 
 from pcmklog.incidents.claims import AnyClaim
-from pcmklog.incidents.claims.concluded import ParameterChanged, RestartedBehind
+from pcmklog.incidents.claims.concluded import Concluded, ParameterChanged, RestartedBehind
 from pcmklog.incidents.claims.observed import NoPlace
 from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.window import Window
 from pcmklog.model import Finding, Line
 from pcmklog.parsers.resource_names import strip_instance
-from pcmklog.state.reactions.history import list_decisions
+from pcmklog.state.reactions.history import find_unusual_settings, list_decisions
 from pcmklog.state.reactions.matching import load_entries
 from pcmklog.state.reactions.model import Constraint, Decision, OptionValue, Setting
 from pcmklog.store import Store
@@ -40,7 +41,8 @@ def list_incident_decisions(store: Store, incident: Incident, findings: Iterable
     if (span := _find_span(incident)) is None:
         return []
     resources = _collect_resources(incident, findings)
-    return [each for each in list_decisions(store, *span) if _is_about(each, resources)]
+    unusual = find_unusual_settings(store, incident.began, resources)
+    return [*(each for each in list_decisions(store, *span) if _is_about(each, resources)), *filter(None, [unusual])]
 
 
 def list_other_decisions(
@@ -59,7 +61,9 @@ def list_other_decisions(
         and not known.issuperset(map(identify_setting, each.settings))
         and not any(since <= each.reaction.ts <= until and _is_about(each, own) for (since, until), own in spans)
     )
-    return select_decisions([each for each in found if _is_notable(each) and not _is_fallback(each)])
+    notable = [each for each in found if _is_notable(each) and not _is_fallback(each)]
+    is_whole = not spans and (window.since, window.until) == (-inf, inf)
+    return select_decisions([*notable, *filter(None, [find_unusual_settings(store, None) if is_whole else None])])
 
 
 def _find_span(incident: Incident) -> tuple[float, float] | None:
@@ -95,7 +99,8 @@ def select_decisions(
         places = first.reaction.node, first.reaction.target
         same = (each for each in others if (each.reaction.node, each.reaction.target) == places)
         resources = (*dict.fromkeys(each.reaction.resource for each in (first, *same)),)
-        is_new = any(_is_unnamed(setting, named) for setting in first.settings)
+        telling = [each for each in first.settings if isinstance(each, Constraint) or not each.is_default]
+        is_new = any(_is_unnamed(setting, named) for setting in telling or first.settings)
         is_new &= is_unusual(first) or not any(code in codes for code in load_entries()[first.entry].get("told_by", ()))
         is_shown = is_new and shown < MAX_SHOWN and _is_notable(first)
         told.append(ToldDecision(first, resources, is_shown))
@@ -115,7 +120,7 @@ def _narrow_fallbacks(decisions: Sequence[Decision], named: Collection[object]) 
     yield from others
     known = {*named, *(identify_setting(setting) for each in others if _is_notable(each) for setting in each.settings)}
     answered = {each.reaction.proof for each in others if _is_notable(each) and _has_rare_option(each)}
-    for each in (each for each in decisions if _is_fallback(each) and each.reaction.proof not in answered):
+    for each in (each for each in decisions if _is_fallback(each) and each.reaction.proof not in answered - {None}):
         pairs = zip(each.settings, each.origins, strict=True)
         if left := {setting: origin for setting, origin in pairs if _is_unnamed(setting, known)}:
             known.update(map(identify_setting, left))
@@ -183,6 +188,8 @@ def _collect_named(claims: Iterable[AnyClaim]) -> set[object]:
         named.update(proof for proof in claim.evidence if isinstance(proof, Line))
         if isinstance(claim, NoPlace):
             named.update(claim.reason.ids)
+        elif isinstance(claim, Concluded):
+            named.update(("whole", proof) for proof in claim.evidence)
         elif isinstance(claim, RestartedBehind):
             named.add(("group", "ordered", "true", claim.group))
         elif isinstance(claim, ParameterChanged):
@@ -193,5 +200,5 @@ def _collect_named(claims: Iterable[AnyClaim]) -> set[object]:
 def _is_unnamed(setting: Setting, named: Collection[object]) -> bool:
     """Return whether a reader has not seen a setting yet; the id of a constraint does not tell its options."""
     if isinstance(setting, Constraint) and setting.element in named:
-        return bool(setting.options) and identify_setting(setting) not in named
+        return bool(setting.options) and {identify_setting(setting), ("whole", setting.proof)}.isdisjoint(named)
     return {setting.element, setting.proof, identify_setting(setting)}.isdisjoint(named)

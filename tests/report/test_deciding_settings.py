@@ -21,6 +21,12 @@ SAID = {
     "pcmk_off_retries": "fence-bmc failed to fence pay-a after 58 s; fence-bmc has pcmk_off_retries=60",
     "node-health-green": "node-health-green is 500",
     "last_man_standing": "The side that fenced dc2-n1 had quorum; corosync.conf has last_man_standing=1",
+    "enabled": "An unusual setting may matter: the monitor of app has enabled=false",
+    "allow-unhealthy-nodes": "db has allow-unhealthy-nodes=true",
+    "on-fail": "because the monitor of exporter has on-fail=fence.",
+    "failure-timeout": "The cluster could move app to n1 because app has failure-timeout=25s",
+    "loss-policy": "ties app to the ticket site-a, with loss-policy=fence",
+    "remote-connect-timeout": "vm has remote-connect-timeout=6s (default: 60s",
 }  # fmt: skip
 
 
@@ -47,6 +53,10 @@ def test_a_setting_leaves_the_fencing_on_the_screen():
 
 def test_an_absent_vote_is_no_cause_where_the_other_side_had_quorum():
     assert "The vote of dc2-n2 was missing" not in read("last_man_standing")[1]
+
+
+def test_a_node_that_can_never_run_a_resource_is_no_cause():
+    assert "which is no full node" not in read("remote-connect-timeout")[1]
 
 
 def test_the_token_timeout_is_not_taken_for_a_secret():

@@ -28,7 +28,7 @@ def write_decisions(
         entry = make_entry(
             f"{sentence} {describe_meanings(new)}".strip(),
             [line._asdict()] if line else [],
-            at=format_iso(decision.reaction.ts),
+            at=None if decision.reaction.kind == "configured" else format_iso(decision.reaction.ts),
             basis="inferred",
         )
         short = describe_briefly(decision, told.resources) if told.is_shown else ""

@@ -32,7 +32,7 @@ LABELS: dict[Part, str] = {
 PeriodKind = Literal["gap", "change", "planned", "stop", "outage", "fault"]
 WorkOutcome = Literal["finished", "deviated", "unfinished", "incident"]
 NOTES = "notes"  # the basis of an author's statement
-REACTIONS_HEADING = "Settings that decided"
+REACTIONS_HEADING = "Settings"
 LINES_HEADING = "What the warnings and errors mean"
 
 

@@ -6,7 +6,6 @@ No sentence is cut.  What has no room is left out whole, the least important fir
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from operator import itemgetter
 
 from pcmklog.report import facts, wording
 from pcmklog.report.facts import Report, Row
@@ -366,8 +365,9 @@ class _Screen(ParagraphWriter):
 
     def _write_reactions(self, rank: int) -> Iterator[LineBlock]:
         """Yield the settings behind what the cluster did outside of the incidents."""
-        entries = sorted((one for one in self.postmortem.get("reactions", ()) if one["brief"]), key=itemgetter("at"))
-        texts = (f"{wording.format_short_time(self.report, one['at'] or '')}: {one['brief']}" for one in entries)
+        entries = [one for one in self.postmortem.get("reactions", ()) if one["brief"]]
+        dates = (f"{wording.format_short_time(self.report, one['at'])}: " if one["at"] else "" for one in entries)
+        texts = (date + one["brief"] for date, one in zip(dates, entries, strict=True))
         lines = (self.wrap(text, StyledText("- "), indent="  ") for text in texts)
         yield from chain_blocks(rank, lines, write_heading(REACTIONS_HEADING))
 

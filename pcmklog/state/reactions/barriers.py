@@ -198,11 +198,10 @@ class Barriers:
     def _blame_fail_count(self, resource: str, node: str) -> list[Factor]:
         """The controller, not the scheduler, counts a failed start as INFINITY; only a threshold of 0 ignores that."""
         threshold = self.settings.read_meta(resource, "migration-threshold")
-        expiry = self.settings.read_meta(resource, "failure-timeout")
-        factors = change_option(threshold, "0", expiry)
+        factors = change_option(threshold, "0")
         failures = self.placement.resources[resource].failures
         has_failed_start = any((each.node, each.entry.action) == (node, "start") for each in failures)
         if factors and has_failed_start and self.placement.status.fail_counts[resource][node].count >= INFINITY:
             fatal = self.settings.read_property("start-failure-is-fatal")
-            return [factors[0]._replace(settings=(fatal, *factors[0].settings[1:]))]
+            return [factors[0]._replace(settings=(fatal,))]
         return factors

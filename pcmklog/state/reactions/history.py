@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from functools import cached_property
 from itertools import islice
@@ -12,7 +12,15 @@ from typing import TYPE_CHECKING
 from pcmklog.state.config.changes import WORD
 from pcmklog.state.config.origins import find_origin
 from pcmklog.state.host.actions.activities import read_activities
-from pcmklog.state.placement.history import RUN_S, Input, find_input, list_inputs, load_placement, load_placement_at
+from pcmklog.state.placement.history import (
+    RUN_S,
+    Input,
+    find_input,
+    list_inputs,
+    load_cib,
+    load_placement,
+    load_placement_at,
+)
 from pcmklog.state.reactions import observed
 from pcmklog.state.reactions.actions import list_planned
 from pcmklog.state.reactions.loose_ties import LooseTies
@@ -20,6 +28,8 @@ from pcmklog.state.reactions.matching import index_entries, load_entries, match_
 from pcmklog.state.reactions.model import Decision, OptionValue, Origin, Reaction, Setting
 from pcmklog.state.reactions.option_history import FILES, OptionHistory
 from pcmklog.state.reactions.plans import PlanJudge
+from pcmklog.state.reactions.settings import CibSettings
+from pcmklog.state.reactions.unusual import list_unusual_settings
 from pcmklog.state.resources.tables import NO_SERVICES, list_outages
 from pcmklog.state.resources.transitions import Transition, list_transitions
 from pcmklog.store import Store, once
@@ -44,6 +54,17 @@ def list_decisions(store: Store, since: float, until: float, *, latest_first: bo
         distinct.setdefault(_identify(each), each)
     dated = (add_origins(store, each) for each in sorted(distinct.values(), key=lambda each: each.reaction.ts))
     return [each for each in dated if each.settings]
+
+
+def find_unusual_settings(store: Store, at: float | None, resources: Collection[str] | None = None) -> Decision | None:
+    """Return the rare settings of the CIB at a time, or at the end, as far as they concern some resources."""
+    used = find_input(store, None if at is None else at + RUN_S)
+    cib = load_cib(store, used.source) if used else None
+    settings = list_unusual_settings(CibSettings(cib, used.source), resources) if used and cib else []
+    if used is None or not settings:
+        return None
+    reaction = Reaction("configured", at or used.ts or inf)
+    return add_origins(store, Decision(reaction, "unusual-in-cib", (*settings[:MAX_ACTIONS],)))
 
 
 def list_plan_decisions(store: Store, transition: Transition) -> list[Decision]:
@@ -75,6 +96,9 @@ def _judge_plan(store: Store, transition: Transition) -> Iterator[Decision]:
         planned = [reaction._replace(number=online) for reaction in planned]
         if not placement.cib.has_quorum and any(reaction.kind in ("stop", "demote") for reaction in planned):
             planned.insert(0, Reaction("no-quorum", transition.ts, transition.scheduler, proof=transition.event))
+    planned += [
+        each._replace(kind="leave-unfenced") for each in planned if each.target and each.node in transition.fences
+    ]
     for reaction in planned[:MAX_ACTIONS]:
         yield from match_reaction(reaction, look_up)
 
@@ -89,8 +113,8 @@ def add_origins(store: Store, decision: Decision) -> Decision:
     origins = {each: _find_origin(store, each, decision.reaction.ts) for each in decision.settings}
     if load_entries()[decision.entry].get("needs_origin"):
         origins = {each: origin for each, origin in origins.items() if origin}
-    if load_entries()[decision.entry].get("is_beside"):  # of those that may matter, the one changed last comes first
-        origins = dict(sorted(origins.items(), key=lambda pair: -pair[1].ts if pair[1] else 0.0))
+    if load_entries()[decision.entry].get("is_beside"):  # of those that may matter, a person's last change comes first
+        origins = dict(sorted(origins.items(), key=lambda pair: -pair[1].ts if pair[1] and pair[1].user else 0.0))
     return decision._replace(settings=(*origins,), origins=(*origins.values(),))
 
 
@@ -163,6 +187,9 @@ class _Search:
             if used and placement and row.resource in placement.resources and placement.is_blocked(row.resource):
                 reaction = Reaction("stay-down", used.ts or began, row.source, row.resource, proof=row.began_event)
                 yield from filter(None, [PlanJudge(placement, (), used.source).decide(reaction)])
+                if not placement.cib.has_quorum:
+                    lack = Reaction("no-quorum", reaction.ts, used.node or "", proof=row.began_event)
+                    yield from match_reaction(lack, OptionHistory(self.store).look_up)
 
     def _list_observed(self) -> Iterator[Reaction]:
         store, span = self.store, (self.since, self.until)

@@ -67,6 +67,9 @@ class LooseTies:
                 yield Decision(starts[1]._replace(resource=order.then, other=first), "one-at-a-time", (constraint,))
         elif found := self._judge_pair(first, order.then):
             yield Decision(found[1], found[0], (constraint,))
+        elif not order.is_symmetrical and order.first_action == "start" and self._find_action(first, STOPPING):
+            stop = self._find_action(order.then, STOPPING)
+            yield from [Decision(stop._replace(other=first), "stops-at-once", (constraint,))] if stop else ()
 
     def _list_left_behind(self) -> Iterator[Decision]:
         """Yield the resources that end up apart from what they are colocated with, or beside what they avoid."""

@@ -135,6 +135,7 @@ def _explain_blockage(case: Case, blockage: Blockage, *, has_older_cause: bool) 
     """
     store = case.store
     roots = [reason for reason in rank_roots(blockage) if reason not in blockage.later]
+    roots = [reason for reason in roots if reason.kind != "node-kind"] or roots  # such a node never was a place for it
     liftable = [
         Blocker(reason, _date_reason(store, blockage, reason)) for reason in roots if reason.kind not in NODE_GONE
     ]
