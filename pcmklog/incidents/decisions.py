@@ -61,7 +61,7 @@ def list_other_decisions(
         and not known.issuperset(map(identify_setting, each.settings))
         and not any(since <= each.reaction.ts <= until and _is_about(each, own) for (since, until), own in spans)
     )
-    notable = [each for each in found if _is_notable(each) and not _is_fallback(each)]
+    notable = [each for each in found if _is_notable(each) and not is_fallback(each)]
     is_whole = not spans and (window.since, window.until) == (-inf, inf)
     return select_decisions([*notable, *filter(None, [find_unusual_settings(store, None) if is_whole else None])])
 
@@ -93,7 +93,7 @@ def select_decisions(
     """
     alike: dict[tuple[object, ...], list[Decision]] = {}
     named, told, shown = _collect_named(claims), list[ToldDecision](), 0
-    for each in sorted(_narrow_fallbacks(decisions, named), key=lambda each: -weigh_decision(each)):
+    for each in sorted(_narrow_fallbacks(decisions, named), key=_rank_decision):
         alike.setdefault((each.entry, *map(identify_setting, each.settings)), []).append(each)
     for first, *others in [*alike.values()][:MAX_TOLD]:
         places = first.reaction.node, first.reaction.target
@@ -110,21 +110,28 @@ def select_decisions(
     return told
 
 
-def _is_fallback(decision: Decision) -> bool:
+def is_fallback(decision: Decision) -> bool:
+    """Return whether its settings are only rare, and nothing ties them to the reaction."""
     return bool(load_entries()[decision.entry].get("is_fallback"))
 
 
 def _narrow_fallbacks(decisions: Sequence[Decision], named: Collection[object]) -> Iterator[Decision]:
     """Yield the decisions; a fallback keeps only the settings that nothing else tells."""
-    others = [each for each in decisions if not _is_fallback(each)]
+    others = [each for each in decisions if not is_fallback(each)]
     yield from others
     known = {*named, *(identify_setting(setting) for each in others if _is_notable(each) for setting in each.settings)}
     answered = {each.reaction.proof for each in others if _is_notable(each) and _has_rare_option(each)}
-    for each in (each for each in decisions if _is_fallback(each) and each.reaction.proof not in answered - {None}):
+    for each in (each for each in decisions if is_fallback(each) and each.reaction.proof not in answered - {None}):
         pairs = zip(each.settings, each.origins, strict=True)
         if left := {setting: origin for setting, origin in pairs if _is_unnamed(setting, known)}:
             known.update(map(identify_setting, left))
             yield each._replace(settings=(*left,), origins=(*left.values(),))
+
+
+def _rank_decision(decision: Decision) -> tuple[bool, float]:
+    """Return a sort key: rare settings that something ties to the reaction come first, whatever their weight."""
+    is_tied = _has_rare_option(decision) and _is_notable(decision) and not is_fallback(decision)
+    return not is_tied, -weigh_decision(decision)
 
 
 def weigh_decision(decision: Decision) -> float:

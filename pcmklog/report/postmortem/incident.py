@@ -171,7 +171,7 @@ def _write_reactions(report: IncidentReport) -> Iterator[Entry]:
     if report.decisions:
         from pcmklog.report.postmortem.reactions import write_decisions  # noqa: PLC0415 - few bundles have any
 
-        yield from write_decisions(report.decisions, report.read_line)
+        yield from write_decisions(report.decisions, report.read_line, has_cause=report.grade == "cause")
 
 
 def _write_triggers(report: IncidentReport) -> list[Entry]:

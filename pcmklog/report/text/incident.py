@@ -172,10 +172,10 @@ class IncidentWriter:
                 yield from (LineBlock(later, proof, block, is_firm=True) for proof in proofs)
 
     def _rank_setting(self, entry: Entry, at: int) -> int:
-        """Return the rank of a deciding setting: without a cause, the first unusual one is the best that is known."""
+        """Return the rank of a deciding setting; the first unusual one always stays, as a cause does."""
         if entry["is_minor"] or not self.is_first:
             return FOURTH
-        return FIRST if at else ESSENTIAL if self.has_cause else ALWAYS
+        return FIRST if at else ALWAYS
 
     def _raise_rank(self, part: Part, entry: Entry, at: int, rank: int) -> int:
         """Return the rank of an entry of the first incident: its cause and its only quoted proof always stay."""
