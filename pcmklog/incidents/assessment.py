@@ -77,6 +77,7 @@ class Chains(NamedTuple):
     apart: Sequence[AnyClaim] = ()
     worsening: Sequence[AnyClaim] = ()
     is_of_former_primary: bool = False  # that start, so no service waited for it
+    has_other_service: bool = False  # among the causes `apart` is that of another service's start
 
     @property
     def is_aftermath(self) -> bool:
@@ -111,7 +112,10 @@ class Chains(NamedTuple):
         """Return all claims in the roles that they have for the incident as a whole."""
         down = _make_triggers(self.down) if self.is_trigger else _drop_bystanders(self.down)
         second, aftermath = self._split_recovery()
-        return [*down, *second, *self.apart, *_make_worse([*aftermath, *self.worsening])]
+        apart = [*self.apart]
+        if self.has_other_service:
+            down, apart = _keep_reasons(down), _keep_reasons(apart)
+        return [*down, *second, *apart, *_make_worse([*aftermath, *self.worsening])]
 
     def _split_recovery(self) -> tuple[list[AnyClaim], list[AnyClaim]]:
         """Return the claims on the recovery that may have the cause, and those on what keeps the failed node out."""
@@ -129,6 +133,16 @@ def _is_standby(claim: AnyClaim) -> bool:
 
 def _has_cause(claims: Sequence[AnyClaim]) -> bool:
     return any(is_root_cause(claim) or gives_reason(claim) for claim in claims)
+
+
+def _keep_reasons(claims: Sequence[AnyClaim]) -> list[AnyClaim]:
+    """Return the claims on one service; if they have only its error, the cause of another does not outrank that."""
+    if any(map(is_root_cause, claims)):
+        return [*claims]
+    return [
+        replace(claim, stands_alone=True) if isinstance(claim, ProgramLogged) and gives_reason(claim) else claim
+        for claim in claims
+    ]
 
 
 def _make_worse(claims: Sequence[AnyClaim]) -> list[AnyClaim]:
@@ -390,6 +404,7 @@ def grade_claims(claims: Sequence[AnyClaim]) -> list[Grade | None]:
             return "cause" if has_root or (has_cause and claim.role == "cause") else "suspect"
         if claim.role == "cause":
             is_reason = has_cause and not has_root and (isinstance(claim, ProgramLogged) or gives_reason(claim))
+            is_reason = is_reason or (isinstance(claim, ProgramLogged) and claim.stands_alone)
             is_reason = is_reason and not load_vocabulary("restated").search(getattr(claim, "quote", ""))
             is_reason = is_reason and not (isinstance(claim, ProgramLogged) and claim.is_symptom)
             return "cause" if is_reason or is_root_cause(claim) else "failure"

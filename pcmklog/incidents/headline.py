@@ -182,7 +182,7 @@ def _belongs_in_headline(report: IncidentReport) -> bool:
 
 def has_several_harms(report: IncidentReport) -> bool:
     """Return whether no one cause explains all: changes hit several things, or one service beside a lost node."""
-    if report.open_failures:
+    if report.open_failures or (report.diagnosis and report.diagnosis.explained_apart):
         return True
     causes = [claim for claim in report.select_graded("cause") if claim.role == "cause"]
     users = {claim.user.lower() for claim in causes if isinstance(claim, concluded.EffectStands)}

@@ -158,7 +158,8 @@ class IncidentReport:
     @property
     def open_failures(self) -> list[Finding]:
         """The failures beside those that the cause explains."""
-        return [*list_open_failures(self.root, self.findings, [*self.cause, *self.nearby], self.incident.outages)]
+        beside = list_open_failures(self.root, self.findings, [*self.cause, *self.nearby], self.incident.outages)
+        return [*beside, *(self.diagnosis.left_open if self.diagnosis else ())]
 
     @property
     def relapses(self) -> list[Finding]:

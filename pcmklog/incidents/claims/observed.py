@@ -41,7 +41,8 @@ class RuleStates(Claim):
 class ProgramLogged(Claim):
     """A line of any program.  `operation` and `resource` name what failed, if that is not the incident's subject.
 
-    One that `is_symptom` is known to say only that something failed.  One that `is_fatal` ended a start.
+    One that `is_symptom` is known to say only that something failed.  One that `is_fatal` ended a start.  One that
+    `stands_alone` is all that is known of its failure, beside the cause of another service.
     """
 
     program: str
@@ -50,6 +51,7 @@ class ProgramLogged(Claim):
     resource: str = ""
     is_symptom: bool = False
     is_fatal: bool = False
+    stands_alone: bool = False
 
 
 class CommandRun(Claim):

@@ -23,6 +23,7 @@ from pcmklog.incidents.diagnosis.failure import Failure
 from pcmklog.incidents.diagnosis.known_problems import find_known_problems
 from pcmklog.incidents.diagnosis.log_limits import describe_log_limits
 from pcmklog.incidents.diagnosis.moves.fencing.sides import find_request
+from pcmklog.incidents.diagnosis.other_starts import ask_next_node, ask_other_service, split_failed_starts
 from pcmklog.incidents.diagnosis.questions import (
     Case,
     Link,
@@ -78,6 +79,7 @@ def diagnose_incident(
         case = Case(store, replace(incident, root=incident.headline), by_id)
     root = _find_first_fault(case)
     start, (first, restart, takeover, apart, worsening) = _follow_chains(case)
+    explained_apart, left_open = split_failed_starts(root, first, apart)
     found = Chains(
         root,
         _list_claims(first),
@@ -87,6 +89,7 @@ def diagnose_incident(
         _list_claims(apart),
         _list_claims(worsening),
         is_of_former_primary=start is not None and _is_of_former_primary(case, start),
+        has_other_service=bool(explained_apart),
     )
     afterwards: Sequence[Remedy] = ()
     if start and restart and found.is_aftermath:
@@ -147,6 +150,8 @@ def diagnose_incident(
         tests=tuple(
             (link.claims[0], link.remedies[0]) for link in leads if link.remedies and not link.has_role("cause")
         ),
+        explained_apart=explained_apart,
+        left_open=left_open,
     )
 
 
@@ -332,6 +337,10 @@ def _ask_other_harms(
                 later += (answer._replace(links=(*proven,)), *_ask_why_stopped(case, finding))
             else:
                 worsening.append(answer._replace(links=(*proven,)))
+        elif answers := ask_next_node(case, finding, chain):
+            chain += answers
+        elif answers := ask_other_service(case, finding, chain, later):
+            later += answers
         elif (
             is_first
             and not causes.is_setting(_find_first_fault(case))

@@ -3,18 +3,20 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from dataclasses import replace
 from functools import cached_property
 
 from pcmklog.incidents.diagnosis.questions import SLACK_S, Case, WhyFailed
 from pcmklog.incidents.diagnosis.timeouts import find_interval
 from pcmklog.incidents.diagnosis.utterances import Utterance, list_utterances
 from pcmklog.incidents.failures import footprints
+from pcmklog.incidents.failures.concern import Concern
 from pcmklog.incidents.failures.errors import Error, describe_error
 from pcmklog.incidents.failures.footprints import Need
 from pcmklog.incidents.failures.harm import Harm, Kind, Success
-from pcmklog.incidents.failures.ranking import ERROR_LEVELS
 from pcmklog.incidents.failures.reasons import classify_reason, is_failed_launch
 from pcmklog.incidents.failures.successes import find_good_peer, list_daemon_successes, list_operation_successes
+from pcmklog.incidents.failures.tied_lines import ERROR_LEVELS
 from pcmklog.model import Event, Finding
 from pcmklog.parsers import daemons
 from pcmklog.parsers.cib.model import Cib, Resource
@@ -86,10 +88,19 @@ class Failure:
         """What it said, the most telling first."""
         said = [telling.line.message for telling in self.lines]
         if self.is_operation:
-            return said if self.has_spoken and any(map(is_failed_launch, said[:1])) else [*said, self.finding.quote]
+            return [*said, self._quote] if self._quote is not None else said
         own = (event for event in self._own_events if not event.kind.startswith("unit.") and self.unit)
         logged = [event.text for event in own if event.level in ERROR_LEVELS or event.kind == "process.fork_failed"]
         return [*said, *logged] if self.has_spoken else [*logged, *said]
+
+    @cached_property
+    def _quote(self) -> str | None:
+        """The words in the finding of its operation, unless they are a conclusion or concern something else."""
+        quote = self.finding.quote
+        if self.has_spoken and self.lines and is_failed_launch(self.lines[0].line.message):
+            return None
+        is_own = not quote or any(told.is_cause and quote in told.line.message for told in self.lines)
+        return quote if is_own or not Concern(self.store, self.subject).rejects(quote) else ""
 
     @cached_property
     def error(self) -> Error:
@@ -100,7 +111,9 @@ class Failure:
     def utterances(self) -> list[Utterance]:
         """Those of its errors that have a meaning."""
         agent = self.resource.agent if self.resource else self.subject.agent_name
-        return list_utterances(self.store, self.finding, self.lines, agent) if self.is_operation else []
+        if not self.is_operation:
+            return []
+        return list_utterances(self.store, replace(self.finding, quote=self._quote or ""), self.lines, agent)
 
     @cached_property
     def reason(self) -> str | None:

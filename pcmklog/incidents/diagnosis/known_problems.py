@@ -10,9 +10,10 @@ from pcmklog.incidents.claims.concluded import Conclusion, KnownProblem, goes_de
 from pcmklog.incidents.claims.observed import ProgramLogged, RuleStates
 from pcmklog.incidents.diagnosis.catalogue import Remedy, name_subject
 from pcmklog.incidents.diagnosis.questions import Case, Link
+from pcmklog.incidents.failures.concern import Concern, list_failed_output
 from pcmklog.incidents.failures.reasons import classify_reason
+from pcmklog.incidents.failures.subjects import describe_subject, is_operation
 from pcmklog.model import Finding
-from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.advice.guard import PROBLEM_CONFIRMED
 from pcmklog.rules.engine import causes
 from pcmklog.rules.known.errors import find_exception
@@ -20,12 +21,8 @@ from pcmklog.rules.known.lines import is_short_input, match_lines, match_short_i
 from pcmklog.rules.known.matching import Match, Proof, Record
 from pcmklog.rules.known.speakers import name_speaker
 from pcmklog.rules.known.words import write_checked_remedy, write_step
-from pcmklog.state.resources.complaints import is_from_success
-from pcmklog.state.resources.operations import select_operations
 
 MAX_CANDIDATES = 4
-MAX_OUTPUT, USUAL_S = 400, 7 * 86400.0
-OUTPUT = "stage = 'output' and list_contains(?, resource) and ts between ? and ?"
 MAX_EVIDENCE = 5  # of each finding, that is searched
 BEFORE_S, AFTER_S = 300.0, 5.0  # around the first fault
 
@@ -39,8 +36,9 @@ def find_known_problems(case: Case, claims: Sequence[AnyClaim]) -> Link:
     root = case.by_id[case.incident.root]
     first = [*_list_open_lines(case, root, claims)]
     later = [proof for one in case.findings for proof in one.evidence[:MAX_EVIDENCE]]
-    output = [*_list_agent_output(case, root)]
+    output = _list_agent_output(case, root)
     matches = [one for one in match_lines(case.store, [*first, *later]) if not one.is_harmless]
+    matches = _drop_foreign(case, root, matches)
     misfits = [one for one in match_lines(case.store, output) if one.problem.packages and one.confirmation]
     matches += (one for one in misfits if all(one.problem != other.problem for other in matches))
     first += (record.proof for one in misfits for record in one.records)
@@ -60,19 +58,24 @@ def find_known_problems(case: Case, claims: Sequence[AnyClaim]) -> Link:
     return Link((*map(_claim, chosen), *_list_versions(case, chosen)), remedies=tuple(remedies))
 
 
-def _list_agent_output(case: Case, root: Finding) -> Iterator[Proof]:
-    """Yield the last lines that the agent of the first fault wrote to stderr; there it shows that it does not fit.
+def _drop_foreign(case: Case, root: Finding, matches: Sequence[Match]) -> list[Match]:
+    """Return the problems without the wrong setups whose lines do not concern the operation that failed."""
+    has_setup = is_operation(root) and any(one.problem.kind == "setup" for one in matches)
+    if (subject := describe_subject(case.store, root) if has_setup else None) is None:
+        return [*matches]
+    concern = Concern(case.store, subject)
+    return [
+        one
+        for one in matches
+        if one.problem.kind != "setup" or not all(concern.rejects(record.text) for record in one.records)
+    ]
 
-    What it also wrote in an operation that succeeded does not explain one that failed.
-    """
-    store, names = case.store, sorted({*map(strip_instance, root.resources)})
-    if not (names and root.at is not None and store.has("process.said")):
-        return
-    rows = select_operations(store, OUTPUT, names, root.at - USUAL_S, root.at + AFTER_S)
-    own = [*store.known([row.event for row in rows if root.node in (None, row.node)][-MAX_OUTPUT:]).values()]
-    usual = {one.fields.get("text") for one in own if root.operation and is_from_success(store, one)}
-    since = root.at - (AFTER_S if root.operation else BEFORE_S)
-    yield from sorted(one.id for one in own if (one.ts or 0.0) >= since and one.fields.get("text") not in usual)
+
+def _list_agent_output(case: Case, root: Finding) -> list[int]:
+    """Return the last lines that the agent of the first fault wrote to stderr; there it shows that it does not fit."""
+    if root.at is None:
+        return []
+    return list_failed_output(case.store, root, root.at - (AFTER_S if root.operation else BEFORE_S), root.at + AFTER_S)
 
 
 def _list_versions(case: Case, chosen: Sequence[Match]) -> Iterator[AnyClaim]:

@@ -8,8 +8,8 @@ from itertools import product
 from math import inf
 
 from pcmklog.incidents.failures.line_ties import TieFinder
-from pcmklog.incidents.failures.ranking import reports_trouble
 from pcmklog.incidents.failures.subjects import Subject
+from pcmklog.incidents.failures.tied_lines import reports_trouble
 from pcmklog.state.host.collected.collection import describe_omissions
 from pcmklog.state.host.logs.service_logs import PAGE_LINES, ServiceLog, find_service_logs, find_undated_logs
 from pcmklog.store import Row, Store

@@ -89,6 +89,13 @@ class WhatChanged:
     finding: Finding
 
 
+@dataclass(frozen=True, eq=False)
+class WhyAlsoFailed:
+    """Asks why a start failed of a service that does not share the cause of the first failure."""
+
+    finding: Finding
+
+
 @dataclass(frozen=True)
 class WhyPlanned:
     """Asks why the cluster ran an operation, which had ended by `at`."""
@@ -167,7 +174,7 @@ class WhyFenced:
 
 Question = (
     WhyFound | WhyFailed | WhyPlanned | WhyNoTakeover | WhoSet | WhoStopped | WhoRanUnit | WhyNotJoined | WhyFenced
-    | WhyRedundancyFailed | WhatChanged | WhyValue
+    | WhyRedundancyFailed | WhatChanged | WhyValue | WhyAlsoFailed
 )  # fmt: skip
 
 

@@ -20,7 +20,8 @@ class Diagnosis:
 
     `root` is the finding with which the first chain begins; it `is_trigger` if the second one has the cause, and
     `is_asked_for` if a logged command or request did just that.  The `remedies` undo the ends of the chains, and
-    `tests` would decide about a suspect.
+    `tests` would decide about a suspect.  Where services failed to start for reasons that they do not share, those
+    failures are `explained_apart` by a cause of their own, or `left_open`.
     """
 
     claims: tuple[AnyClaim, ...] = ()
@@ -34,6 +35,8 @@ class Diagnosis:
     is_asked_for: bool = False
     remedies: tuple[Remedy, ...] = ()
     tests: tuple[tuple[AnyClaim, Remedy], ...] = ()
+    explained_apart: tuple[Finding, ...] = ()
+    left_open: tuple[Finding, ...] = ()
 
     def select(self, *roles: Role) -> list[AnyClaim]:
         """Return the claims that have one of these roles."""

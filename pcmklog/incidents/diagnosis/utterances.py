@@ -8,7 +8,6 @@ from typing import NamedTuple
 from pcmklog.incidents.failures.agent_lines import find_agent_name, guess_software, is_of_agent, read_meaning
 from pcmklog.incidents.failures.line_ties import load_vocabulary
 from pcmklog.incidents.failures.ranking import Telling
-from pcmklog.incidents.failures.reasons import is_failed_launch
 from pcmklog.model import Finding, Line
 from pcmklog.parsers.software.facts import Software, find_software
 from pcmklog.parsers.software.meanings import LineMeaning
@@ -40,8 +39,6 @@ def list_utterances(store: Store, finding: Finding, lines: Sequence[Telling], ag
     software = find_software(agent) if agent or not finding.quote else guess_software(finding.quote)
     is_wording = not load_vocabulary("results").search(finding.quote)  # else it is the cluster's name of a result
     quoted = [(finding.quote, is_wording, next(iter(finding.evidence), None), finding.at)] if finding.quote else []
-    if own and is_failed_launch(own[0].message):
-        quoted = []
     return [
         Utterance(text, meaning, agent or software.name, proof, at)
         for text, is_agent, proof, at in (*said, *quoted)

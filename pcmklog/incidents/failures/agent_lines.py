@@ -6,8 +6,14 @@ import re
 from collections.abc import Iterable, Mapping
 
 from pcmklog.incidents.failures.errors import is_unanswered
-from pcmklog.incidents.failures.line_ties import AGENT
-from pcmklog.incidents.failures.reasons import OPEN_REASONS, classify_reason, is_failed_launch, list_named_things
+from pcmklog.incidents.failures.line_ties import AGENT, load_vocabulary
+from pcmklog.incidents.failures.reasons import (
+    OPEN_REASONS,
+    SPEAKER,
+    classify_reason,
+    is_failed_launch,
+    list_named_things,
+)
 from pcmklog.parsers.software.declarations import find_declaration
 from pcmklog.parsers.software.facts import UNKNOWN, Software, find_software, list_software
 from pcmklog.parsers.software.meanings import LineMeaning, list_meanings
@@ -15,6 +21,7 @@ from pcmklog.parsers.software.meanings import LineMeaning, list_meanings
 AGENT_NAME = re.compile(r"^([\w.-]+)\([^()]+\)$|/resource\.d/[\w.-]+/([\w.-]+)")
 VARIABLE = re.compile(r"\bOCF_RESKEY_(\w+)")
 WORD = re.compile(r"[A-Za-z_][\w-]*")
+QUOTED_COMMAND = re.compile(r"""(["'`])[^"'`]*(?:[;&|>$]| -\w)[^"'`]*["'`]""")
 MIN_OWN_LETTERS = 20
 MAX_SYMPTOM_WORDS = 10  # beside those of a general form
 COMMON_WORDS = frozenset({"name", "file", "state", "config", "type", "binary", "script", "options", "timeout", "log"})
@@ -60,8 +67,13 @@ def _gives_reason(line: str, symptom: LineMeaning) -> bool:
     rest = line.replace(symptom.matched, " ")
     reason = classify_reason(rest)
     if reason is None or reason.name in OPEN_REASONS:
-        return not symptom.software and (reason is not None or len(rest.split()) > MAX_SYMPTOM_WORDS)
+        return not symptom.software and (reason is not None or _count_prose(rest) > MAX_SYMPTOM_WORDS)
     return not is_unanswered(line)
+
+
+def _count_prose(text: str) -> int:
+    """Return the number of words in a text, without those of a command line that it repeats."""
+    return len(load_vocabulary("harmless").sub("", QUOTED_COMMAND.sub("", text)).split())
 
 
 def name_parameter(meaning: LineMeaning, line: str, values: Mapping[str, str], agent: str) -> str:
@@ -72,6 +84,7 @@ def name_parameter(meaning: LineMeaning, line: str, values: Mapping[str, str], a
     if name := meaning.entry.get("parameter") or known.get(given.lower()) or next(iter(VARIABLE.findall(line)), ""):
         return str(name)
     quoted = {one.value.rstrip("/") for one in list_named_things(line)} | {*meaning.values.values()}
+    quoted -= {*SPEAKER.findall(line)} if meaning.means != "missing" else set()
     by_value = [name for name, value in values.items() if value and value.rstrip("/") in quoted]
     by_word = [known[word] for word in WORD.findall(line.lower()) if word in known and word not in COMMON_WORDS]
     named = [*dict.fromkeys(by_value or (by_word if meaning.means == "setting" else ()))]

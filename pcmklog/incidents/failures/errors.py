@@ -11,6 +11,7 @@ from pcmklog.incidents.failures.subjects import Subject
 from pcmklog.parsers.resource_names import strip_instance
 
 CONNECTING = re.compile(r"(?i)(?<!dis)connect|\bsock(?:et)?\b|unreachable|\bdial\b")
+SERVING = re.compile(r"(?i)\b(?:bind|listen|creat)")  # a server that sets its socket up waits for nobody
 
 
 class Error(NamedTuple):
@@ -49,6 +50,8 @@ def is_unanswered(message: str) -> bool:
     """Return whether an error is that of a connection that nobody answered; one that was refused a login is not."""
     reason = classify_reason(message)
     name = reason.name if reason else None
+    if name == "missing file" and SERVING.search(message) and "connect" not in message.lower():
+        return False
     return name == "timeout" or (name in ("missing file", None) and CONNECTING.search(message) is not None)
 
 

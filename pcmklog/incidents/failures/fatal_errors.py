@@ -11,8 +11,8 @@ from itertools import takewhile
 from typing import NamedTuple
 
 from pcmklog.incidents.failures.line_ties import load_vocabulary, unwrap
-from pcmklog.incidents.failures.ranking import ERROR_LEVELS, VARIABLE, reports_trouble
 from pcmklog.incidents.failures.subjects import GOOD_RUNS, LOOK_BACK_S
+from pcmklog.incidents.failures.tied_lines import ERROR_LEVELS, VARIABLE, reports_trouble
 from pcmklog.model import Event, Finding
 from pcmklog.rules.engine.patterns import UNRECOGNISED
 from pcmklog.rules.engine.suppress import explain_harmless

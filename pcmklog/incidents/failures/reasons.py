@@ -17,6 +17,8 @@ PACKAGE = "pcmklog.incidents.failures"
 LIMITS = "limits"  # the class of all entries of limits.toml
 OPEN_REASONS = ("timeout", "missing device", "busy")
 """The classes of errors that only say that something else was wrong."""
+OF_WHOLE_NODE = ("no space", "storage", "semaphores", LIMITS)
+"""Those of something that all services of a node share."""
 DENIED = ("permission", "owner or mode", "missing or unreadable")
 QUOTED = compile_lazily(
     r"""(?<!\w)(?:"([^"]{1,300})"|['`]([^']{1,300})'(?!\w)|\[([^\[\]\s]{1,300})\])"""

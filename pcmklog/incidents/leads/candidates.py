@@ -9,7 +9,7 @@ from itertools import starmap
 from typing import NamedTuple
 
 from pcmklog.incidents.failures.line_ties import is_of_cluster, unwrap
-from pcmklog.incidents.failures.ranking import ERROR_LEVELS, reports_trouble
+from pcmklog.incidents.failures.tied_lines import ERROR_LEVELS, reports_trouble
 from pcmklog.incidents.leads.daemon_lines import list_daemon_lines
 from pcmklog.incidents.leads.focus import Focus
 from pcmklog.incidents.leads.lead import Limit

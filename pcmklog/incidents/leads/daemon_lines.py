@@ -12,7 +12,7 @@ from typing import NamedTuple
 
 from pcmklog.database.once import once_per_bundle
 from pcmklog.incidents.failures.line_ties import unwrap
-from pcmklog.incidents.failures.ranking import reports_trouble
+from pcmklog.incidents.failures.tied_lines import reports_trouble
 from pcmklog.incidents.leads.busy_times import find_occasion
 from pcmklog.incidents.leads.focus import Focus
 from pcmklog.incidents.leads.lead import load_lead_pattern

@@ -7,8 +7,8 @@ from functools import lru_cache
 from math import inf
 
 from pcmklog.incidents.failures.line_ties import AGENT, is_of_cluster, load_vocabulary
-from pcmklog.incidents.failures.ranking import ERROR_LEVELS, reports_trouble
 from pcmklog.incidents.failures.reasons import classify_reason
+from pcmklog.incidents.failures.tied_lines import ERROR_LEVELS, reports_trouble
 from pcmklog.incidents.leads.busy_times import BOOT_S, find_occasion
 from pcmklog.incidents.leads.candidates import Candidate, Candidates, shape_of
 from pcmklog.incidents.leads.focus import Focus

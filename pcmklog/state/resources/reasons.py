@@ -11,7 +11,7 @@ from pcmklog.lazy_regex import compile_lazily
 from pcmklog.parsers import daemons
 from pcmklog.parsers.cleanup.nul_bytes import is_cut_repeat
 from pcmklog.state.fencing import agents
-from pcmklog.state.resources.agent_output import find_first_error, is_noise
+from pcmklog.state.resources.agent_output import SPECIFIC_WORDS, find_first_error, is_noise
 from pcmklog.store import Row, Store
 
 MAX_REASON_CHARS = 160
@@ -40,7 +40,8 @@ BY_SCRIPT = f"""kind = 'pve.task_failed' or kind = 'log.unexplained' and (
   or daemon in ('rgmanager', 'clurgmgrd', 'pve-ha-lrm') and not starts_with(text, '#'))"""
 KIND = "if(kind in ('log.unexplained', 'pve.task_failed'), 'agent.complained', kind) as kind"
 # For each failure what its agent printed while it ran, and what others logged in that moment.
-NEARBY_LINES = r"""
+NEARBY_LINES = (
+    r"""
 with failure as (
   select unnest(?::int[]) as n, unnest(?::double[]) as ts, unnest(?::varchar[]) as node,
     unnest(?::varchar[]) as rsc, unnest(?::varchar[]) as task
@@ -69,6 +70,11 @@ with failure as (
   join resource_operation s on s.node = f.node and s.name = f.rsc and s.task = 'start' and s.stage = 'result'
     and s.ts > p.ts + 1 and s.ts <= f.ts
   where f.task = 'start' group by f.n
+  union all  -- or up to the probe that found it stopped, unless both may have one timestamp
+  select f.n, max(p.ts) from failure f
+  join resource_operation p on p.node = f.node and p.name = f.rsc and p.task = 'probe' and p.stage = 'result'
+    and p.result = 'not running' and not p.is_coarse and p.ts >= f.ts - 60 and p.ts < f.ts
+  where f.task = 'start' group by f.n
 ), found as (
   select f.n, s.id, s.ts, s.kind, coalesce(s.words, s.text) as words from failure f join said s
     on s.node = f.node and s.ts between f.ts - 60 and f.ts + 3 and (s.rsc = f.rsc or ends_with(s.rsc, '-' || f.rsc)
@@ -76,9 +82,13 @@ with failure as (
   where if(s.kind = 'agent.complained', f.task <> 'monitor' or s.ts < f.ts + 1,  -- later: of the recovery
     s.task is null or s.task = f.task)
     and not (s.of_probe and s.ts < f.ts - 5)  -- before its first start, a resource has nothing of what it needs
-    and not (f.task = 'monitor' and s.ts > f.ts and exists (from resource_operation r where r.node = f.node
-      and r.name = f.rsc and r.stage = 'request' and r.task in ('notify', 'demote', 'stop')
-      and r.ts >= f.ts and r.ts < s.ts))
+    and not ((f.task = 'monitor' or f.task = 'start' and s.kind = 'agent.complained') and s.ts > f.ts
+      and exists (from resource_operation r where r.node = f.node
+        and r.name = f.rsc and r.stage = 'request' and r.task in ('notify', 'demote', 'stop')
+        and r.ts >= f.ts and r.ts < s.ts))
+    and not (f.task = 'start' and s.kind = 'process.said' and not starts_with(s.words, 'ocf-exit-reason:')
+      and not regexp_matches(s.words, SPECIFIC_WORDS, 'i')
+      and exists (from said p where p.of_probe and (p.node, p.rsc, p.words) = (s.node, s.rsc, s.words)))
     and not exists (from outdated o where o.n = f.n and s.ts <= o.ts)
   union all
   select f.n, t.id, t.ts, '', '' from failure f join told t
@@ -87,7 +97,10 @@ with failure as (
 )
 select * from found qualify row_number() over (partition by n order by kind = '', ts desc, id desc) <= 12
 order by n, ts, id
-""".replace("KIND", KIND).replace("BY_SCRIPT", BY_SCRIPT)
+""".replace("KIND", KIND)
+    .replace("BY_SCRIPT", BY_SCRIPT)
+    .replace("SPECIFIC_WORDS", f"'{SPECIFIC_WORDS}'")
+)
 # What agents printed in a log without times, in its order.
 UNDATED_OUTPUT = r"""
 select id, ts, KIND, coalesce(fields->>'text', text) as words,

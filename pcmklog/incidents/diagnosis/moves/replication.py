@@ -77,9 +77,13 @@ def find_stale_copy(case: Case, _question: WhyNoTakeover) -> Link | None:
 
 
 def _was_known(store: Store, resource: str, first: CopySign) -> bool:
-    """Return whether a copy was stopped, or its agent has noticed that it is behind: only that bars its promotion."""
+    """Return whether a copy was stopped, or its agent has noticed that it is behind: only that bars its promotion.
+
+    A copy that has not followed since its start keeps the negative score with which it began.
+    """
     score = find_last_change(store, f"master-{resource}", first.node, inf)
-    if first.is_stopped or (score and get_time(score) >= first.ts and score.value.startswith("-")):
+    never_followed = any(lag.first == first and lag.is_restart for lag in lags.list_lags(store))
+    if first.is_stopped or (score and score.value.startswith("-") and (never_followed or get_time(score) >= first.ts)):
         return True
     later = (one for one in index_signs(store)[resource] if one.node == first.node and one.ts >= first.ts)
     return any(one.is_stated and one.shows == "behind" for one in (first, *later))

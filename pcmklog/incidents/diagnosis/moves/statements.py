@@ -36,7 +36,7 @@ from pcmklog.incidents.diagnosis.stated import list_stated
 from pcmklog.incidents.diagnosis.suspects.owners.parameters import select_parameter
 from pcmklog.incidents.failures.fatal_errors import list_fatal_errors
 from pcmklog.incidents.failures.line_ties import load_vocabulary
-from pcmklog.incidents.failures.ranking import MIN_CAUSE, Telling, find_systemd_stop, find_telling_lines, is_fatal
+from pcmklog.incidents.failures.ranking import MIN_CAUSE, Telling, find_systemd_stop, find_telling_lines
 from pcmklog.incidents.failures.reasons import (
     Reason,
     classify_reason,
@@ -46,6 +46,7 @@ from pcmklog.incidents.failures.reasons import (
 )
 from pcmklog.incidents.failures.subjects import LOOK_BACK_S, Subject, describe_subject, is_operation
 from pcmklog.incidents.failures.successes import find_good_peer
+from pcmklog.incidents.failures.tied_lines import is_fatal
 from pcmklog.incidents.lessons import find_reason_lesson
 from pcmklog.incidents.stuck_nodes import is_given_up
 from pcmklog.model import Finding

@@ -10,7 +10,8 @@ from pcmklog.incidents.diagnosis.catalogue import make_remedy
 from pcmklog.incidents.diagnosis.failure import Failure
 from pcmklog.incidents.diagnosis.rulings import POSSIBLE, PROVEN, Ruling, Suspect
 from pcmklog.incidents.failures.line_ties import load_vocabulary, names_any
-from pcmklog.incidents.failures.ranking import KILLED, is_foreign
+from pcmklog.incidents.failures.ranking import is_foreign
+from pcmklog.incidents.failures.tied_lines import KILLED
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.state.host.logs.lines import LogLine, read_lines
 from pcmklog.words import clock

@@ -13,7 +13,8 @@ from pcmklog.incidents.diagnosis.questions import SLACK_S
 from pcmklog.incidents.diagnosis.rulings import POSSIBLE, PROVEN, Suspect
 from pcmklog.incidents.diagnosis.timeouts import EARLY_S, find_configured_timeout, find_timeout
 from pcmklog.incidents.failures.line_ties import AGENT, unwrap
-from pcmklog.incidents.failures.ranking import list_own_lines, reports_trouble
+from pcmklog.incidents.failures.ranking import list_own_lines
+from pcmklog.incidents.failures.tied_lines import reports_trouble
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.state.host.logs.lines import LogLine, read_lines
 from pcmklog.state.host.logs.programs import is_kind

@@ -13,7 +13,8 @@ from typing import NamedTuple
 
 import numpy as np
 
-from pcmklog.incidents.failures.ranking import is_foreign, reports_trouble
+from pcmklog.incidents.failures.ranking import is_foreign
+from pcmklog.incidents.failures.tied_lines import reports_trouble
 from pcmklog.incidents.grouping import Incident
 from pcmklog.model import Finding, Section
 from pcmklog.report.data.lines.applications import find_application_logs
