@@ -15,7 +15,7 @@ from typing import NamedTuple
 
 from pcmklog.incidents.failures.agent_lines import is_of_agent, read_meaning
 from pcmklog.incidents.failures.line_ties import AGENT, Tie, load_vocabulary, read_tied_range
-from pcmklog.incidents.failures.reasons import OF_WHOLE_NODE, classify_reason
+from pcmklog.incidents.failures.reasons import OF_WHOLE_NODE, classify_reason, is_failed_launch, is_unrun_command
 from pcmklog.incidents.failures.subjects import AFTER_S, Subject, find_beginning, find_false_starts, load_results
 from pcmklog.incidents.failures.tied_lines import (
     ERROR_LEVELS,
@@ -23,6 +23,7 @@ from pcmklog.incidents.failures.tied_lines import (
     ROUTINE_LEVELS,
     SAME_BOOT_S,
     is_fatal,
+    is_of_run,
     is_warning,
     read_tied_lines,
     reports_trouble,
@@ -36,6 +37,7 @@ from pcmklog.state.fact import Fact
 from pcmklog.state.host.logs.lines import LogLine, read_lines
 from pcmklog.state.host.logs.routine import Routine
 from pcmklog.state.resources.complaints import is_from_success
+from pcmklog.state.resources.failures import find_failures
 from pcmklog.state.resources.operations import ROUNDING_S, select_operations
 from pcmklog.store import Store
 
@@ -51,20 +53,18 @@ OF_WHOLE_SERVICE = (*OF_WHOLE_NODE, "damaged data", "address in use", "address m
 
 
 class Objection(Enum):
-    """Why a line that is tied to a failure may not be its reason."""
+    """Why a line that is tied to a failure may not be its reason; with the first four it is not even a clue."""
 
     NOISE = auto()  # its agent is known to log it when all is well
     RECOVERY = auto()  # it comes from the stop or the restart that followed
+    CONCLUSION = auto()  # the agent could not run a command, and took that for a failed test
     CLIENT = auto()  # it is about the request of another machine
     OTHER_RESOURCE = auto()  # the agent of another resource wrote it
     OTHER_RUN = auto()  # the agent wrote it in an earlier operation that went well, such as a probe
     SURVIVED = auto()  # its process went on
-    GOOD_RUN = auto()  # a good run of the operation has such a line too
-    QUIET_TIMES = auto()  # so has the time before, or a peer
-
-
-IRRELEVANT = (Objection.NOISE, Objection.RECOVERY, Objection.CLIENT)
-"""With these a line is not even a clue."""
+    BLIND_PROBE = auto()  # the probe went on without a file that its tests need
+    GOOD_RUN = auto()  # such a line also came in a good run, before good monitors, or on a healthy peer
+    QUIET_TIMES = auto()  # it also came in the time before, which does not show that it is harmless
 
 
 class AgentRun(NamedTuple):
@@ -108,9 +108,10 @@ class Concern:
         """Return the strongest objection to a tied line; None if nothing speaks against it."""
         if objection := self._find_irrelevance(line) or self._find_other_owner(line, tie):
             return objection
-        if self.is_in_good_runs(line).is_yes:
+        is_old = self._usual.is_in_quiet_times(shape_line(line)).is_yes
+        if self.is_in_good_runs(line).is_yes or self._is_tolerated(line, is_old=is_old):
             return Objection.GOOD_RUN
-        return Objection.QUIET_TIMES if self._usual.is_in_quiet_times(shape_line(line)).is_yes else None
+        return Objection.QUIET_TIMES if is_old else None
 
     def rejects(self, text: str) -> bool:
         """Return whether a quotation is known only from lines that are not the reason of the failure."""
@@ -145,6 +146,8 @@ class Concern:
             return Objection.NOISE
         if self._is_of_recovery(line, meaning):
             return Objection.RECOVERY
+        if self._is_conclusion(line):
+            return Objection.CONCLUSION
         return Objection.CLIENT if self._is_about_client(line) else None
 
     def _find_other_owner(self, line: LogLine, tie: Tie) -> Objection | None:
@@ -154,6 +157,8 @@ class Concern:
             return Objection.OTHER_RESOURCE
         if self._find_good_run(line) or line in self._good_monitor_lines:
             return Objection.OTHER_RUN
+        if self._is_blind_probe(line):
+            return Objection.BLIND_PROBE
         return Objection.SURVIVED if self._is_survived(line) else None
 
     def _is_of_recovery(self, line: LogLine, meaning: LineMeaning | None) -> bool:
@@ -255,6 +260,26 @@ class Concern:
     def _agent_errors(self) -> list[float]:
         return [line.ts for line, _ in self._tied if self._is_of_own_agent(line) and reports_trouble(line)]
 
+    def _is_conclusion(self, line: LogLine) -> bool:
+        """Return whether the agent said a line after a command did not run; its output has no time of its own."""
+        if not self._is_of_own_agent(line) or _reports_unrun_command(line):
+            return False
+        return any(line.ts >= one.ts - LAGGING_S or RELAYED_TASK.search(one.program) for one in self._unrun_commands)
+
+    @cached_property
+    def _unrun_commands(self) -> list[LogLine]:
+        """The lines of the failed run on a command that could not be executed, unless that is usual."""
+        lines = (one for one in self._tied if self._is_of_own_agent(one[0]) and _reports_unrun_command(one[0]))
+        return [line for line, tie in lines if is_of_run(line, self.subject) and not self.find_objection(line, tie)]
+
+    def _is_blind_probe(self, line: LogLine) -> bool:
+        """Return whether an error without a class follows a lack that the failed probe has put up with."""
+        if self._finding.operation != "probe" or not self._is_of_own_agent(line) or classify_reason(line.message):
+            return False
+        lacks = (one for one, meaning in self.meanings.items() if meaning.means == "noise" and one.ts <= line.ts)
+        own = (one for one in lacks if self._is_of_own_agent(one) and one.pid in (line.pid, *self._failed_pids))
+        return any(classify_reason(one.message) and "probe" in one.message for one in own)
+
     def _is_survived(self, line: LogLine) -> bool:
         """Return whether a process completed its startup after a line, or worked on between a warning and an error."""
         if not reports_trouble(line) or is_fatal(line) or self._harms_service(line):
@@ -289,6 +314,29 @@ class Concern:
         return (reason is not None and reason.name in OF_WHOLE_SERVICE) or is_decisive(self.meanings.get(line))
 
     # ------------------------------------------------------------------ also when all is well?
+
+    def _is_tolerated(self, line: LogLine, *, is_old: bool) -> bool:
+        """Return whether a service has passed its monitors with an error, here or on a peer."""
+        if not (self.subject.is_operation and reports_trouble(line)) or is_excerpt(self._store):
+            return False
+        if is_of_agent(line.program) or is_fatal(line) or self._harms_service(line) or not self._runs:
+            return False
+        if is_old and self._finding.operation == "monitor":
+            return True
+        times = self._lines_of_healthy_peers.get((line.program, shape_line(line)), ())
+        return line.program not in ("kernel", "systemd") and any(ts != line.ts for ts in times)  # else a shared log
+
+    @cached_property
+    def _lines_of_healthy_peers(self) -> Mapping[tuple[str, str], Sequence[float]]:
+        """When the nodes on which the resource never failed logged each shape, by program."""
+        failures = (one for one in find_failures(self._store) if strip_instance(one.rsc) == self._resource)
+        failed = {None, self._finding.node, *(one.node for one in failures)}
+        found: dict[tuple[str, str], list[float]] = {}
+        for node in (row.name for row in self._store.table("node") if row.name not in failed):
+            for line in read_lines(self._store, node, self.subject.since, self.subject.until):
+                if line.node == node and reports_trouble(line):
+                    found.setdefault((line.program, shape_line(line)), []).append(line.ts)
+        return found
 
     @cached_property
     def _usual(self) -> Routine:
@@ -337,6 +385,10 @@ def list_failed_output(store: Store, finding: Finding, since: float, until: floa
 def _is_same_text(quotation: str, message: str) -> bool:
     """Return whether a quotation is a part of a message, or the whole line that has it."""
     return quotation in message or quotation.removesuffix("]").rstrip().endswith(message)
+
+
+def _reports_unrun_command(line: LogLine) -> bool:
+    return is_unrun_command(line.message) or is_failed_launch(line.message)
 
 
 def _may_be_error(line: LogLine) -> bool:

@@ -8,10 +8,8 @@ well too.  What a node logs day after day is no clue.
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Sequence
-from math import inf
 from typing import NamedTuple
 
-from pcmklog.incidents.failures.agent_lines import is_of_agent
 from pcmklog.incidents.failures.concern import Concern, Objection, is_decisive
 from pcmklog.incidents.failures.line_ties import (
     AGENT,
@@ -21,11 +19,10 @@ from pcmklog.incidents.failures.line_ties import (
     names_any,
     unwrap,
 )
-from pcmklog.incidents.failures.reasons import classify_reason, is_failed_launch, lacks_pid_file
+from pcmklog.incidents.failures.reasons import classify_reason, lacks_pid_file
 from pcmklog.incidents.failures.subjects import Subject, find_stems
 from pcmklog.incidents.failures.tied_lines import (
     ERROR_LEVELS,
-    LAGGING_S,
     ROUTINE_LEVELS,
     has_trouble_word,
     is_fatal,
@@ -85,7 +82,6 @@ def find_telling_lines(
     namesakes = {line for line, tie in candidates if tie is Tie.NAMESAKE}
     if concern.ties.knows_software or any(telling.is_cause and telling.line not in namesakes for telling in ranked):
         ranked = [telling._replace(is_cause=False) if telling.line in namesakes else telling for telling in ranked]
-    ranked = _drop_conclusions(ranked)
     routine = find_routine(store, [clue.line for clue in ranked if not clue.is_cause], subject.since, troubled)
     best = _choose_best(telling for telling in ranked if telling.line not in routine)
     if any(one.is_cause or one.line in own for one in best) or find_systemd_stop(store, subject):
@@ -140,14 +136,6 @@ def find_last_errors(lines: Iterable[LogLine]) -> set[str]:
 
 def _is_deciding(meaning: LineMeaning | None) -> bool:
     return meaning is not None and meaning.is_deciding and not meaning.entry.get("is_likely")
-
-
-def _drop_conclusions(ranked: Sequence[Telling]) -> list[Telling]:
-    """Return the lines without what an agent said once it could not run a command: it takes that for a failed test."""
-    own = [one for one in ranked if is_of_agent(one.line.program)]
-    launches = [one for one in own if one.is_cause and is_failed_launch(one.line.message)]
-    since = min((one.line.ts for one in launches), default=inf) - LAGGING_S
-    return [one for one in ranked if one in launches or one not in own or one.line.ts < since]
 
 
 def _choose_best(ranked: Iterable[Telling]) -> list[Telling]:

@@ -29,6 +29,12 @@ SPEAKER = compile_lazily(
     r"(?:^| )(/\S*bin/[^\s:]+): (?!(?:line )?\d)"
 )  # a program that reports an error of another file
 SCRIPT = compile_lazily(r"(?:^| )(/[^\s:]+): (?:line )?\d+: \S+: ")  # the shell names it before the command that failed
+OPERAND = compile_lazily(r"(?:^|: )[a-z][\w.-]*: ((?!/etc/)(?:/[\w+@-]+)+): (?!line |\d)")  # as in `mount: /srv: ...`
+UNRUN = compile_lazily(
+    r": (?:line )?\d+: (?:eval: |exec: )?(?:[\w/][\w./+-]*\w: (?:command )?not found"
+    r"|(?:\S*bin/[\w.+-]+|[\w+-]+): (?:Permission denied|No such file or directory|cannot execute.*))$"
+    r"|: error while loading shared libraries: "
+)
 RELATIVE_PATH = compile_lazily(r"(?<![\w./-])\.\.?/[\w./+@-]+")
 ADDRESS = compile_lazily(
     r"(?<![\w.])\d{1,3}(?:\.\d{1,3}){3}(?!\w|\.\d)"
@@ -87,6 +93,15 @@ def is_failed_launch(message: str) -> bool:
     return (reason := classify_reason(message)) is not None and reason.stops_commands and ": retry: " not in message
 
 
+def is_unrun_command(message: str) -> bool:
+    """Return whether the shell of a script, or the loader, could not execute a program.
+
+    >>> is_unrun_command("/usr/lib/shopd: 9: ip: not found"), is_unrun_command("shopd: 9: /run/a: Permission denied")
+    (True, False)
+    """
+    return UNRUN.search(message) is not None
+
+
 def lacks_pid_file(message: str) -> bool:
     """Return whether a message says that a pid file is missing, as it is after the service has ended."""
     return ".pid" in message and (reason := classify_reason(message)) is not None and reason.name == "missing file"
@@ -126,8 +141,9 @@ def extract_arguments(message: str) -> dict[str, str]:
             key=lambda one: one.kind == "path" and re.search(rf"{re.escape(one.value)}:\d", message) is not None
         )
         things = [one for one in things if one.value not in SCRIPT.findall(message)]
-    elif speaker := SPEAKER.search(message):
-        things = [one for one in things if one.value != speaker[1]]
+    else:  # neither the program that speaks, nor the folder on which it works, has the syntax
+        others = {*SPEAKER.findall(message)[:1], *OPERAND.findall(message)}
+        things = [one for one in things if one.value not in others]
     first = {one.kind: one.value for one in reversed(things)}
     named = reason.pattern.search(message) if reason else None
     first |= {"path": named["path"]} if named and named.groupdict().get("path") else {}

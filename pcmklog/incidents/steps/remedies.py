@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from math import inf, nextafter
 from typing import TYPE_CHECKING
 
@@ -62,7 +63,8 @@ def apply_remedy(store: Store, report: IncidentReport, remedy: Remedy) -> Iterat
     if remedy.failure is not None:
         if not remedy.is_specific and not only_runs(find_first_safe_step(finding.steps), SYSTEM_LOG):
             return  # the rule's advice says more
-        own = [one for one in report.findings if is_operation(finding) and one.resources[:1] == finding.resources[:1]]
+        name = finding.resources[0] if is_operation(finding) else None  # one finding may have several resources
+        own = [replace(one, resources=finding.resources) for one in report.findings if name in one.resources]
         blocked = [one for one in own if one.operation in BLOCKING and one.node and one.severity != "warning"]
         values = {
             "node": listing(dict.fromkeys(one.node for one in (finding, *blocked) if one.node not in (None, NOBODY))),

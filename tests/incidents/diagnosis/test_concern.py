@@ -71,6 +71,44 @@ def test_an_error_of_the_failed_monitor_alone_is_the_cause(tell):
     assert "is missing" in blame(tell(*said, (99, "n1", f"shopd(db)[99]: ERROR: {MISSING}"), *FAILED))
 
 
+def test_an_error_that_good_monitors_followed_is_not_why_one_failed(tell):
+    said = [(at, "n1", f"shopd[77]: [error] {MISSING}") for at in (50, 150, 250, 390)]
+    assert "is missing" not in blame(tell(*said, *((at + 300, node, text) for at, node, text in FAILED)))
+
+
+@pytest.mark.parametrize(("peer", "is_cause"), [((), True), (((85, "n2", f"shopd[66]: [error] {MISSING}"),), False)])
+def test_an_error_that_a_healthy_peer_logs_too_is_no_cause(tell, peer, is_cause):
+    assert ("is missing" in blame(tell(*peer, (90, "n1", f"shopd[77]: [error] {MISSING}"), *FAILED))) == is_cause
+
+
+def test_the_test_that_a_probe_fails_for_lack_of_a_folder_is_no_cause(tell):
+    asked, lack, _ = probe(204, "postfix(db)[880]: INFO: Postfix directory '/etc/out' not readable during probe.")
+    error = "Postfix main configuration must contain correct 'alternate_config_directories' parameter."
+    ended = f"Result of probe operation for db on n2: Not installed ({error}) | call=5 key=db_monitor_0 rc=5"
+    lines = asked, lack, (204.15, "n2", f"postfix(db)[880]: ERROR: {error}"), controller(204.2, "n2", ended)
+    report = tell(*lines, cib=configure("postfix", config_dir="/etc/out").replace('"site"', '"heartbeat"'))
+    assert not read(report, "cause")
+
+
+@pytest.mark.parametrize(
+    "printed", ["line 9: ip: command not found", "9: ip: not found", "9: /usr/sbin/ip: Permission denied"]
+)
+def test_what_an_agent_concludes_from_a_command_that_did_not_run_is_no_cause(tell, printed):
+    output = 208.01, "n2", relay("db_start_0", f"/usr/lib/ocf/resource.d/heartbeat/IPaddr2: {printed}")
+    failed = *move("IPaddr2(db)[901]: ERROR: Invalid interface name [eth0]"), output
+    report = tell(*start(50, "n1", rc=0), *failed, cib=configure("IPaddr2", nic="eth0"))
+    assert printed in read(report, "cause")
+    assert "eth0" not in blame(report)
+
+
+def test_a_command_that_a_good_run_lacks_too_leaves_the_error_of_the_agent(tell):
+    printed = relay("db_start_0", "/usr/lib/ocf/resource.d/site/shopd: 9: arping: not found")
+    failed = move("shopd(db)[901]: ERROR: Invalid OCF_RESKEY_lanes [many]", printed)
+    report = tell(*start(50, "n2", printed, rc=0), *stop(60, "n2", "db"), *failed, cib=configure(lanes="many"))
+    assert "lanes" in blame(report)
+    assert "arping" not in blame(report)
+
+
 # ---------------------------------------------------------------------- it went on
 
 
@@ -120,6 +158,12 @@ def test_a_command_line_in_a_symptom_is_no_reason(tell):
     assert first(report)["grade"] != "cause"
 
 
+def test_the_folder_on_which_a_command_works_is_no_rejected_file(tell):
+    report = tell(*move(relay("db_start_0", "mount: /srv/depot: fsconfig() failed: tmpfs: Unknown parameter 'sise'.")))
+    assert "a configuration was rejected" in blame(report)
+    assert "Correct /srv/depot" not in read_screen(report)
+
+
 def test_a_socket_that_a_server_cannot_create_is_a_reason(tell):
     report = tell(*move("shopd[77]: cannot bind UNIX socket (No such file or directory) [/run/stats/shop.sock]"))
     assert first(report)["grade"] == "cause"
@@ -157,7 +201,7 @@ def test_a_second_service_has_its_own_cause_and_step(tell):
     assert "because" not in first(report)["title"]["text"]
     assert "extra.conf" in read(report, "cause")
     assert "pgadm" in read(report, "cause")
-    assert "pgadm" in " ".join(first(report)["actions"])
+    assert all(text in " ".join(first(report)["actions"]) for text in ("pgadm", "--cleanup -r db", "--cleanup -r vip"))
 
 
 def test_a_second_service_without_a_reason_does_not_get_that_of_the_first(tell):
