@@ -36,6 +36,7 @@ from pcmklog.parsers.software.meanings import LineMeaning
 from pcmklog.state.fact import Fact
 from pcmklog.state.host.logs.lines import LogLine, read_lines
 from pcmklog.state.host.logs.routine import Routine
+from pcmklog.state.resources.agent_output import find_first_error
 from pcmklog.state.resources.complaints import is_from_success
 from pcmklog.state.resources.failures import find_failures
 from pcmklog.state.resources.operations import ROUNDING_S, select_operations
@@ -43,7 +44,7 @@ from pcmklog.store import Store
 
 QUIET_S = 900.0
 JITTER_S = 0.005  # by which two programs that log with fractions of a second may overtake each other
-MONITOR_PAUSE_S = 3.0  # without a line, which parts two runs of a recurring monitor
+MONITOR_PAUSE_S = 3.0  # the least time without a line between two runs of a recurring monitor
 MAX_OUTPUT, USUAL_S = 400, 7 * 86400.0
 OUTPUT = "stage = 'output' and list_contains(?, resource) and ts between ? and ?"
 RESULTS = "stage = 'result' and kind <> 'resource.cancelled' and resource = ? and node = ? and ts between ? and ?"
@@ -92,6 +93,7 @@ class Concern:
         self.subject, self._store, self._troubled = subject, store, troubled
         self.ties, self._tied = read_tied_lines(store, subject)
         self._finding, self._failed = subject.finding, subject.until - AFTER_S
+        self._span = subject.since - LAGGING_S, subject.until + AFTER_S
         self._resource = strip_instance(self._finding.resources[0]) if subject.is_operation else ""
 
     def list_lines(self) -> list[tuple[LogLine, Tie]]:
@@ -143,7 +145,7 @@ class Concern:
         if not self.subject.is_operation:
             return None
         if (meaning := self.meanings.get(line)) and meaning.means == "noise":
-            return Objection.NOISE
+            return None if line in self._probe_lacks else Objection.NOISE
         if self._is_of_recovery(line, meaning):
             return Objection.RECOVERY
         if self._is_conclusion(line):
@@ -201,13 +203,8 @@ class Concern:
         """Return the operation that went well in which the agent wrote a line, unless a failed one may have it."""
         if not self._is_of_own_agent(line):
             return None
-        runs = [run for run in self._runs if run.covers(line)]
-        is_other_process = bool(line.pid and self._failed_pids) and line.pid not in self._failed_pids
-        is_failed_process = line.pid in self._failed_pids
-        if is_failed_process or not (is_other_process or all(run.is_good for run in runs)):
-            return None
-        is_late = line.ts >= self._failed
-        return next((run for run in (runs[::-1] if is_late else runs) if run.is_good), None)
+        runs = [run for run in self._runs if run.covers(line)]  # its pid may be that of `logger`, and tells nothing
+        return runs[-1] if runs and all(run.is_good for run in runs) else None
 
     def _is_of_own_agent(self, line: LogLine) -> bool:
         agent = AGENT.fullmatch(line.program)
@@ -216,10 +213,8 @@ class Concern:
     @cached_property
     def _runs(self) -> list[AgentRun]:
         """The operations of the resource on its node around the failure; none if that has no result of its own."""
-        store, subject, node = self._store, self.subject, self._finding.node
-        span = subject.since - LAGGING_S, subject.until + AFTER_S
-        runs = []
-        for row in select_operations(store, RESULTS, self._resource, node, *span):
+        store, node, runs = self._store, self._finding.node, []
+        for row in select_operations(store, RESULTS, self._resource, node, *self._span):
             is_failure = row.task == self._finding.operation and abs(row.ts - self._failed) <= LAGGING_S
             is_absent = row.task == "probe" and row.result == "not running"
             is_good = (row.ok or is_absent) and not is_failure and row.event not in find_false_starts(store)
@@ -229,24 +224,19 @@ class Concern:
         return runs if any(not run.is_good for run in runs) else []
 
     @cached_property
-    def _failed_pids(self) -> set[int | None]:
-        """The process of the agent that gave the exit reason; none if several have logged those words."""
-        quote = self._finding.quote
-        own = (line for line, _ in self._tied if quote and quote in line.message and self._is_of_own_agent(line))
-        pids: set[int | None] = {line.pid for line in own if line.pid and line.level in ERROR_LEVELS}
-        return pids if len(pids) == 1 else set()
-
-    @cached_property
     def _good_monitor_lines(self) -> set[LogLine]:
         """What the agent logged in the runs of a recurring monitor before the one that failed; those have no result."""
         if self._finding.operation != "monitor" or not self._runs or is_excerpt(self._store):
             return set()
-        if any(not run.is_good and run.ended < self._failed - LAGGING_S for run in self._runs):
+        results = select_operations(self._store, RESULTS, self._resource, self._finding.node, *self._span)
+        failures = [row for row in results if not row.ok and row.ts <= self._failed + LAGGING_S]
+        if not failures or failures[0].ts < self._failed - LAGGING_S or failures[0].timed_out:
             return set()
+        pause_s = max(MONITOR_PAUSE_S, (failures[0].interval or 0.0) - LAGGING_S)
         own = [line for line, _ in self._tied if line.pid and line.ts <= self._failed and self._is_of_own_agent(line)]
         ends = {line.pid: line.ts for line in own}
         last = min((line.ts for line in own if line.pid == own[-1].pid), default=-inf)
-        return {line for line in own if ends[line.pid] < last - MONITOR_PAUSE_S and not self._harms_service(line)}
+        return {line for line in own if ends[line.pid] < last - pause_s and not self._harms_service(line)}
 
     def _is_about_client(self, line: LogLine) -> bool:
         """Return whether a server complains of one client, at a time at which the agent complains of nothing."""
@@ -273,12 +263,17 @@ class Concern:
         return [line for line, tie in lines if is_of_run(line, self.subject) and not self.find_objection(line, tie)]
 
     def _is_blind_probe(self, line: LogLine) -> bool:
-        """Return whether an error without a class follows a lack that the failed probe has put up with."""
-        if self._finding.operation != "probe" or not self._is_of_own_agent(line) or classify_reason(line.message):
+        """Return whether a line is a lack that the failed probe put up with, or an error without a class after it."""
+        if not (self._probe_lacks and self._is_of_own_agent(line)):
             return False
-        lacks = (one for one, meaning in self.meanings.items() if meaning.means == "noise" and one.ts <= line.ts)
-        own = (one for one in lacks if self._is_of_own_agent(one) and one.pid in (line.pid, *self._failed_pids))
-        return any(classify_reason(one.message) and "probe" in one.message for one in own)
+        return line in self._probe_lacks or (line.ts >= self._probe_lacks[0].ts and not classify_reason(line.message))
+
+    @cached_property
+    def _probe_lacks(self) -> list[LogLine]:
+        """The files that a probe missed before it failed; one that goes well may miss them too."""
+        noise = (line for line, meaning in self.meanings.items() if meaning.means == "noise")
+        own = (line for line in noise if self._finding.operation == "probe" and self._is_of_own_agent(line))
+        return [line for line in own if classify_reason(line.message) and "probe" in line.message]
 
     def _is_survived(self, line: LogLine) -> bool:
         """Return whether a process completed its startup after a line, or worked on between a warning and an error."""
@@ -316,15 +311,23 @@ class Concern:
     # ------------------------------------------------------------------ also when all is well?
 
     def _is_tolerated(self, line: LogLine, *, is_old: bool) -> bool:
-        """Return whether a service has passed its monitors with an error, here or on a peer."""
+        """Return whether an error came with good monitors, on a healthy peer, or in a good operation of the agent."""
         if not (self.subject.is_operation and reports_trouble(line)) or is_excerpt(self._store):
             return False
-        if is_of_agent(line.program) or is_fatal(line) or self._harms_service(line) or not self._runs:
+        if is_fatal(line) or self._harms_service(line) or not self._runs:
             return False
+        if is_of_agent(line.program):  # what a probe rightly misses may be just what the start lacks
+            return not (line.level or classify_reason(line.message)) and shape_line(line) in self._good_output
         if is_old and self._finding.operation == "monitor":
             return True
         times = self._lines_of_healthy_peers.get((line.program, shape_line(line)), ())
         return line.program not in ("kernel", "systemd") and any(ts != line.ts for ts in times)  # else a shared log
+
+    @cached_property
+    def _good_output(self) -> set[str]:
+        """The shapes of what the agent printed in the operations around the failure that went well."""
+        printed = (line for line, _ in self._tied if not line.level and not find_first_error([line.message]))
+        return {shape_line(line) for line in printed if self._find_good_run(line)}
 
     @cached_property
     def _lines_of_healthy_peers(self) -> Mapping[tuple[str, str], Sequence[float]]:

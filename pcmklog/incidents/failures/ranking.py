@@ -44,7 +44,7 @@ DURING_THE_RUN, KNOWN_REASON, TROUBLE_WORD, ERROR_LEVEL, SPECIFIC, FIRST_OF_ITS_
 OWN_REASON = 7  # in place of all points for its content, if the file of the service words it
 ONLY_A_WARNING, SUMMARY, ALREADY_TOLD = -2, -4, -2
 FOR_OBJECTION = {Objection.GOOD_RUN: -8, Objection.QUIET_TIMES: -4}
-"""These only cost points; any other objection leaves a clue at most."""
+"""These only cost points; with any other objection, a line that gives a reason is a clue at most."""
 WRITERS = (Tie.WRITER, Tie.NAMESAKE)
 MIN_CAUSE, MIN_CLUE = 6, 5
 MAX_LINES = 3
@@ -187,8 +187,9 @@ def _rank(candidates: Sequence[tuple[LogLine, Tie]], concern: Concern, told: Col
         can_be_cause = shape in fatal or is_own or _can_be_cause(line, tie, concern)
         is_cause = score >= MIN_CAUSE and during and can_be_cause and not is_barred
         is_better = shape not in ranked or (ranked[shape].is_cause, ranked[shape].score) < (is_cause, score)
-        if (is_cause or (score >= MIN_CLUE and not is_told)) and is_better:
-            has_reason = _is_deciding(meaning) or is_fatal(line) or classify_reason(line.message) is not None
+        has_reason = _is_deciding(meaning) or is_fatal(line) or classify_reason(line.message) is not None
+        is_clue = score >= MIN_CLUE and not is_told and (has_reason or not is_barred)
+        if (is_cause or is_clue) and is_better:
             ranked[shape] = Telling(line, score, is_cause, _is_symptom(line, meaning, subject), has_reason)
     return ranked.values()
 

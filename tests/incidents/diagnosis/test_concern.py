@@ -4,7 +4,7 @@ import pytest
 
 from tests.incidents.diagnosis.test_agent_lines import configure
 from tests.incidents.first_faults import QUIET, first, move, read, read_screen, start
-from tests.support.shop import FAILED, analyze_shop, controller, stop
+from tests.support.shop import FAILED, analyze_shop, controller, result, stop
 
 MISSING = "cannot open /etc/shopd/extra.conf: No such file or directory"
 SYMPTOM = "shopd(db)[901]: ERROR: shopd failed to start"
@@ -49,16 +49,23 @@ def test_an_error_of_the_probe_that_the_start_repeats_is_the_cause(tell):
     assert "/etc/shopd/extra.conf is missing" in blame(report)
 
 
-def test_what_the_probe_prints_too_is_not_in_the_title(tell):
+def test_what_the_probe_prints_too_is_not_the_failure(tell):
     text = "RTNETLINK answers: Invalid argument"
     report = tell(*probe(204.5, relay("db_monitor_0", text)), *move(), (208.01, "n2", relay("db_start_0", text)))
-    assert "RTNETLINK" not in blame(report)
+    assert "RTNETLINK" not in read_screen(report)
 
 
 @pytest.mark.parametrize("said", [f"shopd(db)[950]: ERROR: {MISSING}", relay("db_stop_0", MISSING)])
 def test_an_error_in_the_stop_after_the_failure_is_no_cause(tell, said):
     report = tell(*LEFT, *start(205, "n2", SYMPTOM), *stop(208.1, "n2", "db", 0.4), (208.3, "n2", said))
     assert "extra.conf" not in read_screen(report)
+
+
+def test_with_whole_seconds_an_error_beside_a_good_stop_still_counts(tmp_path):
+    said = f"shopd(db)[901]: ERROR: {MISSING}", "shopd(db)[902]: ERROR: shopd failed to start"
+    lines = *stop(204, "n2", "db"), start(205, "n2")[0], *((205, "n2", text) for text in said)
+    report = analyze_shop(tmp_path, *LEFT, *lines, result(205, "n2", "start", "db", 1), *QUIET, digits=0)
+    assert "extra.conf is missing" in blame(report)
 
 
 def test_an_error_of_each_good_monitor_is_not_why_one_failed(tell):
@@ -88,6 +95,7 @@ def test_the_test_that_a_probe_fails_for_lack_of_a_folder_is_no_cause(tell):
     lines = asked, lack, (204.15, "n2", f"postfix(db)[880]: ERROR: {error}"), controller(204.2, "n2", ended)
     report = tell(*lines, cib=configure("postfix", config_dir="/etc/out").replace('"site"', '"heartbeat"'))
     assert not read(report, "cause")
+    assert "/etc/out" in read(report, "suspects")
 
 
 @pytest.mark.parametrize(
@@ -166,7 +174,7 @@ def test_the_folder_on_which_a_command_works_is_no_rejected_file(tell):
 
 def test_a_socket_that_a_server_cannot_create_is_a_reason(tell):
     report = tell(*move("shopd[77]: cannot bind UNIX socket (No such file or directory) [/run/stats/shop.sock]"))
-    assert first(report)["grade"] == "cause"
+    assert "because /run/stats is missing" in blame(report)
 
 
 def test_the_program_that_reports_an_error_is_not_its_subject(tell):
