@@ -10,6 +10,12 @@ def agent(at, node, text, rsc="db"):
     return at, node, f"mysql({rsc})[4{int(at)}]: {text}"
 
 
+def configure(agent="shopd", **parameters):
+    pairs = "".join(f'<nvpair id="db-{name}" name="{name}" value="{value}"/>' for name, value in parameters.items())
+    own = f'provider="site" type="{agent}"><instance_attributes id="db-i">{pairs}</instance_attributes></primitive>'
+    return CIB.replace('provider="heartbeat" type="mysql"/>', own)
+
+
 def sudo(at, node, command):
     return at, node, f"sudo[77]:      ops : TTY=pts/0 ; PWD=/srv ; USER=root ; COMMAND=/usr/bin/{command}"
 

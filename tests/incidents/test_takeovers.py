@@ -249,3 +249,15 @@ def test_of_two_primaries_that_both_went_down_both_are_backed_up(report_of):
     steps = str(list_steps(report_of(log, PGSQL)))
     assert "node1 was the primary until" in steps
     assert steps.index("node2 was the primary until") < steps.index("pg_dumpall") < steps.index("Choose the copy")
+
+
+def test_a_standby_that_never_followed_explains_the_score_with_which_it_began(report_of):
+    log = add(
+        NOT_PROMOTED,
+        "10:00:03 node1 pacemaker-attrd[115]:  notice: Setting master-db[node2]: (unset) -> -1000",
+        "10:00:12 node2 postgres[5]: FATAL:  could not receive data from WAL stream: ERROR:  "
+        "requested WAL segment 000000020000000000000004 has already been removed",
+    )
+    incidents = report_of(log, PGSQL)["postmortem"]["incidents"]
+    (outage,) = (one for one in incidents if "without a promoted" in one["title"]["text"])
+    assert "no longer has the WAL" in str(outage["cause"])

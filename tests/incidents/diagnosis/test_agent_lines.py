@@ -8,8 +8,8 @@ from pcmklog.analyze import analyze
 from pcmklog.model import PcmklogError
 from pcmklog.parsers.software import facts
 from pcmklog.pipeline import load_rules
-from tests.incidents.first_faults import QUIET, fail_and_restart, first, move, read, read_screen, start, sudo
-from tests.support.shop import CIB, analyze_shop, result, stop
+from tests.incidents.first_faults import QUIET, configure, fail_and_restart, first, move, read, read_screen, start, sudo
+from tests.support.shop import analyze_shop, result, stop
 
 SHOPD = """
 agents = ["shopd"]
@@ -48,12 +48,6 @@ pattern = 'no answer on /run/shopd/socket'
 means = "noise"
 pattern = 'cannot colour the terminal'
 """
-
-
-def configure(agent="shopd", **parameters):
-    pairs = "".join(f'<nvpair id="db-{name}" name="{name}" value="{value}"/>' for name, value in parameters.items())
-    own = f'provider="site" type="{agent}"><instance_attributes id="db-i">{pairs}</instance_attributes></primitive>'
-    return CIB.replace('provider="heartbeat" type="mysql"/>', own)
 
 
 def say(text, level="ERROR", agent="shopd"):

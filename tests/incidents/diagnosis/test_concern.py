@@ -2,8 +2,7 @@
 
 import pytest
 
-from tests.incidents.diagnosis.test_agent_lines import configure
-from tests.incidents.first_faults import QUIET, first, move, read, read_screen, start
+from tests.incidents.first_faults import QUIET, configure, first, move, read, read_screen, start
 from tests.support.shop import FAILED, analyze_shop, controller, result, stop
 
 MISSING = "cannot open /etc/shopd/extra.conf: No such file or directory"
