@@ -92,6 +92,18 @@ def test_the_model_gets_what_a_dry_run_prints_and_its_corrected_notes_lead(ask, 
     assert notes == analyze.analyze([case], notes=reports / "case-ask-3.notes.md", page=False)["case_notes"]
 
 
+@pytest.mark.parametrize("question", ["なぜalpha1が停止した？", "alpha1가 왜 죽었나요?", "Why did “alpha1” fail?"])  # noqa: RUF001
+def test_a_name_is_replaced_in_a_script_that_has_no_spaces(ask, question):
+    assert question.replace("alpha1", "node1") in ask(question, "--dry-run").stdout
+
+
+def test_what_a_model_copies_from_the_form_is_no_answer(ask, tmp_path):
+    form = [line for line in ask("Why?", "--dry-run").stdout.splitlines() if line.startswith(("Summary:", "Prevent:"))]
+    result = ask("Why?", "--with", write_model(tmp_path, "\n".join([*form, GOOD])))
+    assert "Language model: The bond of alpha1" in result.stdout
+    assert "at most 25 words" not in (tmp_path / "reports/case-ask.json").read_text()
+
+
 def test_real_names_are_sent_without_passwords(ask):
     printed = ask(f"Is it {HIDDEN_VALUE} ?", "--real-names", "--show-secrets", "--dry-run").stdout
     assert "alpha1" in printed

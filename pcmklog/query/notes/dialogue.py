@@ -56,7 +56,7 @@ class Dialogue:
 
     def request_notes(self, prompt: str, send: Callable[[str], str], say: Callable[[str], None]) -> CheckedAnswer:
         """Return the better of at most two answers; raise PcmklogError if there is none."""
-        answer = _clean_answer(send(prompt))
+        answer = _clean_answer(send(prompt), prompt)
         first = self._check_answer(answer)
         if not first.objections:
             return first
@@ -65,7 +65,7 @@ class Dialogue:
         objections = "\n".join(f"- {text}" for text in first.objections[:MAX_OBJECTIONS])
         try:
             again = send(RETRY.format(prompt=prompt, answer=quoted, objections=objections))
-            second = self._check_answer(_clean_answer(again))
+            second = self._check_answer(_clean_answer(again, prompt))
         except PcmklogError as error:
             say(f"{str(error).removesuffix('.')}; its first answer is used.")
             return first
@@ -90,9 +90,10 @@ class Dialogue:
         return CheckedAnswer(head + body, text, sections, objections, any(own["is_established"] for own in conclusions))
 
 
-def _clean_answer(answer: str) -> str:
-    """Return an answer without the model's reasoning, its claim of an author, and control characters."""
-    lines = THINKING.sub("", answer).splitlines()
+def _clean_answer(answer: str, prompt: str) -> str:
+    """Return an answer without the model's reasoning, its claim of an author, copies of the form, and controls."""
+    form = {line for line in prompt.splitlines() if not line.startswith("#") and line}
+    lines = (line for line in THINKING.sub("", answer).splitlines() if line.strip() not in form)
     text = "\n".join(escape_controls(line) for line in lines if split_label(line)[0] != "author").strip()
     if not text:
         raise PcmklogError("The model's command printed no answer.")

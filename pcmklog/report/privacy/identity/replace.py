@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Mapping
 
 import ahocorasick_rs
 
 WORD = frozenset(b"0123456789abcdefghijklmnopqrstuvwxyz") | frozenset(range(0x80, 0x100))
+FIRST_NON_ASCII, WIDE_BYTES = 0x80, 3
+WIDE = re.compile(rb"[\xe2-\xef][\x80-\xbf]{2}|\xe0[\xb8-\xbb][\x80-\xbf]")  # from U+2000 on; Thai and Lao
 Spelled = Callable[[bytes, bytes], bytes]
 
 
@@ -55,4 +58,15 @@ class WordReplacer:
 def _is_word(text: bytes, begin: int, end: int) -> bool:
     """Whether neither letters nor digits go on before or behind a place."""
     goes_on = begin and text[begin] in WORD and text[begin - 1] in WORD
-    return not goes_on and not (end < len(text) and text[end - 1] in WORD and text[end] in WORD)
+    if goes_on and not (text[begin] < FIRST_NON_ASCII and _ends_wide(text, begin)):
+        return False
+    goes_on = end < len(text) and text[end - 1] in WORD and text[end] in WORD
+    return not goes_on or (text[end - 1] < FIRST_NON_ASCII and _ends_wide(text, end + WIDE_BYTES))
+
+
+def _ends_wide(text: bytes, end: int) -> bool:
+    """Return whether a character of three bytes ends at a place.
+
+    Those are the scripts that put no space beside a Latin name, such as Chinese and Japanese, and typographic marks.
+    """
+    return end >= WIDE_BYTES and WIDE.fullmatch(text, end - WIDE_BYTES, end) is not None
