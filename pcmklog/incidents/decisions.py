@@ -22,6 +22,7 @@ MAX_TOLD, MAX_SHOWN = 8, 2
 MIN_SHOWN_WEIGHT, MAX_WAIT_WEIGHT, DEFAULT_PENALTY, COMMON_PENALTY = 30, 60, 25, 10
 BEFORE_S, AFTER_S, OPEN_S = 5.0, 5.0, 180.0
 """The reactions of an incident begin so long before it, and end so long after its recovery, or else its last sign."""
+ALWAYS_CHOSEN = frozenset({"score", "boolean-op"})  # options of constraints, of which no value is unusual
 REQUEST_S = 30.0  # from a command to the plan that it asks for
 REQUESTS = frozenset({"standby", "maintenance", "maintenance-mode", "is-managed", "target-role"})
 REQUEST_PREFIXES = ("cli-ban-", "cli-prefer-", "cli-standby-")
@@ -99,7 +100,7 @@ def select_decisions(
         places = first.reaction.node, first.reaction.target
         same = (each for each in others if (each.reaction.node, each.reaction.target) == places)
         resources = (*dict.fromkeys(each.reaction.resource for each in (first, *same)),)
-        telling = [each for each in first.settings if isinstance(each, Constraint) or not each.is_default]
+        telling = [*filter(_is_unusual_setting, first.settings)]
         is_new = any(_is_unnamed(setting, named) for setting in telling or first.settings)
         is_new &= is_unusual(first) or not any(code in codes for code in load_entries()[first.entry].get("told_by", ()))
         is_shown = is_new and shown < MAX_SHOWN and _is_notable(first)
@@ -150,11 +151,14 @@ def _has_rare_option(decision: Decision) -> bool:
 
 
 def is_unusual(decision: Decision) -> bool:
-    """Return whether an option differs from its default, be it one of a constraint; a score has no default."""
-    return any(
-        {*dict(each.options)} - {"score"} if isinstance(each, Constraint) else not each.is_default
-        for each in decision.settings
-    )
+    """Return whether an option differs from its default, be it one of a constraint."""
+    return any(map(_is_unusual_setting, decision.settings))
+
+
+def _is_unusual_setting(setting: Setting) -> bool:
+    if isinstance(setting, Constraint):
+        return not ALWAYS_CHOSEN.issuperset(dict(setting.options))
+    return not setting.is_default
 
 
 def _is_notable(decision: Decision) -> bool:

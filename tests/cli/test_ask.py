@@ -11,6 +11,7 @@ from pcmklog import analyze, pipeline
 from pcmklog.cli.commands.ask import split_question
 from pcmklog.cli.model_command import ModelCommand
 from pcmklog.model import PcmklogError
+from pcmklog.query.notes.citations import Quotation
 from pcmklog.query.notes.dialogue import Dialogue
 from pcmklog.report import render
 from tests.support.paths import ROOT, SAMPLES
@@ -102,6 +103,19 @@ def test_what_a_model_copies_from_the_form_is_no_answer(ask, tmp_path):
     result = ask("Why?", "--with", write_model(tmp_path, "\n".join([*form, GOOD])))
     assert "Language model: The bond of alpha1" in result.stdout
     assert "at most 25 words" not in (tmp_path / "reports/case-ask.json").read_text()
+
+
+@pytest.mark.parametrize(
+    ("line", "is_quoted"),
+    [
+        ('<nvpair id="a" name="clone-min" value="3"/>', True),
+        ('<op name="monitor" clone-min="3"/>', True),
+        ('<nvpair id="a" name="clone-min" value="30"/>', False),
+        ('<nvpair id="clone-min" name="clone-max" value="3"/>', False),
+    ],
+)
+def test_a_setting_can_be_quoted_as_the_evidence_prints_it(line, is_quoted):
+    assert Quotation("clone-min=3").is_in(line) == is_quoted
 
 
 def test_real_names_are_sent_without_passwords(ask):

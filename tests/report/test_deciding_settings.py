@@ -27,6 +27,8 @@ SAID = {
     "failure-timeout": "The cluster could move app to n1 because app has failure-timeout=25s",
     "loss-policy": "ties app to the ticket site-a, with loss-policy=fence",
     "remote-connect-timeout": "vm has remote-connect-timeout=6s (default: 60s",
+    "placement-strategy": "No other node could take over ana-redis and ana-ip because placement-strategy is",
+    "node-health-base": "node-health-base is -100 (default: 0",
 }  # fmt: skip
 
 

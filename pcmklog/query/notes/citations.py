@@ -28,6 +28,8 @@ QUOTED = re.compile(rf"[-\u2013\u2014>: ]{{0,4}}(?:[\"“„«](.*)[\"”“»]|
 MARK_FAMILIES = ('"“”„«»', "'\u2018\u2019", "`")
 GAP = re.compile(rf"\[(?:\.\.\.|…)\]|\.\.\.|…|{re.escape(HIDDEN)}")
 PROGRAM = re.compile(r"^([\w.()@/-]+): ")  # our lists leave out the pid and the level behind it
+SETTING = re.compile(r"""([\w#.-]+)=([^\s"'…]+)""")
+XML_FORMS = ('name="{0}"…value="{1}"', 'value="{1}"…name="{0}"', '{0}="{1}"')
 SAME_SIGNS = str.maketrans(QUOTES + "\u2010\u2011", '"' * len(QUOTES) + "--")
 MAX_SPAN, BATCH_LINES = 50, 5000
 
@@ -37,6 +39,8 @@ class Quotation:
 
     def __init__(self, text: str) -> None:
         readings = {PROGRAM.sub(r"\1…", reading) for reading in (text, MARKDOWN_ESCAPE.sub("", text))}
+        if pair := SETTING.fullmatch(text):  # as our lists print what the CIB has in XML
+            readings |= {form.format(*pair.groups()) for form in XML_FORMS}
         self._readings = [[*filter(None, map(_normalize, GAP.split(reading)))] for reading in sorted(readings)]
         self.word: str = max(re.findall(r"[^\W_]+", " ".join(self._readings[0])), key=len, default="")
         self.parts = {part for parts in self._readings for part in parts}

@@ -154,8 +154,10 @@ class PlanJudge:
 
     def _open_other_node(self, resource: str, node: str) -> list[Factor]:
         """Return the fewest factors without which another node could take over; a standby is nobody's surprise."""
-        if self.placement.cib.resources[resource].is_cloned or not self.placement.is_blocked(resource):
+        if self.placement.cib.resources[resource].is_cloned:
             return []
+        if not self.placement.is_blocked(resource):
+            return self.pulls.list_lacks(resource)
         others = (name for name, state in self.placement.nodes.items() if name != node and state.is_online)
         ways = [factors for name in others if (factors := self._open_node(resource, name))]
         return min(ways, key=lambda way: (any(each.settings[0].scope == "node" for each in way), len(way)), default=[])
@@ -172,6 +174,8 @@ class PlanJudge:
         failures = self.placement.resources[resource].failures
         is_start = any((each.node, each.entry.action) == (node, "start") for each in failures)
         fatal = self.settings.read_property("start-failure-is-fatal") if is_start else None
+        if fatal and fatal.is_default:  # the fail count is about to become INFINITY, and the next plan moves it
+            return []
         return self._select_if(change_option(threshold, "1", fatal), can_leave)
 
     def _find_permission(self, reaction: Reaction) -> list[Factor]:

@@ -95,10 +95,16 @@ class Pulls:
         """Return what makes a resource give way to another one: an anti-colocation, or the capacity of the nodes."""
         if ties := [*self._list_followed([stop.resource], stop)]:
             return ties
-        strategy = self.settings.read_property("placement-strategy")
-        if strategy.is_default or not self.cib.resources[stop.resource].utilization:
-            return []
-        return change_option(strategy, "default", *list_priorities(self.settings, stop.resource))
+        return self.list_lacks(stop.resource)
+
+    def list_lacks(self, resource: str) -> list[Factor]:
+        """Return what can leave a resource unplaced although no reason bars it: sums of capacity, or of health."""
+        strategy, health = map(self.settings.read_property, ("placement-strategy", "node-health-strategy"))
+        units = (self.cib.resources[name] for name in self._list_units_around(resource))
+        if not strategy.is_default and any(unit.utilization for unit in units):
+            return change_option(strategy, "default", *list_priorities(self.settings, resource))
+        is_negative = health.equals("progressive") and self.cib.properties.number("node-health-base") < 0
+        return change_option(health, "none", *map(self.settings.read_property, HEALTH_SCORES)) if is_negative else []
 
     def list_promotion_ties(self, demote: Reaction) -> list[Factor]:
         """Return the constraints that draw the promoted role to the node where it is promoted instead."""
@@ -125,7 +131,7 @@ class Pulls:
         if strategy and strategy.is_default and parse_score(stickiness.value) > 1:
             return []  # an even spread does not outweigh it, so something unknown did
         # No stickiness outweighs a mandatory tie; but without any, nothing would keep the resource in its place.
-        is_forced = any(map(_is_mandatory, ties)) and parse_score(stickiness.value) > 0
+        is_forced = any(map(_is_mandatory, found)) and parse_score(stickiness.value) > 0
         return found if is_forced else [*found, *change_option(stickiness, str(INFINITY), strategy)]
 
     def _list_health(self, move: Reaction) -> list[Factor]:
@@ -197,11 +203,14 @@ class Pulls:
                     yield Factor((constraint,), ("modify", constraint.element, "influence", "false"))
                     continue
                 threshold = self.settings.read_meta(each.resource, "migration-threshold")
-                is_counted = any(reason.kind == "fail-count" for reason in own)
+                count = self.placement.status.fail_counts.get(each.resource, {}).get(move.node)
+                is_counted = any(reason.kind == "fail-count" for reason in own) and count and count.count < INFINITY
                 critical = self.settings.read_meta(each.resource, "critical")
                 yield from change_option(critical, "false", constraint, threshold if is_counted else None)
 
 
 def _is_mandatory(factor: Factor) -> bool:
     setting = factor.settings[0]
-    return isinstance(setting, OptionValue) or {"score", "score-attribute"}.isdisjoint(dict(setting.options))
+    if isinstance(setting, OptionValue):
+        return setting.scope != "cluster"  # health gives scores
+    return {"score", "score-attribute"}.isdisjoint(dict(setting.options))

@@ -11,23 +11,23 @@ from pcmklog.state.reactions.model import Constraint, OptionValue, Setting
 from pcmklog.state.reactions.settings import CibSettings
 
 MAX_RESOURCES = 200
-USUAL_OF_CONSTRAINTS = ("score", "action", "role")
-"""The endings of options that most constraints on a promotable clone have."""
+USUAL_OF_CONSTRAINTS = ("score", "action", "role", "boolean-op")
+"""The endings of options that most rules, or most constraints on a promotable clone, have."""
 
 
 def list_unusual_settings(settings: CibSettings, resources: Collection[str] | None = None) -> list[Setting]:
-    """Return those of some resources or of all, then those of their constraints, and then those of the cluster.
+    """Return those of some resources or of all, and then those of their constraints.
 
-    Of an option that several resources have with one value, the first stands for all.
+    Of an option that several resources have with one value, the first stands for all.  Cluster properties are left out:
+    one that concerns no resource in particular is mostly a bystander.
     """
     cib = settings.cib
     named = (each for each in cib.resources.values() if resources is None or each.id in resources)
     primitives = [each for each in named if each.kind == "primitive" and not each.is_fence_device][:MAX_RESOURCES]
     options = [option for resource in primitives for option in _list_options(settings, resource)]
-    properties = map(settings.read_property, _list_rare("cluster", cib.properties))
     constraints = _list_constraints(settings, {each.id for each in primitives})
     alike = {(each.name, each.value): each for each in reversed(options) if each and not each.is_default}
-    return [*reversed(alike.values()), *constraints, *(each for each in properties if not each.is_default)]
+    return [*reversed(alike.values()), *constraints]
 
 
 def _list_rare(scope: Scope, present: Collection[str] | None = None) -> list[str]:
