@@ -13,20 +13,19 @@ from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.fencing.requests import FencingRow, read_fencings
 from pcmklog.state.reactions.model import Reaction
 from pcmklog.state.resources.failures import find_failures
-from pcmklog.state.resources.operations import select_operations
+from pcmklog.state.resources.operations import ResourceOperation, select_operations
 from pcmklog.state.resources.tables import index_services, list_outages
 from pcmklog.state.resources.transitions import Transition
-from pcmklog.store import Store
+from pcmklog.store import Store, once
 
 TIMED_OUT = compile_lazily(r"(?i)time[dr]? ?(?:out|expired)")  # in the fencer's words
+TIMER, RECHECK = "controller.timer", "I_PE_CALC"  # a kind of event, and the input of one timer
 TIMER_S = 2.0  # from a timer to its plan
 MIN_QUEUE_S = 5.0
 FENCING_S = 60.0
 DEVICE_RESULT, REMOTE_LOST = "fencing.device_result", "controller.remote_lost"
-SIDE_STEPS = (
-    "stage in ('request', 'result') and task in ('notify', 'migrate_to', 'migrate_from') and ts between ? and ?"
-)
-STARTS = "stage = 'request' and task in ('start', 'migrate_to') and ts between ? and ?"
+SIDE_STEPS = "stage in ('request', 'result') and task in ('notify', 'migrate_to', 'migrate_from')"
+STARTS = "stage = 'request' and task in ('start', 'migrate_to')"
 
 
 def list_logged(store: Store, kinds: Collection[str], since: float, until: float) -> Iterator[Reaction]:
@@ -38,7 +37,7 @@ def list_logged(store: Store, kinds: Collection[str], since: float, until: float
 
 def _read_event(event: Event, ts: float) -> Reaction:
     fields = event.fields
-    kind = f"{event.kind} {fields['input']}" if event.kind == "controller.timer" and "input" in fields else event.kind
+    kind = f"{event.kind} {fields['input']}" if event.kind == TIMER and "input" in fields else event.kind
     ms = parse_duration_ms(fields.get("delay", "")) or sum(
         parse_int(fields.get(key, "")) for key in ("ms", "consensus")
     )
@@ -76,13 +75,26 @@ def _list_failed_devices(store: Store, fencing: FencingRow, began: float) -> Ite
 
 def list_slow_operations(store: Store, since: float, until: float) -> Iterator[Reaction]:
     """Yield the notifications and migrations that took long."""
+    return (each for each in _find_slow_operations(store) if since <= each.ts <= until)
+
+
+@once
+def _find_slow_operations(store: Store) -> list[Reaction]:
     requested: dict[tuple[str, str, str], float] = {}
-    for row in select_operations(store, SIDE_STEPS, since, until):
+    found = []
+    for row in select_operations(store, SIDE_STEPS):
         key = row.resource, row.node, row.task
         if row.stage == "request":
             requested.setdefault(key, row.ts)
         elif (seconds := row.ts - requested.pop(key, row.ts)) >= MIN_QUEUE_S:
-            yield Reaction("slow", row.ts, row.node, row.resource, operation=row.task, seconds=seconds, proof=row.event)
+            slow = Reaction("slow", row.ts, row.node, row.resource, operation=row.task, seconds=seconds)
+            found.append(slow._replace(proof=row.event))
+    return found
+
+
+@once
+def _list_start_requests(store: Store) -> list[ResourceOperation]:
+    return select_operations(store, STARTS)
 
 
 def was_fenced_soon(store: Store, node: str, at: float) -> bool:
@@ -117,7 +129,7 @@ def list_outage_waits(store: Store, since: float, until: float) -> Iterator[Reac
 def list_queues(store: Store, transitions: Sequence[Transition], until: float) -> Iterator[Reaction]:
     """Yield the transitions whose starts were spread over some time, with the last resource; a group counts once."""
     busy = [each for each in transitions if sum(bool(move.target) for move in each.moves) > 1]
-    requests = select_operations(store, STARTS, busy[0].ts - TIMER_S, until) if busy else []
+    requests = [row for row in _list_start_requests(store) if busy[0].ts - TIMER_S <= row.ts <= until] if busy else []
     groups = {name: each.parent for name, each in index_services(store).items() if each.parent} if busy else {}
     for transition in busy:
         planned = {(strip_instance(move.resource), move.target) for move in transition.moves if move.target}
@@ -134,7 +146,7 @@ def list_queues(store: Store, transitions: Sequence[Transition], until: float) -
 
 def list_timed_plans(timers: Sequence[Reaction], transitions: Sequence[Transition]) -> Iterator[Reaction]:
     """Yield the transitions with actions that only the periodic recheck brought about."""
-    for timer in (each for each in timers if each.kind == "controller.timer I_PE_CALC"):
+    for timer in (each for each in timers if each.kind == f"{TIMER} {RECHECK}"):
         plans = (each for each in transitions if each.moves and -1 <= each.ts - timer.ts <= TIMER_S)
         if plan := next(plans, None):
             yield timer._replace(kind="rechecked", resource=strip_instance(plan.moves[0].resource))
