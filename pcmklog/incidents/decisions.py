@@ -22,7 +22,9 @@ MAX_TOLD, MAX_SHOWN = 8, 2
 MIN_SHOWN_WEIGHT, MAX_WAIT_WEIGHT, DEFAULT_PENALTY, COMMON_PENALTY = 30, 60, 25, 10
 BEFORE_S, AFTER_S, OPEN_S = 5.0, 5.0, 180.0
 """The reactions of an incident begin so long before it, and end so long after its recovery, or else its last sign."""
-ALWAYS_CHOSEN = frozenset({"score", "boolean-op"})  # options of constraints, of which no value is unusual
+ALWAYS_CHOSEN = frozenset(
+    {"score", "boolean-op", "first-action", "then-action"}
+)  # options of constraints, of which no value is unusual
 REQUEST_S = 30.0  # from a command to the plan that it asks for
 REQUESTS = frozenset({"standby", "maintenance", "maintenance-mode", "is-managed", "target-role"})
 REQUEST_PREFIXES = ("cli-ban-", "cli-prefer-", "cli-standby-")
@@ -150,6 +152,12 @@ def _has_rare_option(decision: Decision) -> bool:
     return any(not (each.is_default or each.option.is_common) for each in options)
 
 
+def is_rare(decision: Decision) -> bool:
+    """Return whether it has a setting that few clusters have."""
+    constraints = (each for each in decision.settings if isinstance(each, Constraint))
+    return _has_rare_option(decision) or any(map(_is_unusual_setting, constraints))
+
+
 def is_unusual(decision: Decision) -> bool:
     """Return whether an option differs from its default, be it one of a constraint."""
     return any(map(_is_unusual_setting, decision.settings))
@@ -167,17 +175,22 @@ def _is_notable(decision: Decision) -> bool:
 
 
 def _is_requested(decision: Decision) -> bool:
-    """Return whether the settings are only what the commands for a standby, a stop or a move have just made."""
-
-    def is_request(setting: Setting, changed: float | None) -> bool:
-        if isinstance(setting, Constraint):
-            is_recent = changed is not None and decision.reaction.ts - changed <= REQUEST_S
-            return is_recent and setting.element.startswith(REQUEST_PREFIXES)
-        return setting.scope == "node" or (setting.name in REQUESTS and setting.owner != "rsc_defaults")
-
+    """Return whether it follows from what a command for a standby, a stop or a move has just set."""
     pairs = zip(decision.settings, decision.origins, strict=True)
     unusual = [(each, origin) for each, origin in pairs if isinstance(each, Constraint) or not each.is_default]
-    return bool(unusual) and all(is_request(each, origin and origin.ts) for each, origin in unusual)
+
+    def is_new_move(setting: Setting, changed: float | None) -> bool:
+        is_move = isinstance(setting, Constraint) and setting.element.startswith(REQUEST_PREFIXES)
+        return is_move and changed is not None and decision.reaction.ts - changed <= REQUEST_S
+
+    def is_request(setting: Setting) -> bool:
+        if isinstance(setting, Constraint):
+            return False
+        return setting.scope == "node" or (setting.name in REQUESTS and setting.owner != "rsc_defaults")
+
+    if any(is_new_move(each, origin and origin.ts) for each, origin in unusual):
+        return True
+    return bool(unusual) and all(is_request(each) for each, _ in unusual)
 
 
 def identify_setting(setting: Setting) -> object:

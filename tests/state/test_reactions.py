@@ -143,7 +143,7 @@ def test_an_option_that_loosens_an_order_is_named_where_a_resource_did_not_follo
     assert sentence.endswith(f"with {option.replace(chr(34), '')}.")
 
 
-@pytest.mark.parametrize("option", ["", 'kind="Mandatory"', 'first-action="start" then-action="start"'])
+@pytest.mark.parametrize("option", ["", 'kind="Mandatory"', 'first-action="start" then-action="promote"'])
 def test_the_defaults_of_an_order_loosen_nothing(option):
     assert not judge_order(option)
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator
 
 from pcmklog.incidents.decision_sentences import describe_briefly, describe_decision, describe_meanings
-from pcmklog.incidents.decisions import ToldDecision, identify_setting, is_fallback, is_unusual, weigh_decision
+from pcmklog.incidents.decisions import ToldDecision, identify_setting, is_fallback, is_rare, is_unusual, weigh_decision
 from pcmklog.model import Evidence, Line
 from pcmklog.report.postmortem.types import DecidingSetting, Entry, make_entry
 from pcmklog.state.reactions.model import Constraint, Decision, Origin, Setting
@@ -33,7 +33,7 @@ def write_decisions(
         )
         short = describe_briefly(decision, told.resources) if told.is_shown else ""
         is_minor = not is_unusual(decision) or weigh_decision(decision) < MAJOR_WEIGHT
-        is_minor |= has_cause and is_fallback(decision)
+        is_minor |= has_cause and (is_fallback(decision) or not is_rare(decision))
         yield entry | {
             "brief": short,
             "for_customer": short,

@@ -59,7 +59,8 @@ class LooseTies:
             order.first, key=lambda name: bool(self._list_places(name)) + (not self._find_action(name, STOPPING))
         )
         constraint = self.settings.read_constraint(order.id, "after", order.then, first)
-        if constraint is None or not constraint.options:
+        is_loose = not (order.is_mandatory and order.is_symmetrical and order.requires_all)
+        if constraint is None or not (is_loose and constraint.options):
             return
         starts = [self._find_action(name, STARTING) for name in (first, order.then)]
         if dict(constraint.options).get("kind", "").lower() == "serialize":
