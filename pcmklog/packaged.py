@@ -23,6 +23,8 @@ from typing import Any
 from zlib import crc32
 
 CHECKSUM_BYTES = 4
+USER_TOML, USER_ENCODING = "*.[tT][oO][mM][lL]", "utf-8-sig"
+"""The names and the encoding of users' files: Windows tools write capitals and a byte order mark."""
 filled_caches: list[Path] = []
 """The caches whose values this process had to build."""
 _find_folder = lru_cache(None)(files)

@@ -11,12 +11,13 @@ from pathlib import Path
 from pcmklog.cli.options import ReadOptions
 from pcmklog.database.atomic_write import PRIVATE
 from pcmklog.model import PcmklogError
+from pcmklog.packaged import USER_TOML
 
 
 def list_input_paths(paths: Iterable[Path | None], reading: ReadOptions) -> list[Path]:
     """Return the given paths and the files that the options make a command read: rules, messages and the name map."""
     folders = (*reading.rules, *reading.messages)
-    own = [file for folder in folders for pattern in ("*.py", "*.toml") for file in folder.glob(pattern)]
+    own = [file for folder in folders for pattern in ("*.py", USER_TOML) for file in folder.glob(pattern)]
     return [path for path in (*paths, *own, reading.names) if path]
 
 

@@ -11,6 +11,7 @@ from importlib.resources.abc import Traversable
 from pathlib import Path
 
 from pcmklog.database.rawtext import PAGE
+from pcmklog.packaged import USER_TOML
 
 MARKS = ("schema", "reading", "deriving")
 """The fingerprints that every saved database has; later ones also have `findings` and `code`."""
@@ -76,7 +77,7 @@ def compute_fingerprints(messages: Sequence[Path] = ()) -> dict[str, str]:
     deriving = [entry for name, entry in parts.items() if name not in AFTERWARDS]
     reading = [entry for name, entry in parts.items() if name not in AFTERWARDS | DERIVING]
     judging = [entry for name, entry in parts.items() if name not in AFTERWARDS - JUDGING]
-    own = [_content(file) for folder in messages for file in sorted(folder.glob("*.toml"))]
+    own = [_content(file) for folder in messages for file in sorted(folder.glob(USER_TOML))]
     return {
         "code": _digest(judging),
         "schema": hash_schema(),

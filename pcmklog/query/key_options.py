@@ -6,6 +6,8 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING, TypedDict
 
+from pcmklog.packaged import USER_TOML
+
 if TYPE_CHECKING:
     from pcmklog.bundle import Limits
     from pcmklog.model import Given
@@ -25,5 +27,5 @@ class KeyOptions(TypedDict, total=False):
 
 def list_message_folders(options: KeyOptions) -> list[Path]:
     """Return the folders with message files: those of `messages`, and those of `rules` that have TOML files."""
-    with_tables = (folder for folder in map(Path, options.get("rules", ())) if any(folder.glob("*.toml")))
+    with_tables = (folder for folder in map(Path, options.get("rules", ())) if any(folder.glob(USER_TOML)))
     return [*map(Path, options.get("messages", ())), *with_tables]

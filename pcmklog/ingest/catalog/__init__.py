@@ -26,6 +26,7 @@ import re
 import tomllib
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, fields
+from fnmatch import fnmatchcase
 from functools import cache, cached_property
 from importlib import resources
 from importlib.resources.abc import Traversable
@@ -35,7 +36,7 @@ from pathlib import Path
 from typing import Any, NoReturn
 
 from pcmklog.model import PcmklogError
-from pcmklog.packaged import derive_cached
+from pcmklog.packaged import USER_ENCODING, USER_TOML, derive_cached
 from pcmklog.parsers.software.facts import is_service_file
 
 KIND = re.compile(r"[a-z_]+\.[a-z_0-9]+")
@@ -303,19 +304,24 @@ def _escape(text: str, *, behind_hole: bool = False) -> str:
 def _list_files(folder: Traversable) -> list[Traversable]:
     if not folder.is_dir():
         raise PcmklogError(f"the folder of messages {folder} does not exist")
-    return sorted((file for file in folder.iterdir() if file.name.endswith(".toml")), key=lambda file: file.name)
+    return sorted((file for file in folder.iterdir() if fnmatchcase(file.name, USER_TOML)), key=lambda file: file.name)
 
 
 def _parse_file(file: Traversable, ids: Iterator[int], *, user: bool) -> Iterator[Template]:
     """Yield the templates of a message file, numbered from `ids`."""
     try:
-        data = tomllib.loads(file.read_text("utf-8"))
+        data = tomllib.loads(file.read_text(USER_ENCODING))
     except (OSError, UnicodeDecodeError, tomllib.TOMLDecodeError) as error:
         raise PcmklogError(f"the message file {file.name} cannot be read: {error}") from error
     if user and (data.keys() & {"code", "problem", "cause"} or is_service_file(data)) and "message" not in data:
         return  # a rule table, a known problem, a cause or a service, which `pcmklog.rules.engine.tables` reads
     entries, emitter = data.get("message", []), data.get("emitter", [])
     tables = isinstance(entries, list) and all(isinstance(entry, dict) for entry in entries)
+    if user and "message" not in data and data.keys() - {"emitter"}:
+        raise PcmklogError(
+            f"the file {file.name} is of no known kind: a service needs `agents`, `units` or `names`, a message file "
+            "[[message]] tables, a rule table `code`, a known problem [problem], and a cause [cause.NAME]"
+        )
     if not tables or set(data) - {"message", "emitter"}:
         raise PcmklogError(f"the message file {file.name} may hold an emitter and [[message]] tables only")
     for number, entry in enumerate(entries, 1):

@@ -151,11 +151,27 @@ def is_service_file(data: Table) -> bool:
 
 def use_user_software(tables: Iterable[tuple[str, Table]]) -> None:
     """Use these checked files in place of those that were given before."""
-    if (given := dict(tables)) != _user_files:
+    if (given := {name: _normalize_names(table) for name, table in tables}) != _user_files:
         _user_files.clear()
         _user_files.update(given)
         for cached in (find_software, list_software, read_reasons, _index_names, _group_names):
             cached.cache_clear()
+
+
+def _normalize_names(table: Table) -> Table:
+    """Return a file with the bare names of its agents and units, which people also write as the CIB has them.
+
+    >>> _normalize_names({"agents": ["ocf:acme:shopd"], "units": ["systemd:ShopD@1.service"]})
+    {'provider': 'acme', 'agents': ['shopd'], 'units': ['ShopD']}
+    """
+    agents = [name.replace("::", ":").split(":") for name in table.get("agents", ())]
+    bare = {
+        "agents": [parts[-1] for parts in agents],
+        "units": [one.rpartition(":")[2].removesuffix(".service").partition("@")[0] for one in table.get("units", ())],
+        "names": [name.lower() for name in table.get("names", ())],
+    }
+    provider = next(({"provider": parts[1]} for parts in agents if parts[0] == "ocf" and parts[2:]), {})
+    return {**provider, **table, **{key: names for key, names in bare.items() if names}}
 
 
 @cache
@@ -164,7 +180,7 @@ def _index_names() -> Mapping[str, Software]:
     roots = [one for one in list_software() if not one.service]
     index = {name: one for one in reversed(_list_with_own_names()) for name in one.names}
     index |= {one.name: one for one in list_software()}
-    index |= {unit: one for one in reversed(roots) for unit in one.units}
+    index |= {unit.lower(): one for one in reversed(roots) for unit in one.units}
     return index | {agent.lower(): one for one in reversed(list_software()) for agent in one.agents}
 
 

@@ -24,6 +24,7 @@ from pcmklog.bundle.machine import is_machine_root
 from pcmklog.bundle.parts import is_part_name, list_sibling_parts
 from pcmklog.bundle.pipes import is_pipe, name_pipe
 from pcmklog.database.saved import is_saved_database
+from pcmklog.packaged import USER_TOML
 from pcmklog.query.key_options import KeyOptions, list_message_folders
 
 COARSE_TICK_NS, COARSE_PERIOD_NS = 10_000_000, 2_000_000_000
@@ -40,7 +41,7 @@ def compute_bundle_key(paths: Sequence[Path], options: KeyOptions) -> str | None
             return None
         parts = [part for path in paths if is_part_name(path.name) for part in sorted(list_sibling_parts(path))]
         folders = dict.fromkeys(list_message_folders(options))
-        messages = [file for folder in folders for file in sorted(folder.glob("*.toml"))]
+        messages = [file for folder in folders for file in sorted(folder.glob(USER_TOML))]
         limits, now = options.get("limits") or Limits(), time.time_ns()
         digest = hashlib.sha256(repr((_fingerprint_program(), len(paths), options.get("given"), limits)).encode())
         states = _list_states([*paths, *parts, *messages])

@@ -12,6 +12,7 @@ from typing import Any, NamedTuple
 
 from pcmklog import packaged
 from pcmklog.model import ONLY_QUOTED, SEVERITIES, Event, PcmklogError
+from pcmklog.packaged import USER_ENCODING, USER_TOML
 from pcmklog.parsers import daemons
 from pcmklog.parsers.software.facts import is_service_file
 from pcmklog.rules import NO_FAMILIES
@@ -220,9 +221,9 @@ def load_user_tables(folders: Sequence[Path], codes: Sequence[str]) -> None:
 
 def _parse_user_files(folders: Sequence[Path]) -> Iterator[tuple[Path, dict[str, Any]]]:
     """Yield the TOML files: rule tables, known problems, causes, and message files, which the catalogue reads."""
-    for path in (path for folder in folders for path in sorted(folder.glob("*.toml"))):
+    for path in (path for folder in folders for path in sorted(folder.glob(USER_TOML))):
         try:
-            data = tomllib.loads(path.read_text("utf-8"))
+            data = tomllib.loads(path.read_text(USER_ENCODING))
         except (OSError, UnicodeDecodeError, tomllib.TOMLDecodeError) as error:
             raise PcmklogError(f"The file {path} cannot be read: {error}.") from error
         yield path, data

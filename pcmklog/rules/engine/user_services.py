@@ -8,6 +8,7 @@ from pathlib import Path
 from typing import Any
 
 from pcmklog.model import PcmklogError
+from pcmklog.parsers.software.backtracking import find_runaway_group
 from pcmklog.parsers.software.facts import THINGS, list_software, use_user_software
 from pcmklog.parsers.software.meanings import SORTS, list_groups
 from pcmklog.rules.advice.guard import guard_step
@@ -35,6 +36,7 @@ SHOWN = (
     "timeout",
     "released",
 )  # by a sign
+FENCE_KINDS = ("power", "storage", "sbd", "watchdog", "useless", "test", "fake")
 GIVEN = ("node", "resource", "name")  # the placeholders of every `cause`
 PATH_PATTERN = re.compile(r"(?=[/{])(?:[^{}]|\{[A-Za-z_]\w*\})+")
 
@@ -60,14 +62,16 @@ def check_service(data: Mapping[str, Any], where: str, *, is_of_user: bool = Fal
         table.choice("provides", THINGS)
         table.regex("log_path")
         table.regexes("attributes", dict(zip(lists["attributes"], lists["attributes"], strict=True)))
-        table.regexes("wordings")
+        for wording in table.regexes("wordings").values():
+            _refuse_runaway(table, "wordings", wording)
         if not all(port.isascii() and port.isdecimal() for port in data.get("ports", ())):
             raise table.error("the keys of `ports` must be numbers")
         for key in ("configuration", "folders", "logs"):
             if not all(map(PATH_PATTERN.fullmatch, lists[key])):
                 raise table.error(f"each of `{key}` must be an absolute path, or begin with a {{parameter}}")
         _check_step(table, f"@{texts['test']}" * bool(texts["test"]))
-        with read_section(table.get("replication", dict[str, Any]()), f"{where}, replication") as replication:
+        inner = table.get("replication", dict[str, Any]())
+        with read_section(inner, f"{where}, replication", thorough=True) as replication:
             _check_replication(replication)
         for entry in table.entries("reason"):
             check_reason(entry, is_of_user=is_of_user)
@@ -79,6 +83,8 @@ def _check_inner_tables(table: Section) -> None:
         with read_section(table.get(key, {}), f"{table.where}, {key}") as inner:
             for name in known:
                 inner.get(name, "")
+            if key == "fencing":
+                inner.choice("kind", FENCE_KINDS)
     for key in ("ports", "standby"):
         with read_section(values := table.get(key, dict[str, Any]()), f"{table.where}, {key}") as inner:
             for name in values:
@@ -90,18 +96,29 @@ def _check_inner_tables(table: Section) -> None:
 
 def _check_replication(table: Section) -> None:
     table.strings("ports")
-    table.regex("by_hand")
+    _refuse_runaway(table, "by_hand", table.regex("by_hand"))
     table.get("caveat", "")
     table.get("reporter", "")
     table.flag("stops_to_demote")
     for key in ("check", "roles", "backup", "former_primary", "last_primary", "promote", "adopt"):
         _check_step(table, table.get(key, ""))
+    attributes: dict[str, None] = {}
     for sign in table.entries("sign"):
         sign.require("shows")
         sign.choice("shows", SHOWN)
         sign.regex("value")
         if bool(sign.regex("attribute")) == bool(sign.strings("lines")):
             raise sign.error("it needs either `attribute` or `lines`")
+        attributes[sign.get("attribute", "")] = None
+        sign.regexes("attribute", {"all": "|".join(filter(None, attributes))})  # they are searched as one
+
+
+def _refuse_runaway(table: Section, key: str, pattern: str) -> None:
+    if group := find_runaway_group(pattern):
+        raise table.error(
+            f"`{key}` would not finish on a long line, because {group} can divide the same words in too many ways; "
+            "use one repetition, such as .+"
+        )
 
 
 def check_reason(entry: Section, *, is_of_user: bool = False) -> None:
@@ -109,7 +126,8 @@ def check_reason(entry: Section, *, is_of_user: bool = False) -> None:
     entry.require("pattern")
     pattern, means = entry.regex("pattern"), entry.choice("means", SORTS, "error")
     texts = {key: entry.get(key, "") for key in ("name", "parameter", "cause", "fix", "prevent", "sample")}
-    entry.regex("unless")
+    for key, expression in {"pattern": pattern, "unless": entry.regex("unless")}.items():
+        _refuse_runaway(entry, key, expression)
     entry.flag("is_likely")
     if not is_of_user and entry.flag("anywhere"):  # it has the keys of a class in reasons.toml
         entry.known_keys |= {"fix_path", "is_shared", "is_aftermath"}
