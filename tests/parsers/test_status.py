@@ -208,7 +208,7 @@ def test_a_fencing_device_that_failed_is_tested_with_its_agent(tmp_path):
         "  * st-azure_stop_0 on birch 'error' (1): call=4, status='Timed Out', exitreason=''\n"
     )
     found = {finding["code"]: finding for finding in analyze_briefly([tmp_path / "status.txt"])["findings"]}
-    assert found["RSC804"]["title"] == "The start of st-azure timed out on birch at 09:04:58."
+    assert found["RSC804"]["title"] == "The start of st-azure timed out on birch at 09:05:18."
     assert found["RSC801"]["title"] == "st-azure could not be stopped on birch: timed out."
     assert "--force-" not in found["RSC804"]["advice"]
 

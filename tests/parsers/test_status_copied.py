@@ -71,7 +71,7 @@ def test_an_entry_that_a_mail_or_a_terminal_wrapped_is_whole(width):
         textwrap.wrap(entry, width) if width < 80 else [entry[at : at + width] for at in range(0, len(entry), width)]
     )
     (fact,) = (fact for one in status.find_snapshots(["Failed Resource Actions:", *wrapped]) for fact in one.facts)
-    assert (fact.reason, fact.at) == ("no such address on any interface of this node", find_time("2026-01-07 09:00:00"))
+    assert (fact.reason, fact.at) == ("no such address on any interface of this node", find_time("2026-01-07 09:00:20"))
 
 
 @pytest.mark.slow

@@ -46,6 +46,15 @@ def run_command(cib: str, line: str, *, force: bool = False) -> str:
     return changed
 
 
+def print_status(cib: str, *options: str) -> str:
+    """Return what crm_mon prints of a CIB, with inactive resources, fail counts and attributes."""
+    shown = ("--one-shot", "--inactive", "--failcounts", "--show-node-attributes")
+    done, _ = _run_on_file(cib, ["crm_mon", *shown, *options])
+    if done.returncode:
+        raise ToolError(done.stderr + done.stdout)
+    return done.stdout
+
+
 def adapt_cib(cib: str, at: float | None = None) -> str:
     """Return a CIB in a form that the installed release reads, with its rules evaluated at the time `at`."""
     root, empty = _parse(cib), _make_empty_cib()

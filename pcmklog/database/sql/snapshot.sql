@@ -13,7 +13,8 @@ create table snapshot (
   dc varchar,
   local double,          -- when, in seconds since 1970 on the clock of the writer
   zone integer,          -- seconds east of Greenwich if it is printed
-  ts double              -- the same on the cluster clock
+  ts double,             -- the same on the cluster clock
+  stack varchar          -- as Pacemaker calls it: corosync, cman, heartbeat, classic openais
 );
 
 -- one thing that it says

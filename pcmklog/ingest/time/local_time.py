@@ -44,6 +44,8 @@ class LocalTimes:
         known = [(n, node, ts) for n, (node, ts) in enumerate(times) if node in self.nodes and ts is not None]
         rows = self.store.rows(NEAREST, *map(list, zip(*known, strict=True))) if known else ()
         ahead = {row.n: row.ahead for row in rows}
+        if not self.store.has("event"):  # without logs no clock was corrected
+            ahead = {n: 0.0 for n, _, _ in known}
         shown: list[str | None] = [None] * len(times)
         for n, node, ts in known:
             if n in ahead:

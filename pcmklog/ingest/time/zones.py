@@ -129,6 +129,18 @@ ENDS = """
 insert into zone_end
 select source, arg_min(utc_offset, line), arg_max(utc_offset, line) from zoned group by source
 """
+# A CIB has seconds since 1970, which tell no zone.
+PRINTED = Query(
+    requires="snapshot_fact",
+    sql="""
+with printed as (
+  select local, zone from snapshot where tool <> 'the CIB'
+  union all select f.local, f.zone from snapshot_fact f join snapshot s on s.id = f.snapshot where s.tool <> 'the CIB'
+)
+select a.node, arg_max(p.zone, p.local) as zone, count(distinct p.local) as n
+from printed p, node_alias a where p.zone is not null and a.node is not null group by a.node order by a.node
+""",
+)
 
 
 class ProvedZone(NamedTuple):
@@ -164,6 +176,7 @@ def resolve_zones(store: Store, given: Mapping[str, str]) -> None:
     _note_contradictions(
         store, found, proofs, {node: _find_last_time(store, node, spans.get(node, (0, None))[1]) for node in found}
     )
+    found = found or ({} if spans else _prove_by_status(store))
     found |= _assume_from_others(store, every - set(found), found)
     offsets: dict[str, float] = {}
     for node, zone in found.items():
@@ -260,6 +273,13 @@ def _prove_by_files(store: Store) -> dict[str, ProvedZone]:
         elif row.node not in found:
             found[row.node] = ProvedZone(fixed(timedelta(seconds=float(row.value))), None, "file", 1)
     return found
+
+
+def _prove_by_status(store: Store) -> dict[str, ProvedZone]:
+    """Return the last offset that status output prints, for the nodes that it lists."""
+    return {
+        row.node: ProvedZone(fixed(timedelta(seconds=row.zone)), None, "stamps", row.n) for row in store.rows(PRINTED)
+    }
 
 
 def _prove_by_file_times(store: Store) -> dict[str, ProvedZone]:

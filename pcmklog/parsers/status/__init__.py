@@ -25,7 +25,7 @@ from pcmklog.parsers.explained import has_only_examples
 from pcmklog.parsers.pasted import status_lines
 from pcmklog.parsers.pasted.carriers import strip_carrier
 from pcmklog.parsers.status import answers
-from pcmklog.parsers.status._snapshot import Fact, PrintedTime, Snapshot, TextLine
+from pcmklog.parsers.status._snapshot import Fact, PrintedTime, Snapshot, TextLine, classify_fail_count, date_result
 
 __all__ = [
     "Fact",
@@ -33,6 +33,8 @@ __all__ = [
     "Snapshot",
     "TextLine",
     "begins_output",
+    "classify_fail_count",
+    "date_result",
     "find_snapshots",
     "is_status",
     "unwrap_output",

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 
-from pcmklog.parsers.status._snapshot import Snapshot, find_time
+from pcmklog.parsers.status._snapshot import Snapshot, date_result, find_time
 
 TASK = r"start|stop|monitor|asyncmon|promote|demote|migrate_to|migrate_from|notify|reload(?:-agent)?"
 KEY = rf"(?P<rsc>\S+?)_(?P<task>{TASK})_(?P<every>\d+)"
@@ -51,6 +51,9 @@ FENCING = (
         r"on behalf of (?P<client>\S+) from \S+ at (?P<at>.*)(?P<later>)$"
     ),
 )
+TOOK = re.compile(r"(?:\bexec=| after )(?P<span>(?:\d{1,10}(?:\.\d+)?(?:ms|[dhms]) ?)+)(?:$|[,)])")
+SPAN_PART = re.compile(r"(\d+(?:\.\d+)?)(ms|[dhms])")
+UNITS_MS = {"ms": 1, "s": 1000, "m": 60_000, "h": 3_600_000, "d": 86_400_000}
 SPREAD = re.compile(r"(?<=[a-z]) = (?=['\w])")  # a page that was translated by a machine
 
 
@@ -76,12 +79,23 @@ def _operation(snapshot: Snapshot, number: int, text: str) -> bool:
     task = name_task(told["task"], told["every"])
     reason = told.get("reason") or told.get("why") or told.get("because") or ""
     timed_out = "timed out" in f"{status} {result}".lower()
+    is_recurring = told["every"] not in (None, "0")
     snapshot.add(
         number, "operation", told["rsc"], "timed out" if timed_out else "failed",
         said=result or status, node=told["node"] or "", action=task, reason="" if reason == "none" else reason,
-        at=find_time(told.get("at") or ""),
+        at=date_result(find_time(told.get("at") or ""), _read_duration_ms(text), is_recurring=is_recurring),
     )  # fmt: skip
     return True
+
+
+def _read_duration_ms(entry: str) -> int:
+    """Return how long the operation of an entry ran; 0 if it does not say.
+
+    >>> [_read_duration_ms(text) for text in ("queued=0ms, exec=20003ms", "2026 after 1m30.002s", "(1): call=3")]
+    [20003, 90002, 0]
+    """
+    spans = TOOK.findall(entry)
+    return round(sum(float(count) * UNITS_MS[unit] for span in spans[-1:] for count, unit in SPAN_PART.findall(span)))
 
 
 def read_fencing_entry(snapshot: Snapshot, number: int, text: str) -> bool:

@@ -9,6 +9,7 @@ from datetime import UTC, datetime
 from typing import NamedTuple
 
 from pcmklog.lazy_regex import compile_lazily
+from pcmklog.parsers.cib.values import INFINITY, parse_score
 from pcmklog.parsers.timestamps import stamps
 
 LONG_DATE = compile_lazily(
@@ -16,6 +17,7 @@ LONG_DATE = compile_lazily(
     r"(?: (?P<zone>[A-Z]{3,5}))? (?P<year>\d{4})"
 )
 ISO = compile_lazily(r"\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(?:\.\d+)?(?: ?(?:Z|[A-Z]{3,5}|[+-]\d\d:?\d\d)\b)?")
+LONGEST_OPERATION_MS = 7 * 86_400_000  # a longer time comes from a step of the clock
 LONGEST = 500  # letters of a name or a reason
 
 
@@ -69,11 +71,31 @@ class Snapshot:
     version: str = ""
     dc: str = ""
     facts: list[Fact] = field(default_factory=list)
+    stack: str = ""  # as Pacemaker calls it
 
     def add(self, line: int, subject: str, name: str, state: str, **more: str | PrintedTime | None) -> None:
         """Keeps a fact, with its texts no longer than a reader wants them."""
         texts = {key: value.strip()[:LONGEST] if isinstance(value, str) else value for key, value in more.items()}
         self.facts.append(Fact(line, subject, name.strip()[:LONGEST], state, **texts))  # type: ignore[arg-type]
+
+
+def classify_fail_count(count: str, threshold: str) -> str:
+    """Return `too many` if a fail count bars a node, else `some`; a threshold of 0 never bars one.
+
+    >>> [classify_fail_count(*pair) for pair in (("3", "3"), ("2", "3"), ("INFINITY", "1000000"), ("9", "0"))]
+    ['too many', 'some', 'too many', 'some']
+    """
+    return "too many" if parse_score(count) >= parse_score(threshold, INFINITY) > 0 else "some"
+
+
+def date_result(changed: PrintedTime | None, took_ms: int, *, is_recurring: bool) -> PrintedTime | None:
+    """Return when an operation had its result; `last-rc-change` of one that does not recur is when it began.
+
+    Source: create_operation_update, later pcmk__create_history_xml.
+    """
+    if changed is None or is_recurring or not 0 < took_ms < LONGEST_OPERATION_MS:
+        return changed
+    return changed._replace(local=changed.local + took_ms // 1000)
 
 
 def drop_spare_replicas(facts: Iterable[Fact], bundles: Iterable[str]) -> list[Fact]:

@@ -21,7 +21,7 @@ HOLDS = ()
 BEGINS = re.compile(r"[ \t]*(?:Cluster Status for \S+ @ |Member Status: (?:Quorate|Inquorate)|<clustat )")
 STATES = "started|starting|stopping|stopped|failed|disabled|recovering|recoverable|migrating|uninitialized|frozen"
 ALONE = re.compile(
-    rf"[ \t]*(?:(?:service|vm):\S+[ \t]+\(?[\w.-]+\)?[ \t]+(?:{STATES})[ \t]*$"
+    rf"[ \t]*(?:(?:service|vm):\S+[ \t]+\(?[\w.-]+\)?[ \t]+(?:{STATES})(?:[ \t]+\[[A-Z]+\])?[ \t]*$"
     r"|[\w.-]+[ \t]{2,}\d{1,3} (?:Online, (?:Local|rgmanager)|Offline[ \t]*$)"
     r"|Service Name[ \t]+(?:Owner \(Last\)[ \t]+State|: (?:service|vm):)|<group name=\"[^\"]+\" state=\")"
 )
@@ -32,7 +32,10 @@ HEAD = re.compile(r"\s*Cluster Status for (?P<cluster>\S+) @ (?P<at>.*)$")
 QUORUM = re.compile(r"\s*Member Status: (?P<state>Quorate|Inquorate)")
 # Cluster suite 4 has neither numbers of members nor sorts of services.
 MEMBER = re.compile(r"\s*(?P<name>\S+)\s+(?:\d+\s+)?(?P<state>Online|Offline|Inactive)\b(?P<more>.*)$")
-SERVICE = re.compile(rf"\s*(?P<name>\S+)\s+(?P<owner>\(?[\w.-]+\)?)\s+(?P<state>{STATES})\s*$")
+SERVICE = re.compile(
+    rf"\s*(?P<name>\S+)\s+(?P<owner>\(?[\w.-]+\)?)\s+(?P<state>{STATES})(?:\s+\[(?P<flags>[A-Z]+)\])?\s*$"
+)
+FROZEN = "Z"  # the flag of a service that rgmanager neither checks nor recovers
 
 
 def _listed(lines: Sequence[TextLine]) -> Iterator[TextLine]:
@@ -51,7 +54,8 @@ def _listed(lines: Sequence[TextLine]) -> Iterator[TextLine]:
             if tag["tag"] == "group":
                 owner = own.get("owner", "none")
                 owner = f"({own.get('last_owner')})" if owner == "none" else owner
-                yield TextLine(line.number, f"{own.get('name')} {owner} {own.get('state_str')}")
+                flags = f" [{FROZEN}]" if "frozen" in own.get("flags_str", "") else ""
+                yield TextLine(line.number, f"{own.get('name')} {owner} {own.get('state_str')}{flags}")
             elif tag["tag"] == "node":
                 yield TextLine(line.number, f"{own.get('name')} 1 {'Online' if own.get('state') == '1' else 'Offline'}")
             else:
@@ -75,6 +79,8 @@ def read(lines: Sequence[TextLine]) -> Snapshot | None:
             said = f"{state}, {'last owner' if last else 'owner'} {owner.strip('()')}"
             owner = "" if last or owner == "none" else owner
             reason = service["owner"].strip("()") if last and state == "failed" else ""
+            if state == "frozen" or (state == "started" and FROZEN in (service["flags"] or "")):
+                state = "unmanaged"
             found.add(line.number, "resource", service["name"], state, said=said, node=owner, reason=reason)
         elif member := MEMBER.match(line.text):
             state, said = member["state"].replace("Inactive", "Offline").lower(), f"{member['state']}{member['more']}"

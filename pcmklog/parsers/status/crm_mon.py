@@ -22,6 +22,7 @@ from pcmklog.parsers.status._snapshot import (
     Fact,
     Snapshot,
     TextLine,
+    classify_fail_count,
     drop_spare_replicas,
     drop_unless_hana,
     find_time,
@@ -127,6 +128,7 @@ UNIT = re.compile(
     r"(?P<name>corosync|pacemaker|pacemaker_remote|pcsd|sbd|cman): "
     r"(?P<state>active|inactive|failed|(?:de)?activating)\b"
 )
+STACK = re.compile(r"Stack: (?P<name>\w+(?: openais)?)")
 STOPPING = re.compile(r"(?:Stack: |Status of pacemakerd: ).*Pacemaker daemons are shutting down")
 
 
@@ -228,6 +230,8 @@ class _Reader:
             yield from (self._node, self._nodes, self._members, self._resource)
 
     def _summary(self, number: int, text: str) -> bool:
+        if stack := STACK.match(text):
+            self.snapshot.stack = stack["name"]
         match = SUMMARY.match(text)
         if match is None:
             return False
@@ -266,9 +270,8 @@ class _Reader:
             self.snapshot.add(number, "connectivity", self.node, pinged["state"], said=text, node=self.node)
             return True
         if failed := FAIL_COUNT.match(text):
-            count, most = (float(failed[key].replace("INFINITY", "inf")) for key in ("count", "most"))
             self.snapshot.add(
-                number, "failures", failed["name"], "too many" if count >= most else "some",
+                number, "failures", failed["name"], classify_fail_count(failed["count"], failed["most"]),
                 said=text, node=self.node, at=find_time(failed["at"] or ""),
             )  # fmt: skip
             return True
@@ -419,4 +422,4 @@ def classify_resource_state(said: str) -> str:
     'started'
     """
     lower = said.lower()
-    return next((state for state in STATES if state in lower), "started")
+    return next((state for state in STATES if state in lower), "unmanaged" if HELD.search(lower) else "started")

@@ -11,10 +11,20 @@ from __future__ import annotations
 import re
 from collections.abc import Mapping, Sequence
 
+from pcmklog.parsers.cib.values import parse_int
 from pcmklog.parsers.config import _xml
+from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.parsers.software.facts import is_known_attribute
 from pcmklog.parsers.status._operations import TASK, name_task
-from pcmklog.parsers.status._snapshot import Snapshot, TextLine, drop_spare_replicas, drop_unless_hana, find_time
+from pcmklog.parsers.status._snapshot import (
+    Snapshot,
+    TextLine,
+    classify_fail_count,
+    date_result,
+    drop_spare_replicas,
+    drop_unless_hana,
+    find_time,
+)
 
 TOOL = "crm_mon"
 HOLDS = ()
@@ -47,7 +57,8 @@ class _Reader:
         self.snapshot = snapshot
         self.stack: list[str] = []
         self.bundles: list[str] = []
-        self.owner = ""  # of the attributes that follow
+        self.owner = ""  # the node of the attributes or histories that follow
+        self.promotable: tuple[int, int] | None = None  # the line of the open clone, and the number of facts before it
         self.resource: tuple[int, Mapping[str, str]] | None = None
 
     def opened(self, tag: str, own: dict[str, str], line: int) -> None:
@@ -55,13 +66,13 @@ class _Reader:
         number = self.snapshot.line + line - 1
         parent = self.stack[-1] if self.stack else ""
         self.stack.append(tag)
-        if tag == "last_update":
-            self.snapshot.at = find_time(own.get("time", ""))
-            self.snapshot.host = own.get("origin", self.snapshot.host)
+        if tag in ("stack", "current_dc", "last_update", "cluster_options"):
+            self._read_summary(tag, own, number)
         elif tag == "bundle":
             self.bundles.append(own.get("id", ""))
-        elif tag == "current_dc":
-            self._dc(own, number)
+        elif tag == "clone":
+            is_promotable = own.get("multi_state") == "true" and own.get("managed") != "false"
+            self.promotable = (number, len(self.snapshot.facts)) if is_promotable else None
         elif tag == "node" and parent in ("nodes", PART):
             self._node(own, number)
         elif tag == "resource" and {"resources", PART} & {*self.stack}:
@@ -70,8 +81,31 @@ class _Reader:
             self._resource(own.get("name", ""))
         elif "node_attributes" in self.stack:
             self._attribute(tag, own, number)
+        elif "node_history" in self.stack:
+            self._read_history(tag, own, number)
         else:
             self._read_entry(tag, own, number)
+
+    def _read_summary(self, tag: str, own: Mapping[str, str], number: int) -> None:
+        if tag == "stack":
+            self.snapshot.stack = own.get("type", "")
+        elif tag == "current_dc":
+            self._dc(own, number)
+        elif tag == "last_update":
+            self.snapshot.at = find_time(own.get("time", ""))
+            self.snapshot.host = own.get("origin", self.snapshot.host)
+        elif own.get("maintenance-mode") == "true":
+            self.snapshot.add(number, "warning", "maintenance mode", "on", said="maintenance-mode=true")
+
+    def _read_history(self, tag: str, own: Mapping[str, str], number: int) -> None:
+        if tag == "node":
+            self.owner = own.get("name", "")
+        elif tag == "resource_history" and (count := own.get("fail-count", "0")) != "0":
+            state = classify_fail_count(count, own.get("migration-threshold", ""))
+            self.snapshot.add(
+                number, "failures", own.get("id", ""), state,
+                said=f"fail-count={count}", node=self.owner, at=find_time(own.get("last-failure", "")),
+            )  # fmt: skip
 
     def _read_entry(self, tag: str, own: dict[str, str], number: int) -> None:
         """Read an element of the lists below the resources."""
@@ -91,6 +125,15 @@ class _Reader:
         if tag == "resource" and self.resource:
             self._resource("")
             self.resource = None
+        elif tag == "clone" and self.promotable:
+            self._judge_promotion(*self.promotable)
+
+    def _judge_promotion(self, number: int, first: int) -> None:
+        """Note a promotable clone that runs without a primary."""
+        instances = [fact for fact in self.snapshot.facts[first:] if fact.subject == "resource"]
+        running = [fact for fact in instances if fact.state == "started"]
+        if running and not any(fact.said in ("Promoted", "Master", "Promoting") for fact in instances):
+            self.snapshot.add(number, "promotion", strip_instance(running[0].name), "missing", said=running[0].said)
 
     def _attribute(self, tag: str, own: Mapping[str, str], number: int) -> None:
         name = own.get("name", "")
@@ -101,6 +144,8 @@ class _Reader:
 
     def _dc(self, own: Mapping[str, str], number: int) -> None:
         self.snapshot.dc, self.snapshot.version = own.get("name", ""), own.get("version", "")
+        if own.get("mixed_version") == "true":
+            self.snapshot.add(number, "release", "", "differs", said="mixed_version=true")
         if own.get("present") == "false":
             self.snapshot.add(number, "quorum", "", "no DC", said="no DC")
         elif "with_quorum" in own:
@@ -144,11 +189,12 @@ class _Reader:
             self.snapshot.add(number, "unread action", "", "resource", said=": ".join(filter(None, (entry, said))))
             return
         task = name_task(key["task"], key["every"])
+        changed, took_ms = find_time(own.get("last-rc-change", "")), parse_int(own.get("exec", "").removesuffix("ms"))
         timed_out = "timed out" in f"{own.get('status')} {said}".lower()
         self.snapshot.add(
             number, "operation", key["rsc"], "timed out" if timed_out else "failed",
             said=said, node=own.get("node", ""), action=task, reason="" if reason == "none" else reason,
-            at=find_time(own.get("last-rc-change", "")),
+            at=date_result(changed, took_ms, is_recurring=key["every"] != "0"),
         )  # fmt: skip
 
     def _fencing(self, own: Mapping[str, str], number: int) -> None:

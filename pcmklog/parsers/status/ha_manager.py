@@ -26,7 +26,13 @@ QUORUM = re.compile(r"\s*quorum (?:(?P<ok>OK)|No quorum on node '(?P<node>[^']+)
 MANAGER = re.compile(r"\s*(?P<role>master|lrm) (?P<node>[\w.-]+) \((?P<state>[^()]*?)(?:, (?P<at>[A-Z][^()]*))?\)")
 SERVICE = re.compile(r"\s*service (?P<name>\S+) \((?P<node>[\w.-]+), (?P<state>[\w ]+)\)")
 MAINTENANCE = ("maintenance", "disarm")
-STATES = {"error": "failed", "recovery": "stopped", "stopped": "disabled", "disabled": "disabled"}
+STATES = {
+    "error": "failed",
+    "recovery": "stopped",
+    "stopped": "disabled",
+    "disabled": "disabled",
+    "ignored": "unmanaged",
+}
 """States of guests in the words of other tools: HA stops one only when somebody wants it."""
 
 

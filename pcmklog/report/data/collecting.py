@@ -100,7 +100,7 @@ def _format_node_times(store: Store, requests: Sequence[Request]) -> dict[tuple[
     times = sorted({(end, at) for one in logs for end, at in (("from", one.since), ("until", one.until)) if at})
     if not times:
         return {}
-    names = sorted(row.name for row in store.table("node") if row.has_logs)
+    names = sorted(row.name for row in store.table("node") if row.has_logs or not store.has("event"))
     faces = iter(LocalTimes(store).format_times([(name, int(at)) for _, at in times for name in names]))
     shown = {}
     for end, at in times:

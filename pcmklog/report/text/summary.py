@@ -248,6 +248,8 @@ class _Screen(ParagraphWriter):
         first, last = bundle.get("span") or (None, None)
         span = f", {wording.format_short_range(first, last)} {wording.get_zone_name()}" if first and last else ""
         span = span or (f", {date}" if (date := wording.find_single_date(self.report)) else "")
+        if not (first and last) and wording.format_other_zones(self.report):  # status output shows other times
+            span += f", times in {wording.get_zone_name()}"
         name = self.wrap(f"{bundle.get('name') or 'bundle'}{span}", indent="", style="head")
         unread = self.postmortem.get("unread")
         yield LineBlock(ALWAYS, [*name, *(self.wrap(unread, indent="", style="warning") if unread else ())])

@@ -15,6 +15,7 @@ from pcmklog.rules.advice.companions import has_clustered_lvm, list_companion_un
 from pcmklog.rules.advice.edits import Edit, Forecast
 from pcmklog.state.config.commands import list_changing_commands
 from pcmklog.state.nodes.stacks import CMAN, PLUGIN, SYSV, find_stack, has_pacemaker
+from pcmklog.state.status.software import map_shown_releases
 from pcmklog.store import Query, Store, once
 from pcmklog.words import OPEN, Version, ranges, version_key
 
@@ -168,6 +169,8 @@ def _detect_releases(store: Store, nodes: set[str | None], base: Environment) ->
     """Return the bounds that cover the releases of these nodes, or of all where they name none."""
     rows = [row for row in store.table("release") if row.exact or row.low or row.high]
     found: dict[str, Bounds] = {}
+    if shown := [*map(version_key, map_shown_releases(store).values())]:
+        found["pacemaker"] = min(shown), max(shown)
     for product in {row.product for row in rows}:
         every = [row for row in rows if row.product == product]
         chosen = [row for row in every if row.node in nodes] or every

@@ -6,6 +6,9 @@ or in maintenance mode, and commands that could not reach the cluster on their n
 any log, nothing shows whether somebody stopped it: an offline node is a warning then, and a cluster that does not run
 an error.
 
+Running services that status output shows as unmanaged, frozen by rgmanager or ignored by Proxmox HA. Without any log,
+these and the maintenance mode of the whole cluster are a warning.
+
 From logs, as a warning: a node that was rebooted in order and has not started the cluster after a minute, and the only
 spare node if it has been stopped or in standby for ten minutes when the logs end; and the maintenance mode of the whole
 cluster, if the logs show it set and not ended. That is only information if RSC810 reports a service that is still down
@@ -35,14 +38,15 @@ from math import inf
 
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Finding
+from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rule import rule
 from pcmklog.rules.engine.tables import get_advice
 from pcmklog.state.config.properties import find_change, is_on
 from pcmklog.state.nodes.left_out import LeftOut, find_left_out
 from pcmklog.state.resources.outside.units import find_unmanaged_deaths
-from pcmklog.state.status.status_facts import Stated, has_dated_logs, list_status_facts
+from pcmklog.state.status.status_facts import Stated, group_by_snapshot, has_dated_logs, list_status_facts
 from pcmklog.store import Store
-from pcmklog.words import clock
+from pcmklog.words import clock, listing
 
 WORDS = {
     "offline": "offline",
@@ -52,6 +56,7 @@ WORDS = {
     "disallowed": "not allowed to take part (disallowed by CMAN)",
 }
 GONE = ("offline", "pending")
+NAMED = 4  # resources in a title
 LEFT_OUT = {
     "not started": ("it booted at {at}, and the cluster was not started there", "left-out-by-boot"),
     "disabled": ("it booted at {at} without the cluster, because a command had disabled its units", "left-out-by-boot"),
@@ -75,6 +80,7 @@ def member_not_active(store: Store) -> Iterator[Finding]:
         yield maintenance
         facts = [fact for fact in facts if fact.name != "maintenance mode"]
     alone = not has_dated_logs(store)
+    yield from () if maintenance else _report_unmanaged(store, "warning" if alone else "info")
     # A few lines beside the answer do not tell why, unless they are errors, or of a start or a stop.
     unexplained = alone or (is_excerpt(store) and not store.has(*TURNS) and not store.rows(ERRORS))
     remote = {fact.host for fact in facts if (fact.name, fact.state) == ("pacemaker_remote", "active")}
@@ -90,17 +96,19 @@ def member_not_active(store: Store) -> Iterator[Finding]:
             told.add((fact.name, fact.state))
             found = _finding(fact.name, f"{fact.name} was {WORDS[fact.state]}", fact)
             yield replace(found, severity="warning") if alone and fact.state in GONE else found
-        elif fact.subject == "warning" and fact.name in ("maintenance mode", "not running"):
-            whole = fact.name == "maintenance mode"
-            if not whole and (fact.host or "", fact.name) in told:
+        elif (fact.subject, fact.name) == ("warning", "maintenance mode"):
+            found = _finding(None, "The whole cluster was in maintenance mode", fact)
+            yield replace(found, severity="warning", variant="in-maintenance") if alone else found
+        elif (fact.subject, fact.name) == ("warning", "not running"):
+            if (fact.host or "", fact.name) in told:
                 continue
             told.add((fact.host or "", fact.name))
             where = f" on {fact.host}" if fact.host else ""
-            what = "The whole cluster was in maintenance mode" if whole else f"The cluster was not running{where}"
-            if not whole and is_excerpt(store) and any(row.role == "log" for row in store.table("source")):
+            what = f"The cluster was not running{where}"
+            if is_excerpt(store) and any(row.role == "log" for row in store.table("source")):
                 what = f"{what}, or could not be reached"  # its daemons log, and may refuse the connection
-            found = _finding(None, what, fact) if whole else _report_not_running(what, fact)
-            yield replace(found, severity="error") if unexplained and not whole else found
+            found = _report_not_running(what, fact)
+            yield replace(found, severity="error") if unexplained else found
         elif (
             fact.subject == "unit"
             and fact.state == "inactive"
@@ -113,6 +121,28 @@ def member_not_active(store: Store) -> Iterator[Finding]:
             where = f" on {fact.host}" if fact.host else ""
             found = _report_not_running(f"{fact.name} was not running{where}", fact)
             yield found if fact.host else replace(found, severity="warning")
+
+
+def _report_unmanaged(store: Store, severity: str) -> Iterator[Finding]:
+    """Yield the running services that are unmanaged while the cluster as a whole is not in maintenance mode."""
+    told: set[str] = set()
+    for facts in group_by_snapshot(store):
+        if any((fact.subject, fact.name) == ("warning", "maintenance mode") for fact in facts):
+            continue
+        shown = (fact for fact in facts if (fact.subject, fact.state) == ("resource", "unmanaged"))
+        new = [fact for fact in shown if strip_instance(fact.name) not in told]
+        if names := sorted({strip_instance(fact.name) for fact in new}):
+            told.update(names)
+            more = [f"{len(names) - NAMED} more"] if len(names) > NAMED else []
+            what = f"{listing([*names[:NAMED], *more])} {'was' if len(names) == 1 else 'were'} unmanaged"
+            yield replace(
+                _finding(None, what, new[0]),
+                evidence=tuple(dict.fromkeys(fact.proof for fact in new))[:NAMED],
+                severity=severity,
+                resources=tuple(names),
+                extra={"resource": names[0]},
+                variant="unmanaged",
+            )
 
 
 def _report_maintenance(store: Store) -> Finding | None:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from pcmklog.model import Finding
+from pcmklog.state.status.software import map_shown_stacks
 from pcmklog.store import Query, Store, once
 
 PACEMAKER = Query(
@@ -35,7 +36,7 @@ def has_pacemaker(store: Store, stack: str | None) -> bool:
 
 @once
 def _find_pacemaker_nodes(store: Store) -> set[str]:
-    return {row.node for row in store.rows(PACEMAKER)}
+    return {row.node for row in store.rows(PACEMAKER)} | map_shown_stacks(store).keys()
 
 
 def find_stack(store: Store, finding: Finding | None = None) -> str | None:

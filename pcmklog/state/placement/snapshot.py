@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from pcmklog.parsers.cib.values import INFINITY, PROMOTED, STARTED, STOPPED, parse_role, parse_score
-from pcmklog.parsers.status import PrintedTime, Snapshot
+from pcmklog.parsers.cib.values import PROMOTED, STARTED, STOPPED, parse_int, parse_role
+from pcmklog.parsers.status import PrintedTime, Snapshot, classify_fail_count, date_result
 from pcmklog.state.placement.explain import Placement
 from pcmklog.state.placement.operations import TIMED_OUT, Failure
 from pcmklog.state.placement.status import ResourceState
@@ -17,12 +17,15 @@ def build_snapshot(placement: Placement) -> Snapshot:
     cib, line = placement.cib, placement.cib.root.line
     snapshot = Snapshot(TOOL, line, at=_to_moment(cib.executed), cluster=cib.properties.text("cluster-name"))
     snapshot.version = cib.properties.text("dc-version")
+    snapshot.stack = cib.properties.text("cluster-infrastructure")
     snapshot.dc = next((name for name, node in cib.nodes.items() if node.attributes.flag("#is_dc")), "")
     if said := cib.root.get("have-quorum"):
         snapshot.add(line, "quorum", "", "yes" if cib.has_quorum else "no", said=f"have-quorum={said}")
     if cib.properties.flag("maintenance-mode"):
         where = cib.properties["maintenance-mode"].line
         snapshot.add(where, "warning", "maintenance mode", "on", said="maintenance-mode=true")
+    if not cib.root.find_all("status", "node_state"):  # an empty status says nothing of any node or resource
+        return snapshot
     for node in placement.status.nodes.values():
         # crm_mon shows a guest node that is lost with resources on it as offline, and these as FAILED.
         word = "unclean" if node.is_guest_lost else node.state
@@ -47,7 +50,7 @@ def _add_resource(snapshot: Snapshot, placement: Placement, state: ResourceState
     lacks_promotion = state.is_promotable and state.is_managed and not state.promoted_on
     lacks_promotion = lacks_promotion and target in (STARTED, PROMOTED)
     for node in dict.fromkeys((*state.running_on, *state.failed_on)):
-        word = "started" if state.is_managed else "unmanaged"
+        word = "started" if state.is_managed and placement.nodes[node].state != "maintenance" else "unmanaged"
         said = "Promoted" if node in state.promoted_on else "Unpromoted" if state.is_promotable else "Started"
         if node in state.failed_on:
             word, said = "blocked" if node in state.held_on and state.is_managed else "failed", "FAILED"
@@ -75,11 +78,11 @@ def _add_failures(snapshot: Snapshot, placement: Placement, state: ResourceState
         if is_shown and not (is_absent and state.running_on):  # an agent need not be installed on every node
             last[each.resource, each.node, each.entry.action, each.entry.interval_ms] = each
     for each in last.values():
-        entry = each.entry
+        entry, took_ms = each.entry, parse_int(each.entry.element.get("exec-time"))
         snapshot.add(
             entry.element.line, "operation", each.resource, "timed out" if entry.status == TIMED_OUT else "failed",
             said=entry.result, node=each.node, action=entry.name, reason=entry.element.get("exit-reason"),
-            at=_to_moment(entry.at),
+            at=date_result(_to_moment(entry.at), took_ms, is_recurring=bool(entry.interval_ms)),
         )  # fmt: skip
     for instance in placement.status.instances.get(state.id, ()):
         if instance.migration and instance.node in state.failed_on and not instance.failures:
@@ -87,8 +90,8 @@ def _add_failures(snapshot: Snapshot, placement: Placement, state: ResourceState
                 instance.line, "operation", state.id, "failed", said="not completed on the target",
                 node=instance.node, action=instance.migration.action, at=_to_moment(instance.migration.at),
             )  # fmt: skip
-    threshold = parse_score(placement.cib.resources[state.id].meta.text("migration-threshold"), INFINITY)
+    threshold = placement.cib.resources[state.id].meta.text("migration-threshold")
     for node, count in placement.status.fail_counts.get(state.id, {}).items():
-        word = "too many" if count.count >= threshold > 0 else "some"
+        word = classify_fail_count(str(count.count), threshold)
         said = f"fail-count={count.count}"
         snapshot.add(count.line, "failures", state.id, word, said=said, node=node, at=_to_moment(count.last))

@@ -16,6 +16,7 @@ from pcmklog.state.sequences.stack_detection import (
     identify_component,
     read_configured_stack,
 )
+from pcmklog.state.status.software import map_shown_releases, map_shown_stacks
 from pcmklog.store import Store
 
 PROFILE_KINDS = (
@@ -69,6 +70,8 @@ def build_profile(
     """Collect what events and configuration say about a node; `undated` are events without timestamps."""
     known = NodeProfile(node, read_configured_stack(store, node))
     _detect_stacks(known, runs, events, undated)
+    if known.stack is None and (shown := map_shown_stacks(store).get(node)):
+        known.stack = StackMarkers(detected=shown).detect_stack(known.configured)
     _find_releases(known, store, node, events)
     _find_identity(known, store, node, events)
     if events:
@@ -131,6 +134,7 @@ def _get_time(event: Event) -> float:
 def _find_releases(known: NodeProfile, store: Store, node: str, events: Sequence[Event]) -> None:
     releases = {row.product: row.exact for row in store.table("release") if row.node == node}
     known.corosync, known.pacemaker, known.cman = (releases.get(name) for name in ("corosync", "pacemaker", "cman"))
+    known.pacemaker = known.pacemaker or map_shown_releases(store).get(node)
     for event in events:
         if event.kind == "feature_set.incompatible":
             known.feature_set = event.fields.get("own") or known.feature_set

@@ -141,12 +141,12 @@ def _write(store: Store, found: list[tuple[int, Snapshot]]) -> None:
             source,
             one.line,
             one.tool,
-            *(text or None for text in (one.host, one.cluster, one.version, one.dc)),
+            *(text or None for text in (one.host, one.cluster, one.version, one.dc, one.stack)),
             *_clock(one.at),
         )
         for n, (source, one) in enumerate(found, 1)
     ]
-    store.insert("snapshot", _columns("id source line tool host cluster version dc local zone", snapshots))
+    store.insert("snapshot", _columns("id source line tool host cluster version dc stack local zone", snapshots))
     facts: list[Values] = [
         (
             n,
