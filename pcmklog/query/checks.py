@@ -27,7 +27,7 @@ from pcmklog.state.host.collected.unread import describe_unread_logs
 from pcmklog.state.placement.history import describe_omissions
 from pcmklog.state.placement.reasons import drop_made_up
 from pcmklog.store import Store
-from pcmklog.words import COMMAND, listing, local, shown_in
+from pcmklog.words import COMMAND, IN_UTC, NODE_TIME, listing, local, shown_in
 
 Section = dict[str, Any]
 MAX_PROOFS = 4
@@ -87,6 +87,7 @@ def _check_cluster(setup: Setup, name: str | None) -> Section:
         cib = {
             "file": used.path,
             "at": _write_time(used.ts),
+            "is_file_time": not used.is_exact,
             "version": setup.cib.version,
             "has_status": setup.cib.has_status,
         }
@@ -121,6 +122,12 @@ def _write_time(ts: float | None) -> str | None:
 
 def _show_time(iso: str) -> str:
     return iso[: len("2026-01-01T00:00:00")].replace("T", " ")
+
+
+def _describe_date(cib: Mapping[str, Any], zone: str) -> str:
+    """Return the time of a CIB.  It comes from seconds since 1970, so without the zone of the nodes it is in UTC."""
+    lead = "file dated " if cib.get("is_file_time") else ""
+    return f"{lead}{_show_time(cib['at'])} {IN_UTC.name if zone == NODE_TIME.name else zone}"
 
 
 def _describe_result(store: Store, result: Result, advised: list[AdviceStep]) -> Section:
@@ -218,11 +225,12 @@ def _list_rows(answer: Mapping[str, Any], cluster: Mapping[str, Any]) -> Iterato
     counts = ", ".join(f"{len(checks)} {status}" for status, checks in by_status.items() if checks)
     yield 0, f"{answer['bundle']}{', cluster ' + cluster['name'] if cluster['name'] else ''}: {counts}"
     if cib := cluster["cib"]:
-        when = f", {_show_time(cib['at'])} {answer['display_timezone']}" if cib["at"] else ""
+        when = f", {_describe_date(cib, answer['display_timezone'])}" if cib["at"] else ""
         version = "" if cib["version"] == "0.0.0" else f" {cib['version']}"  # a listing has none
         yield 0, f"CIB{version}{when}: {cib['file']}"
     yield from ((0, note) for note in cluster["notes"])
-    if by_status["failed"] and not (cib and cib["at"]):
+    is_zone_named = cib and cib["at"] and answer["display_timezone"] != NODE_TIME.name
+    if by_status["failed"] and not is_zone_named:
         yield 0, f"Times: {answer['display_timezone']}"
     yield from _list_steps(BEFORE_CHANGES, cluster["precautions"])
     for check in (check for check in by_status["failed"] if not check["told_by"]):

@@ -9,6 +9,7 @@
 gives `cib.epoch` and `property.stonith-enabled`.  Further paths: `rsc_default.<name>`, `op_default.<name>`,
 `node[0].id`, `node[0].attribute.standby`, `primitive[0].class`, `primitive[0].group`, `primitive[0].meta.is-managed`,
 `primitive[0].param.pcmk_host_list`, `resources.stonith` (how many fence devices), `node_state[0].crmd`,
+`resources.remote` (set if there is a remote node, a guest node or a bundle),
 `node_state[0].attribute.probe_complete`, `lrm_rsc_op[0].rc-code`.
 Of the probes that found a resource stopped, one for each resource and node, only the first `MAX_PROBES` are listed;
 `status.omitted_probes` counts the others.
@@ -72,12 +73,14 @@ class Reader:
         self.stonith = self.probes = self.omitted = 0
         self.sections: dict[str, int] = {}  # their lines
         self.last_probed = ""
+        self.has_remote = False
         self.within: list[tuple[str, str]] = []  # the wrappers around an element, and their ids
 
     def opened(self, tag: str, attributes: dict[str, str], line: int) -> None:
         self.stack.append(tag)
         if tag in WRAPPERS and "resources" in self.stack:
             self.within.append((tag, attributes.get("id", "")))
+        self._note_remote(tag, attributes, line)
         match tag:
             case "lrm_resource":
                 self.resource = attributes.get("id", "")
@@ -109,6 +112,13 @@ class Reader:
             self._put("resources", [("stonith", str(self.stonith))], self.sections[tag])
         elif tag == "status" and self.omitted:
             self._put("status", [("omitted_probes", str(self.omitted))], self.sections[tag])
+
+    def _note_remote(self, tag: str, attributes: dict[str, str], line: int) -> None:
+        """Note the first resource that makes a node which runs Pacemaker Remote."""
+        is_remote = tag == "bundle" or attributes.get("type") == "remote" or attributes.get("name") == "remote-node"
+        if is_remote and not self.has_remote and "resources" in self.stack:
+            self.has_remote = True
+            self._put("resources", [("remote", "true")], line)
 
     def _put(self, path: str, pairs: Iterable[tuple[str, str]], line: int) -> None:
         self.found.extend(Setting(FILE, f"{path}.{name}", value, line) for name, value in pairs)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections import defaultdict
 
+from pcmklog.rules.checks.cman import check_cman_fencing
 from pcmklog.rules.checks.faults import Fault
 from pcmklog.rules.checks.fence_devices import Device, has_watchdog_fencing
 from pcmklog.rules.checks.fenceable import Answer, judge_fencing
@@ -34,8 +35,9 @@ def _has_device(setup: Setup) -> bool:
 def check_fence_targets(setup: Setup) -> Traps:
     """Find the nodes that the others could not fence, if all of them were up."""
     faults = [one for one in (*setup.faults, *setup.minor_faults) if one.kind != "quorum device"]
-    if setup.placement is None and any(not one.is_minor for one in faults):
-        return [_report_fault(one, is_remark=one.is_minor) for one in faults]
+    if setup.placement is None and (setup.has_rgmanager or any(not one.is_minor for one in faults)):
+        configured = check_cman_fencing(setup) if setup.has_rgmanager else []
+        return configured + [_report_fault(one, is_remark=one.is_minor) for one in faults]
     if not setup.cib.is_fencing_enabled or not _has_device(setup):
         return None
     if not (answers := judge_nodes(setup)):

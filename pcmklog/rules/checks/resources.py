@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from pcmklog.model import Line
 from pcmklog.parsers.cib.model import Cib, Location, Resource
-from pcmklog.parsers.cib.values import PROMOTED, parse_role
+from pcmklog.parsers.cib.values import PROMOTED, STOPPED, parse_role
 from pcmklog.rules.checks.setup import Setup, Trap, Traps, UndecidedError
 from pcmklog.state.placement.handlers import is_drbd_fence
 from pcmklog.state.placement.reasons import Reason
@@ -62,8 +62,9 @@ def check_monitors(setup: Setup) -> Traps:
                 traps.append(Trap(text, setup.locate(*ids), (one.id, *ids), {"resource": one.id}, cause="harm"))
         elif not roles or (one.is_promotable and (PROMOTED not in roles or len(roles) == 1)):
             role = f" for its {'unpromoted' if PROMOTED in roles else 'promoted'} role" if roles else ""
-            text = f"{one.id} has no enabled recurring monitor{role}."
-            traps.append(Trap(text, setup.locate(one.id), (one.id,), {"resource": one.id}))
+            is_disabled = parse_role(one.meta.text("target-role")) == STOPPED
+            text = f"{one.id}{', which is disabled,' * is_disabled} has no enabled recurring monitor{role}."
+            traps.append(Trap(text, setup.locate(one.id), (one.id,), {"resource": one.id}, is_remark=is_disabled))
     return traps
 
 

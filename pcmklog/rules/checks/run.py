@@ -21,8 +21,7 @@ from pcmklog.rules.checks import (
     timeouts,
     upgrades,
 )
-from pcmklog.rules.checks.setup import Setup, Trap, Traps, UndecidedError
-from pcmklog.store import Store
+from pcmklog.rules.checks.setup import NoPacemakerError, Setup, Trap, Traps, UndecidedError
 
 Status = Literal["failed", "passed", "not checked", "not applicable"]
 
@@ -67,6 +66,7 @@ FUNCTIONS: dict[str, Callable[[Setup], Traps]] = {
     "known-bugs": known_bugs.check_known_bugs,
 }
 """What decides each check that no rule does, by its name in the table."""
+NOT_WITH_RGMANAGER = frozenset({"cib.xml", "corosync.conf"})
 FILE_NAMES = {"packages": "a list of packages"}
 
 
@@ -91,7 +91,9 @@ def run_checks(setup: Setup, only: Collection[str] | None = None) -> list[Result
         if _reads_logs(entry) and not setup.reads_logs:
             continue
         try:
-            traps = _ask_rules(setup.store, entry, findings or ()) if "codes" in entry else FUNCTIONS[name](setup)
+            traps = _ask_rules(setup, entry, findings or ()) if "codes" in entry else FUNCTIONS[name](setup)
+        except NoPacemakerError:
+            results.append(Result(name, entry, "not applicable"))
         except UndecidedError as error:
             results.append(Result(name, entry, "not checked", undecided=str(error)))
         else:
@@ -121,11 +123,13 @@ def _find_earlier_report(traps: Sequence[Trap], earlier: Sequence[Result]) -> st
     return ""
 
 
-def _ask_rules(store: Store, entry: Mapping[str, Any], findings: Sequence[Finding]) -> Traps:
+def _ask_rules(setup: Setup, entry: Mapping[str, Any], findings: Sequence[Finding]) -> Traps:
     """Return the findings of the entry's rules as traps.  That there are none counts only if the files were there."""
     own = [one for one in findings if one.code in entry["codes"] and one.severity != "info"]
     for need in () if own else entry["needs"]:
-        owners = {row.node or row.source for file in need["files"] for row in store.settings(file)}
+        owners = {row.node or row.source for file in need["files"] for row in setup.store.settings(file)}
+        if not owners and setup.has_rgmanager and {*need["files"]} <= NOT_WITH_RGMANAGER:
+            return None
         if len(owners) < need.get("nodes", 1):
             name = FILE_NAMES.get(need["files"][0], need["files"][0])
             raise UndecidedError(

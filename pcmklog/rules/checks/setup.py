@@ -19,6 +19,7 @@ from pcmklog.rules.checks.fence_devices import Device, Topology, has_watchdog_fe
 from pcmklog.state.config.config_files import parse_number
 from pcmklog.state.config.corosync import CorosyncConfig, read_corosync_configs
 from pcmklog.state.config.token_timeout import compute_token_ms
+from pcmklog.state.nodes.stacks import find_stack
 from pcmklog.state.placement.history import explain_cib, find_input, load_placement
 from pcmklog.store import Row, Store
 from pcmklog.words import listing
@@ -33,6 +34,10 @@ SPAN = compile_lazily(r"\d+\s*[a-z]*", re.IGNORECASE)
 
 class UndecidedError(Exception):
     """A check cannot be decided; the message completes "Not checked: ..."."""
+
+
+class NoPacemakerError(UndecidedError):
+    """A check is about Pacemaker, which this cluster does not use."""
 
 
 class Trap(NamedTuple):
@@ -120,6 +125,8 @@ class Setup:
 
     @property
     def cib(self) -> Cib:
+        if self.has_rgmanager:
+            raise NoPacemakerError("rgmanager has no CIB")
         if self.placement is None:
             raise UndecidedError("the CIB (cib.xml) " + ("cannot be read" if self.input else "is not in the bundle"))
         return self.placement.cib
@@ -231,6 +238,24 @@ class Setup:
         token_ms = compute_token_ms(self.store, self.corosync.file.values)
         return self.read_corosync("totem.token", 0)._replace(value=token_ms)
 
+    # ------------------------------------------------------------------ cluster.conf
+
+    @cached_property
+    def cluster_conf(self) -> list[Row]:
+        """The settings of the cluster.conf with the highest version, in the order of its lines."""
+        rows = self.store.settings("cluster.conf")
+        versions = {row.source: parse_number(row) or 0 for row in rows if row.path == "cluster.config_version"}
+        newest = max(sorted({row.source for row in rows}), key=lambda source: versions.get(source, 0), default=None)
+        return sorted((row for row in rows if row.source == newest), key=attrgetter("line", "path"))
+
+    @cached_property
+    def has_rgmanager(self) -> bool:
+        """Whether cluster.conf has services of rgmanager, and nothing shows Pacemaker."""
+        if self.input or any(row.value == "fence_pcmk" for row in self.cluster_conf):
+            return False
+        has_services = any(row.path.startswith("cluster.rm.") for row in self.cluster_conf)
+        return has_services and find_stack(self.store) == "rgmanager"
+
     # ------------------------------------------------------------------ sbd
 
     def list_sbd_settings(self, name: str) -> list[Row]:
@@ -252,7 +277,7 @@ class Setup:
         if any(name == "SBD_DEVICE" or (name == "SBD_OPTS" and "-d" in value) for name, value in values):
             return True
         is_whole = {"SBD_PACEMAKER", "SBD_WATCHDOG_DEV"} <= {name for name, _ in values}
-        return bool(not self.placement and self._search_header("msgwait")) or bool(self.sbd_devices and not is_whole)
+        return bool(not self.placement and self._search_header("msgwait")) or bool(not is_whole and self.sbd_devices)
 
     @cached_property
     def has_diskless_sbd(self) -> bool:
