@@ -6,7 +6,7 @@ from pcmklog.ingest.time.years import SLACK_S, YEARLESS
 from pcmklog.store import Store, once
 
 ASSUMED_YEAR_PROOFS = ("mail", "near", "files")
-ASSUMED_ZONE_PROOFS = ("times", "others")
+ASSUMED_ZONE_PROOFS = ("times", "step", "others")
 
 
 def is_year_assumed(store: Store, ts: float) -> bool:

@@ -19,6 +19,7 @@ ZONE_PROOFS = {
     "file": "from the configuration of the node",
     "stamps": "from the timestamps of {n}",
     "times": "estimated from the times of its logs",
+    "step": "assumed from a jump of the timestamps when daylight saving time changed",
     "others": "assumed to be that of the other nodes",
 }
 YEAR_PROOFS = {

@@ -4,14 +4,19 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import dataclass, field
-from datetime import UTC, datetime, tzinfo
+from datetime import UTC, tzinfo
 from functools import cached_property
 from typing import NamedTuple
 from zoneinfo import ZoneInfo
 
 import numpy as np
 
-from pcmklog.ingest.time.daylight_saving import compute_utc_offsets
+from pcmklog.ingest.time.daylight_saving import (
+    choose_utc_offset,
+    compute_utc_offsets,
+    list_times_around_changes,
+    list_utc_readings,
+)
 from pcmklog.ingest.time.local_time import make_zone
 from pcmklog.ingest.time.unsteady_offsets import UnsteadyClock, load_unsteady_clocks
 from pcmklog.parsers.timestamps.finder import DAY_S, Timestamp, find_timestamp, remove_colours
@@ -41,7 +46,8 @@ class NodeClock:
 
     `zone` is None if the node's logs tell none.  The cluster's clock then follows the times as they are written, and
     so do those of other files, whatever zone they name.  `utc_offset_s` is the zone's last offset, and `zone_s` what
-    the comparison of the logs adds to it.  `span` is the time of the cluster's logs.
+    the comparison of the logs adds to it.  `span` is the time of the cluster's logs, and `logged_around_changes` when
+    they have events near an hour that clocks showed twice.
 
     The clock of one log may also have the `order` of its dates and the offsets of the zones that it names, with notes
     on what was assumed for them (`state/host/logs/readings.py`).
@@ -54,6 +60,7 @@ class NodeClock:
     is_given: bool = False
     unsteady: UnsteadyClock | None = None
     span: tuple[float, float] = (0.0, 0.0)
+    logged_around_changes: np.ndarray = field(default_factory=lambda: np.empty(0), compare=False)
     order: str = ""
     order_note: str = ""
     named_zones: Mapping[str, float] = field(default_factory=dict)
@@ -69,18 +76,16 @@ class NodeClock:
         """By how much the offset changed within the logs."""
         return float(np.ptp(self.unsteady.offsets)) if self.unsteady else 0.0
 
-    def get_utc_offset(self, local_time: float, *, is_later: bool = False) -> float:
-        """Return the offset of the node's zone at a local time; `is_later` chooses within a repeated hour."""
+    def get_utc_offset(self, local_time: float) -> float:
+        """Return the offset of the node's zone at a local time; in a repeated hour, the nearest event decides."""
         if not isinstance(self.zone, ZoneInfo):
             return self.utc_offset_s
-        return round(
-            local_time
-            - datetime.fromtimestamp(local_time, UTC).replace(tzinfo=self.zone, fold=int(is_later)).timestamp()
-        )
+        return choose_utc_offset(self.zone, local_time, self.logged_around_changes)
 
     def measure_ambiguity(self, local_time: float) -> float:
         """Return by how many seconds a local time is in doubt, because clocks showed it twice."""
-        return abs(self.get_utc_offset(local_time) - self.get_utc_offset(local_time, is_later=True))
+        first, last = list_utc_readings(self.zone, local_time) if isinstance(self.zone, ZoneInfo) else (0.0, 0.0)
+        return abs(first - last)
 
     def estimate(self, local_time: float, utc_offset: float | None) -> float:
         """Return the cluster's time for a time in the node's logs, to within `swing_s`."""
@@ -164,6 +169,7 @@ def _read_clocks(store: Store) -> dict[str | None, NodeClock]:
             *errors.get(node, (0.0, 0.0, False)),
             load_unsteady_clocks(store).get(node),
             span,
+            list_times_around_changes(store),
         )
         for node in (*sorted(errors), *sorted(named), *zones)
     }

@@ -6,12 +6,13 @@
     file    `timedatectl`, `date`, `/etc/localtime`, `/etc/timezone` and their like
     stamps  other files of the node have timestamps with their zone
     times   logs that were last written when their last lines were
+    step    the timestamps jump by an hour just when daylight saving time begins or ends in a zone
     others  nothing; nodes that log into the same files, or else all others, are in this one
 
 Where two of them contradict each other the better one counts, and a note tells of it.
 
-A zone that is known by its name is followed through daylight-saving changes; in the hour that a clock shows twice,
-the order of the lines decides.  Where the others are in several zones, or none has a proof, a node without one is
+A zone is followed through daylight-saving changes (`line_offsets.py`) if its name is known, or if the logs show its
+rules (`unnamed_zones.py`).  Where the others are in several zones, or none has a proof, a node without one is
 taken as UTC, until `alignment.py` compares them.
 """
 
@@ -21,7 +22,7 @@ import io
 import re
 import struct
 from collections import Counter
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Mapping
 from datetime import UTC, datetime, timedelta, tzinfo
 from datetime import timezone as fixed
 from functools import cache
@@ -29,15 +30,19 @@ from typing import NamedTuple
 from zoneinfo import ZoneInfo
 
 from pcmklog.database.rows import add_columns, sort_rows
+from pcmklog.ingest.time.line_offsets import save_line_offsets
+from pcmklog.ingest.time.unnamed_zones import MIN_AGREEING_SHARE, Sighting, find_rules
 from pcmklog.ingest.time.years import compute_local_time
+from pcmklog.ingest.time.zone_rules import RULES, OffsetChange, get_offset, list_changes
 from pcmklog.model import Note, PcmklogError
 from pcmklog.store import Query, Row, Store, once
+from pcmklog.words import listing
 
 ZONE_STEP_S = 900.0
 MAX_UTC_OFFSET_S = 15 * 3600.0  # no zone is further from UTC
-MIN_AGREEING_SHARE = 0.9  # of the proofs have to agree with a zone that is known by name
 MAX_WRITE_DELAY_S = 5.0  # seconds from the last line of a log to the time of its file
 MIN_APART_S = 60.0  # seconds between the last lines of two logs, so that they bear each other out
+EARLIEST_S, LATEST_S = 631152000.0, 2208988800.0  # 1990 and 2040; a clock that shows another year was not set
 MIN_OPERATIONS = 2  # operations that have to agree
 MAX_LOG_DELAY_S = 300.0  # seconds from the time that a line tells to its timestamp
 POSIX_RULES = re.compile(r"(?:[A-Za-z]{3,}|<[\w+-]+>)[+-]?\d[^/]*(?:,.*)?$")
@@ -50,12 +55,6 @@ PROOF_WORDINGS = {
     "stamps": "other timestamps of the node name",
 }
 """Proofs that ought to agree, in words."""
-# Zones that stand for their rules, where lines prove two offsets and no file names the zone.
-RULES = (
-    "Europe/London", "Europe/Berlin", "Europe/Helsinki", "America/New_York", "America/Chicago", "America/Denver",
-    "America/Los_Angeles", "America/Sao_Paulo", "Australia/Sydney", "Australia/Adelaide", "Pacific/Auckland",
-    "Asia/Tehran", "Europe/Moscow", "America/Santiago", "Atlantic/Azores",
-)  # fmt: skip
 PROOFS = Query(
     requires="epoch_line",
     sql="""
@@ -108,27 +107,6 @@ with lines as (
 select l.node, o.node as other from lines l join lines o on o.source = l.source and o.node <> l.node
 where l.node in (select unnest(?::varchar[])) order by all
 """
-LINES = """
-create temp table zoned as
-select r.source, r.line, ?::double as utc_offset,
-  case when r.year < 1000 then epoch(make_timestamp((r.local * 1000000)::bigint)
-    + to_years((s.base_year + r.year - 2000)::integer)) else r.local end as local_time
-from raw_event r join source s on s.id = r.source left join node_alias a on a.host = r.host
-where coalesce(a.node, s.node) = ? and r.zone is null and r.local is not null
-  and (r.year >= 1000 or s.base_year is not null)
-"""
-# What the clock shows twice (from the second bound to the first) is after the change once a file has fallen back.
-CHANGED = """
-update zoned set utc_offset = $1 where local_time >= $2 or (local_time >= $3 and line >= (
-  select min(f.line) from (
-    select source, line, local_time, lag(local_time) over (partition by source order by line) as before from zoned
-  ) f
-  where f.source = zoned.source and f.before - f.local_time > 1200 and f.local_time >= $3 and f.local_time < $2))
-"""
-ENDS = """
-insert into zone_end
-select source, arg_min(utc_offset, line), arg_max(utc_offset, line) from zoned group by source
-"""
 
 
 class ProvedZone(NamedTuple):
@@ -140,14 +118,6 @@ class ProvedZone(NamedTuple):
     n: int
 
 
-class OffsetChange(NamedTuple):
-    """A daylight-saving change: what the clock showed just before it, and the offsets before and after."""
-
-    local_time: float
-    before: float
-    after: float
-
-
 def resolve_zones(store: Store, given: Mapping[str, str]) -> None:
     """Fill `node_zone` and `zone_shift`."""
     spans = {row.node: (row.first, row.last) for row in store.rows(SPANS)}
@@ -155,22 +125,26 @@ def resolve_zones(store: Store, given: Mapping[str, str]) -> None:
     given_zones = {node: text for node in sorted(every) if (text := given.get(node, given.get(""))) is not None}
     weaker = [_prove_by_file_times(store), _prove_by_timestamps(store), _prove_by_files(store)]
     by_name = {node: zone for zones in weaker for node, zone in zones.items()}
+    sightings = _list_sightings(store)
     proofs = [
         *weaker,
-        *_prove_by_lines(store, by_name),
+        *_prove_by_lines(sightings, by_name),
         {node: _parse_given_zone(text) for node, text in given_zones.items()},
     ]
     found = {node: zone for zones in proofs for node, zone in zones.items()}
+    found |= _prove_by_changes(store, every, found, sightings)
     _note_contradictions(
         store, found, proofs, {node: _find_last_time(store, node, spans.get(node, (0, None))[1]) for node in found}
     )
     found |= _assume_from_others(store, every - set(found), found)
     offsets: dict[str, float] = {}
-    for node, zone in found.items():
-        first, last = spans.get(node) or (None, None)
-        changes = [*_list_changes(zone.rules, first, last)] if first is not None and last is not None else []
-        changed = _save_line_offsets(store, node, changes)
-        offsets[node] = changed if changed is not None else _get_offset(zone.rules, _find_last_time(store, node, last))
+    for rules in dict.fromkeys(zone.rules for zone in found.values()):
+        nodes = [node for node, zone in found.items() if zone.rules == rules]
+        span = find_local_span(store)
+        changed = save_line_offsets(store, nodes, [*list_changes(rules, *span)]) if span else None
+        for node in nodes:
+            last = _find_last_time(store, node, spans.get(node, (0, None))[1])
+            offsets[node] = changed if changed is not None else get_offset(rules, last)
     store.insert(
         "node_zone",
         {
@@ -216,10 +190,11 @@ def _note_contradictions(
     """Tell of proofs that would put a node into another zone than the one that counts."""
     notes = []
     for node, zone in found.items():
-        here = _get_offset(zone.rules, at[node])
+        here = get_offset(zone.rules, at[node])
         others = [zones[node] for zones in proofs if node in zones and zones[node].proof in PROOF_WORDINGS]
         for other in others if zone.proof != "given" else ():
-            if (there := _get_offset(other.rules, at[node])) != here:
+            there = get_offset(other.rules, at[node])
+            if there != here and (other.name or there not in _list_offsets(store, zone.rules)):
                 text = (
                     f"{PROOF_WORDINGS[other.proof].format(n=other.n)} {format_utc_offset(there)}, "
                     f"but {PROOF_WORDINGS[zone.proof].format(n=zone.n)} "
@@ -227,6 +202,12 @@ def _note_contradictions(
                 )
                 notes.append(Note("", node, f"{text[0].upper()}{text[1:]}"))
     store.add_notes(notes)
+
+
+def _list_offsets(store: Store, rules: tzinfo) -> set[float]:
+    """Return the offsets between which a zone changes within the logs."""
+    span = find_local_span(store)
+    return {by for change in list_changes(rules, *span) for by in (change.before, change.after)} if span else set()
 
 
 def format_utc_offset(offset: float) -> str:
@@ -284,18 +265,49 @@ def _prove_by_file_times(store: Store) -> dict[str, ProvedZone]:
     return found
 
 
-def _prove_by_lines(
-    store: Store, others: Mapping[str, ProvedZone]
-) -> tuple[dict[str, ProvedZone], dict[str, ProvedZone]]:
-    """Return what the CIB proves with the log, and what lines do that tell the seconds since 1970."""
-    proofs_by_node: dict[bool, dict[str, list[tuple[float, float]]]] = {True: {}, False: {}}
+def _list_sightings(store: Store) -> dict[bool, dict[str, list[Sighting]]]:
+    """Return the offsets that seconds since 1970 prove, by whether the CIB has these and by node."""
+    found: dict[bool, dict[str, list[Sighting]]] = {True: {}, False: {}}
     for row in store.rows(PROOFS):
         offset = round((row.local_time - row.epoch - MAX_LOG_DELAY_S / 4) / ZONE_STEP_S) * ZONE_STEP_S
         if (
             abs(offset) <= MAX_UTC_OFFSET_S
             and -MAX_LOG_DELAY_S / 5 <= row.local_time - row.epoch - offset <= MAX_LOG_DELAY_S
         ):
-            proofs_by_node[row.history].setdefault(row.node, []).append((row.epoch, offset))
+            found[row.history].setdefault(row.node, []).append((row.epoch, offset))
+    return found
+
+
+def _prove_by_changes(
+    store: Store, nodes: set[str], found: Mapping[str, ProvedZone], sightings: Mapping[bool, dict[str, list[Sighting]]]
+) -> dict[str, ProvedZone]:
+    """Return the zones of nodes that have one offset at most so far, but whose logs show a change of it."""
+    unnamed = sorted(
+        node for node in nodes if node not in found or not (found[node].name or found[node].proof == "given")
+    )
+    if not unnamed or (span := find_local_span(store)) is None:
+        return {}
+    names = (*(zone.name for zone in found.values() if zone.name), *RULES)
+    zones = {name: rules for name in names if (rules := _load_zone(name)) is not None}
+    offsets = {node: get_offset(found[node].rules, span[1]) if node in found else None for node in unnamed}
+    proofs = {node: sightings[zone.proof == "history"].get(node, []) for node, zone in found.items()}
+    proved = {}
+    for node, (name, is_assumed) in find_rules(store, zones, offsets, proofs, span).items():
+        proof, n = ("step", 0) if is_assumed else (found[node].proof, found[node].n)
+        proved[node] = ProvedZone(zones[name], name, proof, n)
+    if stepped := sorted({zone.name or "" for zone in proved.values() if zone.proof == "step"}):
+        text = (
+            f"The timestamps jump when daylight saving time changes in {listing(stepped)}, so that zone is assumed; "
+            "name the true one with --tz ZONE."
+        )
+        store.add_notes([Note("", "time zone", text)])
+    return proved
+
+
+def _prove_by_lines(
+    proofs_by_node: Mapping[bool, dict[str, list[Sighting]]], others: Mapping[str, ProvedZone]
+) -> tuple[dict[str, ProvedZone], dict[str, ProvedZone]]:
+    """Return what the CIB proves with the log, and what lines do that tell the seconds since 1970."""
     history = {
         node: _combine_proofs(proofs, [others.get(node)], "history") for node, proofs in proofs_by_node[True].items()
     }
@@ -324,7 +336,7 @@ def _combine_proofs(proofs: list[tuple[float, float]], others: list[ProvedZone |
     fitting = [
         pair
         for pair in names
-        if sum(_get_offset(pair[1], at) == by for at, by in proofs) >= MIN_AGREEING_SHARE * len(proofs)
+        if sum(get_offset(pair[1], at) == by for at, by in proofs) >= MIN_AGREEING_SHARE * len(proofs)
     ]
     name, rules = fitting[0] if fitting else (None, fixed(timedelta(seconds=offset)))
     return ProvedZone(rules, name, proof, len(proofs) if fitting else n)
@@ -354,27 +366,6 @@ def _assume_from_others(store: Store, nodes: set[str], found: Mapping[str, Prove
     }
 
 
-def _get_offset(rules: tzinfo, at: float) -> float:
-    """Return seconds east of Greenwich at a time."""
-    length = datetime.fromtimestamp(at, UTC).astimezone(rules).utcoffset()
-    return length.total_seconds() if length else 0.0
-
-
-def _list_changes(rules: tzinfo, first: int, last: int) -> Iterator[OffsetChange]:
-    """Yield the changes of a zone from the first to the last of some years."""
-    if isinstance(rules, fixed) or last - first > 50:
-        return
-    at, end = datetime(first, 1, 1, tzinfo=UTC).timestamp(), datetime(last + 1, 1, 1, tzinfo=UTC).timestamp()
-    while at < end:
-        low, high = at, at + 86400
-        if _get_offset(rules, low) != _get_offset(rules, high):
-            while high - low > 1:
-                middle = (low + high) // 2
-                low, high = (middle, high) if _get_offset(rules, middle) == _get_offset(rules, low) else (low, middle)
-            yield OffsetChange(high + _get_offset(rules, low), _get_offset(rules, low), _get_offset(rules, high))
-        at += 86400
-
-
 def get_rules(name: str) -> tzinfo:
     """Return the rules of a zone in `node_zone`; UTC if this machine does not know it."""
     return _load_zone(name) or UTC
@@ -383,24 +374,18 @@ def get_rules(name: str) -> tzinfo:
 @cache
 def find_changes(name: str, first_year: int, last_year: int) -> tuple[OffsetChange, ...]:
     """Return the daylight-saving changes of a named zone in some years."""
-    return tuple(_list_changes(get_rules(name), first_year, last_year))
+    since, until = (datetime(year, 1, 1, tzinfo=UTC).timestamp() for year in (first_year, last_year + 1))
+    return tuple(list_changes(get_rules(name), since, until))
 
 
-def _save_line_offsets(store: Store, node: str, changes: list[OffsetChange]) -> float | None:
-    """Fill `zone_shift` where the lines of a node are in several offsets; the last of them, None without lines."""
-    if not changes:
-        return None
-    store.execute(LINES, changes[0].before, node)
-    for change in changes:
-        store.execute(
-            CHANGED, change.after, change.local_time, change.local_time - max(0.0, change.before - change.after)
-        )
-    last = store.one("select arg_max(utc_offset, (local_time, line)) as by, count(distinct utc_offset) as n from zoned")
-    if last is not None and last.n > 1:
-        store.execute("insert into zone_shift select source, line, any_value(utc_offset) from zoned group by all")
-        store.execute(ENDS)
-    store.execute("drop table zoned")
-    return None if last is None else last.by
+@once
+def find_local_span(store: Store) -> tuple[float, float] | None:
+    """Return the earliest and the latest time that the files of nodes begin or end with, as they were written."""
+    ends = _list_source_ends(store)
+    firsts = (compute_local_time(row.first_local, row.first_year, row.base_year) for row in ends if row.first_local)
+    times = [*(row.local_time for row in ends), *filter(None, firsts)]
+    usable = [at for at in times if EARLIEST_S <= at <= LATEST_S]
+    return (min(usable), max(usable)) if usable else None
 
 
 def _find_last_time(store: Store, node: str, year: int | None) -> float:

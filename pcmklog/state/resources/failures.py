@@ -12,6 +12,7 @@ from pcmklog.database.near import TimeIndex
 from pcmklog.database.once import once_per_bundle
 from pcmklog.database.rows import get_first_field, group_rows
 from pcmklog.database.stamps import load_event_times
+from pcmklog.ingest.time.node_clock import get_own_clock
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.onset import read_timeout
 from pcmklog.state.resources.complaints import DEFAULT_TASK, find_task, list_complaints
@@ -142,7 +143,6 @@ def find_failures(store: Store) -> list[Failure]:
         lost = remotes.setdefault(get_first_field(event, "node"), [])
         if event.kind == "controller.remote_lost" and event.ts is not None:
             lost.append(event.ts)
-    zones = {row.node: row.utc_offset for row in store.table("node_zone") if row.utc_offset is not None}
     nodes = [node.name for node in store.table("node")]
     found: dict[tuple[str, str, str], _Groups] = {}
     shifts: dict[str, float] = defaultdict(float)  # from the zone of a node's messages to that of their timestamps
@@ -157,7 +157,7 @@ def find_failures(store: Store) -> list[Failure]:
         node = _find_node(found, row, task, [*remotes, *sorted(relayed[row.node])]) if is_from_dc else row.node
         node = _find_node(found, row, task, nodes) if row.daemon == "pve-ha-crm" else node
         groups = found.setdefault((node, row.resource, task), _Groups())
-        began = _parse_time(row, zones) if _get_rank(row) == 2 else None
+        began = _parse_time(store, row) if _get_rank(row) == 2 else None
         if began is not None:
             began += _map_clock_errors(store).get(node, 0.0) + shifts[row.observer]
             shift = _find_zone_shift(groups, row, began)
@@ -228,16 +228,17 @@ def _find_zone_shift(groups: _Groups, row: ResourceOperation, began: float) -> f
     return 0.0
 
 
-def _parse_time(row: ResourceOperation, zones: dict[str, float]) -> float | None:
+def _parse_time(store: Store, row: ResourceOperation) -> float | None:
     """Return the time that a line gives for the failure itself: seconds, or a date in its own zone."""
     text = " ".join((row.time_text or "").split())
     if text.isdigit():
         return float(text)
     for form in TIME_FORMATS:
         try:
-            return datetime.strptime(f"{text} +0000", f"{form} %z").timestamp() - (zones.get(row.observer) or 0.0)
+            shown = datetime.strptime(f"{text} +0000", f"{form} %z").timestamp()
         except ValueError:
             continue
+        return shown - get_own_clock(store, row.observer).get_utc_offset(shown)
     return None
 
 
@@ -299,7 +300,7 @@ def _explain_failures(store: Store, told: Sequence[tuple[str, _Group]]) -> Itera
         given = "" if late and shorten_message(given).lower() in GENERIC_STATUSES else shorten_message(given)
         quoted = bool(agent) and (not given or CODE_NAME.fullmatch(given) is not None)
         reason = agent if quoted else given or ("" if late else result)
-        is_repeated = first.kind == "resource.failure_recorded" and _parse_time(first, {}) is None
+        is_repeated = first.kind == "resource.failure_recorded" and _parse_time(store, first) is None
         proofs = tuple(dict.fromkeys(events))
         yield Failure(
             group.ts, node, first.name, first.task, reason, late, proofs,

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from pcmklog.ingest.time.daylight_saving import get_utc_offset
+from pcmklog.ingest.time.daylight_saving import find_utc_offset
 from pcmklog.state.renames import list_node_renames
 from pcmklog.store import Store
 
@@ -68,7 +68,7 @@ def _convert_times(store: Store) -> None:
         elif own is None:
             east = 0.0 if row.snapshot in partly_named else row.zone
         elif row.zone is None:
-            east = get_utc_offset(own.zone, row.local) if own.zone else own.utc_offset
+            east = find_utc_offset(store, own.zone, row.local) if own.zone else own.utc_offset
         else:
             east = row.zone
         times.setdefault(row.tab, {})[row.place] = row.local - east
