@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 
+from pcmklog.ingest.identity.host_keys import get_host_keys
 from pcmklog.ingest.identity.renamed_hosts import NodeRename, find_renamed_nodes
 from pcmklog.store import Store
 
@@ -42,7 +43,7 @@ def normalize_node_names(store: Store) -> None:
     for row in store.rows(WRITTEN, POSSIBLE_NODE_FIELDS)[:MAX_NAMES]:
         plain = row.name.replace('\\"', "")
         short = plain.partition(".")[0]
-        node = known.get(plain) or known.get(short.lower())
+        node = known.get(plain) or known.get(get_host_keys(store).shorten(plain))
         if node != row.name:
             fields = POSSIBLE_NODE_FIELDS if node else NODE_FIELDS
             store.execute(REPLACE, fields, re.escape(row.name), node or short, row.name)

@@ -1,14 +1,15 @@
 """Attribute files to nodes, by folders, by the host names in lines, and by configuration.
 
-A host name counts as a node when a daemon of the cluster speaks under it.  Short and full names are one node.  The
-name of a folder wins over a host name that says nothing (`localhost`).
+A host name counts as a node when a daemon of the cluster speaks under it.  Short and full names are one node
+(`host_keys.py`).  The name of a folder wins over a host name that says nothing (`localhost`), or that several nodes
+have.  The folder of a log server is no node.
 """
 
 from __future__ import annotations
 
 import re
 from collections import Counter, defaultdict
-from collections.abc import Iterable, Mapping
+from collections.abc import Collection, Iterable, Mapping
 from functools import cache
 from pathlib import PurePosixPath
 from typing import NamedTuple
@@ -17,6 +18,7 @@ from pcmklog.database.rows import group_rows, make_row, sort_rows
 from pcmklog.database.speakers import count_events_by_host
 from pcmklog.ingest.identity import header_hosts, masked_hosts, renamed_hosts
 from pcmklog.ingest.identity.backups import set_named_backups_aside, set_outranked_files_aside
+from pcmklog.ingest.identity.host_keys import ADDRESS, CHAIN, HostKeys, find_namesakes, get_host_keys
 from pcmklog.ingest.time.rotation import (
     YEARLESS,
     Rotation,
@@ -105,16 +107,16 @@ EMPTY_HOSTS = frozenset({"", "localhost", "localhost.localdomain", "(none)", "li
 ROOT = re.compile(
     r"(?:sosreport-(?P<sos>[A-Za-z0-9][\w.]*(?:-[A-Za-z][\w.]*|-\d{1,3}(?=-))*?)-\d{4,}|(?:scc|nts)_(?P<scc>[\w.-]+?)_\d{6})"
 )
-# What syslog-ng adds to the host of a line with `chain-hostnames`: `s_sys@db2/relay.example.com`.
-CHAIN = re.compile(r"^[\w-]+@(?=[\w.-]+(?:/|$))|(?<=[\w.-])/[\w.:-]+$")
 NODE_FILE = re.compile(
     r"(?:^|/)(?:cib\.xml|cib\.txt|corosync\.conf|sysinfo\.txt|messages|syslog|[\w.-]*\.log|[\w.-]+\.extract\.txt|ha-log\.txt|RUNNING|STOPPED|DC)$"
 )
+CLUSTER_FILE = re.compile(r"(?:^|[/!])(?:cib\.xml|(?:corosync|pacemaker)\.(?:conf|log))$")
 MEMBER_SETTINGS = """
-select distinct value as name from setting
+select distinct source, value as name from setting
 where (file = 'corosync.conf' and regexp_matches(path, '^nodelist\\.node\\[\\d+\\]\\.name$'))
    or (file = 'cluster.conf' and regexp_matches(path, 'clusternode\\[\\d+\\]\\.name$'))
    or (file = 'cib.xml' and regexp_matches(path, '^node\\[\\d+\\]\\.uname$'))
+order by source, name
 """
 # Members that a status output names; guests and remote nodes are the host's and have no logs of a member.
 # A member that it knows only by its id may be any of the others.
@@ -141,10 +143,14 @@ select host from spoken where concerned or lower(split_part(host, '.', 1)) in (s
 """
 # A controller logs the results of its own executor's operations with the name of the node.
 OWN_WORDS = """
-select split_part(fields->>'node', '.', 1) as name from raw_event
+select source, fields->>'node' as name, count(*) as n from raw_event
 where daemon in ('crmd', 'pacemaker-controld') and coalesce(fields->>'node', '') <> ''
   and (starts_with(text, 'Result of ') or regexp_matches(text, '^(process_lrm_event: *)?Operation .*[(]node='))
-group by name order by count(*) desc, name limit 1
+group by all order by n desc, name, source
+"""
+SEEN_MEMBERS = """
+select distinct source, fields->>'node' as name from raw_event
+where kind in ('node.state', 'cpg.member') and (fields->>'node') <> '' order by all
 """
 # Where timestamps with and without a year stand in one source: the last of these and the first of those.
 HAS_BOTH_FORMS = f"select 1 from raw_event having min(year) < {YEARLESS} and max(year) >= {YEARLESS}"
@@ -161,10 +167,12 @@ join raw_event d on d.source = m.source and d.line = m.dated
 
 
 class NodeNames(NamedTuple):
-    """The nodes, and which node each host or folder name stands for."""
+    """The nodes, and which node each host or folder name stands for, and the folders of log servers."""
 
     nodes: tuple[str, ...]
     alias: dict[str, str]
+    keys: HostKeys
+    log_servers: frozenset[str]
 
 
 def attribute_sources(store: Store) -> None:
@@ -185,14 +193,18 @@ def attribute_sources(store: Store) -> None:
     store.execute("create table node_alias (host varchar, node varchar)")
     store.insert("node_alias", {"host": [*names.alias], "node": [*names.alias.values()]})
     by_folder = _attribute_by_folders(sources, names)
-    owners: dict[int, str | None] = {s.id: by_folder.get(s.id) or _find_owner(s, names) for s in sources}
+    central = {s.id: s for s in sources if s.id not in by_folder and _is_below(s, names.log_servers)}
+    sources_of_nodes = [s for s in sources if s.id not in central]
+    by_folder |= _attribute_namesakes(store, [s for s in sources_of_nodes if s.id not in by_folder], names)
+    owners: dict[int, str | None] = {s.id: by_folder.get(s.id) or _find_owner(s, names) for s in sources_of_nodes}
+    owners |= {s.id: names.alias.get(s.host) for s in central.values()}
     if hidden := masked_hosts.name_masked_nodes(store, [s for s in sources if s.id not in by_folder]):
         owners |= hidden
         hosts = {s.host for s in sources if s.id in hidden}
         store.execute("delete from node_alias where node in (select unnest(?::varchar[]))", [*hosts])
     owners |= _name_unnamed_logs(store, sources, owners)
     _note_foreign(store, {*by_folder})
-    _update_sources(store, "node", {**owners, **_attribute_by_neighbours(sources, owners)})
+    _update_sources(store, "node", {**owners, **_attribute_by_neighbours(sources_of_nodes, owners)})
     mixed = store.rows(MIXED) if store.one(HAS_BOTH_FORMS) else []
     _update_sources(store, "base_year", estimate_base_years(sources) | infer_years_from_neighbours(mixed))
     found = find_rotations(sources)
@@ -218,8 +230,8 @@ def _name_unnamed_logs(store: Store, sources: list[Row], owners: Mapping[int, st
         return {}
     logs = [source for source in sources if source.role == "log"]
     kinds = {re.split(r"[.-]", PurePosixPath(source.path).name)[0] for source in logs}
-    own = store.one(OWN_WORDS)
-    name = own.name if own is not None else NOBODY
+    own = _count_hosts(make_row(host=row.name.partition(".")[0], n=row.n) for row in store.rows(OWN_WORDS))
+    name = min(own, key=lambda host: (-own[host], host), default=NOBODY)
     return {source.id: name for source in logs if owners[source.id] or len(kinds) == len(logs)}
 
 
@@ -252,6 +264,7 @@ def _note_foreign(store: Store, named: set[int]) -> None:
         if source in shared
         and host not in alias
         and host.lower() not in EMPTY_HOSTS
+        and not get_host_keys(store).is_ambiguous(host)
         and all(row.family == "system" for row in rows)
     ]
     store.execute("create table foreign_host (source integer, host varchar)")
@@ -265,38 +278,68 @@ def _collect_names(store: Store, sources: list[Row], ran: Iterable[str]) -> Node
     if hosts and any(row.host not in counted for row in named):
         hosts += [row.host for row in store.rows(CONCERNED) if row.host.lower() not in EMPTY_HOSTS]
     hosts += [host for host in ran if host.lower() not in EMPTY_HOSTS]
-    configured = [row.name for row in store.rows(Query(MEMBER_SETTINGS, requires="setting"))]
-    members = configured + [row.name for row in store.rows(STATUS_NODES) if not _is_address(row.name)]
-    folders = _list_node_folders(sources, {_shorten(name) for name in (*hosts, *members)})
+    listed = store.rows(Query(MEMBER_SETTINGS, requires="setting"))
+    configured = [*dict.fromkeys(row.name for row in listed)]
+    shown = [row.name for row in store.rows(STATUS_NODES) if not _is_address(row.name)]
+    seen = store.rows(SEEN_MEMBERS) if not listed and find_namesakes([hosts]) else []
+    lists = [[row.name for row in rows] for rows in group_rows((*listed, *seen), "source").values()]
+    keys = HostKeys(find_namesakes([*lists, shown]))
+    shorten, members = keys.shorten, [*configured, *shown, *sorted(keys.namesakes)]
+    known = {shorten(name) for name in (*hosts, *members)}
+    folders = _list_node_folders(sources, known, keys)
+    log_servers = _find_log_servers(store, sources, folders, known, keys)
+    folders = [folder for folder in folders if folder not in log_servers and not keys.is_ambiguous(folder)]
+    hosts = [host for host in hosts if not keys.is_ambiguous(host)]
+    members = [name for name in members if not keys.is_ambiguous(name)]
     preferred: dict[str, str] = {}
-    for name in configured:
-        preferred.setdefault(_shorten(name), name)
+    for name in (*configured, *sorted(keys.namesakes)):
+        preferred.setdefault(shorten(name), name)
     for name in (*members, *folders, *hosts):
         host = CHAIN.sub("", name)
-        preferred.setdefault(_shorten(name), host if _is_address(host) else host.partition(".")[0])
-    speaking = {_shorten(host) for host in hosts}
+        preferred.setdefault(shorten(name), host if _is_address(host) else host.partition(".")[0])
+    speaking = {shorten(host) for host in hosts}
     for host, name in renamed_hosts.find_renamed_hosts(store).items():
-        if _shorten(host) in speaking and _shorten(name) not in speaking:
-            preferred[_shorten(host)] = preferred.setdefault(_shorten(name), name)
+        if shorten(host) in speaking and shorten(name) not in speaking and not keys.is_ambiguous(name):
+            preferred[shorten(host)] = preferred.setdefault(shorten(name), name)
     for old, new, host, _ in renamed_hosts.find_renamed_nodes(store):
-        preferred[_shorten(old)] = preferred[host] = preferred.setdefault(_shorten(new), new)
+        preferred[shorten(old)] = preferred[host] = preferred.setdefault(shorten(new), new)
         members += old, new
-    alias = {name: preferred[_shorten(name)] for name in (*members, *folders, *hosts)}
-    alias |= {_shorten(name): node for name, node in alias.items()}
+    alias = {name: preferred[shorten(name)] for name in (*members, *folders, *hosts)}
+    alias |= {shorten(name): node for name, node in alias.items()}
     nodes = dict.fromkeys(alias[name] for name in (*folders, *hosts))
-    return NodeNames(tuple(sorted(nodes)), alias)
+    return NodeNames(tuple(sorted(nodes)), alias, keys, log_servers)
 
 
 def _is_address(name: str) -> bool:
-    return re.fullmatch(r"[\d.]+|[\da-fA-F:]*:[\da-fA-F:]*", name) is not None
+    return ADDRESS.fullmatch(name) is not None
 
 
-def _shorten(name: str) -> str:
-    name = CHAIN.sub("", name)
-    return name.lower() if _is_address(name) else name.split(".", maxsplit=1)[0].lower()
+def _find_log_servers(
+    store: Store, sources: list[Row], folders: list[str], known: set[str], keys: HostKeys
+) -> frozenset[str]:
+    """Return the folders whose name the cluster does not know, and in which only other nodes speak for it.
+
+    The lines of a single node without a folder of its own may be those of this machine under another name.
+    """
+    with_folder = {keys.shorten(folder) for folder in folders}
+    found = set()
+    for folder in (folder for folder in folders if keys.shorten(folder) not in known):
+        inside = {s.id: s.path for s in sources if _is_below(s, {folder})}
+        rows = [row for row in count_events_by_host(store) if row.source in inside]
+        speakers = {keys.shorten(row.host) for row in rows if row.member or keys.shorten(row.host) in known}
+        has_others = len(speakers) > 1 or bool(speakers & with_folder)
+        if has_others and speakers <= known and not any(map(CLUSTER_FILE.search, inside.values())):
+            found.add(folder)
+    return frozenset(found)
 
 
-def _list_node_folders(sources: list[Row], known: set[str]) -> list[str]:
+def _is_below(source: Row, folders: Collection[str]) -> bool:
+    """Return whether a source lies in a folder, or in the report of a collector, with one of these names."""
+    parts = source.path.replace("!", "/").split("/")[:-1] if folders else ()
+    return any(part in folders or _parse_root(part) in folders for part in parts)
+
+
+def _list_node_folders(sources: list[Row], known: set[str], keys: HostKeys) -> list[str]:
     """Return the folders that hosts or configuration name as nodes, and their siblings with files of a node."""
     parents: dict[str, Counter[str]] = defaultdict(Counter)
     for source in sources:
@@ -307,8 +350,8 @@ def _list_node_folders(sources: list[Row], known: set[str]) -> list[str]:
                 parents["/".join(parts[:depth])][part] += 1
     found: list[str] = []
     for children in parents.values():
-        if any(_shorten(child) in known for child in children):
-            found.extend(child for child in children if _is_plausible_node(child))
+        if any(keys.shorten(child) in known for child in children):
+            found.extend(child for child in children if _is_plausible_node(child) or child.lower() in keys.namesakes)
         found.extend(match for child in children if (match := _parse_root(child)))
     return list(dict.fromkeys(found))
 
@@ -331,7 +374,9 @@ def _attribute_by_folders(sources: list[Row], names: NodeNames) -> dict[int, str
 
     @cache
     def name_node(part: str) -> str | None:
-        name = names.alias.get(part) or names.alias.get(_shorten(part)) if _is_plausible_node(part) else None
+        short = names.keys.shorten(part)
+        is_name = _is_plausible_node(part) or short in names.keys.namesakes
+        name = names.alias.get(part) or names.alias.get(short) if is_name else None
         return name or names.alias.get(_parse_root(part) or "")
 
     @cache
@@ -339,6 +384,28 @@ def _attribute_by_folders(sources: list[Row], names: NodeNames) -> dict[int, str
         return next(filter(None, map(name_node, reversed(folder.split("/")))), None)
 
     return {s.id: node for s in sources if (node := find_deepest(s.path.replace("!", "/").rpartition("/")[0]))}
+
+
+def _attribute_namesakes(store: Store, sources: list[Row], names: NodeNames) -> dict[int, str]:
+    """Return the nodes of files whose folders and lines may lack the domain that tells the nodes apart.
+
+    A controller reports its results under the full name, and the files around its log are of the same node.
+    """
+    if not names.keys.namesakes or not sources:
+        return {}
+    reported = group_rows(store.rows(OWN_WORDS), "source")
+    spoken = group_rows(count_events_by_host(store), "source")
+    whose: dict[str, set[str]] = defaultdict(set)
+    for source in sources:
+        said = (*(row.name for row in reported.get(source.id, ())), *(row.host for row in spoken.get(source.id, ())))
+        for folder in (source.path, *_list_parents(source)):
+            whose[folder].update(names.alias[name] for name in said if name in names.alias)
+    found = {}
+    for source in sources:
+        near = next(filter(None, (whose[folder] for folder in (source.path, *_list_parents(source)))), set())
+        if len(near) == 1:
+            found[source.id] = next(iter(near))
+    return found
 
 
 def _find_owner(source: Row, names: NodeNames) -> str | None:

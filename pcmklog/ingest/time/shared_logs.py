@@ -13,6 +13,7 @@ import numpy as np
 
 from pcmklog.database.rows import group_rows
 from pcmklog.database.speakers import count_events_by_host
+from pcmklog.ingest.identity.host_keys import get_host_keys
 from pcmklog.ingest.time.node_clock import NodeClock, get_own_clock
 from pcmklog.parsers import formats
 from pcmklog.store import Store, once
@@ -22,11 +23,13 @@ if TYPE_CHECKING:
 
 PRIORITY = re.compile(rb"<\d{1,3}>(?:1 )?")
 MAX_NAME_BYTES = 64  # bytes of a name
-# The hosts of logs with several nodes, and which node each is.
+# The hosts of logs with several nodes, and which node each is; a name that several nodes have is that of the log's.
 HOSTS = """
 with named as (
-  select r.source, r.host, coalesce(a.node, r.host) as node
+  select r.source, r.host,
+    coalesce(a.node, case when list_contains(?::varchar[], lower(r.host)) then s.node end, r.host) as node
   from (select distinct source, host from raw_event where host <> '') r left join node_alias a on a.host = r.host
+  join source s on s.id = r.source
 )
 from named where source in (select source from named group by source having count(distinct node) > 1)
 order by source, host
@@ -40,7 +43,7 @@ def map_hosts_to_nodes(store: Store) -> Mapping[int, Mapping[str, str]]:
     shared = len(group_rows(count_events_by_host(store), "source", "host")) > len(
         group_rows(count_events_by_host(store), "source")
     )
-    for row in store.rows(HOSTS) if shared else ():
+    for row in store.rows(HOSTS, sorted(get_host_keys(store).shared)) if shared else ():
         found.setdefault(row.source, {})[row.host] = row.node
     return found
 

@@ -7,6 +7,7 @@ from typing import NamedTuple
 
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import make_row
+from pcmklog.ingest.identity.host_keys import is_same_host
 from pcmklog.model import Line
 from pcmklog.state.host.commands.kinds import is_command_of_kind
 from pcmklog.state.host.commands.logged import FOLDER, Command, read_commands
@@ -54,8 +55,8 @@ def is_aimed_at(command: Command, node: str) -> bool:
     words = command.text.split()
     if "cluster" not in words:
         return command.node == node
-    named = [word.partition(".")[0] for word in words[words.index("cluster") + 2 :] if not word.startswith("-")]
-    return "--all" in words or (node.partition(".")[0] in named if named else command.node == node)
+    named = [word for word in words[words.index("cluster") + 2 :] if not word.startswith("-")]
+    return "--all" in words or (any(is_same_host(node, name) for name in named) if named else command.node == node)
 
 
 def _find_command(store: Store, sequence: SequenceRow) -> SequenceRequest | None:

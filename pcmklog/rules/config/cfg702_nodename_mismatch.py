@@ -34,6 +34,7 @@ from math import inf
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import add_columns, coalesce, get_first_field
 from pcmklog.database.stamps import load_event_times
+from pcmklog.ingest.identity.host_keys import get_host_keys
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
 from pcmklog.rules.config._ids import find_shared_ids
@@ -183,13 +184,13 @@ def _unnamed(store: Store, hosts: list[str]) -> Iterator[Finding]:
 
 
 def _ran_otherwise(store: Store) -> Iterator[Finding]:
-    configured = config_files.read_files(store, "corosync.conf")
+    configured, keys = config_files.read_files(store, "corosync.conf"), get_host_keys(store)
     for life in _alone(store):
         expected = [
             (file, entry)
             for file in configured
             for entry in config_files.list_nodes(file)
-            if entry.name and config_files.shorten_name(entry.name) == config_files.shorten_name(life.node)
+            if entry.name and keys.shorten(entry.name) == keys.shorten(life.node)
         ]
         if not expected:
             continue

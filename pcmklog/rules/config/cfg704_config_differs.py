@@ -34,6 +34,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 from math import inf
 
+from pcmklog.ingest.identity.host_keys import get_host_keys
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.state.config import config_files
@@ -213,7 +214,7 @@ def _tie_to_isolation(store: Store, finding: Finding, own: dict[str, SharedSetti
             more = f" and {len(keys) - 2} more" if len(keys) > 2 else ""
             entry = find_own_entry(store, run.node)
             is_renamed = (
-                entry and entry.name and f"node {config_files.shorten_name(entry.name)} nodeid" not in own[peer]
+                entry and entry.name and f"node {get_host_keys(store).shorten(entry.name)} nodeid" not in own[peer]
             )
             last = last_runs[run.node]
             again = "" if last is run else f", also after a restart at {clock(last.began)}. Its last file has"

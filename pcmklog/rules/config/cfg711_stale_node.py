@@ -19,6 +19,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
+from pcmklog.ingest.identity.host_keys import get_host_keys
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
 from pcmklog.state.config import config_files
@@ -62,7 +63,7 @@ def stale_node(store: Store) -> Iterator[Finding]:
                     nodes=(name,),
                     advice=TWO_IDS,
                 )
-            elif members and config_files.shorten_name(name) not in members:
+            elif members and get_host_keys(store).shorten(name) not in members:
                 told.add(name)
                 yield Finding(
                     name,
@@ -84,13 +85,13 @@ def stale_node(store: Store) -> Iterator[Finding]:
 
 def _members(store: Store) -> set[str]:
     """All names that the messaging layer's files give; empty where a file leaves names to the system."""
-    names = {config_files.shorten_name(row.name) for row in store.table("node") if row.has_logs}
+    names = {get_host_keys(store).shorten(row.name) for row in store.table("node") if row.has_logs}
     given: set[str] = set()
     for file in (*config_files.read_files(store, "corosync.conf"), *config_files.read_files(store, "cluster.conf")):
         entries = config_files.list_nodes(file)
         if any(not entry.name for entry in entries):
             return set()
-        given |= {config_files.shorten_name(entry.name) for entry in entries}
+        given |= {get_host_keys(store).shorten(entry.name) for entry in entries}
     return given | names if given else set()
 
 

@@ -8,6 +8,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 
 from pcmklog.database.near import TimeIndex
+from pcmklog.ingest.identity.host_keys import is_same_host
 from pcmklog.model import GRAVE, Event, Finding, Line
 from pcmklog.rules.engine.candidates import Candidate, Origin
 from pcmklog.rules.engine.causes import is_fault
@@ -96,7 +97,7 @@ def _has_node(other: Finding, candidate: Candidate) -> bool:
     if candidate.origin is Origin.STATUS:  # it may name no node, or spell one with its domain
         if candidate.merge.same_resources and other.code == candidate.finding.code and not any(nodes):
             return True  # the same fault of these resources, said of the whole cluster
-        return node is None or _short_name(node) in {_short_name(name) for name in nodes if name}
+        return node is None or any(is_same_host(node, name) for name in nodes if name)
     return candidate.merge.by_any == "fault" or other.node is None or node in nodes
 
 
@@ -109,11 +110,6 @@ def _overlaps(other: Finding, candidate: Candidate) -> bool:
     if rule.any_zone and abs((other.at - at + ZONE_STEP_S / 2) % ZONE_STEP_S - ZONE_STEP_S / 2) <= SAME_MOMENT_S:
         return True
     return other.at - rule.before_s <= at <= (other.until or other.at) + rule.after_s
-
-
-def _short_name(node: str) -> str:
-    """Return a host name without its domain; an address stays whole."""
-    return node if node[:1].isdigit() else node.partition(".")[0]
 
 
 def is_same_resource(one: str, other: str, parents: Mapping[str, str]) -> bool:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 
+from pcmklog.ingest.identity.host_keys import HostKeys, find_namesakes
 from pcmklog.model import Line
 from pcmklog.state.config import config_files
 
@@ -39,8 +40,10 @@ def read_shared_settings(file: config_files.ConfigFile) -> SharedSettings:
     for path, row in file.values.items():
         if MATTERS.fullmatch(path) and not path.startswith("cluster.clusternodes"):
             facts[_make_key(file, path)] = (_normalize(row.value), (Line(file.source, row.line),))
-    for entry in config_files.list_nodes(file):
-        who = config_files.shorten_name(entry.name) if entry.name else entry.nodeid
+    entries = config_files.list_nodes(file)
+    keys = HostKeys(find_namesakes([[entry.name for entry in entries if entry.name]]))
+    for entry in entries:
+        who = keys.shorten(entry.name) if entry.name else entry.nodeid
         facts[f"node {who} nodeid"] = (entry.nodeid, entry.lines[:1])
         if entry.addresses:
             facts[f"node {who} addresses"] = (", ".join(entry.addresses), entry.lines[-len(entry.addresses) :])

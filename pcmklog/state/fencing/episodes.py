@@ -7,6 +7,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from functools import cached_property
 
+from pcmklog.ingest.identity.host_keys import is_same_host
 from pcmklog.state.fencing.lines import FencingLine
 from pcmklog.state.fencing.requests import (
     EVIDENCE_RANKS,
@@ -96,7 +97,12 @@ class FencingEpisode:
             return frozenset()
         own = {row.node for row in self.select_lines(REQUEST_KINDS) if row.kind != "fencing.asked_peer" and row.node}
         clients = (row.client for row in self.select_lines(SUCCESS_KINDS) if row.client and "@" in row.client)
-        return frozenset(own | {client.split("@")[1].split(".")[0] for client in clients} - {self.target})
+        return frozenset(own | {self._name_node(client.split("@")[1]) for client in clients} - {self.target})
+
+    def _name_node(self, host: str) -> str:
+        """Return the node that a client ran on; its domain, or the id of the request, may follow the name."""
+        nodes = (self.target, *(row.node for row in self.rows if row.node))
+        return next((node for node in nodes if is_same_host(node, host)), host.partition(".")[0])
 
     @property
     def is_confirmed(self) -> bool:

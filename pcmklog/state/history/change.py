@@ -7,6 +7,7 @@ from fnmatch import fnmatchcase
 from functools import lru_cache
 from typing import TYPE_CHECKING, NamedTuple
 
+from pcmklog.ingest.identity.host_keys import is_same_host
 from pcmklog.state.host.actions.activity import Activity
 from pcmklog.state.host.commands.options import Call
 from pcmklog.state.host.filters.rules import Edit, Statement
@@ -65,7 +66,7 @@ class Change(NamedTuple):
 
 def is_on(change: Change, node: str | None) -> bool:
     """Return whether a change is on a node, with or without its domain."""
-    return bool(change.node and node) and (change.node or "").partition(".")[0] == (node or "").partition(".")[0]
+    return bool(change.node and node) and is_same_host(change.node or "", node or "")
 
 
 @lru_cache(1 << 12)  # each incident compares the same changes with the same paths

@@ -5,7 +5,7 @@ from __future__ import annotations
 from math import inf
 
 from pcmklog.database.rows import coalesce
-from pcmklog.state.config.config_files import shorten_name
+from pcmklog.ingest.identity.host_keys import get_host_keys
 from pcmklog.state.config.corosync import read_corosync_configs
 from pcmklog.state.config.updates import list_updates
 from pcmklog.state.nodes.absences import read_absences
@@ -32,8 +32,9 @@ def date_removals(store: Store) -> dict[str, float]:
 def _is_unlisted(store: Store, node: str, remaining: set[str]) -> bool:
     """Return whether the files of the remaining nodes list these by their names, and not that node."""
     configs = (config for config in read_corosync_configs(store) if config.file.node in remaining)
-    listed = {shorten_name(name) for config in configs for name in config.names}
-    return bool(listed) and {*map(shorten_name, remaining)} <= listed and shorten_name(node) not in listed
+    shorten = get_host_keys(store).shorten
+    listed = {shorten(name) for config in configs for name in config.names}
+    return bool(listed) and {*map(shorten, remaining)} <= listed and shorten(node) not in listed
 
 
 @once

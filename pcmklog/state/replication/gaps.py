@@ -6,6 +6,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field
 from math import inf
 
+from pcmklog.ingest.identity.host_keys import get_host_keys
 from pcmklog.state.replication.config import read_resources
 from pcmklog.state.replication.lines import DrbdLine, read_lines
 from pcmklog.store import Store, once
@@ -116,7 +117,8 @@ def list_members(store: Store) -> list[str]:
 def _name_node(store: Store, host: str) -> str:
     """Return the name that the bundle has for a host, which DRBD may write with its domain."""
     names = (*(row.name for row in store.table("node")), *list_members(store))
-    return next((name for name in names if name.partition(".")[0] == host.partition(".")[0]), host)
+    keys = get_host_keys(store)
+    return next((name for name in names if keys.shorten(name) == keys.shorten(host)), host)
 
 
 def _find_only_peer(store: Store, node: str, resource: str, holders: Sequence[str]) -> str:

@@ -174,3 +174,51 @@ def test_an_agent_speaks_for_the_host_that_it_runs_on(tmp_path):
     )
     said = loaded(tmp_path, {"paste.txt": log}).rows("select node from event order by ts")
     assert [row.node for row in said] == ["node1", "node2"]
+
+
+NAMESAKES = ("db.ams.example.com", "db.fra.example.com")
+
+
+def write_nodelist(*names):
+    entries = "".join(f" node {{\n  name: {name}\n  nodeid: {n}\n }}\n" for n, name in enumerate(names, 1))
+    return f"totem {{\n version: 2\n}}\nnodelist {{\n{entries}}}\n"
+
+
+@pytest.mark.parametrize(
+    ("folder", "host"),
+    [("{name}", "{name}"), ("{name}", "db"), ("sosreport-db-2026-11-02-{n}", "db"), ("{n}", "{name}")],
+)
+def test_nodes_that_differ_only_in_their_domain_stay_apart(tmp_path, folder, host):
+    files = {}
+    for n, name in enumerate(NAMESAKES):
+        place, header = (form.format(name=name, n=n) for form in (folder, host))
+        result = f"pacemaker-controld[65]: notice: Result of start operation for vip on {name}: ok"
+        files[f"{place}/corosync.log"] = text(corosync(0, COROSYNC_START, header))
+        files[f"{place}/messages"] = f"Nov  2 10:01:00 {header} {result}\n"
+        files[f"{place}/corosync.conf"] = write_nodelist(*NAMESAKES)
+    store = loaded(tmp_path, files)
+    assert sorted(nodes(store)) == [*NAMESAKES]
+    assert [row.node for row in store.rows("select node from source order by path")] == sorted(NAMESAKES * 3)
+
+
+def test_two_files_that_spell_a_node_with_other_domains_list_one_node(tmp_path):
+    files = {
+        "db1/corosync.log": text(corosync(0, COROSYNC_START, "db1.example.com")),
+        "db1/corosync.conf": write_nodelist("db1.ring.example.com", "db2"),
+        "db2/corosync.log": text(corosync(0, COROSYNC_START, "db2")),
+        "db2/corosync.conf": write_nodelist("db1.example.com", "db2"),
+    }
+    assert len(nodes(loaded(tmp_path, files))) == 2
+
+
+@pytest.mark.parametrize("server", ["loghost", "sosreport-loghost-2026-11-02-abcdefg"])
+def test_a_log_server_is_no_node(tmp_path, server):
+    own = "Nov  2 10:00:00 loghost systemd[1]: Started rsyslog.service - System Logging Service.\n"
+    lines = {node: f"Nov  2 10:00:01 {node} {BANNER}\n" for node in ("node1", "node2")}
+    files = {f"all/{node}/var/log/messages": line for node, line in lines.items()}
+    files[f"all/{server}/var/log/messages"] = own + "".join(lines.values())
+    files[f"all/{server}/var/log/syslog"] = own
+    files[f"all/{server}/etc/timezone"] = "Asia/Tokyo\n"
+    store = loaded(tmp_path, files)
+    assert set(nodes(store)) == {"node1", "node2"}
+    assert not store.table("node_zone")

@@ -13,6 +13,7 @@ from pcmklog.incidents.claims.concluded import WrongNodeFenced
 from pcmklog.incidents.diagnosis.catalogue import Remedy, make_remedy
 from pcmklog.incidents.diagnosis.questions import Case, WhoSet
 from pcmklog.incidents.diagnosis.rulings import POSSIBLE, PROVEN, Suspect
+from pcmklog.ingest.identity.host_keys import HostKeys, find_namesakes
 from pcmklog.state.fencing.requests import FencingRow, read_fencings
 from pcmklog.state.nodes.absences import read_absences
 from pcmklog.state.nodes.node_losses import NodeLoss, find_node_losses
@@ -130,10 +131,11 @@ def _find_outlet(device: Device, node: str) -> Outlet:
 
 def select_mistake(devices: Collection[Device], used: str | None, target: str, victim: str) -> Mistake | None:
     """Return the parameter by which the device for `target` names `victim`, or switches what another does for that."""
+    keys = HostKeys(find_namesakes([(target, victim)]))
     theirs = [(one, _find_outlet(one, victim)) for one in devices if one.may_fence(victim)]
     for device in (one for one in devices if one.may_fence(target) and used in (None, one.id)):
         own = _find_outlet(device, target)
-        is_named = victim.partition(".")[0] in (plug.partition(".")[0] for plug in own.plug.split(","))
+        is_named = keys.shorten(victim) in map(keys.shorten, own.plug.split(","))
         is_shared = any(other[:2] == own[:2] and (one is device or own.agent_address) for one, other in theirs)
         if own.parameter == HOST_MAP and (is_named or is_shared):
             return Mistake(device, HOST_MAP, f"{target}:{own.plug} in {HOST_MAP}")

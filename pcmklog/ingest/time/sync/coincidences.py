@@ -11,6 +11,7 @@ from collections import defaultdict
 from itertools import pairwise
 
 from pcmklog.ingest.identity.clusters import LISTED, SHOWN
+from pcmklog.ingest.identity.host_keys import get_host_keys
 from pcmklog.ingest.time.sync.sync_points import BESIDE_S, NEAR_S, SyncPoint, SyncPoints
 from pcmklog.store import Store
 from pcmklog.words import NOBODY
@@ -24,7 +25,6 @@ left join node_alias a on a.host = n.name
 where e.node is not null and n.name is not null
 """
 NO_NAME = re.compile(rf"\d*|\W.*|{NOBODY}|none|null|unknown")  # node ids are the same in all clusters too
-ADDRESS = re.compile(r"[\d.]+")
 
 
 def drop_coincidences(store: Store, pairs: SyncPoints) -> SyncPoints:
@@ -32,10 +32,10 @@ def drop_coincidences(store: Store, pairs: SyncPoints) -> SyncPoints:
     doubtful = [pair for pair, points in pairs.items() if not _is_beyond_chance(points)]
     if not doubtful:
         return pairs
-    known = _collect_known_names(store)
+    known, shorten = _collect_known_names(store), get_host_keys(store).shorten
     dropped = set()
     for pair in doubtful:
-        first, second = (known[_shorten(node)] | {_shorten(node)} for node in pair)
+        first, second = (known[shorten(node)] | {shorten(node)} for node in pair)
         know_others = len(first) > 1 and len(second) > 1
         is_far = min(abs(point.ahead) for point in pairs[pair]) > MAX_UNPROVED_OFFSET_S
         if first.isdisjoint(second) and (know_others or is_far):
@@ -57,17 +57,14 @@ def _is_zone(seconds: float) -> bool:
 def _collect_known_names(store: Store) -> dict[str, set[str]]:
     """Return for each node the nodes that its lines name, or that a configuration or status lists with it."""
     known: dict[str, set[str]] = defaultdict(set)
+    shorten = get_host_keys(store).shorten
     for row in store.rows(NAMED):
-        if not NO_NAME.fullmatch(name := _shorten(row.name)):
-            known[_shorten(row.node)].add(name)
+        if not NO_NAME.fullmatch(name := shorten(row.name)):
+            known[shorten(row.node)].add(name)
     places: dict[str, set[str]] = defaultdict(set)
     for row in (*store.rows(LISTED), *store.rows(SHOWN)):
-        places[row.place].add(_shorten(row.member))
+        places[row.place].add(shorten(row.member))
     for members in places.values():
         for member in members:
             known[member] |= members
     return known
-
-
-def _shorten(name: str) -> str:
-    return name if ADDRESS.fullmatch(name) else name.partition(".")[0].lower()

@@ -12,8 +12,9 @@ from functools import cache, partial
 from itertools import pairwise
 from typing import Literal, NamedTuple
 
+from pcmklog.ingest.identity.host_keys import get_host_keys
 from pcmklog.lazy_regex import compile_lazily
-from pcmklog.state.config.config_files import is_address, shorten_name
+from pcmklog.state.config.config_files import is_address
 from pcmklog.state.host.collected.inventory import read_interfaces
 from pcmklog.state.host.network.bound_addresses import list_bound_addresses
 from pcmklog.state.membership.members import map_member_names
@@ -122,13 +123,14 @@ def _make_reader(store: Store) -> Callable[[str], Identity]:
 
 def _read_identity(store: Store, node: str) -> Identity:
     hosts, floating = store.settings("hosts"), _list_floating_addresses(store)
-    found = {key for key, name in map_member_names(store).items() if shorten_name(name) == shorten_name(node)}
-    names = {shorten_name(name) for name in (node, *found) if name[:1].isalpha() and not is_address(name)}
-    found |= {row.value for row in hosts if shorten_name(row.path) in names}
+    shorten = get_host_keys(store).shorten
+    found = {key for key, name in map_member_names(store).items() if shorten(name) == shorten(node)}
+    names = {shorten(name) for name in (node, *found) if name[:1].isalpha() and not is_address(name)}
+    found |= {row.value for row in hosts if shorten(row.path) in names}
     found |= {entry.address for entry in read_interfaces(store, node)[1]}
     found |= {entry.address for entry in list_bound_addresses(store, node)}
     addresses = frozenset(filter(_is_host_address, found - floating))
-    aliases = {shorten_name(row.path) for row in hosts if row.value in addresses}
+    aliases = {shorten(row.path) for row in hosts if row.value in addresses}
     return Identity(node, addresses, frozenset(names | aliases), floating)
 
 

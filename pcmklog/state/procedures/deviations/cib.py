@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
+from pcmklog.ingest.identity.host_keys import HostKeys, find_namesakes
 from pcmklog.state.config.changes import read_changes
 from pcmklog.state.config.config_files import list_nodes
 from pcmklog.state.procedures.deviations.inspection import Inspection
@@ -102,9 +103,10 @@ def find_unlisted_node(inspection: Inspection) -> Iterator[Misstep]:
     lists = [HOST.findall(device.parameters.text("pcmk_host_list")) for device in devices]
     if not (lists and all(lists)) or any(device.parameters.text("pcmk_host_map") for device in devices):
         return
-    listed = {host.lower().partition(".")[0] for hosts in lists for host in hosts}
+    keys = HostKeys(find_namesakes([cib.nodes]))
+    listed = {keys.shorten(host) for hosts in lists for host in hosts}
     for node, mark in {mark.node: mark for mark in inspection.work.marks}.items():
-        if node.lower().partition(".")[0] not in listed and node not in inspection.removed:
+        if keys.shorten(node) not in listed and node not in inspection.removed:
             hosts = " ".join((*(host for host in lists[0] if host != mark.old), node))
             values = {"node": node, "fence device": listing(device.id for device in devices), "nodes": hosts}
             proof = inspection.cite_cib(devices[0].parameters["pcmk_host_list"].line)

@@ -12,6 +12,7 @@ from pcmklog.incidents.claims.concluded import NoDeviceCouldFence
 from pcmklog.incidents.diagnosis.catalogue import FENCE_DEVICE, Remedy, make_remedy
 from pcmklog.incidents.diagnosis.citations import cite_change
 from pcmklog.incidents.diagnosis.questions import Case, Link, WhoSet
+from pcmklog.ingest.identity.host_keys import HostKeys, find_namesakes
 from pcmklog.rules.checks.fence_devices import Device
 from pcmklog.rules.checks.fenceable import Answer, judge_fencing
 from pcmklog.rules.checks.setup import Setup
@@ -144,4 +145,4 @@ def list_shared_hosts(devices: list[Device]) -> list[str]:
     if len(devices) != 1 or any(map(devices[0].parameters.text, PLUG_PARAMETERS)):
         return []
     hosts = re.findall(r"[^\s,;]+", devices[0].parameters.text("pcmk_host_list"))
-    return hosts if len({name.partition(".")[0] for name in hosts}) > 1 else []
+    return hosts if len({*map(HostKeys(find_namesakes([hosts])).shorten, hosts)}) > 1 else []
