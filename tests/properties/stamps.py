@@ -1,4 +1,4 @@
-"""Read and shift the timestamps of any file of a bundle whose clocks showed UTC."""
+"""Read and shift the timestamps of any file of a bundle whose clocks showed UTC, or one offset from it."""
 
 import re
 from datetime import UTC, datetime
@@ -30,13 +30,17 @@ def read_stamp(line, near):
     return _parse(found, near) if found else None
 
 
-def shift_stamps(data, near, seconds, zone):
-    """Return the text with every timestamp moved, as a clock in that zone shows it."""
+def shift_stamps(data, near, seconds, zone, was=UTC):
+    """Return the text with every timestamp moved, as a clock in that zone shows it; `was` is the offset that it had."""
     if b"\0" in data:
         return data
+    if east := was.utcoffset(None).total_seconds():
+        offset = f"{datetime.now(was):%z}"
+        data = re.sub(rf"(?<=\d){re.escape(offset[:3])}(:?){offset[3:]}".encode(), rb"+00\g<1>00", data)
 
     def shift(found):
-        return datetime.fromtimestamp(_parse(found, near) + seconds, zone or UTC)
+        is_utc = found["zone"] in {b"Z", b" UTC"}
+        return datetime.fromtimestamp(_parse(found, near) - east * (not is_utc) + seconds, zone or UTC)
 
     def respell_named(found):
         at = shift(found)
@@ -49,7 +53,8 @@ def shift_stamps(data, near, seconds, zone):
         if was in {"Z", " UTC"}:
             at = at.astimezone(UTC)
         elif was:
-            was = was.replace("+00", f"{at:%z}"[:3], 1)
+            now = f"{at:%z}"
+            was = f"{' ' * was.startswith(' ')}{now[:3]}{':' * (':' in was)}{now[3:]}"
         return f"{at:%Y{dash}%m{dash}%d}{found['t'].decode()}{at:%T}{(found['part'] or b'').decode()}{was}".encode()
 
     def respell_epoch(found):

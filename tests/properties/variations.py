@@ -77,7 +77,7 @@ def turning_point(report):
     return int(sum(datetime.fromisoformat(text).timestamp() for text in span) / 2)
 
 
-def _rename(files, names):
+def rename_words(files, names):
     """Replace whole names, also where `_` joins them to an operation, in contents and paths."""
     words = "|".join(map(re.escape, sorted(names, key=len, reverse=True)))
     pattern = re.compile(rf"(?<![A-Za-z0-9])(?:{words})(?![A-Za-z0-9])".encode())
@@ -95,14 +95,14 @@ def _prefixes(names, stem, random):
 
 
 def rename_nodes(files, report, random):
-    return _rename(files, _prefixes([node["name"] for node in report["nodes"]], "host", random))
+    return rename_words(files, _prefixes([node["name"] for node in report["nodes"]], "host", random))
 
 
 def rename_resources(files, report, random):
     """Only names with a digit or a hyphen, and `vip`: `nginx` or `data` mean other things too."""
     names = [service["resource"] for service in report["services"]]
     names = [name for name in names if re.search(r"\d|^vip$|-(ip|vip|fs|web|db)$", name)]
-    return _rename(files, _prefixes(names, "svc", random)) if names else (files, {})
+    return rename_words(files, _prefixes(names, "svc", random)) if names else (files, {})
 
 
 def _move_to(moment, zone, files, report, _random):
@@ -123,14 +123,14 @@ MOMENTS = {
 }
 
 
-def rotate_logs(files, report, random):
+def rotate_logs(files, report, random, suffixes=None):
     """Split each log at a random line, as logrotate does, by number or by date."""
     rotated = dict(files)
     day = datetime.fromtimestamp(turning_point(report), UTC)
     for name in filter(ROTATED.search, list_logs(files, report)):
         lines = files[name].splitlines(keepends=True)
         if starts := [number for number, line in enumerate(lines) if number and read_stamp(line, day.timestamp())]:
-            cut, suffix = random.choice(starts), random.choice((".1", ".1.gz", f"-{day:%Y%m%d}"))
+            cut, suffix = random.choice(starts), random.choice(suffixes or (".1", ".1.gz", f"-{day:%Y%m%d}"))
             older = b"".join(lines[:cut])
             rotated[name + suffix] = gzip.compress(older, 1, mtime=0) if suffix.endswith(".gz") else older
             rotated[name] = b"".join(lines[cut:])
