@@ -27,6 +27,11 @@ SYSTEM_PATH = re.compile(r"(?:^|[/!])(?:usr/(?:share|lib\w*|src)|(?<!var/)lib(?:
 KERNEL_PATH = re.compile(r"(?:^|[/!])(?:proc|sys)/")
 DOCUMENT = re.compile(r"(?:^|[/!])(?:README|LICENSE|COPYING)[^/!]*$|\.(?:md|html|pdf|pid|sock|lock)$")
 LOG_OR_CONFIG = re.compile(r"(?:(?:^|[/!.-])(?:logs?|messages|syslog|journal)|\.(?:conf|cfg|xml|res))(?:[.-]\d+)?$")
+COLLECTED_PATH = re.compile(
+    r"(?:^|[/!])(?:sos_(?:logs|reports)/[^!]+"
+    r"|(?:sos_commands|sosreport-[^/!]+/(?:etc|proc|sys|usr|lib|run|boot))/(?:[^!]+/)?(?P<name>[^/!]+))$"
+)
+LOG_WORD = re.compile(r"log|journal|messages|dmesg|debug")
 JOURNAL = b"LPKSHHRH"
 MAGIC = (
     (JOURNAL, "binary journal"),
@@ -44,6 +49,16 @@ def is_archived_cib(path: str, head: bytes) -> bool:
     if CIB_HISTORY.search(path):
         return head.startswith(b"<cib ") or CHECKSUM.fullmatch(head) is not None
     return head.startswith(b"<cib ") and SCHEDULER_INPUT.search(path) is not None
+
+
+def is_collected_non_log(path: str) -> bool:
+    """Return whether sos wrote or copied a file that is no log of the host, so that nobody pasted or exported it.
+
+    >>> [*map(is_collected_non_log, ("a/sos_commands/x/pcs_config", "a/sos_commands/x/journalctl", "a/mail.txt"))]
+    [True, False, False]
+    """
+    found = COLLECTED_PATH.search(path)
+    return found is not None and not LOG_WORD.search(found["name"] or "")
 
 
 def may_link_evidence(path: str, target: str) -> bool:

@@ -21,6 +21,7 @@ from typing import TYPE_CHECKING, Any
 
 import duckdb
 
+from pcmklog.bundle.files import is_collected_non_log
 from pcmklog.database import atomic_write, tuning
 from pcmklog.database.events import EVENT_TABLES, Place, SqlEventReader, match_kinds, open_events, select_events
 from pcmklog.database.rawtext import FrameSource, FrameSpool
@@ -392,7 +393,8 @@ class Store:
         if row.lines > MAX_PASTE_LINES:
             return []
         has_status = row.format == STATUS_FORMAT or (row.role == "log" and row.continued + row.unknown > 0)
-        return join_broken_lines(self.raw_lines(source, 1, row.lines), has_status=has_status)
+        raw = self.raw_lines(source, 1, row.lines)
+        return join_broken_lines(raw, has_status=has_status, may_be_copy=not is_collected_non_log(row.path))
 
     def find_line_parts(self, source: int, line: int) -> range:
         """Return the numbers of all lines that hold the same wrapped line as this one, or only its own."""

@@ -27,9 +27,9 @@ class WholeLine(NamedTuple):
     text: str
 
 
-def join_broken_lines(raw: Sequence[str], *, has_status: bool) -> list[WholeLine]:
+def join_broken_lines(raw: Sequence[str], *, has_status: bool, may_be_copy: bool = True) -> list[WholeLine]:
     """Return all lines that have text, in order; one that was not broken is as it stands."""
-    joined = _join_records(raw) or list(raw)
+    joined = (may_be_copy and _join_records(raw)) or list(raw)
     return [*_list_whole_lines(raw, _join_status(joined) if has_status else joined)]
 
 

@@ -109,7 +109,9 @@ def detect_layout(text: bytes, clean: Clean, when: float | None = None) -> Layou
     return _choose_steps(text, find_cluster_record(text), clean, when)
 
 
-def read_layout(blocks: Iterator[bytes], clean: Clean, when: float | None = None) -> tuple[Layout, list[bytes]]:
+def read_layout(
+    blocks: Iterator[bytes], clean: Clean, when: float | None = None, *, may_be_copy: bool = True
+) -> tuple[Layout, list[bytes]]:
     """Return the layout of a file, and the blocks that were read for it: up to some lines below a cluster's record."""
     taken: list[bytes] = []
     size, record = 0, None
@@ -120,10 +122,12 @@ def read_layout(blocks: Iterator[bytes], clean: Clean, when: float | None = None
         size += len(block)
         if size >= (LOOKAHEAD_BYTES if record is None else record + HEAD):
             break
-    return _choose_steps(b"".join(taken), record, clean, when), taken
+    return _choose_steps(b"".join(taken), record, clean, when, may_be_copy=may_be_copy), taken
 
 
-def _choose_steps(text: bytes, record: int | None, clean: Clean, when: float | None) -> Layout:
+def _choose_steps(
+    text: bytes, record: int | None, clean: Clean, when: float | None, *, may_be_copy: bool = True
+) -> Layout:
     """Return the layout of a text whose first record of a cluster stands at the offset `record`.
 
     Each transform sees what the one before made of the lines. After each step all others are asked again: a quoted mail
@@ -132,7 +136,8 @@ def _choose_steps(text: bytes, record: int | None, clean: Clean, when: float | N
     raw = sample_beginning(text)
     head_is_late = not text.startswith(raw)
     head, sample = clean_block(clean(raw)), clean_block(clean(_take_late_sample(text, record)))
-    steps, notes, waiting = [], [], list(list_transforms(Stage.UNWRAP))
+    steps, notes = [], []
+    waiting = [one for one in list_transforms(Stage.UNWRAP) if may_be_copy or not one.is_for_copies]
     while step := next(
         filter(None, (_detect_step(one, raw, head, sample, late=head_is_late) for one in waiting)), None
     ):

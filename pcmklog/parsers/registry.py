@@ -28,6 +28,9 @@ from pcmklog.parsers.transform import Context, Stage, Transform, make_cleaner
 
 FROM_MODULE = None
 EXTRACT, UNWRAP = Stage.EXTRACT, Stage.UNWRAP
+FOR_COPIES = frozenset(
+    {"quoted-printable", "rtf", "html", "cells", "json-records", "table", "listed", "counted", "prefixed", "wrapped"}
+)
 DIVIDED = "Some of its lines had several records; each is shown as a line."
 
 
@@ -56,7 +59,7 @@ def _define(  # noqa: PLR0913 - the columns of the table below
     def describe(head: bytes, context: Context) -> str:
         return str(load().describe(head, context)) if note is FROM_MODULE else note
 
-    return Transform(name, stage, order, detect, apply, describe, binary, sampled)
+    return Transform(name, stage, order, detect, apply, describe, binary, sampled, is_for_copies=name in FOR_COPIES)
 
 
 TRANSFORMS = (

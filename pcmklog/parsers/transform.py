@@ -52,6 +52,8 @@ class Transform:
     """Whether it is also asked about the lines around the first record of a cluster, if that comes late."""
     marks: tuple[bytes, ...] = ()
     """A large log is cleaned only where the scanner finds one of these; without any, every block is."""
+    is_for_copies: bool = False
+    """Whether it undoes only what pasting, mailing or exporting does, which no collector does to its own files."""
 
     def apply_to(self, text: bytes, context: Context | None = None) -> bytes:
         """Apply it to a text that is in memory."""

@@ -13,13 +13,18 @@ from pcmklog.model import Finding
 from pcmklog.store import Store
 
 
+def hash_context(incidents: Sequence[Incident], findings: Sequence[Finding]) -> str:
+    """Return a digest of the findings and incidents beside which a kept result was made."""
+    context = [finding.id for finding in findings], [(one.id, one.root, one.findings) for one in incidents]
+    return sha256(repr(context).encode()).hexdigest()
+
+
 class Diagnoses:
     """The diagnoses of the incidents of one cluster, which may have been narrowed to a time range."""
 
     def __init__(self, store: Store, incidents: Sequence[Incident], findings: Sequence[Finding]) -> None:
         self._store, self._incidents, self._findings = store, incidents, findings
-        context = [finding.id for finding in findings], [(one.id, one.root, one.findings) for one in incidents]
-        self._context = sha256(repr(context).encode()).hexdigest()
+        self._context = hash_context(incidents, findings)
         self._ids = {id(finding): finding.id for finding in findings}
         self._shared = {finding.id: finding for finding in findings}  # the steps compare findings by identity
 

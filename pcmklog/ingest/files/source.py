@@ -10,7 +10,7 @@ from functools import cached_property, wraps
 from hashlib import sha256
 from typing import TYPE_CHECKING, NamedTuple
 
-from pcmklog.bundle.files import SCHEDULER_INPUT, describe_file_type, is_archived_cib
+from pcmklog.bundle.files import SCHEDULER_INPUT, describe_file_type, is_archived_cib, is_collected_non_log
 from pcmklog.bundle.text import is_text_file
 from pcmklog.ingest.files.blocks import BLOCK_BYTES
 from pcmklog.ingest.files.cluster_lines import has_cluster_line
@@ -114,7 +114,11 @@ class Source:
         content = self.stream.peek(MAX_COPY_BYTES)
         if len(content) == MAX_COPY_BYTES or self.cib is not None or self._is_known_by_head:
             return None
-        return sha256(content).digest(), (self.member.mtime or 0) // 86400, self.by_hand
+        return sha256(content).digest(), (self.member.mtime or 0) // 86400, self.by_hand, self._may_be_copy
+
+    @cached_property
+    def _may_be_copy(self) -> bool:
+        return self.by_hand or not is_collected_non_log(self.path)
 
     @cached_property
     def is_text(self) -> bool:
@@ -128,7 +132,9 @@ class Source:
     @cached_property
     def layout(self) -> Layout:
         """How its lines are unwrapped; detected once, for the classifier and the scanner."""
-        return read_layout(self._peek_blocks(), strip_terminal_codes, self.member.mtime)[0]
+        return read_layout(self._peek_blocks(), strip_terminal_codes, self.member.mtime, may_be_copy=self._may_be_copy)[
+            0
+        ]
 
     @cached_property
     @_share_between_copies

@@ -4,13 +4,17 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from difflib import get_close_matches
+from hashlib import sha256
 from itertools import groupby
 from math import inf
 from operator import itemgetter
 from typing import TYPE_CHECKING, Literal, NamedTuple, TypedDict
 
+from pcmklog.database.results import pickle_value, unpickle_value
 from pcmklog.incidents.diagnosis.citations import read_typed_commands
+from pcmklog.incidents.diagnosis.kept import hash_context
 from pcmklog.incidents.diagnosis.questions import REACTION_S
+from pcmklog.incidents.findings.saved import FINDINGS
 from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.leads.collect import FOR_EVIDENCE, Leads, read_lead_lines
 from pcmklog.incidents.leads.focus import Focus, focus_on_incident, focus_on_span
@@ -96,7 +100,24 @@ def choose_subject(done: Examined, name: str | None, wanted: Wanted | None) -> C
 
 
 def write_evidence(done: Examined, choice: Choice) -> EvidenceLists:
-    """Return the lists without a summary, in the bound time zone; `done` has all findings."""
+    """Return the lists without a summary, in the bound time zone; `done` has all findings.
+
+    The cache keeps them for the next run that asks about the same, beside the same findings and incidents.
+    """
+    store, told = done.store, [finding.id for finding in choice.done.findings]
+    context = choice.about, choice.span, told, store.zone.name, hash_context(done.incidents, done.findings)
+    name = f"evidence {sha256(repr(context).encode()).hexdigest()}"
+    if name in store.results:
+        kept: EvidenceLists = unpickle_value(store.results[name], {})
+        return kept
+    notes = len(store.table("note"))
+    found = _rank_evidence(done, choice)
+    if FINDINGS in store.results and len(store.table("note")) == notes and (pickled := pickle_value(found)):
+        store.results[name] = pickled
+    return found
+
+
+def _rank_evidence(done: Examined, choice: Choice) -> EvidenceLists:
     ids = choice.incident.findings if choice.incident else ()
     store, findings = done.find_cluster(ids[0]) if ids else (done.store, done.findings)
     own = [finding for finding in findings if finding.id in ids]

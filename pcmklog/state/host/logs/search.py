@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
+from functools import lru_cache
 from typing import NamedTuple
 
 import numpy as np
@@ -10,6 +11,7 @@ import numpy as np
 from pcmklog.database.rawtext import decompress_frame
 from pcmklog.database.rows import group_rows
 from pcmklog.ingest.files.markers import Marker, find_offsets
+from pcmklog.ingest.scanner.matcher import build_matcher
 from pcmklog.ingest.time.node_clock import get_clock
 from pcmklog.ingest.time.raw_lines import FEW_PARTS, ChunkLines, cut_parts, unpack_chunk, unpack_records
 from pcmklog.model import Line
@@ -17,6 +19,9 @@ from pcmklog.parsers.cleanup import nul_bytes
 from pcmklog.store import Row, Store, once
 
 MAX_LINE_BYTES = 1 << 13  # of a longer line, the start is returned
+AUTOMATON_BYTES = 1 << 20  # of the text times the number of marks, from which an automaton is worth building
+
+_build_finder = lru_cache(16)(build_matcher)
 
 
 class Hit(NamedTuple):
@@ -83,7 +88,15 @@ def _unpack(store: Store, chunk: Row) -> bytes:
 def _find_lines(marks: Sequence[bytes], text: bytes) -> Iterator[tuple[int, int]]:
     """Yield where the lines with a mark begin and end, each line once."""
     end = -1
-    for place in sorted(place for mark in marks for place in find_offsets(text, mark)):
+    for place in _find_marks(marks, text):
         if place > end:
             end = found if (found := text.find(b"\n", place)) >= 0 else len(text)
             yield text.rfind(b"\n", 0, place) + 1, end
+
+
+def _find_marks(marks: Sequence[bytes], text: bytes) -> list[int]:
+    """Return the offsets at which the marks begin, in order."""
+    if len(marks) < 2 or len(marks) * len(text) < AUTOMATON_BYTES or not all(marks):
+        return sorted(place for mark in marks for place in find_offsets(text, mark))
+    numbers, ends = _build_finder(tuple(marks)).find_hits(text)
+    return sorted((ends - np.array([*map(len, marks)])[numbers]).tolist())
