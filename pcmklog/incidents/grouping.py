@@ -30,6 +30,7 @@ from pcmklog.rules.engine import causes
 from pcmklog.rules.engine.periods import Periods
 from pcmklog.state.disruptions import RELAPSE_S, Disruptions, Harm, Recovery, find_disruptions, judge_restart
 from pcmklog.state.fact import Fact
+from pcmklog.state.fencing.agents import is_fence_device
 from pcmklog.state.nodes.absences import Absence, list_absences
 from pcmklog.state.placement.history import find_input, load_cib
 from pcmklog.state.resources.blocked import list_barred
@@ -109,6 +110,11 @@ class History(NamedTuple):
     load_services: Callable[[], ServiceHistory] = lambda: ServiceHistory({}, {})
     lasting: frozenset[str] = frozenset()  # the findings that keep a node out up to the end
     barred: Sequence[Outage] = ()
+    is_device: Callable[[str], bool] = lambda _resource: False  # for fencing
+
+    def is_about_devices(self, finding: Finding) -> bool:
+        """Return whether only fencing devices failed; a service that failed at the same time matters more."""
+        return bool(finding.operation and finding.resources) and all(map(self.is_device, finding.resources))
 
 
 def find_incidents(store: Store, findings: Sequence[Finding]) -> list[Incident]:
@@ -117,6 +123,7 @@ def find_incidents(store: Store, findings: Sequence[Finding]) -> list[Incident]:
     absences, ties = partial(list_absences, store), cache(partial(_load_ties, store))
     services = partial(read_service_history, store)
     history = History(find_disruptions(store), outages, select_shut_down(store, outages), absences, ties, services)
+    history = history._replace(is_device=partial(is_fence_device, store))
     of_stack = (one for one in findings if not one.code.startswith("SYS"))  # a stopped node may fill its disk, too
     lasting = {} if is_excerpt(store) else find_lasting_faults(store, of_stack)
     return group_findings(
@@ -142,7 +149,7 @@ def group_findings(findings: Sequence[Finding], history: History | None = None) 
     confined = [causes.confine_to_period(one, periods, history.disruptions) for one in findings]
     merged = _merged(_trees(confined, periods), periods, history.disruptions)
     groups = [group for group in _join_undated(_with_undated_states(merged)) if not _is_remark(group)]
-    undated = [_build_incident(group) for group in groups if _begin(group) is None]
+    undated = [_build_incident(group, history) for group in groups if _begin(group) is None]
     groups = sorted((group for group in groups if _begin(group) is not None), key=lambda group: _begin(group) or 0.0)
     if len(groups) > 1 and any(all(map(_only_halts, group)) for group in groups):
         owners = [_Draft(group, periods, history).owner for group in groups]
@@ -150,7 +157,9 @@ def group_findings(findings: Sequence[Finding], history: History | None = None) 
     drafts = [draft for group in groups for draft in _list_drafts(group, periods, history)]
     drafts.sort(key=lambda draft: draft.owner.began)
     down = assign_outages(history.outages, [draft.owner for draft in drafts], history.shut_down, history.barred)
-    return order_incidents([*_point_back([*map(_Draft.finish, drafts, down)], findings), *undated], findings)
+    incidents = [*_point_back([*map(_Draft.finish, drafts, down)], findings), *undated]
+    of_devices = {one.id for one in findings if history.is_about_devices(one)}
+    return order_incidents(sorted(incidents, key=lambda one: one.headline in of_devices), findings)
 
 
 def _point_back(incidents: Sequence[Incident], findings: Sequence[Finding]) -> Iterator[Incident]:
@@ -204,7 +213,8 @@ class _Draft:
         ended = max([owner.ended, *(row.ended for row in outages if row.ended is not None)])
         near = self._history.list_absences(nodes, began - BEFORE, min(ended + NEAR, max(owner.over, ended)))
         absences = tuple(one for one in near if not one.is_planned or one.left <= ended + 1)
-        incident = replace(_build_incident(self._findings, outages), began=began, ended=ended, absences=absences)
+        incident = _build_incident(self._findings, self._history, outages)
+        incident = replace(incident, began=began, ended=ended, absences=absences)
         if not self._history.lasting.isdisjoint(incident.findings):
             return replace(incident, recovery=Recovery(Fact.no()))
         until = -inf if _is_aside(self._findings) else min(owner.over, owner.ended + NEAR)
@@ -503,7 +513,7 @@ def _is_remark(group: Sequence[Finding]) -> bool:
     return all(map(causes.is_remark, group))
 
 
-def _build_incident(group: Sequence[Finding], outages: tuple[Outage, ...] = ()) -> Incident:
+def _build_incident(group: Sequence[Finding], history: History, outages: tuple[Outage, ...] = ()) -> Incident:
     """Return an incident with its headline and root, and as yet without times."""
     by_id = {f.id: f for f in group}
     headline = min(
@@ -511,7 +521,12 @@ def _build_incident(group: Sequence[Finding], outages: tuple[Outage, ...] = ()) 
             group if outages and not any(map(causes.is_mismatch, group)) else _without_last_word(group),
             key=causes.make_sort_key,
         ),
-        key=lambda f: (-SEVERITIES.index(f.severity or "info"), get_impact(f.code).rank, f.at or 0.0),
+        key=lambda f: (
+            -SEVERITIES.index(f.severity or "info"),
+            get_impact(f.code).rank,
+            f.at or 0.0,
+            history.is_about_devices(f),
+        ),
     )
     root = _choose_root(headline, by_id)
     if root is headline and not outages and (fault := _find_fault_of_survivor(headline, group)):

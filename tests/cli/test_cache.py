@@ -17,6 +17,7 @@ from pcmklog.database.wrapped_lines import MAX_PASTE_LINES
 from pcmklog.incidents.diagnosis.kept import Diagnoses
 from pcmklog.model import Given
 from pcmklog.query.cache import keys
+from pcmklog.query.cache.entry import read_results
 from pcmklog.query.cache.folder import MAX_UNUSED_S, list_entries, prune_entries
 from pcmklog.query.cache.session import CacheSession
 from tests.support.paths import ROOT, SAMPLES, unpack_sample
@@ -135,6 +136,15 @@ def test_nothing_is_read_or_diagnosed_a_second_time(folder):
     assert second.store.results.list_names() == results.list_names()
     assert second.reports[0].diagnosis == first.reports[0].diagnosis
     assert any(second.reports[0].diagnosis.root is finding for finding in second.findings)
+
+
+def test_evidence_is_ranked_once_for_each_subject(run, real_cache, folder):
+    entry = copy_entry(real_cache, folder)
+    subjects = [(), ("--prompt", "--question", "Why?"), ("--around", "f1"), ("--size", "4000"), ("--redact",)]
+    first = [answer(run("evidence", BUNDLE, *words)) for words in subjects]
+    assert first == [answer(run("evidence", BUNDLE, *words, "--no-cache")) for words in subjects]
+    (results,) = entry.glob("results-*")
+    assert sum(name.startswith("evidence ") for name in read_results(results)) == 2
 
 
 @pytest.mark.parametrize(("lines", "count"), [([(85, "n1", STOPPED_BY_HAND)], 1), ([], 2)])

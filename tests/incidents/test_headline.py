@@ -12,8 +12,9 @@ from pcmklog.incidents.grouping import group_findings
 from pcmklog.model import Line
 from pcmklog.rules.engine import causes
 from tests.support.findings import NOON, finding
+from tests.support.logs import bundle
 from tests.support.paths import SAMPLES
-from tests.support.reports import sample_report
+from tests.support.reports import analyze_briefly, sample_report
 
 
 @pytest.mark.slow
@@ -61,3 +62,11 @@ def test_the_crash_of_another_program_does_not_take_the_outage_of_a_later_failur
 def test_a_socket_that_nobody_listens_on_is_no_cause(error, grade):
     quote = f"{error}: No such file or directory"
     assert grade_claims([ProgramLogged(role="cause", program="psql", quote=quote, **cite("logged", 1))]) == [grade]
+
+
+def test_a_service_leads_the_fence_devices_that_failed_with_it(tmp_path):
+    line = "May 14 06:30:11 n1 pengine[9]: warning: Processing failed op monitor for {} on {}: unknown error (1)\n"
+    failed = [("fence-n2", "n1"), ("fence-n1", "n2"), ("shop", "n2")]
+    report = analyze_briefly([bundle(tmp_path, {"paste.txt": "".join(line.format(*one) for one in failed)})])
+    first = report["findings"][0]
+    assert (first["node"], first["resources"]) == ("n2", ["shop", "fence-n1"])

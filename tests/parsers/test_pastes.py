@@ -14,7 +14,7 @@ from pcmklog.bundle.streams import Stream
 from pcmklog.ingest.scanner.scan import SourceSummary
 from pcmklog.parsers.chain import extract_records
 from tests.support.formats import scanner
-from tests.support.logs import bundle
+from tests.support.logs import bundle, loaded
 from tests.support.paths import ROOT
 from tests.support.reports import analyze_briefly
 from tests.support.shapes import HEADER, LOG, WRITTEN, hosts, rows
@@ -167,6 +167,25 @@ def test_a_mail_is_joined_with_blanks_though_a_line_of_its_text_ends_with_one():
     said = "One of our nodes lost the others last night, its log says: \nhttps://example.com/tickets/4711\n\n"
     broken = "\n".join(part for line in LOG for part in textwrap.wrap(line, 72, break_on_hyphens=False))
     assert sorted(rows(said + broken)) == sorted(rows("\n".join(LOG)))
+
+
+@pytest.mark.parametrize(
+    ("name", "is_joined"),
+    [("mail.txt", True), ("sos_commands/logs/journalctl", True), ("sos_commands/pacemaker/collector", False)],
+)
+def test_broken_lines_are_not_looked_for_in_the_other_files_of_a_collector(tmp_path, name, is_joined):
+    broken = "".join(f"{part}\n" for line in LOG for part in textwrap.wrap(line, 72, break_on_hyphens=False))
+    files = {"sos_commands/kernel/uname_-a": "Linux node1\n", "var/log/messages": "\n".join(LOG), name: broken}
+    store = loaded(tmp_path, {f"sosreport-node1/{path}": text for path, text in files.items()})
+    (source,) = (row for row in store.table("source") if row.path.endswith(name))
+    assert ("were joined" in (source.note or "")) == is_joined
+    assert any(line.last > line.first for line in store.whole_lines(source.id)) == is_joined
+
+
+def test_the_span_of_an_excerpt_begins_with_its_earliest_part(tmp_path):
+    line = "2026-03-04T{}:00:00+00:00 node1 corosync[7]:   [MAIN  ] Corosync Cluster Engine exiting normally\n"
+    report = analyze_briefly([bundle(tmp_path, {"paste.txt": "".join(map(line.format, (16, 12, 13, 14)))})])
+    assert [time[11:16] for time in report["bundle"]["span"]] == ["12:00", "16:00"]
 
 
 def test_an_indented_log_without_times_is_that_log():

@@ -17,6 +17,7 @@ from __future__ import annotations
 from calendar import isleap
 from collections import Counter
 from datetime import UTC, datetime
+from functools import lru_cache
 
 from pcmklog.database.wrapped_lines import MAX_PASTE_LINES
 from pcmklog.ingest.time.rotation import read_date_in_name
@@ -250,10 +251,12 @@ def _date_repeated_failures(store: Store) -> list[tuple[str | None, float, float
 def _find_last_year(source: Row, dated_time: float) -> int | None:
     """Return the year of the last line, if it was within days of that time."""
     middle = datetime.fromtimestamp(dated_time, UTC).year
-    years = [
-        y for y in (middle - 1, middle, middle + 1) if abs(move_to_year(source.last_local, y) - dated_time) <= SLACK_S
-    ]
-    return years[0] if years else None
+    return next((year for year, at in _move_around(source.last_local, middle) if abs(at - dated_time) <= SLACK_S), None)
+
+
+@lru_cache(16)  # each log is compared with the times of thousands of scheduler inputs
+def _move_around(local: float, middle: int) -> tuple[tuple[int, float], ...]:
+    return tuple((year, move_to_year(local, year)) for year in (middle - 1, middle, middle + 1))
 
 
 def _find_latest_year(source: Row, limit: float) -> int:

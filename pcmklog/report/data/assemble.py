@@ -20,6 +20,7 @@ from pcmklog.incidents.open_lines import MAX_LISTED_TEXTS, OpenLine, find_open_l
 from pcmklog.incidents.verdict import write_verdict
 from pcmklog.incidents.window import Window
 from pcmklog.ingest.catalog import Catalog
+from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.ingest.origins import find_origins
 from pcmklog.ingest.time import dates
 from pcmklog.ingest.time.assumptions import is_year_of_node_assumed
@@ -65,6 +66,7 @@ from pcmklog.store import Query, Row, Store
 from pcmklog.words import IN_UTC, display_zone, format_iso, in_utc, listing, natural
 
 OPTION = {"plugin-v0": 1, "plugin-v1": 2, "cman": 3, "corosync": 4}
+EVENT_SPAN = Query(requires="event", sql="select min(ts) as first, max(ts) as last from event")
 SPEAKERS = {"messaging": "Corosync or CMAN", "mcp": "pacemakerd", "": "the system"}
 
 
@@ -254,6 +256,10 @@ def _bundle(store: Store, bundle: Bundle) -> Section:
         "sum(classified)::bigint as classified, min(first_ts) as first, max(last_ts) as last from source"
     )
     assert total is not None
+    times = [total.first, total.last]
+    if is_excerpt(store) and (pasted := store.rows(EVENT_SPAN)):  # its parts may stand in any order
+        times += pasted[0]
+    known = [each for each in times if each is not None] if total.first is not None else []
     return {
         "name": bundle.name,
         "kind": bundle.kind,
@@ -263,7 +269,7 @@ def _bundle(store: Store, bundle: Bundle) -> Section:
         "lines": total.lines or 0,
         "parsed": total.parsed or 0,
         "classified": total.classified or 0,
-        "span": [format_iso(total.first), format_iso(total.last)],
+        "span": [format_iso(min(known, default=None)), format_iso(max(known, default=None))],
     }
 
 

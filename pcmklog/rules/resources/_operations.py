@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from dataclasses import replace
+from itertools import groupby
 from typing import NamedTuple
 
 from pcmklog.lazy_regex import compile_lazily
@@ -316,7 +317,13 @@ def group_episodes(store: Store, wanted: Callable[[Failure], bool]) -> Iterator[
             fences = all(is_fence_device(store, failure.rsc) for failure in group)
             busy = all(f.task == "stop" and can_be_busy(store, f.rsc, f.reason) for f in group)
             is_background = all(f.is_before_logs and _bars_node(store, f) for f in group)
-            yield Episode(node, tuple(group), fences, busy, is_background)
+            yield Episode(node, _put_services_first(store, group), fences, busy, is_background)
+
+
+def _put_services_first(store: Store, failures: Sequence[Failure]) -> tuple[Failure, ...]:
+    """Return failures in their order, but of those at one time the fencing devices last: the first gets the steps."""
+    moments = (own for _, own in groupby(failures, lambda failure: failure.ts))
+    return tuple(one for own in moments for one in sorted(own, key=lambda each: is_fence_device(store, each.rsc)))
 
 
 def _bars_node(store: Store, failure: Failure) -> bool:

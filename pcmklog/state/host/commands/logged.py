@@ -30,7 +30,7 @@ REFUSED = compile_lazily(r"sudo(?:\[\d+\])?:\s+(\S+) : (?![A-Z]+=)([^;]+?) ; .*?
 SUDO_FOLDER = compile_lazily(r"\bPWD=(/.*?) ; ")
 SESSION_END = compile_lazily(r"sudo(?:\[\d+\])?: +pam_unix\(sudo(?:-[il])?:session\): session closed")
 SUDO_PID = compile_lazily(r"sudo(?:\[(\d+)\])?:")
-MARKS = (*COMMANDS, b"(sudo:session): session closed", b"(sudo-")  # each costs a pass over the text
+MARKS = (*COMMANDS, b"(sudo:session): session closed", b"(sudo-")
 SAME_COMMAND_S = 1.5  # within which another file has the same command
 FOLDER = compile_lazily(r"^/\S*/")
 AUDIT = compile_lazily(r"type=USER_CMD .*?\bauid=(\S+).*?\bcmd=(\"[^\"]*\"|[0-9A-F]+)(?!.* res=failed)")
