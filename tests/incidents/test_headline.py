@@ -68,5 +68,5 @@ def test_a_service_leads_the_fence_devices_that_failed_with_it(tmp_path):
     line = "May 14 06:30:11 n1 pengine[9]: warning: Processing failed op monitor for {} on {}: unknown error (1)\n"
     failed = [("fence-n2", "n1"), ("fence-n1", "n2"), ("shop", "n2")]
     report = analyze_briefly([bundle(tmp_path, {"paste.txt": "".join(line.format(*one) for one in failed)})])
-    first = report["findings"][0]
+    (first,) = (one for one in report["findings"] if one["id"] == "f1")
     assert (first["node"], first["resources"]) == ("n2", ["shop", "fence-n1"])
