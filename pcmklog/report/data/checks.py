@@ -25,7 +25,7 @@ def summarize_checks(stores: Iterable[Store]) -> Section:
 @once_per_bundle
 def _list_failed_checks(store: Store) -> list[tuple[str, list[Section]]]:
     """Return the label and the traps of each check that fails."""
-    if not store.has("setting:cib.xml", "setting:scheduler input", "setting:corosync.conf"):
+    if not store.has("setting:cib.xml", "setting:scheduler input", "setting:corosync.conf", "setting:cluster.conf"):
         return []
     from pcmklog.rules.checks.run import run_checks  # noqa: PLC0415 - logs alone do not need them
     from pcmklog.rules.checks.setup import Setup  # noqa: PLC0415

@@ -92,3 +92,8 @@ def test_a_misspelt_option_and_the_plugin_fail_their_checks(tmp_path):
     bundle = write(tmp_path, {"corosync.conf": text.replace("ring0_addr: a", "name: a\nring0_addr: a")})
     assert by_status(check(bundle), "failed").keys() == {"votes", "corosync-options", "corosync-plugin"}
     assert "different numbers" not in str(analyze(bundle, jobs=1, page=False))
+
+
+def test_the_report_on_a_cluster_conf_names_its_traps(tmp_path):
+    report = analyze(write(tmp_path, {"cluster.conf": write_cluster_conf("ilo")}))
+    assert report["checks"]["summary"] == "a node that cannot be fenced"
