@@ -48,7 +48,34 @@ def complete(*parts, **more):
     return re.sub(r'<lrm_rsc_op id="(\w+?)_\w+" operation="(\w+)" interval="(\d+)"', key, xml).encode()
 
 
+PAIR = wrap("clone", "db-clone", DB, meta="promotable=true")
+BESIDE_REPLICA = '<rsc_colocation id="reads" rsc="db-clone" rsc-role="Unpromoted" with-rsc="web" score="INFINITY"/>'
+POD = '<bundle id="pod"><podman image="shop" replicas="1"/></bundle>'
+POD_RUNS = history("pod-podman-0", "start").replace(" operation=", ' operation_key="pod-podman-0_start_0" operation=')
+
 CASES = {
+    "move pod from a to b because the constraint cli-ban-pod-on-a bans pod from a.": (
+        "move pod-podman-0",
+        complete(POD, ban("pod", "a"), on_a(POD_RUNS)).replace(b"Dummy", b"podman"),
+    ),
+    "could not start web again because the constraint db-then-web orders web after db, with symmetrical=false.": (
+        "stop web",
+        complete(
+            primitive("db", "target-role=Stopped")
+            + primitive("web", inside=pairs("web", "state=/x", "instance_attributes")),
+            ORDER.format('symmetrical="false"'),
+            on_a(WEB_RUNS),
+        ),
+    ),
+    "demote db on a because the constraint reads keeps db-clone with web, with rsc-role=Unpromoted.": (
+        "demote db",
+        complete(
+            PAIR + WEB,
+            BESIDE_REPLICA + ban("web", "b"),
+            node("a", history("db", "start", "promote"), WEB_RUNS, transient="master-db=10")
+            + node("b", RUNS, transient="master-db=5"),
+        ),
+    ),
     "fence a because the monitor of db has on-fail=fence (default: restart).": (
         "fence",
         complete(primitive("db", inside=monitor('on-fail="fence"')), "", on_a(FAILS)),
@@ -120,6 +147,12 @@ def test_no_setting_is_named_for_what_a_lost_node_forces():
     placement = place(DB, ban("db", "a"), node("a", RUNS, state=LOST) + node("b"))
     planned = [Reaction("fence", node="a"), Reaction("move", node="a", resource="db", target="b")]
     assert PlanJudge(placement, planned).decide(planned[1]) is None
+
+
+def test_on_fail_is_not_blamed_for_the_recovery_after_a_failed_probe():
+    placement = place(DB, ban("db", "b"), on_a(history("db", "monitor=1")))
+    recovery = Reaction("recover", node="a", resource="db", target="a")
+    assert PlanJudge(placement, [recovery]).decide(recovery) is None
 
 
 def test_a_cib_that_is_too_large_to_try_gets_no_untested_answer(monkeypatch):

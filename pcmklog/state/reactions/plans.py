@@ -10,10 +10,12 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from pcmklog.parsers.cib.edits import apply_edits
 from pcmklog.parsers.cib.values import PROMOTED, STARTED
 from pcmklog.state.placement.explain import Placement, explain
+from pcmklog.state.placement.operations import Failure
 from pcmklog.state.reactions import barriers
 from pcmklog.state.reactions.barriers import Barriers, change_option, change_policy
 from pcmklog.state.reactions.model import Constraint, Decision, Edit, Factor, OptionValue, Reaction
 from pcmklog.state.reactions.pulls import Pulls
+from pcmklog.state.reactions.replicas import lift_reaction
 from pcmklog.state.reactions.settings import CibSettings
 
 MAX_ROUNDS = 4  # in which a reason may show that another one had hidden
@@ -30,13 +32,14 @@ class PlanJudge:
 
     def __init__(self, placement: Placement, planned: Sequence[Reaction], source: int | None = None) -> None:
         self.placement, self.settings = placement, CibSettings(placement.cib, source)
-        self.pulls = Pulls(placement, self.settings, planned)
+        self.pulls = Pulls(placement, self.settings, [lift_reaction(placement, each) for each in planned])
         self._fenced = {reaction.node for reaction in planned if reaction.kind == "fence"}
         self._tried: dict[tuple[Edit, ...], Placement | None] = {(): placement}
         self._edits_left = MAX_TRIED_ELEMENTS // sum(1 for _ in placement.cib.root.walk())
 
     def decide(self, reaction: Reaction) -> Decision | None:
         """Return the decision on a planned action, or on `stay-down`; None if no setting is known to decide it."""
+        reaction = lift_reaction(self.placement, reaction)
         if reaction.kind == "fence":
             answers = self._list_for_fencing(reaction) if reaction.node in self.placement.nodes else ()
         elif reaction.resource in self.placement.resources:
@@ -78,6 +81,12 @@ class PlanJudge:
             yield "fence", self._select_if(factors, is_clean)
         if self.placement.nodes[node].kind != "guest":
             yield "fence-lost", change_option(self.settings.read_property("stonith-enabled"), "false")
+
+    def _ignore_failures(self, failures: Sequence[Failure]) -> list[Factor]:
+        """Return the on-fail of each failure; none if one is of a probe, or of a resource that Pacemaker made."""
+        factors = [change_policy(self.settings, failure, "ignore") for failure in failures]
+        has_probe = any((each.entry.action, each.entry.interval_ms) == ("monitor", 0) for each in failures)
+        return [factor for own in factors for factor in own] if all(factors) and not has_probe else []
 
     def _list_for_orphan(self, reaction: Reaction) -> Iterator[tuple[str, list[Factor]]]:
         node = self.placement.nodes.get(reaction.node)
@@ -123,7 +132,7 @@ class PlanJudge:
         if failures and kind in ("recover", "demote"):
             if kind == "recover":
                 yield "recover-in-place", self._find_threshold(resource, node)
-            yield kind, [each for failure in failures for each in change_policy(self.settings, failure, "ignore")]
+            yield kind, self._ignore_failures(failures)
         elif kind == "move" and {node, reaction.target} <= self.placement.nodes.keys():
             yield "move-allowed", self._find_permission(reaction)
             yield "move-by-score", self.pulls.list_attractions(reaction)
@@ -133,7 +142,9 @@ class PlanJudge:
                 yield kind, self.pulls.list_promotion_ties(reaction)
                 return
             yield kind, self.pulls.list_orders(resource, node)
-            yield kind, self.pulls.list_evictions(reaction) if kind == "stop" else []
+            if kind == "stop":
+                yield kind, self.pulls.list_evictions(reaction)
+                yield "no-restart", self.pulls.list_unmet_orders(resource)
 
     def _open_node(self, resource: str, node: str | None, role: str = STARTED) -> list[Factor]:
         """Return the factors without which a resource may be on a node; none if no setting would let it."""

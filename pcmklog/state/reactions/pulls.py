@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 from functools import cached_property
 
 from pcmklog.database.rows import group_rows
-from pcmklog.parsers.cib.values import INFINITY, PROMOTED, STARTED, parse_int, parse_score
+from pcmklog.parsers.cib.values import INFINITY, PROMOTED, STARTED, UNPROMOTED, parse_int, parse_score
 from pcmklog.state.placement.explain import Placement
 from pcmklog.state.placement.propagation import Dependency, list_dependencies
 from pcmklog.state.reactions.barriers import HEALTH_SCORES, MAX_DEPTH, change_option, list_priorities, remove_constraint
@@ -68,6 +68,16 @@ class Pulls:
             return [] if own.equals("true") else change_option(own, "true", *context)
         return constraint
 
+    def list_unmet_orders(self, resource: str) -> list[Factor]:
+        """Return the one-way orders that let a resource run on, but turn its restart into a stop."""
+        orders = (each for each in self._by_dependent.get(resource, ()) if each.kind == "order" and each.spares_active)
+        unmet = (each for each in orders if not any(self._list_places(n, each.primary_role) for n in each.primaries))
+        return [
+            factor
+            for order in unmet
+            for factor in remove_constraint(self.settings, order.ids[0], "after", resource, order.primaries[0])
+        ]
+
     def list_limits(self, reaction: Reaction) -> list[Factor]:
         """Return the limit on the instances of a clone that its running or promoted ones exceed."""
         is_unique, is_demoted = self.cib.resources[reaction.resource].is_unique, reaction.kind == "demote"
@@ -111,11 +121,16 @@ class Pulls:
         promotion = next((each for each in self.planned[demote.resource] if each.kind == "promote"), None)
         move = demote._replace(target=promotion.target if promotion else "")
         units = [demote.resource]
-        return [
-            *dict.fromkeys(
-                (*self._list_followed(units, move, PROMOTED), *self._list_preferences(units, move, PROMOTED))
-            )
-        ]
+        ties = *self._list_followed(units, move, PROMOTED), *self._list_demoting_ties(demote)
+        return [*dict.fromkeys((*ties, *self._list_preferences(units, move, PROMOTED)))]
+
+    def _list_demoting_ties(self, demote: Reaction) -> Iterator[Factor]:
+        """Yield the colocations that want the unpromoted role on the node."""
+        for each in self.cib.colocations:
+            if each.role == UNPROMOTED and each.score > 0 and demote.resource in self.cib.units(each.resource):
+                places = (self._list_places(name, each.primary_role) for name in self.cib.units(each.primary))
+                if any(demote.node in nodes for nodes in places):
+                    yield from remove_constraint(self.settings, each.id, "with", each.resource, each.primary)
 
     def list_attractions(self, move: Reaction) -> list[Factor]:
         """Return what made the target of a move the better node: constraints, and too little stickiness."""
