@@ -20,6 +20,7 @@ class Entry(NamedTuple):
     `kind` tells what it is; `open` gives the content of a file, or raises BrokenError or OSError.  `target` is where
     a link points to, as it is written there; for a file of a folder that was reached over a link, the name of the file
     itself.  `size` is None when it is not known beforehand; `packed_size` is its compressed size in a zip.
+    `content` is all of a file, if that is at hand anyway.
     """
 
     name: str
@@ -29,6 +30,12 @@ class Entry(NamedTuple):
     mtime: float | None = None
     target: str = ""
     packed_size: int | None = None
+    content: bytes | None = None
+
+
+def open_bytes(content: bytes) -> Stream:
+    """Return a stream of some bytes."""
+    return Stream(io.BytesIO(content).read)
 
 
 def open_empty_stream() -> Stream:
@@ -44,4 +51,4 @@ def is_timezone_link(name: str, target: str) -> bool:
 def convert_link_to_file(entry: Entry) -> Entry:
     """Return a link as a regular file whose content is the link's target."""
     said = f"{entry.target}\n".encode(errors="replace")
-    return entry._replace(kind="file", open=lambda: Stream(io.BytesIO(said).read), size=len(said), target="")
+    return entry._replace(kind="file", open=lambda: open_bytes(said), size=len(said), target="")

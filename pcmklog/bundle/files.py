@@ -25,6 +25,8 @@ NAMES = (
 )
 SYSTEM_PATH = re.compile(r"(?:^|[/!])(?:usr/(?:share|lib\w*|src)|(?<!var/)lib(?:64)?|s?bin|alternatives|proc|sys|dev)/")
 KERNEL_PATH = re.compile(r"(?:^|[/!])(?:proc|sys)/")
+BULK_PATH = re.compile(r"/(?:sys/(?:block|bus|class|devices|module|fs/cgroup)|proc/(?:[0-9]+|irq|sys/net)|lib/udev)/")
+"""Folders in which sos collects tens of thousands of texts that no rule reads.  DuckDB uses the expression too."""
 DOCUMENT = re.compile(r"(?:^|[/!])(?:README|LICENSE|COPYING)[^/!]*$|\.(?:md|html|pdf|pid|sock|lock)$")
 LOG_OR_CONFIG = re.compile(r"(?:(?:^|[/!.-])(?:logs?|messages|syslog|journal)|\.(?:conf|cfg|xml|res))(?:[.-]\d+)?$")
 COLLECTED_PATH = re.compile(

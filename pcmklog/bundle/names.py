@@ -29,6 +29,12 @@ def _escape(found: re.Match[str]) -> str:
     return f"\\x{code:02x}" if code <= 0xFF else f"\\u{code:04x}"
 
 
+def is_harmless(name: str) -> bool:
+    """Return True only if `sanitize_name` would leave a name as it is; this is far quicker."""
+    framed = f"/{name}/"
+    return len(name) <= LONGEST and "//" not in framed and "./" not in framed and name.isprintable()
+
+
 def sanitize_name(name: str) -> str:
     """Return a member's name as a printable relative path without `.` and `..`.
 

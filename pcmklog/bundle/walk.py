@@ -7,7 +7,7 @@ import re
 import tempfile
 from collections.abc import Iterator
 from contextlib import AbstractContextManager, nullcontext
-from functools import partial
+from functools import lru_cache, partial
 from pathlib import Path
 from typing import IO, NamedTuple
 
@@ -78,6 +78,7 @@ class FileLocation(NamedTuple):
     first_line: int = 1
 
 
+@lru_cache(512)  # most files of a sosreport hold a number or a word that others hold too
 def _is_bare_text(content: bytes) -> bool:
     """Return whether a file is ASCII lines in which there is nothing to unpack or to convert."""
     is_packed = content.startswith(MAGIC_STARTS) or is_zip(content) or explain_unreadable_document(content)
@@ -370,6 +371,10 @@ class BundleReader:
 
     def _file(self, entry: Entry, place: FileLocation, layer: int) -> Iterator[Member]:
         path = self._named(entry, place)
+        if entry.content is not None and len(entry.content) < SHORT_BYTES and _is_bare_text(entry.content):
+            with io.BytesIO(entry.content) as content:
+                yield Member(self._register_path(path), entry.size, entry.mtime, content)
+            return
         try:
             stream = entry.open()
             if not (head := stream.head(SHORT_BYTES)) and stream.failure:
@@ -391,6 +396,8 @@ class BundleReader:
             self._bundle.links[path] = place.prefix + names.sanitize_name(entry.target)
 
     def _named(self, entry: Entry, place: FileLocation) -> str:
+        if names.is_harmless(entry.name):
+            return place.prefix + entry.name
         path = place.prefix + names.sanitize_name(entry.name)
         if names.was_renamed(entry.name):
             shown = names.escape_unprintable(entry.name)[: names.LONGEST]

@@ -1,6 +1,7 @@
 """Headers that are parsed directly give what tarfile gives."""
 
 import io
+import random
 import tarfile
 
 import pytest
@@ -18,7 +19,7 @@ def pack(form):
         for size, name in enumerate(NAMES):
             for kind in (tarfile.REGTYPE, tarfile.SYMTYPE, tarfile.DIRTYPE):
                 info = tarfile.TarInfo(name[:-1] + kind.decode() if kind != tarfile.DIRTYPE else "folder")
-                info.type, info.mtime, info.linkname = kind, 1_700_000_000 + size, "to" * size
+                info.type, info.mtime, info.linkname = kind, 1_700_000_000 + size / 2, "to" * size
                 info.size = size * 300 if info.isreg() else 0
                 archive.addfile(info, io.BytesIO(b"x" * info.size))
     return packed.getvalue()
@@ -46,3 +47,13 @@ def test_a_changed_byte_of_a_header_is_damage():
     data[512] += 1
     entries, problems = read(data)
     assert (len(entries), problems) == (1, ["The archive is cut off or damaged: bad checksum in a header."])
+
+
+@pytest.mark.parametrize("form", [tarfile.GNU_FORMAT, tarfile.PAX_FORMAT])
+def test_a_cut_or_damaged_archive_reads_as_with_tarfile_alone(form, monkeypatch):
+    chance, whole = random.Random(106), pack(form)
+    places = chance.sample(range(len(whole.rstrip(b"\0"))), 60)
+    archives = [data for at in places for data in (whole[:at], whole[:at] + b"7" + whole[at + 1 :])]
+    found = [*map(read, archives)]
+    monkeypatch.setattr("pcmklog.bundle.containers.tars.parse_short_members", lambda _data: ([], 0))
+    assert found == [*map(read, archives)]

@@ -4,27 +4,20 @@ from __future__ import annotations
 
 import io
 import math
-import re
 import tarfile
-import zlib
 from collections.abc import Callable, Iterator
 from typing import Literal, Self
 
+from pcmklog.bundle.containers.short_members import BLOCK, parse_short_members
 from pcmklog.bundle.entries import Entry, Report, open_empty_stream
 from pcmklog.bundle.limits import UnpackBudget
 from pcmklog.bundle.streams import CHUNK, BrokenError, Stream
 
-BLOCK = 512
+WINDOW_BYTES = 1 << 17
 # Headers may bring names and maps of holes of any length, which tarfile keeps in memory.
 LARGEST_HEADER = 4 << 20
 # Beside its own errors tarfile lets those of its conversions through, and recursion for headers of headers.
 ERRORS = (tarfile.TarError, ValueError, LookupError, ArithmeticError, RuntimeError)
-USUAL_HEADER = re.compile(
-    rb"(?P<name>.{100}).{24}(?P<size>[0-7]{11})[\0 ](?P<mtime>[0-7]{11})[\0 ](?P<checksum>[0-7]{6}\0 )(?P<type>[025x])"
-    rb"(?P<target>.{100})ustar.{83}\0",
-    re.DOTALL,
-)
-"""That of a file, a symbolic link, a folder or pax fields, with octal numbers and no prefix of the name."""
 
 
 def is_tar(head: bytes) -> bool:
@@ -52,6 +45,7 @@ def read_tar(stream: Stream, budget: UnpackBudget, report: Report) -> Iterator[E
                 if not info.isdir():
                     yield _entry(tar, feed, info, budget)
                 _skip(tar, feed)
+                yield from _read_short_members(tar, feed)
                 feed.header_left = LARGEST_HEADER
             feed.header_left = None
             if stream.drain():
@@ -115,8 +109,6 @@ class _Header(tarfile.TarInfo):
     def frombuf(cls, buf: bytes | bytearray, encoding: str, errors: str) -> Self:
         if len(buf) < BLOCK:
             raise tarfile.ReadError("there is no mark of its end")
-        if usual := cls._parse_usual(bytes(buf)):
-            return usual
         try:
             return super().frombuf(buf, encoding, errors)
         except tarfile.HeaderError as error:
@@ -124,18 +116,16 @@ class _Header(tarfile.TarInfo):
                 raise
             raise tarfile.ReadError(f"{error} in a header") from error
 
-    @classmethod
-    def _parse_usual(cls, block: bytes) -> Self | None:
-        """Return the fields that we use of a usual header, in a fifth of tarfile's time; None for any other."""
-        if not (block.isascii() and (found := USUAL_HEADER.match(block))):
-            return None
-        total = zlib.adler32(block, 0) & 0xFFFF  # the sum of the bytes, which for ASCII is below its modulus
-        if total - sum(found["checksum"]) + sum(b" " * 8) != int(found["checksum"][:6], 8):
-            return None
-        header = cls(found["name"].partition(b"\0")[0].decode())
-        header.size, header.mtime, header.type = int(found["size"], 8), int(found["mtime"], 8), found["type"]
-        header.linkname = found["target"].partition(b"\0")[0].decode()
-        return header
+
+def _read_short_members(tar: tarfile.TarFile, feed: _Feed) -> Iterator[Entry]:
+    """Yield the next members as far as they are short and usual, and leave the archive at the header behind them."""
+    wanted = 32 * BLOCK  # a window grows only while it is of use
+    while not tar.pax_headers:
+        entries, size = parse_short_members(feed.stream.head(wanted))
+        if not size:
+            return
+        tar.offset, wanted = feed.seek(tar.offset + size), min(8 * wanted, WINDOW_BYTES)
+        yield from entries
 
 
 def _skip(tar: tarfile.TarFile, feed: _Feed) -> None:
