@@ -7,6 +7,7 @@ import math
 import re
 from collections.abc import Mapping
 from functools import lru_cache
+from itertools import chain
 from json.encoder import encode_basestring
 from typing import Any
 
@@ -15,6 +16,7 @@ from pcmklog.report.wording import escape_json_controls
 LONE_SURROGATE = re.compile("[\ud800-\udfff]")
 """What undecodable bytes become; it has no UTF-8 form."""
 
+MANY_ROWS = 100
 PAGE_ONLY = frozenset({"applications", "events", "origins", "raw_lines", "transitions"})
 """What a page browses; programs take all events from `pcmklog timeline --format json`."""
 
@@ -33,7 +35,9 @@ def _dumped(value: object, line: str) -> str:
     if type(value) in (int, float):
         return repr(value)
     inner = f"{line}  "
-    if isinstance(value, (list, tuple)):
+    if isinstance(value, list) and len(value) > MANY_ROWS and (rows := _dump_flat_rows(value, inner)):
+        (begin, end), parts = ("[", "]"), [rows]
+    elif isinstance(value, (list, tuple)):
         (begin, end), parts = ("[", "]"), [_dumped(each, inner) for each in value]
     elif isinstance(value, (dict, Mapping)):
         begin, end = "{", "}"
@@ -46,9 +50,23 @@ def _dumped(value: object, line: str) -> str:
     return f"{begin}{inner}{f',{inner}'.join(parts)}{line}{end}" if parts else begin + end
 
 
+def _dump_flat_rows(rows: list[Any], line: str) -> str:
+    """Return dictionaries of plain values, such as those of the files, in one call of `json`; "" for other rows."""
+    if {*map(type, rows)} != {dict} or not all(rows) or {*map(type, chain.from_iterable(rows))} != {str}:
+        return ""
+    if not {*map(type, chain.from_iterable(map(dict.values, rows)))} <= {str, int, bool, type(None)}:
+        return ""
+    inner = f"{line}  "
+    text = json.dumps(rows, ensure_ascii=False, check_circular=False, separators=(f",{inner}", ": "))[2:-2]
+    return "{" + inner + _escape(text).replace(f"}},{inner}{{", f"{line}}},{line}{{{inner}") + line + "}"
+
+
 @lru_cache(1024)
 def _text(text: str) -> str:
-    quoted = encode_basestring(text)
+    return _escape(encode_basestring(text))
+
+
+def _escape(quoted: str) -> str:
     return (
         quoted
         if quoted.isascii() and "\x7f" not in quoted
