@@ -1,24 +1,23 @@
 """python -m benchmarks.full_size COMMIT FOLDER: two sosreports of a real size, against a commit, tar and lnav.
 
-The inputs are those of `benchmarks.sosreports`.  The commands run in turns with all cores, on an idle machine.
+Those of three faults are made in FOLDER, unless they are there.  The commands run in turns with all cores, on an idle
+machine.  It fails if the findings, causes or steps differ.
 """
 
 from __future__ import annotations
 
-import argparse
-import os
 import shutil
 import sys
-import tempfile
 from pathlib import Path
 from shlex import quote
 
 from benchmarks.case import write_line
+from benchmarks.make_sosreports import Amounts, make_sosreports
 from benchmarks.measure import Usage, paired, run, show, show_pair
 from benchmarks.peer_lnav import OURS
-from benchmarks.release import ROOT, checked_out
-from benchmarks.sosreports import make_inputs, read_answer
+from benchmarks.sosreports import prepare_trees, read_answer
 
+FAULTS = ("reset", "standby", "old-deletion")
 LOGS = "*/var/log/messages* */var/log/pacemaker/* */var/log/corosync/*"
 
 
@@ -36,16 +35,10 @@ def measure_peers(archives: Path, folder: Path) -> dict[str, Usage]:
 
 
 def main() -> None:
-    arguments = argparse.ArgumentParser(description=__doc__)
-    arguments.add_argument("commit")
-    arguments.add_argument("folder", type=Path)
-    wanted = arguments.parse_args()
-    make_inputs(inputs := wanted.folder.absolute())
-    for name in ("PYTHONDONTWRITEBYTECODE", "PCMKLOG_NO_CACHE"):
-        os.environ.pop(name, None)
-    with tempfile.TemporaryDirectory() as folder:
-        trees = now, _ = Path(folder, "now"), checked_out(wanted.commit, Path(folder, "earlier"))
-        shutil.copytree(ROOT / "pcmklog", now / "pcmklog")  # an edit meanwhile would void the cache
+    with prepare_trees(__doc__) as (commit, inputs, *trees):
+        for fault in FAULTS:
+            if not (inputs / fault).exists():
+                make_sosreports(inputs / fault, Amounts(), fault=fault)
 
         def write_pair(*words: str) -> tuple[str, str]:
             ours, other = (
@@ -53,20 +46,25 @@ def main() -> None:
             )
             return ours, other
 
-        small = write_pair("analyze", str(inputs / "bare"), "--output", "bare", "--no-cache")
-        run(small[0])  # compiles the code
-        show_pair("a small sosreport", paired(*small, rounds=5), wanted.commit)
-        first, before = map(run, write_pair("analyze", str(inputs / "full"), "--output", "full"))
-        ratio = Usage(*(ours / other for ours, other in zip(first, before, strict=True)))
-        show_pair("first analysis", (first, before, ratio), wanted.commit)
-        evidence = write_pair("evidence", str(inputs / "full"))
+        make_sosreports(warm_up := trees[0].parent / "warm-up", Amounts().scale(0.02))
+        for command in write_pair("analyze", str(warm_up), "--output", "out", "--no-cache"):
+            run(command)  # compiles the code and the automaton
+        small = write_pair("analyze", str(inputs / "bare"), "--output", "out", "--no-cache")
+        show_pair("a small sosreport", paired(*small, rounds=5), commit)
+        differing = []
+        for fault in FAULTS:
+            first, before = map(run, write_pair("analyze", str(inputs / fault), "--output", "out"))
+            ratio = Usage(*(ours / other for ours, other in zip(first, before, strict=True)))
+            show_pair(f"first analysis, {fault}", (first, before, ratio), commit)
+            ours, other = (read_answer(tree / f"out/{fault}.json") for tree in trees)
+            differing += [f"The answer on {fault} is not that of {commit}:\n{ours}\n{other}"] if ours != other else []
+        evidence = write_pair("evidence", str(inputs / FAULTS[-1]))
         run(evidence[0])
-        show_pair("a repeated evidence", paired(*evidence), wanted.commit)
-        for name, usage in measure_peers(inputs / "full", Path(folder, "unpacked")).items():
+        show_pair("a repeated evidence", paired(*evidence), commit)
+        for name, usage in measure_peers(inputs / FAULTS[-1], trees[0].parent / "unpacked").items():
             show(name, usage)
-        answers = [read_answer(tree / "full/full.json") for tree in trees]
-    if answers[0] != answers[1]:
-        sys.exit(f"The answer is not that of {wanted.commit}:\n{answers[0]}\n{answers[1]}")
+    if differing:
+        sys.exit("\n".join(differing))
 
 
 if __name__ == "__main__":

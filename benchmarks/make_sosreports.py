@@ -1,7 +1,7 @@
 """python -m benchmarks.make_sosreports FOLDER [--scale 1] [--as gz]: two sosreports of the size that customers send.
 
-The fault is that of a sample, in which HAProxy lacks its certificate.  Each of its sosreports keeps what it has, and
-gets what one of RHEL has after four weeks.  `--scale` multiplies all five amounts.  Same arguments, same content.
+The `--fault` is that of a sample.  Each of its sosreports keeps what it has, and gets what one of RHEL has after four
+weeks.  `--scale` multiplies all five amounts.  Same arguments, same content.
 """
 
 from __future__ import annotations
@@ -16,7 +16,7 @@ import re
 import tarfile
 from bisect import bisect
 from collections.abc import Iterable, Iterator
-from datetime import UTC, datetime
+from datetime import UTC, datetime, timedelta, timezone
 from itertools import accumulate, chain, product
 from pathlib import Path
 from random import Random
@@ -25,7 +25,18 @@ from typing import NamedTuple
 from benchmarks.make_host_bundle import BSD, format_minute
 from tests.support.aging.routine import Values, draw_routine, load_routine
 
-SAMPLE = Path(__file__).parents[1] / "sample_logs/lab/service_start/haproxy_certificate_not_copied"
+LAB = Path(__file__).parents[1] / "sample_logs/lab"
+SAMPLE = LAB / "service_start/haproxy_certificate_not_copied"
+DELETION = (
+    "sudo[4711]:      ops : TTY=pts/0 ; PWD=/root ; USER=root ; COMMAND=/usr/bin/rm /etc/haproxy/certs/shop-2027.pem"
+)
+FAULTS = {
+    "certificate": (SAMPLE, {}),
+    "old-deletion": (SAMPLE, {"lb02": DELETION}),
+    "reset": (LAB / "nodes/silent_hardware_reset", {}),
+    "standby": (LAB / "placement/still_standby", {}),
+}
+"""The sample, and by node a line that is added three weeks before it."""
 HOUR_S, DAY_S, WEEK_S = 3600, 86400, 7 * 86400
 ROTATED_WEEKS, SAR_DAYS = 3, 28
 POOL_BITS = 13  # values are reused, apart from times, processes and ids, which saves time
@@ -186,9 +197,12 @@ def draw_rare_lines(host: Host, share: float) -> list[tuple[float, str]]:
     ]
 
 
-def make_messages(host: Host, syslog: str, amounts: Amounts) -> Iterator[File]:
+def make_messages(host: Host, syslog: str, amounts: Amounts, old_line: str) -> Iterator[File]:
     """Yield var/log/messages, which ends with the lines of `syslog`, and its rotated parts."""
     rare = draw_rare_lines(host, amounts.mb / Amounts().mb)
+    if old_line:
+        at = host.end - 3 * WEEK_S - DAY_S / 2
+        rare = sorted([*rare, (at, f"{host.format_time(at)} {host.name} {old_line}\n")], key=lambda line: line[0])
 
     def make_week(end: int, mb: float) -> bytes:
         frequent = draw_frequent_lines(host, end - WEEK_S, mb * 1e6)
@@ -264,16 +278,21 @@ def read_sosreport(path: Path) -> tuple[str, dict[str, File]]:
     return top, files
 
 
-def grow_files(own: dict[str, File], amounts: Amounts) -> Iterator[File]:
+def grow_files(own: dict[str, File], amounts: Amounts, old_lines: dict[str, str]) -> Iterator[File]:
     """Return the files of a sosreport behind the added ones; its syslog becomes the end of var/log/messages."""
     texts = {path: file.content for path, file in sorted(own.items()) if isinstance(file.content, bytes)}
     syslog = texts["var/log/syslog"].decode()
     cib = next(text for path, text in texts.items() if path.endswith("cib.xml.live")).decode()
-    stamp, name = syslog.split(maxsplit=2)[:2]
-    first = datetime.fromisoformat(stamp)
+    if syslog[0].isdigit():
+        stamp, name = syslog.split(maxsplit=2)[:2]
+        first = datetime.fromisoformat(stamp)
+    else:  # a classic timestamp; the file was last written a few minutes later
+        written, name = datetime.fromtimestamp(own["var/log/syslog"].mtime, UTC), syslog.split(maxsplit=4)[3]
+        local = datetime.strptime(f"{written.year} {syslog[:15]}", "%Y %b %d %H:%M:%S").replace(tzinfo=UTC)
+        first = local.replace(tzinfo=timezone(timedelta(hours=round((local - written) / timedelta(minutes=30)) / 2)))
     host = Host(name, round(first.replace(tzinfo=UTC).timestamp() - first.timestamp()), int(first.timestamp()) - 90)
     return chain(
-        make_messages(host, syslog, amounts),
+        make_messages(host, syslog, amounts, old_lines.get(name, "")),
         make_sar_files(host, min(SAR_DAYS, round(amounts.sar))),
         make_scheduler_inputs(host, cib, round(amounts.inputs)),
         make_small_files(host, amounts.files),
@@ -307,17 +326,17 @@ def write_folder(target: Path, files: Iterable[File]) -> None:
         os.utime(file, (mtime, mtime), follow_symlinks=False)
 
 
-def make_sosreports(folder: Path, amounts: Amounts, form: str = "gz") -> list[Path]:
+def make_sosreports(folder: Path, amounts: Amounts, form: str = "gz", fault: str = "certificate") -> list[Path]:
     """Write the grown sosreports into `folder` as `gz`, `xz` or `folders`, and return their paths."""
     folder.mkdir(parents=True, exist_ok=True)
-    written = []
-    for sample in sorted(SAMPLE.glob("sosreport-*.tar.xz")):
+    written, (case, old_lines) = [], FAULTS[fault]
+    for sample in sorted(case.glob("sosreport-*.tar.xz")):
         top, own = read_sosreport(sample)
         written.append(folder / (top if form == "folders" else f"{top}.tar.{form}"))
         if form == "folders":
-            write_folder(written[-1], grow_files(own, amounts))
+            write_folder(written[-1], grow_files(own, amounts, old_lines))
         else:
-            write_archive(written[-1], top, grow_files(own, amounts))
+            write_archive(written[-1], top, grow_files(own, amounts, old_lines))
     return written
 
 
@@ -325,13 +344,14 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("folder", type=Path, help="into which the sosreports are written")
     parser.add_argument("--as", dest="form", choices=("gz", "xz", "folders"), default="gz")
+    parser.add_argument("--fault", choices=FAULTS, default="certificate")
     parser.add_argument("--scale", type=float, default=1, help="of all amounts (default 1: 82,000 files, 1.4 GB)")
     for name, default in Amounts()._asdict().items():
         option = f"--{name.replace('_', '-')}"
         parser.add_argument(option, type=float, default=default, help=f"{HELP[name]} (default {default})")
     wanted = parser.parse_args()
     amounts = Amounts(*(getattr(wanted, name) for name in Amounts._fields)).scale(wanted.scale)
-    print(*make_sosreports(wanted.folder, amounts, wanted.form), sep="\n")
+    print(*make_sosreports(wanted.folder, amounts, wanted.form, wanted.fault), sep="\n")
 
 
 if __name__ == "__main__":

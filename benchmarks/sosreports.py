@@ -12,7 +12,8 @@ import os
 import shutil
 import sys
 import tempfile
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
+from contextlib import contextmanager
 from pathlib import Path
 from shlex import quote
 
@@ -25,21 +26,13 @@ SCALES = {"full": 1.0, "tenth": 0.1}
 FAILURE_TIME, RESOURCE = "2026-12-28 04:33:51", "edge-haproxy"
 
 
-def make_inputs(folder: Path) -> None:
-    for name, scale in SCALES.items():
-        if not (folder / name).exists():
-            make_sosreports(folder / name, Amounts().scale(scale))
-    (folder / "bare").mkdir(exist_ok=True)
-    for archive in SAMPLE.glob("sosreport-*.tar.xz"):
-        shutil.copy(archive, folder / "bare")
-
-
 def read_answer(file: Path) -> list[object]:
-    """Return the findings of a JSON report and the statements of its diagnoses, without their wording."""
+    """Return the findings of a JSON report, its steps, and the statements of its diagnoses without their wording."""
     report = json.loads(file.read_text("utf-8"))
     findings = [(one["code"], one["node"], one["at"]) for one in report["findings"]]
     statements = (row for one in report["incidents"] for row in one["diagnosis"]["statements"])
-    return [findings, *(row | {"text": ""} for row in statements)]
+    steps = [(one["next"], one["diagnosis"]["fix"]) for one in report["incidents"]]
+    return [findings, steps, *(row | {"text": ""} for row in statements)]
 
 
 def show_ratio(name: str, pair: Iterable[Usage]) -> None:
@@ -48,29 +41,41 @@ def show_ratio(name: str, pair: Iterable[Usage]) -> None:
     show("  against", other)
 
 
-def main() -> None:
-    arguments = argparse.ArgumentParser(description=__doc__)
+@contextmanager
+def prepare_trees(description: str | None) -> Iterator[tuple[str, Path, Path, Path]]:
+    """Read the command line; yield the commit, the folder of inputs, and copies of the package of now and then."""
+    arguments = argparse.ArgumentParser(description=description)
     arguments.add_argument("commit")
     arguments.add_argument("folder", type=Path)
     wanted = arguments.parse_args()
-    make_inputs(inputs := wanted.folder.absolute())
+    (bare := wanted.folder / "bare").mkdir(parents=True, exist_ok=True)
+    for archive in SAMPLE.glob("sosreport-*.tar.xz"):
+        shutil.copy(archive, bare)
     for name in ("PYTHONDONTWRITEBYTECODE", "PCMKLOG_NO_CACHE"):
         os.environ.pop(name, None)
     with tempfile.TemporaryDirectory() as folder:
-        os.environ["XDG_CACHE_HOME"] = f"{folder}/cache"
         now, earlier = Path(folder, "now"), checked_out(wanted.commit, Path(folder, "earlier"))
         shutil.copytree(ROOT / "pcmklog", now / "pcmklog")  # an edit meanwhile would void the cache
+        yield wanted.commit, wanted.folder.absolute(), now, earlier
+
+
+def main() -> None:
+    with prepare_trees(__doc__) as (commit, inputs, now, earlier):
+        for name, scale in SCALES.items():
+            if not (inputs / name).exists():
+                make_sosreports(inputs / name, Amounts().scale(scale))
+        os.environ["XDG_CACHE_HOME"] = f"{now}/cache"
 
         def write_analysis(tree: Path, size: str, *options: str) -> str:
             output = ["--jobs", "1", "--output", str(tree / size)]
             return write_line(tree, ["analyze", str(inputs / size), *output, *options])
 
         run_on_one_core([write_analysis(tree, "bare") for tree in (now, earlier)])  # compiles the code
-        apart = f"export XDG_CACHE_HOME={quote(folder)}/other; "  # else its entry would displace ours
+        apart = f"export XDG_CACHE_HOME={quote(str(earlier))}/cache; "  # else its entry would displace ours
         first, before, tenth = run_on_one_core(
             [write_analysis(now, "full"), apart + write_analysis(earlier, "full"), write_analysis(now, "tenth")]
         )
-        show_ratio(f"first analysis, against {wanted.commit}", (first, before))
+        show_ratio(f"first analysis, against {commit}", (first, before))
         show_ratio("against a tenth", (first, tenth))
         later = {
             "evidence": lambda size: write_line(now, ["evidence", str(inputs / size)]),
@@ -83,7 +88,7 @@ def main() -> None:
         count = run(write_line(now, ["sql", str(inputs / "full"), "select count(*) from log"]))
         show_ratio("count(*), against the first analysis", (count, first))
     if answers[0] != answers[1]:
-        sys.exit(f"The answer is not that of {wanted.commit}:\n{answers[0]}\n{answers[1]}")
+        sys.exit(f"The answer is not that of {commit}:\n{answers[0]}\n{answers[1]}")
 
 
 if __name__ == "__main__":
