@@ -157,6 +157,7 @@ class Block:
     signs: int
     secrets: FrameSecrets | None = None
     shapes: Sequence[ShapeRow] = ()
+    commands: Mapping[int, bytes] | None = None  # its lines with commands by their index, if they were sought
 
 
 class Event(NamedTuple):

@@ -25,6 +25,7 @@ PAGE = 1 << 13
 """Bytes of a page; those of a row group are written, and read, together, and make up 16 MB."""
 PAGES = 2048
 IN_MEMORY = 1 << 24
+PENDING_BYTES = 1 << 16
 FRAMES_PER_QUERY = 32
 LARGEST_FRAME = 1 << 26  # a block of lines is some MB; whoever made the file, a frame may not unpack without end
 
@@ -45,23 +46,34 @@ class FrameSpool:
         self._file = tempfile.SpooledTemporaryFile(IN_MEMORY, prefix="pcmklog-")  # noqa: SIM115 - it lives as long as the store
         weakref.finalize(self, self._file.close)
         self.size = 0
+        self._pending = bytearray()
         self._reading = Lock()  # the cache is written in a thread
 
     def append(self, frame: bytes) -> int:
         """Adds a frame; gives its place."""
         place, self.size = self.size, self.size + len(frame)
+        self._pending += frame
+        if len(self._pending) >= PENDING_BYTES:
+            self.flush()
+        return place
+
+    def flush(self) -> None:
+        """Write the frames that were held back."""
+        if not self._pending:
+            return
         try:
-            self._file.seek(place)
-            self._file.write(frame)
+            self._file.seek(self.size - len(self._pending))
+            self._file.write(self._pending)
             self._file.flush()
         except OSError as error:
             raise PcmklogError(
                 f"The text of the bundle cannot be stored: {describe_temporary_error(error)}."
             ) from error
-        return place
+        self._pending.clear()
 
     def read(self, place: int, size: int) -> bytes:
         with self._reading:
+            self.flush()
             if self.size > IN_MEMORY:  # a forked helper shares the position in the file
                 return os.pread(self._file.fileno(), size, place)
             self._file.seek(place)

@@ -21,7 +21,7 @@ from typing import TYPE_CHECKING, Any
 
 import duckdb
 
-from pcmklog.bundle.files import is_collected_non_log
+from pcmklog.bundle.files import BULK_PATH, is_collected_non_log
 from pcmklog.database import atomic_write, tuning
 from pcmklog.database.events import EVENT_TABLES, Place, SqlEventReader, match_kinds, open_events, select_events
 from pcmklog.database.rawtext import FrameSource, FrameSpool
@@ -49,6 +49,9 @@ Clock = tuple[int, float, int | None] | None  # a stamp as in the table raw_even
 NO_STAMP = (None, None, None)
 CHUNK_BATCH = 8192
 EVENT_BATCH = 20_000
+MAX_CACHED_ROWS, MAX_CACHED_QUERIES = 1000, 100
+IS_BULK = f"(role = 'text' and format is null and regexp_matches(path, '{BULK_PATH.pattern}'))"
+"""The condition for the rows of `source` that are listed, shown and searched, but take no part in an analysis."""
 
 
 class Store:
@@ -227,6 +230,7 @@ class Store:
 
     def flush(self) -> None:
         """Insert the buffered rows."""
+        self._spool.flush()
         if self._chunks:
             self.insert("chunk", dict(zip(CHUNK_COLUMNS, zip(*self._chunks, strict=True), strict=True)))
             self._chunks = []
@@ -290,9 +294,30 @@ class Store:
         found: tuple[Row, ...] = self._cache.get(name, "rows", lambda: (*self._fetch_rows(f"from {name}"),))
         return found
 
+    @property
+    def sources(self) -> Sequence[Row]:
+        """The rows of `source` without the bulk files, from a cache."""
+        query = f"from source where not {IS_BULK}"
+        found: Sequence[Row] = self._cache.get("source", "analysed", lambda: (*self._fetch_rows(query),))
+        return found
+
+    @property
+    def chunks(self) -> Sequence[Row]:
+        """The rows of `chunk` without those of bulk files, from a cache."""
+        query = f"from chunk anti join (select id as source from source where {IS_BULK}) using (source) order by place"
+        found: Sequence[Row] = self._cache.get("chunk", "analysed", lambda: (*self._fetch_rows(query),))
+        return found
+
+    def find_source(self, source: int) -> Row:
+        """Return the row of `source` with an id, also that of a bulk file; None if there is none."""
+        usual = self._cache.get("source", "by id", lambda: {row.id: row for row in self.sources})
+        if source in usual:
+            return usual[source]
+        return self._cache.get("source", "all by id", lambda: {row.id: row for row in self.table("source")}).get(source)
+
     def find_sources(self, path: re.Pattern[str]) -> Sequence[Row]:
-        """Return the rows of `source` in whose path an expression is found, from a cache."""
-        index: PathIndex = self._cache.get("source", "paths", lambda: PathIndex(self.table("source")))
+        """Return those `sources` in whose path an expression is found, from a cache."""
+        index: PathIndex = self._cache.get("source", "paths", lambda: PathIndex(self.sources))
         found: Sequence[Row] = self._cache.get("source", f"path {path.pattern}", lambda: index.select(path))
         return found
 
@@ -305,6 +330,15 @@ class Store:
         if not self._meets_requirements(query):
             return []
         return self._fetch_rows(query.sql if isinstance(query, Query) else query, values)
+
+    def cached_rows(self, table: str, query: str | Query, *values: object) -> list[Row]:
+        """Return the `rows` of a query that reads only one table; few are kept until that changes."""
+        key = repr((query.sql if isinstance(query, Query) else query, values))
+        known: dict[str, list[Row]] = self._cache.get(table, "queries", dict)
+        rows = known[key] if key in known else self.rows(query, *values)
+        if len(rows) <= MAX_CACHED_ROWS and len(known) < MAX_CACHED_QUERIES:
+            known[key] = rows
+        return [*rows]
 
     def _fetch_rows(self, sql: str, values: Sequence[object] = ()) -> list[Row]:
         cursor = self._run(sql, values)
@@ -364,11 +398,13 @@ class Store:
 
     def raw_lines(self, source: int, first: int, last: int) -> list[str]:
         """Return the lines `first` to `last` of a source (from 1, both included) as they are in the bundle."""
+        if not self._texts.has_source(source) and (row := self.find_source(source)) and BULK_PATH.search(row.path):
+            self._texts.add_chunks(self._cache.get("chunk", "by source", self._group_chunks).get(source, ()))
         return self._texts.lines(self.frames, source, first, last)
 
     def is_binary_journal(self, source: int) -> bool:
         """Return whether the lines of a source were made from the entries of a binary journal."""
-        row = self._get_sources()[source]
+        row = self.find_source(source)
         return bool(row.format == "syslog-rfc5424" and ".journal" in row.path.rpartition("/")[2])
 
     def quote_lines(self, source: int, first: int, last: int) -> list[str]:
@@ -389,7 +425,7 @@ class Store:
         return found
 
     def _join_lines(self, source: int) -> list[WholeLine]:
-        row = self._get_sources()[source]
+        row = self.find_source(source)
         if row.lines > MAX_PASTE_LINES:
             return []
         has_status = row.format == STATUS_FORMAT or (row.role == "log" and row.continued + row.unknown > 0)
@@ -407,19 +443,18 @@ class Store:
         return whole.text if whole else next(iter(self.quote_lines(source, line, line)), "")
 
     def _find_whole_line(self, source: int, line: int) -> WholeLine | None:
-        row = self._get_sources()[source]
+        row = self.find_source(source)
         may_be_wrapped = row.format == STATUS_FORMAT or (row.role == "log" and row.parsed < row.lines)
         lines = self.whole_lines(source) if may_be_wrapped else ()
         at = bisect_left(lines, line, key=attrgetter("last"))
         return lines[at] if at < len(lines) and lines[at].first <= line else None
 
-    def _get_sources(self) -> Mapping[int, Row]:
-        found: Mapping[int, Row] = self._cache.get("source", "by id", lambda: {r.id: r for r in self.table("source")})
-        return found
+    def _group_chunks(self) -> Mapping[int, list[Row]]:
+        return group_rows(self.table("chunk"), "source")
 
     @cached_property
     def _texts(self) -> LineReader:
-        return LineReader(self.table("chunk"))
+        return LineReader(self.chunks)
 
     def _find_witnesses(self, ids: Sequence[int]) -> Mapping[int, list[Place]]:
         return self._events.witnesses(ids) if ids else {}
@@ -441,9 +476,8 @@ class Store:
         witnesses = self._find_witnesses(events)
         places: dict[int | Line, list[Place]] = {event: witnesses.get(event, [])[:most] for event in events}
         if lines := [proof for proof in proofs if isinstance(proof, Line)]:
-            files = self._get_sources()
             for line in lines:
-                file = files.get(line.source)
+                file = self.find_source(line.source)
                 places[line] = [(file.id, file.path, file.node, line.line, file.first_line)] if file else []
         # In the order of the text, so that each part of it is unpacked once.
         wanted = sorted({(source, line) for found in places.values() for source, _, _, line, _ in found})

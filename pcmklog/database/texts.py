@@ -21,6 +21,14 @@ class LineReader:
         self._read: dict[int, tuple[bytes, np.ndarray]] = {}
         self._kept_bytes = 0
         self._index: dict[int, tuple[list[Any], list[int]]] = {}  # the chunks of each source, and their first lines
+        self.add_chunks(chunks)
+
+    def has_source(self, source: int) -> bool:
+        """Return whether the chunks of a source were added."""
+        return source in self._index
+
+    def add_chunks(self, chunks: Iterable[Any]) -> None:
+        """Add all chunks of further sources."""
         for chunk in sorted(chunks, key=lambda chunk: chunk.first_line):
             own, begins = self._index.setdefault(chunk.source, ([], []))
             own.append(chunk)

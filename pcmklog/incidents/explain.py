@@ -52,7 +52,7 @@ def explain_incidents(
 
     Where the incidents are only some, they are `among` those of the bundle, whose `findings` these are.
     """
-    size = sum(row.bytes or 0 for row in store.table("source")) if len(incidents) > MIN_DIAGNOSED else 0
+    size = sum(row.bytes or 0 for row in store.sources) if len(incidents) > MIN_DIAGNOSED else 0
     affordable = max(MIN_DIAGNOSED, int(DIAGNOSIS_BUDGET_BYTES / (size or 1)))
     diagnosed = {incident.id for incident in incidents[: min(max_diagnosed, affordable)]}
     groups: list[tuple[str | None, Store, Sequence[Finding]]]

@@ -53,7 +53,7 @@ def answer_lines(
     """Return the answers in the order of the lines; outside an excerpt only those that a known problem gives."""
     if is_excerpt(store):
         known = {record for match in match_short_input(store) for record in match.records}
-        is_bare = not (findings or store.table("snapshot")) and all(row.role == "text" for row in store.table("source"))
+        is_bare = not (findings or store.table("snapshot")) and all(row.role == "text" for row in store.sources)
         records = [
             one
             for one in read_short_input(store)

@@ -24,7 +24,7 @@ from pcmklog.parsers.transform import Context, Stage, Transform
 MAX_DOCUMENT_BYTES = 128 << 20
 DOCUMENT_CUT = f"Only its first {MAX_DOCUMENT_BYTES >> 20} MiB were divided into records, the limit for one document."
 MAX_CHUNK_BYTES = 32 << 20  # the store unpacks at most twice as much
-LARGE_BLOCK_BYTES = 1 << 19
+LARGE_BLOCK_BYTES = 1 << 14
 HEADER_BYTES = 400  # behind the name of a daemon, enough to match the header around it
 Clean = Callable[[bytes], bytes]
 """Removes terminal escapes from a block."""
@@ -81,17 +81,21 @@ def clean_block(block: bytes, *, marked: bool = True) -> bytes:
     return next(blocks)
 
 
-def _clean_if_marked(block: bytes) -> bytes:
+def clean_if_marked(block: bytes) -> bytes:
     """Clean a block; a large one only by the transforms of which it has a mark, which is five times as quick."""
     if len(block) < LARGE_BLOCK_BYTES:
         return clean_block(block)
-    marks = list_cleaning_marks()
-    found = {marks[number] for number, _, _ in _build_mark_finder().find_matches_as_indexes(block, overlapping=True)}
-    context, cleaned = Context(), block
+    context, found = Context(), _find_cleaning_marks(block)
     for transform in list_transforms(Stage.CLEAN):
-        if not transform.marks or not found.isdisjoint(transform.marks):
-            cleaned = transform.apply_to(cleaned, context)
-    return cleaned
+        is_due = not transform.marks or not found.isdisjoint(transform.marks)
+        if is_due and (cleaned := transform.apply_to(block, context)) != block:
+            block, found = cleaned, _find_cleaning_marks(cleaned)
+    return block
+
+
+def _find_cleaning_marks(block: bytes) -> set[bytes]:
+    marks = list_cleaning_marks()
+    return {marks[number] for number, _, _ in _build_mark_finder().find_matches_as_indexes(block, overlapping=True)}
 
 
 @cache
@@ -135,7 +139,7 @@ def _choose_steps(
     """
     raw = sample_beginning(text)
     head_is_late = not text.startswith(raw)
-    head, sample = clean_block(clean(raw)), clean_block(clean(_take_late_sample(text, record)))
+    head, sample = clean_if_marked(clean(raw)), clean_if_marked(clean(_take_late_sample(text, record)))
     steps, notes = [], []
     waiting = [one for one in list_transforms(Stage.UNWRAP) if may_be_copy or not one.is_for_copies]
     while step := next(
@@ -173,7 +177,7 @@ def apply_layout(
     if not layout.steps:
         return ((raw, clean(raw)) for raw in blocks)
     binary = layout.steps[0].transform.binary
-    pairs: Iterator[tuple[bytes, bytes]] = ((raw, raw if binary else _clean_if_marked(clean(raw))) for raw in blocks)
+    pairs: Iterator[tuple[bytes, bytes]] = ((raw, raw if binary else clean_if_marked(clean(raw))) for raw in blocks)
     for transform, sample in layout.steps:
         pairs = _apply_step(pairs, transform, replace(context, sample=sample))
     return ((raw, clean(text)) for raw, text in pairs)
@@ -201,7 +205,7 @@ def _apply_step(
         cut = _find_end_of_lines(waiting, text.count(b"\n"))
         raw = bytes(memoryview(waiting)[:cut])
         del waiting[:cut]
-        yield from _split_long_pair(raw, _clean_if_marked(text))
+        yield from _split_long_pair(raw, clean_if_marked(text))
     if waiting:
         yield bytes(waiting), b"\n" * waiting.count(b"\n")
 

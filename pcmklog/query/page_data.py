@@ -31,7 +31,7 @@ class PageData:
     def __init__(self, done: Examined, clean: Redactor | None, *, application_lines: bool, with_helpers: bool) -> None:
         self._done, self._clean, self._application_lines = done, clean, application_lines
         self._is_helped = with_helpers and bool(done.incidents) and not done.parts
-        self._is_helped &= sum(row.lines or 0 for row in done.store.table("source")) >= MIN_HELPED_LINES
+        self._is_helped &= sum(row.lines or 0 for row in done.store.sources) >= MIN_HELPED_LINES
         self._prepared: dict[str, Any] = {}
 
     def prepare_masks(self) -> AbstractContextManager[None]:

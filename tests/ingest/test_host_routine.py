@@ -1,5 +1,7 @@
 """The routine of a large system log is skipped without losing what the rules read."""
 
+import re
+
 import numpy as np
 import pytest
 
@@ -19,10 +21,10 @@ def reader():
 
 
 def read_rows(reader, text, *, is_sorted):
-    block, hits, _ = reader.clean(text)
+    block, hits, _ = reader.clean(text, skims=is_sorted)
     bounds = find_line_bounds(block)
     kinds = make_counter(is_system_log=True).sort(block, *bounds) if is_sorted else None
-    return reader.read(block, hits, *bounds, kinds=kinds).columns
+    return reader.read(block, hits, *bounds, kinds=kinds, is_skimmed=is_sorted).columns
 
 
 def test_every_message_in_every_format_is_read_as_without_the_kinds_of_the_lines(reader):
@@ -128,4 +130,17 @@ def test_only_the_first_and_last_runs_of_a_frequent_unit_are_read_in_a_quiet_blo
     "text", [repeat_run("probe.service - Probe.", LOST), repeat_run("ping.service - Cluster ping.")]
 )
 def test_all_runs_are_read_beside_another_event_and_of_a_unit_of_the_cluster(reader, text):
+    assert read_rows(reader, text, is_sorted=True) == read_rows(reader, text, is_sorted=False)
+
+
+def test_a_message_is_found_amid_lines_that_differ_from_it_only_in_their_digits(reader):
+    samples = [
+        one for one in catalog().templates if {"kernel", "systemd"} & {*one.emitter} and "ession" not in one.sample
+    ]
+    lines = [f"n1 {LOST}"]
+    for one in samples[::3]:
+        others = [f"n1 {one.emitter[0]}: {re.sub('[0-9]', '9', one.sample)}"] * (MANY_LOGINS // 2)
+        lines += *others, f"n1 {one.emitter[0]}: {one.sample}", *others
+    text = "".join(f"Nov  2 10:00:01 {line}\n" for line in lines).encode()
+    assert len(samples) > 60
     assert read_rows(reader, text, is_sorted=True) == read_rows(reader, text, is_sorted=False)

@@ -150,9 +150,7 @@ class Tools:
 
     def _find_true_node(self, shown: str) -> str:
         """Return the node that is shown under a name.  The report takes long, and adds only nodes without files."""
-        nodes = {
-            self._clean.text(name): name for name in {row.node for row in self._done.store.table("source")} if name
-        }
+        nodes = {self._clean.text(name): name for name in {row.node for row in self._done.store.sources} if name}
         if shown not in nodes:
             nodes = {self._clean.text(row["name"]): row["name"] for row in self._true_report["nodes"]}
         if shown not in nodes:

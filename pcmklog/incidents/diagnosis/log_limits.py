@@ -51,11 +51,7 @@ def has_service_log(store: Store, subject: Subject) -> bool:
     if any(_is_of_service(source, subject) for source in sources):
         return True
     usual = [f"*{path}*" for path in subject.software.logs if "{" not in path]
-    own = (
-        (row for row in store.table("source") if row.lines and row.node in (subject.finding.node, None))
-        if usual
-        else ()
-    )
+    own = (row for row in store.sources if row.lines and row.node in (subject.finding.node, None)) if usual else ()
     return any(fnmatchcase(f"/{row.path}", pattern) for row in own for pattern in usual)
 
 

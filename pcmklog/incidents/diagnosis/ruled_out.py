@@ -78,7 +78,7 @@ def find_missing_time(store: Store, subject: Subject) -> Span | None:
 def lacks_logs(store: Store, node: str | None) -> bool:
     """Return whether a bundle that is no excerpt knows a node only from what others say."""
     is_mute = any(row.name == node and not row.has_logs for row in store.table("node"))
-    has_files = any(row.node == node and row.role == "log" for row in store.table("source"))
+    has_files = any(row.node == node and row.role == "log" for row in store.sources)
     return is_mute and not has_files and not is_excerpt(store)
 
 

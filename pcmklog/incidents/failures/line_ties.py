@@ -223,10 +223,10 @@ def names_any(text: str, names: Iterable[str]) -> bool:
 
 
 @cache
-def load_vocabulary(key: str) -> re.Pattern[str]:
+def load_vocabulary(key: str, flags: int = re.IGNORECASE) -> re.Pattern[str]:
     """Return the patterns of a key of `vocabulary.toml` as one."""
     patterns = packaged.table("pcmklog.incidents.failures", "vocabulary.toml")[key]
-    return re.compile(patterns if isinstance(patterns, str) else "|".join(patterns), re.IGNORECASE)
+    return re.compile(patterns if isinstance(patterns, str) else "|".join(patterns), flags)
 
 
 def _compile_names(names: Iterable[str]) -> re.Pattern[str]:

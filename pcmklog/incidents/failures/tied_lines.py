@@ -78,7 +78,8 @@ def is_warning(line: LogLine) -> bool:
 def has_trouble_word(message: str) -> bool:
     """Return whether a message has a word for trouble, or a class of errors."""
     plain = load_vocabulary("harmless").sub("", message)
-    return load_vocabulary("trouble").search(plain) is not None or classify_reason(plain) is not None
+    trouble = load_vocabulary("trouble", re.NOFLAG)  # several times as quick as ignoring the case
+    return trouble.search(plain.lower()) is not None or classify_reason(plain) is not None
 
 
 def is_quoted(line: LogLine, told: Collection[str]) -> bool:
@@ -93,7 +94,12 @@ def is_of_run(line: LogLine, subject: Subject) -> bool:
 
 def shape_line(line: LogLine) -> str:
     """Return the message of a line without its numbers."""
-    return VARIABLE.sub("0", line.message)
+    return _shape_message(line.message)
+
+
+@lru_cache(4096)
+def _shape_message(message: str) -> str:
+    return VARIABLE.sub("0", message)
 
 
 def _select_daemon_errors(store: Store, finding: Finding, lines: Iterable[LogLine]) -> Iterator[LogLine]:

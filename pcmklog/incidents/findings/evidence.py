@@ -41,7 +41,7 @@ def build_finding_rows(store: Store, findings: Sequence[Finding], missed: Sequen
 def build_context(store: Store, findings: Sequence[Section]) -> dict[str, list[Section]]:
     """Return the report's key `context`: for each finding, its evidence with the lines around it."""
     paths = {line["file"] for finding in findings for line in finding["evidence"][:IN_CONTEXT]}
-    sources = {row.path: row for row in store.table("source") if row.path in paths}
+    sources = {row.path: row for row in store.sources if row.path in paths}
     # In the order of the text, so that each part of it is unpacked once.
     ordered = sorted(findings, key=lambda finding: [(line["file"], line["line"]) for line in finding["evidence"][:1]])
     told = {finding["id"]: _context(store, sources, finding["evidence"]) for finding in ordered}

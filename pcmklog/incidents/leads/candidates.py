@@ -47,7 +47,7 @@ class Candidates:
         self._store, self._focus, self._relations, self._blocks = store, focus, relations, blocks
         self._opened: set[int] = set()
         self._unread = 0
-        self._large = {row.id for row in store.table("source") if (row.bytes or 0) > SMALL_LOG_BYTES}
+        self._large = {row.id for row in store.sources if (row.bytes or 0) > SMALL_LOG_BYTES}
         self.histories = Histories(
             store, focus, summarize_shapes(store, focus.since, focus.until, list_troubled_days(focus))
         )

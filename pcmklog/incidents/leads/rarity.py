@@ -47,7 +47,7 @@ class Histories:
         self._store, self._focus = store, focus
         self._by_shape: dict[tuple[str, Hashable], list[ShapeHistory]] = defaultdict(list)
         self._log_begins: dict[tuple[str | None, str], float] = {}
-        begins = {row.id: row.first_ts for row in store.table("source") if row.first_ts is not None}
+        begins = {row.id: row.first_ts for row in store.sources if row.first_ts is not None}
         self._rated: dict[tuple[str, Hashable], tuple[float, dict[str | None, ShapeHistory]]] = {}
         self.all = [*histories]
         for history in self.all:

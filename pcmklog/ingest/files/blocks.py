@@ -53,6 +53,13 @@ def count_lines(block: bytes) -> int:
     return int(np.count_nonzero(np.frombuffer(block, np.uint8) == ord("\n")))
 
 
+def cut_texts(data: np.ndarray, starts: np.ndarray, size: int) -> np.ndarray:
+    """Return so many bytes of a block from each offset on, as an array of strings; NUL follows the block's end."""
+    if (lacking := int(starts.max(initial=0)) + size - len(data)) > 0:
+        data = np.concatenate((data, np.zeros(lacking, np.uint8)))
+    return np.asarray(np.ndarray(len(data) - size + 1, f"S{size}", data, strides=(1,))[starts])
+
+
 def find_line_bounds(block: bytes) -> tuple[np.ndarray, np.ndarray]:
     """Return the offsets at which the lines of a block begin, and those of their line breaks."""
     ends = np.flatnonzero(np.frombuffer(block, np.uint8) == ord("\n"))

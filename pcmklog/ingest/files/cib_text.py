@@ -15,7 +15,7 @@ if TYPE_CHECKING:
 
 def read_cib_text(store: Store, source: int) -> CibText | None:
     """Return the CIB in the stored text of a source."""
-    chunks = [chunk for chunk in store.table("chunk") if chunk.source == source]
+    chunks = [chunk for chunk in store.chunks if chunk.source == source]
     return find_cib(partial(_peek, store, sorted(chunks, key=lambda chunk: chunk.first_line)))
 
 

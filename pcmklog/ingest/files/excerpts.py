@@ -13,5 +13,5 @@ MAX_EXCERPT_LINES = 60  # the log of the shortest start of a node has more
 @once
 def is_excerpt(store: Store) -> bool:
     """Return whether all logs and texts of a bundle together are an excerpt."""
-    texts = (row for row in store.table("source") if row.role in ("log", "text") and row.same_as is None)
+    texts = (row for row in store.sources if row.role in ("log", "text") and row.same_as is None)
     return sum(row.lines or 0 for row in texts) <= MAX_EXCERPT_LINES

@@ -31,6 +31,8 @@ NEW_EDITS = tuple(how + b"/cib/configuration" for how in (b"+  ", b"++ ", b"+~ "
 OLD_EDIT = b"cib:diff: +"
 """How the CIB's daemon logs a change of the configuration: since Pacemaker 1.1.12, and before."""
 COMMANDS = (b"COMMAND=", b"type=USER_CMD", b"Invoked: ", b"crm(live")
+COMMAND_WORDS = (*COMMANDS, b"(sudo:session): session closed", b"(sudo-")
+"""In the lines that log a command, or the end of its session."""
 TOOL_WORDS = (
     b"Invoked with ", b"/Stage[", b"Executing state ", b"Executing command ", b"] action ", b"util.py[DEBUG]: ",
     b"subp.py[DEBUG]: ", b"HISTORY: PID=", b"HISTORY (TRUNCATED): PID=",
@@ -89,7 +91,7 @@ CAPITALS = (*BEFORE_COMMANDS, b"_KEY=")
 """Beside secrets only in this spelling: in lower case the last is in each operation that the CIB gets."""
 EXACT = (
     dict.fromkeys((*NEW_EDITS, OLD_EDIT), Marker.EDIT)
-    | dict.fromkeys(COMMANDS, Marker.COMMAND)
+    | dict.fromkeys(COMMAND_WORDS, Marker.COMMAND)
     | dict.fromkeys(TOOL_WORDS, Marker.CHANGE)
     | dict.fromkeys(LOGIN_WORDS, Marker.LOGIN)
     | dict.fromkeys(AUDIT_WORDS, Marker.AUDIT)

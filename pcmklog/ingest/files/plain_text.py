@@ -1,7 +1,7 @@
 """Tell quickly that a short file of a collector is mere text, as tens of thousands in a sosreport are.
 
-The content decides, not the folder: whatever may be more is left to `classify_source`.  Most of these files hold a
-number or a word that many others hold too, so each content is judged and scanned once.
+In a folder of bulk files that is any text without a time of day.  Elsewhere, whatever may be more is left to
+`classify_source`.  Most files hold a number or a word that many others hold too, so each content is scanned once.
 """
 
 from __future__ import annotations
@@ -9,9 +9,10 @@ from __future__ import annotations
 import re
 from collections.abc import Sequence
 from functools import lru_cache
+from hashlib import blake2b
 from typing import NamedTuple
 
-from pcmklog.bundle.files import CIB_HISTORY, describe_file_type
+from pcmklog.bundle.files import BULK_PATH, CIB_HISTORY, describe_file_type
 from pcmklog.bundle.text import is_text_file
 from pcmklog.ingest.files.classify import EXTRACTS, LOG_NAME
 from pcmklog.ingest.files.source import LISTING_NAME
@@ -58,12 +59,19 @@ class PlainTexts:
         self._scanner = scanner
         self._known: dict[bytes, ScannedText] = {}
         self._kept_bytes = 0
-        self._judge = lru_cache(64)(_is_plain_content)  # equal neighbours are judged before the first is scanned
+        self._verdicts: dict[bytes, bool] = {}  # by the digest of a content
 
     def is_plain(self, path: str, content: bytes) -> bool:
         """Return whether a whole file surely has no log lines, configuration or status, and no name with a meaning."""
-        is_plain = not _has_telling_path(path) and (content in self._known or self._judge(content))
+        if BULK_PATH.search(path) and (content in self._known or _is_untimed_text(content)):
+            return True
+        is_plain = not _has_telling_path(path) and self._judge(content)
         return is_plain and not config.find_parser(path, content)
+
+    def _judge(self, content: bytes) -> bool:
+        if (key := blake2b(content, digest_size=16).digest()) not in self._verdicts:
+            self._verdicts[key] = _is_plain_content(content)
+        return self._verdicts[key]
 
     def scan(self, content: bytes) -> ScannedText:
         """Return the blocks of a plain file; one with a marker or a word of secrets is scanned each time."""
@@ -78,6 +86,10 @@ class PlainTexts:
             self._known[content] = scanned
             self._kept_bytes += len(content) + ENTRY_BYTES
         return scanned
+
+
+def _is_untimed_text(content: bytes) -> bool:
+    return not (content.translate(None, PRINTABLE) or CLOCK.search(content))
 
 
 def _has_telling_path(path: str) -> bool:

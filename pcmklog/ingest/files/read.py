@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import gc
-import re
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import closing, contextmanager
@@ -23,9 +22,11 @@ from pcmklog.database.store import Clock
 from pcmklog.ingest.catalog import Catalog
 from pcmklog.ingest.files.cibs import CibCollector
 from pcmklog.ingest.files.classify import SourceKind, classify_source
+from pcmklog.ingest.files.command_lines import get_command_lines
 from pcmklog.ingest.files.journal import JournalStream, is_journal
 from pcmklog.ingest.files.markers import Marker
-from pcmklog.ingest.files.plain_text import PlainTexts
+from pcmklog.ingest.files.plain_text import PlainTexts, ScannedText
+from pcmklog.ingest.files.scheduler_inputs import parse_root_attributes
 from pcmklog.ingest.files.source import HEAD_BYTES, MAX_CONFIG_BYTES, MAX_TEXT_BYTES, PeekableStream, Source
 from pcmklog.ingest.scanner.scan import LARGE_BUNDLE_BYTES, Scanner, SourceSummary
 from pcmklog.ingest.shapes.rows import ShapeWriter
@@ -38,7 +39,6 @@ from pcmklog.model import (
     Member,
     Note,
     PcmklogError,
-    Setting,
 )
 from pcmklog.parsers.chain import extract_records
 from pcmklog.parsers.pasted import cib
@@ -52,15 +52,6 @@ LINKED_CONFIGS = ("corosync.conf", "cluster.conf")
 MAX_LINKED_CONFIGS = 256  # more than a cluster has nodes; further ones are only listed as links
 BATCH_FILES = 200  # short files that go through each step together
 GC_THRESHOLD = 100_000  # allocations between two collections; a block of lines may make 50,000
-SCHEDULER_ATTRIBUTES = {
-    "execution_date": re.compile(r' execution-date="(\d{9,10})"'),
-    "cib.cib-last-written": re.compile(r' cib-last-written="([^"]{24})"'),
-    "cib.admin_epoch": re.compile(r' admin_epoch="(\d+)"'),
-    "cib.epoch": re.compile(r' epoch="(\d+)"'),
-    "cib.update-origin": re.compile(r' update-origin="([^"]+)"'),
-    "cib.update-client": re.compile(r' update-client="([^"]+)"'),
-    "cib.update-user": re.compile(r' update-user="([^"]+)"'),
-}
 NO_LOG = (
     "There is no cluster log in it: no message of Corosync, Pacemaker, CMAN, Heartbeat, DRBD, sbd or Proxmox VE, "
     "no output of their commands, and none of their configuration. "
@@ -112,6 +103,8 @@ def read_bundle(  # noqa: PLR0913 - all but three are optional
     reader = _Reader(store, scanner, tick)
     with closing(scanner), _reduced_gc():
         for member in bundle:
+            if bundle.kind == "sosreport":
+                scanner.allow_backlog()
             by_hand = bundle.kind == "logs"
             reader.read(member, by_hand=by_hand, alone=by_hand and member.path == bundle.name)
             tick()
@@ -171,7 +164,7 @@ class _Reader:
         files, self.short_files = self.short_files, []
         for is_plain, run in groupby(files, lambda file: self.plain_texts.is_plain(file[0].path, file[1])):
             if is_plain:
-                self._store_plain_texts(*zip(*run, strict=True))
+                self._read_plain_texts(*zip(*run, strict=True))
             else:
                 for member, content in run:
                     self._read_file(replace(member, stream=BytesIO()), content)  # its own is at its end, and closed
@@ -205,11 +198,13 @@ class _Reader:
             )
             self.reason = self.reason or f"Nothing could be read from {member.path}. {journal.failure}"
 
-    def _store_plain_texts(self, members: Sequence[Member], contents: Sequence[bytes]) -> None:
-        self.scanner.wait()
+    def _read_plain_texts(self, members: Sequence[Member], contents: Sequence[bytes]) -> None:
         texts = [*map(self.plain_texts.scan, contents)]
         numbers = range(self.count + 1, self.count + 1 + len(texts))
         self.count += len(texts)
+        self.scanner.call_after(partial(self._store_plain_texts, numbers, members, texts))
+
+    def _store_plain_texts(self, numbers: range, members: Sequence[Member], texts: Sequence[ScannedText]) -> None:
         for number, text in zip(numbers, texts, strict=True):
             for block in text.blocks:
                 self._store_block(number, block)
@@ -232,8 +227,9 @@ class _Reader:
         extracted = None if is_archived_cib(member.path, head) else extract_records(head, member.stream)
         if extracted is None:
             return PeekableStream(head, member.stream), ""
-        self.scanner.wait()
-        self.notes += [LimitNote("", member.path, text) for text in extracted.limits]
+        self.scanner.call_after(
+            partial(self.notes.extend, [LimitNote("", member.path, one) for one in extracted.limits])
+        )
         return PeekableStream(extracted.text, member.stream), extracted.note
 
     def _read_source(self, source: Source, note: str = "") -> None:
@@ -250,8 +246,6 @@ class _Reader:
             self._store_settings(configuration)
             if _name_format(source, kind, configuration) in LINKED_CONFIGS and len(source.head) < HEAD_BYTES:
                 self.config_texts[source.path] = source.head
-        if kind.role != "log" and kind is not SourceKind.SCHEDULER_INPUT:
-            self.scanner.wait()
         match kind:
             case SourceKind.LOG | SourceKind.QUOTED_MESSAGES:
                 self._store_log(source, summary)
@@ -261,22 +255,27 @@ class _Reader:
                 pass
             case _:
                 self._store_text(source, kind, summary)
-        self.scanner.call_after(partial(self._list_source, self.count, source, kind, summary, listing, note))
+        self._list_source(source, kind, summary, listing, note)
 
-    def _list_source(
-        self, number: int, source: Source, kind: SourceKind, summary: SourceSummary, listing: bytes, note: str
-    ) -> None:
-        """Add the row and the notes of a source whose blocks are stored."""
-        if kind is not SourceKind.LOG or summary.parsed < summary.lines or summary.layout:
-            self.cibs.add_listing(number, source.path, listing)  # no record of a log is part of one
+    def _list_source(self, source: Source, kind: SourceKind, summary: SourceSummary, listing: bytes, note: str) -> None:
+        """Add the row and the notes of a source once its blocks are stored; its text is not held until then."""
+        number, member = self.count, replace(source.member, stream=BytesIO(), file=None)
+        name = _name_format(source, kind, source.pasted_config or source.file_config)
+        cib_lines = source.cib.last + 1 - source.cib.first if source.cib else 0
         if kind.role == "binary":
-            summary.bytes = source.member.size or len(source.head)
-        if kind is SourceKind.UNKNOWN_LOG:
-            self.notes.append(Note("LOG004", source.path, "The format of this file was not recognised."))
-        if name := _name_format(source, kind, source.pasted_config or source.file_config):
-            summary.formats[name] += 1
-        self._note_damage(source.path, summary, source.cib.last + 1 - source.cib.first if source.cib else 0)
-        self._add_row(number, source.member, kind.role, summary, NOTES.get(kind, note))
+            summary.bytes = member.size or len(source.head)
+
+        def add() -> None:
+            if kind is not SourceKind.LOG or summary.parsed < summary.lines or summary.layout:
+                self.cibs.add_listing(number, member.path, listing)  # no record of a log is part of one
+            if kind is SourceKind.UNKNOWN_LOG:
+                self.notes.append(Note("LOG004", member.path, "The format of this file was not recognised."))
+            if name:
+                summary.formats[name] += 1
+            self._note_damage(member.path, summary, cib_lines)
+            self._add_row(number, member, kind.role, summary, NOTES.get(kind, note))
+
+        self.scanner.call_after(add)
 
     def _store_log(self, source: Source, summary: SourceSummary) -> None:
         stream, layout = source.stream, source.layout
@@ -295,19 +294,20 @@ class _Reader:
             self.tick()
 
         def note_late_config() -> None:
-            if late_markers & Marker.CONFIG and source.by_hand and source.pasted_config is None and source.cib is None:
+            if late_markers & Marker.CONFIG and source.pasted_config is None and source.cib is None:
                 self._note_limit(
                     source.path, MAX_TEXT_BYTES, "were searched for configuration: send that as a file of its own"
                 )
 
         self.scanner.submit_log(cast("IO[bytes]", stream), summary, layout, store)
-        self.scanner.call_after(note_late_config)
+        if source.by_hand:
+            self.scanner.call_after(note_late_config)
 
     def _store_scheduler_input(self, source: Source) -> None:
-        self._store_settings(_parse_scheduler_attributes(source.head))
+        self.store.add_settings(self.count, parse_root_attributes(source.head))
         summary = SourceSummary()
-        store = partial(self._store_block, self.count)
-        self.scanner.submit_text(cast("IO[bytes]", source.stream), summary, cib.MAX_CIB_BYTES, store)
+        for block in self.scanner.scan_scheduler_input(cast("IO[bytes]", source.stream), summary, cib.MAX_CIB_BYTES):
+            self.scanner.call_after(partial(self._store_block, self.count, block))
         self.cibs.add_scheduler_input(source.path, cib.describe_limit() if summary.bytes > cib.MAX_CIB_BYTES else "")
 
     def _store_text(self, source: Source, kind: SourceKind, summary: SourceSummary) -> None:
@@ -315,16 +315,20 @@ class _Reader:
         if source.cib is not None and source.cib.xml:
             limit += cib.MAX_CIB_BYTES
         is_log = kind in (SourceKind.OTHER_PROGRAM_LOG, SourceKind.UNKNOWN_LOG)  # its end matters most
-        for block in self.scanner.scan_text(cast("IO[bytes]", source.stream), summary, is_log=is_log):
-            if is_log or summary.bytes <= limit:
-                self._store_block(self.count, block)
+        store = partial(self._store_block, self.count)
+        self.scanner.submit_text(cast("IO[bytes]", source.stream), summary, store, None if is_log else limit)
         if summary.bytes > limit and kind is SourceKind.UNKNOWN_LOG and source.by_hand:
-            self._note_limit(source.path, limit, "were searched for lines of a cluster")
+            self.scanner.call_after(
+                partial(self._note_limit, source.path, limit, "were searched for lines of a cluster")
+            )
         elif summary.bytes > limit and not is_log and (source.cib is None or source.cib.xml or source.cib.is_part):
-            self._note_limit(source.path, limit, "were read, the limit for a file that does not begin as a log")
+            what = "were read, the limit for a file that does not begin as a log"
+            self.scanner.call_after(partial(self._note_limit, source.path, limit, what))
 
     def _store_block(self, source: int, block: Block, first: Clock = None, last: Clock = None) -> None:
         self.store.add_block(source, block, first, last)
+        if block.commands is not None:
+            get_command_lines(self.store)[source, block.first_line] = block.commands
         if block.shapes:
             self.shapes.add(source, block.first_line, block.shapes)
         if self.scanner.secrets and block.secrets:
@@ -414,10 +418,3 @@ def _name_format(source: Source, kind: SourceKind, configuration: ConfigResult |
     if kind is SourceKind.CONFIG and configuration is not None:
         return configuration.settings[0].file if configuration.settings else ""
     return FORMATS.get(kind) or (source.known_type if kind.role in ("binary", "text") else "")
-
-
-def _parse_scheduler_attributes(head: bytes) -> ConfigResult:
-    """Return when the scheduler ran and when the CIB was last changed, from the root element of its input."""
-    root = head[: head.find(b">")].decode("utf-8", "replace")
-    found = ((path, match[1]) for path, pattern in SCHEDULER_ATTRIBUTES.items() if (match := pattern.search(root)))
-    return ConfigResult(tuple(Setting("scheduler input", path, value, 1) for path, value in found))

@@ -35,7 +35,7 @@ def list_records(store: Store) -> tuple[PastedRecord, ...]:
     """Return all records of an excerpt in the order of its texts, events or not; none if the input is no excerpt."""
     if not is_excerpt(store):
         return ()
-    sources = (row.id for row in store.table("source") if row.role in ("log", "text") and row.same_as is None)
+    sources = (row.id for row in store.sources if row.role in ("log", "text") and row.same_as is None)
     return tuple(record for source in sources for record in group_lines(source, store.whole_lines(source)))
 
 

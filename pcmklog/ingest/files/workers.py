@@ -137,6 +137,8 @@ class Workers(Generic[Task, Result]):
 
     def __init__(self, work: Callable[[Task], Result], count: int) -> None:
         self._work = work
+        self.backlog = TASKS_PER_WORKER
+        """The tasks that may wait before this process does one; they keep the others busy while it has other work."""
         self._waiting: deque[_Job[Task, Result]] = deque()  # all whose results were not taken yet
         self._own: deque[_Job[Task, Result]] = deque()  # those of them that no process has begun
         import multiprocessing  # noqa: PLC0415 - small bundles have no workers
@@ -163,30 +165,31 @@ class Workers(Generic[Task, Result]):
         self.wait()
         yield from results
 
-    def submit(self, task: Task, take: Callable[[Result], None], *, here: bool = False) -> None:
-        """Add a task.  `take` gets its result in the order of the tasks, within this or a later call, or `wait`.
-
-        With `here`, this process does it at once.
-        """
+    def submit(self, task: Task, take: Callable[[Result], None]) -> None:
+        """Add a task.  `take` gets its result in the order of the tasks, within this or a later call, or `wait`."""
         self._waiting.append(job := _Job(task, take))
-        if here:
-            job.finish(self._work(task))
-        else:
-            self._own.append(job)
-        self._share(TASKS_PER_WORKER)
-        while self._waiting and (self._waiting[0].results or len(self._waiting) > MAX_WAITING_RESULTS):
-            self._deliver_next()
+        self._own.append(job)
+        self._share(self.backlog)
+        self._deliver_finished()
 
     def call_after(self, action: Callable[[], None]) -> None:
-        """Call a function as soon as the results of all tasks so far were taken."""
-        if self._waiting:
-            self._waiting[-1].actions.append(action)
-        else:
+        """Call a function as soon as the results of all tasks so far were taken; meanwhile, hand out more."""
+        if not self._waiting:
             action()
+            return
+        self._waiting[-1].actions.append(action)
+        if self._hand_out(keeps_share=False):
+            self._deliver_finished()
+        else:
+            self.wait()
 
     def wait(self) -> None:
         """Finish all tasks, and deliver their results."""
         while self._waiting:
+            self._deliver_next()
+
+    def _deliver_finished(self) -> None:
+        while self._waiting and (self._waiting[0].results or len(self._waiting) > self.backlog + MAX_WAITING_RESULTS):
             self._deliver_next()
 
     def _deliver_next(self) -> None:
@@ -198,18 +201,23 @@ class Workers(Generic[Task, Result]):
             action()
 
     def _share(self, most: int) -> None:
-        """Hand out tasks, and do one if more than `most` are left.
+        """Hand out tasks, and do one if more than `most` are left."""
+        self._hand_out(keeps_share=True)
+        if len(self._own) > most:
+            job = self._own.popleft()
+            job.finish(self._work(job.task))
 
-        This process keeps as many as each of the others has, so that all come to the end together.
+    def _hand_out(self, *, keeps_share: bool) -> bool:
+        """Collect results and give the others new tasks; return whether one of them is busy.
+
+        If this process `keeps_share`, it is left as many as each of them has, so that all come to the end together.
         """
         own = self._own
         for hand in self._hands:
             hand.collect()
-            while hand.load < len(own) - 1 and hand.takes(own[0]):
+            while len(own) > (hand.load + 1 if keeps_share else 0) and hand.takes(own[0]):
                 own.popleft()
-        if len(own) > most:
-            job = own.popleft()
-            job.finish(self._work(job.task))
+        return any(hand.load for hand in self._hands)
 
     def close(self) -> None:
         """Let the processes end."""

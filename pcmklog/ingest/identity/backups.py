@@ -43,7 +43,7 @@ def rank_path(path: str, kind: str) -> tuple[bool, ...]:
 def set_named_backups_aside(store: Store) -> list[Row]:
     """Set the files aside that are backups by their names, and return the others.  A file sent alone is none."""
     files = store.rows(FILES)
-    paths = {_split_path(source.path) for source in store.table("source")} if files else set()
+    paths = {_split_path(source.path) for source in store.sources} if files else set()
     backups = [file for file in files if len(paths) > 1 and _is_named_backup(file, paths)]
     _set_aside(store, backups)
     others = sorted({*files} - {*backups})

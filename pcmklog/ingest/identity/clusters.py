@@ -61,7 +61,7 @@ FILES = "select node, path from source where node is not null order by id"
 def assign_clusters(store: Store) -> None:
     """Fill the table `node_cluster`."""
     store.script("cluster")
-    named = {row.node for row in (*store.table("node_alias"), *store.table("source")) if row.node is not None}
+    named = {row.node for row in (*store.table("node_alias"), *store.sources) if row.node is not None}
     nodes = sorted(sorted(named), key=natural)
     if len(nodes) < 3:
         return

@@ -15,8 +15,10 @@ from collections import defaultdict
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass
 from functools import cache
-from itertools import groupby
+from itertools import compress, groupby
 from operator import attrgetter, itemgetter
+
+import numpy as np
 
 from pcmklog.ingest.identity.routine import skip_quiet_routine
 from pcmklog.store import Row, Store
@@ -24,6 +26,7 @@ from pcmklog.store import Row, Store
 WINDOW_S = 2.0  # seconds: a host that is busy with a fault passes a line on to syslog that late
 UNDATED_WINDOW_S = 60.0  # a line without a timestamp has the time of the line before it
 MAX_LAG_S = 180.0  # of a syslog daemon
+MANY_CLUSTERS = 100
 MAX_TRIED = 8  # clusters of equal sources that are tried: floods would cost their square
 # Clusters of keys of which not every cluster has all sources.
 PARTIAL = """
@@ -120,7 +123,7 @@ def _merge_clusters(store: Store) -> dict[str, list[object]]:
     for _, group in groupby(rows, itemgetter(0)):
         clusters = [
             _Cluster(leader, pid, first, last, loose, frozenset(sources))
-            for _, leader, pid, first, last, loose, sources in group
+            for _, leader, pid, first, last, loose, sources in _drop_lonely([*group])
         ]
         pairs = [(a.gap(b), b.first - a.first, n, a, b) for n, (a, b) in enumerate(_pair_near(clusters))]
         for *_, a, b in sorted(pairs, key=itemgetter(0, 1, 2)):
@@ -133,6 +136,20 @@ def _merge_clusters(store: Store) -> dict[str, list[object]]:
                 into.append(cluster.root().leader)
                 late.append(cluster.lags())
     return {"leader": leaders, "into_leader": into, "is_late": late}
+
+
+def _drop_lonely(rows: list[Row]) -> list[Row]:
+    """Return the rows of one key that are near the time of a source which lacks them; rotated logs hardly overlap."""
+    if len(rows) < MANY_CLUSTERS:
+        return rows
+    spans: dict[int, list[float]] = {}
+    for _, _, _, first, last, _, sources in rows:
+        for source in sources:
+            span = spans.setdefault(source, [first, last])
+            span[1] = max(span[1], last)
+    firsts, lasts = np.array([row[3:5] for row in rows]).T
+    near = sum((lasts >= begin - MAX_LAG_S) & (firsts <= end + MAX_LAG_S) for begin, end in spans.values())
+    return [*compress(rows, near > np.array([len(row[-1]) for row in rows]))]
 
 
 def _merge_late(clusters: list[_Cluster], read_logs: Callable[[], Mapping[int, Row]]) -> None:

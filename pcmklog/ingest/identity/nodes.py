@@ -14,8 +14,10 @@ from functools import cache
 from pathlib import PurePosixPath
 from typing import NamedTuple
 
+from pcmklog.bundle.files import BULK_PATH
 from pcmklog.database.rows import group_rows, make_row, sort_rows
 from pcmklog.database.speakers import count_events_by_host
+from pcmklog.database.store import IS_BULK
 from pcmklog.ingest.identity import header_hosts, masked_hosts, renamed_hosts
 from pcmklog.ingest.identity.backups import set_named_backups_aside, set_outranked_files_aside
 from pcmklog.ingest.identity.host_keys import ADDRESS, CHAIN, HostKeys, find_namesakes, get_host_keys
@@ -164,6 +166,12 @@ from mixed m
 join raw_event b on b.source = m.source and b.line = m.bare
 join raw_event d on d.source = m.source and d.line = m.dated
 """
+BULK_ROOTS = f"""
+create temp table bulk_root as
+select id, min(id) over (partition by string_split_regex(path, '{BULK_PATH.pattern}')[1]) as first
+from source where {IS_BULK}
+"""
+"""For each bulk file, the first one of its sosreport."""
 
 
 class NodeNames(NamedTuple):
@@ -178,7 +186,7 @@ class NodeNames(NamedTuple):
 def attribute_sources(store: Store) -> None:
     """Fill `source.node`, `setting.node`, `source.base_year` and the tables `rotation` and `node_alias`."""
     config_files = set_named_backups_aside(store)
-    sources = sort_rows(store.table("source"), "id")
+    sources = sort_rows(store.sources, "id")
     asked = [row for row in store.rows(STATUS_HOSTS) if not _is_address(row.host)]
     ran = {row.source: row.host for row in asked}
     unknown = header_hosts.count_header_hosts(store)
@@ -205,6 +213,7 @@ def attribute_sources(store: Store) -> None:
     owners |= _name_unnamed_logs(store, sources, owners)
     _note_foreign(store, {*by_folder})
     _update_sources(store, "node", {**owners, **_attribute_by_neighbours(sources_of_nodes, owners)})
+    _attribute_bulk_files(store, len(sources), names)
     mixed = store.rows(MIXED) if store.one(HAS_BOTH_FORMS) else []
     _update_sources(store, "base_year", estimate_base_years(sources) | infer_years_from_neighbours(mixed))
     found = find_rotations(sources)
@@ -219,6 +228,20 @@ def attribute_sources(store: Store) -> None:
             requires="config_error",
         )
     )
+
+
+def _attribute_bulk_files(store: Store, others: int, names: NodeNames) -> None:
+    """Give the bulk files of each sosreport the node of the first one; there are so many `others`."""
+    if store.rows("select count(*) as files from source")[0].files == others:
+        return
+    store.execute(BULK_ROOTS)
+    firsts = store.rows("from source where id in (select first from bulk_root)")
+    by_folder = _attribute_by_folders(firsts, names)
+    _update_sources(store, "node", {row.id: by_folder.get(row.id) or _find_owner(row, names) for row in firsts})
+    store.execute(
+        "update source set node = s.node from bulk_root b join source s on s.id = b.first where b.id = source.id"
+    )
+    store.drop("bulk_root")
 
 
 def _name_unnamed_logs(store: Store, sources: list[Row], owners: Mapping[int, str | None]) -> dict[int, str]:

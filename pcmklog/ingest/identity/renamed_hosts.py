@@ -111,7 +111,7 @@ def _list_candidates(store: Store) -> Iterator[tuple[str, str, list[str]]]:
         # A name that no peer knows comes from a wrong corosync.conf, such as that of the package.
         if is_own and store.rows(KNOWN_TO_PEERS, _shorten(host), *names)[0].names == MAX_NAMES:
             yield from ((old, new, [_shorten(host)]) for old, new in permutations(names))
-    folders = {row.id: row.path.lower().replace("!", "/").rpartition("/")[0] for row in store.table("source")}
+    folders = {row.id: row.path.lower().replace("!", "/").rpartition("/")[0] for row in store.sources}
     places: dict[str, set[str]] = defaultdict(set)
     for row in speakers:
         places[_shorten(row.host)].add(folders[row.source])

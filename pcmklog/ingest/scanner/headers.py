@@ -15,6 +15,7 @@ from typing import NamedTuple, TypeVar
 import numpy as np
 
 from pcmklog.ingest.catalog import Template
+from pcmklog.ingest.files.blocks import cut_texts
 from pcmklog.parsers import Format, daemons
 from pcmklog.parsers.lead import LEAD, LEVELS
 from pcmklog.parsers.timestamps.stamps import FACES, MONTHS
@@ -290,8 +291,9 @@ def classify_timestamps(block: np.ndarray, starts: np.ndarray) -> np.ndarray:
         return np.full(len(starts), NO_TIMESTAMP)
     at = np.minimum(starts, len(block) - TIMESTAMP_BYTES)
     whole = at == starts
-    bsd = (block[at + 3] == 32) & (block[at + 6] == 32) & (block[at + 9] == 58) & (block[at + 12] == 58)
-    iso = (block[at + 4] == 45) & (block[at + 7] == 45) & (block[at + 13] == 58) & (block[at + 16] == 58)
+    column = cut_texts(block, at, TIMESTAMP_BYTES).view(np.uint8).reshape(-1, TIMESTAMP_BYTES).T
+    bsd = (column[3] == 32) & (column[6] == 32) & (column[9] == 58) & (column[12] == 58)
+    iso = (column[4] == 45) & (column[7] == 45) & (column[13] == 58) & (column[16] == 58)
     kinds: np.ndarray = np.where(bsd & whole, BSD, np.where(iso & whole, ISO, NO_TIMESTAMP))
     return kinds
 
@@ -303,7 +305,7 @@ def find_timestamp_ends(block: np.ndarray, starts: np.ndarray, kinds: np.ndarray
     longer = np.flatnonzero((kinds == ISO) | ((kinds == BSD) & (block[np.minimum(ends, last)] == 46)))
     if len(longer):
         reach = np.arange(MAX_FRACTION_BYTES)
-        blank = block[np.minimum(ends[longer, None] + reach, last)] == 32
+        blank = cut_texts(block, ends[longer], len(reach)).view(np.uint8).reshape(-1, len(reach)) == 32
         blank &= (reach < SHORT_FRACTION_BYTES) | (kinds[longer, None] == ISO)
         ends[longer] += blank.argmax(1)  # none: it ends where the seconds do
     return ends

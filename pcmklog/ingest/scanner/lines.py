@@ -25,6 +25,7 @@ from pcmklog.ingest.files.markers import (
     PIECE_BYTES,
     REPEATED,
     SECRET_WORDS,
+    Marker,
     SeenLines,
 )
 from pcmklog.ingest.recovery import plain_words
@@ -41,12 +42,13 @@ from pcmklog.ingest.scanner.headers import (
     may_emit,
     name_daemon,
 )
+from pcmklog.ingest.scanner.line_search import search_lines
 from pcmklog.ingest.scanner.matcher import NO_HITS, Hits, Matcher, build_matcher
 from pcmklog.ingest.scanner.rows import MAX_MESSAGE_BYTES, BlockRows, LineBounds, Row, decode_message, fill_columns
 from pcmklog.ingest.scanner.template_matches import PlacedMatch, TemplateMatch, TemplatesByLiteral, rank_match
 from pcmklog.ingest.shapes.logins import MANY_LOGINS, MANY_REPEATS, OF_STACK, ROUTINE_KINDS, STEP_KINDS, choose_logins
 from pcmklog.parsers import clean_block, daemons, formats
-from pcmklog.parsers.chain import list_cleaning_marks
+from pcmklog.parsers.chain import clean_if_marked, list_cleaning_marks
 
 if TYPE_CHECKING:
     from pcmklog.ingest.shapes.counter import SortedLines
@@ -64,6 +66,8 @@ COMPLAINT = "agent.complained"
 UNEXPLAINED = "log.unexplained"
 # Agents name their functions after operations: `ERROR: pgsql_promote: ...`
 TASK = re.compile(rb"\w_(start|stop|promote|demote|monitor|migrate_to|migrate_from):[ \t]*\Z")
+IS_COMMAND = np.array(MARKER_BITS) == Marker.COMMAND
+DIGIT = re.compile(rb"\d")
 MAX_FUNCTION_BYTES = 60
 LONG_LINE_BYTES, MAX_LONG_LINE_HITS = 1 << 16, 32
 MAX_CACHED_TEXTS = 10_000  # texts whose templates are remembered: most messages of a large log were there before
@@ -88,7 +92,8 @@ class LineReader:
         self.matcher = build_matcher(
             [*literals, *SEVERE, *list_cleaning_marks(), *EXACT], engine, CASELESS, samples=samples
         )
-        self._engine = engine
+        self._engine, self._literals = engine, literals
+        self.may_give_row = lru_cache(MAX_CACHED_TEXTS)(self._may_give_row)
         self.heads = HeadParser(formats())
         self.seen = SeenLines()
         self.edited = EditedMessageMatcher(catalog.templates)
@@ -99,22 +104,27 @@ class LineReader:
             tuple[int, int, bytes], RowValues
         ] = {}  # by style, number of candidates, and the line behind its timestamp
 
-    def clean(self, block: bytes) -> tuple[bytes, Hits, Hits]:
-        """Clean a block; return it with the hits of the automaton in it, and those in the block as it was."""
-        hits = self.matcher.find_hits(block)
+    def clean(self, block: bytes, *, skims: bool = False) -> tuple[bytes, Hits, Hits]:
+        """Clean a block; return it with the hits of the automaton or of `skim` in it, and those in it as it was."""
+        find_hits = self.skim if skims else self.matcher.find_hits
+        hits = find_hits(block)
         literals = hits[0]
         marked = bool(((literals >= self.marks_from) & (literals < self.signs_from)).any())
-        clean = clean_block(block, marked=marked)
-        return clean, hits if clean is block or clean == block else self.matcher.find_hits(clean), hits
+        clean = clean_if_marked(block) if marked else clean_block(block, marked=False)
+        return clean, hits if clean is block or clean == block else find_hits(clean), hits
 
-    def find_marker_hits(self, block: bytes) -> Hits:
-        """Return the hits of the markers alone, which is three times as fast, with their numbers among all literals."""
-        numbers, ends = self._marker_matcher.find_hits(block)
-        return numbers + self.signs_from, ends
+    def skim(self, block: bytes) -> Hits:
+        """Return the hits of all markers, and of the literals with a digit, in which lines of one shape may differ."""
+        matcher, numbers = self._skimmer
+        found, ends = matcher.find_hits(block)
+        return numbers[found], ends
 
     @cached_property
-    def _marker_matcher(self) -> Matcher:
-        return build_matcher([*EXACT], self._engine, CASELESS)
+    def _skimmer(self) -> tuple[Matcher, np.ndarray]:
+        """The automaton of `skim`, and the number of each of its literals among all."""
+        varying = {number: literal for number, literal in enumerate(self._literals) if DIGIT.search(literal)}
+        matcher = build_matcher([*varying.values(), *list_cleaning_marks(), *EXACT], self._engine, CASELESS)
+        return matcher, np.array([*varying, *range(self.marks_from, self.signs_from + len(MARKER_BITS))])
 
     def match_templates(self, literal: int, text: bytes) -> list[TemplateMatch]:
         """Match and cache the templates of a literal against a text that begins with it."""
@@ -129,7 +139,7 @@ class LineReader:
         self.known[literal, text] = found
         return found
 
-    def may_give_row(self, program: str, literal: int) -> bool:
+    def _may_give_row(self, program: str, literal: int) -> bool:
         """Return whether a literal may make a row of a line of this program; an empty name stands for any."""
         daemon = name_daemon(program.encode())
         if not daemon:
@@ -159,6 +169,11 @@ class LineReader:
         return found
 
     @staticmethod
+    def select_commands(marker_hits: Hits) -> np.ndarray:
+        """Return the offsets of the last bytes of the markers of commands."""
+        return np.asarray(marker_hits[1][IS_COMMAND[marker_hits[0]]] - 1)
+
+    @staticmethod
     def select_secret_words(marker_hits: Hits) -> Hits:
         """Return the hits of SECRET_WORDS, by their numbers there."""
         if marker_hits is NO_HITS:
@@ -167,7 +182,7 @@ class LineReader:
         ours = numbers >= 0
         return numbers[ours], marker_hits[1][ours]
 
-    def read(
+    def read(  # noqa: PLR0913 - the last three are optional
         self,
         block: bytes,
         hits: Hits,
@@ -176,13 +191,17 @@ class LineReader:
         *,
         excerpt: bool = False,
         kinds: SortedLines | None = None,
+        is_skimmed: bool = False,
     ) -> BlockRows:
         """Return the rows of a clean block, whose lines stand at `starts` to `ends`; an `excerpt` is read leniently.
 
-        Where the `kinds` of the lines are known, routine is skipped without a look at it.
+        Where the `kinds` of the lines are known, routine is skipped without a look at it.  If the block `is_skimmed`,
+        its `hits` are those of `skim`, and the others are sought where they are needed.
         """
         failing = frozenset(range(len(starts)) if excerpt and len(starts) <= MAX_EXCERPT_LINES else ())
-        return _BlockReader(self, block, starts, ends, kinds).read(hits, failing)
+        if is_skimmed and kinds is None:
+            hits, is_skimmed = self.matcher.find_hits(block), False
+        return _BlockReader(self, block, starts, ends, kinds).read(hits, failing, is_skimmed=is_skimmed)
 
 
 class _BlockReader:
@@ -203,7 +222,7 @@ class _BlockReader:
         self.severe: dict[int, list[int]] = {}  # by line: where words end that say that it is severe
         self.failing: frozenset[int] = frozenset()
 
-    def read(self, hits: Hits, failing: frozenset[int]) -> BlockRows:
+    def read(self, hits: Hits, failing: frozenset[int], *, is_skimmed: bool) -> BlockRows:
         """Return the rows; `failing` are lines that may speak of a failure in words that no template has."""
         found = self.found
         self.failing = failing
@@ -211,8 +230,8 @@ class _BlockReader:
         literals, offsets = hits
         row_values = literals < self.reader.marks_from
         found.add_time(self.read_time(0))
-        if row_values.any() or failing:
-            self._read_hits(literals[row_values], offsets[row_values])
+        if row_values.any() or failing or is_skimmed:
+            self._read_hits((literals[row_values], offsets[row_values]), is_skimmed=is_skimmed)
         fill_columns(found, self.rows, self)
         if not self.rows and (host := self._find_host()):
             found.hosts[host] += 1
@@ -230,19 +249,12 @@ class _BlockReader:
         """Return the timestamp of a line, whatever its format."""
         return self.heads.split_line(self.block, int(self.starts[line]), int(self.ends[line])).time
 
-    def _read_hits(self, literals: np.ndarray, offsets: np.ndarray) -> None:
+    def _read_hits(self, hits: Hits, *, is_skimmed: bool) -> None:
         """Try the templates whose literals were found, and read the matching lines in order."""
-        if self.kinds is not None:
-            literals, offsets = self._drop_foreign_hits(literals, offsets, self.kinds)
-        is_severe = literals >= self.reader.severe_from
-        severe = np.sort(offsets[is_severe])
-        for line, end in zip(np.searchsorted(self.ends, severe).tolist(), severe.tolist(), strict=True):
-            self.severe.setdefault(line, []).append(end)
-        literals, begins = self._filter_hits(literals[~is_severe], offsets[~is_severe])
         if self.kinds is None:
-            candidates = self._match_literals(literals, begins)
+            candidates = self._match_hits(*hits)
         else:
-            candidates = self._match_beside_routine(literals, begins, self.kinds)
+            candidates = self._match_beside_routine(hits, self.kinds, is_skimmed=is_skimmed)
         lines = np.array(sorted(candidates.keys() | self.severe.keys() | self.failing), int)
         starts = self.starts[lines]
         kinds = classify_timestamps(self.data, starts)
@@ -258,11 +270,19 @@ class _BlockReader:
             elif line in self.severe:
                 self._read_unexplained(place)
 
+    def _match_hits(self, literals: np.ndarray, offsets: np.ndarray) -> dict[int, list[PlacedMatch]]:
+        """Note the severe words among some hits, and return by line the templates that match at the others."""
+        is_severe = literals >= self.reader.severe_from
+        severe = np.sort(offsets[is_severe])
+        for line, end in zip(np.searchsorted(self.ends, severe).tolist(), severe.tolist(), strict=True):
+            self.severe.setdefault(line, []).append(end)
+        return self._match_literals(*self._filter_hits(literals[~is_severe], offsets[~is_severe]))
+
     def _drop_foreign_hits(self, literals: np.ndarray, offsets: np.ndarray, kinds: SortedLines) -> Hits:
         """Return the hits in the lines of programs that may log their templates."""
-        programs, of_lines = kinds.number_programs()
+        programs, of_lines = kinds.number_programs(self.ends.searchsorted(offsets))
         width = self.reader.marks_from
-        pairs, places = np.unique(of_lines[self.ends.searchsorted(offsets)] * width + literals, return_inverse=True)
+        pairs, places = np.unique(of_lines * width + literals, return_inverse=True)
         verdicts = [self.reader.may_give_row(programs[pair // width], pair % width) for pair in pairs.tolist()]
         kept = np.array(verdicts, bool)[places]
         return literals[kept], offsets[kept]
@@ -273,7 +293,7 @@ class _BlockReader:
         after = self.data[np.minimum(offsets, len(self.data) - 1)]
         apart = ~self.reader.words[literals] | (after == 32) | (after == 9) | (after == 35)
         literals, begins = literals[apart], begins[apart]
-        if self._has_usual_headers():
+        if self._has_usual_headers:
             keep = self._may_begin_message(begins) | ~self.reader.only_leading[literals]
             literals, begins = literals[keep], begins[keep]
         return self._limit_long_lines(literals, begins)
@@ -287,20 +307,35 @@ class _BlockReader:
         return literals, begins
 
     def _match_beside_routine(
-        self, literals: np.ndarray, begins: np.ndarray, kinds: SortedLines
+        self, hits: Hits, kinds: SortedLines, *, is_skimmed: bool
     ) -> dict[int, list[PlacedMatch]]:
-        """Return what `_match_literals` does, but for the lines of logins and other routine that add nothing."""
-        lines, is_login = self.ends.searchsorted(begins), kinds.find_logins()
+        """Return what `_match_hits` does, but for the lines of logins and other routine that add nothing.
+
+        The first and last lines of a frequent kind tell whether its others are worth a search.
+        """
+        literals, offsets = self._drop_foreign_hits(*hits, kinds)
+        hit_lines = self.ends.searchsorted(offsets)
+
+        def find_hits(is_wanted: np.ndarray) -> Hits:
+            if not is_skimmed:
+                return literals[is_wanted[hit_lines]], offsets[is_wanted[hit_lines]]
+            found, ends = search_lines(self.reader.matcher, self.block, self.starts[is_wanted], self.ends[is_wanted])
+            is_own = found < self.reader.marks_from
+            return self._drop_foreign_hits(found[is_own], ends[is_own], kinds)
+
+        is_login = kinds.find_logins()
         is_repeat = kinds.find_inner_repeats(MANY_LOGINS, MANY_REPEATS) & ~is_login
-        first = ~(is_login | is_repeat)[lines]
-        candidates = self._match_literals(literals[first], begins[first])
-        is_skipped = is_repeat & np.isin(kinds.numbers, self._list_quiet_kinds(candidates, kinds))
-        rest = (is_repeat & ~is_skipped)[lines]
-        candidates |= self._match_literals(literals[rest], begins[rest])
+        first = find_hits(~(is_login | is_repeat))
+        candidates = self._match_hits(*first)
+        is_skipped = is_repeat & kinds.find_kinds(self._list_quiet_kinds(candidates, kinds))
+        may_match = kinds.find_kinds(kinds.numbers[self.ends.searchsorted(first[1])])
+        may_match[hit_lines] = True
+        candidates |= self._match_hits(*find_hits(is_repeat & ~is_skipped & may_match))
         is_frequent = kinds.find_frequent(MANY_REPEATS)
         events = [line for line, own in candidates.items() if not (is_frequent[line] and _name_kind(own) in STEP_KINDS)]
-        kept = np.isin(lines, choose_logins(self.data, self.starts, np.flatnonzero(is_login | is_skipped), events))
-        return candidates | self._match_literals(literals[kept], begins[kept])
+        is_kept = np.zeros(len(self.starts), bool)
+        is_kept[choose_logins(self.data, self.starts, np.flatnonzero(is_login | is_skipped), events)] = True
+        return candidates | self._match_hits(*find_hits(is_kept))
 
     def _list_quiet_kinds(self, candidates: Mapping[int, list[PlacedMatch]], kinds: SortedLines) -> list[int]:
         """Return the kinds of lines that only report a success of the host; none if anything else happened."""
@@ -350,8 +385,9 @@ class _BlockReader:
                 return [(TemplateMatch(other, found), begin)]
         return []
 
+    @cached_property
     def _has_usual_headers(self) -> bool:
-        """Return whether messages of this block begin only behind `: `, `] `, `) ` or a tab.
+        """Whether messages of this block begin only behind `: `, `] `, `) ` or a tab.
 
         A sample of lines tells.  It saves looking at short literals in the middle of other messages.
         """

@@ -9,9 +9,9 @@ from __future__ import annotations
 
 from bisect import bisect_left
 from collections import Counter
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
-from functools import cached_property
+from functools import cached_property, partial
 from hashlib import sha256
 from io import BytesIO
 from itertools import chain, groupby, islice
@@ -25,12 +25,14 @@ from pcmklog.ingest.files.blocks import BLOCK_BYTES, count_lines, find_line_boun
 from pcmklog.ingest.files.excerpts import MAX_EXCERPT_LINES
 from pcmklog.ingest.files.markers import ALL_MARKERS, PIECE_BYTES, Marker
 from pcmklog.ingest.files.other_logs import only_resembles_syslog
+from pcmklog.ingest.files.scheduler_inputs import KnownTags
 from pcmklog.ingest.files.workers import Workers, can_fork, count_processors, count_threads
 from pcmklog.ingest.recovery import skipped
 from pcmklog.ingest.recovery.chopped import MAX_RESTORED_BYTES, RESTORED_NOTE, MessageCompleter
 from pcmklog.ingest.scanner.cut_records import read_divided
 from pcmklog.ingest.scanner.frames import choose_cuts, combine_markers
 from pcmklog.ingest.scanner.headers import LineTime
+from pcmklog.ingest.scanner.line_search import is_mostly_of_host
 from pcmklog.ingest.scanner.lines import LineReader
 from pcmklog.ingest.scanner.matcher import NO_HITS, Hits, cut_hits
 from pcmklog.ingest.scanner.rows import BlockRows, count_year_turns
@@ -52,6 +54,7 @@ NO_FIELD = compile_lazily(rb'\n(?![A-Z0-9_]++=|[ \t]*+"[\w.@-]++" ?:)(.+)')
 """A line that is no field of a journal record or of a JSON object."""
 FIRST_YEAR = 1000  # what is below counts turns of the year
 MAX_JOBS = 4  # one process decompresses and stores, and keeps about that many busy
+MAX_BACKLOG = 64  # blocks of up to 3 MB; the later stages of such a bundle take more memory
 FIRST_LINES = 400
 SAMPLED_LINES = 80  # lines of its beginning that tell a log
 LARGE_BUNDLE_BYTES = 1 << 19  # bytes of a bundle as it is on the disk: 10 to 20 times as many when it is unpacked
@@ -111,6 +114,7 @@ class _Part(NamedTuple):
     markers: int
     last: LineTime | None
     secrets: FrameSecrets | None
+    commands: Mapping[int, bytes] | None = None
 
 
 class _TaskResult(NamedTuple):
@@ -142,6 +146,7 @@ class Scanner:
         self.catalog = catalog
         self.reader = LineReader(catalog, engine or ("" if size >= LARGE_BUNDLE_BYTES else "ahocorasick"))
         self.counters = BlockCounters()
+        self._known_tags = KnownTags()
         self.compress = zstandard.ZstdCompressor(level=1).compress
         self.jobs = jobs if jobs and can_fork() else min(MAX_JOBS, count_processors())
         several = size >= LARGE_BUNDLE_BYTES and self.jobs > 1 and count_threads() == 1
@@ -189,33 +194,17 @@ class Scanner:
                 store(block)
 
         for task in scan.list_tasks(stream):
-            if workers := self._ask_for_workers():
-                # The markers of a short text depend on the lines that its process has seen.
-                workers.submit(task, take, here=len(task.raw) <= PIECE_BYTES)
-            else:
-                take(self.read_task(task))
+            self._submit(task, take)
 
-    def submit_text(
-        self, stream: IO[bytes], summary: SourceSummary, limit: int, store: Callable[[Block], None]
-    ) -> None:
-        """Call `store` with the raw text of a file up to `limit` bytes, now or during later calls.
-
-        A sosreport has thousands of scheduler inputs, which the workers scan while the next ones are unpacked.
-        """
-
-        def take(result: _TaskResult) -> None:
-            (part,) = result.parts
-            store(Block(summary.lines + 1, part.lines, part.frame, {}, part.markers, part.secrets, result.shapes))
-            summary.lines += part.lines
-
-        for number, block in enumerate(read_blocks(stream, summary)):
+    def scan_scheduler_input(self, stream: IO[bytes], summary: SourceSummary, limit: int) -> Iterator[Block]:
+        """Yield the raw text of an input up to `limit` bytes; lines that an earlier one had are not searched."""
+        for block in read_blocks(stream, summary):
             if summary.bytes > limit:
                 return
-            task = _Task(block, None, begun=number > 0, has_events=False, is_log=False)
-            if workers := self._ask_for_workers():
-                workers.submit(task, take)
-            else:
-                take(self.read_task(task))
+            markers, secrets = self._search_text(self._known_tags.select_new(block))
+            lines = count_lines(block)
+            yield Block(summary.lines + 1, lines, self.compress(block), {}, markers, secrets, [])
+            summary.lines += lines
 
     def call_after(self, action: Callable[[], None]) -> None:
         """Call a function as soon as all logs that were submitted so far are stored."""
@@ -229,28 +218,49 @@ class Scanner:
         if self._workers is not None:
             self._workers.wait()
 
-    def scan_text(self, stream: IO[bytes], summary: SourceSummary, *, is_log: bool = False) -> Iterator[Block]:
-        """Yield the blocks of a file without events: raw text only.
+    def submit_text(
+        self, stream: IO[bytes], summary: SourceSummary, store: Callable[[Block], None], limit: int | None = None
+    ) -> None:
+        """Read a file without events to its end, and call `store` with its raw text, now or during later calls.
 
-        The log of another program is shared out among the workers, so `summary.bytes` is ahead of its blocks.
+        One without a `limit` on the bytes that are stored is the log of another program, whose lines are counted.
         """
         digest = sha256()
-        blocks = enumerate(read_blocks(stream, summary))
-        tasks = (_Task(block, None, begun=number > 0, has_events=False, is_log=is_log) for number, block in blocks)
-        for result in self.read_tasks(tasks) if is_log else map(self.read_task, tasks):
-            (part,) = result.parts
-            digest.update(part.frame)
-            yield Block(summary.lines + 1, part.lines, part.frame, {}, part.markers, part.secrets, result.shapes)
-            summary.lines += part.lines
         summary.digest = digest.hexdigest()
 
+        def take(result: _TaskResult, *, is_kept: bool) -> None:
+            (part,) = result.parts
+            digest.update(part.frame)
+            if is_kept:
+                store(Block(summary.lines + 1, part.lines, part.frame, {}, part.markers, part.secrets, result.shapes))
+            summary.lines, summary.digest = summary.lines + part.lines, digest.hexdigest()
+
+        for number, block in enumerate(read_blocks(stream, summary)):
+            task = _Task(block, None, begun=number > 0, has_events=False, is_log=limit is None)
+            self._submit(task, partial(take, is_kept=limit is None or summary.bytes <= limit))
+
+    def _submit(self, task: _Task, take: Callable[[_TaskResult], None]) -> None:
+        # The markers of a short text depend on the lines that its process has seen.
+        if len(task.raw) > PIECE_BYTES and (workers := self._ask_for_workers()):
+            workers.submit(task, take)
+        else:
+            self.call_after(partial(take, self.read_task(task)))
+
+    def allow_backlog(self) -> None:
+        """Let blocks wait for the workers, so that these have work while many short files are read here."""
+        if self._workers is not None:
+            self._workers.backlog = MAX_BACKLOG
+
     def scan_short_text(self, text: bytes, summary: SourceSummary) -> Iterable[Block]:
-        """Return what `scan_text` yields for a text that fits in one block; a sosreport has tens of thousands."""
-        if not text.endswith(b"\n") or b"\0" in text:
-            return [*self.scan_text(BytesIO(text), summary)]
-        part = self._read_text(text)
-        summary.bytes, summary.lines, summary.digest = len(text), part.lines, sha256(part.frame).hexdigest()
-        return [Block(1, part.lines, part.frame, {}, part.markers, part.secrets, [])]
+        """Return at once what `submit_text` stores of a short text without NUL; a sosreport has tens of thousands."""
+        digest, blocks = sha256(), []
+        for raw in [text] if text.endswith(b"\n") else read_blocks(BytesIO(text), summary):
+            part = self._read_text(raw)
+            digest.update(part.frame)
+            blocks.append(Block(summary.lines + 1, part.lines, part.frame, {}, part.markers, part.secrets, []))
+            summary.lines += part.lines
+        summary.bytes, summary.digest = len(text), digest.hexdigest()
+        return blocks
 
     def close(self) -> None:
         """Stop the worker processes."""
@@ -277,7 +287,8 @@ class Scanner:
         if not has_events:
             counter = self.counters.choose(len(raw)) if is_log else None
             return _TaskResult([self._read_text(raw)], NO_LINES, NO_ROWS, counter.count(raw) if counter else [])
-        block, hits, raw_hits = self.reader.clean(raw if text is None else text)
+        skims = is_mostly_of_host(raw if text is None else text)
+        block, hits, raw_hits = self.reader.clean(raw if text is None else text, skims=skims)
         starts, ends = find_line_bounds(block)
         self.reader.heads.reset_order()
         sorts = classify_lines(block, starts, ends, self.reader.heads.has_header, begun=begun)
@@ -287,7 +298,7 @@ class Scanner:
         if reset := _mark_reset(raw):
             found = read_divided(self.reader, block, excerpt=not begun)
         else:
-            found = self.reader.read(block, hits, starts, ends, excerpt=not begun, kinds=kinds)
+            found = self.reader.read(block, hits, starts, ends, excerpt=not begun, kinds=kinds, is_skimmed=skims)
         shapes = counter.count_sorted(kinds) if counter and kinds else []
         headerless = sorts.headerless if begun or len(raw) > BLOCK_BYTES // 2 else []  # a small log is searched whole
 
@@ -304,6 +315,7 @@ class Scanner:
         marked = self.reader.select_marker_hits(raw, raw_hits)
         markers, words = self.reader.find_markers(raw, marked), self.reader.select_secret_words(marked)
         stops = ends if block is raw else find_line_bounds(raw)[1]
+        commands = sorted({*stops.searchsorted(self.reader.select_commands(marked)).tolist()})
         parts, begin, before = [], 0, 0
         for line in (*choose_cuts(stops, markers), len(stops)):
             end = int(stops[line - 1]) + 1
@@ -311,16 +323,23 @@ class Scanner:
             part_signs = combine_markers(markers, begin, end) | _find_pasted(join_headerless(before, line))
             piece = raw[begin:end]
             secrets = self._find_secrets(piece, None if reset else cut_hits(words, begin, end))
-            parts.append(_Part(line - before, self.compress(piece), part_signs | reset, last, secrets))
+            own = commands[bisect_left(commands, before) : bisect_left(commands, line)]
+            texts = {at - before: raw[stops[at - 1] + 1 if at else 0 : stops[at] + 1] for at in own}
+            parts.append(_Part(line - before, self.compress(piece), part_signs | reset, last, secrets, texts))
             begin, before = end, line
         return _TaskResult(parts, sorts, found, shapes)
 
     def _read_text(self, raw: bytes) -> _Part:
-        find_hits = self.reader.find_marker_hits if len(raw) > BLOCK_BYTES // 2 else self.reader.matcher.find_hits
+        markers, secrets = self._search_text(raw)
+        return _Part(count_lines(raw), self.compress(raw), markers, None, secrets)
+
+    def _search_text(self, raw: bytes) -> tuple[int, FrameSecrets | None]:
+        """Return the markers and the secrets of a text without events."""
+        find_hits = self.reader.skim if len(raw) > BLOCK_BYTES // 2 else self.reader.matcher.find_hits
         hits, reset = self.reader.select_marker_hits(raw, find_hits(raw)), _mark_reset(raw)
         markers = combine_markers(self.reader.find_markers(raw, hits), 0, len(raw)) if hits is not NO_HITS else 0
         secrets = self._find_secrets(raw, None if reset else self.reader.select_secret_words(hits))
-        return _Part(count_lines(raw), self.compress(raw), markers | reset, None, secrets)
+        return markers | reset, secrets
 
     def _find_secrets(self, raw: bytes, words: Hits | None) -> FrameSecrets | None:
         """Search a frame as it will be quoted; one with a run of NUL has to come without `words`."""
@@ -364,7 +383,9 @@ class _SourceScan:
             else:
                 summary.last = before or summary.first
             counts = shapes if number == 1 else ()
-            yield Block(summary.lines + 1, part.lines, part.frame, columns, part.markers, part.secrets, counts)
+            yield Block(
+                summary.lines + 1, part.lines, part.frame, columns, part.markers, part.secrets, counts, part.commands
+            )
             columns = {}
             summary.lines += part.lines
         summary.digest = self.digest.hexdigest()

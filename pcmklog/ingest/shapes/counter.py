@@ -77,17 +77,23 @@ class SortedLines(NamedTuple):
 
     def find_inner_repeats(self, repeats: int, ends: int) -> np.ndarray:
         """Return for each line whether it is as frequent, and not among the first or last `ends` of its kind."""
-        found = self.find_frequent(repeats)
-        for number in np.unique(self.numbers[found]):
-            own = np.flatnonzero(self.numbers == number)
-            found[own[:ends]] = found[own[-ends:]] = False
-        return found
+        found, order = self.find_frequent(repeats), np.argsort(self.numbers, kind="stable")
+        numbers = self.numbers[order]
+        is_inner = np.zeros(len(order), bool)
+        is_inner[order[ends:-ends]] = numbers[: -2 * ends] == numbers[2 * ends :]
+        return np.asarray(found & is_inner)
 
-    def number_programs(self) -> tuple[list[str], np.ndarray]:
-        """Return the programs, and for each line the number of its own; that of the cluster's lines is empty."""
+    def find_kinds(self, numbers: Sequence[int] | np.ndarray) -> np.ndarray:
+        """Return for each line whether its kind has one of these numbers."""
+        is_wanted = np.zeros(len(self.kinds) + 1, bool)
+        is_wanted[numbers] = True
+        return np.asarray(is_wanted.take(self.numbers))
+
+    def number_programs(self, lines: np.ndarray) -> tuple[list[str], np.ndarray]:
+        """Return the programs, and for some lines the numbers of theirs; that of the cluster's lines is empty."""
         numbers: dict[str, int] = defaultdict(count().__next__)
         by_kind = np.array([numbers[kind.program] for kind in (*self.kinds, OF_CLUSTER)])
-        return [*numbers], by_kind[self.numbers]
+        return [*numbers], by_kind[self.numbers[lines]]
 
 
 class ShapeCounter:

@@ -12,6 +12,7 @@ from collections.abc import Sequence
 
 import numpy as np
 
+from pcmklog.ingest.files.blocks import cut_texts
 from pcmklog.ingest.scanner.headers import BSD, ISO, classify_timestamps, find_timestamp_ends
 from pcmklog.lazy_regex import compile_lazily
 
@@ -49,7 +50,7 @@ def is_step(program: str, message: str) -> bool:
 def find_user_managers(data: np.ndarray, starts: np.ndarray, host_bytes: np.ndarray) -> np.ndarray:
     """Return for each line whether its timestamp and a host of so many bytes are followed by a systemd but pid 1."""
     programs = find_timestamp_ends(data, starts, classify_timestamps(data, starts)) + host_bytes + 2
-    names, pids = _cut_texts(data, programs, len(MANAGER)), _cut_texts(data, programs + len(MANAGER), 2)
+    names, pids = cut_texts(data, programs, len(MANAGER)), cut_texts(data, programs + len(MANAGER), 2)
     return np.asarray((names == MANAGER) & (pids >= b"1") & (pids < b":") & (pids != b"1]"))
 
 
@@ -61,14 +62,10 @@ def choose_logins(data: np.ndarray, starts: np.ndarray, logins: np.ndarray, even
     styles = classify_timestamps(data, starts[logins])
     if len(logins) <= MANY_LOGINS or styles[0] not in TIMESTAMP_BYTES or (styles != styles[0]).any():
         return logins
-    hours, seconds = (_cut_texts(data, starts[logins], size) for size in TIMESTAMP_BYTES[styles[0]])
+    hours, seconds = (cut_texts(data, starts[logins], size) for size in TIMESTAMP_BYTES[styles[0]])
     steps = np.flatnonzero((hours[1:] != hours[:-1]) | (seconds[1:] < seconds[:-1]))
     places = np.concatenate(([0], logins.searchsorted(events), [len(logins)]))
     beside = (places[:, None] + np.arange(-BESIDE_EVENT, BESIDE_EVENT)).clip(0, len(logins) - 1)
     kept = np.zeros(len(logins), bool)
     kept[beside] = kept[steps] = kept[steps + 1] = True
     return np.asarray(logins[kept])
-
-
-def _cut_texts(data: np.ndarray, starts: np.ndarray, size: int) -> np.ndarray:
-    return np.ravel(data.take(starts[:, None] + np.arange(size), mode="clip").view(f"S{size}"))

@@ -14,7 +14,9 @@ import numpy as np
 from pcmklog.lazy_regex import compile_lazily
 
 MARK = "#"
-PIECE_BYTES = 1 << 18  # whose arrays stay in the processor's cache
+PIECE_BYTES = 1 << 20  # whose sets of bits stay in the processor's cache
+COMPACTED_BYTES = 1 << 16  # at once; numpy makes an index of eight times their size
+ALL_BITS = ~np.uint64(0)
 MIRRORED_BYTES = bytes(int(f"{byte:08b}"[::-1], 2) for byte in range(256))
 VARIABLE_WORD = compile_lazily(r"(?<![A-Za-z0-9])[A-Za-z]*?(?:[0-9]|[A-Z][a-z][A-Z]|[a-z][A-Z]{2}[a-z])[A-Za-z0-9]*")
 # What has no digit by chance: a part of an id or an address, and the end of a temporary name.
@@ -53,12 +55,12 @@ def mask_block(block: bytes, names: np.ndarray) -> bytes:
     while begin < len(block):
         end = block.find(b"\n", begin + PIECE_BYTES) + 1 or len(block)
         first, stop = names.searchsorted((begin, end))
-        pieces.append(_mask_piece(data[begin:end], names[first:stop] - begin).data)
+        pieces += _mask_piece(data[begin:end], names[first:stop] - begin)
         begin = end
     return b"".join(pieces)
 
 
-def _mask_piece(data: np.ndarray, names: np.ndarray) -> np.ndarray:
+def _mask_piece(data: np.ndarray, names: np.ndarray) -> list[memoryview]:
     digit, upper, lower = _find_range(data, b"09"), _find_range(data, b"AZ"), _find_range(data, b"az")
     word = digit | upper | lower
     rise = _shift(lower) & upper
@@ -66,8 +68,10 @@ def _mask_piece(data: np.ndarray, names: np.ndarray) -> np.ndarray:
     variable = _mirror(_spread(_mirror(_spread(seeds, word)), _mirror(word)))
     if len(names):
         variable &= ~_find_names(data, names)
-    masked = data * _unpack(~variable, len(data))
-    return np.asarray(masked.compress(_unpack(~(variable & _shift(variable)), len(data)).view(bool)))
+    masked, is_kept = _unpack(~variable, len(data)), _unpack(~(variable & _shift(variable)), len(data)).view(bool)
+    masked *= data
+    parts = (slice(begin, begin + COMPACTED_BYTES) for begin in range(0, len(data), COMPACTED_BYTES))
+    return [masked[part].compress(is_kept[part]).data for part in parts]
 
 
 def mask_tokens(masked: bytes) -> bytes:
@@ -120,7 +124,8 @@ def _spread(seeds: np.ndarray, runs: np.ndarray) -> np.ndarray:
     """Extend each seed to the end of the run that it lies in: that is how far the carry of an addition goes."""
     total = runs + seeds
     carries = total < runs
-    if (passes := ~total == 0).any():  # a run of more than 64 hands the carry on
+    passes = total == ALL_BITS
+    if np.count_nonzero(passes[1:] & carries[:-1]):  # a run of more than 64 hands the carry on
         carries = carries[np.maximum.accumulate(np.where(passes, 0, np.arange(len(total))))]
     total[1:] += carries[:-1]
     return np.asarray(runs & ~total | seeds)

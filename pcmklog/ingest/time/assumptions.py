@@ -33,6 +33,6 @@ def _list_spans(store: Store) -> list[tuple[float, float, bool]]:
     proved = {row.source for row in store.table("year_proof") if row.proof not in ASSUMED_YEAR_PROOFS}
     return [
         (row.first_ts, row.last_ts, row.last_year < YEARLESS and row.id not in proved)
-        for row in store.table("source")
+        for row in store.sources
         if row.first_ts is not None and row.last_ts is not None
     ]

@@ -12,8 +12,8 @@ from pcmklog.store import Row, Store
 
 def list_chunk_spans(store: Store, slack: float) -> Iterator[Row]:
     """Yield the chunks of logs with their times; an unsteady clock and a repeated hour widen the `slack`."""
-    logs = {row.id: row for row in store.table("source") if row.role == "log" and row.same_as is None}
-    for chunk in store.table("chunk"):
+    logs = {row.id: row for row in store.sources if row.role == "log" and row.same_as is None}
+    for chunk in store.chunks:
         if (log := logs.get(chunk.source)) is None or chunk.last_local is None:
             continue
         clock = get_own_clock(store, log.node)

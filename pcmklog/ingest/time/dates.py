@@ -41,7 +41,7 @@ def complete_timestamps(store: Store, given: Given) -> None:
 
     Raises PcmklogError when the user names a node that there is not, or a zone.
     """
-    known = {row.node for row in (*store.table("node_alias"), *store.table("source"))} - {None}
+    known = {row.node for row in (*store.table("node_alias"), *store.sources)} - {None}
     for name in (*given.zones, *given.offsets):
         if name and name not in known:
             raise PcmklogError(f"There is no node {name}; the nodes are {', '.join(sorted(known)) or 'not known'}.")

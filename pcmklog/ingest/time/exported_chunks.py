@@ -55,11 +55,11 @@ def _get_layouts(_store: Store) -> dict[int, tuple[Layout, float | None] | None]
 
 def _detect_export(store: Store, chunk: Row) -> tuple[Layout, float | None] | None:
     """Return the layout of an export of several chunks, and when it was written; None for any other source."""
-    chunks = group_rows(store.table("chunk"), "source")[chunk.source] if chunk.format in EXPORTS else []
+    chunks = group_rows(store.chunks, "source")[chunk.source] if chunk.format in EXPORTS else []
     if len(chunks) < 2:
         return None
     texts = (decompress_frame(store.frames.read(one.place, one.size)) for one in sort_rows(chunks, "first_line"))
-    when = next(source.mtime for source in store.table("source") if source.id == chunk.source)
+    when = next(source.mtime for source in store.sources if source.id == chunk.source)
     layout, head = read_layout(texts, strip_terminal_codes, when)
     if layout.names[:1] != [chunk.format]:
         return None

@@ -155,13 +155,13 @@ def get_own_clock(store: Store, node: str | None) -> NodeClock:
 
 @once
 def _read_clocks(store: Store) -> dict[str | None, NodeClock]:
-    logs = [row for row in store.table("source") if row.role == "log" and row.last_ts is not None]
+    logs = [row for row in store.sources if row.role == "log" and row.last_ts is not None]
     last = min(max([0.0, *(row.last_ts for row in logs)]), 2.0**33)
     span = min([last, *(row.first_ts for row in logs if row.first_ts is not None)]), last
     zones = {row.node: (row.zone, row.utc_offset or 0.0) for row in store.table("node_zone")}
     errors = {row.node: (row.zone_s or 0.0, row.offset_s or 0.0, bool(row.given)) for row in store.table("clock")}
     without_zone = {row.node for row in logs if row.first_zone is None}
-    named = {row.node for row in (*store.table("node_alias"), *store.table("source"))} - {None}
+    named = {row.node for row in (*store.table("node_alias"), *store.sources)} - {None}
     clocks: dict[str | None, NodeClock] = {
         node: NodeClock(
             make_zone(*zones[node]) if node in zones else None if node in without_zone else UTC,

@@ -16,7 +16,7 @@ import numpy as np
 from pcmklog.database.once import once_per_bundle
 from pcmklog.database.rawtext import decompress_frame, read_texts
 from pcmklog.database.rows import sort_rows
-from pcmklog.ingest.files.blocks import find_line_bounds
+from pcmklog.ingest.files.blocks import count_lines, find_line_bounds
 from pcmklog.ingest.files.markers import Marker
 from pcmklog.ingest.time.chunk_spans import list_chunk_spans
 from pcmklog.ingest.time.exported_chunks import Span, unwrap_chunk
@@ -197,7 +197,7 @@ def read_parts(store: Store, chunks: Iterable[Row], parts: FindRanges) -> Iterat
 
 def cut_parts(store: Store, chunk: Row, text: bytes, wanted: list[tuple[int, int]]) -> Iterator[ChunkLines]:
     """Yield the whole lines around some ranges of the text of a chunk."""
-    whole = unpack_chunk(store, chunk, text, wanted) if len(wanted) > FEW_PARTS or not _is_usual(chunk) else None
+    whole = unpack_chunk(store, chunk, text, wanted) if len(wanted) > FEW_PARTS or not is_usual(chunk) else None
     before = counted = 0
     for begin, end in wanted:
         first, stop = text.rfind(b"\n", 0, begin) + 1, text.find(b"\n", end) + 1 or len(text)
@@ -259,7 +259,7 @@ def merge_columns(chosen: Sequence[LineColumns]) -> LineColumns:
     return LineColumns(*(np.concatenate(column)[order] for column in zip(*chosen, strict=True)))
 
 
-def _is_usual(chunk: Row) -> bool:
+def is_usual(chunk: Row) -> bool:
     """Return whether nothing stands around its lines."""
     return chunk.format in COMMON_FORMATS or any(chunk.format == known.NAME for known in formats())
 
@@ -296,11 +296,15 @@ def _get_unpacked(_store: Store) -> dict[int, ChunkLines]:
     return {}
 
 
+def make_readable(store: Store, chunk: Row, text: bytes, wanted: Sequence[Span] = ()) -> bytes:
+    """Return the text of a chunk as the scanner saw it, line for line."""
+    shown = b"" if is_usual(chunk) else unwrap_chunk(store, chunk, text, wanted)
+    return shown if shown and count_lines(shown) == count_lines(text) else strip_terminal_codes(text)
+
+
 def _read_times(store: Store, chunk: Row, text: bytes, wanted: Sequence[Span], indices: Sequence[int]) -> ChunkLines:
     starts, ends = find_line_bounds(text)
-    shown = b"" if _is_usual(chunk) else unwrap_chunk(store, chunk, text, wanted)
-    if shown.count(b"\n") != len(ends):
-        shown = strip_terminal_codes(text)  # line for line the same
+    shown = make_readable(store, chunk, text, wanted)
     grid = (starts, ends) if shown is text else find_line_bounds(shown)
     written = Timestamps(
         (np.array(indices) if indices else np.arange(len(ends))) + chunk.first_line,

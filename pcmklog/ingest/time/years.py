@@ -118,7 +118,7 @@ def resolve_years(store: Store, given: int | None) -> None:
 
 def _read_written_dates(store: Store) -> list[WrittenDate]:
     """Return the full dates in the short texts of a paste."""
-    sources = store.table("source")
+    sources = store.sources
     short = [row for row in sources if row.role in ("log", "text") and row.lines <= MAX_PASTE_LINES]
     if len(sources) > MAX_PASTE_FILES:
         return []
@@ -169,7 +169,7 @@ def _note_impossible_dates(store: Store) -> None:
 def _save_years(store: Store, found: dict[int, tuple[int, str, int]]) -> None:
     if not found:
         return
-    nodes = {source.id: source.node for source in store.table("source")}
+    nodes = {source.id: source.node for source in store.sources}
     store.insert(
         "year_proof",
         {
@@ -210,7 +210,7 @@ def _choose_year(
 
 def _spread_to_parts(store: Store, found: dict[int, tuple[int, str, int]]) -> None:
     """Return what is proved of one part of a log holds for its other parts, which keep their distance in years."""
-    before = {row.id: row.base_year for row in store.table("source") if row.base_year is not None}
+    before = {row.id: row.base_year for row in store.sources if row.base_year is not None}
     pairs = [(row.older, row.newer) for row in store.table("rotation")]
     for near, far in [*pairs, *((newer, older) for older, newer in pairs)]:
         proof = found.get(near, (0, "files"))[1]

@@ -133,7 +133,7 @@ class ProvedZone(NamedTuple):
 def resolve_zones(store: Store, given: Mapping[str, str]) -> None:
     """Fill `node_zone` and `zone_shift`."""
     spans = {row.node: (row.first, row.last) for row in store.rows(SPANS)}
-    every = {row.node for row in store.table("source") if row.node is not None} | set(spans)
+    every = {row.node for row in store.sources if row.node is not None} | set(spans)
     given_zones = {node: text for node in sorted(every) if (text := given.get(node, given.get(""))) is not None}
     weaker = [_prove_by_file_times(store), _prove_by_timestamps(store), _prove_by_files(store)]
     by_name = {node: zone for zones in weaker for node, zone in zones.items()}
@@ -417,7 +417,7 @@ def _find_last_time(store: Store, node: str, year: int | None) -> float:
 @once
 def _list_source_ends(store: Store) -> list[Row]:
     """Return the sources of nodes with the `local_time` of their last line, in the order of that."""
-    stamped = (row for row in store.table("source") if row.node is not None and row.last_local is not None)
+    stamped = (row for row in store.sources if row.node is not None and row.last_local is not None)
     ends = (
         add_columns(row, local_time=compute_local_time(row.last_local, row.last_year, row.base_year)) for row in stamped
     )

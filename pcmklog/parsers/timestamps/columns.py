@@ -5,6 +5,7 @@ Only lines that begin with no usual timestamp are parsed one by one, by the expr
 
 from __future__ import annotations
 
+from functools import lru_cache
 from typing import NamedTuple
 
 import numpy as np
@@ -129,5 +130,9 @@ def _parse_header(text: bytes, span: tuple[int, int], year: int, month: int) -> 
 def _to_local_time(stamp: Stamp, year: int, month: int) -> float:
     step = stamp.month - month
     turned = year + (step <= -2) - (step >= 10)
-    days = np.datetime64(f"{stamp.year or turned:04d}-{stamp.month:02d}-01", "D").astype(int) + stamp.day - 1
-    return float(days * DAY_S + stamp.seconds)
+    return float((_count_days(stamp.year or turned, stamp.month) + stamp.day - 1) * DAY_S + stamp.seconds)
+
+
+@lru_cache(64)
+def _count_days(year: int, month: int) -> int:
+    return int(np.datetime64(f"{year:04d}-{month:02d}-01", "D").astype(int))

@@ -43,7 +43,7 @@ class CachedBundle:
 
     def keep(self, store: Store, bundle: Bundle) -> None:
         """Begin to write a store whose tables were just derived, unless it is only a paste or a read failed."""
-        if not bundle.has_system_error and sum(row.lines or 0 for row in store.table("source")) > MAX_PASTE_LINES:
+        if not bundle.has_system_error and sum(row.lines or 0 for row in store.sources) > MAX_PASTE_LINES:
             self._store = store
             with suppress(OSError):
                 entry.start_writing(self.path, store, bundle, self._inputs, self._is_current)

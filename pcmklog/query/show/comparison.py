@@ -57,7 +57,7 @@ def compare_copies(reader: FileReader, copies: Sequence[StoredFile], context: in
 
 def _list_missing(reader: FileReader, copies: Sequence[StoredFile]) -> tuple[str, ...]:
     store = reader.store
-    nodes = {row.node for row in store.table("source")} | {row.name for row in store.table("node")}
+    nodes = {row.node for row in store.sources} | {row.name for row in store.table("node")}
     return tuple(reader.clean(sorted(nodes - {None, NOBODY, *(file.node for file in copies)}, key=natural)))
 
 

@@ -293,7 +293,7 @@ def _cluster(store: Store, nodes: list[Section]) -> Section:
 
 def _nodes(store: Store) -> list[Section]:
     found = []
-    files = group_rows((row for row in store.table("source") if row.role in ("log", "config")), "node")
+    files = group_rows((row for row in store.sources if row.role in ("log", "config")), "node")
     clocks, zones = ({row.node: row for row in store.table(name)} for name in ("clock", "node_zone"))
     for node in sorted(store.table("node"), key=lambda row: natural(row.name)):
         clock, zone, span = clocks.get(node.name), zones.get(node.name), find_coverage(store).find_extent(node.name)

@@ -140,7 +140,7 @@ def _nodes(store: Store, findings: Sequence[Finding]) -> Iterator[MissingInput]:
     named = {one.node: False for one in told if known and one.node and " " not in one.node}  # but no `node 3`
     mute = sorted((name for name, logs in (named | known).items() if not logs and name != "localhost"), key=natural)
     mute = [name for name in mute if name not in map_remote_hosts(store) and name not in list_own_names(store)]
-    logs = [row for row in store.table("source") if row.role == "log"]
+    logs = [row for row in store.sources if row.role == "log"]
     quiet = [name for name in mute if any(row.node == name for row in logs)]
     times = [finding.at for finding in told if finding.at is not None]
     # Without a fault, only the present members count.
@@ -165,7 +165,7 @@ def _nodes(store: Store, findings: Sequence[Finding]) -> Iterator[MissingInput]:
 def find_node_aliases(store: Store) -> frozenset[str]:
     """Return the nodes that are only a former or second name of a node whose logs are here."""
     nodes = store.table("node")
-    with_files = {row.node for row in store.table("source") if row.role == "log"}
+    with_files = {row.node for row in store.sources if row.role == "log"}
     mute = {row.name for row in nodes if not row.has_logs} - with_files
     if not mute or not any(row.has_logs for row in nodes):
         return frozenset()

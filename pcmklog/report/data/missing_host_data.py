@@ -67,7 +67,7 @@ def _ask_for_whole_logs(store: Store, node: str, at: float) -> Iterator[MissingI
         why = "the collector kept only their end, which is later than the fault"
         yield MissingInput("host", f"the uncut logs of {node}", why, _request_collector(store, [node]))
     elif any(boot.node == node and boot.first <= at <= boot.last for boot in read_journal_boots(store)):
-        logs = (row for row in store.table("source") if row.node == node and (row.format or "").startswith(SYSTEM_LOGS))
+        logs = (row for row in store.sources if row.node == node and (row.format or "").startswith(SYSTEM_LOGS))
         if not any(row.first_ts is not None and row.first_ts <= at for row in logs):
             why = "by its list of boots, it goes back to the fault"
             yield MissingInput("host", f"the journal of {node}", why, CommandRequest("export-journal", on=node))
@@ -90,7 +90,7 @@ def _ask_for_service(store: Store, fault: Finding) -> Iterator[MissingInput]:
         yield MissingInput("host", what, why, _request_collector(store, lacking))
     values = (resource.parameters.text(name) for name in resource.parameters if CONFIGURATION_FILE.fullmatch(name))
     for path in (value for value in values if is_valid("files", value) and value.strip("/")):
-        owners = {row.node for row in store.table("source") if path.strip("/") in row.path}
+        owners = {row.node for row in store.sources if path.strip("/") in row.path}
         if names := listing(node for node in nodes if node not in owners):
             why = f"it configures {resource.id}, and no collector follows the parameters of a resource"
             request = CommandRequest("collect-files", {"files": path}, names)

@@ -24,7 +24,7 @@ def collect_transitions(
     store: Store, incidents: Sequence[Incident], findings: Sequence[Finding], parts: Sequence[Cluster]
 ) -> list[Section]:
     """Return the report key `transitions`: what the scheduler planned during the most severe incidents."""
-    sizes, budget, rows = {row.id: row.bytes for row in store.table("source")}, MAX_INPUT_BYTES, []
+    sizes, budget, rows = {row.id: row.bytes for row in store.sources}, MAX_INPUT_BYTES, []
     spans = []
     for incident in incidents[:MAX_INCIDENTS]:
         own = next((part.store for part in parts if any(one.id == incident.root for one in part.findings)), store)

@@ -194,7 +194,11 @@ def _find_fence_device(known: Arguments) -> Iterator[str]:
     nodes = {row.name for row in known.store.table("node")} | {*known.fields("target"), *known.fields("origin")}
     for name in (*known.resources(), *known.fields("device")):
         called = any(f"device '{name}'" in event.text for event in known.events)
-        if called or known.store.rows(AGENT, name) or (name not in nodes and is_fence_device(known.store, name)):
+        if (
+            called
+            or known.store.cached_rows("setting", AGENT, name)
+            or (name not in nodes and is_fence_device(known.store, name))
+        ):
             yield name
     for agent in known.fields("agent"):
         yield from (row.value for row in known.store.rows(DEVICE, agent))
@@ -211,7 +215,7 @@ def _find_sbd_disk(known: Arguments) -> Iterator[str | None]:
 def _find_agent(known: Arguments) -> Iterator[str]:
     yield from known.fields("agent")
     for name in (*known.fields("device"), *known.resources()):
-        yield from (row.value for row in known.store.rows(AGENT, name))
+        yield from (row.value for row in known.store.cached_rows("setting", AGENT, name))
         shown = (one for one in list_status_facts(known.store) if (one.subject, one.name) == ("resource", name))
         yield from (one.action.rpartition(":")[2] for one in shown if one.action.startswith("ocf:"))
 

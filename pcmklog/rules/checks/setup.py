@@ -302,7 +302,7 @@ class Setup:
 
     @cached_property
     def _sbd_lines(self) -> list[tuple[Line, str]]:
-        sources = sorted(self.store.table("source"), key=attrgetter("id"))
+        sources = sorted(self.store.sources, key=attrgetter("id"))
         texts = (
             row for row in sources if row.role == "text" and (len(sources) <= FEW_FILES or SBD_OUTPUT.search(row.path))
         )

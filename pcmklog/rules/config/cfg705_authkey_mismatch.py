@@ -79,7 +79,7 @@ CRYPTO = ("totem.crypto_cipher", "totem.crypto_hash", "totem.crypto_model")
 def authkey_mismatch(store: Store) -> Iterator[Finding]:
     """Report that the nodes' keys or `secauth` settings differ, in one finding for each time that they did."""
     keys: dict[str, Row] = {}
-    files = (row for row in store.table("source") if f"/{row.path}".endswith("/authkey"))
+    files = (row for row in store.sources if f"/{row.path}".endswith("/authkey"))
     for row in sort_rows((row for row in files if row.node is not None and row.digest), "node", "id"):
         keys.setdefault(row.node, row)
     series = find_disruptions(store).split_repeats([row.ts for row in store.rows(SECONDS)], float, HEALTHY_S)

@@ -78,7 +78,7 @@ def _name_core(store: Store, finding: Finding, end: Ending) -> Finding:
     """Return a crash with the advice to report the core dump that its node wrote then, if the bundle has that."""
     if end.signal not in CRASHES or end.daemon == "pacemakerd":
         return finding
-    cores = (row for row in store.table("source") if (row.node, row.format) == (end.node, "core dump") and row.mtime)
+    cores = (row for row in store.sources if (row.node, row.format) == (end.node, "core dump") and row.mtime)
     path = next((row.path for row in cores if abs(row.mtime - end.ts) <= DUMP_S), None)
     return replace(finding, advice=get_advice("FRK203", "core-in-bundle"), extra={"core": path}) if path else finding
 

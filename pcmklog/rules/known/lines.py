@@ -46,7 +46,7 @@ def read_short_input(store: Store) -> list[Record]:
 @once
 def _read_text(store: Store) -> list[tuple[Record, list[Line]]]:
     """Return the lines of a short input as their programs wrote them, each with the places that it fills."""
-    files = [row for row in store.table("source") if row.role in ("log", "text") and row.same_as is None]
+    files = [row for row in store.sources if row.role in ("log", "text") and row.same_as is None]
     if sum(row.lines or 0 for row in files) > MAX_SHORT_LINES:
         return []
     found = []

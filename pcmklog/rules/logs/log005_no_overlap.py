@@ -54,7 +54,7 @@ def _has_replaced(store: Store, new: str, old: str) -> bool:
 
 def _spans(store: Store) -> Iterator[Row]:
     """From when to when the logs of each node go."""
-    logs = (row for row in store.table("source") if row.role == "log" and row.classified)
+    logs = (row for row in store.sources if row.role == "log" and row.classified)
     timed = (row for row in logs if None not in (row.node, row.first_ts, row.last_ts, row.format))
     for node, own in sorted(group_rows(timed, "node").items()):
         begin, source = min((min(row.first_ts, row.last_ts), row.id) for row in own)

@@ -105,7 +105,7 @@ def member_not_active(store: Store) -> Iterator[Finding]:
             told.add((fact.host or "", fact.name))
             where = f" on {fact.host}" if fact.host else ""
             what = f"The cluster was not running{where}"
-            if is_excerpt(store) and any(row.role == "log" for row in store.table("source")):
+            if is_excerpt(store) and any(row.role == "log" for row in store.sources):
                 what = f"{what}, or could not be reached"  # its daemons log, and may refuse the connection
             found = _report_not_running(what, fact)
             yield replace(found, severity="error") if unexplained else found

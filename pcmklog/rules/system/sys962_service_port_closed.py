@@ -58,7 +58,7 @@ PORT_PARAMETER = re.compile(r"(?:pg|listen_?|tcp_?)?port")
 @rule("SYS962", "service-port-closed", "error")
 def service_port_closed(store: Store) -> Iterator[Finding]:
     """Report the services that run behind a closed port when the logs end."""
-    files = [row for row in store.table("source") if "etc/" in row.path]
+    files = [row for row in store.sources if "etc/" in row.path]
     with_rules = {row.node for row in files if FIREWALL_FILE.search(row.path)}
     newest = find_input(store) if list_outages(store) and (files or has_listed_rules(store)) else None
     if newest is None or (cib := load_cib(store, newest.source)) is None:

@@ -67,7 +67,7 @@ def _quote_unknown(store: Store, evidence: Container[Proof]) -> Iterator[Finding
     if not is_excerpt(store):
         return
     matched = {record for match in match_short_input(store) for record in match.records}
-    is_bare = not store.table("snapshot") and all(row.role == "text" for row in store.table("source"))
+    is_bare = not store.table("snapshot") and all(row.role == "text" for row in store.sources)
     is_bare &= not any(debug_start.BEGINS.match(one.text) for one in read_short_input(store))  # then it succeeded
     own = (one for one in read_short_input(store) if is_bare or (find_exception(one) and name_speaker(one.text)))
     error = choose_error([one for one in own if one not in matched and one.proof not in evidence])

@@ -69,7 +69,7 @@ def read_files(store: Store, kind: str) -> list[ConfigFile]:
 
 
 def _read_files(store: Store, kind: str) -> list[ConfigFile]:
-    paths = {source.id: source.path for source in store.table("source")}
+    paths = {source.id: source.path for source in store.sources}
     found = []
     for node, rows in group_rows(store.settings(kind), "node").items():
         copies = group_rows(rows, "source").values()

@@ -40,7 +40,7 @@ def list_standby_settings(store: Store) -> dict[str, StandbySetting]:
     """Return by node the last assignment of its file, if that makes it join in standby."""
     from pcmklog.state.host.peers.peer_files import UNDER_ETC  # noqa: PLC0415 - most bundles have no such standby
 
-    sources = {row.id: row for row in store.table("source")}
+    sources = {row.id: row for row in store.sources}
     rows = sorted(store.settings("pacemaker.env", VARIABLE), key=lambda row: row.line)
     found = {}
     for row in {row.source: row for row in rows}.values():

@@ -40,7 +40,7 @@ class OwnView(NamedTuple):
 def list_own_views(store: Store) -> list[OwnView]:
     """Return the faults in the sosreports that no later status output outdates."""
     views = []
-    for source in store.table("source"):
+    for source in store.sources:
         if FOLDER in source.path and source.role != "binary" and (name := HANA_OUTPUT.path.search(source.path)):
             view = parse_view(name["sid"].lower(), source.node, number_lines(store, source))
             views += [view] if view and not _is_outdated(store, source) else []
@@ -63,7 +63,7 @@ def parse_view(sid: str, node: str | None, lines: NumberedLines) -> OwnView | No
 def _is_outdated(store: Store, source: Row) -> bool:
     """The time of a sosreport is that of its own status output."""
     root = source.path.partition(FOLDER)[0]
-    beside = {row.id for row in store.table("source") if row.path.startswith(f"{root}sos_commands/")}
+    beside = {row.id for row in store.sources if row.path.startswith(f"{root}sos_commands/")}
     times = [(facts[0].taken, facts[0].proof.source) for facts in group_by_snapshot(store) if facts[0].taken]
     own = [taken for taken, place in times if place in beside]
     return bool(own) and max(times)[0] - max(own) > AT_ONCE

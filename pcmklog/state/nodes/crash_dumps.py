@@ -18,7 +18,7 @@ FOLDER_TIME = re.compile(r"(?<!\d)(20\d\d)[-.]?(\d\d)[-.]?(\d\d)-?(\d\d)[-:_]?(\
 @once
 def find_crash_dumps(store: Store) -> dict[int, float | None]:
     """Return the time of each dump by the id of its source; None where the name of its folder has none."""
-    sources = [source for source in store.table("source") if DUMP.search(source.path)]
+    sources = store.find_sources(DUMP)
     zones = LocalTimes(store).nodes if sources else {}
     times: dict[int, float | None] = dict.fromkeys(source.id for source in sources)
     for source in sources:

@@ -70,7 +70,7 @@ def _find_changes(store: Store) -> Iterator[PackageUpgrade]:
         found = UPDATED.search(event.text)
         if found and event.node and event.ts is not None:
             yield PackageUpgrade(event.node, event.ts, f"package {found[1]} was updated to {found[2]}", event.id)
-    if not any(HISTORY.search(source.path) for source in store.table("source")):
+    if not store.find_sources(HISTORY):
         return
     nodes = [node for node in store.table("node") if node.first_ts is not None]
     since, until = min((node.first_ts for node in nodes), default=0), max((node.last_ts for node in nodes), default=0)

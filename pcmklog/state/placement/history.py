@@ -167,7 +167,7 @@ def load_cib(store: Store, source: int) -> Cib | None:
 
 @once
 def _make_loader(store: Store) -> Callable[[int, float | None], Placement | str]:
-    return lru_cache(MAX_CACHED)(partial(_load, store, {row.id: row for row in store.table("source")}))
+    return lru_cache(MAX_CACHED)(partial(_load, store, {row.id: row for row in store.sources}))
 
 
 def explain_cib(cib: Cib) -> Placement:

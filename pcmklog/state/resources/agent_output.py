@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable
+from functools import lru_cache
 
 # Pacemaker's mark for no output, lines without a word, the warning of `su` for an account that has no home, and the
 # report that all output of a command was empty.
@@ -23,6 +24,7 @@ SPECIFIC_WORDS = (
 )
 
 
+@lru_cache(4096)
 def is_noise(text: str) -> bool:
     """Return whether a line of output says nothing about its operation."""
     return re.search(NOISE, text, re.IGNORECASE) is not None

@@ -75,7 +75,8 @@ def select_operations(store: Store, condition: str, *values: object, is_placed: 
     """Return the rows that meet an SQL condition, in order of time; with `is_placed` those with a time and a node."""
     placed = " and ts is not null and node is not null" if is_placed else ""
     sql = f"from resource_operation where ({condition}){placed} order by ts nulls last, event"
-    return [*map(ResourceOperation._make, store.rows(Query(sql, requires="resource_operation"), *values))]
+    rows = store.cached_rows("resource_operation", Query(sql, requires="resource_operation"), *values)
+    return [*map(ResourceOperation._make, rows)]
 
 
 class Results:

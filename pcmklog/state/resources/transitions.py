@@ -70,7 +70,7 @@ def _read_all(store: Store) -> list[Transition]:
 def _read_transitions(store: Store, since: float, until: float) -> list[Transition]:
     found: list[Transition] = []
     current: dict[str, Transition] = {}
-    for row in store.rows(PLANNED, since, until):
+    for row in store.cached_rows("event", PLANNED, since, until):
         now = current.setdefault(row.scheduler, Transition(row.scheduler))
         if row.kind == "transition.calculated":
             now.number, now.ts, now.event, now.saved = row.number, row.ts, row.id, row.saved or ""

@@ -67,5 +67,5 @@ def derive_sequences(store: Store) -> None:
 
 def _list_silent_members(store: Store, logged: Collection[str]) -> list[str]:
     """Return the members that a configuration or a folder names, and of which no line was read."""
-    named = {row.node for row in (*store.table("node_alias"), *store.table("source"))}
+    named = {row.node for row in (*store.table("node_alias"), *store.sources)}
     return sorted(named - {None, *logged})

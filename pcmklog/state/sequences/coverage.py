@@ -97,12 +97,12 @@ def find_coverage(store: Store) -> Coverage:
     gaps = read_gaps(store)
     ends = {node: [own.first(), own.last()] for node, own in load_event_times(store).items()}
     # A log that goes on with the lines of other programs would show those of the cluster too.
-    for row in store.table("source"):
+    for row in store.sources:
         if row.role == "log" and row.classified and row.node is not None:
             ends.setdefault(row.node, []).extend((row.first_ts, row.last_ts))
     known = {node: [end for end in ends[node] if end is not None] for node in sorted(ends)}
     spans = {node: tuple(_cut_gaps(min(own), max(own), gaps.get(node, ()))) for node, own in known.items() if own}
-    dated = (row for row in store.table("source") if row.role == "log" and None not in (row.first_ts, row.last_ts))
+    dated = (row for row in store.sources if row.role == "log" and None not in (row.first_ts, row.last_ts))
     files = (LogFile(row.id, row.node, row.format or "", row.lines, row.first_ts, row.last_ts) for row in dated)
     return Coverage(spans, gaps, tuple(files))
 

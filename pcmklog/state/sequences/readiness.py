@@ -114,7 +114,7 @@ def _find_pacemaker_log_begins(store: Store) -> dict[str, float]:
     """Return since when each node has a log of a name under which Pacemaker logs on some node."""
     names = {_name_log(row.path) for row in store.rows(PACEMAKER_LOGS, [*PACEMAKER_ROLES])}
     begins: dict[str, float] = {}
-    for source in store.table("source"):
+    for source in store.sources:
         if source.first_ts is not None and _name_log(source.path) in names:
             begins[source.node] = min(source.first_ts, begins.get(source.node, inf))
     return begins

@@ -58,7 +58,7 @@ def _convert_times(store: Store) -> None:
     rows = store.rows(TIMES)
     zones = {row.node: row for row in sorted(store.table("node_zone"), key=lambda row: row.node)}
     partly_named = {row.snapshot for row in rows if row.zone is None}
-    has_logs = any(row.role == "log" and row.first_ts is not None for row in store.table("source"))
+    has_logs = any(row.role == "log" and row.first_ts is not None for row in store.sources)
     named = {} if has_logs else {row.snapshot: row.zone for row in rows if row.zone is not None}
     times: dict[str, dict[int, float]] = {}
     for row in rows:

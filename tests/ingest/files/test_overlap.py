@@ -21,7 +21,8 @@ def test_results_and_actions_keep_their_order():
     with closing(Workers(abs, 2)) as workers:
         for number in range(0, 100, 2):
             workers.call_after(partial(seen.append, number))
-            workers.submit(-number - 1, seen.append, here=20 < number < 80)
+            workers.submit(-number - 1, seen.append)
+            workers.backlog = 30 if 20 < number < 80 else 3
         workers.wait()
     assert seen == [*range(100)]
 

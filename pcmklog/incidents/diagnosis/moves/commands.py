@@ -154,7 +154,7 @@ def find_file_edit(case: Case, question: WhyFound) -> Link | None:
     if not (causes.is_setting(finding) or "path" in finding.extra) or finding.at is None:
         return None
     cited = {proof.source for proof in finding.evidence if isinstance(proof, Line)}
-    paths = tuple(f"/{row.path}" for row in case.store.table("source") if row.id in cited and row.node == finding.node)
+    paths = tuple(f"/{row.path}" for row in case.store.sources if row.id in cited and row.node == finding.node)
     written = (one for one in read_effects(case.store) if (one.kind, one.node) == ("written", finding.node))
     edits = [
         one

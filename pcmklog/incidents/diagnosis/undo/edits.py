@@ -95,5 +95,5 @@ def write_comment_script(path: str, line: str, copies: Sequence[Sequence[str]]) 
 def _read_copy(store: Store, node: str, path: str) -> list[str]:
     """Return all lines of a node's file as they are; none if the bundle lacks it."""
     lines = read_etc_files(store, node, lambda name: name == path).get(path)
-    sources = (row for row in store.table("source") if lines and row.id == lines[0].proof.source)
+    sources = (row for row in store.sources if lines and row.id == lines[0].proof.source)
     return [text for row in sources for text in store.raw_lines(row.id, 1, row.lines)]

@@ -240,7 +240,7 @@ def _invert_uninstall(store: Store, damage: Damage) -> Undo:
 def _read_installed(store: Store, node: str, package: str) -> set[str]:
     """Return the versions of a package by a node's lists, or else by its history; apt needs them with their epoch."""
     lists = {row.source for row in store.settings("packages", node=node)}
-    lines = (text for row in store.table("source") if row.id in lists for text in store.raw_lines(row.id, 1, row.lines))
+    lines = (text for row in store.sources if row.id in lists for text in store.raw_lines(row.id, 1, row.lines))
     if versions := list_versions(lines, package):
         return versions
     logged = read_versions(store, node, inf).get(package)

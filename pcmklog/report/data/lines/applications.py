@@ -46,7 +46,7 @@ def identify_application(program: str, text: str) -> str | None:
 def find_application_logs(store: Store) -> frozenset[str]:
     """Return the paths of the files in which every line is an application's."""
     digests = {row.digest for row in (*(log.source for log in find_service_logs(store)), *find_undated_logs(store))}
-    return frozenset(row.path for row in store.table("source") if row.role == "text" and row.digest in digests)
+    return frozenset(row.path for row in store.sources if row.role == "text" and row.digest in digests)
 
 
 def mask_application_lines(store: Store, report: Section) -> dict[str, list[Section]]:
@@ -116,7 +116,7 @@ def _name_writers(store: Store, excerpt: Section) -> Iterator[str | None]:
 
 @once
 def _find_system_logs(store: Store) -> frozenset[str]:
-    return frozenset(row.path for row in store.table("source") if row.role not in ("text", "config"))
+    return frozenset(row.path for row in store.sources if row.role not in ("text", "config"))
 
 
 @lru_cache(4096)

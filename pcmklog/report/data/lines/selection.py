@@ -160,7 +160,7 @@ def _measure_blocks(blocks: Sequence[Block], moments: np.ndarray) -> np.ndarray:
 
 def _list_activities(store: Store, incidents: Sequence[Incident]) -> Iterator[Place]:
     """Yield the lines of logins, commands and package changes around the begin of each incident."""
-    sources = {row.id: row for row in store.table("source")}
+    sources = {row.id: row for row in store.sources}
     for incident in incidents[:MAX_ACTIVITY_RANGES]:
         if incident.began is not None:
             until = min(incident.ended or incident.began, incident.began + AFTER_S)

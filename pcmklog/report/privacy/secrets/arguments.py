@@ -72,7 +72,7 @@ def guess_passwords(command: str) -> frozenset[str]:
 def guess_in_histories(store: Store) -> set[str]:
     """Return the words in the history files of shells that look like passwords, and are in none of their paths."""
     commands: set[str] = set()
-    for source in store.table("source"):
+    for source in store.sources:
         if "hist" in source.path and source.role == "text" and SHELL_HISTORY.search(source.path):
             commands.update(store.raw_lines(source.id, 1, source.lines))
     found = {word for command in commands for word in guess_passwords(command)}

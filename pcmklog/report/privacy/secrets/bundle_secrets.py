@@ -14,6 +14,7 @@ from pcmklog import packaged
 from pcmklog.bundle.files import SECRET_PATH
 from pcmklog.database.once import once_per_bundle
 from pcmklog.database.rawtext import decompress_frame
+from pcmklog.database.store import IS_BULK
 from pcmklog.database.wrapped_lines import MAX_PASTE_LINES
 from pcmklog.ingest.files.markers import Marker
 from pcmklog.report.privacy.secrets.arguments import drop_names, guess_in_histories
@@ -24,7 +25,7 @@ from pcmklog.report.privacy.secrets.multiline import find_wrapped_secrets
 from pcmklog.report.privacy.secrets.search import SecretSearch
 from pcmklog.store import Store, once
 
-ONE_LINE_FILES = "select id, path from source where role = 'text' and lines = 1 order by id"
+ONE_LINE_FILES = "select id from source where role = 'text' and lines = 1 and regexp_matches(path, ?)"
 CIBS = """
 select s.id, coalesce(min(t.line) filter (t.path = 'node_state[0].id'), s.lines) as last
 from setting t join source s on s.id = t.source where t.path in ('primitive[0].id', 'node_state[0].id')
@@ -38,11 +39,12 @@ select source, first_line, place, size from (
 ) where near & ? <> 0 order by place
 """
 """With those beside them: a name may stand at the end of one, and its secret at the beginning of the next."""
-SHORT_TEXTS = """
+SHORT_TEXTS = f"""
 select c.source, list(c.first_line) as first_lines from chunk c join source s on s.id = c.source
 where c.signs & ? <> 0 and s.role in ('log', 'text') and s.lines <= ? and coalesce(s.parsed, 0) < s.lines
+  and not {IS_BULK}
 group by c.source order by c.source
-"""
+"""  # noqa: S608 - a constant of ours
 """Those that may have a secret and wrapped lines."""
 SET_FLAGS = "update chunk set signs = (signs | $1) - if(place in (select unnest($2::bigint[])), 0, $1)"
 SHORTEST, SHORTEST_WORD, SHORTEST_NUMBER = 5, 6, 8
@@ -99,9 +101,8 @@ def _known(store: Store) -> tuple[frozenset[str], frozenset[tuple[int, int]]]:
 
 def _read_password_files(store: Store) -> Iterator[str]:
     """Yield the content of each key or password file that is a single line."""
-    for source in store.rows(ONE_LINE_FILES):
-        if SECRET_PATH.search(source.path):
-            yield from (line.strip() for line in store.raw_lines(source.id, 1, 1) if line.strip())
+    for source in store.rows(ONE_LINE_FILES, SECRET_PATH.pattern):
+        yield from (line.strip() for line in store.raw_lines(source.id, 1, 1) if line.strip())
 
 
 def _read_misspelt_parameters(store: Store) -> Iterator[str]:

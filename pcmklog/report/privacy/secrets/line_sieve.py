@@ -12,7 +12,6 @@ from functools import cache
 import ahocorasick_rs
 import numpy as np
 
-from pcmklog.ingest.files.blocks import find_line_bounds
 from pcmklog.report.privacy.secrets import encodings, misspellings, patterns, unnamed
 from pcmklog.report.privacy.secrets.places import PLACES
 
@@ -46,17 +45,21 @@ def sieve_texts(texts: Sequence[str]) -> list[int]:
 
 
 def sieve_places(text: bytes, places: np.ndarray) -> np.ndarray:
-    """Return those offsets of a text whose lines may show a secret, or may continue the line above."""
-    starts, ends = find_line_bounds(text if text.endswith(b"\n") else text + b"\n")
-    owners = ends.searchsorted(places)
-    lines = owners[np.diff(owners, prepend=-1) != 0]
-    starts, ends = np.maximum(starts[lines] - len(b"\\\r\n"), 0), ends[lines] + 1  # a backslash is a needed word
-    joined = b"".join([text[start:end] for start, end in zip(starts.tolist(), ends.tolist(), strict=True)])
+    """Return those ascending offsets of a text whose lines may show a secret, or may continue the line above."""
+    lines, stops, stop = [], [], 0
+    for place in places.tolist():
+        if place >= stop:
+            start, stop = text.rfind(b"\n", 0, place) - 2, text.find(b"\n", place) + 1 or len(text)
+            lines.append(text[max(start, 0) : stop])  # with the end of the line above: a backslash is a needed word
+            stops.append(stop)
+    joined = b"".join(lines)
     found = _find_needed_words(joined)
     found += () if joined.isascii() else np.flatnonzero(np.frombuffer(joined, np.uint8) > 127).tolist()
-    kept = np.zeros(owners[-1] + 1, bool)
-    kept[lines[np.cumsum(ends - starts).searchsorted(found, "right")]] = True
-    return np.asarray(places[kept[owners]])
+    if not found:
+        return places[:0]
+    kept = np.zeros(len(lines), bool)
+    kept[np.cumsum([*map(len, lines)]).searchsorted(found, "right")] = True
+    return np.asarray(places[kept[np.searchsorted(stops, places, "right")]])
 
 
 def _find_needed_words(text: bytes) -> list[int]:

@@ -37,7 +37,8 @@ IN_QUERY = compile_lazily(
 )
 """An access log may have another token in each line; taken out of the whole block at once, they cost little."""
 COMMAND = compile_lazily(rb"(?:PID=\d+ UID=\d+ |\[\d+\] )?([^\n]{0,%d})" % MAX_COMMAND_CHARS)
-MANY_HITS = 200  # in a block, from which on that pays, and to sieve all lines together
+MANY_HITS = 200  # in a block, from which on that pays
+SIEVED_HITS = 30  # from which on it pays to sieve all lines together
 AROUND = 1000  # bytes before and behind a name in which its value is sought
 LONGEST_LINE = 1 << 16
 BLOCK_MARKS = (b'"tokens"', b"PRIVATE KEY", b"SECRET KEY", b"Private-Lines: ")
@@ -71,10 +72,12 @@ class SecretSearch:
     def find(self, text: bytes, hits: Hits | None = None) -> FrameSecrets:
         """Search the text of a frame; `hits` are those of SECRET_WORDS in it, if they are known."""
         numbers, ends = hits or self._find_words(text)
+        head, tail = text[: text.find(b"\n", AROUND) + 1 or AROUND], text[-AROUND:]
+        if not len(numbers):
+            return FrameSecrets(set(), has_words=False, head=head, tail=tail, guesses=frozenset())
         is_command = numbers < len(BEFORE_COMMANDS)
         guesses = _guess_in_commands(text, ends[is_command].tolist())
         numbers, ends = hits = numbers[~is_command], ends[~is_command]
-        head, tail = text[: text.find(b"\n", AROUND) + 1 or AROUND], text[-AROUND:]
         if all(text.startswith(HARMLESS, end) for end in ends.tolist()):
             return FrameSecrets(set(), has_words=False, head=head, tail=tail, guesses=guesses)
         found = self._find_in_lines(text, hits)
@@ -127,7 +130,7 @@ class SecretSearch:
             elif LOWER.fullmatch(text, text.rfind(b"\n", 0, end) + 1, end) or UPPER.match(text, end):
                 found.update(_find_below(_decode(text[max(end - AROUND, 0) : end + AROUND])))
         done, beside = -1, np.sort(ends[numbers < FIRST_ABOVE])
-        for end in (sieve_places(text, beside - 1) + 1 if len(beside) > MANY_HITS else beside).tolist():
+        for end in (sieve_places(text, beside - 1) + 1 if len(beside) > SIEVED_HITS else beside).tolist():
             if end <= done or text.startswith(HARMLESS, end):
                 continue
             begin, done = _find_line(text, end - 1)

@@ -30,7 +30,7 @@ Version = tuple[int, int]
 def map_saved_versions(store: Store) -> dict[Version, int]:
     """Return a source for each version of the configuration that the bundle has."""
     sources = {(row.admin, row.epoch): row.source for row in store.rows(VERSIONS)}
-    for row in store.table("source"):
+    for row in store.sources:
         if row.format == "older CIB" and row.same_as is None:
             numbers = dict(EPOCH.findall(" ".join(store.raw_lines(row.id, 1, 2))))
             if "epoch" in numbers:

@@ -63,8 +63,9 @@ def list_job_lines(store: Store, run: JobRun) -> Iterator[tuple[str, str]]:
         commands = [(file, found[1]) for found in starts] or [("", KNOWN_UNITS.get(unit, ""))]
     yield from commands
     called = {path for _, command in commands for path in CALLED.findall(command)}
+    prefixes = tuple(called)
     for node, path in _index_files(store):
-        if node == run.node and not called.isdisjoint((path, posixpath.dirname(path))):
+        if node == run.node and path.startswith(prefixes) and not called.isdisjoint((path, posixpath.dirname(path))):
             yield from ((path, line) for line in _read_file(store, node, path))
 
 
@@ -90,5 +91,5 @@ def _read_file(store: Store, node: str, path: str) -> list[str]:
 
 @once
 def _index_files(store: Store) -> Mapping[tuple[str, str], Row]:
-    small = (row for row in store.table("source") if row.role in ("text", "config") and row.bytes <= MAX_FILE_BYTES)
+    small = (row for row in store.sources if row.role in ("text", "config") and row.bytes <= MAX_FILE_BYTES)
     return {(row.node, f"/{found[1]}"): row for row in small if (found := PROGRAM_FILE.search(row.path))}

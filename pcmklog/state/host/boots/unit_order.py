@@ -160,7 +160,7 @@ def read_unit_properties(store: Store) -> Iterator[tuple[Row, Iterable[UnitPrope
 
 
 def _list_unit_files(store: Store) -> Iterable[tuple[str, Row]]:
-    files = [(path, row) for row in store.table("source") if (path := UNIT_FILE.search(row.path))]
+    files = [(path, row) for row in store.sources if (path := UNIT_FILE.search(row.path))]
     files.sort(key=lambda file: PRECEDENCE.index(file[0]["top"]))
     return {(row.node, path["file"]): (path["unit"], row) for path, row in files}.values()
 

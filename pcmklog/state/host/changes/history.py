@@ -37,7 +37,7 @@ HOME = compile_lazily(r"(?:^|[/!])(?:(root)|(?:home|var/lib)/([^/!]+))/[^/!]+$")
 
 def read_history_files(store: Store) -> Iterator[HostChange]:
     """Yield the commands that may have changed something, in the order of the files."""
-    for source in store.table("source"):
+    for source in store.sources:
         if "hist" in source.path and source.role == "text" and SHELL_HISTORY.search(source.path):
             yield from _read_file(store, source)
 

@@ -12,7 +12,7 @@ import numpy as np
 
 from pcmklog.database.rawtext import decompress_frame
 from pcmklog.ingest.files.blocks import find_line_bounds
-from pcmklog.ingest.files.markers import Marker, find_offsets
+from pcmklog.ingest.files.markers import Marker
 from pcmklog.ingest.shapes.records import MAX_HEADER
 from pcmklog.ingest.time.node_clock import get_clock
 from pcmklog.ingest.time.raw_lines import find_chunks, unpack_chunk, unpack_records
@@ -21,7 +21,7 @@ from pcmklog.model import Line
 from pcmklog.parsers import formats
 from pcmklog.parsers.cleanup import nul_bytes
 from pcmklog.parsers.timestamps.finder import remove_colours
-from pcmklog.state.host.logs.search import Hit
+from pcmklog.state.host.logs.search import Hit, find_marks
 from pcmklog.state.host.logs.service_logs import NO_SERVICE_LOG
 from pcmklog.store import Row, Store
 
@@ -46,7 +46,7 @@ def find_records(
 def list_marked_places(store: Store, marker: Marker) -> set[Place]:
     """Return the chunks with a marker, and the next of each."""
     bits = int(marker)  # to combine flags is slow
-    marked = (chunk for chunk in store.table("chunk") if chunk.signs & bits)
+    marked = (chunk for chunk in store.chunks if chunk.signs & bits)
     return {(chunk.source, chunk.first_line + step) for chunk in marked for step in (0, chunk.lines)}
 
 
@@ -58,8 +58,8 @@ def read_records(
         return
     logs = (chunk for chunk in find_chunks(store, -inf, inf) if get_place(chunk) in places)
     yield from search_logs(store, logs, words, is_wanted)
-    texts = {source.id: source for source in store.table("source") if source.role == "text"}
-    for chunk in sorted((chunk for chunk in store.table("chunk") if get_place(chunk) in places), key=get_place):
+    texts = {source.id: source for source in store.sources if source.role == "text"}
+    for chunk in sorted((chunk for chunk in store.chunks if get_place(chunk) in places), key=get_place):
         if (source := texts.get(chunk.source)) and not NO_SERVICE_LOG.search(source.path):
             records = _cut_records(_unpack(store, chunk), words, is_wanted)
             yield from _add_times(store, source, chunk, records)
@@ -92,7 +92,7 @@ def _cut_records(text: bytes, words: Sequence[bytes], is_wanted: Callable[[str],
     """Return the records with one of the words by the index of their first line, with their line breaks."""
     starts, ends = find_line_bounds(text)
     records = {}
-    for index in sorted({*ends.searchsorted([at for word in words for at in find_offsets(text, word)]).tolist()}):
+    for index in sorted({*ends.searchsorted(find_marks(words, text)).tolist()}):
         record = text[starts.item(index) : ends.item(index)].decode(errors="replace").rstrip("\r")
         if " - " in record[:MAX_HEADER]:
             record = _respell_header(record)

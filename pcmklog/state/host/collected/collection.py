@@ -36,7 +36,7 @@ def is_section(source: Row) -> bool:
 
 def has_original_lines(store: Store, node: str | None, path: str) -> bool:
     """Return whether the lines of a node's file have the same numbers in the bundle."""
-    copies = (row for row in store.table("source") if row.node == node and row.path.endswith(path.lstrip("/")))
+    copies = (row for row in store.sources if row.node == node and row.path.endswith(path.lstrip("/")))
     return not any(map(is_section, copies))
 
 
@@ -44,7 +44,7 @@ def has_original_lines(store: Store, node: str | None, path: str) -> bool:
 def map_collectors(store: Store) -> Mapping[str | None, str]:
     """Return `sosreport` or `supportconfig` for the nodes that one of them ran on."""
     collectors = {}
-    for node, rows in group_rows(store.table("source"), "node").items():
+    for node, rows in group_rows(store.sources, "node").items():
         if any(SOSREPORT.search(row.path) for row in rows):
             collectors[node] = "sosreport"
         elif any(is_section(row) or SUPPORTCONFIG.search(row.path) for row in rows):
@@ -56,7 +56,7 @@ def map_collectors(store: Store) -> Mapping[str | None, str]:
 def map_omissions(store: Store) -> Mapping[str | None, Omissions]:
     """Return what is missing, for the nodes that miss something."""
     found: dict[str | None, Omissions] = {}
-    for source in sorted(filter(_is_cut, store.table("source")), key=lambda row: (row.role != "log", row.path)):
+    for source in sorted(filter(_is_cut, store.sources), key=lambda row: (row.role != "log", row.path)):
         found.setdefault(source.node, Omissions([], [])).cut_files.append(source)
     for source, lines in read_outputs(store, SOS_LOG):
         for timeout in filter(None, (TIMEOUT.search(text[:MAX_LINE_LENGTH]) for text in lines)):

@@ -91,8 +91,8 @@ def _search_outputs(store: Store, output: CommandOutput) -> list[Row]:
 
 @once
 def _list_stored_texts(store: Store) -> list[Row]:
-    stored = {chunk.source for chunk in store.table("chunk")}
-    return [row for row in store.table("source") if row.role in ("text", "config") and row.id in stored]
+    stored = {chunk.source for chunk in store.chunks}
+    return [row for row in store.sources if row.role in ("text", "config") and row.id in stored]
 
 
 def _read_head(store: Store, source: Row) -> bytes:

@@ -17,7 +17,8 @@ from math import inf
 from typing import NamedTuple
 
 from pcmklog.database.once import once_per_bundle
-from pcmklog.ingest.files.markers import COMMANDS, Marker
+from pcmklog.ingest.files.command_lines import get_command_lines
+from pcmklog.ingest.files.markers import COMMAND_WORDS, Marker
 from pcmklog.ingest.time.raw_lines import find_chunks
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Line
@@ -30,7 +31,6 @@ REFUSED = compile_lazily(r"sudo(?:\[\d+\])?:\s+(\S+) : (?![A-Z]+=)([^;]+?) ; .*?
 SUDO_FOLDER = compile_lazily(r"\bPWD=(/.*?) ; ")
 SESSION_END = compile_lazily(r"sudo(?:\[\d+\])?: +pam_unix\(sudo(?:-[il])?:session\): session closed")
 SUDO_PID = compile_lazily(r"sudo(?:\[(\d+)\])?:")
-MARKS = (*COMMANDS, b"(sudo:session): session closed", b"(sudo-")
 SAME_COMMAND_S = 1.5  # within which another file has the same command
 FOLDER = compile_lazily(r"^/\S*/")
 AUDIT = compile_lazily(r"type=USER_CMD .*?\bauid=(\S+).*?\bcmd=(\"[^\"]*\"|[0-9A-F]+)(?!.* res=failed)")
@@ -122,13 +122,13 @@ def changes_cluster(text: str) -> bool:
 
 def _search(store: Store) -> Iterator[Hit]:
     logs = sorted(find_chunks(store, -inf, inf), key=lambda chunk: (chunk.source, chunk.first_line))
-    yield from search_system_logs(store, _select_chunks(logs), MARKS)
-    for source in store.table("source"):
+    yield from search_system_logs(store, _select_chunks(logs), COMMAND_WORDS, get_command_lines(store))
+    for source in store.sources:
         chunks = get_chunks(store, source.id)
         if "pcsd.log" in source.path:
             yield from search_text(store, source, chunks, [b" : Running: "])
-        elif source.role == "text" and source.same_as is None:
-            yield from search_text(store, source, _select_chunks(chunks), MARKS)
+        elif source.role == "text" and source.same_as is None and any(chunk.signs for chunk in chunks):
+            yield from search_text(store, source, _select_chunks(chunks), COMMAND_WORDS)
 
 
 def _select_chunks(chunks: Sequence[Row]) -> list[Row]:

@@ -98,7 +98,7 @@ def _map_service_logs(store: Store) -> dict[int, ServiceLog]:
 
 @once
 def _map_paths(store: Store) -> dict[int, str]:
-    return {row.id: row.path for row in store.table("source")}
+    return {row.id: row.path for row in store.sources}
 
 
 @once

@@ -41,11 +41,11 @@ def find_reset_mark(store: Store, node: str, last: float, back: float) -> ResetM
 
 @once
 def _list_marks(store: Store) -> list[ResetMark]:
-    chunks = [chunk for chunk in store.table("chunk") if chunk.signs & Marker.RESET.value]
+    chunks = [chunk for chunk in store.chunks if chunk.signs & Marker.RESET.value]
     if not chunks:
         return []
     shared = map_hosts_to_nodes(store)  # a run in the file of a log server says nothing of the nodes
-    sources = {row.id: row for row in store.table("source") if row.node and row.id not in shared}
+    sources = {row.id: row for row in store.sources if row.node and row.id not in shared}
     spans = {chunk.place: chunk for chunk in find_chunks(store, -inf, inf)}
     own = (chunk for chunk in chunks if chunk.source in sources)
     return [mark for chunk in own for mark in _read_marks(store, sources[chunk.source], chunk, spans.get(chunk.place))]

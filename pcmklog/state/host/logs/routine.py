@@ -102,7 +102,7 @@ def find_routine(store: Store, lines: Sequence[LogLine], before: float, troubled
 
 @once
 def _find_begin(store: Store) -> float:
-    return min((row.first_ts for row in store.table("source") if row.first_ts is not None), default=inf)
+    return min((row.first_ts for row in store.sources if row.first_ts is not None), default=inf)
 
 
 class _Phase(NamedTuple):

@@ -2,23 +2,28 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import lru_cache
+from itertools import groupby
 from typing import NamedTuple
 
 import numpy as np
 
 from pcmklog.database.rawtext import decompress_frame
 from pcmklog.database.rows import group_rows
+from pcmklog.ingest.files.command_lines import KnownLines
 from pcmklog.ingest.files.markers import Marker, find_offsets
 from pcmklog.ingest.scanner.matcher import build_matcher
 from pcmklog.ingest.time.node_clock import get_clock
-from pcmklog.ingest.time.raw_lines import FEW_PARTS, ChunkLines, cut_parts, unpack_chunk, unpack_records
+from pcmklog.ingest.time.raw_lines import FEW_PARTS, ChunkLines, cut_parts, is_usual, unpack_chunk, unpack_records
 from pcmklog.model import Line
 from pcmklog.parsers.cleanup import nul_bytes
+from pcmklog.parsers.sorting import STAMPED
+from pcmklog.parsers.timestamps.finder import DAY_S
 from pcmklog.store import Row, Store, once
 
 MAX_LINE_BYTES = 1 << 13  # of a longer line, the start is returned
+REPEATED_S = 1800  # the least slack of a chunk in a time that daylight saving repeats
 AUTOMATON_BYTES = 1 << 20  # of the text times the number of marks, from which an automaton is worth building
 
 _build_finder = lru_cache(16)(build_matcher)
@@ -33,21 +38,52 @@ class Hit(NamedTuple):
     proof: Line
 
 
-def search_system_logs(store: Store, chunks: Iterable[Row], marks: Sequence[bytes]) -> Iterator[Hit]:
-    """Yield the lines that have one of the marks, from chunks as `find_chunks` returns them."""
-    for chunk in sorted(chunks, key=lambda chunk: (chunk.source, chunk.first_line)):
-        text = _unpack(store, chunk)
-        spans = [*_find_lines(marks, text)]
-        if spans and chunk.signs & Marker.RESET:
-            lines = unpack_records(store, chunk)
-            starts = [start for start, _ in _find_lines(marks, lines.text)]
-            yield from _list_hits(lines, np.searchsorted(lines.ends, starts))
-        elif len(spans) > FEW_PARTS:
-            lines = unpack_chunk(store, chunk, text, spans)
-            yield from _list_hits(lines, np.searchsorted(lines.ends, [start for start, _ in spans]))
-        elif spans:
-            for lines in cut_parts(store, chunk, text, spans):
-                yield from _list_hits(lines, np.zeros(1, int))
+def search_system_logs(
+    store: Store, chunks: Iterable[Row], marks: Sequence[bytes], known: KnownLines | None = None
+) -> Iterator[Hit]:
+    """Yield the lines that have one of the marks, from chunks as `find_chunks` returns them.
+
+    A chunk whose lines with these marks are `known` is seldom unpacked.
+    """
+    ordered = sorted(chunks, key=lambda chunk: (chunk.source, chunk.first_line))
+    for _, run in groupby(ordered, lambda chunk: (chunk.source, chunk.first_local_time // DAY_S, chunk.first_zone)):
+        found = ((chunk, _get_dated_lines(chunk, known or {})) for chunk in run)
+        for is_known, some in groupby(found, lambda pair: pair[1] is not None):
+            if is_known:
+                yield from _date_lines(store, [(chunk, lines) for chunk, lines in some if lines])
+            else:
+                yield from (hit for chunk, _ in some for hit in _search_chunk(store, chunk, marks))
+
+
+def _get_dated_lines(chunk: Row, known: KnownLines) -> Mapping[int, bytes] | None:
+    """Return the known lines of a chunk, unless their times depend on the lines around them."""
+    lines = known.get((chunk.source, chunk.first_line))
+    if lines is None or chunk.signs & Marker.RESET.value or not is_usual(chunk) or chunk.slack >= REPEATED_S:
+        return None
+    return lines if all(map(STAMPED.match, lines.values())) else None
+
+
+def _date_lines(store: Store, found: Sequence[tuple[Row, Mapping[int, bytes]]]) -> Iterator[Hit]:
+    """Yield some lines of neighbouring chunks, whose times are read together."""
+    if found:
+        first, text = found[0][0], b"".join(line for _, lines in found for line in lines.values())
+        indices = [chunk.first_line - first.first_line + index for chunk, lines in found for index in lines]
+        yield from _list_hits(unpack_chunk(store, first, text, indices=indices), np.arange(len(indices)))
+
+
+def _search_chunk(store: Store, chunk: Row, marks: Sequence[bytes]) -> Iterator[Hit]:
+    text = _unpack(store, chunk)
+    spans = [*_find_lines(marks, text)]
+    if spans and chunk.signs & Marker.RESET:
+        lines = unpack_records(store, chunk)
+        starts = [start for start, _ in _find_lines(marks, lines.text)]
+        yield from _list_hits(lines, np.searchsorted(lines.ends, starts))
+    elif len(spans) > FEW_PARTS:
+        lines = unpack_chunk(store, chunk, text, spans)
+        yield from _list_hits(lines, np.searchsorted(lines.ends, [start for start, _ in spans]))
+    elif spans:
+        for lines in cut_parts(store, chunk, text, spans):
+            yield from _list_hits(lines, np.zeros(1, int))
 
 
 def _list_hits(lines: ChunkLines, indices: np.ndarray) -> Iterator[Hit]:
@@ -78,7 +114,7 @@ def get_chunks(store: Store, source: int) -> Sequence[Row]:
 
 @once
 def _group_chunks(store: Store) -> dict[int, list[Row]]:
-    return dict(group_rows(sorted(store.table("chunk"), key=lambda chunk: chunk.first_line), "source"))
+    return dict(group_rows(sorted(store.chunks, key=lambda chunk: chunk.first_line), "source"))
 
 
 def _unpack(store: Store, chunk: Row) -> bytes:
@@ -88,13 +124,13 @@ def _unpack(store: Store, chunk: Row) -> bytes:
 def _find_lines(marks: Sequence[bytes], text: bytes) -> Iterator[tuple[int, int]]:
     """Yield where the lines with a mark begin and end, each line once."""
     end = -1
-    for place in _find_marks(marks, text):
+    for place in find_marks(marks, text):
         if place > end:
             end = found if (found := text.find(b"\n", place)) >= 0 else len(text)
             yield text.rfind(b"\n", 0, place) + 1, end
 
 
-def _find_marks(marks: Sequence[bytes], text: bytes) -> list[int]:
+def find_marks(marks: Sequence[bytes], text: bytes) -> list[int]:
     """Return the offsets at which the marks begin, in order."""
     if len(marks) < 2 or len(marks) * len(text) < AUTOMATON_BYTES or not all(marks):
         return sorted(place for mark in marks for place in find_offsets(text, mark))

@@ -35,9 +35,9 @@ MAX_UNTIMED_PAGES = 16  # of a crash dump, above which the lines that led to it 
 SAMPLED_PAGES = 8  # whose dates and zones decide how all are read
 HEAD_LINES = 40  # that decide whether a file is a log
 MAX_UNNAMED = 300  # of more text files, only those that are named like logs are looked at
-# The logs of the collectors, chrony's tables of numbers, Corosync's traces, and the histories of shells.
+# The logs of the collectors, the tables of chrony and sar, Corosync's traces, and the histories of shells.
 NO_SERVICE_LOG = compile_lazily(
-    rf"(?:^|[/!])(?:sos_logs/|log/chrony/|corosync-blackbox|(?:crm_)?report\.(?:log|out)$)|{SHELL_HISTORY.pattern}"
+    rf"(?:^|[/!])(?:sos_logs/|log/chrony/|sa/sar\d+$|corosync-blackbox|(?:crm_)?report\.(?:log|out)$)|{SHELL_HISTORY.pattern}"
 )
 
 
@@ -205,7 +205,7 @@ def select_service_logs(store: Store, path: re.Pattern[str]) -> list[ServiceLog]
 
 def _list_texts(store: Store) -> list[Row]:
     kept_lines = _count_kept_lines(store)
-    return [row for row in store.table("source") if row.role == "text" and row.id in kept_lines]
+    return [row for row in store.sources if row.role == "text" and row.id in kept_lines]
 
 
 @once_per_bundle
@@ -216,7 +216,7 @@ def _list_named_like_logs(store: Store) -> list[Row]:
 
 @once
 def _count_kept_lines(store: Store) -> dict[int, int]:
-    chunks = sorted(store.table("chunk"), key=attrgetter("first_line"))
+    chunks = sorted(store.chunks, key=attrgetter("first_line"))
     return {chunk.source: chunk.first_line + chunk.lines - 1 for chunk in chunks}
 
 

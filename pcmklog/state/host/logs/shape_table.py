@@ -14,9 +14,9 @@ from pcmklog.ingest.shapes.counter import make_counter
 from pcmklog.ingest.shapes.headers import YEAR_2000
 from pcmklog.ingest.shapes.rows import DAEMON_FORMATS, ShapeWriter
 from pcmklog.ingest.time.node_clock import Timestamps, get_own_clock
-from pcmklog.ingest.time.raw_lines import find_chunks, unpack_chunk
+from pcmklog.ingest.time.raw_lines import find_chunks, make_readable
 from pcmklog.model import ShapeRow
-from pcmklog.parsers import clean_block
+from pcmklog.parsers.chain import clean_if_marked
 from pcmklog.parsers.timestamps.finder import DAY_S, Timestamp
 from pcmklog.state.host.logs.search import get_chunks
 from pcmklog.state.host.logs.service_logs import ServiceLog, find_service_logs
@@ -102,9 +102,11 @@ def _count_missing(
     """Yield the source, the first line and the rows of each chunk that `written_shape` lacks."""
     counted, counter = {row.place for row in store.rows(COUNTED)}, make_counter(is_system_log=True)
     for source, chunks in systems.items():
-        for chunk in chunks:
-            if chunk.place not in counted and not (chunk.format or "").startswith(DAEMON_FORMATS):
-                yield source, chunk.first_line, counter.count(clean_block(unpack_chunk(store, chunk).readable))
+        missing = [
+            one for one in chunks if one.place not in counted and not (one.format or "").startswith(DAEMON_FORMATS)
+        ]
+        for chunk, text in read_texts(store.frames, missing):
+            yield source, chunk.first_line, counter.count(clean_if_marked(make_readable(store, chunk, text)))
     for source, log in services.items():
         counter = make_counter(is_system_log=False, order=log.clock.order)
         missing = [chunk for chunk in get_chunks(store, source) if chunk.place not in counted]

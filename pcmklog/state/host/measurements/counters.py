@@ -131,7 +131,7 @@ def _was_up_since(store: Store, node: str, since: float) -> bool:
     """Return whether a list of boots or a system log goes back to that time, and neither has a boot after it."""
     boots = [one.ts for one in read_machine_history(store) if one.node == node and one.subject == "boot"]
     boots += [boot.first for boot in read_journal_boots(store) if boot.node == node and boot.first < since]
-    logs = [row for row in store.table("source") if row.node == node and (row.format or "").startswith(SYSTEM_LOGS)]
+    logs = [row for row in store.sources if row.node == node and (row.format or "").startswith(SYSTEM_LOGS)]
     is_known = bool(boots) or any(row.first_ts is not None and row.first_ts <= since for row in logs)
     boots += [event.ts for event in store.events("kernel.booted", "system.booted", node=node) if event.ts is not None]
     return is_known and all(boot < since for boot in boots)

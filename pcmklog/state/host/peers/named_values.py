@@ -19,7 +19,7 @@ group by node, floor(ts / 60) order by since desc, node limit ?
 MAX_FAILURES = 12  # minutes with failures, the latest
 BEFORE_S, BEFORE_TIMEOUT_S, AFTER_S = 60.0, 300.0, 2.0
 ERROR = compile_lazily(
-    r"(?i)error|fatal|emerg|fail|invalid|unknown|unrecogni|unsupported|illegal|\bbad\b|cannot|can't|unable|\bno such"
+    r"error|fatal|emerg|fail|invalid|unknown|unrecogni|unsupported|illegal|\bbad\b|cannot|can't|unable|\bno such"
     r"|\bnot\b|denied|refused"
 )
 ABOUT_SECRET = compile_lazily(r"(?i)passw|secret|credential|COMMAND=|\bcmd\b")
@@ -53,5 +53,5 @@ def _list_error_words(store: Store) -> frozenset[str]:
 
 def _is_error(line: LogLine) -> bool:
     """Return whether a line reports trouble; a command that failed does not name its own values."""
-    is_trouble = line.level in ("error", "crit", "alert", "emerg") or ERROR.search(line.message)
+    is_trouble = line.level in ("error", "crit", "alert", "emerg") or ERROR.search(line.message.lower())
     return bool(is_trouble) and not (ABOUT_SECRET.search(line.message) or PROGRAM.search(line.message))

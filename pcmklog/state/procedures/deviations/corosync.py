@@ -154,7 +154,7 @@ def _has_other_links(store: Store, node: str, version: FileVersion) -> bool:
 
 def _runs_with_older_file(store: Store, node: str, written: float) -> bool:
     """Return whether a node has neither reloaded nor restarted since a time, by a log that would show it."""
-    logs = (source for source in store.table("source") if source.node == node and source.role == "log")
+    logs = (source for source in store.sources if source.node == node and source.role == "log")
     own = (log for log in logs if COROSYNC_LOG.search(log.path))
     if not any((log.last_ts or -inf) >= written for log in own) or find_coverage(store).list_gaps(node, written):
         return False

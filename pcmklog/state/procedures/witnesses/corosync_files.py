@@ -47,7 +47,7 @@ def map_last_files(store: Store) -> dict[str, FileVersion]:
 
 def _date_file(store: Store, file: ConfigFile) -> float | None:
     """Return when a file was written, if the collector has kept its time; crm_report keeps neither time nor folder."""
-    own = {source.id: source for source in store.table("source") if source.node == file.node and source.mtime}
+    own = {source.id: source for source in store.sources if source.node == file.node and source.mtime}
     if file.source not in own or "etc/corosync/" not in own[file.source].path:
         return None
     ahead = next((row.offset_s or 0.0 for row in store.table("clock") if row.node == file.node), 0.0)
@@ -65,7 +65,7 @@ def list_file_steps(store: Store) -> Iterator[WorkStep]:
     if not edited:
         return
     backups = group_rows(store.settings(f"{COROSYNC_CONF}{BACKUP}"), "node", "source")
-    sources = {source.id: source for source in store.table("source")}
+    sources = {source.id: source for source in store.sources}
     oldest = min(last.values(), key=lambda version: version.written or -inf).file
     began, _ = find_coverage(store).find_extent() or (inf, inf)
     for written, node in edited:
