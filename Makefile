@@ -4,9 +4,9 @@ PYTHON ?= python3
 # The bundle that `make demo` analyses; any other is given as `make demo BUNDLE=/path/to/bundle.tar.bz2`.
 SAMPLES := $(sort $(wildcard sample_logs/bundles/*))
 SAMPLE := sample_logs/bundles/corosync3-killed-and-fenced.tar.gz
-DEMO := sample_logs/lab/service_start/unit_left_masked/webproxy-report.tar.gz
+DEMO := sample_logs/ordering/late-database.tar.xz
 # The other inputs of the examples in reports/.
-ORDERING := sample_logs/ordering/mount-gone.tar.xz
+FIRST_CASE := sample_logs/lab/service_start/unit_left_masked/webproxy-report.tar.gz
 EXCERPT := sample_logs/excerpts/address-after-update.log
 BUNDLE ?= $(DEMO)
 OUT ?= reports/out
@@ -96,7 +96,7 @@ golden: .venv/.installed  ## write tests/golden/ and the examples in reports/ an
 	    $(BIN)/pcmklog analyze $$bundle --quiet --format md --format json --output $(OUT)/golden || test $$? -eq 1 || exit 2; \
 	done
 	@$(BIN)/python -m tools.golden --update $(OUT)/golden && rm -r $(OUT)/golden
-	@for bundle in $(DEMO) $(ORDERING); do \
+	@for bundle in $(DEMO) $(FIRST_CASE); do \
 	    $(BIN)/pcmklog analyze $$bundle --quiet --format html --format postmortem --output reports || test $$? -eq 1 || exit 2; \
 	done
 	@$(BIN)/pcmklog analyze $(EXCERPT) --quiet --format postmortem --output reports || test $$? -eq 1

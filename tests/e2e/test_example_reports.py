@@ -1,6 +1,6 @@
 """The examples in `reports/` are what their inputs give today; `make golden` writes them anew.
 
-The post-mortem of the README's example is compared in test_first_case.py, which has its analysis.
+The post-mortem of the first case is compared in test_first_case.py, which has its analysis.
 """
 
 import html
@@ -15,7 +15,7 @@ from tests.support.reports import sample_report
 from tools.golden import drop_rule_set
 
 REPORTS = ROOT / "reports"
-INPUTS = {"mount-gone": "ordering/mount-gone.tar.xz", "address-after-update": "excerpts/address-after-update.log"}
+INPUTS = {"late-database": "ordering/late-database.tar.xz", "address-after-update": "excerpts/address-after-update.log"}
 
 
 def read_postmortem(name):
@@ -28,7 +28,7 @@ def test_a_post_mortem_is_what_its_input_gives(name):
     assert drop_rule_set(written, ".md") == drop_rule_set(read_postmortem(name), ".md")
 
 
-@pytest.mark.parametrize("name", ["webproxy-report", "mount-gone"])
+@pytest.mark.parametrize("name", ["webproxy-report", "late-database"])
 def test_a_page_is_of_this_release_and_has_the_headline_and_the_commands_of_its_post_mortem(name):
     page, postmortem = html.unescape((REPORTS / f"{name}.html").read_text("utf-8")), read_postmortem(name)
     headline, commands = re.search(r"(?m)^## (.+)", postmortem)[1], re.findall(r"```sh\n *(.+)", postmortem)

@@ -1,4 +1,4 @@
-"""The output on the pages of docs/use/ and the example of the README are what the program prints."""
+"""The output on the pages of docs/use/ and in the README is what the program prints."""
 
 import os
 import re
@@ -14,7 +14,10 @@ from tools.golden import drop_rule_set
 
 pytestmark = pytest.mark.slow
 
-DEMO = re.search(r"(?m)^DEMO := (.+)", (ROOT / "Makefile").read_text("utf-8"))[1]
+INPUTS = dict(re.findall(r"(?m)^(\w+) := (sample_logs/.+)", (ROOT / "Makefile").read_text("utf-8")))
+CASE = INPUTS["FIRST_CASE"]
+README = (ROOT / "README.md").read_text("utf-8")
+HEADLINES = dict(re.findall(r"(?m)^\|.*\]\((sample_logs/\S+)\) \| (.+) \|$", README))
 PAGE = (ROOT / "docs/use/first-case.md").read_text("utf-8")
 SHOWN_OUTPUT = dict(re.findall(r"(?s)```console\n\$ pcmklog (.+?)\n(.*?)```", PAGE))
 ANALYSIS = next(iter(SHOWN_OUTPUT))
@@ -36,8 +39,8 @@ def is_shown_truly(shown, printed):
 @pytest.fixture(scope="module")
 def folder(tmp_path_factory):
     found = tmp_path_factory.mktemp("first-case")
-    shutil.copy(ROOT / DEMO, found)
-    unpack_sample(ROOT / DEMO, found)
+    shutil.copy(ROOT / CASE, found)
+    unpack_sample(ROOT / CASE, found)
     (found / "sample_logs").symlink_to(SAMPLES)
     (found / "cases").mkdir()
     for name in FLEET:
@@ -51,8 +54,8 @@ def results(run, folder):
     return {command: run(*shlex.split(command), cwd=folder) for command in SHOWN_OUTPUT}
 
 
-def test_the_page_follows_the_bundle_of_the_demo_and_reads_it_once():
-    assert f"cp {DEMO} ." in PAGE
+def test_the_page_follows_the_bundle_of_its_example_report_and_reads_it_once():
+    assert f"cp {CASE} ." in PAGE
     assert len(SHOWN_OUTPUT) == PAGE.count("\n$ ")
     assert [command for command in SHOWN_OUTPUT if ".tar.gz" in command] == [ANALYSIS]
 
@@ -78,9 +81,21 @@ def test_the_examples_of_the_other_pages_print_what_they_show(folder, page):
         assert is_shown_truly(shown, done.stdout), done.stdout
 
 
-def test_the_example_of_the_readme_is_from_the_first_screen(results):
-    example = re.search(r"(?s)```text\n(.*?)```", (ROOT / "README.md").read_text("utf-8"))[1]
-    assert is_shown_truly(f"...{example}...", results[ANALYSIS].stdout), results[ANALYSIS].stdout
+def test_the_example_of_the_readme_is_from_the_first_screen_of_the_demo(run, folder):
+    example = re.search(r"(?s)```text\n(.*?)```", README)[1]
+    printed = run("analyze", INPUTS["DEMO"], "--format", "text", cwd=folder).stdout
+    assert is_shown_truly(f"...{example}...", printed), printed
+
+
+def test_the_readme_has_four_headlines() -> None:
+    assert len(HEADLINES) == 4
+
+
+@pytest.mark.parametrize("sample", HEADLINES)
+def test_a_headline_of_the_readme_is_the_whole_one_of_its_sample(run, folder, sample):
+    printed = run("analyze", sample, "--format", "text", cwd=folder).stdout
+    headline = re.search(r"(?ms)^i1 \w+: (.*?)\[f\d", printed)[1]
+    assert headline.split() == HEADLINES[sample].split()
 
 
 @pytest.mark.usefixtures("results")
