@@ -10,7 +10,7 @@ FIRST_CASE := sample_logs/lab/service_start/unit_left_masked/webproxy-report.tar
 EXCERPT := sample_logs/excerpts/address-after-update.log
 BUNDLE ?= $(DEMO)
 OUT ?= reports/out
-# PCMKLOG_CORPUS names further labelled bundles for `make test-all`, `make score` and `make docs`, one folder a kind.
+# PCMKLOG_CORPUS names further labelled bundles for `make test-all` and `make score`, one folder a kind.
 # They are not part of the repository.
 export PCMKLOG_CORPUS
 # Tests start hundreds of processes, and each would compile the package anew where the shell forbids to keep bytecode.
@@ -106,8 +106,8 @@ golden: .venv/.installed  ## write tests/golden/ and the examples in reports/ an
 gallery: .venv/.dev  ## make the pictures of the README anew from the pages in reports/; needs chromium
 	$(BIN)/python -m tools.gallery
 
-docs: .venv/.dev  ## write the pages that are made from the rules: docs/reference/rules.md, docs/reference/faults.md; and the JSON Schema of the report
-	$(BIN)/python -m tools.docs $(if $(PCMKLOG_CORPUS),--count $(sort $(wildcard $(PCMKLOG_CORPUS)/historic $(PCMKLOG_CORPUS)/modern $(PCMKLOG_CORPUS)/modern2 $(PCMKLOG_CORPUS)/public)))
+docs: .venv/.dev  ## write the pages that are made from the rules: docs/reference/rules.md, docs/contribute/faults.md; and the JSON Schema of the report
+	$(BIN)/python -m tools.docs
 
 offline: .venv/.installed  ## build dist/pcmklog-*.tar.gz, which runs without Python or a network; needs micromamba
 	@$(PIP) $(OFFLINE_TOOLS)

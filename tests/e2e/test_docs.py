@@ -39,10 +39,6 @@ def test_every_rule_is_in_a_family_of_the_reference():
     assert {code[:3] for code in CODES} == set(docs.FAMILIES)
 
 
-def test_counts_are_of_codes_that_exist():
-    assert {code for counts in docs.labelled().values() for code in counts} <= CODES
-
-
 @pytest.mark.parametrize("code", sorted(CODES))
 def test_a_rule_names_a_page_of_the_projects_or_vendors(code):
     page = find_documentation(code)

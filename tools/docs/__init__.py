@@ -1,18 +1,13 @@
-"""Writes what is made from the rules: `python -m tools.docs [--count FOLDER...]`, or `make docs`.
+"""Writes what is made from the rules: `python -m tools.docs`, or `make docs`.
 
-docs/reference/rules.md is the page of every rule; faults.md beside it has the known faults (faults.toml) and what shows
-each rule at work.  How many labelled bundles expect a code stands in labelled.json; `--count` takes it anew from the
-folders of a corpus, for those are not part of the repository.
+docs/reference/rules.md is the page of every rule; docs/contribute/faults.md has the known faults of faults.toml.
 
 The JSON Schema of the report is written too; tools/report_schema.py makes it.
 """
 
 from __future__ import annotations
 
-import argparse
-import json
 import tomllib
-from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
 from pathlib import Path
 from typing import Any
@@ -24,7 +19,6 @@ from tools.report_schema import SCHEMA_FILE, render_schema
 ROOT = Path(__file__).resolve().parents[2]
 SAMPLES = ROOT / "sample_logs/rules"
 FAULTS = Path(__file__).with_name("faults.toml")
-LABELLED = Path(__file__).with_name("labelled.json")
 FAMILIES = {
     "ORD": "Order of starting and stopping",
     "FRK": "Forking and child processes",
@@ -46,7 +40,7 @@ def pages() -> dict[Path, str]:
     known = rules()
     return {
         ROOT / "docs/reference/rules.md": "\n".join(rules_page(known)),
-        ROOT / "docs/reference/faults.md": "\n".join(faults_page(known, faults(), labelled())),
+        ROOT / "docs/contribute/faults.md": "\n".join(faults_page(faults())),
         SCHEMA_FILE: render_schema(),
     }
 
@@ -55,12 +49,6 @@ def faults() -> list[Fault]:
     """The catalogue of faults, in the order of its file."""
     entries: list[Fault] = tomllib.loads(FAULTS.read_text("utf-8"))["fault"]
     return entries
-
-
-def labelled() -> dict[str, dict[str, int]]:
-    """How many bundles of each kind expect a code: kind -> code -> bundles."""
-    counts: dict[str, dict[str, int]] = json.loads(LABELLED.read_text("utf-8"))
-    return counts
 
 
 def rules_page(known: Iterable[Rule]) -> Iterator[str]:
@@ -92,46 +80,16 @@ def _sections(rule: Rule) -> Iterator[str]:
         yield from (f"Documentation: [{page.title}]({page.url})", "")
 
 
-def faults_page(
-    known: Iterable[Rule], catalogue: Iterable[Fault], counts: Mapping[str, Mapping[str, int]]
-) -> Iterator[str]:
-    """Which rule finds each known fault, and what shows each rule at work."""
+def faults_page(catalogue: Iterable[Fault]) -> Iterator[str]:
+    """Which rule finds each known fault, and which samples show it."""
     yield from ("<!-- Made by `make docs` from tools/docs/faults.toml: do not edit. -->", "# Faults", "")
     yield "Known faults, the rules that find them, and samples of them in `sample_logs`."
     yield from ("", "| fault | what happens | found as | samples, or why there is none |", "| --- | --- | --- | --- |")
     for fault in catalogue:
-        codes = ", ".join(f"[{code}](rules.md#{code.lower()})" for code in fault["codes"]) or "-"
+        codes = ", ".join(f"[{code}](../reference/rules.md#{code.lower()})" for code in fault["codes"]) or "-"
         shown = [", ".join(f"`{sample}`" for sample in fault.get("samples", ())), fault.get("note", "")]
         yield f"| {fault['id']} | {fault['title']} | {codes} | {'; '.join(filter(None, shown))} |"
-    kinds = list(counts)
-    yield from (
-        "",
-        "# Rules at work",
-        "",
-        "Labelled bundles of our lab and from the public that expect a code, and the",
-    )
-    yield "samples that are tested to show it. Labelled bundles are not part of the repository."
-    yield from ("", f"| code | name | {' | '.join(kinds)} | samples |", f"| --- | --- |{' --- |' * (len(kinds) + 1)}")
-    for rule in known:
-        bad = sorted(path.name for path in (SAMPLES / rule.code).glob("bad*"))
-        numbers = " | ".join(str(counts[kind].get(rule.code, "-")) for kind in kinds)
-        yield f"| {rule.code} | {rule.name} | {numbers} | {', '.join(bad)} |"
     yield ""
-
-
-def count(folders: Iterable[Path]) -> dict[str, dict[str, int]]:
-    """Kind -> code -> bundles whose truth expects the code."""
-    return {folder.name: dict(sorted(_expected(folder).items())) for folder in folders}
-
-
-def _expected(folder: Path) -> Counter[str]:
-    total: Counter[str] = Counter()
-    for truth in folder.rglob("expect.json"):
-        codes: set[str] = set()
-        for want in json.loads(truth.read_text("utf-8")).get("expect", []):
-            codes.update([want["code"]] if isinstance(want["code"], str) else want["code"])
-        total.update(codes)
-    return total
 
 
 USE = """
@@ -144,10 +102,6 @@ explains the detectors that are listed below.
 
 
 def main() -> None:
-    """Write the pages, with new counts if folders of a corpus are named."""
-    options = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    options.add_argument("--count", nargs="+", type=Path, default=[], metavar="FOLDER")
-    if folders := options.parse_args().count:
-        LABELLED.write_text(json.dumps(count(folders), indent=1) + "\n", "utf-8")
+    """Write the pages."""
     for path, text in pages().items():
         path.write_text(text, "utf-8")
