@@ -34,6 +34,7 @@ WRITTEN = (
     "README.md",
     "CONTRIBUTING.md",
     "CHANGELOG.md",
+    "SECURITY.md",
     "sample_logs/README.md",
     "benchmarks/README.md",
 )

@@ -10,7 +10,7 @@ from tests.support.paths import ROOT
 
 # Logs name the paths of the machines that they were written on.
 SAMPLES = ("sample_logs/", "reports/", "tests/golden/")
-OURS = {".cfg", ".css", ".html", ".j2", ".md", ".py", ".sql", ".toml", ""}
+OURS = {".cfg", ".css", ".html", ".j2", ".md", ".py", ".sql", ".toml", ".yml", ""}
 
 
 def _tracked() -> list[Path]:
