@@ -17,8 +17,9 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 90
     container:
-      image: debian:trixie # .ci/run installs Debian's packages, as root
-      options: --init --shm-size 1g # tests of signals need orphans reaped; Chromium needs shared memory
+      image: debian:bookworm # .ci/run installs Debian's packages, as root
+      # The firewall test makes network namespaces, orphans must be reaped, and Chromium needs shared memory.
+      options: --privileged --init --shm-size 1g
     env:
       LANG: C.UTF-8
     steps:
