@@ -17,7 +17,7 @@ ROOT = Path(__file__).parent.parent
 BUNDLE = ROOT / "sample_logs/bundles/corosync3-killed-and-fenced.tar.gz"
 GALLERY = ROOT / "reports/gallery"
 WIDTH_PIXELS = 1240
-SHOTS = {"report.png": ("webproxy-report.html", 1088), "order.png": ("late-database.html", 858)}
+SHOTS = {"report.png": ("webproxy-report.html", 922), "order.png": ("late-database.html", 858)}
 """The page of each picture, and how many pixels of its top are shown."""
 BROWSER = ("--headless", "--no-sandbox", "--disable-gpu", "--no-first-run", "--hide-scrollbars")
 
