@@ -109,9 +109,9 @@ gallery: .venv/.dev  ## make the pictures of the README anew from the pages in r
 docs: .venv/.dev  ## write the pages that are made from the rules: docs/reference/rules.md, docs/contribute/faults.md; and the JSON Schema of the report
 	$(BIN)/python -m tools.docs
 
-offline: .venv/.installed  ## build dist/pcmklog-*.tar.gz, which runs without Python or a network; needs micromamba
+offline: .venv/.installed  ## build dist/pcmklog-*.tar.gz, which runs without Python or a network; needs micromamba; RENEW=1 pins the newest versions
 	@$(PIP) $(OFFLINE_TOOLS)
-	$(BIN)/python -m tools.offline dist
+	$(BIN)/python -m tools.offline $(if $(RENEW),--renew) dist
 
 clean:  ## remove what the other targets made
 	rm -rf .venv dist $(LOWEST) $(OUT) .pytest_cache .mypy_cache .ruff_cache .import_linter_cache .hypothesis

@@ -4,11 +4,16 @@ import json
 import shutil
 import subprocess
 import sys
+import tomllib
+from pathlib import Path
 
 import pytest
+from packaging.requirements import Requirement
+from packaging.utils import canonicalize_name
 
 from tests.support.paths import ROOT
 from tools.offline.licences import Package, list_conda_packages, list_wheels, write_licences
+from tools.offline.pins import check_pinned, collect_versions, list_requirements, read_pins, write_pins
 from tools.offline.symbols import find_unmet_needs
 
 linux_only = pytest.mark.skipif(sys.platform != "linux", reason="the archive is for Linux")
@@ -57,6 +62,28 @@ def test_the_licences_of_conda_packages_and_wheels_are_collected(tmp_path):
 def test_a_package_without_a_licence_ends_the_build(tmp_path):
     with pytest.raises(ValueError, match="odd 1 states no licence"):
         write_licences([Package("odd", "1", "", {})], tmp_path)
+
+
+def test_the_pins_meet_the_requirements_of_the_project() -> None:
+    project = tomllib.loads((ROOT / "pyproject.toml").read_text("utf-8"))["project"]
+    groups = {"wheels": project["dependencies"], "old-cpu": project["optional-dependencies"]["old-cpu"]}
+    for group, requirements in groups.items():
+        pinned = {canonicalize_name(name): version for name, version in read_pins()[group].items()}
+        for requirement in map(Requirement, requirements):
+            assert pinned[canonicalize_name(requirement.name)] in requirement.specifier, requirement
+
+
+def test_renewed_pins_have_every_package_but_ours(tmp_path: Path) -> None:
+    installed = collect_versions({"wheels": [Package("Ruamel.yaml", "1.0", "", {}), Package("pcmklog", "9", "", {})]})
+    write_pins(installed, tmp_path / "pins.toml")
+    pins = read_pins(tmp_path / "pins.toml")
+    check_pinned(installed, pins)
+    assert list_requirements(pins, "wheels") == ["ruamel.yaml==1.0"]
+
+
+def test_a_package_that_is_not_pinned_ends_the_build() -> None:
+    with pytest.raises(ValueError, match=r"Not pinned: six 2, new 1\."):
+        check_pinned({"wheels": {"six": "2", "new": "1", "rich": "3"}}, {"wheels": {"six": "1", "rich": "3"}})
 
 
 @linux_only

@@ -2,6 +2,8 @@
 
 Python comes from conda-forge, whose builds can be moved and run on an old glibc; the libraries are PyPI's manylinux
 wheels.  conda-pack takes the build folder's path out of the files.
+
+The versions are those of pins.toml.  `--renew` takes the newest instead, and pins them if the archive works.
 """
 
 from __future__ import annotations
@@ -21,6 +23,7 @@ import conda_pack
 import pcmklog
 from pcmklog.database.processor import OLD_CPU_FOLDER
 from tools.offline.licences import list_conda_packages, list_wheels, write_licences
+from tools.offline.pins import Pins, check_pinned, collect_versions, list_requirements, read_pins, write_pins
 from tools.offline.symbols import find_unmet_needs
 
 HERE = Path(__file__).parent
@@ -46,12 +49,13 @@ def run(*command: str | Path, **variables: str) -> None:
     subprocess.run([str(part) for part in command], check=True, env=os.environ | variables)  # noqa: S603
 
 
-def create_python(prefix: Path) -> None:
+def create_python(prefix: Path, pins: Pins) -> None:
     """Create a conda environment with Python and the C++ runtime that the wheels expect."""
     options = ("--quiet", "--yes", "--prefix", prefix)
     channel = ("--override-channels", "--channel", "conda-forge")
     glibc = ".".join(map(str, GLIBC))
-    run("micromamba", "create", *options, *channel, f"python={PYTHON}", "libstdcxx", CONDA_OVERRIDE_GLIBC=glibc)
+    packages = list_requirements(pins, "conda") or [f"python={PYTHON}", "libstdcxx"]
+    run("micromamba", "create", *options, *channel, *packages, CONDA_OVERRIDE_GLIBC=glibc)
     patterns = (*UNUSED_PACKAGES, "pip-*", "setuptools-*", "wheel-*", "packaging-*")
     records = [path for pattern in patterns for path in (prefix / "conda-meta").glob(pattern)]
     run("micromamba", "remove", *options, "--force", *(path.stem.rsplit("-", 2)[0] for path in records))
@@ -71,26 +75,27 @@ def install_wheels(target: Path, *requirements: str | Path) -> None:
         record.unlink()
 
 
-def install_libraries(prefix: Path, scratch: Path) -> list[Path]:
-    """Install pcmklog, and on x86-64 the extra `old-cpu` beside it; return the folders."""
+def install_libraries(prefix: Path, scratch: Path, pins: Pins) -> dict[str, Path]:
+    """Install pcmklog, and on x86-64 the extra `old-cpu` beside it; return the folder of each group of pins."""
     site_packages, old_cpu = prefix / f"lib/python{PYTHON}/site-packages", prefix / OLD_CPU_FOLDER
     run(*PIP, "wheel", "--no-deps", "--wheel-dir", scratch / "wheel", ROOT)
     # conda's Python looks for time zones only where it was installed, and then in the package tzdata.
-    install_wheels(site_packages, *(scratch / "wheel").glob("*.whl"), "tzdata")
+    install_wheels(site_packages, *(scratch / "wheel").glob("*.whl"), "tzdata", *list_requirements(pins, "wheels"))
     if platform.machine() != "x86_64":
-        return [site_packages]
+        return {"wheels": site_packages}
     project = tomllib.loads((ROOT / "pyproject.toml").read_text("utf-8"))["project"]
-    install_wheels(old_cpu, *project["optional-dependencies"]["old-cpu"])
-    return [site_packages, old_cpu]
+    install_wheels(old_cpu, *project["optional-dependencies"]["old-cpu"], *list_requirements(pins, "old-cpu"))
+    return {"wheels": site_packages, "old-cpu": old_cpu}
 
 
-def assemble_folder(folder: Path, scratch: Path) -> None:
-    """Fill the folder that users unpack."""
+def assemble_folder(folder: Path, scratch: Path, pins: Pins) -> Pins:
+    """Fill the folder that users unpack; return the versions in it."""
     prefix = scratch / "environment"
-    create_python(prefix)
-    wheels = [wheel for target in install_libraries(prefix, scratch) for wheel in list_wheels(target)]
+    create_python(prefix, pins)
+    groups = {"conda": list(list_conda_packages(prefix))}
+    groups |= {group: list(list_wheels(target)) for group, target in install_libraries(prefix, scratch, pins).items()}
     folder.mkdir()
-    write_licences([*list_conda_packages(prefix), *wheels], folder / "licences")
+    write_licences([package for packages in groups.values() for package in packages], folder / "licences")
     unused = [*UNUSED_FILES, "conda-meta/*", *(f"*/lib-dynload/{module}.*" for module in UNUSED_MODULES)]
     conda_pack.pack(
         prefix=str(prefix),
@@ -105,6 +110,7 @@ def assemble_folder(folder: Path, scratch: Path) -> None:
     for name in ("pcmklog", "README.txt"):
         shutil.copy(HERE / name, folder)
     shutil.copytree(ROOT / "docs", folder / "docs")
+    return collect_versions(groups)
 
 
 def _owned_by_root(member: tarfile.TarInfo) -> tarfile.TarInfo:
@@ -131,12 +137,15 @@ def try_archive(archive: Path, scratch: Path) -> None:
             raise ValueError(f"The archive does not analyse the sample: {done.stderr.strip()}")
 
 
-def build_archive(output: Path) -> Path:
+def build_archive(output: Path, *, renew: bool = False) -> Path:
     """Build the archive, check it, and only then put it into the output folder."""
     name = f"pcmklog-{pcmklog.__version__}-linux-{platform.machine()}"
+    pins = read_pins()
     with tempfile.TemporaryDirectory() as temporary:
         scratch = Path(temporary)
-        assemble_folder(scratch / name, scratch)
+        installed = assemble_folder(scratch / name, scratch, {} if renew else pins)
+        if not renew:
+            check_pinned(installed, pins)
         if unmet := list(find_unmet_needs(scratch / name, GLIBC)):
             raise ValueError(" ".join(unmet))
         archive = scratch / f"{name}.tar.gz"
@@ -144,18 +153,21 @@ def build_archive(output: Path) -> Path:
             tar.add(scratch / name, name, filter=_owned_by_root)
         (scratch / "trial").mkdir()
         try_archive(archive, scratch / "trial")
+        if renew:
+            write_pins({**pins, **installed})  # only x86-64 installs the group `old-cpu`
         output.mkdir(parents=True, exist_ok=True)
         return Path(shutil.move(archive, output / archive.name))
 
 
 def main(arguments: list[str]) -> str | None:
     """Build the archive; return the sentence to exit with if that fails."""
-    if len(arguments) != 1:
-        return "Usage: python -m tools.offline FOLDER"
+    folders = [argument for argument in arguments if argument != "--renew"]
+    if len(folders) != 1:
+        return "Usage: python -m tools.offline [--renew] FOLDER"
     if sys.platform != "linux" or not shutil.which("micromamba"):
         return "The offline archive is built on Linux, with micromamba on the PATH."
     try:
-        archive = build_archive(Path(arguments[0]))
+        archive = build_archive(Path(folders[0]), renew="--renew" in arguments)
     except (subprocess.CalledProcessError, conda_pack.CondaPackException, ValueError) as error:
         return f"No archive was written. {error}"
     print(f"{archive}: {archive.stat().st_size / 1e6:.0f} MB")  # noqa: T201
