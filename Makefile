@@ -4,13 +4,13 @@ PYTHON ?= python3
 # The bundle that `make demo` analyses; any other is given as `make demo BUNDLE=/path/to/bundle.tar.bz2`.
 SAMPLES := $(sort $(wildcard sample_logs/bundles/*))
 SAMPLE := sample_logs/bundles/corosync3-killed-and-fenced.tar.gz
-DEMO := sample_logs/lab/service_start/unit_left_masked/webproxy-report.tar.gz
+DEMO := sample_logs/ordering/late-database.tar.xz
 # The other inputs of the examples in reports/.
-ORDERING := sample_logs/ordering/mount-gone.tar.xz
+FIRST_CASE := sample_logs/lab/service_start/unit_left_masked/webproxy-report.tar.gz
 EXCERPT := sample_logs/excerpts/address-after-update.log
 BUNDLE ?= $(DEMO)
 OUT ?= reports/out
-# PCMKLOG_CORPUS names further labelled bundles for `make test-all`, `make score` and `make docs`, one folder a kind.
+# PCMKLOG_CORPUS names further labelled bundles for `make test-all` and `make score`, one folder a kind.
 # They are not part of the repository.
 export PCMKLOG_CORPUS
 # Tests start hundreds of processes, and each would compile the package anew where the shell forbids to keep bytecode.
@@ -96,7 +96,7 @@ golden: .venv/.installed  ## write tests/golden/ and the examples in reports/ an
 	    $(BIN)/pcmklog analyze $$bundle --quiet --format md --format json --output $(OUT)/golden || test $$? -eq 1 || exit 2; \
 	done
 	@$(BIN)/python -m tools.golden --update $(OUT)/golden && rm -r $(OUT)/golden
-	@for bundle in $(DEMO) $(ORDERING); do \
+	@for bundle in $(DEMO) $(FIRST_CASE); do \
 	    $(BIN)/pcmklog analyze $$bundle --quiet --format html --format postmortem --output reports || test $$? -eq 1 || exit 2; \
 	done
 	@$(BIN)/pcmklog analyze $(EXCERPT) --quiet --format postmortem --output reports || test $$? -eq 1
@@ -106,12 +106,12 @@ golden: .venv/.installed  ## write tests/golden/ and the examples in reports/ an
 gallery: .venv/.dev  ## make the pictures of the README anew from the pages in reports/; needs chromium
 	$(BIN)/python -m tools.gallery
 
-docs: .venv/.dev  ## write the pages that are made from the rules: docs/reference/rules.md, docs/reference/faults.md; and the JSON Schema of the report
-	$(BIN)/python -m tools.docs $(if $(PCMKLOG_CORPUS),--count $(sort $(wildcard $(PCMKLOG_CORPUS)/historic $(PCMKLOG_CORPUS)/modern $(PCMKLOG_CORPUS)/modern2 $(PCMKLOG_CORPUS)/public)))
+docs: .venv/.dev  ## write the pages that are made from the rules: docs/reference/rules.md, docs/contribute/faults.md; and the JSON Schema of the report
+	$(BIN)/python -m tools.docs
 
-offline: .venv/.installed  ## build dist/pcmklog-*.tar.gz, which runs without Python or a network; needs micromamba
+offline: .venv/.installed  ## build dist/pcmklog-*.tar.gz, which runs without Python or a network; needs micromamba; RENEW=1 pins the newest versions
 	@$(PIP) $(OFFLINE_TOOLS)
-	$(BIN)/python -m tools.offline dist
+	$(BIN)/python -m tools.offline $(if $(RENEW),--renew) dist
 
 clean:  ## remove what the other targets made
 	rm -rf .venv dist $(LOWEST) $(OUT) .pytest_cache .mypy_cache .ruff_cache .import_linter_cache .hypothesis
