@@ -204,6 +204,8 @@ class Store:
             self._run(f"insert into {table} by name select {names} from batch")
             self.connection.unregister("batch")
         self._invalidate(table)
+        if table == "source":
+            self._invalidate("chunk")  # see `has_bulk_files`
         self._cache.get(table, "any", lambda: True)
 
     def add(self, table: str, rows: Sequence[Row]) -> None:
@@ -295,8 +297,17 @@ class Store:
         return found
 
     @property
+    def has_bulk_files(self) -> bool:
+        """Whether a source is a bulk file.  It is cached with the chunks, since no update of `source` changes it."""
+        return bool(
+            self._cache.get("chunk", "bulk", lambda: self.rows(f"select id from source where {IS_BULK} limit 1"))
+        )
+
+    @property
     def sources(self) -> Sequence[Row]:
         """The rows of `source` without the bulk files, from a cache."""
+        if not self.has_bulk_files:
+            return self.table("source")
         query = f"from source where not {IS_BULK}"
         found: Sequence[Row] = self._cache.get("source", "analysed", lambda: (*self._fetch_rows(query),))
         return found
@@ -304,6 +315,8 @@ class Store:
     @property
     def chunks(self) -> Sequence[Row]:
         """The rows of `chunk` without those of bulk files, from a cache."""
+        if not self.has_bulk_files:
+            return self.table("chunk")
         query = f"from chunk anti join (select id as source from source where {IS_BULK}) using (source) order by place"
         found: Sequence[Row] = self._cache.get("chunk", "analysed", lambda: (*self._fetch_rows(query),))
         return found

@@ -35,8 +35,9 @@ def _dumped(value: object, line: str) -> str:
     if type(value) in (int, float):
         return repr(value)
     inner = f"{line}  "
-    if isinstance(value, list) and len(value) > MANY_ROWS and (rows := _dump_flat_rows(value, inner)):
-        (begin, end), parts = ("[", "]"), [rows]
+    if isinstance(value, list) and len(value) > MANY_ROWS and _are_flat_rows(value):
+        begin, end = "[", "]"
+        parts = [_dump_flat_rows(value[at : at + MANY_ROWS], inner) for at in range(0, len(value), MANY_ROWS)]
     elif isinstance(value, (list, tuple)):
         (begin, end), parts = ("[", "]"), [_dumped(each, inner) for each in value]
     elif isinstance(value, (dict, Mapping)):
@@ -50,12 +51,14 @@ def _dumped(value: object, line: str) -> str:
     return f"{begin}{inner}{f',{inner}'.join(parts)}{line}{end}" if parts else begin + end
 
 
+def _are_flat_rows(rows: list[Any]) -> bool:
+    if {*map(type, rows)} != {dict} or not all(rows) or {*map(type, set().union(*rows))} != {str}:
+        return False
+    return {*map(type, chain.from_iterable(map(dict.values, rows)))} <= {str, int, bool, type(None)}
+
+
 def _dump_flat_rows(rows: list[Any], line: str) -> str:
-    """Return dictionaries of plain values, such as those of the files, in one call of `json`; "" for other rows."""
-    if {*map(type, rows)} != {dict} or not all(rows) or {*map(type, chain.from_iterable(rows))} != {str}:
-        return ""
-    if not {*map(type, chain.from_iterable(map(dict.values, rows)))} <= {str, int, bool, type(None)}:
-        return ""
+    """Return dictionaries of plain values, such as those of the files, from one call of `json`."""
     inner = f"{line}  "
     text = json.dumps(rows, ensure_ascii=False, check_circular=False, separators=(f",{inner}", ": "))[2:-2]
     return "{" + inner + _escape(text).replace(f"}},{inner}{{", f"{line}}},{line}{{{inner}") + line + "}"

@@ -19,14 +19,15 @@ CIB = '<cib epoch="1" num_updates="{}">\n<configuration/>\n<status>\n{}</status>
 @pytest.fixture(scope="module")
 def bundle(tmp_path_factory):
     folder = tmp_path_factory.mktemp("bulk")
-    lines = [f"shop[7]: request {number} has option{number % 9}=value{number}" for number in range(24_000)]
-    lines[5000] = "shop[7]: request 5000 has password1=Tulip51zq"  # of the same shape as the others
+    lines = [f"shop[7]: request {number} has job {number:012x}" for number in range(24_000)]
+    lines[5000] = "shop[7]: request 5000 has password=Tulip50zq"
+    lines[5001] = "shop[7]: request 5001 has password=Tulip51zq"  # its twin
     lines[100::6000] = map(SUDO.format, range(4))
     lines[2000] = "sudo[0]: pam_unix(sudo:session): session closed for user root"
     lines[-1] = LOST
     for node in ("ash", "elm"):
         (bulk := folder / BULK.format(node)).parent.mkdir(parents=True)
-        bulk.write_text("SHELF=seven\nDB_PASSWORD=Tulip52zq\n")
+        bulk.write_text("SHELF=7\nDB_PASSWORD=Tulip52zq\n")
         (logs := bulk.parents[2] / "var/log").mkdir(parents=True)
         times = (f"2026-11-0{1 + at // 12_000}T{at // 600 % 20:02}:{at // 10 % 60:02}:00+00:00" for at in range(24_000))
         (logs / "messages").write_text("".join(f"{at} {node} {line}\n" for at, line in zip(times, lines, strict=True)))
@@ -43,7 +44,7 @@ def test_a_bulk_file_is_listed_with_its_node(run, bundle):
 
 def test_a_bulk_file_is_shown_without_its_secret(run, bundle):
     shown = run("show", bundle, BULK.format("elm")).stdout
-    assert "SHELF=seven" in shown
+    assert "SHELF=7" in shown
     assert "DB_PASSWORD=" in shown
     assert "Tulip52zq" not in shown
 

@@ -1,11 +1,13 @@
 """The routine of a large system log is skipped without losing what the rules read."""
 
+import random
 import re
 
 import numpy as np
 import pytest
 
 from pcmklog.ingest.files.blocks import find_line_bounds
+from pcmklog.ingest.files.markers import CASELESS, EXACT
 from pcmklog.ingest.scanner.lines import LineReader
 from pcmklog.ingest.shapes.counter import make_counter
 from pcmklog.ingest.shapes.logins import BESIDE_EVENT, MANY_LOGINS, choose_logins, is_login
@@ -21,10 +23,12 @@ def reader():
 
 
 def read_rows(reader, text, *, is_sorted):
-    block, hits, _ = reader.clean(text, skims=is_sorted)
-    bounds = find_line_bounds(block)
-    kinds = make_counter(is_system_log=True).sort(block, *bounds) if is_sorted else None
-    return reader.read(block, hits, *bounds, kinds=kinds, is_skimmed=is_sorted).columns
+    if not is_sorted:
+        block, hits, _ = reader.clean(text)
+        return reader.read(block, hits, *find_line_bounds(block)).columns
+    twins, hits, _ = reader.clean_twins(text)
+    kinds = make_counter(is_system_log=True).sort_twins(twins)
+    return reader.read(twins.block, hits, twins.starts, twins.ends, kinds=kinds).columns
 
 
 def test_every_message_in_every_format_is_read_as_without_the_kinds_of_the_lines(reader):
@@ -144,3 +148,22 @@ def test_a_message_is_found_amid_lines_that_differ_from_it_only_in_their_digits(
     text = "".join(f"Nov  2 10:00:01 {line}\n" for line in lines).encode()
     assert len(samples) > 60
     assert read_rows(reader, text, is_sorted=True) == read_rows(reader, text, is_sorted=False)
+
+
+def test_twins_give_the_hits_and_the_shapes_of_a_look_at_every_line(reader):
+    chance = random.Random(106)
+    words = [word.decode().strip("\n") for word in (*EXACT, *CASELESS) if word != b"db2 "]  # that is just a number
+    messages = [*words, *(one.sample for one in catalog().templates[::20]), "sda: gone", "sdb: gone"]
+    lines = [
+        f"Nov  2 10:00:0{digit} {host} {program}[{digit}]: {text} {chance.getrandbits(8):02x}\n"
+        for message in messages
+        for digit, host, program in zip("123456", ["node1", "node1", "node2"] * 2, ["app1"] * 5 + ["app2"], strict=True)
+        for text in (re.sub("[0-9]", digit, message), message)
+    ]
+    text = "".join(lines).encode()
+    twins, hits, _ = reader.clean_twins(text)
+    block, expected, _ = reader.clean(text)
+    assert len(twins.samples) < len(lines) / 2
+    assert sorted(zip(*hits, strict=True)) == sorted(zip(*expected, strict=True))
+    counter = make_counter(is_system_log=True)
+    assert counter.count_sorted(counter.sort_twins(twins)) == make_counter(is_system_log=True).count(block)

@@ -213,7 +213,7 @@ def attribute_sources(store: Store) -> None:
     owners |= _name_unnamed_logs(store, sources, owners)
     _note_foreign(store, {*by_folder})
     _update_sources(store, "node", {**owners, **_attribute_by_neighbours(sources_of_nodes, owners)})
-    _attribute_bulk_files(store, len(sources), names)
+    _attribute_bulk_files(store, names)
     mixed = store.rows(MIXED) if store.one(HAS_BOTH_FORMS) else []
     _update_sources(store, "base_year", estimate_base_years(sources) | infer_years_from_neighbours(mixed))
     found = find_rotations(sources)
@@ -230,9 +230,9 @@ def attribute_sources(store: Store) -> None:
     )
 
 
-def _attribute_bulk_files(store: Store, others: int, names: NodeNames) -> None:
-    """Give the bulk files of each sosreport the node of the first one; there are so many `others`."""
-    if store.rows("select count(*) as files from source")[0].files == others:
+def _attribute_bulk_files(store: Store, names: NodeNames) -> None:
+    """Give the bulk files of each sosreport the node of the first one."""
+    if not store.has_bulk_files:
         return
     store.execute(BULK_ROOTS)
     firsts = store.rows("from source where id in (select first from bulk_root)")

@@ -42,7 +42,6 @@ from pcmklog.ingest.scanner.headers import (
     may_emit,
     name_daemon,
 )
-from pcmklog.ingest.scanner.line_search import search_lines
 from pcmklog.ingest.scanner.matcher import NO_HITS, Hits, Matcher, build_matcher
 from pcmklog.ingest.scanner.rows import MAX_MESSAGE_BYTES, BlockRows, LineBounds, Row, decode_message, fill_columns
 from pcmklog.ingest.scanner.template_matches import PlacedMatch, TemplateMatch, TemplatesByLiteral, rank_match
@@ -52,6 +51,7 @@ from pcmklog.parsers.chain import clean_if_marked, list_cleaning_marks
 
 if TYPE_CHECKING:
     from pcmklog.ingest.shapes.counter import SortedLines
+    from pcmklog.ingest.shapes.twins import Twins, TwinSearch
 
 BEFORE_MESSAGE = (b": ", b"] ", b") ", b"  ")
 # A line that carries one of these is worth a look even if no template knows it: errors and warnings not recognised.
@@ -104,27 +104,38 @@ class LineReader:
             tuple[int, int, bytes], RowValues
         ] = {}  # by style, number of candidates, and the line behind its timestamp
 
-    def clean(self, block: bytes, *, skims: bool = False) -> tuple[bytes, Hits, Hits]:
-        """Clean a block; return it with the hits of the automaton or of `skim` in it, and those in it as it was."""
-        find_hits = self.skim if skims else self.matcher.find_hits
-        hits = find_hits(block)
-        literals = hits[0]
-        marked = bool(((literals >= self.marks_from) & (literals < self.signs_from)).any())
-        clean = clean_if_marked(block) if marked else clean_block(block, marked=False)
-        return clean, hits if clean is block or clean == block else find_hits(clean), hits
+    def clean(self, block: bytes) -> tuple[bytes, Hits, Hits]:
+        """Clean a block; return it with the hits of the automaton in it, and those in the block as it was."""
+        hits = self.matcher.find_hits(block)
+        clean = self._apply_cleaning(block, hits)
+        return clean, hits if clean == block else self.matcher.find_hits(clean), hits
 
-    def skim(self, block: bytes) -> Hits:
-        """Return the hits of all markers, and of the literals with a digit, in which lines of one shape may differ."""
-        matcher, numbers = self._skimmer
-        found, ends = matcher.find_hits(block)
-        return numbers[found], ends
+    def clean_twins(self, block: bytes) -> tuple[Twins, Hits, Hits]:
+        """Do what `clean` does, but return the clean block with its twins; that is quicker where lines recur."""
+        raw_hits, twins = self._twin_search.search(block)
+        clean = self._apply_cleaning(block, raw_hits)
+        hits, twins = (raw_hits, twins) if clean == block else self._twin_search.search(clean)
+        return twins, hits, raw_hits
+
+    def _apply_cleaning(self, block: bytes, hits: Hits) -> bytes:
+        is_marked = ((hits[0] >= self.marks_from) & (hits[0] < self.signs_from)).any()
+        return clean_if_marked(block) if is_marked else clean_block(block, marked=False)
 
     @cached_property
-    def _skimmer(self) -> tuple[Matcher, np.ndarray]:
-        """The automaton of `skim`, and the number of each of its literals among all."""
-        varying = {number: literal for number, literal in enumerate(self._literals) if DIGIT.search(literal)}
-        matcher = build_matcher([*varying.values(), *list_cleaning_marks(), *EXACT], self._engine, CASELESS)
-        return matcher, np.array([*varying, *range(self.marks_from, self.signs_from + len(MARKER_BITS))])
+    def _twin_search(self) -> TwinSearch:
+        from pcmklog.ingest.shapes.twins import TwinSearch  # noqa: PLC0415 - only for a large log
+
+        literals = *self._literals, *list_cleaning_marks(), *EXACT, *CASELESS, *map(bytes.upper, CASELESS)
+        return TwinSearch(self.matcher, filter(DIGIT.search, literals))
+
+    def find_marker_hits(self, block: bytes) -> Hits:
+        """Return the hits of the markers alone, which is three times as fast, with their numbers among all literals."""
+        numbers, ends = self._marker_matcher.find_hits(block)
+        return numbers + self.signs_from, ends
+
+    @cached_property
+    def _marker_matcher(self) -> Matcher:
+        return build_matcher([*EXACT], self._engine, CASELESS)
 
     def match_templates(self, literal: int, text: bytes) -> list[TemplateMatch]:
         """Match and cache the templates of a literal against a text that begins with it."""
@@ -158,7 +169,11 @@ class LineReader:
     def find_markers(self, block: bytes, marker_hits: Hits) -> Mapping[int, int]:
         """Return what later stages have to look for, by the number of the PIECE_BYTES of the block."""
         found: dict[int, int] = {}
-        for number, end in zip(*map(np.ndarray.tolist, marker_hits), strict=True):
+        numbers, ends = marker_hits
+        if len(block) > PIECE_BYTES:  # one hit of each word in a piece is enough
+            _, firsts = np.unique((ends - 1) // PIECE_BYTES * len(MARKER_BITS) + numbers, return_index=True)
+            numbers, ends = numbers[firsts], ends[firsts]
+        for number, end in zip(numbers.tolist(), ends.tolist(), strict=True):
             piece, marker = (end - 1) // PIECE_BYTES, MARKER_BITS[number]
             known = found.get(piece, 0)
             if known & marker:
@@ -182,7 +197,7 @@ class LineReader:
         ours = numbers >= 0
         return numbers[ours], marker_hits[1][ours]
 
-    def read(  # noqa: PLR0913 - the last three are optional
+    def read(
         self,
         block: bytes,
         hits: Hits,
@@ -191,17 +206,13 @@ class LineReader:
         *,
         excerpt: bool = False,
         kinds: SortedLines | None = None,
-        is_skimmed: bool = False,
     ) -> BlockRows:
         """Return the rows of a clean block, whose lines stand at `starts` to `ends`; an `excerpt` is read leniently.
 
-        Where the `kinds` of the lines are known, routine is skipped without a look at it.  If the block `is_skimmed`,
-        its `hits` are those of `skim`, and the others are sought where they are needed.
+        Where the `kinds` of the lines are known, routine is skipped without a look at it.
         """
         failing = frozenset(range(len(starts)) if excerpt and len(starts) <= MAX_EXCERPT_LINES else ())
-        if is_skimmed and kinds is None:
-            hits, is_skimmed = self.matcher.find_hits(block), False
-        return _BlockReader(self, block, starts, ends, kinds).read(hits, failing, is_skimmed=is_skimmed)
+        return _BlockReader(self, block, starts, ends, kinds).read(hits, failing)
 
 
 class _BlockReader:
@@ -222,7 +233,7 @@ class _BlockReader:
         self.severe: dict[int, list[int]] = {}  # by line: where words end that say that it is severe
         self.failing: frozenset[int] = frozenset()
 
-    def read(self, hits: Hits, failing: frozenset[int], *, is_skimmed: bool) -> BlockRows:
+    def read(self, hits: Hits, failing: frozenset[int]) -> BlockRows:
         """Return the rows; `failing` are lines that may speak of a failure in words that no template has."""
         found = self.found
         self.failing = failing
@@ -230,8 +241,8 @@ class _BlockReader:
         literals, offsets = hits
         row_values = literals < self.reader.marks_from
         found.add_time(self.read_time(0))
-        if row_values.any() or failing or is_skimmed:
-            self._read_hits((literals[row_values], offsets[row_values]), is_skimmed=is_skimmed)
+        if row_values.any() or failing:
+            self._read_hits((literals[row_values], offsets[row_values]))
         fill_columns(found, self.rows, self)
         if not self.rows and (host := self._find_host()):
             found.hosts[host] += 1
@@ -249,12 +260,9 @@ class _BlockReader:
         """Return the timestamp of a line, whatever its format."""
         return self.heads.split_line(self.block, int(self.starts[line]), int(self.ends[line])).time
 
-    def _read_hits(self, hits: Hits, *, is_skimmed: bool) -> None:
+    def _read_hits(self, hits: Hits) -> None:
         """Try the templates whose literals were found, and read the matching lines in order."""
-        if self.kinds is None:
-            candidates = self._match_hits(*hits)
-        else:
-            candidates = self._match_beside_routine(hits, self.kinds, is_skimmed=is_skimmed)
+        candidates = self._match_hits(*hits) if self.kinds is None else self._match_beside_routine(hits, self.kinds)
         lines = np.array(sorted(candidates.keys() | self.severe.keys() | self.failing), int)
         starts = self.starts[lines]
         kinds = classify_timestamps(self.data, starts)
@@ -278,14 +286,14 @@ class _BlockReader:
             self.severe.setdefault(line, []).append(end)
         return self._match_literals(*self._filter_hits(literals[~is_severe], offsets[~is_severe]))
 
-    def _drop_foreign_hits(self, literals: np.ndarray, offsets: np.ndarray, kinds: SortedLines) -> Hits:
-        """Return the hits in the lines of programs that may log their templates."""
-        programs, of_lines = kinds.number_programs(self.ends.searchsorted(offsets))
-        width = self.reader.marks_from
-        pairs, places = np.unique(of_lines * width + literals, return_inverse=True)
-        verdicts = [self.reader.may_give_row(programs[pair // width], pair % width) for pair in pairs.tolist()]
-        kept = np.array(verdicts, bool)[places]
-        return literals[kept], offsets[kept]
+    def _find_own_hits(self, literals: np.ndarray, lines: np.ndarray, kinds: SortedLines) -> np.ndarray:
+        """Return for each hit whether the program of its line may log its templates."""
+        programs, of_hits = kinds.number_programs(lines)
+        is_own = np.zeros((len(programs), self.reader.marks_from), bool)
+        is_own[of_hits, literals] = True
+        for program, literal in map(divmod, np.flatnonzero(is_own).tolist(), repeat(self.reader.marks_from)):
+            is_own[program, literal] = self.reader.may_give_row(programs[program], literal)
+        return np.asarray(is_own[of_hits, literals])
 
     def _filter_hits(self, literals: np.ndarray, offsets: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
         """Return the literals that may begin a message, with their offsets."""
@@ -306,36 +314,25 @@ class _BlockReader:
             literals, begins = np.delete(literals, late), np.delete(begins, late)
         return literals, begins
 
-    def _match_beside_routine(
-        self, hits: Hits, kinds: SortedLines, *, is_skimmed: bool
-    ) -> dict[int, list[PlacedMatch]]:
-        """Return what `_match_hits` does, but for the lines of logins and other routine that add nothing.
+    def _match_beside_routine(self, hits: Hits, kinds: SortedLines) -> dict[int, list[PlacedMatch]]:
+        """Return what `_match_hits` does, but for the lines of logins and other routine that add nothing."""
+        hit_lines = self.ends.searchsorted(hits[1])
+        is_own = self._find_own_hits(hits[0], hit_lines, kinds)
 
-        The first and last lines of a frequent kind tell whether its others are worth a search.
-        """
-        literals, offsets = self._drop_foreign_hits(*hits, kinds)
-        hit_lines = self.ends.searchsorted(offsets)
-
-        def find_hits(is_wanted: np.ndarray) -> Hits:
-            if not is_skimmed:
-                return literals[is_wanted[hit_lines]], offsets[is_wanted[hit_lines]]
-            found, ends = search_lines(self.reader.matcher, self.block, self.starts[is_wanted], self.ends[is_wanted])
-            is_own = found < self.reader.marks_from
-            return self._drop_foreign_hits(found[is_own], ends[is_own], kinds)
+        def match_lines(is_wanted: np.ndarray) -> dict[int, list[PlacedMatch]]:
+            chosen = np.flatnonzero(is_wanted[hit_lines] & is_own)
+            return self._match_hits(hits[0][chosen], hits[1][chosen])
 
         is_login = kinds.find_logins()
         is_repeat = kinds.find_inner_repeats(MANY_LOGINS, MANY_REPEATS) & ~is_login
-        first = find_hits(~(is_login | is_repeat))
-        candidates = self._match_hits(*first)
+        candidates = match_lines(~(is_login | is_repeat))
         is_skipped = is_repeat & kinds.find_kinds(self._list_quiet_kinds(candidates, kinds))
-        may_match = kinds.find_kinds(kinds.numbers[self.ends.searchsorted(first[1])])
-        may_match[hit_lines] = True
-        candidates |= self._match_hits(*find_hits(is_repeat & ~is_skipped & may_match))
+        candidates |= match_lines(is_repeat & ~is_skipped)
         is_frequent = kinds.find_frequent(MANY_REPEATS)
         events = [line for line, own in candidates.items() if not (is_frequent[line] and _name_kind(own) in STEP_KINDS)]
         is_kept = np.zeros(len(self.starts), bool)
         is_kept[choose_logins(self.data, self.starts, np.flatnonzero(is_login | is_skipped), events)] = True
-        return candidates | self._match_hits(*find_hits(is_kept))
+        return candidates | match_lines(is_kept)
 
     def _list_quiet_kinds(self, candidates: Mapping[int, list[PlacedMatch]], kinds: SortedLines) -> list[int]:
         """Return the kinds of lines that only report a success of the host; none if anything else happened."""

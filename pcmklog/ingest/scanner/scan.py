@@ -32,7 +32,6 @@ from pcmklog.ingest.recovery.chopped import MAX_RESTORED_BYTES, RESTORED_NOTE, M
 from pcmklog.ingest.scanner.cut_records import read_divided
 from pcmklog.ingest.scanner.frames import choose_cuts, combine_markers
 from pcmklog.ingest.scanner.headers import LineTime
-from pcmklog.ingest.scanner.line_search import is_mostly_of_host
 from pcmklog.ingest.scanner.lines import LineReader
 from pcmklog.ingest.scanner.matcher import NO_HITS, Hits, cut_hits
 from pcmklog.ingest.scanner.rows import BlockRows, count_year_turns
@@ -52,9 +51,11 @@ if TYPE_CHECKING:
 
 NO_FIELD = compile_lazily(rb'\n(?![A-Z0-9_]++=|[ \t]*+"[\w.@-]++" ?:)(.+)')
 """A line that is no field of a journal record or of a JSON object."""
+CLUSTER_WORD = compile_lazily(rb"pacemaker|corosync|crmd|pengine|lrmd|cib|attrd|stonith")
+PROBES, PROBE_BYTES = 32, 160
 FIRST_YEAR = 1000  # what is below counts turns of the year
 MAX_JOBS = 4  # one process decompresses and stores, and keeps about that many busy
-MAX_BACKLOG = 64  # blocks of up to 3 MB; the later stages of such a bundle take more memory
+MAX_BACKLOG = 80  # blocks of up to 3 MB; the later stages of such a bundle take more memory
 FIRST_LINES = 400
 SAMPLED_LINES = 80  # lines of its beginning that tell a log
 LARGE_BUNDLE_BYTES = 1 << 19  # bytes of a bundle as it is on the disk: 10 to 20 times as many when it is unpacked
@@ -287,18 +288,22 @@ class Scanner:
         if not has_events:
             counter = self.counters.choose(len(raw)) if is_log else None
             return _TaskResult([self._read_text(raw)], NO_LINES, NO_ROWS, counter.count(raw) if counter else [])
-        skims = is_mostly_of_host(raw if text is None else text)
-        block, hits, raw_hits = self.reader.clean(raw if text is None else text, skims=skims)
-        starts, ends = find_line_bounds(block)
+        twins = None
+        if _is_mostly_of_host(block := raw if text is None else text):
+            twins, hits, raw_hits = self.reader.clean_twins(block)
+            block, starts, ends = twins.block, twins.starts, twins.ends
+        else:
+            block, hits, raw_hits = self.reader.clean(block)
+            starts, ends = find_line_bounds(block)
         self.reader.heads.reset_order()
         sorts = classify_lines(block, starts, ends, self.reader.heads.has_header, begun=begun)
         sample = self.reader.heads.sample_lines(block, starts, ends)
         counter = self.counters.choose(len(raw), (parts.header.name for *_, parts in sample if parts.header))
-        kinds = counter.sort(block, starts, ends) if counter else None
+        kinds = (counter.sort_twins(twins) if twins else counter.sort(block, starts, ends)) if counter else None
         if reset := _mark_reset(raw):
             found = read_divided(self.reader, block, excerpt=not begun)
         else:
-            found = self.reader.read(block, hits, starts, ends, excerpt=not begun, kinds=kinds, is_skimmed=skims)
+            found = self.reader.read(block, hits, starts, ends, excerpt=not begun, kinds=kinds)
         shapes = counter.count_sorted(kinds) if counter and kinds else []
         headerless = sorts.headerless if begun or len(raw) > BLOCK_BYTES // 2 else []  # a small log is searched whole
 
@@ -314,6 +319,8 @@ class Scanner:
             return _TaskResult([part], sorts, found, shapes)
         marked = self.reader.select_marker_hits(raw, raw_hits)
         markers, words = self.reader.find_markers(raw, marked), self.reader.select_secret_words(marked)
+        if twins and block is raw and self.secrets:
+            words = self.secrets.sieve_twins(raw, words, twins.find_originals(words[1]))
         stops = ends if block is raw else find_line_bounds(raw)[1]
         commands = sorted({*stops.searchsorted(self.reader.select_commands(marked)).tolist()})
         parts, begin, before = [], 0, 0
@@ -335,7 +342,7 @@ class Scanner:
 
     def _search_text(self, raw: bytes) -> tuple[int, FrameSecrets | None]:
         """Return the markers and the secrets of a text without events."""
-        find_hits = self.reader.skim if len(raw) > BLOCK_BYTES // 2 else self.reader.matcher.find_hits
+        find_hits = self.reader.find_marker_hits if len(raw) > BLOCK_BYTES // 2 else self.reader.matcher.find_hits
         hits, reset = self.reader.select_marker_hits(raw, find_hits(raw)), _mark_reset(raw)
         markers = combine_markers(self.reader.find_markers(raw, hits), 0, len(raw)) if hits is not NO_HITS else 0
         secrets = self._find_secrets(raw, None if reset else self.reader.select_secret_words(hits))
@@ -455,6 +462,14 @@ class _SourceScan:
             turns += count_year_turns(self.month, first)
             self.month, self.year = last, turns + found.turns
         return turns
+
+
+def _is_mostly_of_host(block: bytes) -> bool:
+    """Return whether a block is large, and few of its lines seem to be the cluster's; this only affects the speed."""
+    if len(block) < BLOCK_BYTES // 2:
+        return False
+    places = range(0, len(block), len(block) // PROBES)
+    return sum(CLUSTER_WORD.search(block, at, at + PROBE_BYTES) is not None for at in places) * 4 < PROBES
 
 
 def _join_other_lines(raw: bytes, emptied: np.ndarray, headerless: list[int]) -> bytes:

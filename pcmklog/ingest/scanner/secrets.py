@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from typing import Protocol
 
+import numpy as np
+
 from pcmklog.ingest.scanner.matcher import Hits
 from pcmklog.model import FrameSecrets
 
@@ -13,6 +15,10 @@ class SecretCollector(Protocol):
 
     def find(self, text: bytes, hits: Hits | None = None) -> FrameSecrets:
         """Search the text of a frame; `hits` are those of `markers.SECRET_WORDS` in it, if they are known."""
+        ...
+
+    def sieve_twins(self, text: bytes, hits: Hits, originals: np.ndarray) -> Hits:
+        """Return the hits that `find` needs; the line of each differs only in its numbers from that of its original."""
         ...
 
     def add(self, chunk: tuple[int, int], secrets: FrameSecrets, frame: bytes) -> None:

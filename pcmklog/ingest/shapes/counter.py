@@ -20,7 +20,8 @@ from pcmklog.ingest.files.blocks import find_line_bounds
 from pcmklog.ingest.shapes.days import WrittenTime
 from pcmklog.ingest.shapes.headers import Headers, ServiceHeaders, SystemHeaders
 from pcmklog.ingest.shapes.logins import find_user_managers, is_login, is_step
-from pcmklog.ingest.shapes.variables import identify_shape, mask_block, mask_tokens
+from pcmklog.ingest.shapes.twins import Twins
+from pcmklog.ingest.shapes.variables import find_numbers_in_names, identify_shape, mask_block, mask_tokens
 from pcmklog.model import ShapeRow
 from pcmklog.parsers import daemons
 from pcmklog.parsers.timestamps.finder import DAY_S
@@ -83,7 +84,7 @@ class SortedLines(NamedTuple):
         is_inner[order[ends:-ends]] = numbers[: -2 * ends] == numbers[2 * ends :]
         return np.asarray(found & is_inner)
 
-    def find_kinds(self, numbers: Sequence[int] | np.ndarray) -> np.ndarray:
+    def find_kinds(self, numbers: list[int]) -> np.ndarray:
         """Return for each line whether its kind has one of these numbers."""
         is_wanted = np.zeros(len(self.kinds) + 1, bool)
         is_wanted[numbers] = True
@@ -108,11 +109,19 @@ class ShapeCounter:
         """Return the rows of a block of whole lines, which count from 0."""
         return self.count_sorted(self.sort(block, *find_line_bounds(block)))
 
-    def sort(self, block: bytes, starts: np.ndarray, ends: np.ndarray) -> SortedLines:
-        """Find the kind of each line of a block."""
+    def sort(
+        self, block: bytes, starts: np.ndarray, ends: np.ndarray, weights: np.ndarray | None = None
+    ) -> SortedLines:
+        """Find the kind of each line of a block; `weights` are the numbers of lines that each stands for."""
         masked = mask_block(block, self._headers.find_names(block, starts, ends))
-        kinds, numbers = self._classify(masked, lambda index: block[starts.item(index) : ends.item(index)])
+        kinds, numbers = self._classify(masked, lambda index: block[starts.item(index) : ends.item(index)], weights)
         return SortedLines(block, starts, ends, kinds, numbers)
+
+    def sort_twins(self, twins: Twins) -> SortedLines:
+        """Return what `sort` does for their block, from one line of each group and writer."""
+        twins = twins.divide(find_numbers_in_names(twins.text, self._headers.find_names(twins.text, *twins.bounds)))
+        samples = self.sort(twins.text, *twins.bounds, np.bincount(twins.groups))
+        return SortedLines(twins.block, twins.starts, twins.ends, samples.kinds, samples.numbers[twins.groups])
 
     def count_sorted(self, sorted_lines: SortedLines) -> list[ShapeRow]:
         """Return the rows of a block whose lines are sorted."""
@@ -133,7 +142,9 @@ class ShapeCounter:
                 rows.append((first, last, lines, host, program, level, shape, *began, *ended))
         return rows
 
-    def _classify(self, masked: bytes, get_line: Callable[[int], bytes]) -> tuple[list[Kind], np.ndarray]:
+    def _classify(
+        self, masked: bytes, get_line: Callable[[int], bytes], weights: np.ndarray | None
+    ) -> tuple[list[Kind], np.ndarray]:
         """Return the kinds of lines, and for each line the number of its own."""
         first_lines: dict[bytes, int] = {}
         firsts = np.fromiter(map(first_lines.setdefault, BytesIO(masked), count()), np.int32)
@@ -141,7 +152,7 @@ class ShapeCounter:
         numbers = np.full(len(firsts), kinds[Kind("", "", "", UNSORTED)], np.int16)
         spellings = [*first_lines]
         if len(spellings) > MAX_SPELLINGS or sum(map(len, spellings)) > MAX_SPELLING_BYTES:
-            spellings = _thin_out(spellings, np.bincount(firsts)[[*first_lines.values()]].tolist())
+            spellings = _thin_out(spellings, np.bincount(firsts, weights)[[*first_lines.values()]].tolist())
         for spelling in spellings:
             index = first_lines[spelling]
             kind = self._kinds.get(spelling) or self._describe(mask_tokens(spelling), get_line(index))

@@ -74,6 +74,32 @@ def _mask_piece(data: np.ndarray, names: np.ndarray) -> list[memoryview]:
     return [masked[part].compress(is_kept[part]).data for part in parts]
 
 
+def blank_numbers(block: bytes) -> bytes:
+    r"""Return a text with a NUL for each digit, and for the letters a to f around it; these are all variable.
+
+    >>> blank_numbers(b"face 12 sdb c0fe")
+    b'face \x00\x00 sdb \x00\x00\x00\x00'
+    """
+    data, pieces = np.frombuffer(block, np.uint8), []
+    for begin in range(0, len(data), PIECE_BYTES // 2):
+        piece = data[begin : begin + PIECE_BYTES // 2]
+        digit = _find_range(piece, b"09")
+        hexadecimal = digit | _find_range(piece, b"af")
+        number = _spread(digit, hexadecimal)
+        for step in (1, 2, 4):  # up to seven letters in front of the first digit
+            number |= _shift_back(number, step) & hexadecimal
+            hexadecimal &= _shift_back(hexadecimal, step)
+        blanked = _unpack(~number, len(piece))
+        pieces.append(np.multiply(blanked, piece, out=blanked).data)
+    return b"".join(pieces)
+
+
+def find_numbers_in_names(block: bytes, names: np.ndarray) -> np.ndarray:
+    """Return the offsets that `blank_numbers` blanks, and `mask_block` keeps as a part of a host or program."""
+    is_name = _unpack(_find_names(np.frombuffer(block, np.uint8), names), len(block)).view(bool)
+    return np.flatnonzero(is_name & (np.frombuffer(blank_numbers(block), np.uint8) == 0))
+
+
 def mask_tokens(masked: bytes) -> bytes:
     """Return a line of `mask_block` with a NUL for those random tokens too that only their place gives away."""
     return RANDOM_IN_BYTES.sub(lambda token: token[1] + b"\0", masked)
@@ -112,6 +138,13 @@ def _shift(bits: np.ndarray) -> np.ndarray:
     """Return the offsets that follow these."""
     shifted: np.ndarray = bits << np.uint64(1)
     shifted[1:] |= bits[:-1] >> np.uint64(63)
+    return shifted
+
+
+def _shift_back(bits: np.ndarray, step: int) -> np.ndarray:
+    """Return the offsets that stand so far in front of these."""
+    shifted: np.ndarray = bits >> np.uint64(step)
+    shifted[:-1] |= bits[1:] << np.uint64(64 - step)
     return shifted
 
 

@@ -250,12 +250,15 @@ def _date_repeated_failures(store: Store) -> list[tuple[str | None, float, float
 
 def _find_last_year(source: Row, dated_time: float) -> int | None:
     """Return the year of the last line, if it was within days of that time."""
-    middle = datetime.fromtimestamp(dated_time, UTC).year
-    return next((year for year, at in _move_around(source.last_local, middle) if abs(at - dated_time) <= SLACK_S), None)
+    for year, at in _move_around(source.last_local, dated_time // 86400):
+        if abs(at - dated_time) <= SLACK_S:
+            return year
+    return None
 
 
-@lru_cache(16)  # each log is compared with the times of thousands of scheduler inputs
-def _move_around(local: float, middle: int) -> tuple[tuple[int, float], ...]:
+@lru_cache(256)  # each log is compared with the times of thousands of scheduler inputs
+def _move_around(local: float, day: float) -> tuple[tuple[int, float], ...]:
+    middle = datetime.fromtimestamp(day * 86400, UTC).year
     return tuple((year, move_to_year(local, year)) for year in (middle - 1, middle, middle + 1))
 
 

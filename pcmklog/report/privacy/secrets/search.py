@@ -88,6 +88,16 @@ class SecretSearch:
                 tail = decoded[min(begin, max(len(decoded) - AROUND, 0)) :].encode()
         return FrameSecrets(found, has_words=True, head=head, tail=tail, guesses=guesses)
 
+    def sieve_twins(self, text: bytes, hits: Hits, originals: np.ndarray) -> Hits:
+        """Return the hits that `find` needs; the line of each differs only in its numbers from that of its original."""
+        numbers, ends = hits
+        if b"\\" in text and (b"\\\n" in text or b"\\\r\n" in text):  # a line may continue the one above
+            return hits
+        is_kept = (numbers < len(BEFORE_COMMANDS)) | (numbers >= FIRST_ABOVE) | np.isin(numbers, [*IN_BLOCK_MARKS])
+        places, owners = np.unique(originals - 1, return_inverse=True)
+        is_kept |= np.isin(places, sieve_places(text, places), kind="sort")[owners]
+        return numbers[is_kept], ends[is_kept]
+
     def add(self, chunk: tuple[int, int], secrets: FrameSecrets, frame: bytes, *, follows: bool = True) -> None:
         """Take over the secrets of a frame and, if it `follows` the last one, those that begin there."""
         if self._before and follows:

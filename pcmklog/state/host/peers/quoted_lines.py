@@ -42,6 +42,8 @@ def find_hidden_in_line(store: Store, path: str, line: str) -> list[Span]:
 
 def find_hidden_in_quotes(store: Store, text: str) -> Iterator[Span]:
     """Yield what is not shown of the lines that a text has, behind a colon or in quotes, from a file it names."""
+    if not QUOTE_BEGINS.search(text):  # such as each of thousands of paths in the list of files
+        return
     for path in {path.rstrip(".") for path in PATH.findall(text)} & _map_files(store).keys():
         lines = _make_reader(store)(path)
         for quote in QUOTE_BEGINS.finditer(text):
