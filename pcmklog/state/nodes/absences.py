@@ -18,7 +18,7 @@ from pcmklog.state.membership.memberships import BATCH_ROWS
 from pcmklog.state.nodes.departures import Departure, list_departures
 from pcmklog.state.nodes.intervals import NO_VALUE, group_intervals
 from pcmklog.state.nodes.returns import Returns, read_returns
-from pcmklog.state.sequences.daemon_run import read_runs
+from pcmklog.state.sequences.daemon_run import NO_START, read_runs
 from pcmklog.store import Row, Store, once
 from pcmklog.words import clock
 
@@ -28,7 +28,6 @@ REBOOT_S = 30.0  # by which a boot may precede the news of the loss or the fenci
 REJECTED_S = 10.0  # after the result of its fencing, in which a node that rejoined too early stops again
 SHUTDOWN_S = 5.0  # in which a node and its peers log that it left
 LATE_SYSLOG_S = 10.0  # after a node has joined, in which its boot may still be logged
-NO_START = ("refused", "unknown")
 
 
 class Absence(NamedTuple):

@@ -8,11 +8,11 @@ from math import inf
 from typing import Literal, NamedTuple
 
 from pcmklog.database.rows import coalesce, group_rows
-from pcmklog.state.nodes.absences import NO_START, Absence, read_absences
+from pcmklog.state.nodes.absences import Absence, read_absences
 from pcmklog.state.nodes.failed_starts import FailedStart, find_failed_start
 from pcmklog.state.nodes.intervals import group_intervals
 from pcmklog.state.nodes.node_losses import date_absence
-from pcmklog.state.sequences.daemon_run import DaemonRunRow, read_runs
+from pcmklog.state.sequences.daemon_run import NO_START, DaemonRunRow, read_runs
 from pcmklog.store import Store, once
 
 How = Literal["stopped", "not started", "lost", "separated", "no pacemaker", "failed to start", "not joined"]

@@ -12,13 +12,12 @@ from typing import NamedTuple
 from pcmklog.database.near import index_by_time
 from pcmklog.database.rows import coalesce
 from pcmklog.model import Event
-from pcmklog.state.nodes.units import FAILURE_KINDS, UnitFailure, is_severe, name_service
+from pcmklog.state.nodes.units import FAILURE_KINDS, STARTUP_S, UnitFailure, is_severe, name_service
 from pcmklog.state.sequences.daemon_run import MESSAGING, DaemonRunRow, read_runs
 from pcmklog.store import Row, Store, once
 
 LAST_WORDS_S = 1.5  # from the error to the begin of the stop
 ORDER_S = 5.0  # from an order to stop to its begin
-STARTUP_S = 60.0  # a daemon that ends sooner has failed to start
 ATTEMPT_S = 2.0  # in which the lines about one failure follow each other
 _index_errors = index_by_time("""
 select id, node, ts, text, kind from event where role = 'messaging' and level in ('error', 'crit', 'alert', 'emerg')

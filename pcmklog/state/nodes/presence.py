@@ -7,14 +7,13 @@ from typing import Literal, NamedTuple
 
 from pcmklog.database.rows import coalesce, group_rows
 from pcmklog.state.membership.members import map_node_ids
-from pcmklog.state.nodes.absences import NO_START, REBOOT_S, Absence, read_absences
-from pcmklog.state.nodes.failed_starts import find_failed_start
+from pcmklog.state.nodes.absences import REBOOT_S, Absence, read_absences
 from pcmklog.state.nodes.history import read_node_histories
 from pcmklog.state.nodes.intervals import NO_VALUE, group_intervals
 from pcmklog.state.nodes.run_index import find_running_pacemaker
 from pcmklog.state.resources.witnesses import read_witnesses
 from pcmklog.state.sequences.coverage import find_coverage
-from pcmklog.state.sequences.daemon_run import DaemonRunRow, read_runs
+from pcmklog.state.sequences.daemon_run import NO_START, DaemonRunRow, read_runs
 from pcmklog.state.sequences.readiness import is_pacemaker_seen_by_peer
 from pcmklog.state.status.status_facts import list_status_facts
 from pcmklog.store import Store, once
@@ -56,7 +55,6 @@ def find_node_states(store: Store) -> dict[str, NodeState]:
         absence, fact = absences.get(node), shown.get(node)
         layers = runs[node, "messaging"] or runs[node, "heartbeat"], runs[node, "mcp"]
         corosync, pacemaker = (own[-1] if own else None for own in layers)
-        pacemaker = pacemaker and _end_if_failed(store, pacemaker, runs[node, "controller"])
         if absence and absence.rejoined is None:
             is_online = fact is not None and fact.state in ONLINE
             is_later = fact and coalesce(fact.taken, -inf) > coalesce(absence.fenced, absence.left) + REBOOT_S
@@ -84,15 +82,6 @@ def find_node_states(store: Store) -> dict[str, NodeState]:
             is_unseen = not is_shown and _is_pacemaker_unseen(store, node, rejoined)
             found[node] = NodeState(node, "member", absence, is_pacemaker_unseen=is_unseen)
     return found
-
-
-def _end_if_failed(store: Store, run: DaemonRunRow, controllers: list[DaemonRunRow]) -> DaemonRunRow:
-    """Return the last run of pacemakerd; systemd may log its end before syslog has its first line."""
-    if controllers and controllers[-1].how == "running":
-        return run
-    is_brief = run.how == "running" and coalesce(run.last, inf) - coalesce(run.began, -inf) <= SLACK_S
-    failure = find_failed_start(store, run.node, coalesce(run.last, inf)) if is_brief else None
-    return run._replace(how="failed", ended=run.last) if failure and failure.name == "Pacemaker" else run
 
 
 def _is_pacemaker_unseen(store: Store, node: str, rejoined: float) -> bool:

@@ -19,6 +19,7 @@ UNIT_NAMES = {
     "The Proxmox VE cluster filesystem": "pve-cluster",
 }
 MIN_PREFIX_LENGTH = 16  # letters that tell these descriptions from those of other units
+STARTUP_S = 60.0  # a daemon that ends sooner has failed to start
 FAILURE_KINDS = ("unit.start_failed", "unit.failed", "unit.main_exited", "pmxcfs.failed")
 EPISODE_S = 900.0  # seconds between failures of one story
 BEFORE_S = 120.0  # seconds before a failure in which its start, or a better reason, is looked for

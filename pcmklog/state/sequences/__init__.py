@@ -16,7 +16,7 @@ from pcmklog.parsers.daemons import get_family
 from pcmklog.state.sequences.companions import complete_companions
 from pcmklog.state.sequences.config_checks import mark_config_checks
 from pcmklog.state.sequences.coverage import find_coverage
-from pcmklog.state.sequences.endings import correct_endings, is_in_gap
+from pcmklog.state.sequences.endings import correct_endings, end_failed_start, is_in_gap
 from pcmklog.state.sequences.lookalikes import mark_lookalikes
 from pcmklog.state.sequences.model import get_child_order, is_version_in, load_stack_model, version_key
 from pcmklog.state.sequences.node_profile import NodeProfile, build_profile
@@ -46,6 +46,7 @@ def derive_sequences(store: Store) -> None:
         gaps = find_coverage(store).list_gaps(node)
         correct_endings(runs, events, gaps)
         end_unlogged_stops(store, runs)
+        end_failed_start(store, node, runs)
         known = build_profile(store, node, runs, events, [event for event in own if event.ts is None])
         nodes.append(known)
         pacemaker |= any(get_family(event.daemon) == "pacemaker" for event in own)

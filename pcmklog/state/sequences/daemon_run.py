@@ -9,6 +9,7 @@ from typing import NamedTuple
 from pcmklog.model import Event
 from pcmklog.store import Store, once
 
+NO_START = ("refused", "unknown")  # the ends of runs that never began to work
 MCP = "mcp"
 MESSAGING = "messaging"
 SPAN = re.compile(r"([\d.]+)(min|ms|s)\b")

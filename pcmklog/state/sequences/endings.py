@@ -15,13 +15,16 @@ from typing import NamedTuple
 
 from pcmklog.model import Event
 from pcmklog.parsers import daemons
-from pcmklog.state.sequences.daemon_run import MCP, MESSAGING, DaemonRun
+from pcmklog.state.nodes.units import FAILURE_KINDS, STARTUP_S, is_severe, name_service
+from pcmklog.state.sequences.daemon_run import MCP, MESSAGING, NO_START, DaemonRun
 from pcmklog.state.sequences.gaps import Gap
+from pcmklog.store import Store
 
 TIMESTAMP_S = 1.0  # seconds that two timestamps of whole seconds may differ
 ALIVE_KINDS = ("plugin.client_left", "plugin.client_connected")  # they show that this Corosync lives
 FATAL = re.compile(r"Triggered fatal assert|Assertion `.*' failed")  # the process aborts
 SIGABRT = 6
+BRIEF_S = 2.0
 
 
 def correct_endings(runs: Sequence[DaemonRun], events: Sequence[Event], gaps: Sequence[Gap] = ()) -> None:
@@ -44,6 +47,21 @@ def correct_endings(runs: Sequence[DaemonRun], events: Sequence[Event], gaps: Se
         if run.role == MESSAGING and "clients_lost" in run.events:
             lost = [by_id[run.events[name]] for name in ("clients_lost", "clients_lost_last")]
             _end_messaging(run, runs, _MessagingLog(log, starts), lost)
+
+
+def end_failed_start(store: Store, node: str, runs: Sequence[DaemonRun]) -> None:
+    """End a last, brief run of pacemakerd whose unit failed; systemd may log its exit before syslog has its start."""
+    last = {run.role: run for run in runs if run.how not in NO_START}
+    run, controller = last.get(MCP), last.get("controller")
+    if run is None or run.how != "running" or (controller and controller.how == "running"):
+        return
+    if run.began is None or run.last is None or run.last - run.began > BRIEF_S:
+        return
+    for event in store.events(*FAILURE_KINDS, node=node):
+        if 0 < _get_time(event) - run.last <= STARTUP_S and name_service(event) == "Pacemaker" and is_severe(event):
+            run.how, run.ended = "failed", run.last
+            run.events["ended"] = event.id
+            return
 
 
 def is_in_gap(last: float | None, booted: float | None, gaps: Sequence[Gap]) -> bool:
