@@ -46,6 +46,7 @@ from pcmklog.state.host.commands.runtime_changes import (
     load_settings,
     names_value,
 )
+from pcmklog.state.host.commands.substitutions import parse_any_substitution
 from pcmklog.state.host.filters.rules import DROPS, is_in_network
 from pcmklog.state.host.network.bound_addresses import is_loopback, list_bound_addresses
 from pcmklog.state.host.peers.peer_files import FileLine, compare_peer_files, read_etc_files
@@ -134,8 +135,10 @@ def find_new_address(command: str, old: str) -> str:
     >>> [find_new_address(f"sed -i s/10.0.0.2/10.0.0.9/ /etc/{name}", "10.0.0.2") for name in ("netplan/a", "hosts")]
     ['10.0.0.9', '']
     """
-    found = re.search(rf"^sed .*\bs([/|#,]){re.escape(old)}\1([\da-f.:]+)\1", command.replace("\\", ""))
-    return found[2] if found and " -i" in command and _list_network_files(command) else ""
+    edit = parse_any_substitution(command)
+    return (
+        edit.new if edit.old == old and re.fullmatch(r"[\da-f.:]+", edit.new) and _list_network_files(command) else ""
+    )
 
 
 def _list_network_files(command: str) -> list[str]:

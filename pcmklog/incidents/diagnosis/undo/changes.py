@@ -28,13 +28,14 @@ from pcmklog.state.history.change import Change
 from pcmklog.state.history.witnesses import list_twins
 from pcmklog.state.host.actions.job_effects import list_job_effects, list_last_runs
 from pcmklog.state.host.commands.effects import list_effects
-from pcmklog.state.host.commands.substitutions import parse_substitution, read_replaced_word
+from pcmklog.state.host.commands.substitutions import parse_any_substitution, parse_substitution
 from pcmklog.state.host.filters.rules import ADDITIONS
 from pcmklog.state.host.peers.named_values import is_edit_shown
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.words import clock, listing
 
 DENIED_USER = re.compile(r"not (?:writ|read)able by (?:user )?([a-z_][\w-]*)$")
+LOGIN_METHOD = re.compile(r"[\w-]+")
 PLAIN_PATH = re.compile(r"[\w./-]+")
 COPIED_FROM = re.compile(r"\b(?:cp|mv|install) (?:[^/;&|]* )?(/[\w./-]+)/[\w.-]+ /")
 ROUTING = ("routed", "address-added")
@@ -198,12 +199,15 @@ def _advise_undo(failure: Failure, harm: Harm, hit: Hit, load: Change | None) ->
 def _advise_login_rules(failure: Failure, hit: Hit, values: dict[str, str], load: Change | None) -> Remedy:
     """Return how to let the agent log in again; `load` has made the service read the edit."""
     change, store = hit.change, failure.store
-    old, new, first = read_replaced_word(change.call) if is_edit_shown(store, change.activity.subject) else ("", "", "")
+    command = get_command(change) if is_edit_shown(store, change.activity.subject) else ""
+    old, new, *_, first = parse_any_substitution(command)
     lines = f'begin with "{first}" and had' if first else "had"
     how = f'change "{new}" back to "{old}", but only in the lines that {lines} "{old}" before'
     own = {
         "place": name_place(store, Damage(change, hit.need, values["user"], mounts=failure.mounts)),
-        "change": how if old else "give the edited lines their former text",
+        "change": how
+        if LOGIN_METHOD.fullmatch(old) and LOGIN_METHOD.fullmatch(new)
+        else "give the edited lines their former text",
         "earlier command": load.activity.subject if load and "reload" in load.call.operands else "",
     }
     return make_undo(Undo("revert-login-rules", "invert-login-rules", own), failure.finding, values)

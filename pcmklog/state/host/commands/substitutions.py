@@ -13,12 +13,11 @@ from pcmklog.state.host.commands.options import Call, parse_call
 from pcmklog.state.host.commands.splitting import split_logged
 
 SCRIPT = compile_lazily(
-    r"s(?P<mark>[/|#,@!%])"
+    r"(?P<address>/\^(?P<first>\w+)/|/[^/]+/|[\d,$]+)?s(?P<mark>[/|#,@!%])"
     r"(?P<old>(?:\\.|(?!(?P=mark))[^\\])+)(?P=mark)(?P<new>(?:\\.|(?!(?P=mark))[^\\])*)(?P=mark)(?P<flags>g?)"
 )
-"""One substitution on all lines."""
+"""One substitution, on all lines or on those of an address."""
 WHOLE_SCRIPT = compile_lazily(r"[^s]*s([/|#,@!%])(?:(?:\\.|(?!\1)[^\\])*\1){2}\w*|(?:/.*/|[\d,$]+)d")
-WORD_SCRIPT = compile_lazily(r"(?:/\^(\w+)/|/[^/]+/|[\d,$]+)?s/([\w-]+)/([\w-]+)/g?")
 ADDITION = compile_lazily(r"(?:\d+|\$|/[^/]*/) ?[ai]\\? *(.+)")
 DELETION = compile_lazily(r"/\^?([^/]+)/d")
 TOKEN_TIMEOUT = compile_lazily(r"\btoken: *\d{1,6}(?!\S)")  # of Corosync, and no secret
@@ -27,12 +26,16 @@ PLAIN = compile_lazily(r"[\w ./:=,;@%#\"-]+", re.ASCII)
 
 
 class Substitution(NamedTuple):
-    """The texts of a substitution; one that is a pattern, or may be a secret, is empty."""
+    """The texts of a substitution; one that is a pattern, or may be a secret, is empty.
+
+    `first_word` begins the lines to which it is limited, if its address says so.
+    """
 
     old: str = ""
     new: str = ""
     is_global: bool = False
     anchors: tuple[str, str] = ("", "")
+    first_word: str = ""
 
     @property
     def pattern(self) -> str:
@@ -49,23 +52,36 @@ class Substitution(NamedTuple):
 
 
 def parse_substitution(command: str) -> Substitution:
-    """Return what a command replaced, as far as it says so.
+    """Return what a command replaced on all lines, as far as it says so.
 
     >>> parse_substitution("sed -i 's/^port 80$/port 81/' /etc/a.conf")
-    Substitution(old='port 80', new='port 81', is_global=False, anchors=('^', '$'))
+    Substitution(old='port 80', new='port 81', is_global=False, anchors=('^', '$'), first_word='')
     >>> parse_substitution("sed -i 's/token: 5000/token: 1000/' /etc/corosync/corosync.conf").old
     'token: 5000'
     """
+    found = _match_script(command)
+    if found is None or found["address"] or SECRET.search(TOKEN_TIMEOUT.sub("", f"{found['old']} {found['new']}")):
+        return Substitution()
+    return _read_script(found)
+
+
+def parse_any_substitution(command: str) -> Substitution:
+    """Return what a command replaced, be it only on some lines; the caller has to see to secrets."""
+    return _read_script(found) if (found := _match_script(command)) else Substitution()
+
+
+def _match_script(command: str) -> re.Match[str] | None:
     program, *arguments = split_logged(command) or [""]
     call = parse_call(program, arguments)
     is_edit = program == "sed" and call.has("-i") and not call.has("-n", "-z", "-f")
-    found = SCRIPT.fullmatch(split_sed(call)[0]) if is_edit else None
-    if found is None or SECRET.search(TOKEN_TIMEOUT.sub("", f"{found['old']} {found['new']}")):
-        return Substitution()
+    return SCRIPT.fullmatch(split_sed(call)[0]) if is_edit else None
+
+
+def _read_script(found: re.Match[str]) -> Substitution:
     texts = (ESCAPED.sub(r"\1", text) for text in (found["old"].removeprefix("^").removesuffix("$"), found["new"]))
     old, new = (text if PLAIN.fullmatch(text) else "" for text in texts)
     anchors = "^" * found["old"].startswith("^"), "$" * found["old"].endswith("$")
-    return Substitution(old, new, bool(found["flags"]), anchors)
+    return Substitution(old, new, bool(found["flags"]), anchors, found["first"] or "")
 
 
 def read_sed_texts(call: Call) -> tuple[str, str]:
@@ -75,15 +91,9 @@ def read_sed_texts(call: Call) -> tuple[str, str]:
         return "", found[1]
     if found := DELETION.fullmatch(script):
         return found[1], ""
-    if found := SCRIPT.fullmatch(script):
+    if (found := SCRIPT.fullmatch(script)) and not found["address"]:
         return ESCAPED.sub(r"\1", found["old"]).strip("^$") or ANY, ESCAPED.sub(r"\1", found["new"])
     return ANY, ANY
-
-
-def read_replaced_word(call: Call) -> tuple[str, str, str]:
-    """Return the word that a sed replaced, the new one, and that with which its lines begin, as far as it says so."""
-    found = WORD_SCRIPT.fullmatch(split_sed(call)[0]) if call.program == "sed" else None
-    return (found[2], found[3], found[1] or "") if found else ("", "", "")
 
 
 def split_sed(call: Call) -> tuple[str, tuple[str, ...]]:
