@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
-from dataclasses import replace
 from math import inf
 
 from pcmklog.incidents.claims import observed
@@ -75,12 +74,28 @@ def format_outage_length(outage: Row) -> str:
 
 
 def group_alike(outages: Iterable[observed.ServiceDown]) -> list[list[observed.ServiceDown]]:
-    """Return the outages in groups whose brief sentences would differ only in the name of the service."""
-    alike: dict[tuple[bool, str], list[observed.ServiceDown]] = {}
+    """Return the outages in groups that can share a sentence."""
+    alike: dict[tuple[object, ...], list[observed.ServiceDown]] = {}
     for claim in outages:
-        unnamed = replace(claim, outage=claim.outage._replace(resource="", resources=("",)))
-        alike.setdefault((claim.is_earlier, describe_outage_briefly(unnamed)), []).append(claim)
+        stuck_on = claim.outage.source if claim.may_have_run else None
+        alike.setdefault((claim.is_earlier, stuck_on, *_identify_course(claim)), []).append(claim)
     return [*alike.values()]
+
+
+def _identify_course(claim: observed.ServiceDown) -> tuple[object, ...]:
+    """Return how, when and where a service went down and came back, as precisely as reports give that."""
+    row = claim.outage
+    is_exact = row.earliest is not None and row.latest - row.earliest <= MOMENT_S
+    bounds = (row.began, row.ended) if is_exact else (row.earliest, row.latest, row.ended)
+    is_local = row.is_partial or row.cause in IN_PLACE or row.sign in OCCASIONS or was_cut_off(row)
+    end = (format_outage_length(row), row.target, row.is_end_seen) if row.ended is not None else row.unseen_on
+    return (
+        (row.role, row.is_partial, claim.is_only_started, row.cause if row.is_removed or row.cause in IN_PLACE else ""),
+        tuple(None if at is None else clock(at) for at in bounds),
+        is_exact and row.basis == "seen",
+        (row.source, row.sign) if is_local else None,
+        end,
+    )
 
 
 def describe_outage_briefly(claim: observed.ServiceDown, *alike: observed.ServiceDown) -> str:
@@ -147,14 +162,12 @@ def _carries(role: Row, service: Row) -> bool:
 
 def describe_outages(outages: Iterable[observed.ServiceDown]) -> Iterator[str]:
     """Yield a sentence for each service that was down; those of which the same is said share one."""
-    alike: dict[tuple[str, bool], list[Row]] = {}
+    alike: dict[tuple[object, ...], list[observed.ServiceDown]] = {}
     for claim in outages:
-        row = claim.outage
-        said = f"{row.is_partial} {row.role} {describe_length(row)} {row.target} {row.unseen_on}"
-        alike.setdefault((said, claim.is_only_started), []).append(row)
+        alike.setdefault(_identify_course(claim), []).append(claim)
     groups = [*alike.values()]
-    for (_, is_only_started), rows in [*alike.items()][:MAX_OUTAGE_SENTENCES]:
-        yield describe_outage(*rows, is_only_started=is_only_started)
+    for group in groups[:MAX_OUTAGE_SENTENCES]:
+        yield describe_outage(*(claim.outage for claim in group), is_only_started=group[0].is_only_started)
     if more := sum(map(len, groups[MAX_OUTAGE_SENTENCES:])):
         yield f"There {'was 1 more outage' if more == 1 else f'were {more} more outages'} of services."
 
