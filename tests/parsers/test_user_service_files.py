@@ -4,6 +4,7 @@ import pytest
 
 from pcmklog.model import PcmklogError
 from pcmklog.parsers.software.facts import find_software
+from pcmklog.parsers.software.meanings import list_meanings
 from pcmklog.pipeline import load_messages, load_rules
 from pcmklog.query.key_options import list_message_folders
 
@@ -56,8 +57,6 @@ def test_the_ending_may_be_in_capitals(load):
         (f"{AGENT}{SIGN}attribute = 'a'\nvalue = '*'", "`value` is not a regular expression"),
         (f"{AGENT}{SIGN}attribute = 'a'\n{SIGN}attribute = '(?i)b'", "`attribute` is not a regular expression"),
         (f"{AGENT}[replication]\nby_hand = 'a)'", "`by_hand` is not a regular expression"),
-        (write_reason(r"(\w+\s*)+ is gone"), "`pattern` would not finish"),
-        (write_reason(r"till (?P<name>(?:.* )*)is gone"), "`pattern` would not finish"),
         ('unit = ["tilld"]', "`agents`, `units` or `names`"),
         (f'{AGENT}fencing = {{ kind = "disk" }}', "`kind` must be one of power, storage"),
     ],
@@ -82,3 +81,18 @@ def test_a_file_that_cannot_work_is_refused_by_name(load, text, message):
 def test_a_repetition_that_ends_is_accepted(load, pattern):
     load(write_reason(pattern))
     assert find_software("tilld").name == "site"
+
+
+@pytest.mark.parametrize("pattern", [r"(\w+\s*)+ is gone", r"till (?P<name>(?:.* )*)is gone"])
+def test_a_pattern_that_could_hang_still_matches_and_ends_on_other_lines(load, pattern):
+    load(write_reason(pattern))
+    software = find_software("tilld")
+    assert [*list_meanings(software, "till number one is gone", is_of_agent=False)]
+    assert not [*list_meanings(software, f"till {'word ' * 12}of it,is gone", is_of_agent=False)]
+
+
+def test_a_search_that_does_not_finish_names_its_file(load, monkeypatch):
+    load(write_reason(r"(\w+\s*)+ is gone"))
+    monkeypatch.setattr("pcmklog.parsers.software.backtracking.MAX_SEARCH_S", 0.001)
+    with pytest.raises(PcmklogError, match=r"site\.toml.*`pattern` does not finish"):
+        next(list_meanings(find_software("tilld"), f"{'word' * 240}, is gone"))

@@ -25,6 +25,7 @@ from pcmklog.incidents.grades import is_symptom
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.parsers import daemons
 from pcmklog.parsers.resource_names import strip_instance
+from pcmklog.parsers.software.backtracking import search_guarded
 from pcmklog.parsers.software.facts import find_software, list_other_names
 from pcmklog.state.config.config_files import list_nodes, read_files
 from pcmklog.state.history.change import ANY
@@ -160,7 +161,11 @@ def _list_running_needs(failure: Failure, at: float) -> Iterator[Need]:
     lines = read_lines(failure.store, failure.node, started - REACTION_S, started + AFTER_S) if is_wanted else []
     if resource and resource.software.provides == "address":
         address, wording = resource.provided, resource.software.wordings.get("added", "(?!)")
-        added = (found[2] for line in lines if (found := re.search(wording, line.message)) and found[1] == address)
+        added = (
+            found[2]
+            for line in lines
+            if (found := search_guarded(re.compile(wording), line.message)) and found[1] == address
+        )
         yield Need("address", address)
         yield Need("carrier", resource.parameters.text("nic") or next(added, ANY))
     else:

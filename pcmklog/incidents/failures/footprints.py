@@ -66,7 +66,7 @@ def list_resource_needs(store: Store, resource: Resource, node: str | None) -> I
     elif standard == "ocf":
         provider = resource.agent.split(":")[1]
         yield from (Need("package", pattern.format(provider=provider)) for pattern in table["agent_packages"])
-    yield from (Need("parameter", folder, "folders") for folder in fill_paths(resource, resource.software.folders))
+    yield from (Need("data", folder) for folder in fill_paths(resource, resource.software.folders))
     if resource.software.is_infrastructure or standard == "stonith":
         return
     names = sorted(list_program_names(name))
@@ -192,7 +192,7 @@ def list_mounts(cib: Cib) -> list[Mount]:
 
 def list_storage_needs(needs: Iterable[Need], mounts: Iterable[Mount]) -> Iterator[Need]:
     """Yield the sources of the mounts on which these paths lie."""
-    paths = [one.name for one in needs if one.part in ("parameter", "error", "configured")]
+    paths = [one.name for one in needs if one.part in ("parameter", "data", "error", "configured")]
     used = (
         one for one in mounts if one.device.startswith("/") and any(is_within(path, one.directory) for path in paths)
     )

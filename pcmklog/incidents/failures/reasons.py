@@ -11,7 +11,8 @@ from typing import Any, Literal, NamedTuple
 
 from pcmklog import packaged
 from pcmklog.lazy_regex import WordIndex, compile_lazily
-from pcmklog.parsers.software.facts import list_software
+from pcmklog.parsers.software.backtracking import search_guarded
+from pcmklog.parsers.software.facts import list_software, list_wordings
 
 PACKAGE = "pcmklog.incidents.failures"
 LIMITS = "limits"  # the class of all entries of limits.toml
@@ -78,7 +79,7 @@ class Reason(NamedTuple):
 def classify_reason(message: str) -> Reason | None:
     """Return the class of the reason that a message gives; None if it has none, or if that is in doubt."""
     possible = (_load_reasons()[place] for place in _index_reasons().list_possible(message))
-    fitting = (reason for reason in possible if reason.pattern.search(message))
+    fitting = (reason for reason in possible if search_guarded(reason.pattern, message))
     return next((reason for reason in fitting if not (reason.unless and reason.unless.search(message))), None)
 
 
@@ -205,7 +206,7 @@ def _load_reasons() -> list[Reason]:
     return [
         Reason(
             entry["name"],
-            compile_lazily(entry["pattern"], re.IGNORECASE),
+            compile_lazily(pattern, re.IGNORECASE),
             {key[4:]: text for key, text in entry.items() if key.startswith("fix")},
             compile_lazily(entry["brought_about_by"]) if "brought_about_by" in entry else None,
             compile_lazily(entry["unless"], re.IGNORECASE) if "unless" in entry else None,
@@ -215,4 +216,5 @@ def _load_reasons() -> list[Reason]:
             entry.get("item", ""),
         )
         for entry in (*list_service_reasons(), *limits, *packaged.table(PACKAGE, "reasons.toml")["reason"])
+        for pattern in filter(None, (entry.get("pattern"), *list_wordings(entry.get("wordings", ""))))
     ]

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
@@ -10,6 +11,8 @@ from pcmklog.incidents.failures.obstacle import Obstacle
 from pcmklog.incidents.failures.subjects import AFTER_S, Subject, load_results
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.parsers.resource_names import strip_instance
+from pcmklog.parsers.software.backtracking import search_guarded
+from pcmklog.parsers.software.facts import list_wordings
 from pcmklog.state.host.actions.activities import read_activities
 from pcmklog.state.host.boots.shutdowns import find_host_shutdown
 from pcmklog.state.host.boots.unit_order import PACEMAKER, find_opposite_order
@@ -25,16 +28,13 @@ from pcmklog.words import duration
 if TYPE_CHECKING:
     from pcmklog.parsers.cib.model import Cib
 
-# The words of the agents Filesystem and LVM-activate, of mount and of LVM.
-MISSING = compile_lazily(
-    r"(?i)Couldn't (?:find|mount) device|Volume group.{0,140}(?:n.t exist|not found|devices missing)"
-    r"|/dev/.*(?:does not exist|No such (?:file|device))"
-)
-BUSY = compile_lazily(
-    r"(?i)\bbusy\b|Couldn't unmount|Logical volume .* (?:in use|used by)|open logical volume|failed to deactivate"
-)
+SYSTEM_WORDS = {
+    "not_activated": r"/dev/.*(?:does not exist|No such (?:file|device))",
+    "not_released": r"\bbusy\b",
+    "io_failed": r"Input/output error|Read-only file system",
+}
+"""What mount and the C library say, by the key of the agents' own `wordings`."""
 TAKEN = compile_lazily(r"/dev/(sd[a-z]+)\d* (?:is )?already mounted or .* busy")
-IO_FAILED = compile_lazily(r"(?i)Input/output error|Read-only file system|Failed to (?:read device|write status file)")
 REPAIR = compile_lazily(r"iscsi|multipath|scsi.*scan|scan.*scsi|\b[pv][vg]scan\b")
 MAX_HOLDERS = 3
 FULL_S = 600.0  # before a failure, in which a full file system is sought
@@ -55,21 +55,27 @@ class StorageFailure:
             for event in store.known({proof for proof in finding.evidence if isinstance(proof, int)}).values()
         )
 
+    def _says(self, key: str) -> bool:
+        return any(
+            search_guarded(re.compile(pattern, re.IGNORECASE), self.said)
+            for pattern in (SYSTEM_WORDS[key], *list_wordings(key))
+        )
+
     def list_obstacles(self) -> Iterator[Obstacle]:
         """Yield the deepest: what has lost its disk cannot be unmounted either, whoever uses it."""
         stacks = list_stacks(self.store, self.cib, self.node, self.ended, self.resource)
         own = next((stack for stack in stacks if stack.resource == self.resource), None)
         task = self.subject.finding.operation
-        is_missed = task in ("start", "probe") and MISSING.search(self.said)
+        is_missed = task in ("start", "probe") and self._says("not_activated")
         if own and is_missed and (late := self._find_late(own)):
             yield late
             return
-        fits = self.is_timeout or not self.resource or bool(own) or IO_FAILED.search(self.said) is not None
+        fits = self.is_timeout or not self.resource or bool(own) or self._says("io_failed")
         for find in (self._find_early, self._find_lost):
             if found := [obstacle for stack in stacks if (obstacle := find(stack, fits=fits))]:
                 yield max(found, key=lambda obstacle: sum(obstacle.signs.values()))
                 return
-        if own and task == "stop" and (self.was_freed or BUSY.search(self.said)):
+        if own and task == "stop" and (self.was_freed or self._says("not_released")):
             yield from self._list_holders(own)
         elif own and is_missed and (taken := TAKEN.search(self.said)):
             yield from self._list_maps_on(own, taken[1])

@@ -12,12 +12,13 @@ if TYPE_CHECKING:
     from pcmklog.parsers.software.facts import Software
 
 
-def fill_arguments(software: Software, resource: Resource) -> dict[str, str]:
+def fill_arguments(software: Software, resource: Resource | None) -> dict[str, str]:
     """Return those whose parameters are set or have a default; all but paths are in lower case."""
-    declaration = find_declaration(resource.agent) if software.arguments else None
+    declaration = find_declaration(resource.agent) if resource and software.arguments else None
     declared = declaration.parameters.items() if declaration else ()
     parameters = {name: parameter.default for name, parameter in declared if parameter.default}
-    parameters |= {name: resource.parameters.text(name).rstrip("/") for name in resource.parameters}
+    if resource:
+        parameters |= {name: resource.parameters.text(name).rstrip("/") for name in resource.parameters}
     values = {}
     for name, form in software.arguments.items():
         with suppress(KeyError):

@@ -1,6 +1,7 @@
-"""Find the part of a user's pattern that would not finish on an ordinary line.
+"""Keep a user's pattern from hanging on an ordinary line.
 
-A search cannot be given a time limit, so each repeated group is tried beforehand on ever longer parts of a sentence.
+`re` has no time limit, so each repeated group is tried beforehand on ever longer parts of a sentence.  A pattern that
+runs away is searched with the library `regex`, which has one.
 """
 
 from __future__ import annotations
@@ -8,12 +9,39 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 from time import thread_time
+from typing import cast
+
+from pcmklog.model import PcmklogError
 
 SENTENCE = "the service could not open any of its files and will now wait for a while before it is to try that " * 2
 MAX_SECONDS = 0.1  # of the CPU; a sound group takes microseconds, and a runaway one doubles its time with each word
+MAX_SEARCH_S = 2.0
 PIECE = re.compile(
     r"\[\^?\]?(?:\\.|[^\]\\])*\]|\\.|(?P<open>\((?:\?>)?)|\)(?P<repeat>(?:[*+]|\{\d*,?\d*\})[?+]?)?", re.DOTALL
 )
+_runaway: dict[str, str] = {}  # the file and key of each such pattern
+
+
+def guard_pattern(pattern: str, where: str) -> None:
+    """Give a pattern a time limit in `search_guarded` if it needs one; `where` names its file and key."""
+    if find_runaway_group(pattern):
+        _runaway[pattern] = where
+
+
+def search_guarded(pattern: re.Pattern[str], text: str) -> re.Match[str] | None:
+    """Search a text; raise PcmklogError if a guarded pattern does not finish."""
+    if pattern.pattern not in _runaway:
+        return pattern.search(text)
+    import regex  # noqa: PLC0415 - few users have such a pattern
+
+    try:
+        flags = regex.IGNORECASE if pattern.flags & re.IGNORECASE else 0
+        return cast("re.Match[str] | None", regex.search(pattern.pattern, text, flags, timeout=MAX_SEARCH_S))
+    except TimeoutError:
+        raise PcmklogError(
+            f"{_runaway[pattern.pattern]} does not finish on a line, because {find_runaway_group(pattern.pattern)} can "
+            "divide the same words in too many ways; use one repetition, such as .+"
+        ) from None
 
 
 def find_runaway_group(pattern: str) -> str | None:

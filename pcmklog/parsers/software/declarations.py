@@ -15,6 +15,7 @@ from typing import Literal
 from pcmklog import packaged
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.parsers.cib.values import BOOLEANS, PROMOTED, UNPROMOTED, parse_role
+from pcmklog.parsers.software.facts import find_software
 from pcmklog.parsers.software.spelling import count_edits
 
 PACKAGE = "pcmklog.parsers.software"
@@ -26,14 +27,6 @@ OTHER_PREFIXES = {"suse": ("ocf:heartbeat",)}
 
 OF_PACEMAKER = compile_lazily(r"pcmk_|CRM_meta_|(?:trace_(?:ra|file|dir)|OCF_CHECK_LEVEL|provides)$")
 SUPPLIED_BY_FENCER = ("action", "plug", "port", "nodename")
-NOT_ENFORCED = {
-    "CTDB": "ctdb_recovery_lock",
-    "Filesystem": "fstype",
-    "fence_sbd": "devices",
-    "iface-vlan": "vlan_id",
-    "varnish": "mgmt_address",
-}
-"""Parameters that are declared as required, but that some release does without."""
 WAIVED_BY = {("crypt", "use_clevis"): ("key_file", "crypt_type")}
 """The switches of agents, and the required parameters that they make needless."""
 OCF_TRUE = ("yes", "true", "1", "YES", "TRUE", "True", "ja", "on", "ON")
@@ -186,7 +179,7 @@ def _is_needed(declaration: Declaration, name: str, *, is_fencing: bool) -> bool
     if not parameter.is_required or parameter.default or parameter.is_deprecated:
         return False
     is_supplied = is_fencing and name in SUPPLIED_BY_FENCER
-    return not is_supplied and NOT_ENFORCED.get(declaration.agent.rpartition(":")[2]) != name
+    return not is_supplied and name not in find_software(declaration.agent).optional
 
 
 def _find_meant(name: str, unset: list[str], needed: list[str]) -> str | None:

@@ -55,6 +55,7 @@ class Software:
     measures: Mapping[str, str] = field(default_factory=dict)
     standby: Mapping[str, Sequence[str]] = field(default_factory=dict)
     replication: Table = field(default_factory=dict)
+    optional: Sequence[str] = ()  # parameters that are declared as required, but that some release does without
     needs_monitor: bool = True
     monitor_harm: str = ""
     fencing: Mapping[str, str] = field(default_factory=dict)
@@ -111,6 +112,11 @@ def list_program_names(agent: str) -> set[str]:
 def list_agents(*things: str) -> list[str]:
     """Return the agents that provide one of these things."""
     return [agent for one in list_software() if one.provides in things for agent in one.agents]
+
+
+def list_wordings(key: str) -> list[str]:
+    """Return the patterns that the files have under a key of their `wordings`."""
+    return [*dict.fromkeys(one.wordings[key] for one in list_software() if key in one.wordings)]
 
 
 def is_known_attribute(name: str) -> bool:

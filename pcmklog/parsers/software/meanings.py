@@ -9,6 +9,7 @@ from string import digits
 from typing import Literal, NamedTuple
 
 from pcmklog.lazy_regex import WordIndex, compile_lazily
+from pcmklog.parsers.software.backtracking import search_guarded
 from pcmklog.parsers.software.facts import Software, Table, read_reasons
 
 Sort = Literal["setting", "missing", "refusal", "symptom", "noise", "error"]
@@ -59,8 +60,8 @@ def list_meanings(software: Software, line: str, *, is_of_agent: bool = True) ->
     for name in (*filter(None, (software.name, software.service)), *([""] if is_of_agent else [])):
         entries = read_reasons(name)
         for entry in map(entries.__getitem__, _index((*(one["pattern"] for one in entries),)).list_possible(text)):
-            found = _compile(entry["pattern"]).search(text)
-            if found and not ("unless" in entry and _compile(entry["unless"]).search(text)):
+            found = search_guarded(_compile(entry["pattern"]), text)
+            if found and not ("unless" in entry and search_guarded(_compile(entry["unless"]), text)):
                 groups = {key.rstrip(digits): value for key, value in found.groupdict().items() if value}
                 yield LineMeaning(entry, name, groups, found[0])
 

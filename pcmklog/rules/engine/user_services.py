@@ -8,21 +8,41 @@ from pathlib import Path
 from typing import Any
 
 from pcmklog.model import PcmklogError
-from pcmklog.parsers.software.backtracking import find_runaway_group
+from pcmklog.parsers.software.backtracking import guard_pattern, search_guarded
 from pcmklog.parsers.software.facts import THINGS, list_software, use_user_software
 from pcmklog.parsers.software.meanings import SORTS, list_groups
 from pcmklog.rules.advice.guard import guard_step
 from pcmklog.rules.advice.render import PLACEHOLDER, REFERENCE, parse_reference
 from pcmklog.rules.engine.strict_toml import Section, read_section
 
-LISTS = ("agents", "names", "tools", "units", "configuration", "login_rules", "folders", "logs", "attributes")
+LISTS = (
+    "agents",
+    "names",
+    "tools",
+    "units",
+    "configuration",
+    "login_rules",
+    "folders",
+    "logs",
+    "attributes",
+    "optional",
+)
 TEXTS = ("service", "provider", "binary", "test", "parameter", "monitor_harm", "source")
 TABLES = {
     "account": ("parameter", "default"),
     "settings": ("file", "folder"),
     "measures": ("parameter", "default"),
     "fencing": ("kind", "does"),
-    "wordings": ("added", "found_at_stop", "last_work"),
+    "wordings": (
+        "added",
+        "found_at_stop",
+        "last_work",
+        "no_device",
+        "no_type",
+        "not_activated",
+        "not_released",
+        "io_failed",
+    ),
 }
 SHOWN = (
     "sync",
@@ -63,7 +83,7 @@ def check_service(data: Mapping[str, Any], where: str, *, is_of_user: bool = Fal
         table.regex("log_path")
         table.regexes("attributes", dict(zip(lists["attributes"], lists["attributes"], strict=True)))
         for wording in table.regexes("wordings").values():
-            _refuse_runaway(table, "wordings", wording)
+            guard_pattern(wording, f"{table.where}: `wordings`")
         if not all(port.isascii() and port.isdecimal() for port in data.get("ports", ())):
             raise table.error("the keys of `ports` must be numbers")
         for key in ("configuration", "folders", "logs"):
@@ -90,13 +110,14 @@ def _check_inner_tables(table: Section) -> None:
             for name in values:
                 inner.strings(name)
     with read_section(arguments := table.get("arguments", dict[str, Any]()), f"{table.where}, arguments") as inner:
-        if not all(PATH_PATTERN.fullmatch(inner.get(name, "")) for name in arguments):
-            raise inner.error("each value must begin with a {parameter}")
+        forms = (inner.get(name, "") for name in arguments)
+        if not all(value.isalnum() or PATH_PATTERN.fullmatch(value) for value in forms):
+            raise inner.error("each value must begin with a {parameter}, or be one word")
 
 
 def _check_replication(table: Section) -> None:
     table.strings("ports")
-    _refuse_runaway(table, "by_hand", table.regex("by_hand"))
+    guard_pattern(table.regex("by_hand"), f"{table.where}: `by_hand`")
     table.get("caveat", "")
     table.get("reporter", "")
     table.flag("stops_to_demote")
@@ -113,21 +134,13 @@ def _check_replication(table: Section) -> None:
         sign.regexes("attribute", {"all": "|".join(filter(None, attributes))})  # they are searched as one
 
 
-def _refuse_runaway(table: Section, key: str, pattern: str) -> None:
-    if group := find_runaway_group(pattern):
-        raise table.error(
-            f"`{key}` would not finish on a long line, because {group} can divide the same words in too many ways; "
-            "use one repetition, such as .+"
-        )
-
-
 def check_reason(entry: Section, *, is_of_user: bool = False) -> None:
     """Raise PcmklogError unless a `[[reason]]` entry can be used."""
     entry.require("pattern")
     pattern, means = entry.regex("pattern"), entry.choice("means", SORTS, "error")
     texts = {key: entry.get(key, "") for key in ("name", "parameter", "cause", "fix", "prevent", "sample")}
     for key, expression in {"pattern": pattern, "unless": entry.regex("unless")}.items():
-        _refuse_runaway(entry, key, expression)
+        guard_pattern(expression, f"{entry.where}: `{key}`")
     entry.flag("is_likely")
     if not is_of_user and entry.flag("anywhere"):  # it has the keys of a class in reasons.toml
         entry.known_keys |= {"fix_path", "is_shared", "is_aftermath"}
@@ -139,7 +152,7 @@ def check_reason(entry: Section, *, is_of_user: bool = False) -> None:
         raise entry.error(f"<{min(unknown)}> is no group of its pattern")
     _check_step(entry, texts["fix"])
     for sample in (*filter(None, [texts["sample"]]), *entry.strings("also")):
-        if not re.search(pattern, sample, re.IGNORECASE):
+        if not search_guarded(re.compile(pattern, re.IGNORECASE), sample):
             raise entry.error(f"its `pattern` does not match the sample {sample!r}")
 
 

@@ -25,6 +25,7 @@ from pcmklog.incidents.diagnosis.rulings import POSSIBLE, PROVEN, Ruling, Suspec
 from pcmklog.incidents.diagnosis.stated import list_stated
 from pcmklog.incidents.lessons import find_lesson
 from pcmklog.model import Finding
+from pcmklog.parsers.software.backtracking import search_guarded
 from pcmklog.rules.advice.arguments import Arguments, EvidenceEvents
 from pcmklog.rules.advice.render import split_template
 from pcmklog.rules.advice.signs import list_signs
@@ -132,7 +133,9 @@ def explain_second_primary(case: Case, question: WhyFound) -> Link | None:
     typed = read_typed_commands(case.store, since, second.at + SLACK_S, None)
     if history.has_session(second.node, since, second.at):
         typed += (one.activity for one in reversed(history.undated) if one.node == second.node)
-    commands = [cite_activity(one, "cause", "inferred") for one in typed if re.search(pattern, one.subject)][:1]
+    commands = [
+        cite_activity(one, "cause", "inferred") for one in typed if search_guarded(re.compile(pattern), one.subject)
+    ][:1]
     values = (("resource", second.resource), ("node", second.node))
     support = cite("inferred", second.proof, second.at, second.node)
     kind = "promoted-by-hand" if commands else "promoted-unasked"

@@ -115,7 +115,7 @@ def _list_values(finding: Finding, resource: Resource | None, said: Utterance) -
     path = parameters.get(name, "") if parameters.get(name, "").startswith("/") else ""
     node = "the node" if finding.node in (None, NOBODY) else finding.node
     values = {"path": path, "resource": strip_instance(finding.resources[0]), "node": node}
-    values |= fill_arguments(said.software, resource) if resource else {}
+    values |= fill_arguments(said.software, resource)
     return {key: value for key, value in (values | {**said.meaning.values, "name": name}).items() if value}
 
 

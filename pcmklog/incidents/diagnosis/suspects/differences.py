@@ -15,7 +15,7 @@ from pcmklog.incidents.diagnosis.failure import Failure
 from pcmklog.incidents.diagnosis.harms import describe_lone_start
 from pcmklog.incidents.diagnosis.judge import Condition, judge_condition
 from pcmklog.incidents.diagnosis.questions import Case, WhyNotJoined
-from pcmklog.incidents.diagnosis.reach import Strength
+from pcmklog.incidents.diagnosis.reach import MIN_WORD_CHARS, WORD, Strength
 from pcmklog.incidents.diagnosis.rulings import Suspect
 from pcmklog.incidents.failures.line_ties import names_any, unwrap
 from pcmklog.incidents.failures.ranking import list_own_lines
@@ -36,8 +36,6 @@ HOSTS = "/etc/hosts"
 COMPARED = ("address", "port", "path", "device", "host")
 NUMBER = re.compile(r"\b(?:0x)?[0-9a-f]{6,}\b|\d+")
 TEMPORARY = re.compile(r"\btmp/|\d{4}")  # paths that differ in every run
-WORD = re.compile(r"[\w./-]+")
-MIN_WORD_CHARS = 4
 AGENT_PACKAGES = {"ocf:heartbeat:": "resource-agents", "stonith:fence_": "fence-agents"}
 OF_VERSIONS = ("syntax", "missing module")  # the classes of errors that another version may lead to
 FIRST_CLIENT_PORT = 32768  # Linux gives those from here on to the clients' ends

@@ -163,7 +163,7 @@ def invert_chown(damage: Damage) -> Undo:
     user, *group = re.split("[:.]", effect.detail)
     if effect.call.program == "chgrp" or not user:
         return Undo("undo-group")
-    is_data = need.part == "parameter" and not CONFIGURATION_FILE.fullmatch(need.source)
+    is_data = need.part in ("parameter", "data") and not CONFIGURATION_FILE.fullmatch(need.source)
     if not (damage.account and is_data) or effect.call.has("--from", "-h", "--no-dereference", "-H", "-L"):
         return Undo("owner")
     values = {"name": damage.account}

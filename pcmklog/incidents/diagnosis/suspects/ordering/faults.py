@@ -95,7 +95,7 @@ def _find_late_data(failure: Failure, failed: Attempt) -> Need | None:
     if failed.kind != "boot" or failure.error.reason not in ABSENT:
         return None
     late = [one for one in failed.jobs.values() if failed.began + needs.CLEAR_S <= one.done < inf]
-    paths = [one.name for one in failure.needs if one.part in ("parameter", "configured")]
+    paths = [one.name for one in failure.needs if one.part in ("parameter", "data", "configured")]
     mount = needs.select_mount(_select_foreign(failure.store, failure.subject, late), paths)
     return Need([mount], is_proven=True) if mount else None
 
