@@ -9,7 +9,7 @@ import sys
 from pathlib import Path
 
 from tools.score.cases import ScoreError, format_totals
-from tools.score.trials.output import format_counts, format_judgement
+from tools.score.trials.output import format_counts, format_judgement, format_result
 from tools.score.trials.scoring import judge_trial, load_trial
 from tools.score.trials.tally import Judgement, count_advice, count_results
 from tools.score.trials.views import VIEWS
@@ -22,6 +22,7 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     parser.add_argument(
         "--keep", type=Path, metavar="DIR", help="keep bundles and reports here; reports that are there are reused"
     )
+    parser.add_argument("--results", type=Path, metavar="FILE", help="write the verdicts of each episode as JSON lines")
     parser.add_argument(
         "-v", "--verbose", action="count", default=0, help="also list what is counted apart; twice: what is right too"
     )
@@ -30,11 +31,14 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
 def run(options: argparse.Namespace) -> int:
     """Print the disagreements and counts of each trial, and the totals of several."""
     try:
-        judgements = [one for folder in options.folders for one in _print_trial(folder, options)]
+        trials = [(folder.resolve().name, _print_trial(folder, options)) for folder in options.folders]
     except ScoreError as error:
         print(error, file=sys.stderr)
         return 2
+    if options.results:
+        options.results.write_text("".join(format_result(name, one) for name, own in trials for one in own), "utf-8")
     if len(options.folders) > 1:
+        judgements = [one for _, own in trials for one in own]
         print(*format_counts(f"all, {options.view}", count_results(judgements)), sep="\n")
     return 0
 

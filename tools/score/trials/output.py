@@ -1,7 +1,10 @@
 """Words the disagreements and the counts."""
 
+import json
+from collections import Counter
 from collections.abc import Iterator
 
+from pcmklog import __version__
 from tools.score.trials.tally import Counts, Judgement
 from tools.score.trials.times import format_clock
 from tools.score.trials.verdicts import Topic, Verdict
@@ -20,6 +23,15 @@ def format_judgement(judgement: Judgement, verbosity: int) -> Iterator[str]:
     for one in shown:
         detail = "".join(char if char.isprintable() else " " for char in one.detail[:MAX_DETAIL])
         yield f"  {one.verdict:7} [{one.topic}] {detail}"
+
+
+def format_result(trial: str, judgement: Judgement) -> str:
+    """Return a line of JSON with how often each topic of an episode got each verdict."""
+    view, episode, results = judgement
+    verdicts = Counter(sorted(f"{one.topic}: {one.verdict}" for one in results))
+    kinds = [one.kind for one in episode.plays]
+    row = {"release": __version__, "trial": trial, "view": view, "episode": episode.number, "kinds": kinds}
+    return json.dumps(row | {"verdicts": verdicts}) + "\n"
 
 
 def format_counts(name: str, counts: Counts) -> Iterator[str]:
