@@ -441,8 +441,8 @@ def _reread(store: Store, bundle: Bundle, tables: Mapping[str, Relation]) -> Non
     chunks: dict[int, list[Row]] = {}
     for row in store.rows(f"select source, place, size from {KEPT}.chunk order by source, first_line"):
         chunks.setdefault(row.source, []).append(row)
-    # The reader makes its own notes again.
-    notes = f"select code, path, text from {KEPT}.note where code <> 'LOG004' and text not like '%were cut.'"
+    # The reader judges the formats anew; `restore_file_details` drops the other notes that it repeats.
+    notes = f"select code, path, text from {KEPT}.note where code <> 'LOG004'"
     bundle.notes = [Note(*row) for row in store.rows(notes)]
     frames = store.frames
     bundle.bytes_total = sum(row.bytes or 0 for row in sources)

@@ -6,9 +6,10 @@ from collections.abc import Mapping
 from typing import Any, NamedTuple
 
 from pcmklog.report import facts, wording
+from pcmklog.report.postmortem.types import LABELS as PART_LABELS
 from pcmklog.words import NOBODY
 
-LABELS = {"candidate": "Not proven", "before": "Earlier", "clue": "Clue", "worse": "Worse"}
+LABELS = {"candidate": "Not proven", "before": "Earlier", "clue": "Clue", "worse": PART_LABELS["worse"]}
 BASES = {"same time": " (around the same time)"}
 """What is added to a statement whose link to the incident is not logged and does not follow from names."""
 

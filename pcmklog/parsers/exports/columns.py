@@ -6,7 +6,7 @@ Columns are found by what is in them; their names decide between several that fi
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from datetime import UTC, datetime, timedelta
 from functools import lru_cache
 from typing import NamedTuple
@@ -200,18 +200,18 @@ def _parse_row_time(row: Row, columns: Columns) -> Time | None:
     return time
 
 
-def _choose_column(cells: Mapping[str, Sequence[bytes]], role: str, score: object) -> str:
+def _choose_column(
+    cells: Mapping[str, Sequence[bytes]], role: str, score: Callable[[str, Sequence[bytes]], float]
+) -> str:
     """Return the column that fits a role best, by content and then by name; empty if none does."""
-    assert callable(score)
     scores = {
         name: score(name, column) + score_name(role, name) for name, column in cells.items() if score(name, column)
     }
     return max(scores, key=lambda name: scores[name], default="")
 
 
-def _nearly_all(cells: Sequence[bytes], fits: object) -> bool:
+def _nearly_all(cells: Sequence[bytes], fits: Callable[[bytes], object]) -> bool:
     """Return whether nine in ten non-empty cells pass a test."""
-    assert callable(fits)
     filled = [cell for cell in cells if cell]
     return bool(filled) and sum(bool(fits(cell)) for cell in filled) * 10 >= len(filled) * 9
 

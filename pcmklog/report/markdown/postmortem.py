@@ -22,6 +22,7 @@ from pcmklog.report.markdown.markup import (
 )
 from pcmklog.report.postmortem.tables import format_timeline
 from pcmklog.report.postmortem.types import (
+    LABELS,
     NOTES,
     Entry,
     Incident,
@@ -136,12 +137,10 @@ def _write_cause(incident: Incident, label: str = "") -> Iterator[str]:
     yield _write_paragraph("Trigger", select_entries(incident, "trigger"))
     yield "" if incident["trigger"] else _write_stop_before(incident)
     failures = _sort_by_time((*failures, *_recall_failure(incident)))[:MAX_FAILURES]
-    yield _write_paragraph(
-        "What failed" if failures else "Background",
-        [*failures, *(one | {"lines": []} for one in incident.get("reactions", ()))],
-    )
-    yield _write_paragraph("Exposed by", select_entries(incident, "exposure"))
-    yield _write_paragraph("Made worse by", incident["worse"])
+    yield _write_paragraph("What failed", failures)
+    yield _write_paragraph(LABELS["reactions"], [one | {"lines": []} for one in incident.get("reactions", ())])
+    yield _write_paragraph(LABELS["exposure"], select_entries(incident, "exposure"))
+    yield _write_paragraph(LABELS["worse"], incident["worse"])
 
 
 def _recall_failure(incident: Incident) -> list[Entry]:

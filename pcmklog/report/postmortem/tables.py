@@ -7,7 +7,7 @@ from typing import NamedTuple
 
 from pcmklog.incidents.outage_sentences import format_downtime
 from pcmklog.report import wording
-from pcmklog.report.postmortem.types import Downtime, OverviewRow, TimelineEntry
+from pcmklog.report.postmortem.types import LABELS, Downtime, OverviewRow, TimelineEntry
 from pcmklog.words import join_first, times
 
 MAX_TEXT = 300  # characters
@@ -15,11 +15,11 @@ MAX_IDS = 6
 MAX_RECURRING = 5
 KINDS = {
     "good": "Last good",
-    "trigger": "Trigger",
-    "exposure": "Exposed by",
+    "trigger": LABELS["trigger"],
+    "exposure": LABELS["exposure"],
     "left": "Left",
-    "cause": "Cause",
-    "worse": "Made it worse",
+    "cause": LABELS["cause"],
+    "worse": LABELS["worse"],
     "fault": "Fault",
     "consequence": "Consequence",
     "down": "Down",

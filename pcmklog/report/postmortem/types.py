@@ -20,7 +20,7 @@ LABELS: dict[Part, str] = {
     "suspects": "Suspects",
     "evidence": "Evidence",
     "nearby": "Around the same time",
-    "worse": "What made it worse",
+    "worse": "Made worse by",
     "reactions": "Why the cluster reacted so",
     "related": "Related events",
     "ruled_out": "Ruled out",

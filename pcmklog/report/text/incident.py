@@ -9,7 +9,16 @@ from typing import Literal
 
 from pcmklog.report import facts
 from pcmklog.report.facts import Row
-from pcmklog.report.postmortem.types import Entry, Incident, Part, has_code, is_concluded, name_basis, select_entries
+from pcmklog.report.postmortem.types import (
+    LABELS,
+    Entry,
+    Incident,
+    Part,
+    has_code,
+    is_concluded,
+    name_basis,
+    select_entries,
+)
 from pcmklog.report.quotations import format_message, format_quote
 from pcmklog.report.text.blocks import (
     ALWAYS,
@@ -32,12 +41,12 @@ PARTS: tuple[tuple[Part, str, int, int | None], ...] = (
     ("trigger", "Trigger", SECOND, FOURTH),
     ("failure", "Failure", SECOND, FOURTH),
     ("evidence", "Proof", THIRD, None),
-    ("exposure", "Exposed by:", SECOND, FOURTH),
+    ("exposure", f"{LABELS['exposure']}:", SECOND, FOURTH),
     ("cause", "Cause", FIRST, FIRST),
     ("grounds", "Grounds", SECOND, LAST),
     ("suspects", "Suspects", FIRST, THIRD),
     ("nearby", "At the same time:", SECOND, FOURTH),
-    ("worse", "Made worse by:", SECOND, FOURTH),
+    ("worse", f"{LABELS['worse']}:", SECOND, FOURTH),
     ("reactions", "Settings", FIRST, FOURTH),
     ("ruled_out", "Checked", FOURTH, None),
     ("state", "State at the end:", THIRD, LAST),
