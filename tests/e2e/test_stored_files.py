@@ -16,7 +16,7 @@ STORED = ROOT / "sample_logs/stored"
 BUNDLE = ROOT / "sample_logs/rules/FEN601/bad"
 
 
-@pytest.mark.parametrize("name", ["0.1.0/baseline.toml", *(f"0.{minor}.0/baseline.json.gz" for minor in (1, 4, 5, 6))])
+@pytest.mark.parametrize("name", ["0.1.0/baseline.toml", *(f"0.{minor}.0/baseline.json.gz" for minor in (1, 4, 5, 6, 7))])
 def test_a_baseline_still_accepts_its_finding(tmp_path, name):
     content, path = (STORED / name).read_bytes(), tmp_path / Path(name).name.removesuffix(".gz")
     path.write_bytes(gzip.decompress(content) if name.endswith(".gz") else content)
@@ -30,6 +30,12 @@ def test_settings_still_apply(run, release):
     settings = os.environ | {"PCMKLOG_CONFIG": str(STORED / release / "config.toml")}
     assert json.loads(run("analyze", BUNDLE, env=settings).stdout)["display_timezone"] == "Asia/Tokyo"
     assert run("sql", BUNDLE, "select code from findings limit 1", env=settings).stdout == "code\nFEN601\n"
+
+
+def test_a_service_file_still_opens_whole(run):
+    done = run("explain", "shopd", "--rules", STORED / "0.6.0/services")
+    assert (done.returncode, done.stderr) == (0, "")
+    assert all(text in done.stdout for text in ("/var/lib/shopd", "has no index", "till count", "is sold out"))
 
 
 def check_notes(notes):
@@ -61,7 +67,7 @@ def test_notes_still_open_whole(run):
     check_notes(json.loads(run("analyze", BUNDLE, *options).stdout)["case_notes"])
 
 
-@pytest.mark.parametrize("release", ["0.4.0", "0.5.0", "0.6.0"])
+@pytest.mark.parametrize("release", ["0.4.0", "0.5.0", "0.6.0", "0.7.0"])
 def test_a_fleet_archive_still_has_its_notes(run, tmp_path, release):
     unpack_sample(STORED / release / "fleet.tar.gz", tmp_path)
     question = "select case_notes from bundles where case_notes is not null"
