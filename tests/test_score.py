@@ -4,12 +4,9 @@ import json
 
 import pytest
 
-from tests.support.paths import ROOT
 from tools.score import answers, campaigns
 from tools.score.__main__ import main
-from tools.score.cases import find_cases
 from tools.score.misses import list_misses, load_misses, update_misses
-from tools.score.rounds import load_rounds
 from tools.score.runner import Output
 
 FAULT = {
@@ -109,11 +106,3 @@ def test_a_case_of_a_round_without_a_judgement_is_an_error(tmp_path, capsys):
     write_case(tmp_path / "r1_01_a")
     assert main(["rounds", str(tmp_path)]) == 1
     assert "r1_01_a has no complete first-sight.json" in capsys.readouterr().err
-
-
-def test_the_manual_has_the_figures_of_the_last_blind_rounds():
-    marks = load_rounds(find_cases([ROOT / "sample_logs/lab"]))
-    cases = [case for number in sorted(marks)[-4:] for case in marks[number]]
-    for column, noun in (("true cause", "faults whose bundle has one"), ("false sentence", "summaries")):
-        counted = [case[column] for case in cases if case[column] is not None]
-        assert f"{sum(counted)} of {len(counted)} {noun}" in (ROOT / "docs/reference/accuracy.md").read_text()

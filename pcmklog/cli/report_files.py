@@ -73,7 +73,7 @@ def describe_application_logs(report: Report) -> str:
     named = flatten_text(join_first([*dict.fromkeys(names)], MAX_NAMED_APPLICATIONS))
     if applications["only_evidence"]:
         return f"Of applications the page has only the evidence: {named}"
-    return f"The page quotes {named}; see --no-application-lines."
+    return f"The HTML quotes {named}; --no-application-lines limits that."
 
 
 def _bundle_of(path: Path) -> list[Any] | None:

@@ -147,7 +147,7 @@ def describe_conclusion(claim: Conclusion) -> str:  # noqa: C901, PLR0911, PLR09
         case concluded.AttributeLacking():
             return _describe_lack(claim, at)
         case concluded.UnitStoppedFirst():
-            order = f"in the same shutdown systemd stopped {claim.unit} at {at}, before {claim.resource} had stopped"
+            order = f"during the shutdown systemd stopped {claim.unit} at {at}, before {claim.resource} had stopped"
             return order + _describe_good_orders(claim.good_orders, "shutdown")
         case concluded.UnitStartedLate():
             order = f"in the same boot {claim.unit} was ready only at {at}, too late for {claim.resource}"

@@ -9,7 +9,7 @@ from math import inf
 from pcmklog.database.rows import coalesce, group_rows
 from pcmklog.incidents.assessment import ReadLine
 from pcmklog.incidents.claims.base import cite
-from pcmklog.incidents.claims.observed import EndState, NoOutage, RuleStates, ServicesMoved
+from pcmklog.incidents.claims.observed import EndState, NoOutage, RuleStates, ServiceEndState, ServicesMoved
 from pcmklog.incidents.diagnosis.kept import Diagnoses
 from pcmklog.incidents.downtime import list_down_meanwhile, merge_outages
 from pcmklog.incidents.end_states import find_end_states, is_without_pacemaker, list_also_out
@@ -28,7 +28,8 @@ from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.advice.final_state import read_final_state
 from pcmklog.rules.engine.causes import load_graph
 from pcmklog.rules.engine.limit import MAX_EVIDENCE
-from pcmklog.state.resources.tables import NO_SERVICES, list_outages, list_runs
+from pcmklog.state.resources.places import find_places
+from pcmklog.state.resources.tables import NO_SERVICES, Outage, list_outages, list_runs
 from pcmklog.state.resources.witnesses import read_witnesses
 from pcmklog.store import Store
 from pcmklog.words import clock, listing
@@ -105,6 +106,7 @@ def _explain_cluster(
         down = list_down_meanwhile((row for row in others if row not in moves), incident.began, incident.ended)
         unplanned = (row for row in others if row.cause != "stopped" or any(row in one.outages for one in own))
         is_orderly = bool(down) and not list_down_meanwhile(unplanned, incident.began, incident.ended)
+        stops = [row for row in others if _is_left_stopped(store, row, incident)] if is_orderly else []
         is_known = are_services_logged and not incident.outages and _would_show_outage(store, incident)
         report = arrange_claims(
             incident, by_id, diagnosis, read_line, are_services_logged=is_known, down_meanwhile=down
@@ -128,6 +130,8 @@ def _explain_cluster(
                 started_by_hand=started,
                 owners=owners,
                 is_orderly=is_orderly,
+                left_stopped=list_down_meanwhile(stops, incident.began, incident.ended),
+                stopped_at=min((row.began for row in stops), default=None),
                 is_vacuous=is_vacuous,
             )
             if isinstance(one, NoOutage)
@@ -140,7 +144,7 @@ def _explain_cluster(
         )
         told = {one.name for one in states[incident.id]}
         report = replace(report, also_out=tuple(one for one in also_out if one.name not in told and not place))
-        report = replace(report, impact=impact, returns=returns, state=tuple(states[incident.id]))
+        report = replace(report, impact=impact, returns=returns, state=_doubt_stops(states[incident.id], report))
         series = () if place else (*list_series(report.root, by_id.values()),)
         report = replace(report, main_cause=choose_main_cause(report), series=series)
         report = _add_decisions(store, report) if diagnosis and place < MIN_DIAGNOSED else report
@@ -155,6 +159,25 @@ def _add_decisions(store: Store, report: IncidentReport) -> IncidentReport:
     found = list_incident_decisions(store, report.incident, report.findings)
     codes = {finding.code for finding in report.findings}
     return replace(report, decisions=(*select_decisions(found, report.list_reasons(), codes),))
+
+
+def _is_left_stopped(store: Store, outage: Outage, incident: Incident) -> bool:
+    """Return whether a service was stopped before an incident that lasts, and is still down in the end."""
+    is_lasting = outage.ended is None and outage.form not in NO_SERVICES and not outage.is_partial
+    is_before = incident.is_open and incident.began is not None and outage.began <= incident.began
+    return is_lasting and is_before and find_places(store)[outage.resource].state == "down"
+
+
+def _doubt_stops(states: Sequence[EndState], report: IncidentReport) -> tuple[EndState, ...]:
+    """Return the last states, in which a service that could not be stopped may still run."""
+    rows = (claim.outage for claim in report.outages if claim.may_have_run and claim.outage.ended is None)
+    nodes = {name: row.source for row in rows for name in row.resources}
+    return tuple(
+        replace(one, may_run_on=nodes.get(one.resources[0], ""))
+        if isinstance(one, ServiceEndState) and one.place.state == "down"
+        else one
+        for one in states
+    )
 
 
 def _list_second_copies(store: Store, report: IncidentReport) -> Iterator[RuleStates]:

@@ -54,6 +54,7 @@ OLDER_THAN_LOGS = "; that failure is older than the logs of that node, and no ne
 CLUE = "A clue, not shown to be the cause: "
 ONLY_ORDERLY = "Apart from orderly stops and moves, these logs record no outage in that time."
 NO_OUTAGE = "These logs record no downtime of a service in this incident."
+NO_OTHER_OUTAGE = "These logs record no other downtime in this incident."
 NO_SERVICES = "These logs do not show whether a service was down."
 
 
@@ -172,6 +173,9 @@ def _describe_no_outage(claim: observed.NoOutage) -> str:
     if names := claim.unplaced:
         who = f"{list_first(names, MAX_MEMBERS)} {'were' if len(names) > 1 else 'was'}"
         return f"{who} left with no node to run on; these logs do not show when this began."
+    if names := claim.left_stopped:
+        who = list_first(names, MAX_NODES)
+        return f"{who} had been stopped cleanly, starting at {clock(claim.stopped_at)}, and stayed down."
     if names := claim.down_meanwhile:
         who = f"{list_first(names, MAX_NODES)} {'were' if len(names) > 1 else 'was'}"
         if claim.owners:
@@ -179,10 +183,8 @@ def _describe_no_outage(claim: observed.NoOutage) -> str:
             return f"A separate outage of {list_first(names, MAX_NODES)} belongs to incident {owners}."
         unrelated = f"{who} down during that time, but the logs do not show that this incident was the reason."
         return ONLY_ORDERLY if claim.is_orderly else unrelated
-    if claim.is_vacuous:
-        return ""
-    if claim.has_moves:
-        return "These logs record no other downtime in this incident." * claim.are_services_logged
+    if claim.is_vacuous or claim.has_moves:
+        return NO_OTHER_OUTAGE if claim.are_services_logged and not claim.is_vacuous else ""
     return NO_OUTAGE if claim.are_services_logged else NO_SERVICES
 
 
@@ -373,7 +375,9 @@ def describe_end_states(states: Iterable[EndState]) -> Iterator[str]:
     for claim in states:
         alike.setdefault(_identify_state(claim), []).append(claim)
     for first, *others in alike.values():
-        if isinstance(first, observed.ServiceEndState):
+        if isinstance(first, observed.ServiceEndState) and first.may_run_on:
+            words = f"{'are' if others else 'is'} blocked, and may still run on {first.may_run_on}"
+        elif isinstance(first, observed.ServiceEndState):
             words = _describe_place(first.place, is_plural=bool(others))
         else:
             words = _describe_node_state(first.state, is_plural=bool(others))
@@ -383,7 +387,7 @@ def describe_end_states(states: Iterable[EndState]) -> Iterator[str]:
 def _identify_state(claim: EndState) -> object:
     """Return all that the words for a state depend on."""
     if isinstance(claim, observed.ServiceEndState):
-        return claim.place if claim.place.nodes else claim.place.state
+        return claim.place if claim.place.nodes else (claim.place.state, claim.may_run_on)
     state, absence = claim.state, claim.state.absence
     if state.state in ("member", "separated", "down") and absence:
         return "node", state.state, state.is_pacemaker_unseen

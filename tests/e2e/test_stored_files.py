@@ -16,7 +16,9 @@ STORED = ROOT / "sample_logs/stored"
 BUNDLE = ROOT / "sample_logs/rules/FEN601/bad"
 
 
-@pytest.mark.parametrize("name", ["0.1.0/baseline.toml", *(f"0.{minor}.0/baseline.json.gz" for minor in (1, 4, 5, 6, 7))])
+@pytest.mark.parametrize(
+    "name", ["0.1.0/baseline.toml", *(f"0.{minor}.0/baseline.json.gz" for minor in (1, 4, 5, 6, 7))]
+)
 def test_a_baseline_still_accepts_its_finding(tmp_path, name):
     content, path = (STORED / name).read_bytes(), tmp_path / Path(name).name.removesuffix(".gz")
     path.write_bytes(gzip.decompress(content) if name.endswith(".gz") else content)

@@ -33,6 +33,7 @@ def format_conclusions(notes: CaseNotes, incident: str, width: int) -> Iterator[
 def _list_lines(conclusion: Conclusion) -> Iterator[tuple[str, bool]]:
     fields = {
         "Summary": [conclusion["summary"]],
+        "Impact": [conclusion.get("impact", "")],
         "Cause": [conclusion["cause"]],
         "pcmklog's cause was rejected": [conclusion["rejected"]],
         "Evidence": [*map(_format_citation, conclusion["evidence"])],

@@ -219,6 +219,8 @@ class NoOutage(Claim):
     started_by_hand: tuple[str, ...] = ()  # the nodes of those that a command ended
     owners: tuple[str, ...] = ()  # the incidents that have all those outages
     is_orderly: bool = False  # what was down meanwhile had been stopped or moved in order
+    left_stopped: tuple[str, ...] = ()  # those of them that did not start again
+    stopped_at: float | None = None
     is_vacuous: bool = False
 
 
@@ -257,6 +259,7 @@ class ServiceEndState(Claim):
     resources: tuple[str, ...]
     place: Place
     incidents: tuple[str, ...]
+    may_run_on: str = ""  # the node on which its stop failed
 
     @property
     def is_well(self) -> bool:

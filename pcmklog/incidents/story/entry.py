@@ -42,6 +42,7 @@ class WentDown(NamedTuple):
     role: str
     earliest: float | None
     latest: float
+    is_doubted: bool = False  # they may have run on
 
     @property
     def is_estimate(self) -> bool:

@@ -62,11 +62,12 @@ def list_links(store: Store, report: IncidentReport) -> list[StoryEntry]:
     chains = _merge_commands([*_drop_repeated(_list_chains(report))])
     told = {name for entry in chains for name in entry.findings}
     outages = sorted((claim.outage for claim in report.outages), key=lambda row: row.began)
+    causes = [one.at for one in chains if one.at and one.kind in ("trigger", "exposure", "cause")]
     return [
         *_find_last_start(store, outages),
         *chains,
         *_list_findings([claim for claim in report.related if claim.finding.id not in told]),
-        *_list_outages(outages, [one.at for one in chains if one.at and one.kind in ("trigger", "exposure", "cause")]),
+        *_list_outages(outages, causes, [claim.outage for claim in report.outages if claim.may_have_run]),
         *_list_repairs(store, report),
         *_list_node_events(store, report, {entry.proof for entry in chains}),
     ]
@@ -251,7 +252,7 @@ def _find_last_start(store: Store, outages: Sequence[Row]) -> Iterator[StoryEntr
             )
 
 
-def _list_outages(outages: Sequence[Row], causes: Sequence[float]) -> Iterator[StoryEntry]:
+def _list_outages(outages: Sequence[Row], causes: Sequence[float], doubted: Sequence[Row]) -> Iterator[StoryEntry]:
     """Yield the begins and ends; services that went down or came back on a node in the same second share an entry.
 
     An estimated begin is not put before the `causes` that its range allows.
@@ -259,12 +260,14 @@ def _list_outages(outages: Sequence[Row], causes: Sequence[float]) -> Iterator[S
     begins: dict[object, list[Row]] = {}
     ends: dict[object, list[Row]] = {}
     for row in (one for one in outages if one.sign != "silence"):
-        begins.setdefault((int(row.began), row.source, row.role), []).append(row)
+        begins.setdefault((int(row.began), row.source, row.role, row in doubted), []).append(row)
         if row.ended is not None and not row.is_removed:
             ends.setdefault((int(row.ended), row.target, row.role, row.is_end_seen), []).append(row)
     for rows in begins.values():
         row, names = rows[0], tuple(one.resource for one in rows)
-        down = WentDown(names, NO_WRITES if row.cause == NO_WRITES else row.role, row.earliest, row.latest)
+        down = WentDown(
+            names, NO_WRITES if row.cause == NO_WRITES else row.role, row.earliest, row.latest, row in doubted
+        )
         began = max([row.began, *(at for at in causes if at <= row.latest)])
         yield StoryEntry(began, row.source, "down", down, row.began_event, OUTAGE, "service")
     for rows in ends.values():

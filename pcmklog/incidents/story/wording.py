@@ -59,7 +59,7 @@ def describe_entry(entry: StoryEntry) -> str:  # noqa: PLR0911 - one case for ea
 
 def _describe_begin(down: WentDown) -> str:
     what = {"promoted": "lost the promoted instance", NO_WRITES: "stopped completing writes"}.get(
-        down.role, "went down"
+        down.role, "may have gone down" if down.is_doubted else "went down"
     )
     if down.earliest is None:
         when = f" at {clock(down.latest)} or earlier"

@@ -120,6 +120,7 @@ class _Writer:
             yield f"If a service failed, name the time: `pcmklog evidence {self._bundle} --around '<time>'`"
         if len(empty) < len(LISTS):
             yield f"The lines around a citation: `pcmklog show {self._bundle} FILE:LINE`"
+            yield f"To put your conclusion into the reports: `pcmklog notes {self._bundle}`"
 
 
 def _write_title(found: EvidenceLists) -> str:
@@ -130,7 +131,7 @@ def _write_title(found: EvidenceLists) -> str:
         about = f"{at} to {until}"
     else:
         about = f"the end of the logs, {until}" if found["about"] == "end" else f"{found['about']}, from {at}"
-    return f"Evidence for {about} ({found['zone']}), ranked by ties, rarity and time. None is a proven cause."
+    return f"Evidence for {about} ({found['zone']}), ranked by relevance, rarity and time. None is a proven cause."
 
 
 def _shorten(text: str, longest: int) -> str:

@@ -102,7 +102,7 @@ class _Writer:
         timeline = [*self._date_events(name, section.select("timeline"), unread)]
         cause = join_texts(*list_texts("cause"))
         rejected = join_texts(*self._select_rejections(section.select("rejected"), unread))
-        return {
+        conclusion: Conclusion = {
             "heading": section.heading,
             "incident": name if name in self._incidents else None,
             "summary": join_texts(*list_texts("summary")),
@@ -117,10 +117,11 @@ class _Writer:
             "actions": list_texts("actions"),
             "remarks": [*list_texts("remarks"), *(field.text for field in unread)],
         }
+        return conclusion | {"impact": impact} if (impact := join_texts(*list_texts("impact"))) else conclusion
 
     def write_for_model(self, name: str | None, section: Section) -> Conclusion:
         """Return a conclusion with the safeguards for data; without a verified quotation it overrules nothing."""
-        fields = [replace(field, label="remarks") if field.label == UNKNOWN else field for field in section.fields]
+        fields = [replace(one, label="remarks") if one.label in (UNKNOWN, "impact") else one for one in section.fields]
         conclusion = self.write(name, replace(section, fields=fields))  # without a warning for each line of chatter
         quotations = (Quotation(cited["quote"]) for cited in conclusion["evidence"] if cited["verified"])
         if not any(len(part) >= MIN_QUOTATION for quotation in quotations for part in quotation.parts):

@@ -10,13 +10,16 @@ from pcmklog.report.postmortem.types import select_entries
 from pcmklog.report.wording import flatten_text
 
 MAX_INCIDENTS = 30
-FIELDS = ("Summary:", "Cause:", "Evidence:", "Rejected:", "Now:", "Fix:", "Prevent:", "Action:", "Timeline:")
+FIELDS = ("Summary:", "Impact:", "Cause:", "Evidence:", "Rejected:", "Now:", "Fix:", "Prevent:", "Action:", "Timeline:")
 HELP = (
     "Fill in what you know, then run: pcmklog analyze BUNDLE --notes FILE",
     "Keep the headings.  Empty fields and these comments are ignored; a label may be repeated.",
     'Evidence: a1/messages:88213 "released bond slave ens1"',
     "Timeline: 14:20 the customer called",
-    "Rejected: why the cause that pcmklog names is wrong",
+    "Rejected: why the cause that pcmklog names is wrong; the customer's post-mortem does not show this",
+    'Summary, Impact and Cause replace those of pcmklog.  Begin a mere suspicion with "Not established".',
+    "Now restores the service, Fix removes the cause, Prevent avoids a repeat; Action is what was done already.",
+    "Your steps replace those of pcmklog, and your Cause its prevention, unless it had found a cause too.",
 )
 QUESTION = "What failed, why, and what should be done?"
 

@@ -10,7 +10,7 @@ LABELS = {
     "author": "author", "summary": "summary", "cause": "cause", "root cause": "cause", "evidence": "evidence",
     "now": "now", "fix": "fix", "action": "actions", "actions": "actions", "prevent": "prevention",
     "prevention": "prevention", "timeline": "timeline", "reject": "rejected", "rejected": "rejected",
-    "remark": "remarks", "remarks": "remarks", "note": "remarks",
+    "remark": "remarks", "remarks": "remarks", "note": "remarks", "impact": "impact",
 }  # fmt: skip
 ONE_LINE, STEPS = ("author", "evidence", "timeline"), ("now", "fix", "prevention", "actions")
 BULLET = re.compile(r"(?:[-*+•·◦▪\uf0b7\uf0a7]|\d{1,3}[.)]|[o§](?=\t))\s+")

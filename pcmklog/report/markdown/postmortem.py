@@ -86,7 +86,7 @@ def _write_story(report: Report, incident: Incident) -> Iterator[str]:
     if len(facts.get_rows(report, "incidents")) > 1 and not _is_one_story(report) and "attribution" not in incident:
         yield _point_to_others(report["postmortem"], incident)
     yield escape_markdown(f"All times are {wording.get_zone_name()}. {report['postmortem']['assumed']}")
-    yield from _write_part("Impact", [write_text(_get_text(entry)) for entry in incident["impact"]])
+    yield from _write_part("Impact", _write_entries(entry | {"lines": []} for entry in incident["impact"]))
     yield from _write_part("Cause", [*_write_cause(incident), *_write_suspects(incident)])
     yield from _write_part("Timeline", _write_timeline(incident))
     yield from _write_part("State at the end of the logs", [write_text(" ".join(map(_get_text, incident["state"])))])
@@ -195,7 +195,7 @@ def _write_entries(entries: Iterable[Entry]) -> Iterator[str]:
     for entry in entries:
         text = format_prose(entry["text"]) if entry.get("basis") == NOTES else write_text(_get_text(entry))
         message = format_quote(entry["quote"] or entry.get("message", ""))
-        source = f"({_name_source(entry['lines'][0])})" if entry["lines"] else ""
+        source = f"({_name_source(entry['lines'][0], is_quoted=bool(message))})" if entry["lines"] else ""
         if entry.get("basis") == NOTES and message:
             yield f"- {format_code_span(message)} {source} {text}".rstrip()
         elif source:
@@ -206,10 +206,11 @@ def _write_entries(entries: Iterable[Entry]) -> Iterator[str]:
         yield format_prose(entry.get("test"))
 
 
-def _name_source(line: Row) -> str:
+def _name_source(line: Row, *, is_quoted: bool) -> str:
     """Return the place of a line as its reader finds it on the node; the page has the path in the bundle."""
     name = PurePosixPath(line["file"] or "").name
-    number = "" if line["line"] == 1 else f", line {line['line']}"  # the first one may stand for the whole file
+    is_whole_file = line["line"] == 1 and not is_quoted
+    number = "" if is_whole_file else f", line {line['line']}"
     return escape_markdown(f"{name}{f' of {node}' if (node := line.get('node')) else ''}{number}")
 
 
@@ -242,6 +243,7 @@ def _write_closing(report: Report, told: Sequence[Incident]) -> Iterator[str]:
     for statement in postmortem.get("statements", ()):
         own = (*_write_entries(statement["entries"]), *map(format_prose, statement["steps"]))
         yield from _write_part(write_text(statement["title"]), own)
+    yield from _write_part("Planned work", _write_work(report, told))
     if postmortem["needed"] and any(one.get("not_established") and not _has_own_steps(one) for one in told):
         yield from ("## Still needed", write_list(map(facts.capitalize_sentence, postmortem["needed"])))
         for request in postmortem["requests"]:
@@ -255,6 +257,18 @@ def _write_closing(report: Report, told: Sequence[Incident]) -> Iterator[str]:
         left_out = 0
         yield from _write_part("Other incidents", _write_others(report, others))
     yield from ("---", f"*{escape_markdown(' '.join(_describe_basis(report, told, left_out)))}*")
+
+
+def _write_work(report: Report, told: Sequence[Incident]) -> Iterator[str]:
+    """Yield the work that left its procedure, and how to finish it unless an author or a risk to data decides that."""
+    ids, incidents = {one["id"] for one in told}, report["postmortem"]["incidents"]
+    work = [one for one in report["postmortem"].get("planned_work", ()) if one["deviations"] and not one["is_minor"]]
+    work = [one for one in work if not _is_one_story(report) or ids.intersection(one["incidents"])][-MAX_OPEN:]
+    yield from (escape_markdown(wording.date_work(report, one)) for one in work)
+    if not any(one.get("precautions") or _has_own_steps(one) for one in incidents):
+        advised = {command for one in incidents for step in one["actions"] for command in COMMAND.findall(step)}
+        steps = [step for one in work for step in one["actions"] if advised.isdisjoint(COMMAND.findall(step))]
+        yield from write_steps("**To finish it, after the steps above:**", steps)
 
 
 def _write_others(report: Report, rows: Sequence[Row]) -> Iterator[str]:

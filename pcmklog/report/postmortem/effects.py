@@ -93,7 +93,8 @@ def _share_sentences(outages: Sequence[ServiceDown]) -> dict[int, str]:
 
 def _describe_lost_redundancy(report: IncidentReport) -> str:
     incident = report.incident
-    if incident.is_open and (out := _list_nodes_out(report.state)):
+    is_down = any(isinstance(one, NoOutage) and one.left_stopped for one in report.impact)  # that is worse
+    if incident.is_open and not is_down and (out := _list_nodes_out(report.state)):
         return LOST_REDUNDANCY.format(nodes=listing(out))
     return _describe_absences(report)
 

@@ -130,6 +130,8 @@ def _conclude(incident: Incident, conclusion: Conclusion, source: str, event: st
             "basis": NOTES if title else None,
         }
         incident["title"].pop("for_customer", None)
+    if impact := conclusion.get("impact"):
+        incident["automatic"]["impact"], incident["impact"] = incident["impact"], [make_entry(impact, basis=NOTES)]
     cited = [*map(_write_citation, conclusion["evidence"])]
     if is_overruled:
         _replace_cause(incident, conclusion, cited)
@@ -144,7 +146,7 @@ def _conclude(incident: Incident, conclusion: Conclusion, source: str, event: st
     remarks = [conclusion["summary"]] * (summary != conclusion["summary"]) + conclusion["remarks"]  # with its code
     incident["remarks"] = [make_entry(text, basis=NOTES) for text in remarks]
     parts: dict[str, object] = {"headline": title, "cause": is_overruled, "cited lines": cited and not is_overruled}
-    parts |= {noun: conclusion[key] for key, noun in STEPS.items()}
+    parts |= {"impact": impact} | {noun: conclusion[key] for key, noun in STEPS.items()}
     parts |= {"actions": conclusion["actions"], "remarks": remarks, "noted times": conclusion["timeline"]}
     named = list_first([noun for noun, value in parts.items() if value], len(parts))
     incident["attribution"] = f"From {source}: {named}. {_describe_check(conclusion['evidence'])}"
@@ -226,6 +228,7 @@ def _write_statement(conclusion: Conclusion, source: str, event: str) -> Stateme
     labelled = {
         "Rejected": [conclusion["rejected"]], "Timeline": events, "Now": conclusion["now"], "Fix": conclusion["fix"],
         "Prevent": conclusion["prevention"], "Action": conclusion["actions"], "Remark": conclusion["remarks"],
+        "Impact": [conclusion.get("impact", "")],
     }  # fmt: skip
     is_plain = not (conclusion["cause"] or conclusion["evidence"] or any(conclusion[key] for key in STEPS))
     return {

@@ -133,7 +133,11 @@ def _describe_gaps(report: Report) -> Iterator[str]:
         yield f"There is no system log from {listing(without)}: kernel and service messages are missing."
     if unread := facts.get_rows(report, "unread"):
         only = f"{unread[0].get('path')}: {unread[0].get('text')}"
-        yield full_stop(only) if len(unread) == 1 else f"{len(unread):,} items of the bundle were not read completely."
+        yield (
+            full_stop(only)
+            if len(unread) == 1
+            else f"{len(unread):,} items of the bundle were not read completely; the HTML report lists them."
+        )
     if not (facts.get_rows(report, "lacks") or facts.is_excerpt(report)):
         unknown = facts.get_section(report, "verdict").get("unknown") or ()
         yield from (full_stop(f"Not known: {text}") for text in unknown[:MAX_LISTED])

@@ -315,6 +315,7 @@ class Conclusion(TypedDict):
     prevention: list[str]
     actions: list[str]
     remarks: list[str]
+    impact: NotRequired[str]
     precautions: NotRequired[list[str]]  # pcmklog's steps before those of a language model
     closing_steps: NotRequired[list[str]]  # and after them
 

@@ -10,7 +10,7 @@ With `ver: 1` and no pacemakerd the node runs no resources. With `ver: 0` the in
 `pacemaker` service does not stop Pacemaker.
 
 ## What to do
-1. With `ver: 0` Corosync starts Pacemaker itself: disable the init script on <node>, or change to `ver: 1`:
+1. With `ver: 0` Corosync starts Pacemaker itself. Either change to `ver: 1`, or disable the init script on <node>:
    @disable-service unit=pacemaker
 2. To use pacemakerd (recommended), set `ver: 1` in the `service { name: pacemaker }` block on all nodes. Restart
    Corosync, then start and enable Pacemaker:

@@ -89,6 +89,13 @@ def test_the_removal_of_a_taught_folder_is_blamed(tell):
     taught = SHOPD.replace("/var/lib/shopd", "/srv/ledgers")
     report = tell(sudo(150, "n2", "rm -r /srv/ledgers"), *move(say("shopd failed to start")), taught=taught)
     assert "rm -r /srv/ledgers" in read(report, "cause")
+    assert "parameter folders" not in str(report)
+
+
+@pytest.mark.parametrize("engine", ["docker", "podman"])
+def test_a_step_that_container_engines_share_names_the_right_one(tell, engine):
+    line = say(f"Newly created {engine} container exited after start", agent=engine)
+    assert f"{engine} ps -a" in steps(tell(*move(line), cib=configure().replace("shopd", engine)))
 
 
 def test_a_wrong_setting_comes_with_its_value(tell):

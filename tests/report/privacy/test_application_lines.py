@@ -49,7 +49,7 @@ def bundle(tmp_path_factory):
 def test_the_terminal_names_the_applications_in_one_line_and_the_page_lists_their_logs(run, bundle, tmp_path):
     done = run("analyze", bundle, "--output", tmp_path)
     (said,) = (text for text in done.stdout.splitlines() if "--no-application-lines" in text)
-    assert said.startswith("The page quotes orders.log, cron and ")
+    assert said.startswith("The HTML quotes orders.log, cron and ")
     assert len(said) <= 80
     page = (tmp_path / "logs.html").read_text()
     assert "<li>n2/var/log/shopd/orders.log</li><li>n2/var/log/messages (cron, " in page

@@ -93,7 +93,7 @@ def shut_down(*units):
 @pytest.mark.slow
 def test_the_report_orders_the_unit_before_pacemaker(tmp_path):
     told = tell(tmp_path, *shut_down("tokend@main"))
-    sentence = "in the same shutdown systemd stopped tokend@main.service at 10:33:20, before shop had stopped"
+    sentence = "during the shutdown systemd stopped tokend@main.service at 10:33:20, before shop had stopped"
     assert sentence in told.said("cause")
     assert "After=tokend@main.service" in told.steps
 

@@ -1,0 +1,42 @@
+"""The table of accuracy agrees with the committed results of the trials, and the README with the table."""
+
+import json
+import re
+from collections import Counter
+
+import pytest
+
+from tests.support.paths import ROOT
+
+LINES = (ROOT / "docs/reference/accuracy.md").read_text("utf-8").splitlines()
+CELLS = [line.replace("**", "").strip("| ").split(" | ") for line in LINES if line.startswith("| ")]
+ROWS = {cells[0]: dict(zip(CELLS[0], cells, strict=True)) for cells in CELLS[2:]}
+TRIALS = {"faults": "random faults of known kinds", "databases": "replicated databases"}
+
+
+@pytest.mark.parametrize(("name", "subject"), TRIALS.items())
+def test_the_rows_of_trials_have_their_results(name, subject):
+    episodes = [*map(json.loads, (ROOT / f"benchmarks/accuracy/{name}.jsonl").read_text("utf-8").splitlines())]
+    total = sum((Counter(one["verdicts"]) for one in episodes), Counter())
+    traced = sum(total[f"cause: {verdict}"] for verdict in ("right", "only suspected", "missing"))
+    is_false = [any(key.endswith(": false") for key in one["verdicts"]) for one in episodes]
+    whole = sum(
+        not (false or "outage: missing" in one["verdicts"]) for false, one in zip(is_false, episodes, strict=True)
+    )
+    expected = {
+        f"cause: {subject}": [traced, total["cause: right"], total["blame: false"]],
+        f"all statements and outages: {subject}": [len(episodes), whole, sum(is_false)],
+    }
+    for measure, figures in expected.items():
+        assert [int(ROWS[measure][column]) for column in ("cases", "right", "wrong")] == figures
+        assert {ROWS[measure]["release"]} == {one["release"] for one in episodes}
+    seeds = {re.sub(r"\D", "", one["trial"]) for one in episodes}
+    assert {*re.findall(r"\d{4,}", ROWS[f"cause: {subject}"]["command or method"])} == seeds
+
+
+def test_the_readme_has_the_range_of_right_and_of_wrong_causes():
+    causes = [row for measure, row in ROWS.items() if measure.startswith("cause: ")]
+    right, wrong = ([round(100 * int(row[key]) / int(row["cases"])) for row in causes] for key in ("right", "wrong"))
+    readme = (ROOT / "README.md").read_text("utf-8")
+    assert f"{min(right)} to {max(right)} %" in readme
+    assert f"up to {max(wrong)} %" in readme
