@@ -157,3 +157,9 @@ def test_a_reload_is_not_missed_where_no_log_would_show_it(tmp_path):
 def test_a_second_pacemakerd_that_was_refused_ends_no_later_stop():
     work = list_work(examine([SAMPLES / "daemons/started-twice.tar.bz2"]).store)
     assert [own.procedure.name for own in work] == ["stop-all"]
+
+
+def test_earlier_work_is_not_blamed_for_what_later_work_brings_with_it():
+    _, screen = read("key-replaced-after-edit")
+    assert "reload" not in screen
+    assert "Cause At 20:07:50 on kyiv, Ansible began a task with the command: corosync-keygen" in screen

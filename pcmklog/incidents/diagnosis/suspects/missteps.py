@@ -13,9 +13,9 @@ from pcmklog.incidents.diagnosis.catalogue import get_entry
 from pcmklog.incidents.diagnosis.citations import cite_activity
 from pcmklog.incidents.diagnosis.questions import Case, Link
 from pcmklog.incidents.work_sentences import advise_on_misstep, describe_misstep, describe_step, name_work
-from pcmklog.model import Finding
+from pcmklog.model import Finding, Line
 from pcmklog.rules.engine.causes import is_fault
-from pcmklog.state.procedures.model import SLACK_S, Misstep, Work, WorkStep
+from pcmklog.state.procedures.model import SETTLING_S, SLACK_S, Misstep, Work, WorkStep
 from pcmklog.state.procedures.work import list_work
 
 WITHIN_S = 180.0  # from a deviation to its harm: the token timeout, or the next monitor
@@ -26,12 +26,22 @@ def blame_misstep(case: Case) -> Link | None:
     dated = (fault for fault in case.findings if is_fault(fault) and fault.at is not None)
     root = case.by_id[case.incident.root]
     faults = root, min(dated, key=attrgetter("at"), default=root)
-    for work in reversed(list_work(case.store)):
+    all_work = list_work(case.store)
+    for work in reversed(all_work):
         risked = [fault for fault in faults if fault.code.startswith(work.procedure.risks)]
         for misstep in work.missteps:
+            if any(_outranks(other, misstep, root) for other in all_work if other is not work):
+                continue
             if any(leads_to(misstep, fault, work.ended, case.incident.began) for fault in risked):
                 return _make_link(work, misstep)
     return None
+
+
+def _outranks(work: Work, misstep: Misstep, fault: Finding) -> bool:
+    """Return whether later work explains a fault better: it brings that code, and only a file shows the misstep."""
+    is_unlogged = isinstance(misstep.proof, Line) and misstep.trigger is None
+    is_nearer = fault.at is not None and misstep.at + SETTLING_S < work.began <= fault.at <= work.ended + WITHIN_S
+    return is_unlogged and is_nearer and fault.code in work.procedure.normal
 
 
 def _make_link(work: Work, misstep: Misstep) -> Link:
