@@ -9,7 +9,7 @@ import pytest
 from tests.support.paths import ROOT
 
 LINES = (ROOT / "docs/reference/accuracy.md").read_text("utf-8").splitlines()
-CELLS = [line.replace("**", "").strip("| ").split(" | ") for line in LINES if line.startswith("| ")]
+CELLS = [[cell.strip("* ") for cell in line.split("|")[1:-1]] for line in LINES if line.startswith("| ")]
 ROWS = {cells[0]: dict(zip(CELLS[0], cells, strict=True)) for cells in CELLS[2:]}
 TRIALS = {"faults": "random faults of known kinds", "databases": "replicated databases"}
 
