@@ -31,7 +31,7 @@ def read_answer(file: Path) -> list[object]:
     report = json.loads(file.read_text("utf-8"))
     findings = [(one["code"], one["node"], one["at"]) for one in report["findings"]]
     statements = (row for one in report["incidents"] for row in one["diagnosis"]["statements"])
-    steps = [(one["next"], one["diagnosis"]["fix"]) for one in report["incidents"]]
+    steps = [one["actions"] for one in report["postmortem"]["incidents"]]
     return [findings, steps, *(row | {"text": ""} for row in statements)]
 
 
