@@ -161,5 +161,6 @@ def test_a_second_pacemakerd_that_was_refused_ends_no_later_stop():
 
 def test_earlier_work_is_not_blamed_for_what_later_work_brings_with_it():
     _, screen = read("key-replaced-after-edit")
-    assert "reload" not in screen
+    assert "because the Corosync authkey was replaced on kyiv" in screen
+    assert "corosync-cfgtool -R" not in screen
     assert "Cause At 20:07:50 on kyiv, Ansible began a task with the command: corosync-keygen" in screen
