@@ -7,10 +7,10 @@ from collections import defaultdict
 from collections.abc import Sequence
 from itertools import takewhile
 
+from pcmklog.ingest.identity.host_keys import drop_domain
 from pcmklog.model import PcmklogError
 from pcmklog.query.show.citations import raise_ambiguity
 from pcmklog.query.show.files import StoredFile, split_path
-from pcmklog.state.config.config_files import shorten_name
 from pcmklog.state.host.peers.peer_files import UNDER_ETC
 from pcmklog.words import natural
 
@@ -48,7 +48,7 @@ def _is_copy(file: StoredFile, sources: set[int], original: StoredFile) -> bool:
 
 def _locate_on_node(node: str, files: Sequence[StoredFile]) -> list[tuple[StoredFile, str]]:
     """Return each file with the part of its path that is the same on every node."""
-    name = re.compile(rf"(?i)(?<![a-z\d])(?:{re.escape(node)}|{re.escape(shorten_name(node))})(?![a-z\d])")
+    name = re.compile(rf"(?i)(?<![a-z\d])(?:{re.escape(node)}|{re.escape(drop_domain(node))})(?![a-z\d])")
     paths = [split_path(file.path) for file in files]
     levels = zip(*(parts[:-1] for parts in paths), strict=False)
     shared = len([*takewhile(lambda folders: len({*folders}) == 1, levels)])

@@ -36,11 +36,13 @@ def make_answer(subject: str | None, zone: str) -> Json:
 
 
 def resolve_name(name: str, known: Collection[str]) -> str | None:
-    """Return the known name that is meant: in any case, without an instance number, or without its domain."""
+    """Return the known name that is meant: in any case, without an instance number, or without a needless domain."""
     if name in known:
         return name
     wanted = strip_instance(name.lower())
-    return next((each for each in known if wanted in (each.lower(), each.lower().partition(".")[0])), None)
+    equal = (each for each in known if each.lower() == wanted)
+    longer = {each for each in known if each.lower().startswith(f"{wanted}.")}
+    return next(equal, longer.pop() if len(longer) == 1 else None)
 
 
 def refuse_name(name: str, known: Collection[str]) -> PcmklogError:

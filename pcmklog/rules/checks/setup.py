@@ -10,6 +10,7 @@ from operator import attrgetter
 from types import MappingProxyType
 from typing import Literal, NamedTuple
 
+from pcmklog.ingest.identity.host_keys import get_host_keys
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import AdviceStep, Finding, Line
 from pcmklog.parsers.cib.model import Cib, Resource, Value, Values
@@ -164,11 +165,12 @@ class Setup:
     @cached_property
     def node_names(self) -> list[str]:
         """The cluster nodes under the names that their logs and files have, where the bundle has those."""
-        known = {row.name.lower().partition(".")[0]: row.name for row in self.store.table("node")}
+        shorten = get_host_keys(self.store).shorten
+        known = {shorten(row.name): row.name for row in self.store.table("node")}
         known |= {row.name.lower(): row.name for row in self.store.table("node")}
         of_cman = [row for row in self.store.settings("cluster.conf") if CMAN_NODE.fullmatch(row.path)]
         names = [*dict.fromkeys(row.value for row in of_cman)] if of_cman and not self.placement else self.cluster_nodes
-        found = [known.get(name.lower()) or known.get(name.lower().partition(".")[0]) for name in names]
+        found = [known.get(name.lower()) or known.get(shorten(name)) for name in names]
         if (
             not self.placement and not (found and all(found)) and known
         ):  # corosync.conf has addresses, or lists no nodes

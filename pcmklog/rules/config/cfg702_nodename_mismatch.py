@@ -109,8 +109,9 @@ def nodename_mismatch(store: Store) -> Iterator[Finding]:
 def _called(store: Store, told: set[str | None]) -> Iterator[Finding]:
     """What the logs of CMAN show of a `nodename` that was copied, where the file is not in the bundle."""
     cman = {row.name for row in store.table("node") if row.stack == "cman"}
+    shorten = get_host_keys(store).shorten
     for row in store.rows(CALLED):
-        if row.node not in told and config_files.shorten_name(row.name) != config_files.shorten_name(row.node):
+        if row.node not in told and shorten(row.name) != shorten(row.node):
             told.add(row.node)
             yield Finding(
                 row.node,
@@ -156,11 +157,12 @@ def _loopback(store: Store) -> Iterator[Finding]:
 
 def _unnamed(store: Store, hosts: list[str]) -> Iterator[Finding]:
     """Hosts whose own file names others only, or gives them the name of another."""
+    shorten = get_host_keys(store).shorten
     for file in (*config_files.read_files(store, "cluster.conf"), *config_files.read_files(store, "corosync.conf")):
         if file.node not in hosts:
             continue
         nodename = file.get("cluster.cman.nodename")
-        if nodename and config_files.shorten_name(nodename) != config_files.shorten_name(file.node or ""):
+        if nodename and shorten(nodename) != shorten(file.node or ""):
             yield Finding(
                 file.node,
                 f"nodename in the configuration of {file.node} is {nodename}, not the name of the host.",
@@ -170,7 +172,7 @@ def _unnamed(store: Store, hosts: list[str]) -> Iterator[Finding]:
         named = [entry for entry in config_files.list_nodes(file) if entry.name]
         if not named or any(path.startswith("nodelist.") for path in file.values):
             continue
-        if config_files.shorten_name(file.node or "") not in {config_files.shorten_name(entry.name) for entry in named}:
+        if shorten(file.node or "") not in {shorten(entry.name) for entry in named}:
             yield Finding(
                 file.node,
                 f"cluster.conf of {file.node} has no entry for this host, only for "

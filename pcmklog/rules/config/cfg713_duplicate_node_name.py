@@ -25,6 +25,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from itertools import pairwise
 
+from pcmklog.ingest.identity.host_keys import get_host_keys
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.state.config import config_files
@@ -100,13 +101,10 @@ def _said(store: Store) -> Iterator[tuple[Finding, str]]:
 
 def _called(store: Store) -> Iterator[tuple[Finding, str]]:
     """A host that CMAN calls by the name of another host of the bundle."""
-    rows = store.rows(CALLED)
-    hosts = {config_files.shorten_name(row.name) for row in store.table("node") if row.has_logs}
+    rows, shorten = store.rows(CALLED), get_host_keys(store).shorten
+    hosts = {shorten(row.name) for row in store.table("node") if row.has_logs}
     for row in rows:
-        if (
-            config_files.shorten_name(row.name) == config_files.shorten_name(row.node)
-            or config_files.shorten_name(row.name) not in hosts
-        ):
+        if shorten(row.name) == shorten(row.node) or shorten(row.name) not in hosts:
             continue
         flips = store.rows(FLIPPED, row.node, row.name)
         finding = Finding(

@@ -124,11 +124,6 @@ def is_address(text: str) -> bool:
     return True
 
 
-def shorten_name(name: str) -> str:
-    """Return a host name without its domain, as names are compared."""
-    return name.lower() if is_address(name) else name.partition(".")[0].lower()
-
-
 def drop_empty_and_repeated(values: Iterable[str | None]) -> list[str]:
     """Return the values that are not empty, each once, in order."""
     return list(dict.fromkeys(value for value in values if value))

@@ -14,8 +14,9 @@ from bisect import bisect_right
 from typing import NamedTuple
 
 from pcmklog.database.rows import group_rows
+from pcmklog.ingest.identity.host_keys import get_host_keys
 from pcmklog.model import Line
-from pcmklog.state.config.config_files import NodeEntry, list_nodes, read_files, shorten_name
+from pcmklog.state.config.config_files import NodeEntry, list_nodes, read_files
 from pcmklog.store import Query, Row, Store, once
 
 START_SLACK_S = 0.5
@@ -93,11 +94,12 @@ def list_own_names(store: Store) -> set[str]:
 
 def _find_misnamed(store: Store, hosts: list[str]) -> set[str]:
     """Return the only entry of cluster.conf that fits no host and never joined, if only its own host has no entry."""
-    short = {*map(shorten_name, hosts)}
+    shorten = get_host_keys(store).shorten
+    short = {*map(shorten, hosts)}
     for file in read_files(store, "cluster.conf"):
-        names = {shorten_name(entry.name): entry.name for entry in list_nodes(file) if entry.name}
+        names = {shorten(entry.name): entry.name for entry in list_nodes(file) if entry.name}
         spare = {names[name] for name in names.keys() - short}
-        if len(spare) == 1 and short - names.keys() == {shorten_name(file.node or "")}:
+        if len(spare) == 1 and short - names.keys() == {shorten(file.node or "")}:
             views = (row.value for row in store.table("state") if row.aspect == "members")
             return spare - {name for view in views for name in view.split(", ")}
     return set()
