@@ -30,6 +30,7 @@ from pcmklog.incidents.steps.action import (
     write_power_note,
 )
 from pcmklog.incidents.steps.completion import (
+    MAX_HARMS,
     advise_verification,
     complete_actions,
 )
@@ -171,7 +172,7 @@ def _drop_done(store: Store, report: IncidentReport, actions: Sequence[Action]) 
 
 
 def _advise_way_back(store: Store, report: IncidentReport, chosen: Sequence[Action]) -> list[Action]:
-    """Return the cleanup that a failed start needs after any repair, unless a step has it."""
+    """Return the cleanup that a failed start or a fail count needs after any repair, unless a step has it."""
     blocked = [one for one in report.findings if is_operation(one) and one.operation in BLOCKING and one.node]
     blocked = [one for one in blocked if one.severity in GRAVE and one.resources[0] == blocked[0].resources[0]]
     has_counts = (newest := find_input(store)) is not None and newest.has_status  # then its barriers are lifted
@@ -182,7 +183,17 @@ def _advise_way_back(store: Store, report: IncidentReport, chosen: Sequence[Acti
         if any(advise_recovery(store, blocked))
         else None
     )
-    return [Action(step)] if step else []
+    return [Action(step)] if step else [*islice(_advise_fail_counts(store, report), MAX_HARMS)]
+
+
+def _advise_fail_counts(store: Store, report: IncidentReport) -> Iterator[Action]:
+    """Yield the cleanup of each resource that is still barred from a node."""
+    bans = (one for one in report.findings if one.code in causes.load_graph().fail_counts and one.severity != "info")
+    barred = {(strip_instance(name), one.node): one for one in bans for name in one.resources}
+    for (name, _), ban in barred.items():
+        is_left = any(advise_recovery(store, [replace(ban, resources=(name,), operation="start")]))
+        if is_left and (step := render_step(store, ban, get_step("clean-up-fail-count"), {"resource": name})):
+            yield Action(step)
 
 
 def _advise_separate_faults(report: IncidentReport) -> Iterator[Action]:

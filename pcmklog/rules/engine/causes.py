@@ -114,6 +114,7 @@ class Graph(NamedTuple):
     late_starts: tuple[str, ...]
     respawns: tuple[str, ...]
     left_running: tuple[str, ...]
+    fail_counts: tuple[str, ...]
     of_data: tuple[str, ...]
     leading: tuple[str, ...]
     link_losses: tuple[str, ...]

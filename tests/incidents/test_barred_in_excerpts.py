@@ -1,0 +1,34 @@
+"""Without a CIB, the lines or the status that show a fail count at its threshold lead to the cleanup."""
+
+import pytest
+
+from tests.rules.test_hana_barriers import FAILURES, TABLES
+from tests.support.logs import bundle
+from tests.support.reports import analyze_briefly
+
+LOG = """\
+Jun  8 14:00:00 ash pengine[71]: warning: Processing failed op monitor for mail on elm: unknown error (1)
+Jun  8 14:00:00 ash pengine[71]: warning: Forcing mail away from elm after 2 failures (max=2)
+"""
+STARTED = "Jun  8 14:09:00 elm crmd[72]: notice: Result of start operation for mail on elm: 0 (ok)\n"
+
+
+def tell(folder, files):
+    return analyze_briefly([bundle(folder, files)], jobs=1)["postmortem"]["incidents"][0]
+
+
+@pytest.mark.parametrize(
+    ("files", "command"),
+    [
+        ({"paste.txt": LOG}, "--cleanup -r mail -N elm"),
+        ({"showattr.txt": TABLES, "status.txt": FAILURES}, "--cleanup -r SAPHana_HA1_00 -N node2"),
+    ],
+)
+def test_the_cleanup_follows_the_search_for_the_failure(tmp_path, files, command):
+    first, *later = tell(tmp_path, files)["actions"]
+    assert "--cleanup" not in first
+    assert [command in step for step in later] == [True]
+
+
+def test_a_resource_that_has_started_there_since_needs_none(tmp_path):
+    assert "--cleanup" not in str(tell(tmp_path, {"paste.txt": LOG + STARTED})["actions"])
