@@ -299,3 +299,9 @@ def format_iso(ts: float | None) -> str | None:
     if ts is None:
         return None
     return datetime.fromtimestamp(round(ts, 3), UTC).isoformat(timespec="milliseconds").replace("+00:00", "Z")
+
+
+def count_failed_checks(names: Iterable[str]) -> str:
+    """Return how many different checks of the configuration fail, as a clause; nothing if none does."""
+    count = len({*names})
+    return f"The configuration fails {count} {'check' if count == 1 else 'checks'}" if count else ""

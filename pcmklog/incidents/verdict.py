@@ -19,7 +19,7 @@ from pcmklog.rules.advice.gate import Action, plan_actions
 from pcmklog.rules.advice.next_step import find_first_safe_step
 from pcmklog.rules.advice.precautions import FinalState
 from pcmklog.rules.engine import causes
-from pcmklog.words import clock, day, full_stop, join_first, list_first, listing
+from pcmklog.words import clock, count_failed_checks, day, full_stop, join_first, list_first, listing
 
 Section = Mapping[str, Any]
 UNKNOWN_END = FinalState()
@@ -51,7 +51,7 @@ def write_verdict(  # noqa: PLR0913 - what is known beside the findings
     has_logs: bool = True,
     state: FinalState = UNKNOWN_END,
 ) -> Verdict:
-    """Return the verdict on a cluster; `sections` has `invariants`, `questions`, `unread` and `left_down`.
+    """Return the verdict on a cluster; `sections` has `invariants`, `questions`, `unread`, `checks` and `left_down`.
 
     Its `unread_logs` is the sentence on logs that could not be read, with which the verdict then begins.
     `unexplained` are errors that no finding has: beside them nobody is told that there are no faults.
@@ -64,6 +64,8 @@ def write_verdict(  # noqa: PLR0913 - what is known beside the findings
         nothing = "No faults found." if has_nodes or not has_logs else "There are no cluster logs in it."
         if unread:
             nothing = "What was read shows no fault."
+        if not has_logs and (checks := sections.get("checks")) and checks["failed"]:
+            nothing = f"{count_failed_checks(row['name'] for row in checks['failed'])}: {checks['summary']}."
         if left := sections.get("left_down"):
             nothing = f"No fault is logged, but {list_first(left, MAX_EFFECTS)} stopped, and no later start is seen."
         remarks = [] if has_logs else [finding.title for finding in findings[:MAX_REMARKS]]  # what a command answered

@@ -12,7 +12,7 @@ from pcmklog.ingest.files.excerpts import MAX_EXCERPT_LINES
 from pcmklog.model import ONLY_QUOTED, SEVERITIES, UNREAD_CIB
 from pcmklog.report import wording
 from pcmklog.report.data.types import Report as Report  # noqa: PLC0414 - the views import it from here
-from pcmklog.words import join_first
+from pcmklog.words import count_failed_checks, join_first
 
 Row = Mapping[str, Any]
 
@@ -95,7 +95,13 @@ def classify_health(report: Row) -> str:
     """Return the overall status of a report: `faulty`, `warned` or `healthy`; the last only if nothing is in doubt."""
     health = _rate_findings(report)
     is_doubtful = describe_unread_logs(report) or get_section(report, "present").get("left_down")
-    return "warned" if health == "healthy" and is_doubtful else health
+    return "warned" if health == "healthy" and (is_doubtful or list_leading_traps(report)) else health
+
+
+def list_leading_traps(report: Row) -> list[Row]:
+    """Return the traps in the configuration where they are the result, since there are no logs and no faults."""
+    failed = get_rows(get_section(report, "checks"), "failed")
+    return failed if failed and has_no_logs(report) and _rate_findings(report) == "healthy" else []
 
 
 def describe_unread_logs(report: Row) -> str:
@@ -124,7 +130,8 @@ def format_headline(report: Report, *, counts_info: bool = True) -> str:
     is_unread &= not any(row.get("unexplained") for row in get_rows(report, "sources"))  # these have been judged
     if is_unread and health == "healthy" and not (get_rows(report, "snapshots") or is_configured):
         return "No result: none of these lines was recognised"
-    told = {"faulty": "Faults found", "warned": NOT_SERIOUS, "healthy": "No faults found"}[health]
+    clear = count_failed_checks(row["name"] for row in list_leading_traps(report)) or "No faults found"
+    told = {"faulty": "Faults found", "warned": NOT_SERIOUS, "healthy": clear}[health]
     found = [format_severity_counts(report)] if number and (counts_info or health != "healthy") else []
     errors = sum(int(row.get("count") or 0) for row in get_rows(report, "open_lines"))
     is_unwatched = any(not row["until"] for row in get_rows(report, "not_observed"))
@@ -170,7 +177,7 @@ def is_excerpt(report: Report) -> bool:
     return (get_section(report, "bundle").get("lines") or 0) <= MAX_EXCERPT_LINES
 
 
-def has_no_logs(report: Report) -> bool:
+def has_no_logs(report: Row) -> bool:
     """Return whether only configuration and command output were read."""
     sources = get_rows(report, "sources")
     return bool(sources) and all(row.get("role") not in ("log", None) for row in sources)

@@ -96,6 +96,7 @@ def build_report_data(  # noqa: PLR0913 - all that was found
     unread_logs = describe_unread_logs(store)
     until = window.until if window else inf
     left_down = [name for own in [part.store for part in parts] or [store] for name in list_left_down(own, until)]
+    checks = summarize_checks([part.store for part in parts] or [store])
     if parts:
         doings, several, judged = merge_cluster_sections(parts, incidents, unread_logs)
         nodes = sorted((node for part in parts for node in _nodes(part.store)), key=lambda node: natural(node["name"]))
@@ -107,7 +108,7 @@ def build_report_data(  # noqa: PLR0913 - all that was found
         judged = write_verdict(
             findings,
             incidents,
-            doings | covered | {"left_down": left_down, "unread_logs": unread_logs},
+            doings | covered | {"left_down": left_down, "unread_logs": unread_logs, "checks": checks},
             unexplained,
             has_nodes=bool(nodes),
             has_logs=_has_logs(store),
@@ -148,7 +149,7 @@ def build_report_data(  # noqa: PLR0913 - all that was found
         "context": evidence.build_context(store, told),
         "rules": {r.code: {"name": r.name, "what": r.what, "why": r.why, "remedy": r.remedy} for r in rules},
         "not_checked": missed,
-        "checks": summarize_checks([part.store for part in parts] or [store]),
+        "checks": checks,
         "changes": list_config_changes(store),
         "sources": list_sources(store, bundle.links, every_file=every_file),
         **covered,

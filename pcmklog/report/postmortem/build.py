@@ -74,7 +74,7 @@ def build_postmortem(  # noqa: PLR0913 - all but two have a default
     entries = [entry for incident in incidents for entry in list_entries(incident)]
     claims = (claim for one in in_full for claim in (*one.cause, *one.nearby, *one.worse))
     named = {name for claim in claims if isinstance(claim, NoPlace) for name in claim.reason.ids}
-    checks = facts.get_section(report, "checks")
+    checks = {} if facts.list_leading_traps(report) else facts.get_section(report, "checks")  # see `_summarize`
     return {
         "title": _write_title(report, incidents),
         "result": facts.format_headline(report, counts_info=False),
@@ -83,7 +83,7 @@ def build_postmortem(  # noqa: PLR0913 - all but two have a default
         "incomplete": "",
         "unread": facts.describe_unread_logs(report),
         "summary": [] if reports else _summarize(report),
-        "actions": [] if reports else [*filter(None, [report["verdict"]["next"] or suggest_reading(report)])],
+        "actions": [] if reports else [*filter(None, [report["verdict"]["next"] or _suggest_step(report)])],
         "overview": build_overview(reports),
         "incidents": incidents,
         "further_incidents": _list_further(report, reports, {one["id"] for one in incidents}),
@@ -174,10 +174,17 @@ def _summarize(report: Report) -> list[Entry]:
         texts = ("There is no incident in this time range. The nearest:", *named)
         return [make_entry(text) for text in texts]
     if facts.has_no_logs(report):
-        return [make_entry("The bundle has no logs, only configuration or the output of commands.")]
+        traps = _list_traps(facts.list_leading_traps(report))
+        return [*map(make_entry, (*traps, "The bundle has no logs, only configuration or the output of commands."))]
     if facts.get_rows(report, "nodes") or facts.get_rows(report, "findings"):
         return []
     return [make_entry("The bundle has no cluster logs.")]
+
+
+def _suggest_step(report: Report) -> str:
+    if facts.list_leading_traps(report):
+        return f"See the lines and the correction for each failed check:\n`pcmklog check {facts.quote_inputs(report)}`"
+    return suggest_reading(report)
 
 
 def suggest_reading(report: Report) -> str:

@@ -97,3 +97,12 @@ def test_a_misspelt_option_and_the_plugin_fail_their_checks(tmp_path):
 def test_the_report_on_a_cluster_conf_names_its_traps(tmp_path):
     report = analyze(write(tmp_path, {"cluster.conf": write_cluster_conf("ilo")}))
     assert report["checks"]["summary"] == "a node that cannot be fenced"
+
+
+def test_analyze_gives_no_all_clear_on_a_configuration_that_fails_a_check(tmp_path):
+    report = analyze(write(tmp_path, {"cluster.conf": write_cluster_conf("ilo")}))
+    told = report["postmortem"]
+    assert (told["result"], told["mood"]) == ("The configuration fails 1 check", "warned")
+    assert told["summary"][0]["text"] == "elm cannot be fenced: cluster.conf does not define ilo."
+    assert "pcmklog check " in told["actions"][0]
+    assert report["verdict"]["summary"].startswith("The configuration fails 1 check: a node that cannot be fenced.")
