@@ -416,3 +416,11 @@ def test_shells_complete_commands_and_their_options(run, shell):
     assert "timeline" not in completed("pcmklog transi")
     for typed in ("pcmklog lines x.tar --disp", "pcmklog x.tar --disp", "pcmklog --output x x.tar --disp"):
         assert "--display-tz" in completed(typed)
+
+
+def test_unique_lines_keep_the_repeats_of_one_log_and_drop_the_copies_in_another(run, tmp_path):
+    message = "ash corosync[7]:   [TOTEM ] Retransmit List: 4f\n"
+    (tmp_path / "messages").write_text(f"2026-06-08T14:00:00.25+00:00 {message}" * 2)
+    (tmp_path / "journal.log").write_text(f"Jun  8 14:00:00 {message}Jun  8 14:00:01 {message}")
+    assert run("lines", tmp_path, "--year", "2026").stdout.count("Retransmit") == 4
+    assert run("lines", tmp_path, "--year", "2026", "--unique").stdout.count("Retransmit") == 3

@@ -20,6 +20,7 @@ def lines(
     bundles: NamedArgument,
     *,
     chosen: FilterOptions,
+    unique: Annotated[bool, typer.Option("--unique", help="Show a message once if several logs have it.")] = False,
     source: Annotated[bool, typer.Option("--source", help="Add the source code location of each line.")] = False,
     count: Annotated[
         str | None, typer.Option("--count", metavar="DURATION", help="Count the lines of each node: 10s, 1min, 1h.")
@@ -35,6 +36,7 @@ def lines(
     """
     with report_errors(debug=reading.debug):
         from pcmklog.analyze import lines as found
+        from pcmklog.query.timeline.rawlines import drop_copies
         from pcmklog.query.timeline.rawlines import render as shown
 
         if count:
@@ -48,6 +50,6 @@ def lines(
                 first = next(every, None)
                 every = chain([first], every) if first else words.raise_no_match(names)
         with use_pager():
-            all(map(write_stdout, shown(every)))
+            all(map(write_stdout, shown(drop_copies(every) if unique else every)))
         save_name_map(reading, options["redact"])
         return FINE

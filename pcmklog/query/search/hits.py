@@ -2,13 +2,12 @@
 
 from __future__ import annotations
 
-import re
-from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from itertools import chain, islice
 from math import inf
 from typing import NamedTuple
 
+from pcmklog.query.line_copies import TIME_AND_HOST, CopyCounter
 from pcmklog.query.search.candidates import Candidate, CandidateFinder
 from pcmklog.query.search.sieve import Sieve, fold_text
 from pcmklog.query.show.files import list_files
@@ -22,8 +21,6 @@ from pcmklog.store import Store
 BATCH_LINES = 250  # about a page
 MAX_GAP = 8  # lines between two candidates that are masked with them, since each reading looks at the lines above
 MARGIN = 100  # characters that a long line keeps of its beginning, and on each side of the match
-TIME_AND_HOST = re.compile(r"(?:[A-Z][a-z]{2} +\d+ |[\d-]{10}T)[\d:.+Z-]+ \S+ (?=\S+: )")
-"""What syslog and the journal write differently before the same message."""
 
 
 class Hit(NamedTuple):
@@ -91,18 +88,10 @@ def format_hit(hit: Hit, wanted: str) -> str:
 
 def _drop_copies(hits: Iterable[Hit]) -> Iterator[Hit]:
     """Yield a node's message of one second as often as one log has it, and not again from a collector's extract."""
-    counts: dict[tuple[str | None, int, str], Counter[int]] = {}
-    logged = set()
+    counter, logged = CopyCounter(), set()
     for hit in hits:
         source, _, node, ts = hit.origin
-        header = TIME_AND_HOST.match(hit.text)
-        if ts is None:
-            if hit.text not in logged:
-                yield hit
-            continue
-        if header:
+        if ts is not None and TIME_AND_HOST.match(hit.text):
             logged.add(hit.text)
-        seen = counts.setdefault((node, int(ts), hit.text[header.end() if header else 0 :]), Counter())
-        if seen[source] == max(seen.values(), default=0):
+        if hit.text not in logged if ts is None else counter.add(source, node, ts, hit.text):
             yield hit
-        seen[source] += 1

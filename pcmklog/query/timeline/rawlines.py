@@ -13,6 +13,7 @@ from pcmklog.ingest.catalog import Catalog
 from pcmklog.ingest.origins import add_origins
 from pcmklog.ingest.time.raw_lines import CHUNKS_PER_SLICE, RawLine, find_first_and_last, iterate_rows, read_raw_lines
 from pcmklog.model import Finding
+from pcmklog.query.line_copies import CopyCounter
 from pcmklog.query.timeline.entries import Wanted, resolve_nodes, resolve_time_range
 from pcmklog.query.timeline.rawfilter import build_line_filter, filter_lines
 from pcmklog.report.wording import escape_controls, flatten_text
@@ -59,6 +60,12 @@ def _about(lines: Iterable[RawLine], names: Sequence[str]) -> Iterator[RawLine]:
     for line in lines:
         if (line.node or "").lower() in low or search(line.text.lower()):
             yield line
+
+
+def drop_copies(lines: Iterable[RawLine]) -> Iterator[RawLine]:
+    """Yield the lines but for those whose message another log of the node has shown."""
+    counter = CopyCounter()
+    return (line for line in lines if counter.add(line.file, line.node, line.ts, line.text))
 
 
 def redact_lines(lines: Iterable[RawLine], clean: Callable[[Sequence[str]], list[str]]) -> Iterator[RawLine]:
