@@ -146,7 +146,8 @@ def capitalize_clause(clause: str) -> str:
     return (
         clause[0].upper() + clause[1:]
         if re.match(
-            r"(?:at|in|on|no|new|the|its|both|neither|another|fencing|an?(?! (?:was|is|has|had|could|did|and|ran)\b)) ",
+            r"(?:at|in|on|no|new|the|its|both|during|neither|another|fencing"
+            r"|an?(?! (?:was|is|has|had|could|did|and|ran)\b)) ",
             clause,
         )
         else clause

@@ -37,3 +37,37 @@ def test_notes_replace_the_impact(tmp_path):
     assert report["postmortem"]["incidents"][0]["automatic"]["impact"]
     assert "## Impact\n\nNo orders could be placed for a minute.\n\n##" in render_bytes(report, "postmortem").decode()
     assert all(b"No orders could be placed" in render_bytes(report, form) for form in ("text", "md", "html"))
+
+
+def list_rows(text):
+    return [line.split(" | ")[-1] for line in text.splitlines() if line.startswith("| ")][2:]
+
+
+def test_the_timeline_has_the_step_that_broke_the_order_and_the_move_back():
+    rows = list_rows(write_postmortem("ordering/mount-gone.tar.xz"))
+    assert rows[1].startswith("During the shutdown systemd stopped srv-spool.mount")
+    assert rows[-1].startswith("mail moved back from mq1 to mq2, which interrupted it for 2.9 s.")
+
+
+def test_a_shutdown_is_compared_with_one_that_stopped_the_same_resource():
+    waterfall = sample_report(SAMPLES / "ordering/mount-gone.tar.xz")["postmortem"]["incidents"][0]["waterfall"]
+    assert "stop of relay" in [step["step"] for step in waterfall["good"]["steps"]]
+
+
+def test_the_timeline_has_every_failure_that_the_text_names():
+    rows = list_rows(write_postmortem("daemons/agent-fork-fails.tar.gz"))
+    assert rows[-1].startswith("pacemakerd on kvm-2 could not create a process and aborted")
+
+
+def test_an_event_that_two_rules_find_is_told_with_its_line_and_makes_no_timeline():
+    text = write_postmortem("old_stacks/pacemakerd-beside-v0.tar.gz")
+    assert "already runs Pacemaker (messages of ha-1, line 109)." in text
+    assert "## Timeline" not in text
+
+
+def test_the_remark_on_any_node_goes_with_the_steps_that_it_is_about(tmp_path):
+    sample, remark = "procedures/next-node-too-early.tar.xz", 'Where a step says "any node"'
+    assert remark in write_postmortem(sample).partition("## What to do")[2]
+    assert "pcmklog explain" not in write_postmortem(sample)
+    (notes := tmp_path / "notes.md").write_text("Cause: The second node was stopped too early.\nNow: Start prd7a.\n")
+    assert remark not in render_bytes(analyze([SAMPLES / sample], notes=notes), "postmortem").decode()

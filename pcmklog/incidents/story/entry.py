@@ -16,6 +16,7 @@ if TYPE_CHECKING:
     from pcmklog.state.host.actions.activity import Activity
     from pcmklog.state.host.actions.job_run import JobRun
     from pcmklog.state.host.changes import HostChange
+    from pcmklog.store import Row
 
 LinkedKind = Literal[
     "good", "trigger", "exposure", "left", "cause", "worse", "fault", "consequence", "down", "repair", "start",
@@ -57,6 +58,12 @@ class CameBack(NamedTuple):
     is_seen: bool
 
 
+class MovedBack(NamedTuple):
+    """The orderly move of a service to the node that had returned; `outage` is a row of `merge_outages`."""
+
+    outage: Row
+
+
 class NodeLeft(NamedTuple):
     """The stop of the cluster on a node, with the command that asked for it."""
 
@@ -86,7 +93,7 @@ class StoryEntry(NamedTuple):
     node: str | None
     kind: Kind
     subject: (
-        AnyClaim | LastStart | WentDown | CameBack | NodeLeft | Recovered | Consequences
+        AnyClaim | LastStart | WentDown | CameBack | MovedBack | NodeLeft | Recovered | Consequences
         | Activity | Change | HostChange | JobRun | UnitsChanged | NewLine | StoppedLine | LastLine
     )  # fmt: skip
     proof: int | Line | None

@@ -9,19 +9,29 @@ from math import inf
 from pcmklog.incidents.assessment import is_refuted_loss
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import cite
-from pcmklog.incidents.claims.concluded import EffectStands, NotRuledOut, RecoveryWaited, WrongNodeFenced
+from pcmklog.incidents.claims.concluded import (
+    EffectStands,
+    NotRuledOut,
+    RecoveryWaited,
+    UnitStartedLate,
+    UnitStoppedFirst,
+    WrongNodeFenced,
+)
 from pcmklog.incidents.claims.observed import CommandRun, Found, NodeReturned
 from pcmklog.incidents.diagnosis.citations import cite_change, read_typed_commands
+from pcmklog.incidents.downtime import merge_outages
 from pcmklog.incidents.end_states import is_without_pacemaker
+from pcmklog.incidents.first_failure import is_restated
 from pcmklog.incidents.grades import ACTS
 from pcmklog.incidents.impact import get_time_of_effect
 from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.incidents.planned_work import LEAVING_S, REJOINED_S, RESTART_S, list_absences_at_begin
+from pcmklog.incidents.planned_work import LEAVING_S, MOVE_S, REJOINED_S, RESTART_S, list_absences_at_begin
 from pcmklog.incidents.story.entry import (
     CameBack,
     Consequences,
     Kind,
     LastStart,
+    MovedBack,
     NodeLeft,
     Recovered,
     StoryEntry,
@@ -36,14 +46,14 @@ from pcmklog.state.host.commands.kinds import is_command_of_kind
 from pcmklog.state.nodes.absences import Absence
 from pcmklog.state.nodes.away import find_last_run
 from pcmklog.state.nodes.returns import read_returns
-from pcmklog.state.resources.tables import NO_WRITES
+from pcmklog.state.resources.tables import NO_WRITES, list_outages
 from pcmklog.state.sequences.daemon_run import MCP
 from pcmklog.store import Row, Store
 
 # Weights.
 CHAIN, OUTAGE, CLUE, RETURN, CONSEQUENCES, LAST_START = 120, 100, 90, 80, 75, 70
 BY_SEVERITY = {"critical": 90, "error": 80, "warning": 65}
-EVENTS = (*ACTS, NodeReturned, RecoveryWaited, WrongNodeFenced)
+EVENTS = (*ACTS, NodeReturned, RecoveryWaited, UnitStartedLate, UnitStoppedFirst, WrongNodeFenced)
 MAX_STARTS = 2
 SAME_ROW_S = 30.0  # within which consequences share an entry
 LAST_RUN = """
@@ -66,11 +76,26 @@ def list_links(store: Store, report: IncidentReport) -> list[StoryEntry]:
     return [
         *_find_last_start(store, outages),
         *chains,
-        *_list_findings([claim for claim in report.related if claim.finding.id not in told]),
+        *_list_findings([claim for claim in report.related if claim.finding.id not in told], report.main_facts),
         *_list_outages(outages, causes, [claim.outage for claim in report.outages if claim.may_have_run]),
         *_list_repairs(store, report),
         *_list_node_events(store, report, {entry.proof for entry in chains}),
+        *_list_moves_back(store, report, outages),
     ]
+
+
+def _list_moves_back(store: Store, report: IncidentReport, outages: Sequence[Row]) -> Iterator[StoryEntry]:
+    """Yield the moves with which the services of the incident followed their node as soon as it was back."""
+    rejoined = {one.absence.node: one.absence.rejoined for one in report.returns if one.absence.rejoined}
+    left = {(name, row.source) for row in outages for name in row.resources if row.source in rejoined}
+    moves = (
+        row
+        for row in (list_outages(store) if left else ())
+        if (row.resource, row.target) in left and row.cause == "stopped" and row.source != row.target and row.ended
+        if 0 <= row.began - rejoined[row.target or ""] <= MOVE_S and row not in report.incident.outages
+    )
+    for row in merge_outages(moves):
+        yield StoryEntry(row.began, row.target, "consequence", MovedBack(row), row.began_event, CONSEQUENCES)
 
 
 def _list_node_events(store: Store, report: IncidentReport, told: Collection[object]) -> Iterator[StoryEntry]:
@@ -156,7 +181,9 @@ def _list_chains(report: IncidentReport) -> Iterator[StoryEntry]:
             yield entry._replace(is_detail=False) if is_act else entry
     yield from map(_cite_unlinked, report.nearby)
     faults = (cite_finding(one) for one in (report.root, report.prolonging) if one and not is_refuted_loss(one, causes))
-    yield from (_cite(claim, "fault", CHAIN) for claim in (report.headline, *faults))
+    headline = _cite(report.headline, "fault", CHAIN)
+    yield headline._replace(is_detail=headline.is_detail or is_restated(report.root, report.headline.finding))
+    yield from (_cite(claim, "fault", CHAIN) for claim in faults)
 
 
 def cite_finding(finding: Finding) -> Found:
@@ -197,7 +224,7 @@ def _merge_commands(entries: Sequence[StoryEntry]) -> list[StoryEntry]:
     return [*kept.values()]
 
 
-def _list_findings(claims: Sequence[Found]) -> Iterator[StoryEntry]:
+def _list_findings(claims: Sequence[Found], main_facts: Collection[Finding]) -> Iterator[StoryEntry]:
     codes = load_story_table()["consequences"]
     following = {}
     for claim in claims:
@@ -205,7 +232,8 @@ def _list_findings(claims: Sequence[Found]) -> Iterator[StoryEntry]:
             following[claim.finding.id] = claim
         else:
             weight = BY_SEVERITY.get(claim.finding.severity or "", 0)
-            yield _cite(claim, "fault", weight)._replace(is_detail=not _is_milestone(claim.finding))
+            is_main = _is_milestone(claim.finding) or claim.finding in main_facts
+            yield _cite(claim, "fault", weight)._replace(is_detail=not is_main)
     ordered = sorted(following.values(), key=lambda claim: claim.at or 0.0)
     for group in group_consequences(claim.finding for claim in ordered):
         first = _cite(following[group[0].id], "consequence", CONSEQUENCES)

@@ -20,7 +20,16 @@ from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.leads.wording import describe_subject
 from pcmklog.incidents.outage_sentences import describe_harm, format_downtime, format_outage_length
 from pcmklog.incidents.sentences import capitalize_clause, describe_claim
-from pcmklog.incidents.story.entry import CameBack, Consequences, LastStart, NodeLeft, Recovered, StoryEntry, WentDown
+from pcmklog.incidents.story.entry import (
+    CameBack,
+    Consequences,
+    LastStart,
+    MovedBack,
+    NodeLeft,
+    Recovered,
+    StoryEntry,
+    WentDown,
+)
 from pcmklog.incidents.story.links import cite_finding
 from pcmklog.model import Finding
 from pcmklog.rules.engine.causes import load_graph
@@ -31,7 +40,7 @@ from pcmklog.words import clock, full_stop, list_first, times
 MAX_NAMES, MAX_SERVICES = 6, 3
 
 
-def describe_entry(entry: StoryEntry) -> str:  # noqa: PLR0911 - one case for each kind
+def describe_entry(entry: StoryEntry) -> str:  # noqa: C901, PLR0911 - one case for each kind
     """Return what an entry says; its time, node and source stand beside it."""
     match subject := entry.subject:
         case LastStart():
@@ -40,6 +49,9 @@ def describe_entry(entry: StoryEntry) -> str:  # noqa: PLR0911 - one case for ea
             return _describe_begin(subject)
         case CameBack():
             return _describe_end(subject)
+        case MovedBack(row):
+            move = f"{row.resource} moved back from {row.source} to {row.target}"
+            return f"{move}, which interrupted it for {format_outage_length(row)}."
         case NodeLeft():
             what = f"The cluster software was {'stopped' if subject.is_complete else 'being stopped'} on {subject.node}"
             return f"{what}; {subject.order.text}" if subject.order else f"{what}."

@@ -84,6 +84,7 @@ class _Writer:
             yield from ("", "# Afterwards: what was done next", *(f"- {_shorten(text, SHORTENED)}" for text in later))
         if ruled_out := found["ruled_out"]:
             yield from ("", "# Ruled out", *(f"- {_shorten(text, SHORTENED)}" for text in ruled_out))
+            yield "These keep their rank above, because a test sees only what the bundle has."
         yield from ("", *self._write_notes(found))
 
     def write_row(self, place: int, row: LeadRow) -> Iterator[str]:

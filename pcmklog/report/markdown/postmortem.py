@@ -93,6 +93,7 @@ def _write_story(report: Report, incident: Incident) -> Iterator[str]:
     steps = _list_steps(incident)
     steps += filter(None, [incident.get("verification")]) if steps and not _has_own_steps(incident) else ()
     yield from write_steps("## What to do", steps)
+    yield _write_steps_remark(incident)
     yield describe_command_zone(report, COMMAND.findall("".join(steps)))
     yield from write_steps("## How to prevent it", incident["prevention"])
     yield from _write_part("Actions", _write_entries(incident.get("done", ())))
@@ -122,7 +123,7 @@ def _write_part(heading: str, blocks: Iterable[str]) -> list[str]:
 
 def _write_cause(incident: Incident, label: str = "") -> Iterator[str]:
     """Yield the cause with its grounds, or what is known without one.  A headline may be the cause itself."""
-    causes = select_entries(incident, "cause")
+    causes = [_add_proof(one, incident) for one in select_entries(incident, "cause")]
     acted = min((one["at"] or "" for one in causes if "for_customer" in one), default=None)  # an act comes first
     effects = [one for one in causes if _is_effect(one, acted)]
     cited = [one for one in incident["evidence"] if one["basis"] == NOTES]
@@ -141,6 +142,15 @@ def _write_cause(incident: Incident, label: str = "") -> Iterator[str]:
     yield _write_paragraph(LABELS["reactions"], [one | {"lines": []} for one in incident.get("reactions", ())])
     yield _write_paragraph(LABELS["exposure"], select_entries(incident, "exposure"))
     yield _write_paragraph(LABELS["worse"], incident["worse"])
+
+
+def _add_proof(cause: Entry, incident: Incident) -> Entry:
+    """Give a cause the line that the summary shows apart from it, as the proof of the headline."""
+    if cause["lines"] or not cause.get("needs_proof"):
+        return cause
+    sources = {row["source"] for row in incident["timeline"] if cause["finding"] in row["findings"]}
+    lines = (line for one in incident["evidence"] for line in one["lines"])
+    return cause | {"lines": [line for line in lines if facts.format_location(line) in sources]}
 
 
 def _recall_failure(incident: Incident) -> list[Entry]:
@@ -286,12 +296,18 @@ def _write_others(report: Report, rows: Sequence[Row]) -> Iterator[str]:
         yield from _write_cause(one, "Cause")
         yield _write_paragraph("State at the end of the logs", one["state"])
         yield from write_steps("**What to do:**", _list_steps(one))
+        yield _write_steps_remark(one)
         yield describe_command_zone(report, COMMAND.findall("".join(_list_steps(one))))
         yield from write_steps("**How to prevent it:**", one["prevention"])
 
 
 def _list_steps(incident: Incident) -> list[str]:
     return [step for step in incident["actions"] if step not in incident.get("for_engineer", ())]
+
+
+def _write_steps_remark(incident: Incident) -> str:
+    is_due = _list_steps(incident) and not _has_own_steps(incident)
+    return write_text(incident.get("steps_remark", "")) if is_due else ""
 
 
 def _has_own_steps(incident: Incident) -> bool:

@@ -165,10 +165,16 @@ def _explain_states(report: IncidentReport) -> Iterator[str]:
         yield f"The logs do not show whether {listing(unknown)} came back."
     if report.is_unrepaired and all(one.is_well for one in report.state):
         yield "The logs show no repair of the cause, so the fault can return."
+
+
+def write_steps_remark(report: IncidentReport) -> str:
+    """Return what a customer has to know about the steps while a node is no member."""
+    nodes = [one for one in select_known_states(report.state) if isinstance(one, NodeEndState)]
     steps = filter(None, (*report.actions, report.verification))
     entries = filter(None, (load_commands().get(name) for step in steps for name in step.commands))
     if any(one.state.state != "member" for one in nodes) and any(one.default.on == "any" for one in entries):
-        yield 'Where a step says "any node", use one on which the cluster is running.'
+        return 'Where a step says "any node", use one on which the cluster is running.'
+    return ""
 
 
 def _is_in_impact(state: EndState, report: IncidentReport) -> bool:

@@ -35,7 +35,7 @@ from pcmklog.incidents.sentences import (
 from pcmklog.incidents.story.links import cite_finding
 from pcmklog.model import SEVERITIES
 from pcmklog.report import wording
-from pcmklog.report.postmortem.effects import count_rest, write_impact, write_states
+from pcmklog.report.postmortem.effects import count_rest, write_impact, write_states, write_steps_remark
 from pcmklog.report.postmortem.numbers import describe_numbers
 from pcmklog.report.postmortem.types import Entry, Incident, Steps, make_entry
 from pcmklog.rules.advice.gate import Plan
@@ -130,6 +130,7 @@ def _write_parts(report: IncidentReport, number: int, local_time: str | None, *,
             step.text for step in report.actions if any(line.startswith("pcmklog ") for line in step.command_lines)
         ],
         "verification": report.verification.text if report.verification else "",
+        "steps_remark": write_steps_remark(report),
         "prevention": [*report.prevention],
         "series": [kill.id for kill in report.series if report.grade != "cause"],
         "picture": None,

@@ -266,6 +266,7 @@ class Incident(Steps):
     series: NotRequired[list[str]]
     steps_of: str | None  # the finding whose advice goes on from the first action
     verification: NotRequired[str]  # the check after the last step, unless a step has it
+    steps_remark: NotRequired[str]  # on which nodes the steps can be run
     for_engineer: NotRequired[list[str]]  # the steps that need the bundle and pcmklog
     prevention: list[str]
     picture: Picture | None

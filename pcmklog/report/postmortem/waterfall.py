@@ -71,8 +71,8 @@ def build_waterfall(
     first = columns.build(failing, faults.get(f"s{failing.id}", []))
     if not first["steps"]:
         return None
-    good = find_last_good(store, failing, peers, without=faults)
     broken = [*_list_broken_needs(failing, needs)]
+    good = find_last_good(store, failing, peers, faults, columns.has_good_operations if broken else None)
     return {
         "failing": first,
         "good": columns.build(good, beside=first) if good else None,
@@ -175,6 +175,11 @@ class _ColumnBuilder:
             "faults": [*faults],
             "deviations": [*map(dict, row["deviations"])],
         }
+
+    def has_good_operations(self, sequence: SequenceRow) -> bool:
+        """Return whether the resources were started or stopped in a sequence too, and without a failure."""
+        steps = [*self._list_operations(sequence)]
+        return bool(steps) and not any(step["failed"] for step in steps)
 
     def _list_units(self, sequence: SequenceRow, *, is_failing: bool) -> Iterator[WaterfallStep]:
         logged = list_unit_steps(self.store, sequence) if self.needs else []

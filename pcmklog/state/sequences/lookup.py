@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection
-from itertools import zip_longest
+from collections.abc import Callable, Collection
+from itertools import chain, islice, zip_longest
 from math import inf
 from typing import Literal, NamedTuple
 
@@ -11,6 +11,7 @@ from pcmklog.database.rows import group_rows, sort_rows
 from pcmklog.state.resources.operations import select_operations
 from pcmklog.store import Store, once
 
+MAX_COMPARED = 5
 SLACK_S = 1.0  # timestamps of whole seconds
 FIRST_STARTS_S = 180.0  # after a node has joined, in which a start of a resource is still part of its startup
 FAILED_CHANGES = """
@@ -64,13 +65,18 @@ def has_faults(store: Store, sequence: SequenceRow) -> bool:
 
 
 def find_last_good(
-    store: Store, sequence: SequenceRow, peers: Collection[str] | None = None, without: Collection[str] = ()
+    store: Store,
+    sequence: SequenceRow,
+    peers: Collection[str] | None = None,
+    without: Collection[str] = (),
+    is_alike: Callable[[SequenceRow], bool] | None = None,
 ) -> SequenceRow | None:
     """Return a good sequence of the same kind to compare with, of its own node or of one of `peers` (default: any).
 
     That is the last one of its node before it, or else the nearest one in time.  One that has Pacemaker and all the
     layers of `sequence` comes first.  If there is no good one, one will do that went well until its log ended.
     `without` are the ids in the report, such as `s3`, of sequences that findings show to be faulty.
+    Among the first few, one that `is_alike` is preferred.
     """
 
     def rank(other: SequenceRow) -> tuple[bool, bool, bool, float]:
@@ -88,7 +94,9 @@ def find_last_good(
         and (other.stack == "remote") == (sequence.stack == "remote")
         and (peers is None or other.node == sequence.node or other.node in peers)
     )
-    return next((other for other in sorted(others, key=rank) if not has_faults(store, other)), None)
+    good = (other for other in sorted(others, key=rank) if not has_faults(store, other))
+    first = next(good, None)
+    return next(filter(is_alike, chain([first], islice(good, MAX_COMPARED))), first) if first and is_alike else first
 
 
 @once
