@@ -11,7 +11,7 @@ import tempfile
 import weakref
 from collections.abc import Iterator, Sequence
 from pathlib import Path
-from threading import Lock
+from threading import Lock, local
 from typing import Any, Protocol
 
 import duckdb
@@ -142,8 +142,18 @@ def decompress_frame(frame: bytes) -> bytes:
     return nul_bytes.replace_runs(decompress_original(frame))
 
 
+class _ThreadState(local):
+    """A decompressor serves one thread, and to make it takes longer than to unpack a short frame."""
+
+    def __init__(self) -> None:
+        self.decompressor = zstandard.ZstdDecompressor()
+
+
+_thread = _ThreadState()
+
+
 def decompress_original(frame: bytes) -> bytes:
     """Decompress a zstd frame; raise zstandard.ZstdError if it is damaged or implausibly large."""
     if not 0 <= zstandard.frame_content_size(frame) <= LARGEST_FRAME:
         raise zstandard.ZstdError("frame of an unlikely size")
-    return zstandard.ZstdDecompressor().decompress(frame)
+    return _thread.decompressor.decompress(frame)

@@ -56,12 +56,12 @@ class Layout(NamedTuple):
         return [step.transform.name for step in self.steps]
 
 
-def extract_records(head: bytes, rest: IO[bytes]) -> ExtractedText | None:
+def extract_records(head: bytes, rest: IO[bytes], *, may_be_copy: bool = True) -> ExtractedText | None:
     """Extract the log records of a document, one a line; None if no transform applies.
 
     In that case nothing is read from `rest`.
     """
-    transform = next((one for one in list_transforms(Stage.EXTRACT) if one.detect(head)), None)
+    transform = next((one for one in _list_possible(Stage.EXTRACT, may_be_copy=may_be_copy) if one.detect(head)), None)
     if transform is None:
         return None
     data, context = head + rest.read(MAX_DOCUMENT_BYTES - len(head)), Context()
@@ -70,6 +70,10 @@ def extract_records(head: bytes, rest: IO[bytes]) -> ExtractedText | None:
     if more := rest.read(1):
         context.limits.append(DOCUMENT_CUT)
     return ExtractedText(text + more, note, context.limits)
+
+
+def _list_possible(stage: Stage, *, may_be_copy: bool) -> list[Transform]:
+    return [one for one in list_transforms(stage) if may_be_copy or not one.is_for_copies]
 
 
 def clean_block(block: bytes, *, marked: bool = True) -> bytes:
@@ -141,7 +145,7 @@ def _choose_steps(
     head_is_late = not text.startswith(raw)
     head, sample = clean_if_marked(clean(raw)), clean_if_marked(clean(_take_late_sample(text, record)))
     steps, notes = [], []
-    waiting = [one for one in list_transforms(Stage.UNWRAP) if may_be_copy or not one.is_for_copies]
+    waiting = _list_possible(Stage.UNWRAP, may_be_copy=may_be_copy)
     while step := next(
         filter(None, (_detect_step(one, raw, head, sample, late=head_is_late) for one in waiting)), None
     ):

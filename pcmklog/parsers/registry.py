@@ -30,6 +30,7 @@ FROM_MODULE = None
 EXTRACT, UNWRAP = Stage.EXTRACT, Stage.UNWRAP
 FOR_COPIES = frozenset(
     {"quoted-printable", "rtf", "html", "cells", "json-records", "table", "listed", "counted", "prefixed", "wrapped"}
+    | {"wrapped-cib", "panes", "flattened", "joined", "shared-cells"}
 )
 DIVIDED = "Some of its lines had several records; each is shown as a line."
 

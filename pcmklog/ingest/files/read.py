@@ -15,7 +15,7 @@ from typing import IO, TYPE_CHECKING, cast
 from zstandard import frame_content_size
 
 from pcmklog.bundle import LEFT_OUT, Bundle
-from pcmklog.bundle.files import is_archived_cib
+from pcmklog.bundle.files import is_archived_cib, is_collected_non_log
 from pcmklog.bundle.limits import LimitNote, format_size
 from pcmklog.bundle.unread import summarize_unread_logs
 from pcmklog.database.store import Clock
@@ -173,7 +173,7 @@ class _Reader:
         if is_journal(head):
             self._read_journal(member, head)
         else:
-            stream, note = self._extract(member, head)
+            stream, note = self._extract(member, head, by_hand=by_hand)
             self._read_source(Source(member, stream, self.scanner, by_hand, alone, self.verdicts), note)
 
     def read_linked_configs(self, links: Mapping[str, str]) -> None:
@@ -222,9 +222,11 @@ class _Reader:
         first = self.digests.setdefault(digest, source) if digest and size else source
         return None if first == source else first
 
-    def _extract(self, member: Member, head: bytes) -> tuple[PeekableStream, str]:
+    def _extract(self, member: Member, head: bytes, *, by_hand: bool) -> tuple[PeekableStream, str]:
         """Return the text with each record on a line of its own, and a sentence on what was done for that."""
-        extracted = None if is_archived_cib(member.path, head) else extract_records(head, member.stream)
+        if is_archived_cib(member.path, head):
+            return PeekableStream(head, member.stream), ""
+        extracted = extract_records(head, member.stream, may_be_copy=by_hand or not is_collected_non_log(member.path))
         if extracted is None:
             return PeekableStream(head, member.stream), ""
         self.scanner.call_after(

@@ -9,6 +9,7 @@ from pcmklog.database.speakers import count_events_by_host
 from pcmklog.ingest.scanner.headers import HeadParser
 from pcmklog.parsers import daemons, formats, unwrap_blocks
 from pcmklog.parsers.cleanup.terminal import strip_terminal_codes
+from pcmklog.parsers.logs import blackbox
 from pcmklog.store import Store
 
 MAX_LINES = 400  # of one source
@@ -20,6 +21,7 @@ def count_header_hosts(store: Store) -> dict[int, Counter[str]]:
     found: dict[int, Counter[str]] = {}
     known = {row.source for row in count_events_by_host(store)}
     sources = [row for row in store.sources if row.role == "log" and row.host is None and row.id not in known]
+    sources = [row for row in sources if row.format != blackbox.NAME]  # its lines name no host
     heads = HeadParser(formats()) if sources else None
     for row in sources:
         if heads is not None and (counted := _count_hosts(heads, store.raw_lines(row.id, 1, MAX_LINES))):

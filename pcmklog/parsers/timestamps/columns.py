@@ -11,9 +11,11 @@ from typing import NamedTuple
 import numpy as np
 
 from pcmklog.parsers import formats
+from pcmklog.parsers.logs import blackbox
 from pcmklog.parsers.timestamps.stamps import FACES, MONTHS, Stamp
 
 DAY_S = 86400.0
+LEVEL_WIDTH = len("warning ")
 PLACE_VALUES = np.array([1000, 100, 10, 1])
 CLOCK_VALUES_S = np.array([36000, 3600, 0, 600, 60, 0, 10, 1])  # of the characters of `10:15:01`
 MONTH_CODES = np.zeros(1 << 16, np.int64)  # by the second and third letter of the name
@@ -42,6 +44,8 @@ def read_timestamps(
     local_times, zones = np.full(len(starts), np.nan), np.full(len(starts), first_zone)
     room = ends - starts > 18  # so that a timestamp is inside the line
     at = starts[room]
+    if _match_level_column(text, starts[len(starts) // 2] if len(starts) else 0):
+        at = at + LEVEL_WIDTH * np.array([_match_level_column(text, start) for start in at.tolist()], int)
     columns = block[at + np.arange(19)[:, None]].astype(np.int64)
     times = _read_bsd(columns, year, month)
     is_iso = np.isnan(times)
@@ -56,6 +60,12 @@ def read_timestamps(
     return np.where(before >= 0, local_times[before], first.local_time), np.where(
         before >= 0, zones[before], first_zone
     )
+
+
+def _match_level_column(text: bytes, start: int) -> bool:
+    """Return whether a line is one of a blackbox, whose timestamp stands behind the level."""
+    found = blackbox.HEADER.match(text, start)
+    return found is not None and found.start("ts") == start + LEVEL_WIDTH
 
 
 def _read_zones(block: np.ndarray, at: np.ndarray, ends: np.ndarray, default: float) -> np.ndarray:

@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING
 
 from pcmklog.bundle.limits import format_size
 from pcmklog.database.rawtext import decompress_frame
+from pcmklog.database.rows import group_rows
 from pcmklog.ingest.files.markers import Marker
 from pcmklog.ingest.recovery.skipped import describe_skipped
 from pcmklog.model import STATUS_FORMAT, UNREAD_CIB
@@ -35,7 +36,7 @@ select s.id, s.path, s.format, s.role = 'log' and s.bytes > ? as large from sour
 where s.same_as is null and (s.format = ? or (s.role = 'log' and s.continued + s.unknown > 0))
 order by s.id
 """
-CHUNKS = "select first_line, place, size, signs from chunk where source = ? order by first_line"
+CHUNKS = "from chunk where source in (select unnest(?::integer[])) order by source, first_line"
 LIVE_CIBS = """
 select id, path from source where same_as is null and (
   id in (select source from setting where file = 'cib.xml' and path = 'node_state[0].id')
@@ -55,7 +56,9 @@ def read(store: Store) -> None:
     """Parse status output into the tables `snapshot` and `snapshot_fact`; times and nodes are resolved later."""
     store.script("snapshot")
     sources = store.rows(SOURCES, SEARCHED_WHOLE_BYTES, STATUS_FORMAT)
-    found = [*islice(((row, one) for row in sources for one in _find_snapshots(store, row)), MAX_SNAPSHOTS + 1)]
+    chunks = group_rows(store.rows(CHUNKS, [row.id for row in sources]) if sources else (), "source")
+    every = ((row, one) for row in sources for one in _find_snapshots(store, row, chunks.get(row.id, [])))
+    found = [*islice(every, MAX_SNAPSHOTS + 1)]
     for source, left_out in found[MAX_SNAPSHOTS:]:
         store.execute(NOTE, "", source.path, TOO_MANY.format(left_out.line))
     snapshots = [(source.id, one) for source, one in found[:MAX_SNAPSHOTS]]
@@ -79,11 +82,10 @@ def _read_cibs(store: Store) -> Iterator[tuple[int, Snapshot]]:
             yield source.id, build_snapshot(placement)
 
 
-def _find_snapshots(store: Store, source: Row) -> Iterator[Snapshot]:
+def _find_snapshots(store: Store, source: Row, chunks: list[Row]) -> Iterator[Snapshot]:
     """Yield the status outputs of one source."""
     from pcmklog.parsers import status  # noqa: PLC0415 - an ordinary log does not need it
 
-    chunks = store.rows(CHUNKS, source.id)
     for run in _select_marked_runs(chunks) if source.large else [chunks]:
         text = strip_terminal_codes(
             b"".join(decompress_frame(store.frames.read(chunk.place, chunk.size)) for chunk in run)
