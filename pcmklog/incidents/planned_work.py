@@ -12,7 +12,7 @@ from pcmklog.incidents.diagnosis.citations import read_typed_commands
 from pcmklog.incidents.grades import ACTS
 from pcmklog.incidents.grouping import Incident
 from pcmklog.state.host.commands.kinds import is_command_of_kind
-from pcmklog.state.nodes.absences import Absence, read_absences
+from pcmklog.state.nodes.absences import Absence, list_absences, read_absences
 from pcmklog.state.nodes.away import find_last_run
 from pcmklog.state.nodes.shutdowns import find_shutdown
 from pcmklog.state.resources.tables import NO_SERVICES, Outage, list_outages
@@ -70,7 +70,10 @@ def list_orderly_moves(store: Store, incident: Incident, node: str | None, claim
             return True
         at = left.get(row.source, began if row.source == node and not incident.outages else None)
         run = find_shutdown(store, row.source, row.began + 1, 1) if at else None
-        return bool(at and run and row.began <= at <= (run.ended or at) + MOVE_S)
+        if not (at and run and row.began <= at <= (run.ended or at) + MOVE_S):
+            return False
+        between = list_absences(store, [row.source], row.began, at)
+        return not any(one not in absences and (one.rejoined or at) < at for one in between)  # it was back meanwhile
 
     return [*filter(is_own, moves)]
 

@@ -52,7 +52,7 @@ NO_PLACE_EFFECTS = {
 }
 OLDER_THAN_LOGS = "; that failure is older than the logs of that node, and no new start was tried"
 CLUE = "A clue, not shown to be the cause: "
-ONLY_ORDERLY = "Apart from orderly stops and moves, these logs record no outage in that time."
+ONLY_ORDERLY = "During this incident, these logs record only orderly stops and moves of services."
 NO_OUTAGE = "These logs record no downtime of a service in this incident."
 NO_OTHER_OUTAGE = "These logs record no other downtime in this incident."
 NO_SERVICES = "These logs do not show whether a service was down."

@@ -8,6 +8,7 @@ from tests.support.paths import SAMPLES
 from tests.support.reports import sample_report
 
 pytestmark = pytest.mark.slow
+RESET = "lab/nodes/sudden_reset/cache-report.tar.gz"
 
 
 def write_postmortem(sample):
@@ -71,3 +72,35 @@ def test_the_remark_on_any_node_goes_with_the_steps_that_it_is_about(tmp_path):
     assert "pcmklog explain" not in write_postmortem(sample)
     (notes := tmp_path / "notes.md").write_text("Cause: The second node was stopped too early.\nNow: Start prd7a.\n")
     assert remark not in render_bytes(analyze([SAMPLES / sample], notes=notes), "postmortem").decode()
+
+
+def test_a_node_that_left_before_it_was_fenced_is_out_since_it_left():
+    assert "out of the cluster from 06:33:41 to" in write_postmortem("procedures/maintenance-ended-early.tar.xz")
+
+
+def test_the_move_for_an_earlier_reboot_is_no_impact_of_the_next():
+    assert "orderly move" not in write_postmortem("ordering/late-address.tar.xz")
+
+
+def test_a_boot_is_compared_with_one_that_logged_the_late_unit():
+    waterfall = sample_report(SAMPLES / "ordering/late-address.tar.xz")["postmortem"]["incidents"][0]["waterfall"]
+    assert "start of cluster-link.service" in [step["step"] for step in waterfall["good"]["steps"]]
+
+
+def test_notes_that_find_no_cause_either_keep_the_headline_and_the_reaction(tmp_path, read_once):
+    (notes := tmp_path / "notes.md").write_text("Cause: Not established. It may have lost power.\n")
+    text = render_bytes(analyze([SAMPLES / RESET], notes=notes, cache=read_once), "postmortem").decode()
+    assert text.split("\n\n")[1] == write_postmortem(RESET).split("\n\n")[1]
+    assert "It may have lost power.\n\n**Why the cluster reacted so:**" in text
+
+
+@pytest.mark.usefixtures("read_once")
+def test_the_undated_mark_of_a_later_boot_is_no_evidence(run):
+    text = run("evidence", SAMPLES / RESET).stdout
+    assert "last log line before the node was lost" in text
+    assert "systemd-journald: -- Boot" not in text
+
+
+def test_a_shutdown_that_still_hangs_gets_a_step_after_the_repair_of_its_cause():
+    steps = write_postmortem("bundles/plugin-v0-with-v1.tar.bz2").partition("## What to do")[2]
+    assert "\n2. The shutdown of Pacemaker on node2 had not finished" in steps

@@ -65,7 +65,7 @@ def test_a_needed_unit_and_its_resource_are_steps_of_the_failing_and_of_the_last
 def test_the_table_marks_the_broken_order_and_has_one_scale(report):
     table = build_waterfall_table(get_waterfall(report), report)
     rows = dict(table.rows)
-    assert table.title == "The shutdown of node1, beside its last good one"
+    assert table.title == "The shutdown of node1, beside an earlier good one"
     assert [cell.words for cell in rows["stop of broker.service"]] == ["too early", "done"]
     assert [cell.words for cell in rows["stop of app"]] == ["failed", "done"]
     assert rows["stop of app"][0].bar == rows["stop of app"][1].bar

@@ -56,7 +56,7 @@ def list_errors(leads: Sequence[Lead]) -> list[str]:
 @lru_cache(CACHED_LINES)
 def _may_be_new(line: LogLine) -> bool:
     """Return whether a line says something, and is not of those that the findings or the list "changed" tell."""
-    if not line.message or is_noise(line.message) or HISTORY.search(line.file):
+    if not line.message or is_noise(line.message) or HISTORY.search(line.file) or line.message.startswith(BOOT_MARKS):
         return False
     if load_lead_pattern("logs_changes").fullmatch(line.program):
         return False

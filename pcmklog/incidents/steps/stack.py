@@ -15,7 +15,7 @@ from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.advice.environment import detect_environment
 from pcmklog.rules.advice.gate import Action
 from pcmklog.rules.advice.table import Stage
-from pcmklog.rules.engine.causes import load_graph
+from pcmklog.rules.engine.causes import is_setting, load_graph
 from pcmklog.state.nodes.presence import find_lasting_start, find_node_states
 from pcmklog.state.nodes.run_index import find_running_pacemaker, has_pacemaker_started
 from pcmklog.state.nodes.stacks import find_stack
@@ -38,6 +38,7 @@ def advise_on_stack(store: Store, report: IncidentReport, chosen: Sequence[Actio
     if not any(has_stage(action.step, Stage.CLEAN_UP) for action in chosen):
         yield from _make_action(store, _find_blocking_stop(store, report), "clean-up-failed-stop")
     yield from _advise_on_leftovers(store, report)
+    yield from _advise_on_hung_shutdown(store, report)
     forks = (f for f in (report.root, *report.main_facts) if f.code in graph.of_forks and f.variant != "killed")
     inside = (f for f in forks if not f.resources and _is_of_child(f) and find_stack(store, f) == "plugin-v0")
     for action in _make_action(store, next(inside, None), "leave-plugin-v0"):
@@ -72,6 +73,13 @@ def _advise_on_leftovers(store: Store, report: IncidentReport) -> Iterator[Actio
     if nodes and report.root.operation == "stop":
         step = render_step(store, report.root, get_step("stop-left-running"), {"place": listing(nodes)})
         yield from [Action(step, is_sequel=True, origin=("stop-left-running",))] if step else ()
+
+
+def _advise_on_hung_shutdown(store: Store, report: IncidentReport) -> Iterator[Action]:
+    """Yield the look at a shutdown that a wrong setting has left hanging; the repair may be for other nodes only."""
+    hung = (f for f in report.findings if f.code in load_graph().hung_shutdowns and is_setting(report.root))
+    for action in _make_action(store, next((f for f in hung if _is_running_since(store, f)), None), "check-shutdown"):
+        yield action._replace(stage=Stage.CHECK, restores=False)
 
 
 def _is_running_since(store: Store, finding: Finding) -> bool:

@@ -91,10 +91,14 @@ def add_origins(store: Store, entries: Sequence[Row]) -> list[dict[str, Any]]:
 def _describe_sequence(done: Examined, report: Report, row: SequenceRow, entries: Sequence[Row]) -> dict[str, Any]:
     name, by_id = f"s{row.id}", {entry["id"]: entry for entry in entries}
     peers = next((part.nodes for part in done.parts if row.node in part.nodes), None)
-    good = find_last_good(done.store, row, peers, without=map_faults(report))
     waterfalls = (incident["waterfall"] for incident in report["postmortem"]["incidents"])
     waterfall = next((chart for chart in waterfalls if chart and chart["failing"]["id"] == name), None)
-    table = compare_with_good(report, name, f"s{good.id}" if good else None, waterfall)
+    if waterfall:
+        good = waterfall["good"]["id"] if waterfall["good"] else None
+    else:
+        last = find_last_good(done.store, row, peers, without=map_faults(report))
+        good = f"s{last.id}" if last else None
+    table = compare_with_good(report, name, good, waterfall)
     assert table
     own, *others = add_origins(done.store, [by_id[walk.sequence["id"]] for walk in table.walks])
     wait = find_longest_wait(table.walks[0])

@@ -127,8 +127,10 @@ def _write_cause(incident: Incident, label: str = "") -> Iterator[str]:
     acted = min((one["at"] or "" for one in causes if "for_customer" in one), default=None)  # an act comes first
     effects = [one for one in causes if _is_effect(one, acted)]
     cited = [one for one in incident["evidence"] if one["basis"] == NOTES]
+    reactions = _write_paragraph(LABELS["reactions"], [one | {"lines": []} for one in incident.get("reactions", ())])
     if is_concluded(incident):
         yield from _write_entries([*causes, *cited])
+        yield reactions if incident.get("automatic", {}).get("not_established") else ""  # else they rest on our cause
         return
     yield _write_paragraph(
         label, [*(one for one in causes if one not in effects), *select_entries(incident, "grounds")]
@@ -139,7 +141,7 @@ def _write_cause(incident: Incident, label: str = "") -> Iterator[str]:
     yield "" if incident["trigger"] else _write_stop_before(incident)
     failures = _sort_by_time((*failures, *_recall_failure(incident)))[:MAX_FAILURES]
     yield _write_paragraph("What failed", failures)
-    yield _write_paragraph(LABELS["reactions"], [one | {"lines": []} for one in incident.get("reactions", ())])
+    yield reactions
     yield _write_paragraph(LABELS["exposure"], select_entries(incident, "exposure"))
     yield _write_paragraph(LABELS["worse"], incident["worse"])
 

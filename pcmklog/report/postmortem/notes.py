@@ -124,7 +124,7 @@ def _conclude(incident: Incident, conclusion: Conclusion, source: str, event: st
     title = summary or omit_code(conclusion["cause"]) * conclusion["is_established"]
     if title and all(entry["finding"] != incident["title"]["finding"] for entry in incident["failure"]):
         incident["failure"].insert(0, incident["title"] | {"text": event})
-    if title or is_overruled:
+    if title or conclusion["rejected"] or (is_overruled and not incident.get("not_established")):
         incident["title"] = incident["title"] | {
             "text": title.replace("`", "") or event,
             "basis": NOTES if title else None,

@@ -72,7 +72,12 @@ def build_waterfall(
     if not first["steps"]:
         return None
     broken = [*_list_broken_needs(failing, needs)]
-    good = find_last_good(store, failing, peers, faults, columns.has_good_operations if broken else None)
+
+    def shows_order(other: SequenceRow) -> bool:
+        steps = columns.build(other, beside=first)["steps"]
+        return any(step["step"] == broken[0]["first"] for step in steps) and not any(step["failed"] for step in steps)
+
+    good = find_last_good(store, failing, peers, faults, shows_order if broken else None)
     return {
         "failing": first,
         "good": columns.build(good, beside=first) if good else None,
@@ -175,11 +180,6 @@ class _ColumnBuilder:
             "faults": [*faults],
             "deviations": [*map(dict, row["deviations"])],
         }
-
-    def has_good_operations(self, sequence: SequenceRow) -> bool:
-        """Return whether the resources were started or stopped in a sequence too, and without a failure."""
-        steps = [*self._list_operations(sequence)]
-        return bool(steps) and not any(step["failed"] for step in steps)
 
     def _list_units(self, sequence: SequenceRow, *, is_failing: bool) -> Iterator[WaterfallStep]:
         logged = list_unit_steps(self.store, sequence) if self.needs else []

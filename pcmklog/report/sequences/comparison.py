@@ -168,7 +168,7 @@ def _write_title(failing: Row, good: Row | None) -> str:
         return f"{title}; these logs have no good one to compare with"
     if good["node"] != failing["node"]:
         return f"{title}, beside that of {good['node']}"
-    return f"{title}, beside {'its last' if good['began'] < failing['began'] else 'a later'} good one"
+    return f"{title}, beside {'an earlier' if good['began'] < failing['began'] else 'a later'} good one"
 
 
 def _mark_fault(step: str, cell: StepCell, sequence: Row, broken: Sequence[BrokenOrder]) -> StepCell:

@@ -111,6 +111,7 @@ class Graph(NamedTuple):
     pauses: tuple[str, ...]
     fatal_stops: tuple[str, ...]
     of_stops: tuple[str, ...]
+    hung_shutdowns: tuple[str, ...]
     late_starts: tuple[str, ...]
     respawns: tuple[str, ...]
     left_running: tuple[str, ...]

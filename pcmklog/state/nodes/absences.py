@@ -51,6 +51,8 @@ class Absence(NamedTuple):
     @property
     def noticed(self) -> float:
         """When the cluster gave the node up; its own last line may be much older."""
+        if self.observers and self.lost is None:  # they saw it leave in order
+            return self.left
         return min(filter(None, (self.lost, self.fenced)), default=self.left)
 
 
