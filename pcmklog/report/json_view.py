@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 import math
 import re
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from functools import lru_cache
 from itertools import chain
 from json.encoder import encode_basestring
@@ -23,32 +23,43 @@ PAGE_ONLY = frozenset({"applications", "events", "origins", "raw_lines", "transi
 
 def render(report: Mapping[str, Any]) -> str:
     """Render the report as indented JSON that can be encoded as UTF-8; NaN and infinity become null."""
-    return _dumped({key: value for key, value in report.items() if key not in PAGE_ONLY}, "\n") + "\n"
+    pieces: list[str] = []  # joined once: the list of a sosreport's files alone has tens of megabytes
+    _dump({key: value for key, value in report.items() if key not in PAGE_ONLY}, "", "\n", pieces)
+    pieces.append("\n")
+    return "".join(pieces)
 
 
-def _dumped(value: object, line: str) -> str:
-    """Give what `json.dumps` does with `indent=2`, which takes three times as long; `line` begins a new line."""
+def _dump(value: object, lead: str, line: str, pieces: list[str]) -> None:
+    """Append `lead` and what `json.dumps` gives with `indent=2` in three times as long; `line` begins a new line."""
     if isinstance(value, str):
-        return _text(value)
-    if value is None or (isinstance(value, float) and not math.isfinite(value)):
-        return "null"
-    if type(value) in (int, float):
-        return repr(value)
-    inner = f"{line}  "
-    if isinstance(value, list) and len(value) > MANY_ROWS and _are_flat_rows(value):
-        begin, end = "[", "]"
-        parts = [_dump_flat_rows(value[at : at + MANY_ROWS], inner) for at in range(0, len(value), MANY_ROWS)]
+        pieces.append(lead + _text(value))
+    elif value is None or (isinstance(value, float) and not math.isfinite(value)):
+        pieces.append(f"{lead}null")
+    elif type(value) in (int, float):
+        pieces.append(f"{lead}{value!r}")
     elif isinstance(value, (list, tuple)):
-        (begin, end), parts = ("[", "]"), [_dumped(each, inner) for each in value]
+        _dump_list(value, lead, line, pieces)
     elif isinstance(value, (dict, Mapping)):
-        begin, end = "{", "}"
-        parts = [
-            f"{_text(str(key))}: {'null' if each is None else each if type(each) is int else _dumped(each, inner)}"
-            for key, each in value.items()
-        ]
+        inner, before = f"{line}  ", lead + "{"
+        for key, each in value.items():
+            _dump(each, f"{before}{inner}{_text(str(key))}: ", inner, pieces)
+            before = ","
+        pieces.append((line if value else before) + "}")
     else:
-        return json.dumps(value)
-    return f"{begin}{inner}{f',{inner}'.join(parts)}{line}{end}" if parts else begin + end
+        pieces.append(lead + json.dumps(value))
+
+
+def _dump_list(values: Sequence[object], lead: str, line: str, pieces: list[str]) -> None:
+    inner, before = f"{line}  ", f"{lead}["
+    if isinstance(values, list) and len(values) > MANY_ROWS and _are_flat_rows(values):
+        for at in range(0, len(values), MANY_ROWS):
+            pieces.append(before + inner + _dump_flat_rows(values[at : at + MANY_ROWS], inner))
+            before = ","
+    else:
+        for each in values:
+            _dump(each, before + inner, inner, pieces)
+            before = ","
+    pieces.append((line if values else before) + "]")
 
 
 def _are_flat_rows(rows: list[Any]) -> bool:

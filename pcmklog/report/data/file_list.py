@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from datetime import UTC, datetime
 from functools import lru_cache
+from itertools import pairwise
+from sys import intern
 from typing import Any
 
 from pcmklog.state.host.collected.files import find_named_outputs
@@ -12,6 +14,7 @@ from pcmklog.state.host.logs.service_logs import find_service_logs
 from pcmklog.store import Row, Store
 
 NEAR_INCIDENTS = "read near incidents"
+BATCH_FILES, ABOVE_ALL_IDS = 8192, 2**31 - 1
 SOURCES = """
 select s.path, s.node, s.role, s.format, s.lines, s.parsed, s.continued, s.unknown, s.classified,
   coalesce(u.unexplained, 0) as unexplained, s.note,
@@ -21,6 +24,7 @@ from source s left join source o on o.id = s.same_as left join (
   select source, count(*) as unexplained from raw_event
   where kind = 'log.unexplained' and level <> 'warning' group by source
 ) u on u.source = s.id
+where s.id >= ? and s.id < ?
 qualify ? or s.role = 'log' or s.classified > 0 or u.unexplained > 0 or s.id = min(s.id) over (partition by s.role)
 order by s.id
 """
@@ -63,7 +67,8 @@ def list_sources(store: Store, links: Mapping[str, str], *, every_file: bool = T
     around = dict.fromkeys(find_named_outputs(store), NEAR_INCIDENTS)
     for log in find_service_logs(store):
         around[log.source.id] = "; ".join(filter(None, (NEAR_INCIDENTS, log.clock.order_note, log.clock.zone_note)))
-    found = [_make_entry(row, around.get(row.id), parts.get(row.id)) for row in store.rows(SOURCES, every_file)]
+    rows = (row for ids in _divide_ids(store, every_file=every_file) for row in store.rows(SOURCES, *ids, every_file))
+    found = [_make_entry(row, around.get(row.id), parts.get(row.id)) for row in rows]
     known = {row["path"] for row in found}
     blank: dict[str, Any] = dict.fromkeys(found[0]) if found else {}
     found.extend(
@@ -72,6 +77,12 @@ def list_sources(store: Store, links: Mapping[str, str], *, every_file: bool = T
         if path not in known
     )
     return found
+
+
+def _divide_ids(store: Store, *, every_file: bool) -> Iterable[tuple[int, int]]:
+    """Return ranges that cover the ids of all files; the rows of two sosreports at once take 60 MB more."""
+    last = max((row.id for row in store.sources), default=0) if every_file else 0
+    return pairwise((*range(0, last + 1, BATCH_FILES), ABOVE_ALL_IDS))
 
 
 def _make_entry(row: Row, reading: str | None, whole: str | None) -> dict[str, Any]:
@@ -84,9 +95,9 @@ def _make_entry(row: Row, reading: str | None, whole: str | None) -> dict[str, A
     if whole:
         note = f"{note}; extract of {whole}" if note else f"extract of {whole}"
     return {
-        "path": row.path, "node": row.node, "role": row.role, "format": row.format, "lines": row.lines,
-        "parsed": row.parsed, "continued": row.continued, "unknown": row.unknown, "classified": row.classified,
-        "unexplained": row.unexplained, "note": note or None,
+        "path": row.path, "node": row.node and intern(row.node), "role": intern(row.role), "format": row.format,
+        "lines": row.lines, "parsed": row.parsed, "continued": row.continued, "unknown": row.unknown,
+        "classified": row.classified, "unexplained": row.unexplained, "note": intern(note) if note else None,
         "at": _time(row.at), "began": _time(row.began), "ended": _time(row.ended),
     }  # fmt: skip
 
