@@ -16,6 +16,8 @@ from pcmklog.query.notes.dialogue import Dialogue
 from pcmklog.report import render
 from tests.support.paths import ROOT, SAMPLES
 
+pytestmark = pytest.mark.slow
+
 HIDDEN_VALUE = "Winter25xyzzy"
 RESULT = "alpha1 pacemaker-controld[65]: notice: Result of"
 LOG = f"""2026-03-01T10:00:00+00:00 {RESULT} start operation for shopweb on alpha1: ok

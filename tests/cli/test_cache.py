@@ -24,6 +24,8 @@ from tests.support.paths import ROOT, SAMPLES, unpack_sample
 from tests.support.server import talk
 from tests.support.shop import FAILED, write_shop
 
+pytestmark = pytest.mark.slow
+
 BUNDLE = SAMPLES / "lab/service_start/unit_left_masked/webproxy-report.tar.gz"
 ORDERS = [(400 + n / 10, "n1", f"shopd[7]: order {n} paid") for n in range(MAX_PASTE_LINES)]
 STOPPED_BY_HAND = "sudo[7]:      ops : PWD=/ ; USER=root ; COMMAND=/usr/bin/mysqladmin shutdown"

@@ -13,6 +13,8 @@ from tools.score.partial.cutting import Bundle, Part, select_files, write_part
 from tools.score.partial.lab_case import load_labels, plan_parts, select_node_files
 from tools.score.unpacking import list_files, unpack_once
 
+pytestmark = pytest.mark.slow
+
 
 def plan_part(case, name, work):
     """Return the unpacked case and a part of it.  The whole is analysed only if the names of files do not tell."""

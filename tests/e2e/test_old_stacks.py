@@ -1,8 +1,12 @@
 """Faults of the plugin and of CMAN read as well as those of today's stack."""
 
+import pytest
+
 from pcmklog.report.postmortem.tables import format_total
 from tests.support.paths import SAMPLES
 from tests.support.reports import analyze_briefly, sample_report
+
+pytestmark = pytest.mark.slow
 
 
 def load_report(name):

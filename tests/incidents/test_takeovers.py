@@ -24,6 +24,8 @@ from tests.support.replicas import (
     set_status,
 )
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture
 def report_of(tmp_path):

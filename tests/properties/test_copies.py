@@ -11,6 +11,8 @@ from tests.properties.trial import analyze_files, load_bundle
 from tests.properties.variations import list_logs
 from tests.support.paths import SAMPLES
 
+pytestmark = pytest.mark.slow
+
 CLUSTER_LINE = re.compile(rb"corosync|pacemaker|crmd|pengine|lrmd|stonith")
 TIME = rb"(?m)^(?P<at>\w{3} \d\d [\d:]{8})[.\d]* "
 PACEMAKER_LINE = re.compile(

@@ -15,7 +15,7 @@ from tests.support.reports import analyze_briefly
 from tests.support.scheduler import adapt_cib, print_status
 from tests.support.selection import WANTS_ALL
 
-pytestmark = [pytest.mark.needs("crm_mon"), pytest.mark.needs("cibadmin")]
+pytestmark = [pytest.mark.slow, pytest.mark.needs("crm_mon"), pytest.mark.needs("cibadmin")]
 
 SEED = int(os.environ.get("PCMKLOG_SEED", "1"))
 AT = 1_772_000_000

@@ -17,6 +17,8 @@ from tests.support.page import driven
 from tests.support.paths import SAMPLES
 from tests.support.shop import FAILED, write_shop
 
+pytestmark = pytest.mark.slow
+
 MASKED = "02:28:00"  # in the outage of cache, whose unit was masked
 
 

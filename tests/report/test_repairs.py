@@ -9,6 +9,8 @@ from pcmklog.query.timeline import Wanted
 from pcmklog.report import render
 from tests.support.paths import SAMPLES
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture(scope="module")
 def pair():

@@ -1,9 +1,13 @@
 """Members and releases hold for a time."""
 
+import pytest
+
 from pcmklog.report import facts
 from pcmklog.state.releases.installed import find_unfinished_upgrades
 from tests.support.reconfiguring import shutdown, start, update, write_nodelist
 from tests.support.shop import analyze_shop, controller, corosync, examine_shop, join, result
+
+pytestmark = pytest.mark.slow
 
 ALONE = {"n2/corosync.conf": write_nodelist("n2")}
 LEAVES = [

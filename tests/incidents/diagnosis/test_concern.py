@@ -5,6 +5,8 @@ import pytest
 from tests.incidents.first_faults import QUIET, configure, first, move, read, read_screen, start
 from tests.support.shop import FAILED, analyze_shop, controller, result, stop
 
+pytestmark = pytest.mark.slow
+
 MISSING = "cannot open /etc/shopd/extra.conf: No such file or directory"
 SYMPTOM = "shopd(db)[901]: ERROR: shopd failed to start"
 LEFT = *stop(200, "n1", "vip"), *stop(202, "n1", "db")

@@ -90,6 +90,7 @@ def test_only_a_mixed_word_behind_the_name_is_hidden_in_other_lines_too():
     assert not extract_secrets("keys put db_password production")
 
 
+@pytest.mark.slow
 def test_a_redacted_copy_has_neither(run, tmp_path):
     device = (
         '<primitive id="bmc" class="stonith" type="fence_ipmilan"><instance_attributes id="a">'
