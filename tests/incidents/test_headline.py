@@ -26,7 +26,7 @@ from tests.support.reports import analyze_briefly, sample_report
         ("placement/still_standby", "intra is down", "pollux is in standby"),
         ("service_failure/rotated_password", "shop is down", "a login is refused (user clustercheck)"),
         ("network/firewall_at_boot", "mq-c", "/etc/nftables.conf was changed"),
-        ("quorum/alone_after_power_work", "ftp is down", "ftp-north waits for ftp-south"),
+        ("quorum/alone_after_power_work", "ftp is down", "wait_for_all makes ftp-north wait for ftp-south"),
     ],
 )
 def test_a_known_cause_stands_behind_the_harm(case, harm, cause):
