@@ -25,7 +25,7 @@ def check_screen(path, said, unsaid):
     ("name", "said", "unsaid"),
     [
         ("quick-restart", ["job2 pacemakerd started"], ["job2 joined"]),
-        ("one-of-two-booted", ["waits for filiale2"], ["lost Corosync", "Not shown to have", "stonith-enabled"]),
+        ("one-of-two-booted", ["wait for filiale2"], ["lost Corosync", "Not shown to have", "stonith-enabled"]),
         ("pacemaker-disabled", ["because pacemaker was not enabled", "systemctl enable pacemaker"], []),
         ("corosync-by-hand", ["started outside systemd"], ["Not established", "reset-failed", "pacemakerd started"]),
         ("stop-timeout-fenced", ["TimeoutStopSec"], ["Make sure that erp-queue"]),

@@ -152,7 +152,7 @@ def _add_proof(cause: Entry, incident: Incident) -> Entry:
         return cause
     sources = {row["source"] for row in incident["timeline"] if cause["finding"] in row["findings"]}
     lines = (line for one in incident["evidence"] for line in one["lines"])
-    return cause | {"lines": [line for line in lines if facts.format_location(line) in sources]}
+    return {**cause, "lines": [line for line in lines if facts.format_location(line) in sources]}
 
 
 def _recall_failure(incident: Incident) -> list[Entry]:
