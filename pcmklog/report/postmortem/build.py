@@ -74,7 +74,7 @@ def build_postmortem(  # noqa: PLR0913 - all but two have a default
     entries = [entry for incident in incidents for entry in list_entries(incident)]
     claims = (claim for one in in_full for claim in (*one.cause, *one.nearby, *one.worse))
     named = {name for claim in claims if isinstance(claim, NoPlace) for name in claim.reason.ids}
-    checks = {} if facts.list_leading_traps(report) else facts.get_section(report, "checks")  # see `_summarize`
+    checks = facts.get_section(report, "checks")
     return {
         "title": _write_title(report, incidents),
         "result": facts.format_headline(report, counts_info=False),
