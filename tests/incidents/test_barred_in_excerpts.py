@@ -2,13 +2,24 @@
 
 import pytest
 
-from tests.rules.test_hana_barriers import FAILURES, TABLES
 from tests.support.logs import bundle
+from tests.support.paths import RULE_SAMPLES
 from tests.support.reports import analyze_briefly
 
 LOG = """\
 Jun  8 14:00:00 ash pengine[71]: warning: Processing failed op monitor for mail on elm: unknown error (1)
 Jun  8 14:00:00 ash pengine[71]: warning: Forcing mail away from elm after 2 failures (max=2)
+"""
+TABLES = (RULE_SAMPLES / "RSC817/good/showattr.txt").read_text()
+FAILURES = """\
+Current DC: node1 (version 2.1.5) - partition with quorum
+Last updated: Mon Nov  2 10:00:00 2026
+
+Online: [ node1 node2 ]
+
+Migration Summary:
+  * Node: node2:
+    * SAPHana_HA1_00: migration-threshold=3 fail-count=3
 """
 STARTED = "Jun  8 14:09:00 elm crmd[72]: notice: Result of start operation for mail on elm: 0 (ok)\n"
 
