@@ -42,6 +42,21 @@ def test_a_node_may_get_a_new_name_on_the_same_host_if_its_peers_know_it(tmp_pat
     assert list_names(store) == [("node", "n1", "m1")]
 
 
+def test_a_machine_may_get_a_name_that_differs_from_its_peer_only_in_the_domain(tmp_path):
+    root = write_shop(tmp_path, *shutdown(100, "n1"), *start(200, "m1"), nodes=("n1", "n2", "m1"))
+    names = {"m1": "db.fra.example.com", "n2": "db.ams.example.com"}
+    (root / "m1/corosync.conf").write_text(write_nodelist(*names))
+    (root / "n1/messages").replace(root / "m1/messages.1")
+    (root / "n2/cib.xml").unlink()
+    for old, new in names.items():
+        (root / old).rename(root / new)
+        for file in root.glob("*/*"):
+            file.write_text(file.read_text().replace(old, new))
+    store = examine([root]).store
+    assert list_names(store) == [("node", "n1", names["m1"])]
+    assert {row.name for row in store.table("node")} == {*names.values()}
+
+
 def test_a_cloned_machine_is_another_node(tmp_path):
     assert not list_names(examine_renamed(tmp_path / "a", controller(205, "m1", "Node n1 state is now member")).store)
     listed = {"m1/corosync.conf": write_nodelist("n1", "n2", "m1")}

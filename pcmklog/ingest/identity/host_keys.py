@@ -39,6 +39,11 @@ class HostKeys:
         fitting = [full for full in self.namesakes if is_same_host(full, CHAIN.sub("", name))]
         return fitting[0] if len(fitting) == 1 else short
 
+    def spell(self, name: str) -> str:
+        """Return a name as `shorten` does, but without a domain in the case that it was written in."""
+        short = self.shorten(name)
+        return short if "." in short else name.partition(".")[0]
+
     def is_ambiguous(self, name: str) -> bool:
         """Return whether a name may be that of several nodes."""
         return self.shorten(name) in self.shared

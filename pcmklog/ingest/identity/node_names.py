@@ -38,7 +38,7 @@ MAX_NAMES = 500  # names; a cluster has some dozen
 def normalize_node_names(store: Store) -> None:
     """Give each node the name that it has in the table `node_alias`, or its own without the domain."""
     known = {row.host: row.node for row in store.rows(KNOWN)}
-    for rename in find_renamed_nodes(store):
+    for rename in find_renamed_nodes(store, get_host_keys(store)):
         _apply_rename(store, rename, known.get(rename.new, rename.new))
     for row in store.rows(WRITTEN, POSSIBLE_NODE_FIELDS)[:MAX_NAMES]:
         plain = row.name.replace('\\"', "")

@@ -304,8 +304,7 @@ def _collect_names(store: Store, sources: list[Row], ran: Iterable[str]) -> Node
     listed = store.rows(Query(MEMBER_SETTINGS, requires="setting"))
     configured = [*dict.fromkeys(row.name for row in listed)]
     shown = [row.name for row in store.rows(STATUS_NODES) if not _is_address(row.name)]
-    seen = store.rows(SEEN_MEMBERS) if not listed and find_namesakes([hosts]) else []
-    lists = [[row.name for row in rows] for rows in group_rows((*listed, *seen), "source").values()]
+    lists = _group_names(listed) or _list_seen_together(store, sources, hosts)
     keys = HostKeys(find_namesakes([*lists, shown]))
     shorten, members = keys.shorten, [*configured, *shown, *sorted(keys.namesakes)]
     known = {shorten(name) for name in (*hosts, *members)}
@@ -321,16 +320,29 @@ def _collect_names(store: Store, sources: list[Row], ran: Iterable[str]) -> Node
         host = CHAIN.sub("", name)
         preferred.setdefault(shorten(name), host if _is_address(host) else host.partition(".")[0])
     speaking = {shorten(host) for host in hosts}
-    for host, name in renamed_hosts.find_renamed_hosts(store).items():
+    for host, name in renamed_hosts.find_renamed_hosts(store, keys).items():
         if shorten(host) in speaking and shorten(name) not in speaking and not keys.is_ambiguous(name):
             preferred[shorten(host)] = preferred.setdefault(shorten(name), name)
-    for old, new, host, _ in renamed_hosts.find_renamed_nodes(store):
+    for old, new, host, _ in renamed_hosts.find_renamed_nodes(store, keys):
         preferred[shorten(old)] = preferred[host] = preferred.setdefault(shorten(new), new)
         members += old, new
     alias = {name: preferred[shorten(name)] for name in (*members, *folders, *hosts)}
     alias |= {shorten(name): node for name, node in alias.items()}
     nodes = dict.fromkeys(alias[name] for name in (*folders, *hosts))
     return NodeNames(tuple(sorted(nodes)), alias, keys, log_servers)
+
+
+def _group_names(rows: Iterable[Row]) -> list[list[str]]:
+    return [[row.name for row in own] for own in group_rows(rows, "source").values()]
+
+
+def _list_seen_together(store: Store, sources: list[Row], hosts: list[str]) -> list[list[str]]:
+    """Return lists of different nodes: those that hosts report for, the members in a log, and hosts with a folder."""
+    reported = renamed_hosts.list_own_names(store)
+    if not find_namesakes([hosts]):
+        return [reported]
+    with_folder = [host for host in hosts if any(_is_below(source, {host}) for source in sources)]
+    return [reported, *_group_names(store.rows(SEEN_MEMBERS)), with_folder]
 
 
 def _is_address(name: str) -> bool:

@@ -11,16 +11,17 @@ from __future__ import annotations
 import re
 from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
-from itertools import permutations
+from itertools import chain, permutations
 from typing import NamedTuple
 
 from pcmklog.database.rows import group_rows
 from pcmklog.database.speakers import count_events_by_host
+from pcmklog.ingest.identity.host_keys import HostKeys
 from pcmklog.model import Line
 from pcmklog.store import Row, Store, once
 
 REPORTED = r"""
-select distinct host, regexp_extract(text, 'operation for (\S+ on [^\s.:]+)', 1) as operation
+select distinct host, regexp_extract(text, 'operation for (\S+ on [^\s:]+)', 1) as operation
 from raw_event where starts_with(text, 'Result of ')
 """
 RAN = """
@@ -31,8 +32,8 @@ limit 1
 # The startups of a machine, and the nodes that it saw alive; at a shutdown, it sets an attribute of its own node.
 COURSE = """
 select source, line, year, local, ends_with(kind, '.started') as is_start,
-  lower(split_part(fields->>'node', '.', 1)) as name
-from raw_event where lower(split_part(host, '.', 1)) in (select unnest(?::varchar[])) and local is not null and (
+  coalesce(fields->>'node', '') as name
+from raw_event where host in (select unnest(?::varchar[])) and local is not null and (
   kind in ('corosync.started', 'pacemakerd.started', 'cpg.member', 'node.shutdown_scheduled')
   or starts_with(text, 'Result of ') or (kind = 'node.state' and (fields->>'state') = 'member')
   or (kind = 'attrd.set' and (fields->>'name') = 'shutdown' and (fields->>'new') similar to '[1-9][0-9]+')
@@ -41,7 +42,7 @@ order by source, line
 """
 KNOWN_TO_PEERS = """
 select count(distinct fields->>'node') as names from raw_event
-where lower(split_part(host, '.', 1)) not in (?, '') and (fields->>'node') in (?, ?)
+where host <> '' and host not in (select unnest(?::varchar[])) and (fields->>'node') in (?, ?)
 """
 MAX_NAMES = 2  # of one machine; more are those of a central log, or of remote nodes
 
@@ -55,23 +56,30 @@ class NodeRename(NamedTuple):
     startup: Line
 
 
-def find_renamed_hosts(store: Store) -> dict[str, str]:
+def list_own_names(store: Store) -> list[str]:
+    """Return the full names of the nodes of the hosts that report for only one."""
+    own = ({row.operation.partition(" on ")[2] for row in rows} for rows in _read_reported(store).values())
+    return [name for names in own if len(names) == 1 for name in names]
+
+
+def find_renamed_hosts(store: Store, keys: HostKeys) -> dict[str, str]:
     """Return the name in the cluster of each host that has another one there."""
     found = {}
-    for host, nodes in _map_reported(store).items():
+    for host, nodes in _map_reported(store, keys).items():
         (node, resources), *others = nodes.items()
-        if node and not others and node.lower() != _shorten(host) and store.one(RAN, resources, host):
+        if node and not others and node.lower() != keys.shorten(host) and store.one(RAN, resources, host):
             found[host] = node
     return found
 
 
-@once
-def find_renamed_nodes(store: Store) -> list[NodeRename]:
+def find_renamed_nodes(store: Store, keys: HostKeys) -> list[NodeRename]:
     """Return the machines whose cluster software was started again under another node name."""
     found = []
-    for old, new, hosts in _list_candidates(store):
-        if not _are_listed_together(store, old, new):
-            startup = find_renaming_startup(store.rows(COURSE, hosts), old.lower(), new.lower())
+    for old, new, hosts in _list_candidates(store, keys):
+        if not _are_listed_together(store, keys, old, new):
+            rows = store.rows(COURSE, _list_spellings(store, keys, *hosts))
+            course = [row._replace(name=keys.shorten(row.name)) for row in rows]
+            startup = find_renaming_startup(course, old.lower(), new.lower())
             found += [NodeRename(old, new, hosts[-1], startup)] if startup else []
     return found
 
@@ -90,31 +98,40 @@ def find_renaming_startup(course: Sequence[Row], old: str, new: str) -> Line | N
 
 
 @once
-def _map_reported(store: Store) -> Mapping[str, Mapping[str, list[str]]]:
+def _read_reported(store: Store) -> Mapping[str, Sequence[Row]]:
+    return group_rows(store.rows(REPORTED), "host")
+
+
+def _map_reported(store: Store, keys: HostKeys) -> Mapping[str, Mapping[str, list[str]]]:
     """Return the resources whose operations each host reported, by their node."""
     reported: dict[str, dict[str, list[str]]] = defaultdict(lambda: defaultdict(list))
-    for row in store.rows(REPORTED):
+    for row in chain.from_iterable(_read_reported(store).values()):
         resource, _, node = row.operation.partition(" on ")
-        reported[row.host][node].append(resource)
+        reported[row.host][keys.spell(node)].append(resource)
     return reported
 
 
-def _list_candidates(store: Store) -> Iterator[tuple[str, str, list[str]]]:
+def _list_candidates(store: Store, keys: HostKeys) -> Iterator[tuple[str, str, list[str]]]:
     """Yield in either order two names that one machine may have had, with its host names."""
-    speakers = [row for row in count_events_by_host(store) if row.member]
-    spelled = {_shorten(row.host): row.host.partition(".")[0] for row in speakers}
-    reported = _map_reported(store)
+    speakers = [row for row in count_events_by_host(store) if row.member and not keys.is_ambiguous(row.host)]
+    spelled = {keys.shorten(row.host): keys.spell(row.host) for row in speakers}
+    reported = _map_reported(store, keys)
     resources = {name for nodes in reported.values() for own in nodes.values() for name in own}
     for host, nodes in reported.items():
         names = sorted(nodes.keys() - resources - {""})  # the connection to a remote node is a resource
-        is_own = host and len(names) == MAX_NAMES and {*map(_shorten, names)} & spelled.keys() <= {_shorten(host)}
+        is_pair = host and len(names) == MAX_NAMES and not keys.is_ambiguous(host)
+        is_own = is_pair and {*map(keys.shorten, names)} & spelled.keys() <= {keys.shorten(host)}
         # A name that no peer knows comes from a wrong corosync.conf, such as that of the package.
-        if is_own and store.rows(KNOWN_TO_PEERS, _shorten(host), *names)[0].names == MAX_NAMES:
-            yield from ((old, new, [_shorten(host)]) for old, new in permutations(names))
+        if (
+            is_own
+            and store.rows(KNOWN_TO_PEERS, _list_spellings(store, keys, keys.shorten(host)), *names)[0].names
+            == MAX_NAMES
+        ):
+            yield from ((old, new, [keys.shorten(host)]) for old, new in permutations(names))
     folders = {row.id: row.path.lower().replace("!", "/").rpartition("/")[0] for row in store.sources}
     places: dict[str, set[str]] = defaultdict(set)
     for row in speakers:
-        places[_shorten(row.host)].add(folders[row.source])
+        places[keys.shorten(row.host)].add(folders[row.source])
     for old, new in permutations(sorted(places), 2):
         if places[old] & places[new] and _is_one_machine(places[old] | places[new], old, new):
             yield spelled[old], spelled[new], [old, new]
@@ -128,12 +145,13 @@ def _is_one_machine(folders: set[str], *hosts: str) -> bool:
     return any(map(all, named))
 
 
-def _are_listed_together(store: Store, old: str, new: str) -> bool:
+def _are_listed_together(store: Store, keys: HostKeys, old: str, new: str) -> bool:
     """Return whether a configuration has both nodes, as it does if one machine was cloned from the other."""
     files = group_rows((*store.settings("corosync.conf"), *store.settings("cluster.conf")), "source").values()
-    listed = ({_shorten(row.value or "") for row in rows if row.path.endswith("].name")} for rows in files)
+    listed = ({keys.shorten(row.value or "") for row in rows if row.path.endswith("].name")} for rows in files)
     return any({old.lower(), new.lower()} <= names for names in listed)
 
 
-def _shorten(host: str) -> str:
-    return host.partition(".")[0].lower()
+def _list_spellings(store: Store, keys: HostKeys, *hosts: str) -> list[str]:
+    """Return the forms that the lines have of some shortened host names."""
+    return sorted({row.host for row in count_events_by_host(store) if keys.shorten(row.host) in hosts})

@@ -268,8 +268,10 @@ def _answered(said: list[Snapshot], found: Iterator[answers.Answer], host: str) 
 def _is_member(host: str, snapshot: Snapshot) -> bool:
     """Whether the host of a prompt may be one of the nodes that are listed: clusters may call it otherwise."""
     nodes = [fact.name for fact in snapshot.facts if fact.subject == "node" and not fact.action]
-    named = {name.partition(".")[0] for name in nodes if not ADDRESS.fullmatch(name)}
-    return len(named) < len(nodes) or not named or host.partition(".")[0] in named
+    if not nodes or any(map(ADDRESS.fullmatch, nodes)):
+        return True
+    alike = {name for name in nodes if name.partition(".")[0] == host.partition(".")[0]}
+    return host in alike or len(alike) == 1 or sum(name.startswith(f"{host}.") for name in alike) == 1
 
 
 def _only_member(snapshot: Snapshot) -> str:
