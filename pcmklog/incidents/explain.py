@@ -28,12 +28,15 @@ from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.advice.final_state import read_final_state
 from pcmklog.rules.engine.causes import load_graph
 from pcmklog.rules.engine.limit import MAX_EVIDENCE
+from pcmklog.state.fencing.agents import is_fence_device
+from pcmklog.state.resources.open_stops import list_open_stops
 from pcmklog.state.resources.places import find_places
 from pcmklog.state.resources.tables import NO_SERVICES, Outage, list_outages, list_runs
 from pcmklog.state.resources.witnesses import read_witnesses
 from pcmklog.store import Store
 from pcmklog.words import clock, listing
 
+PLAN_S = 10.0  # from the last finding of an incident to a plan that reacts to it
 FEW_FINDINGS = 10  # their lines are read one by one, as far as they are needed
 MIN_DIAGNOSED, MAX_DIAGNOSED = 10, 250
 DIAGNOSIS_BUDGET_BYTES = 4e9
@@ -147,8 +150,21 @@ def _explain_cluster(
         report = replace(report, impact=impact, returns=returns, state=_doubt_stops(states[incident.id], report))
         series = () if place else (*list_series(report.root, by_id.values()),)
         report = replace(report, main_cause=choose_main_cause(report), series=series)
+        report = _add_open_stops(store, report) if is_excerpt(store) and not (down or incident.outages) else report
         report = _add_decisions(store, report) if diagnosis and place < MIN_DIAGNOSED else report
         yield add_actions(store, report, read_final_state(store), get_recorder(store, incident.id))
+
+
+def _add_open_stops(store: Store, report: IncidentReport) -> IncidentReport:
+    """Return the report with the stops that were planned in its course, and with the fail counts that bar a node."""
+    since, until = coalesce(report.incident.began, inf), coalesce(report.incident.ended, -inf) + PLAN_S
+    if not (stops := tuple(move for move in list_open_stops(store) if since <= move.ts <= until)):
+        return report
+    impact = (replace(one, open_stops=stops) if isinstance(one, NoOutage) else one for one in report.impact)
+    told = [claim.finding for claim in (report.headline, *report.cause, *report.worse)]
+    bans = (one for one in report.findings if one.code in load_graph().fail_counts and one not in told)
+    of_services = [one for one in bans if not all(is_fence_device(store, name) for name in one.resources)]
+    return replace(report, impact=(*impact,), main_facts=(*report.main_facts, *of_services[:1]))
 
 
 def _add_decisions(store: Store, report: IncidentReport) -> IncidentReport:

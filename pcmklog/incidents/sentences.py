@@ -7,6 +7,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from math import inf
 from typing import NamedTuple, assert_never
 
+from pcmklog.database.rows import group_rows
 from pcmklog.incidents.claims import AnyClaim, concluded, observed
 from pcmklog.incidents.claims.observed import EndState
 from pcmklog.incidents.conclusions import describe_conclusion
@@ -29,6 +30,7 @@ from pcmklog.state.nodes.presence import NodeState
 from pcmklog.state.placement.reasons import Reason
 from pcmklog.state.resources.blocked import FAILED
 from pcmklog.state.resources.places import Place
+from pcmklog.state.resources.transitions import Move
 from pcmklog.state.sequences.gaps import describe_gap
 from pcmklog.words import (
     NOBODY,
@@ -115,7 +117,8 @@ def describe_claim(claim: AnyClaim) -> str:  # noqa: C901, PLR0911, PLR0912 - on
         case observed.ServiceDown():
             return describe_outage(claim.outage, is_only_started=claim.is_only_started)
         case observed.NoOutage():
-            return " ".join(filter(None, (claim.effect, _describe_no_outage(claim))))
+            told = _describe_open_stops(claim.open_stops) if claim.open_stops else _describe_no_outage(claim)
+            return " ".join(filter(None, (claim.effect, told)))
         case observed.ServicesMoved():
             return describe_moves(claim.outages)
         case observed.PrimaryLost():
@@ -168,6 +171,17 @@ def _date_title(claim: observed.Found, title: str) -> str:
     """Return the sentence of a rule, behind its date if that is another than the incident's."""
     at = claim.finding.at
     return full_stop(f"{day(at)}: {title}" if at is not None and is_other_day(at) else title)
+
+
+def _describe_open_stops(moves: Sequence[Move]) -> str:
+    plans = (
+        f"to {action} {list_first([move.resource for move in own], MAX_MEMBERS)} on {node}"
+        for (action, node), own in group_rows(moves, "action", "source").items()
+    )
+    return (
+        f"At {clock(moves[0].ts)} the scheduler planned {list_first([*plans], MAX_NODES)}, with no takeover by another "
+        "node. These logs do not show the result."
+    )
 
 
 def _describe_no_outage(claim: observed.NoOutage) -> str:

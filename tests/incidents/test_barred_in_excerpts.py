@@ -43,3 +43,36 @@ def test_the_cleanup_follows_the_search_for_the_failure(tmp_path, files, command
 
 def test_a_resource_that_has_started_there_since_needs_none(tmp_path):
     assert "--cleanup" not in str(tell(tmp_path, {"paste.txt": LOG + STARTED})["actions"])
+
+
+def plan(*actions):
+    lines = (*actions, "Calculated Transition 9: /var/lib/pacemaker/pengine/pe-input-4.bz2")
+    return "".join(f"Jun  8 14:00:03 ash pengine[71]: notice: {line}\n" for line in lines)
+
+
+DEMOTION = "Demote mail:0\t(Master -> Stopped ash)"
+
+
+def test_a_service_is_named_before_a_fence_device_that_failed_with_it(tmp_path):
+    log = LOG.replace("mail", "fence-ash") + LOG.replace("mail", "Mail")
+    assert tell(tmp_path, {"paste.txt": log})["title"]["text"].startswith("Mail and the fence device fence-ash failed")
+
+
+def test_a_last_plan_that_takes_services_down_is_the_impact_and_the_ban_is_told(tmp_path):
+    told = tell(tmp_path, {"paste.txt": LOG + plan("Stop vip\t(ash)", DEMOTION, "Stop mail:1\t(elm)")})
+    assert "planned to demote mail on ash and to stop vip on ash, with no" in told["impact"][0]["text"]
+    assert "mail can no longer run on elm" in str([entry["text"] for entry in told["failure"]])
+
+
+@pytest.mark.parametrize(
+    "lines",
+    [
+        plan(DEMOTION, "Promote mail:2\t(Slave -> Master oak)"),
+        plan(DEMOTION) + plan("Start vip\t(ash)"),
+        plan("Stop mail:1\t(elm)", "Stop fence-ash\t(elm)", "Stop vip\t(ash - blocked)"),
+        plan("Stop mail\t(elm)") + STARTED,
+    ],
+    ids=["failover", "replanned", "no-service", "result"],
+)
+def test_other_plans_are_no_impact(tmp_path, lines):
+    assert "planned to" not in str(tell(tmp_path, {"paste.txt": LOG + lines})["impact"])

@@ -14,6 +14,7 @@ if TYPE_CHECKING:
     from pcmklog.state.replication.redundancy import LonePrimary
     from pcmklog.state.replication.takeovers import Takeover
     from pcmklog.state.resources.places import Place
+    from pcmklog.state.resources.transitions import Move
     from pcmklog.store import Row
 
 
@@ -222,6 +223,7 @@ class NoOutage(Claim):
     left_stopped: tuple[str, ...] = ()  # those of them that did not start again
     stopped_at: float | None = None
     is_vacuous: bool = False
+    open_stops: tuple[Move, ...] = ()  # with whose plan an excerpt ends
 
 
 class ServicesMoved(Claim):

@@ -120,7 +120,7 @@ DEVICE = """1. [reads] Look up the parameters of the device, and use them to run
 
 
 class Episode(NamedTuple):
-    """Failures of one node that follow each other closely; `fences` is whether they are those of fencing devices.
+    """Failures of one node that follow each other closely; `devices` are the fence devices among their resources.
 
     `busy` is whether a file system or volume group could not be stopped, which mostly is in use.
     `is_background` is whether they are older than the logs and matter as the reason why a service has no node now.
@@ -128,9 +128,14 @@ class Episode(NamedTuple):
 
     node: str
     failures: tuple[Failure, ...]
-    fences: bool = False
+    devices: frozenset[str] = frozenset()
     busy: bool = False
     is_background: bool = False
+
+    @property
+    def fences(self) -> bool:
+        """Whether only fence devices failed."""
+        return all(failure.rsc in self.devices for failure in self.failures)
 
     @property
     def at(self) -> float | None:
@@ -216,6 +221,10 @@ class Episode(NamedTuple):
 
     def _what(self) -> str:
         names = list(dict.fromkeys(f.rsc for f in self.failures))
+        if not self.fences:
+            names = [
+                f"the fence device {name}" if at and name in self.devices else name for at, name in enumerate(names)
+            ]
         more = [f"{len(names) - NAMED} more"] if len(names) > NAMED + 1 else names[NAMED:]
         what = listing([*names[:NAMED], *more])
         tasks = list(dict.fromkeys(f.task for f in self.failures))
@@ -314,10 +323,10 @@ def group_episodes(store: Store, wanted: Callable[[Failure], bool]) -> Iterator[
             groups.append([failure])
     for node, groups in by_node.items():
         for group in (part for series in groups for part in _split_series(store, series)):
-            fences = all(is_fence_device(store, failure.rsc) for failure in group)
+            devices = frozenset(failure.rsc for failure in group if is_fence_device(store, failure.rsc))
             busy = all(f.task == "stop" and can_be_busy(store, f.rsc, f.reason) for f in group)
             is_background = all(f.is_before_logs and _bars_node(store, f) for f in group)
-            yield Episode(node, _put_services_first(store, group), fences, busy, is_background)
+            yield Episode(node, _put_services_first(store, group), devices, busy, is_background)
 
 
 def _put_services_first(store: Store, failures: Sequence[Failure]) -> tuple[Failure, ...]:
