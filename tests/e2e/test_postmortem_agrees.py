@@ -104,3 +104,36 @@ def test_the_undated_mark_of_a_later_boot_is_no_evidence(run):
 def test_a_shutdown_that_still_hangs_gets_a_step_after_the_repair_of_its_cause():
     steps = write_postmortem("bundles/plugin-v0-with-v1.tar.bz2").partition("## What to do")[2]
     assert "\n2. The shutdown of Pacemaker on node2 had not finished" in steps
+
+
+def test_a_clock_that_is_a_millisecond_ahead_moves_no_line_into_the_second_before():
+    assert "out of the cluster from 10:39:26 to" in write_postmortem("ordering/late-address.tar.xz")
+
+
+@pytest.mark.parametrize("sample", ["late-address", "late-database"])
+def test_the_step_allows_for_a_repair_if_a_later_boot_had_the_right_order(sample):
+    assert "Unless it is repaired already (a later boot had the right order), let" in write_postmortem(
+        f"ordering/{sample}.tar.xz"
+    )
+
+
+def test_no_caution_warns_of_a_fencing_that_is_disabled():
+    text = write_postmortem("bundles/plugin-v0-with-v1.tar.bz2")
+    assert "can be fenced" not in text
+    assert "if a stop fails, that resource is blocked" in text
+
+
+def test_the_summary_has_the_longest_downtime_of_other_work():
+    text = render_bytes(sample_report(SAMPLES / "procedures/maintenance-ended-early.tar.xz"), "text").decode()
+    assert "to 3.0.0; portal was down for 8.0 s." in " ".join(text.split())
+
+
+@pytest.mark.usefixtures("read_once")
+def test_lost_links_are_evidence(run):
+    assert "link: 0 is down" in run("evidence", SAMPLES / RESET).stdout
+
+
+def test_a_cited_fragment_is_quoted_with_its_message(tmp_path, read_once):
+    (notes := tmp_path / "notes.md").write_text('Cause: Power.\nEvidence: tky-kv02/journal.log:251 "A processor"\n')
+    text = render_bytes(analyze([SAMPLES / RESET], notes=notes, cache=read_once), "postmortem").decode()
+    assert "A processor failed, forming new configuration: token timed out" in text.partition("## Timeline")[0]

@@ -111,6 +111,7 @@ def test_times_in_utc_say_so_and_commands_have_the_time_of_the_nodes(report_on):
     told = render(report_on(f"{write_crm_mon()}\nFailed Resource Actions:\n  * {entry}\n"))
     assert "times in UTC" in told
     assert "timed out on elm at 18:31:30" in told
+    assert "18:31:30 UTC is 13:31:30 local time." in told
     assert "--since '2026-06-08 13:26:" in told
     assert '--from "2026-06-08 13:21:30"' in told
 

@@ -1,5 +1,5 @@
--- Clocks that were set or drift: each event by its own offset.
-update event set ts = logged - c.zone_s - s.offset_s
+-- Clocks that were set or drift: each event by its own offset.  A slight one moves no stamp of whole seconds.
+update event set ts = logged - c.zone_s - if(event.digits = 0 and abs(s.offset_s) < 0.05, 0, s.offset_s)
 from event_shift s, clock c
 where s.event = event.id and c.node = event.node;
 

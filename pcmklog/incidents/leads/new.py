@@ -88,13 +88,19 @@ def _rate(store: Store, focus: Focus, relations: Relations, candidate: Candidate
     if not found and (is_widespread or is_kind(line.program, "bystanders")) and not line.program.startswith("systemd"):
         points *= OF_BYSTANDER
     points *= rarity.value * (OF_CLUSTER if is_of_cluster(line) else 1)
-    if rarity.value >= ON_PEERS and any(line.message in symptom for symptom in relations.symptoms):
+    if rarity.value >= ON_PEERS and _is_symptom(focus, relations, line):
         points = max(points, SYMPTOM)
     if points < LEAST:
         return None
     lead = Lead(NewLine(line, is_trouble), points, line.ts, line.node, line.proof, relations=found, sort=line.program)
     lead = lead._replace(times=rarity.times, first=rarity.first, other_nodes=rarity.peers, is_routine=rarity.is_routine)
     return lead._replace(lines=tuple(part.proof for part in continued))
+
+
+def _is_symptom(focus: Focus, relations: Relations, line: LogLine) -> bool:
+    if focus.absences and line.ts >= focus.onset and load_lead_pattern("symptoms").search(line.message):
+        return True
+    return any(line.message in symptom for symptom in relations.symptoms)
 
 
 @lru_cache(CACHED_LINES)

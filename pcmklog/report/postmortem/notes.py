@@ -25,8 +25,10 @@ from pcmklog.report.postmortem.types import (
     list_entries,
     make_entry,
 )
+from pcmklog.report.quotations import format_message
 from pcmklog.words import full_stop, list_first
 
+MAX_WHOLE_MESSAGE = 200  # characters; of a longer one, only the quotation of the notes is shown
 STEPS: dict[Literal["now", "fix", "prevention"], str] = {"now": "first steps", "fix": "fix", "prevention": "prevention"}
 NOT_FOUND_BY_RULES = "The rules did not find the fault that the notes describe"
 REPLACED = ("title", "grade", "cause", "not_established", "suspects", "timeline", "waterfall", *STEPS)
@@ -173,7 +175,10 @@ def _replace_cause(incident: Incident, conclusion: Conclusion, cited: Sequence[E
 def _write_citation(citation: CheckedCitation) -> Entry:
     remark = citation["remark"] and full_stop(citation["remark"])
     if citation["line"]:
-        return make_entry(remark, [citation["line"]], at=citation["at"], basis=NOTES) | {"message": citation["quote"]}
+        whole = format_message(citation["line"]["text"])
+        is_fragment = citation["quote"] and citation["quote"] in whole and len(whole) <= MAX_WHOLE_MESSAGE
+        message = whole if is_fragment else citation["quote"]
+        return make_entry(remark, [citation["line"]], at=citation["at"], basis=NOTES) | {"message": message}
     text = f'Citation not verified: {citation["source"]} "{citation["quote"]}". {citation["problem"]} {remark}'
     return make_entry(text.strip(), basis=NOTES) | {"unverified": True}
 

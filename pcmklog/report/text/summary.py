@@ -188,6 +188,7 @@ class _Screen(ParagraphWriter):
         yield from chain_blocks(FIRST if gaps else LAST, map(self._write_note, warnings), write_heading("Also noted"))
         limits = (self.wrap(text, StyledText("- "), indent="  ") for text in list_log_limits(self.report))
         yield from chain_blocks(SECOND, limits, write_heading("Not covered"))
+        yield from self._write_other_downtime()
 
     def _write_review(self) -> Iterator[LineBlock]:
         """Yield what is said of logs without an incident."""
@@ -301,7 +302,7 @@ class _Screen(ParagraphWriter):
             date = (
                 f"{incident['date']}: " if incident["date"] not in ("", wording.find_single_date(self.report)) else ""
             )
-            text = date + self.refer(incident["title"]["text"], incident["title"]["finding"])
+            text = date + self.refer(self._add_local_time(incident["title"]), incident["title"]["finding"])
             lines = self._write_title(incident["id"], incident["severity"], text)
             lines += self.write_remark(incident.get("attribution", ""))
             title = LineBlock(ALWAYS, [*heading, *lines]) if is_first else LineBlock(FIRST, lines, title)
@@ -315,6 +316,13 @@ class _Screen(ParagraphWriter):
                 rows[note["incident"] - 1]["id"] if note["incident"] else None, note["severity"], text
             )
             yield (title := LineBlock(FIRST if note["severity"] in ("critical", "error") else SECOND, lines, title))
+
+    def _add_local_time(self, title: Entry) -> str:
+        """Return a headline; without logs with its local time, which the quoted status output has."""
+        at, span = wording.parse_display_time(title["at"]), facts.get_section(self.report, "bundle").get("span")
+        if at is None or "local_time" not in title or any(span or ()):
+            return title["text"]
+        return f"{title['text']} {at:%H:%M:%S} {wording.get_zone_name()} is {title['local_time']} local time."
 
     def _write_title(self, name: str | None, severity: str, text: str) -> list[Line]:
         if name is None:
@@ -349,6 +357,14 @@ class _Screen(ParagraphWriter):
         for entry in work[-MAX_BRIEF_WORK:]:
             text = wording.date_work(self.report, entry, "brief")
             yield LineBlock(FIRST, self.wrap(text, StyledText("Planned work: ", "head"), indent="  "))
+
+    def _write_other_downtime(self) -> Iterator[LineBlock]:
+        """Yield the work with the longest downtime apart from the incidents: the customer may mean that one."""
+        work = (entry for entry in self.postmortem.get("planned_work", ()) if entry["is_minor"] and entry["downtime_s"])
+        if apart := [entry for entry in work if not entry["incidents"]]:
+            text = wording.date_work(self.report, max(apart, key=lambda entry: entry["downtime_s"]))
+            label = f"Planned downtime, the longest of {len(apart)}: " if apart[1:] else "Planned downtime: "
+            yield LineBlock(LAST, self.wrap(label + text, indent="  "))
 
     def _write_work(self, rank: int, work: Sequence[WorkEntry]) -> Iterator[LineBlock]:
         """Yield the entries in order of time; of many, those that did not go well and then the latest."""

@@ -14,6 +14,7 @@ from pcmklog.rules.advice.changes import forecast_edits
 from pcmklog.rules.advice.companions import has_clustered_lvm, list_companion_units
 from pcmklog.rules.advice.edits import Edit, Forecast
 from pcmklog.state.config.commands import list_changing_commands
+from pcmklog.state.config.properties import prove_fencing_disabled
 from pcmklog.state.nodes.stacks import CMAN, PLUGIN, SYSV, find_stack, has_pacemaker
 from pcmklog.state.status.software import map_shown_releases
 from pcmklog.store import Query, Store, once
@@ -95,6 +96,7 @@ class Environment:
     nodes: frozenset[str] = field(default=frozenset(), compare=False)  # all that the bundle names
     forecast: Callable[[tuple[Edit, ...]], Forecast] | None = field(default=None, compare=False)
     has_log: Callable[[str, str | None], bool] | None = field(default=None, compare=False)
+    may_fence: bool = True  # unless fencing is known to be disabled in the end
 
     def satisfies(self, conditions: Conditions) -> bool | None:
         """Return whether all conditions hold; None if none fails but some cannot be decided."""
@@ -155,7 +157,13 @@ def detect_environment(store: Store, finding: Finding | None = None) -> Environm
     known = {"companions": "unknown" if companions is None else "some" if companions else "none"}
     nodes = frozenset(row.name for row in store.table("node"))
     facts = {**tools.facts, **init, **known, **base.facts}
-    return Environment(facts, releases, companions or (), nodes, partial(forecast_edits, store))
+    may_fence = stack in CMAN or not _is_fencing_disabled(store)  # CMAN fences by itself
+    return Environment(facts, releases, companions or (), nodes, partial(forecast_edits, store), may_fence=may_fence)
+
+
+@once
+def _is_fencing_disabled(store: Store) -> bool:
+    return bool(prove_fencing_disabled(store, None))
 
 
 @once

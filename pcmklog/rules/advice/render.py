@@ -375,7 +375,9 @@ class _Renderer:
         if not spelling.precondition:
             return ""
         word = DANGER if spelling.is_drastic else "Caution:"
-        return self._fill_text(f"{word} this {spelling.consequence}. Do it only if {spelling.precondition}.", lookup)
+        outcome = "the node can be fenced" if self.environment.may_fence else "that resource is blocked"
+        consequence = spelling.consequence.replace("<failed stop>", f"if a stop fails, {outcome}")
+        return self._fill_text(f"{word} this {consequence}. Do it only if {spelling.precondition}.", lookup)
 
     def _add_literal(self, step: _Step, code: str, indent: str) -> None:
         command = find_by_spelling(code)

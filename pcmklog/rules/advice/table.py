@@ -9,7 +9,7 @@ An entry of `commands/*.toml` has these keys:
     log            the log that it reads for the time of a finding: system, kernel, cluster, or Pacemaker's detail log
     drastic        true if it forces an operation, resets a node or cannot be undone; implied by loses-data
     precondition   completes "Do it only if ..."; required unless the effect is reads or changes
-    consequence    completes "This ..."; required with a precondition
+    consequence    completes "This ..."; required with a precondition.  `<failed stop>` is what follows from one
     note           a sentence to show below the command, unless the reference has `note=no`
     on             where it runs: node (that of the finding), any, each, other, or a place in words
     run            the command, or a list of commands; `<name>` is an argument, see arguments.py

@@ -15,6 +15,7 @@ from pcmklog.state.host.boots.units import read_unit_changes
 from pcmklog.store import Store
 
 MAX_GOOD = 5
+FIRST_LINE_S = 5.0
 MAX_RUNS = 50  # the nearest in time, among which those in a boot or shutdown are sought
 
 Run = tuple[str, float, float]
@@ -57,6 +58,15 @@ def list_good_operations(store: Store, resource: str, task: str) -> Iterator[Run
         own = [row for row in rows if row.ok and row.task == task] if strip_instance(name) == resource else []
         for row in own[-MAX_RUNS:]:
             yield node, find_beginning(store, resource, task, node, row.ts) or row.ts, row.ts
+
+
+def list_pacemaker_starts(store: Store, node: str, since: float) -> Iterator[Run]:
+    """Yield when the later boots of a node started Pacemaker, whose first line may come just after their end."""
+    starts = [run.began for run in store.table("life") if (run.node, run.role) == (node, "mcp") and run.began]
+    for boot in islice(list_boot_spans(store, node, since), MAX_RUNS):
+        if own := [ts for ts in starts if boot.began <= ts <= boot.ended + FIRST_LINE_S]:
+            at = min(*own, boot.ended)
+            yield node, at, at
 
 
 def list_good_startups(store: Store, node: str) -> Iterator[Run]:

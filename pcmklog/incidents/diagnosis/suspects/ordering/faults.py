@@ -22,6 +22,7 @@ from pcmklog.incidents.failures.reasons import classify_reason
 from pcmklog.incidents.failures.subjects import Subject
 from pcmklog.model import Event, Finding
 from pcmklog.parsers.resource_names import strip_instance
+from pcmklog.rules.advice.guard import continue_sentence
 from pcmklog.state.host.boots.boot_spans import list_boot_spans
 from pcmklog.state.host.boots.unit_jobs import Phase, UnitJob, find_phase, read_unit_jobs
 from pcmklog.state.host.boots.unit_order import COROSYNC, PACEMAKER, find_opposite_order, get_unit_order
@@ -37,6 +38,7 @@ from pcmklog.store import Row, Store
 NO_ROUTE = re.compile(r"(?i)network is unreachable")
 ABSENT = ("missing file", "missing or unreadable", "timeout", None)
 """The classes of errors that a file system which is not mounted leads to."""
+UNLESS_REPAIRED = "Unless it is repaired already (a later {phase} had the right order),"
 ANNOUNCED_S = 30.0  # before a unit is ready, in which its program logs where it listens
 SAME_FAILURE_S = 5.0
 LINK_UP_S = 15.0  # from a working network to the new membership
@@ -55,20 +57,20 @@ def list_missing_units(failure: Failure) -> Iterator[Suspect]:
 
 
 def _find_missing_unit(failure: Failure) -> Suspect | None:
-    store, subject, finding, error = failure.store, failure.subject, failure.finding, failure.error
+    store, subject, error = failure.store, failure.subject, failure.error
     lack = classify_lack(error, has_cause=failure.has_spoken)
     boot = find_phase(store, failure.node or "", subject.began + SLACK_S) if failure.operation == "start" else None
     if boot and (
         data := _find_late_data(failure, attempts.read_attempt(store, boot, subject.began + SLACK_S, failure.at))
     ):
-        return _suspect_units(store, data, boot, finding, error.resource, lack)
+        return _suspect_units(failure, data, boot, error.resource, lack)
     if phase := find_phase(store, failure.node or "", error.at):
         ended = error.at + (SLACK_S if phase.kind == "shutdown" else 0) if failure.has_spoken else failure.at
         failed = attempts.read_attempt(store, phase, subject.began + SLACK_S, ended)
         missing = _select_foreign(store, subject, needs.list_missing(failed))
         need = _find_named(store, error, phase, missing) or _find_unnamed(store, error, lack, phase, failed, missing)
         if need.jobs:
-            return _suspect_units(store, need, phase, finding, error.resource, lack)
+            return _suspect_units(failure, need, phase, error.resource, lack)
         if phase.kind == "boot" or (failed.jobs and len(missing) <= needs.MAX_CANDIDATES):
             return None
     return _suspect_shutdown(store, error, phase) if lack == "unknown" else None
@@ -225,7 +227,7 @@ def _find_late_network(failure: Failure) -> Suspect | None:
     if not services or _misses_address_later(store, phase, max(one.done for one in services)):
         return None
     need = needs.select_by_order(services, failed, good, "network")
-    return _suspect_units(store, need, phase, finding, "Corosync", "network") if need.jobs else None
+    return _suspect_units(failure, need, phase, "Corosync", "network") if need.jobs else None
 
 
 def _find_unit_before_join(failure: Failure, phase: Phase) -> Suspect | None:
@@ -234,7 +236,7 @@ def _find_unit_before_join(failure: Failure, phase: Phase) -> Suspect | None:
     ready = (job for job in read_unit_jobs(store, phase) if 0 <= (finding.until or inf) - job.done <= LINK_UP_S)
     jobs = [job for job in _select_foreign(store, failure.subject, ready) if not job.mount_point]
     is_telling = 0 < len(jobs) <= needs.MAX_CANDIDATES
-    return _suspect_units(store, Need(jobs), phase, finding, "Corosync", "network") if is_telling else None
+    return _suspect_units(failure, Need(jobs), phase, "Corosync", "network") if is_telling else None
 
 
 def misses_address(event: Event) -> bool:
@@ -254,7 +256,7 @@ def _misses_address_later(store: Store, phase: Phase, ready: float) -> bool:
 # ---------------------------------------------------------------------- claims and steps
 
 
-def _suspect_units(store: Store, need: Need, phase: Phase, finding: Finding, name: str, lack: Lack | None) -> Suspect:
+def _suspect_units(failure: Failure, need: Need, phase: Phase, name: str, lack: Lack | None) -> Suspect:
     kind = UnitStartedLate if phase.kind == "boot" else UnitStoppedFirst
     claims = tuple(
         kind(
@@ -265,8 +267,25 @@ def _suspect_units(store: Store, need: Need, phase: Phase, finding: Finding, nam
         )
         for place, job in enumerate(need.jobs)
     )
-    ruling = PROVEN if need.is_proven else POSSIBLE
-    return Suspect(ruling, claims, [_choose_remedy(store, need, phase, finding, lack)])
+    remedy = _choose_remedy(failure.store, need, phase, failure.finding, lack)
+    if need.is_proven and _was_in_order_later(failure, need.jobs[0], phase, name):
+        remedy = replace(remedy, step=continue_sentence(UNLESS_REPAIRED.format(phase=phase.kind), remedy.step))
+    return Suspect(PROVEN if need.is_proven else POSSIBLE, claims, [remedy])
+
+
+def _was_in_order_later(failure: Failure, job: UnitJob, phase: Phase, name: str) -> bool:
+    """Return whether the node had the right order after its last such fault: by an unlogged repair, or by chance."""
+    store, own = failure.store, failure.finding
+    alike = (one.at or 0.0 for one in failure.case.by_id.values() if (one.code, one.node) == (own.code, own.node))
+    since = max([phase.until, *alike])
+    if not failure.is_operation:
+        runs = attempts.list_good_startups(store, phase.node)
+    elif phase.kind == "boot":
+        runs = attempts.list_pacemaker_starts(store, phase.node, since)
+    else:
+        runs = attempts.list_good_operations(store, name, own.operation)
+    later = ((node, began, ended) for node, began, ended in runs if node == phase.node and began > since)
+    return needs.count_good_orders(job, attempts.read_good_attempts(store, phase, later)) > 0
 
 
 def _choose_remedy(store: Store, need: Need, phase: Phase, finding: Finding, lack: Lack | None) -> Remedy:
