@@ -1,11 +1,8 @@
 """The output on the pages of docs/use/ and in the README is what the program prints."""
 
-import os
 import re
 import shlex
 import shutil
-import subprocess
-import sys
 
 import pytest
 
@@ -67,16 +64,13 @@ def test_a_command_prints_what_the_page_shows(results, command):
     assert is_shown_truly(SHOWN_OUTPUT[command], done.stdout), done.stdout
 
 
-@pytest.mark.usefixtures("results")
+@pytest.mark.usefixtures("results", "read_once")
 @pytest.mark.parametrize("page", OTHER_PAGES)
-def test_the_examples_of_the_other_pages_print_what_they_show(folder, page):
+def test_the_examples_of_the_other_pages_print_what_they_show(run, folder, page):
     (folder / "names.json").unlink(missing_ok=True)
     for command, shown in OTHER_PAGES[page]:
-        script = f'pcmklog() {{ {shlex.quote(sys.executable)} -m pcmklog "$@"; }}; {command}'
-        settings = os.environ | {"PYTHONPATH": str(ROOT)}
-        done = subprocess.run(
-            ["/bin/sh", "-c", script], cwd=folder, env=settings, capture_output=True, encoding="utf-8", check=False
-        )
+        words, _, source = command.removeprefix("pcmklog ").partition(" < ")
+        done = run(*shlex.split(words), cwd=folder, input=(folder / source).read_text("utf-8") if source else None)
         assert done.returncode < 2, done.stderr
         assert is_shown_truly(shown, done.stdout), done.stdout
 

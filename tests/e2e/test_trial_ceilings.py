@@ -22,8 +22,11 @@ def test_each_trial_is_small_and_has_a_ceiling():
 @pytest.mark.slow
 @pytest.mark.needs("journalctl")
 @pytest.mark.parametrize("check", CHECKS, ids=lambda check: f"{check['trial']}-{check['view']}")
-def test_the_disagreements_only_fall(check):
-    counts = count_trial(TRIALS / check["trial"], check["view"], check.get("episodes", ()))
+def test_the_disagreements_only_fall(run, check):
+    def run_alone(*words, **options):
+        return run(*words, "--jobs", 1, **options)
+
+    counts = count_trial(TRIALS / check["trial"], check["view"], check.get("episodes", ()), run=run_alone)
     found = {"false": counts.false, "missing": counts.missing, "unnamed": counts.traced_causes - counts.right_causes}
     risen = {name: count for name, count in found.items() if count > check["ceiling"][name]}
     assert not risen, "`python -m tools.score trial` lists them"

@@ -18,9 +18,11 @@ pytestmark = pytest.mark.slow
 
 @pytest.fixture(scope="module")
 def read(tmp_path_factory):
+    get_work_folder = cache(tmp_path_factory.mktemp)  # a trial is unpacked once
+
     @cache
     def analyze_episode(trial, number, since):
-        folder, tmp_path = SAMPLES / "trials" / trial, tmp_path_factory.mktemp(trial)
+        folder, tmp_path = SAMPLES / "trials" / trial, get_work_folder(trial)
         truth = json.loads((folder / "truth.json").read_text("utf-8"))
         next(list_asked(folder, truth, tmp_path, [number]))
         began = datetime.fromtimestamp(truth["episodes"][(since or number) - 1]["began"]["at"], UTC)

@@ -75,6 +75,7 @@ class Browser:
         assert "exceptionDetails" not in result, result
         while not (done := [one["params"] for one in self._events if one["params"].get("state") == "completed"]):
             self._receive()
+        self._call("Emulation.setVirtualTimePolicy", policy="pause")  # else its timers keep a core busy for good
         return (self._folder / done[0]["guid"]).read_text("utf-8")
 
     def close(self):

@@ -6,7 +6,7 @@ import shlex
 import subprocess
 import sys
 import tempfile
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -17,6 +17,9 @@ from tools.score.cases import Json, ScoreError
 TIMEOUT_S = 900
 SCREEN_COLUMNS = 80
 ANALYSED = (0, 1)  # the exit statuses without and with faults
+
+Run = Callable[..., "subprocess.CompletedProcess[str]"]
+"""Runs pcmklog with these arguments, and the keywords `env` and `timeout`."""
 
 
 @dataclass(frozen=True)
@@ -52,13 +55,15 @@ def run_for_output(bundles: Sequence[Path]) -> Output:
     return Output(report, screen, postmortem, is_refused=done.returncode not in ANALYSED)
 
 
-def run_for_all_formats(bundles: Sequence[Path], options: Sequence[str], folder: Path) -> Output:
+def run_for_all_formats(
+    bundles: Sequence[Path], options: Sequence[str], folder: Path, run: Run | None = None
+) -> Output:
     """Return the report, screen, ticket and page of one run, which is made unless the folder has it."""
     screen = folder / "screen.txt"
     if not screen.exists():
         formats = ("--format", "json", "--format", "md", "--format", "html")
         try:
-            done = _run_command(bundles, *options, *formats, "--output", str(folder))
+            done = _run_command(bundles, *options, *formats, "--output", str(folder), run=run)
         except (OSError, subprocess.TimeoutExpired) as error:
             raise ScoreError(f"no report for {folder.name}: {error}") from error
         if done.returncode not in ANALYSED or not any(folder.glob("*.json")):
@@ -75,14 +80,19 @@ def render_output(report: Report) -> Output:
     return Output(report, render(report, "text"), render(report, "postmortem"))
 
 
-def _run_command(bundles: Sequence[Path], *options: str) -> subprocess.CompletedProcess[str]:
+def _run_command(bundles: Sequence[Path], *options: str, run: Run | None = None) -> subprocess.CompletedProcess[str]:
+    env = {**os.environ, "COLUMNS": str(SCREEN_COLUMNS), "PCMKLOG_NO_CACHE": "1"}
+    return (run or _run_program)("analyze", *bundles, *options, env=env, timeout=TIMEOUT_S)
+
+
+def _run_program(*arguments: str | Path, env: dict[str, str], timeout: float) -> subprocess.CompletedProcess[str]:
     program = shlex.split(os.environ.get("PCMKLOG", "")) or [sys.executable, "-m", "pcmklog"]
     return subprocess.run(
-        [*program, "analyze", *bundles, *options],
-        env={**os.environ, "COLUMNS": str(SCREEN_COLUMNS), "PCMKLOG_NO_CACHE": "1"},
+        [*program, *arguments],
+        env=env,
         capture_output=True,
         encoding="utf-8",
         errors="replace",
-        timeout=TIMEOUT_S,
+        timeout=timeout,
         check=False,
     )

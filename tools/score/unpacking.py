@@ -17,11 +17,12 @@ def unpack_once(archives: Iterable[Path], target: Path) -> Path:
     unfinished = target.with_name(f"{target.name}.unfinished")
     shutil.rmtree(unfinished, ignore_errors=True)
     unfinished.mkdir(parents=True)
+    folder = unfinished.resolve()
     for archive in archives:
         try:
             with tarfile.open(archive) as packed:
                 for member in packed:
-                    _write_member(packed, member, unfinished.resolve())
+                    _write_member(packed, member, folder)
         except (OSError, EOFError, tarfile.TarError, lzma.LZMAError) as error:
             raise ScoreError(f"cannot unpack {archive}: {str(error).splitlines()[0].rstrip(':')}") from error
     return unfinished.rename(target)

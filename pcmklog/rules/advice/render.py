@@ -375,7 +375,9 @@ class _Renderer:
         if not spelling.precondition:
             return ""
         word = DANGER if spelling.is_drastic else "Caution:"
-        outcome = "the node can be fenced" if self.environment.may_fence else "that resource is blocked"
+        outcome = (
+            "the node can be fenced" if self.environment.may_fence else "that resource is blocked (fencing is off)"
+        )
         consequence = spelling.consequence.replace("<failed stop>", f"if a stop fails, {outcome}")
         return self._fill_text(f"{word} this {consequence}. Do it only if {spelling.precondition}.", lookup)
 

@@ -28,5 +28,5 @@ def list_open_stops(store: Store) -> tuple[Move, ...]:
     if not stops:
         return ()
     results = select_operations(store, RESULTS, moves[0].ts)
-    done, events = {strip_instance(row.name) for row in results}, store.known(move.event for move in stops)
+    done, events = {strip_instance(row.name) for row in results}, store.known([move.event for move in stops])
     return tuple(move for move in stops if move.resource not in done and "blocked" not in events[move.event].text)

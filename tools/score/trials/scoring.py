@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import Any
 
 from tools.score.cases import ScoreError
-from tools.score.runner import Output, run_for_all_formats
+from tools.score.runner import Output, Run, run_for_all_formats
 from tools.score.trials.checks import run_checks
 from tools.score.trials.comparison import Comparison
 from tools.score.trials.tally import Counts, Judgement, count_results
@@ -18,12 +18,16 @@ TRUTH_FILE = "truth.json"
 NEEDED_KEYS = {"episodes", "states", "groups", "fencings", "clients", "until"}
 
 
-def count_trial(folder: Path, view: str = "whole", episodes: Collection[int] = (), keep: Path | None = None) -> Counts:
+def count_trial(
+    folder: Path, view: str = "whole", episodes: Collection[int] = (), keep: Path | None = None, run: Run | None = None
+) -> Counts:
     """Return the counts of a view of a trial; raise ScoreError if it cannot be scored."""
-    return count_results([*judge_trial(folder, view, episodes, keep)])
+    return count_results([*judge_trial(folder, view, episodes, keep, run)])
 
 
-def judge_trial(folder: Path, view: str, episodes: Collection[int], keep: Path | None) -> Iterator[Judgement]:
+def judge_trial(
+    folder: Path, view: str, episodes: Collection[int], keep: Path | None, run: Run | None = None
+) -> Iterator[Judgement]:
     """Yield the results of the episodes, or of all.  Reports that are in `keep` are not made again."""
     truth = load_trial(folder)
     if unknown := {*episodes} - {one["number"] for one in truth["episodes"]}:
@@ -35,7 +39,7 @@ def judge_trial(folder: Path, view: str, episodes: Collection[int], keep: Path |
         except OSError as error:
             raise ScoreError(f"cannot make {work}: {error.strerror}") from error
         for one in VIEWS[view](folder, truth, work, episodes):
-            output = run_for_all_formats(one.paths, one.arguments, work / "reports" / one.name)
+            output = run_for_all_formats(one.paths, one.arguments, work / "reports" / one.name, run)
             judgements = judge_view(one, output, read_files(one.paths))
             yield from (own for own in judgements if not episodes or own.episode.number in episodes)
 
