@@ -6,6 +6,7 @@ from pcmklog.analyze import analyze
 from pcmklog.report import render_bytes
 from tests.support.paths import SAMPLES
 from tests.support.reports import sample_report
+from tests.support.shop import FAILED, write_shop
 
 pytestmark = pytest.mark.slow
 RESET = "lab/nodes/sudden_reset/cache-report.tar.gz"
@@ -137,3 +138,11 @@ def test_a_cited_fragment_is_quoted_with_its_message(tmp_path, read_once):
     (notes := tmp_path / "notes.md").write_text('Cause: Power.\nEvidence: tky-kv02/journal.log:251 "A processor"\n')
     text = render_bytes(analyze([SAMPLES / RESET], notes=notes, cache=read_once), "postmortem").decode()
     assert "A processor failed, forming new configuration: token timed out" in text.partition("## Timeline")[0]
+
+
+def test_the_rest_of_a_cited_message_shows_no_password(tmp_path):
+    line = "2026-11-02T10:01:00+00:00 n1 sudo[7]: ops : PWD=/ ; USER=root ; COMMAND=/usr/bin/mysql -u app -ptulip7zq\n"
+    (notes := tmp_path / "notes.md").write_text('Cause: A query.\nEvidence: n1/auth.log:1 "bin/mysql"\n')
+    report = analyze([write_shop(tmp_path / "logs", *FAILED, more={"n1/auth.log": line})], notes=notes, page=False)
+    assert "COMMAND=/usr/bin/mysql -u app" in render_bytes(report, "postmortem").decode()
+    assert "tulip7zq" not in str(report)

@@ -40,7 +40,7 @@ class HostKeys:
         return fitting[0] if len(fitting) == 1 else short
 
     def spell(self, name: str) -> str:
-        """Return a name as `shorten` does, but without a domain in the case that it was written in."""
+        """Return a name as `shorten` does; one that loses its domain keeps its capitals."""
         short = self.shorten(name)
         return short if "." in short else name.partition(".")[0]
 

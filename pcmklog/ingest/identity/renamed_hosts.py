@@ -119,15 +119,13 @@ def _list_candidates(store: Store, keys: HostKeys) -> Iterator[tuple[str, str, l
     resources = {name for nodes in reported.values() for own in nodes.values() for name in own}
     for host, nodes in reported.items():
         names = sorted(nodes.keys() - resources - {""})  # the connection to a remote node is a resource
-        is_pair = host and len(names) == MAX_NAMES and not keys.is_ambiguous(host)
-        is_own = is_pair and {*map(keys.shorten, names)} & spelled.keys() <= {keys.shorten(host)}
+        if not host or len(names) != MAX_NAMES or keys.is_ambiguous(host):
+            continue
+        key = keys.shorten(host)
+        is_own = {*map(keys.shorten, names)} & spelled.keys() <= {key}
         # A name that no peer knows comes from a wrong corosync.conf, such as that of the package.
-        if (
-            is_own
-            and store.rows(KNOWN_TO_PEERS, _list_spellings(store, keys, keys.shorten(host)), *names)[0].names
-            == MAX_NAMES
-        ):
-            yield from ((old, new, [keys.shorten(host)]) for old, new in permutations(names))
+        if is_own and store.rows(KNOWN_TO_PEERS, _list_spellings(store, keys, key), *names)[0].names == MAX_NAMES:
+            yield from ((old, new, [key]) for old, new in permutations(names))
     folders = {row.id: row.path.lower().replace("!", "/").rpartition("/")[0] for row in store.sources}
     places: dict[str, set[str]] = defaultdict(set)
     for row in speakers:
