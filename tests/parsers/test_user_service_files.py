@@ -2,7 +2,9 @@
 
 import pytest
 
+from pcmklog.incidents.failures.reasons import classify_reason
 from pcmklog.model import PcmklogError
+from pcmklog.parsers.software.declarations import find_declaration, list_misfits
 from pcmklog.parsers.software.facts import find_software
 from pcmklog.parsers.software.meanings import list_meanings
 from pcmklog.pipeline import load_messages, load_rules
@@ -96,3 +98,16 @@ def test_a_search_that_does_not_finish_names_its_file(load, monkeypatch):
     monkeypatch.setattr("pcmklog.parsers.software.backtracking.MAX_SEARCH_S", 0.001)
     with pytest.raises(PcmklogError, match=r"site\.toml.*`pattern` does not finish"):
         next(list_meanings(find_software("tilld"), f"{'word' * 240}, is gone"))
+
+
+def test_an_optional_parameter_is_not_missed(load):
+    declaration = find_declaration("ocf:heartbeat:IPaddr2")
+    assert [misfit.name for misfit in list_misfits(declaration, {})] == ["ip"]
+    load('agents = ["IPaddr2"]\noptional = ["ip"]', "ipaddr2.toml")
+    assert list_misfits(declaration, {}) == []
+
+
+def test_a_wording_of_a_storage_agent_gives_an_error_its_class(load):
+    assert classify_reason("drawer 7 stayed shut") is None
+    load(AGENT + r"wordings = { no_device = 'drawer \d+ stayed shut' }")
+    assert classify_reason("drawer 7 stayed shut").name == "missing device"

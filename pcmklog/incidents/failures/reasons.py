@@ -12,7 +12,7 @@ from typing import Any, Literal, NamedTuple
 from pcmklog import packaged
 from pcmklog.lazy_regex import WordIndex, compile_lazily
 from pcmklog.parsers.software.backtracking import search_guarded
-from pcmklog.parsers.software.facts import list_software, list_wordings
+from pcmklog.parsers.software.facts import clear_with_user_software, list_software, list_wordings
 
 PACKAGE = "pcmklog.incidents.failures"
 LIMITS = "limits"  # the class of all entries of limits.toml
@@ -75,6 +75,7 @@ class Reason(NamedTuple):
     item: str = ""  # of limits.conf
 
 
+@clear_with_user_software
 @lru_cache(4096)
 def classify_reason(message: str) -> Reason | None:
     """Return the class of the reason that a message gives; None if it has none, or if that is in doubt."""
@@ -195,11 +196,13 @@ def list_service_reasons() -> list[Mapping[str, Any]]:
     return [entry for one in list_software() for entry in one.reason]
 
 
+@clear_with_user_software
 @cache
 def _index_reasons() -> WordIndex:
     return WordIndex(reason.pattern.pattern for reason in _load_reasons())
 
 
+@clear_with_user_software
 @cache
 def _load_reasons() -> list[Reason]:
     limits = [{"name": LIMITS, **entry} for entry in packaged.table(PACKAGE, "limits.toml")["limit"]]

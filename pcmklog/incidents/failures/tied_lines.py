@@ -27,6 +27,7 @@ from pcmklog.model import Finding
 from pcmklog.parsers import daemons
 from pcmklog.parsers.cleanup.nul_bytes import is_cut_repeat
 from pcmklog.parsers.long_messages import COMPLAINT, USAGE_BEGINS
+from pcmklog.parsers.software.facts import clear_with_user_software
 from pcmklog.state.host.logs.lines import LogLine, read_lines
 from pcmklog.state.resources.agent_output import find_first_error, is_noise
 from pcmklog.store import Store
@@ -74,6 +75,7 @@ def is_warning(line: LogLine) -> bool:
     return line.level == "warning" or "warning:" in line.message[:40].lower()
 
 
+@clear_with_user_software
 @lru_cache(4096)
 def has_trouble_word(message: str) -> bool:
     """Return whether a message has a word for trouble, or a class of errors."""

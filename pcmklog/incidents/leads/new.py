@@ -15,6 +15,7 @@ from pcmklog.incidents.leads.focus import Focus
 from pcmklog.incidents.leads.lead import LastLine, Lead, NewLine, Relation, StoppedLine, load_lead_pattern, rank_leads
 from pcmklog.incidents.leads.rarity import ON_PEERS
 from pcmklog.incidents.leads.relations import Relations, rate_relations
+from pcmklog.parsers.software.facts import clear_with_user_software
 from pcmklog.state.host.actions.packages import HISTORY
 from pcmklog.state.host.boots.boot_spans import list_boot_spans
 from pcmklog.state.host.logs.lines import LogLine, read_lines
@@ -103,6 +104,7 @@ def _is_symptom(focus: Focus, relations: Relations, line: LogLine) -> bool:
     return any(line.message in symptom for symptom in relations.symptoms)
 
 
+@clear_with_user_software
 @lru_cache(CACHED_LINES)
 def _rate_trouble(first_line: str, record: str, level: str) -> float:
     has_reason = level in ERROR_LEVELS or classify_reason(record) is not None

@@ -7,7 +7,7 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cache, lru_cache
 from importlib.resources import files
-from typing import Any
+from typing import Any, Protocol, TypeVar
 
 from pcmklog import packaged
 
@@ -155,12 +155,26 @@ def is_service_file(data: Table) -> bool:
     return bool(data.keys() & {"agents", "units", "names"})
 
 
+class _Cache(Protocol):
+    def cache_clear(self) -> None: ...
+
+
+Cached = TypeVar("Cached", bound=_Cache)
+_dependent_caches: list[_Cache] = []
+
+
+def clear_with_user_software(cached: Cached) -> Cached:
+    """Have the cache of a function cleared whenever other files of a user are used."""
+    _dependent_caches.append(cached)
+    return cached
+
+
 def use_user_software(tables: Iterable[tuple[str, Table]]) -> None:
     """Use these checked files in place of those that were given before."""
     if (given := {name: _normalize_names(table) for name, table in tables}) != _user_files:
         _user_files.clear()
         _user_files.update(given)
-        for cached in (find_software, list_software, read_reasons, _index_names, _group_names):
+        for cached in (find_software, list_software, read_reasons, _index_names, _group_names, *_dependent_caches):
             cached.cache_clear()
 
 

@@ -8,12 +8,13 @@ from typing import Literal
 
 from pcmklog import packaged
 from pcmklog.lazy_regex import compile_lazily
-from pcmklog.parsers.software.facts import list_software
+from pcmklog.parsers.software.facts import clear_with_user_software, list_software
 
 KINDS = packaged.table("pcmklog.state.host.logs", "programs.toml")
 GENERIC_NAME = compile_lazily(r"(?i)(?:pg_)?logs?|err(?:or)?(?:_?log)?|access|trace|data|main|current|var|out|")
 
 
+@clear_with_user_software
 @lru_cache(1024)  # it is asked for each line of a file
 def name_program(path: str) -> str:
     """Return the program that a log's path names: its folder in /var/log, else the last part that says something.
