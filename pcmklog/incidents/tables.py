@@ -29,7 +29,7 @@ create table finding (
   lead varchar,           -- the title without that or other detail; empty where it has none
   omits_node boolean,     -- the title names none of its nodes
   names_end boolean,      -- the time in the title is `until`
-  steps varchar           -- JSON: the advice as [text, command names, is safe, is numbered, lines, effect, changes]
+  steps varchar           -- JSON: the advice, each step as the list of the fields of `AdviceStep`
 );
 create table incident (
   id varchar, severity varchar, began double, ended double, title varchar, headline varchar, root varchar,

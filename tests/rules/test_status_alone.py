@@ -3,7 +3,7 @@
 import pytest
 
 from pcmklog.parsers.status import find_snapshots
-from pcmklog.report import use_report_zone
+from pcmklog.report import render_bytes, use_report_zone
 from pcmklog.report.facts import classify_health
 from pcmklog.report.text import summary
 from tests.rules.checks.cibs import cib, primitive
@@ -108,7 +108,8 @@ def test_an_operation_is_dated_by_its_result(entry, later_s):
 
 def test_times_in_utc_say_so_and_commands_have_the_time_of_the_nodes(report_on):
     entry = TIMED_OUT.format(key="start_0", at="2026-06-08 13:30:00 -05:00")
-    told = render(report_on(f"{write_crm_mon()}\nFailed Resource Actions:\n  * {entry}\n"))
+    told = render(report := report_on(f"{write_crm_mon()}\nFailed Resource Actions:\n  * {entry}\n"))
+    assert b"All times are UTC." in render_bytes(report, "postmortem")
     assert "times in UTC" in told
     assert "timed out on elm at 18:31:30" in told
     assert "18:31:30 UTC is 13:31:30 local time." in told

@@ -78,7 +78,7 @@ def _write_opening(report: Report, postmortem: Postmortem) -> Iterator[str]:
     yield f"# {escape_markdown(postmortem['title'])}"
     span = f", logs of {wording.format_short_range(first, last)}" if first and last else ""
     software = f" {facts.format_releases(report)}." if facts.format_releases(report) != "not known" else ""
-    zone = f" All times are {wording.get_zone_name()}." if span else ""
+    zone = f" All times are {wording.get_zone_name()}." if span or wording.format_other_zones(report) else ""
     yield f"From {format_code_span(bundle.get('name') or 'bundle')}{escape_markdown(f'{span}.{zone}{software}')}"
     yield write_unread(postmortem)
     yield escape_markdown(postmortem["assumed"])
