@@ -179,8 +179,8 @@ def _describe_open_stops(moves: Sequence[Move]) -> str:
         for (action, node), own in group_rows(moves, "action", "source").items()
     )
     return (
-        f"At {clock(moves[0].ts)} the scheduler planned {list_first([*plans], MAX_NODES)}, with no takeover by another "
-        "node. These logs do not show the result."
+        f"At {clock(moves[0].ts)} the scheduler planned {list_first([*plans], MAX_NODES)}. "
+        "These logs show neither the result nor a takeover by another node."
     )
 
 

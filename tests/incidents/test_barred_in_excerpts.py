@@ -60,7 +60,7 @@ def test_a_service_is_named_before_a_fence_device_that_failed_with_it(tmp_path):
 
 def test_a_last_plan_that_takes_services_down_is_the_impact_and_the_ban_is_told(tmp_path):
     told = tell(tmp_path, {"paste.txt": LOG + plan("Stop vip\t(ash)", DEMOTION, "Stop mail:1\t(elm)")})
-    assert "planned to demote mail on ash and to stop vip on ash, with no" in told["impact"][0]["text"]
+    assert "planned to demote mail on ash and to stop vip on ash. These logs show neither" in told["impact"][0]["text"]
     assert "mail can no longer run on elm" in str([entry["text"] for entry in told["failure"]])
 
 
