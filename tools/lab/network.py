@@ -7,6 +7,11 @@ from tools.lab.machine import call
 LINKS = (0, 1)
 GATEWAY_NUMBER = 1
 CLIENT_NUMBER = 200
+# What systemd sets on a host, and cannot set in a container.
+HOST_SETTINGS = {
+    "ipv4/conf/all/promote_secondaries": 1,  # else deleting an interface's first address deletes its others too
+    "unix/max_dgram_qlen": 512,  # the lines of a boot that can wait for rsyslog; the kernel's default is 10
+}
 
 
 def get_address(number: int, link: int = 0) -> str:
@@ -39,8 +44,8 @@ def set_gateway(*, answers: bool) -> None:
 def connect_node(namespace: str, number: int, unplugged: set[int]) -> None:
     """Make the network namespace of one boot, so that no address or firewall rule outlives it."""
     run_ip(f"netns add {namespace}")
-    # As systemd sets it on a machine; or else deleting an interface's first address deletes its others too.
-    call("ip", "netns", "exec", namespace, "tee", "/proc/sys/net/ipv4/conf/all/promote_secondaries", stdin="1\n")
+    for name, value in HOST_SETTINGS.items():
+        call("ip", "netns", "exec", namespace, "tee", f"/proc/sys/net/{name}", stdin=f"{value}\n")
     for link in LINKS:
         peer = f"eth{link} address 02:00:00:00:0{link}:{number:02x} netns {namespace}"
         run_ip(f"link add p{number}-{link} master br{link} type veth peer name {peer}")
