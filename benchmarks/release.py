@@ -27,10 +27,10 @@ ROOT = Path(__file__).parent.parent
 SAMPLE = ROOT / "sample_logs" / "bundles" / "corosync3-killed-and-fenced.tar.gz"
 
 
-def checked_out(commit: str, folder: Path) -> Path:
-    """The folder, with the package as it was."""
+def checked_out(commit: str, folder: Path, packages: tuple[str, ...] = ("pcmklog",)) -> Path:
+    """The folder, with the packages as they were."""
     folder.mkdir()
-    pack, unpack = ["git", "archive", commit, "pcmklog"], ["tar", "-x"]
+    pack, unpack = ["git", "archive", commit, *packages], ["tar", "-x"]
     subprocess.run(unpack, input=subprocess.check_output(pack, cwd=ROOT), cwd=folder, check=True)
     return folder
 

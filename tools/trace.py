@@ -1,10 +1,12 @@
-"""Show which code chose each cause, headline and step: `python -m tools.trace BUNDLE [INCIDENT]`."""
+"""Show which code chose each cause, headline and step: `python -m tools.trace BUNDLE... [INCIDENT]`."""
 
 from __future__ import annotations
 
 import argparse
+import re
 import sys
 from collections.abc import Iterator, Sequence
+from difflib import SequenceMatcher
 from pathlib import Path
 
 from pcmklog.incidents.claims import AnyClaim
@@ -15,9 +17,12 @@ from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.sentences import describe_claim
 from pcmklog.incidents.trace import Item, Recorder, get_recorder, start_trace
 from pcmklog.model import PcmklogError
-from pcmklog.pipeline import examine, explain
+from pcmklog.pipeline import assemble_report, examine, explain
 from pcmklog.query.examined import Examined
+from pcmklog.report import use_report_zone
+from pcmklog.report.data.types import Report
 from pcmklog.report.privacy.redactor import Redactor
+from pcmklog.report.text import summary
 from pcmklog.report.wording import escape_controls
 from pcmklog.rules.advice.gate import Action
 
@@ -51,9 +56,26 @@ def write_trace(report: IncidentReport, recorder: Recorder) -> Iterator[str]:
         yield from (f"  weighed: {_describe_loser(loser)}" for own, loser in recorder.passed_over if own == question)
     because = f", because {name_origin(report.main_cause, recorder)}" if report.main_cause else ""
     yield f"headline  {report.headline.finding.id} of {name_origin(report.headline, recorder)}{because}"
+    yield from (f"impact    {type(claim).__name__} ({claim.basis})  {describe_claim(claim)}" for claim in report.impact)
     for claim, grade in zip(report.cause, report.grades, strict=True):
         yield from [f"{grade:9} {name_origin(claim, recorder)}"] if grade else ()
     yield from (f"step {n}    {', then '.join(action.origin)}" for n, action in enumerate(report.plan.actions, 1))
+
+
+def write_remarks(report: Report, incident: str) -> Iterator[str]:
+    """Yield the settings of an incident and of the whole bundle, the planned work, and what the screen cut."""
+    postmortem = report["postmortem"]
+    for part in (*(entry for entry in postmortem["incidents"] if entry["id"] == incident), postmortem):
+        for entry in part.get("reactions", ()):
+            names = ", ".join(f"{setting['name']}={setting['value']}" for setting in entry.get("settings", ()))
+            yield f"setting   {names}{' (minor)' if entry.get('is_minor') else ''}  {entry['text']}"
+    for work in postmortem.get("planned_work", ()):
+        yield f"work      {work['procedure']} {work['outcome']}{' (minor)' if work['is_minor'] else ''}  {work['text']}"
+    with use_report_zone(report):
+        uncut, shown = summary.render_uncut(report).splitlines(), summary.render(report).splitlines()
+    for tag, start, end, _, _ in SequenceMatcher(None, uncut, shown, autojunk=False).get_opcodes():
+        if tag != "equal":
+            yield from (f"cut       {line}" for line in uncut[start:end] if line)
 
 
 def _name_question(question: object) -> str:
@@ -80,19 +102,22 @@ def _describe_loser(loser: object) -> str:
 def main(arguments: Sequence[str] | None = None) -> int:
     """Print the trace, with secrets hidden.  The cache is not used."""
     parser = argparse.ArgumentParser(prog="python -m tools.trace", description=__doc__)
-    parser.add_argument("bundle", type=Path)
-    parser.add_argument("incident", nargs="?", default="i1")
-    chosen = parser.parse_args(arguments)
+    parser.add_argument("words", nargs="+", metavar="BUNDLE", help="the last may be an incident; default: i1")
+    words = parser.parse_args(arguments).words
+    named = words.pop() if len(words) > 1 and re.fullmatch(r"i\d+", words[-1]) else None
     try:
-        done = examine([chosen.bundle])
+        done = examine([*map(Path, words)])
     except PcmklogError as error:
         parser.exit(2, f"{error}\n")
-    own = [pair for pair in trace_incidents(done) if pair[0].incident.id == chosen.incident]
-    if not own:
-        parser.exit(2, f"The bundle has no incident {chosen.incident}.\n")
-    hide = Redactor(done.store).text
-    for line in write_trace(*own[0]):
-        sys.stdout.write(escape_controls(hide(line).replace("\n", " "))[:WIDTH] + "\n")
+    traced = {report.incident.id: (report, recorder) for report, recorder in trace_incidents(done)}
+    if named and named not in traced:
+        parser.exit(2, f"The bundle has no incident {named}.\n")
+    incident, clean = named or "i1", Redactor(done.store)
+    lines = [*map(clean.text, write_trace(*traced[incident]))] if traced else ["No incident"]
+    done = done._replace(reports=[report for report, _ in traced.values()])
+    lines += write_remarks(assemble_report(done, clean), incident)
+    for line in lines:
+        sys.stdout.write(escape_controls(line.replace("\n", " "))[:WIDTH] + "\n")
     return 0
 
 

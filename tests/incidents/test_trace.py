@@ -1,5 +1,7 @@
 """The trace says which code offered and which dropped each part of an answer."""
 
+import tarfile
+
 import pytest
 
 from pcmklog.pipeline import examine
@@ -39,3 +41,19 @@ def test_an_unknown_incident_is_one_sentence(capsys):
     with pytest.raises(SystemExit, match="2"):
         main([str(ZONE), "i9"])
     assert capsys.readouterr().err == "The bundle has no incident i9.\n"
+
+
+def test_several_archives_are_one_bundle_whose_impact_and_cut_lines_are_shown(tmp_path, capsys):
+    with tarfile.open(next((SAMPLES / "lab/network/network_restart").glob("*.tar.*"))) as whole:
+        for name, is_second in (("first.tar", False), ("second.tar", True)):
+            with tarfile.open(tmp_path / name, "w") as part:
+                for member in whole:
+                    if member.isfile() and ("/sql2/" in member.name) == is_second:
+                        part.addfile(member, whole.extractfile(member))
+    assert main([str(tmp_path / "first.tar"), str(tmp_path / "second.tar"), "i1"]) == 0
+    assert {"headline", "impact", "cut"} <= {line.split()[0] for line in capsys.readouterr().out.splitlines()}
+
+
+def test_planned_work_and_settings_are_shown_without_an_incident(capsys):
+    assert main([str(SAMPLES / "settings/promoted-node-max.tar.xz")]) == 0
+    assert {"work", "setting"} <= {line.split()[0] for line in capsys.readouterr().out.splitlines()}

@@ -72,6 +72,12 @@ def render(report: Report, colour: bool = False, width: int = WIDTH, *, details:
     return "".join(f"{paint_line(line, colour=colour)}\n" for block in chosen for line in block.lines)
 
 
+def render_uncut(report: Report) -> str:
+    """Return the summary as it would be on a screen without an end, for `tools/trace.py`."""
+    blocks = _Screen(report, WIDTH, details=False).write_blocks()
+    return "".join(f"{paint_line(line, colour=False)}\n" for block in blocks for line in block.lines)
+
+
 def _is_planned_work(report: Report) -> bool:
     """Return whether the logs show planned interruptions, and nothing to act on or to doubt."""
     told: Postmortem = report["postmortem"]
