@@ -3,6 +3,8 @@
 import pytest
 
 from tests.support.logs import loaded
+from tests.support.paths import SAMPLES
+from tests.support.reports import sample_report
 
 STARTED = "[MAIN  ] Corosync Cluster Engine 3.1.7 starting up"
 
@@ -47,3 +49,50 @@ def test_a_late_line_does_not_overtake_one_that_lagged_less(tmp_path, written):
     store = loaded(tmp_path, {"n1/corosync.log": own, "n1/syslog": syslog})
     rows = store.rows("select kind from event where daemon = 'corosync' order by ts, id")
     assert [row.kind == "corosync.started" for row in rows] == [True, False]
+
+
+READY = "[MAIN  ] Completed service synchronization, ready to provide service."
+RSYSLOG = (
+    'rsyslogd: [origin software="rsyslogd" swVersion="8.2504.0" x-pid="77" x-info="https://www.rsyslog.com"] start'
+)
+BOOTED = "systemd[1]: Startup finished in 29.5s."
+BACKLOG = [(30.835, f"corosync[40]:   {STARTED}"), (30.821, f"corosync[40]:   {READY}")]
+
+
+def write_syslog(lines):
+    return "".join(f"2026-11-02T10:00:{at:09.6f}+00:00 n1 {text}\n" for at, text in lines)
+
+
+@pytest.mark.parametrize("own_second", [None, 30, 28, 10], ids="own log at {}".format)
+@pytest.mark.parametrize("end", [[(30.83, RSYSLOG)], [(30.84, BOOTED), (30.85, RSYSLOG)]], ids=["booting", "booted"])
+def test_the_lines_that_waited_for_rsyslog_are_one_start_and_no_crash(tmp_path, own_second, end):
+    files = {"n1/syslog": write_syslog([*BACKLOG, *end])}
+    if own_second:
+        own = (f"Nov 02 10:00:{own_second} [40] n1 corosync notice  {text}\n" for text in (STARTED, READY))
+        files["n1/corosync.log"] = "".join(own)
+    store = loaded(tmp_path, files)
+    rows = store.rows("select kind from event where daemon = 'corosync' order by ts, id")
+    assert [row.kind == "corosync.started" for row in rows] == [True, False]
+    assert (store.table("boot"), [run.how for run in store.table("life")]) == ((), ["running"])
+
+
+def test_a_backlog_keeps_its_order_without_the_line_of_rsyslog(tmp_path):
+    store = loaded(tmp_path, {"n1/syslog": write_syslog([*BACKLOG, (40, BOOTED)])})
+    assert [run.how for run in store.table("life")] == ["running"]
+
+
+def test_a_crash_before_a_backlog_is_still_one(tmp_path):
+    before = [(1, f"corosync[40]:   {STARTED}"), (2, f"corosync[40]:   {READY}")]
+    store = loaded(tmp_path, {"n1/syslog": write_syslog([*before, *BACKLOG, (30.85, RSYSLOG)])})
+    assert [run.how for run in store.table("life")] == ["lost", "running"]
+
+
+def test_a_log_with_its_newest_line_first_is_no_backlog(tmp_path):
+    lines = [(33, f"corosync[40]:   {READY}"), (32, RSYSLOG), (31, f"corosync[40]:   {STARTED}")]
+    store = loaded(tmp_path, {"n1/syslog": write_syslog(lines)})
+    assert [row.ts % 60 for row in store.rows("select ts from event order by id")] == [31, 32, 33]
+
+
+@pytest.mark.slow
+def test_a_healthy_boot_with_late_lines_has_no_incident():
+    assert sample_report(SAMPLES / "boots/late-syslog.tar.xz")["incidents"] == []

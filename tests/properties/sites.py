@@ -9,6 +9,7 @@ from zoneinfo import ZoneInfo
 
 from pcmklog.ingest.time.zone_rules import list_changes
 from pcmklog.ingest.time.zones import parse_zone
+from tests.properties.late_syslog import delay_rsyslog
 from tests.properties.stamps import MONTHS, read_stamp, shift_stamps
 from tests.properties.trial import analyze_files, load_bundle
 from tests.properties.variations import HEADER, rename_words, rotate_logs
@@ -27,6 +28,7 @@ CHOICES = {
     "names": ("kept", "other", "domains", "domains that headers lack"),
     "syslog": ("kept", "classic"),
     "collection": ("kept", "rotated", "log server"),
+    "rsyslog": ("prompt", "late"),
 }
 
 
@@ -43,6 +45,7 @@ class Site:
     names: str = "kept"
     syslog: str = "kept"
     collection: str = "kept"
+    rsyslog: str = "prompt"
 
 
 def draw_site(random):
@@ -90,6 +93,8 @@ def move_to_site(files, report, site, random):
         datetime.fromisoformat(text).timestamp()
         for text in (report["incidents"][0]["began"], report["bundle"]["span"][1])
     )
+    if site.rsyslog == "late":
+        files = {name: delay_rsyslog(data, random) if name.endswith("syslog") else data for name, data in files.items()}
     if site.collection == "rotated":
         files = rotate_logs(files, report, random, suffixes=(".1",))[0]
     elif site.collection == "log server" and site.names != "domains that headers lack":

@@ -33,3 +33,7 @@ left join node_zone z on z.node = coalesce(a.node, s.node)
 left join zone_shift x on x.source = r.source and x.line = r.line
 -- a file server in a central log is no node, and what befell it is no fault of the cluster
 anti join foreign_host f on f.source = r.source and f.host = r.host;
+
+-- Files whose newest line stands first, as log stores export them: those of one second count from below.
+create temp table upwards as
+select source from fact where digits >= 0 group by source having corr(line, logged) < -0.5;

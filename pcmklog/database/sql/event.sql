@@ -46,10 +46,6 @@ asof left join beside a on a.source = f.source and a.logged = f.logged and f.lin
 asof left join beside z on z.source = f.source and z.logged = f.logged and f.line <= z.line
 where a.source is not null or z.source is not null;
 
--- Files whose newest line stands first, as log stores export them: those of one second count from below.
-create temp table upwards as
-select source from fact where digits >= 0 group by source having corr(line, logged) < -0.5;
-
 -- the events in the order of `logged`, those of one second in the order of their files
 create table event_order as
 select row_number() over () as id, * from (
@@ -98,6 +94,7 @@ from (select source, count(*) as n from raw_event where kind <> 'log.unexplained
 where c.source = source.id;
 
 drop table ranked_fact;
+drop table backlog_start;
 drop table beside;
 drop table placed;
 drop table fact_leader;

@@ -21,6 +21,7 @@ from operator import attrgetter, itemgetter
 import numpy as np
 
 from pcmklog.ingest.identity.routine import skip_quiet_routine
+from pcmklog.ingest.time.backlog import BACKLOG_S, order_backlogs
 from pcmklog.store import Row, Store
 
 WINDOW_S = 2.0  # seconds: a host that is busy with a fault passes a line on to syslog that late
@@ -44,7 +45,9 @@ join (
 order by key, first, leader
 """
 SYSTEM_LOGS = """
-select f.source, min(f.logged) as first, max(f.logged) as last from fact f join source s on s.id = f.source
+select f.source, min(f.logged) as first, max(f.logged) as last,
+  (select min(logged) from backlog_start b where b.source = f.source and is_of_syslog) as started
+from fact f join source s on s.id = f.source
 where (s.format like 'syslog%' or s.format like 'journal%') and f.logged is not null group by f.source
 """
 
@@ -53,6 +56,7 @@ def merge_duplicate_lines(store: Store) -> None:
     """Make the tables `fact`, `event` and `witness` from the raw events."""
     store.script("derive")
     skip_quiet_routine(store)
+    order_backlogs(store)
     store.execute("create table same_fact (fact bigint, leader bigint, is_late boolean)")
     if store.one("select 1 from fact where logged is not null group by key having min(source) < max(source) limit 1"):
         _match_facts(store)
@@ -174,7 +178,12 @@ def _is_late_copy(earlier: _Cluster, later: _Cluster, logs: Mapping[int, Row]) -
         return True
     # A journal may end with a reset that cost syslog its last lines; the file of a daemon goes on after it.
     has_own_file = not earlier.sources <= logs.keys()
-    return has_own_file and any(logs[source].first <= earlier.first for source in later.sources)
+    return has_own_file and any(_reaches_back(logs[source], earlier.first) for source in later.sources)
+
+
+def _reaches_back(log: Row, ts: float) -> bool:
+    """Return whether a system log had begun at a time, or begins with the backlog of a boot."""
+    return bool(log.first <= ts or (log.started is not None and log.started - log.first <= BACKLOG_S))
 
 
 def _pair_near(clusters: list[_Cluster]) -> Iterator[tuple[_Cluster, _Cluster]]:

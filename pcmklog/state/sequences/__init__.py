@@ -12,6 +12,7 @@ from __future__ import annotations
 from collections.abc import Collection
 from itertools import count
 
+from pcmklog.ingest.time.backlog import map_banner_waits
 from pcmklog.parsers.daemons import get_family
 from pcmklog.state.sequences.companions import complete_companions
 from pcmklog.state.sequences.config_checks import mark_config_checks
@@ -37,11 +38,12 @@ def derive_sequences(store: Store) -> None:
     writer = TableWriter(store)
     numbers = count(1)
     by_node = select_relevant_events(store)
+    banner_waits = map_banner_waits(store)
     nodes: list[NodeProfile] = []
     pacemaker = False
     for node, own in by_node.items():
         events = [event for event in own if event.ts is not None]
-        tracker = RunTracker(node, numbers)
+        tracker = RunTracker(node, numbers, banner_waits.get(node, ()))
         runs = complete_companions(tracker.track(events), events, node, numbers)
         gaps = find_coverage(store).list_gaps(node)
         correct_endings(runs, events, gaps)

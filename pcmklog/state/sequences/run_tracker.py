@@ -20,6 +20,7 @@ from math import inf
 from typing import ClassVar
 
 from pcmklog.database.near import has_time_between
+from pcmklog.ingest.time.backlog import BACKLOG_S
 from pcmklog.model import Event
 from pcmklog.parsers import daemons
 from pcmklog.state.sequences.children import UnloggedChildren
@@ -90,9 +91,10 @@ def drop_copied_banners(events: Iterable[Event]) -> Iterator[Event]:
 class RunTracker:
     """Follows the events of one node in order of time; each handler is named after what happened."""
 
-    def __init__(self, node: str, numbers: count[int]) -> None:
+    def __init__(self, node: str, numbers: count[int], banner_waits: Sequence[tuple[float, float]] = ()) -> None:
         self.node = node
         self.numbers = numbers
+        self.banner_waits = banner_waits
         self.runs: list[DaemonRun] = []
         self.current: dict[str, DaemonRun] = {}
         self.attempt: DaemonRun | None = None
@@ -191,8 +193,10 @@ class RunTracker:
             return
         began = (event.ts or 0.0) - parse_boot_duration(event.fields.get("duration", ""))
         running = [run for run in self.current.values() if run.is_open and run.last is not None and run.last <= began]
-        # The syslog daemon may come up well after Corosync.
-        first = min((since for since, until in self.boot_spans if since <= began <= until), default=inf)
+        spans = self.boot_spans
+        if event.kind != "system.booted":  # it has the time of the syslog daemon, which may come up well after Corosync
+            spans = [(since, until + BACKLOG_S) for since, until in (*spans, *self.banner_waits)]
+        first = min((since for since, until in spans if since <= began <= until), default=inf)
         running = [run for run in running if run.began is None or run.began < min(first, began - SAME_BOOT_S)]
         # A new Corosync has ended the old one by now.
         lost = [run for run in self.runs[self.first_of_boot :] if run.how == "lost"] if running else []
