@@ -125,7 +125,7 @@ def _head(report: Report) -> dict[str, Any]:
         "span": bundle.get("span"),
         "nodes": sorted(_names(report)),
         "verdict": facts.format_headline(report),
-        "unread": facts.describe_unread_logs(report),
+        "unread": facts.describe_incompleteness(report),
         "findings": facts.count_by_severity(report),
     }
 

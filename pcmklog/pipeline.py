@@ -14,6 +14,7 @@ from typing import TYPE_CHECKING, Any, Unpack, cast
 
 from pcmklog.bundle import Limits, open_bundle
 from pcmklog.database import saved
+from pcmklog.database.internal_errors import list_failed_parts
 from pcmklog.database.saved import ReuseLevel
 from pcmklog.incidents.explain import MAX_DIAGNOSED
 from pcmklog.incidents.failures.reasons import list_reason_names
@@ -26,7 +27,7 @@ from pcmklog.ingest.catalog.proofread import check_user_templates
 from pcmklog.ingest.files.read import NoClusterLogError, Progress, read_bundle
 from pcmklog.ingest.identity import cluster_stores, clusters, duplicates, node_names, nodes, releases
 from pcmklog.ingest.time import alignment, dates, display
-from pcmklog.model import Bundle, Finding, Given, PcmklogError
+from pcmklog.model import INTERNAL_ERROR, Bundle, Finding, Given, PcmklogError
 from pcmklog.query.examined import Examined
 from pcmklog.query.key_options import list_message_folders
 from pcmklog.query.options import Options, warn_of_unknown_options
@@ -239,7 +240,8 @@ def _find_incidents(done: Examined, saved_findings: list[Finding] | None, option
         save_dropped(store, store.results[DROPPED])
         return done._replace(findings=store.results[FINDINGS], incidents=store.results[INCIDENTS])
     if findings is None:  # the rules run again, so saved notes about their failures are void
-        store.execute(Query("delete from note where starts_with(path, ?)", requires="note"), RULE)
+        void = Query("delete from note where starts_with(path, ?) or code = ?", requires="note")
+        store.execute(void, RULE, INTERNAL_ERROR)
     if several := examine_clusters(store, done.checks, options["messages"], options.get("given", NO_OVERRIDES)):
         several, incidents = collect_incidents(several)
         return done._replace(findings=list_all_findings(several), parts=several, incidents=incidents)
@@ -253,7 +255,7 @@ def _find_incidents(done: Examined, saved_findings: list[Finding] | None, option
 
 
 def _has_failed_rule(store: Store) -> bool:
-    return any(note.path.startswith(RULE) for note in store.table("note"))
+    return any(note.path.startswith(RULE) or note.code == INTERNAL_ERROR for note in store.table("note"))
 
 
 def find(store: Store, checks: Sequence[Rule], step: Step = no_progress) -> list[Finding]:
@@ -288,7 +290,7 @@ def explain(done: Examined, max_diagnosed: int = MAX_DIAGNOSED) -> Examined:
 
 def _save(done: Examined, target: Path, source: Path | None, options: Options) -> None:
     clear_unneeded_secret_flags(done.store)
-    is_standard = _is_standard(done.store, options)
+    is_standard = _is_standard(done.store, options) and not list_failed_parts(done.store)
     for remark in saved.save_database(
         done.store, done.bundle, target, options["messages"], judged=is_standard, source=source
     ):
@@ -322,12 +324,17 @@ def assemble_in_steps(
     with shown_in(done.store.zone), page.prepare_masks():
         reports = explain(done).reports or ()
     with shown_in(done.store.zone), page.prepare_lines(reports):
-        result = assemble.build_report_data(
+        build = partial(
+            assemble.build_report_data,
             done.store, done.bundle, done.checks, done.findings, done.parts, reports,
             window=done.window, accepted=[finding for finding, _ in done.accepted],
             build_story=partial(done.build_story, application_lines=application_lines) if stories else None,
             noted=[one.heading for one in done.notes if any(field.text for field in one.fields)], every_file=every_file,
         )  # fmt: skip
+        failed_before = list_failed_parts(done.store)
+        result = build()
+        if list_failed_parts(done.store) != failed_before:  # the verdict was written before that failure
+            result = build()
     result["accepted"] = [
         {"id": finding.id, "code": finding.code, "node": finding.node, "title": finding.title, "reason": entry.reason}
         for finding, entry in done.accepted

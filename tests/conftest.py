@@ -187,3 +187,17 @@ def run(fork_server: ForkServer) -> Run:
         return subprocess.run(command, capture_output=True, encoding="utf-8", timeout=timeout, check=False, **options)
 
     return run
+
+
+@pytest.fixture
+def allow_internal_errors():
+    """For tests that let a part of the analysis raise."""
+
+
+@pytest.fixture(autouse=True)
+def _refuse_internal_errors(request, caplog):
+    """An analysis goes on after one of its parts has raised; a test must not pass for that."""
+    yield
+    if "allow_internal_errors" not in request.fixturenames:
+        records = (*caplog.get_records("setup"), *caplog.get_records("call"))
+        assert [record.getMessage() for record in records if record.name == "pcmklog.database.internal_errors"] == []

@@ -1,11 +1,11 @@
-"""Which logs could not be read, according to the notes of a bundle; beside them no verdict is an all-clear."""
+"""Which logs could not be read and which parts of the analysis failed; beside them no verdict is an all-clear."""
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 
 from pcmklog.bundle.files import may_hold_log
-from pcmklog.model import READ_ERROR, UNREAD_FILE
+from pcmklog.model import INTERNAL_ERROR, READ_ERROR, UNREAD_FILE
 from pcmklog.words import list_first
 
 CANNOT_OPEN, STOPPED = "It cannot be read: ", "Reading stopped: "
@@ -32,3 +32,12 @@ def summarize_unread_logs(notes: Iterable[NoteFields]) -> str:
     """
     names = [f"{path} ({error})" if error else path for path, error in select_unread_logs(notes).items()]
     return f"Faults may be missing: {list_first(names, MAX_NAMED)} could not be read completely." if names else ""
+
+
+def summarize_incompleteness(notes: Sequence[NoteFields]) -> str:
+    """Return what each view says first: the failures inside pcmklog, then the unread logs; nothing without both."""
+    unread = summarize_unread_logs(notes)
+    if not (parts := sorted(path for code, path, _ in notes if code == INTERNAL_ERROR)):
+        return unread
+    failed = f"The analysis is incomplete: {list_first(parts, MAX_NAMED)} failed inside pcmklog."
+    return f"{failed} Faults, causes and steps may be missing or wrong. {unread}".rstrip()

@@ -198,8 +198,10 @@ def print_error(sentence: str) -> int:
 @contextmanager
 def report_errors(*, debug: bool) -> Iterator[None]:
     """Turn an exception in the block into one sentence on standard error and an exit status."""
+    from pcmklog.cli.log_output import print_warnings
+
     try:
-        with _until_command_ends:
+        with print_warnings(debug=debug), _until_command_ends:
             yield
     except PcmklogError as error:
         _exit(print_error(str(error)))

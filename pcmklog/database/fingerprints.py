@@ -33,6 +33,7 @@ AFTERWARDS = JUDGING | frozenset(
         "compare.py",
         "database/atomic_write.py",
         "database/fingerprints.py",
+        "database/internal_errors.py",
         "database/layout.py",
         "database/saved.py",
         "database/upgrade.py",

@@ -73,6 +73,7 @@ class Store:
         self._spool = FrameSpool()
         self.frames: FrameSource = self._spool
         self.zone = IN_UTC
+        self.parent: Store | None = None  # of a `part`
         self.cached_results: dict[object, Any] = {}  # by function; see `once`
         self.results = Results()  # see `once_per_bundle`; they outlast `close`
         self._background: tuple[Thread, duckdb.DuckDBPyConnection] | None = None
@@ -133,6 +134,7 @@ class Store:
     def part(self, schema: str) -> Store:
         """Create a store in another schema of this database; it reads our tables as `main.<table>`, and our text."""
         other = Store()
+        other.parent = self
         other.connection = self.connection.cursor()
         other.execute(f"create schema {schema}")
         other.execute(f"set schema = '{schema}'")

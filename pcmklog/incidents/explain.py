@@ -6,6 +6,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from math import inf
 
+from pcmklog.database.internal_errors import contain_errors
 from pcmklog.database.rows import coalesce, group_rows
 from pcmklog.incidents.assessment import ReadLine
 from pcmklog.incidents.claims.base import cite
@@ -102,9 +103,10 @@ def _explain_cluster(
         has_leads = place < MIN_DIAGNOSED and not is_excerpt(store)
         diagnosis = diagnoses.find(incident, by_id, has_leads=has_leads) if incident.id in diagnosed else None
         others = () if incident.outages else list_outages(store)
-        moves = (
-            list_orderly_moves(store, incident, by_id[incident.headline].node, diagnosis.claims) if diagnosis else []
-        )
+        moves = []
+        if diagnosis:
+            with contain_errors(store, "the search for orderly moves"):
+                moves = list_orderly_moves(store, incident, by_id[incident.headline].node, diagnosis.claims)
         moves = [row for row in moves if not any(row in one.outages for one in own)]
         down = list_down_meanwhile((row for row in others if row not in moves), incident.began, incident.ended)
         unplanned = (row for row in others if row.cause != "stopped" or any(row in one.outages for one in own))
@@ -115,7 +117,9 @@ def _explain_cluster(
             incident, by_id, diagnosis, read_line, are_services_logged=is_known, down_meanwhile=down
         )
         failed = {strip_instance(name) for one in report.findings if one.severity != "info" for name in one.resources}
-        of_databases = (*list_database_claims(store, incident, failed),)
+        of_databases = []
+        with contain_errors(store, "the check for lost data"):
+            of_databases = [*list_database_claims(store, incident, failed)]
         is_doubted = any(isinstance(one, NoOutage) and not one.are_services_logged for one in report.impact)
         is_vacuous = is_excerpt(store) or (is_doubted and bool(of_databases))  # its primary is known to have run
         owners = _list_owners(incident, down, own) if down and diagnosis else ()
@@ -150,9 +154,20 @@ def _explain_cluster(
         report = replace(report, impact=impact, returns=returns, state=_doubt_stops(states[incident.id], report))
         series = () if place else (*list_series(report.root, by_id.values()),)
         report = replace(report, main_cause=choose_main_cause(report), series=series)
-        report = _add_open_stops(store, report) if is_excerpt(store) and not (down or incident.outages) else report
-        report = _add_decisions(store, report) if diagnosis and place < MIN_DIAGNOSED else report
-        yield add_actions(store, report, read_final_state(store), get_recorder(store, incident.id))
+        if is_excerpt(store) and not (down or incident.outages):
+            with contain_errors(store, "the search for planned stops"):
+                report = _add_open_stops(store, report)
+        yield _add_advice(store, report, has_settings=diagnosis is not None and place < MIN_DIAGNOSED)
+
+
+def _add_advice(store: Store, report: IncidentReport, *, has_settings: bool) -> IncidentReport:
+    """Return the report with its settings and steps.  A part of a plan could do harm, so it fails whole."""
+    if has_settings:
+        with contain_errors(store, "the search for deciding settings"):
+            report = _add_decisions(store, report)
+    with contain_errors(store, "the choice of steps"):
+        return add_actions(store, report, read_final_state(store), get_recorder(store, report.incident.id))
+    return report
 
 
 def _add_open_stops(store: Store, report: IncidentReport) -> IncidentReport:

@@ -53,13 +53,16 @@ def write_verdict(  # noqa: PLR0913 - what is known beside the findings
 ) -> Verdict:
     """Return the verdict on a cluster; `sections` has `invariants`, `questions`, `unread`, `checks` and `left_down`.
 
-    Its `unread_logs` is the sentence on logs that could not be read, with which the verdict then begins.
+    Its `unread_logs` says what could not be read or analysed; the verdict begins with that.  Beside `failed_parts` it
+    does not say that nothing was found.
     `unexplained` are errors that no finding has: beside them nobody is told that there are no faults.
     `has_logs` is whether there are log lines beside status output and configuration.
     """
     roots = list_root_causes(findings, [report.incident for report in reports])
     unknown = tuple(_list_unknown(findings, sections))
     unread = [*filter(None, [sections.get("unread_logs")])]
+    if not roots and sections.get("failed_parts"):
+        return Verdict(" ".join([*unread, *_describe_unknown(unknown)]), (), "", unknown, tuple(unread))
     if not roots:
         nothing = "No faults found." if has_nodes or not has_logs else "There are no cluster logs in it."
         if unread:

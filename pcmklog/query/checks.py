@@ -7,6 +7,7 @@ import textwrap
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
+from pcmklog.database.internal_errors import list_failed_parts
 from pcmklog.model import AdviceStep, PcmklogError
 from pcmklog.query.changed_options import format_changed_option, list_changed_options
 from pcmklog.query.examined import Examined
@@ -23,7 +24,7 @@ from pcmklog.rules.checks.failover import Failover, simulate_losses
 from pcmklog.rules.checks.run import Result, run_checks
 from pcmklog.rules.checks.setup import Setup, Trap
 from pcmklog.state.config.origins import find_origin
-from pcmklog.state.host.collected.unread import describe_unread_logs
+from pcmklog.state.host.collected.unread import describe_incompleteness
 from pcmklog.state.placement.history import describe_omissions
 from pcmklog.state.placement.reasons import drop_made_up
 from pcmklog.store import Store
@@ -49,7 +50,8 @@ def check_clusters(done: Examined) -> Section:
         "schema": "pcmklog.check/1",
         "bundle": done.bundle.name,
         "display_timezone": done.store.zone.name,
-        "unread": describe_unread_logs(done.store),
+        "unread": describe_incompleteness(done.store),
+        "failed_parts": list_failed_parts(done.store),
         "clusters": clusters,
     }
     if not count_status(answer, "failed"):

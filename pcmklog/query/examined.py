@@ -8,6 +8,7 @@ from functools import partial
 from time import time
 from typing import TYPE_CHECKING, NamedTuple
 
+from pcmklog.database.internal_errors import contain_errors
 from pcmklog.incidents import tables
 from pcmklog.incidents.diagnosis_table import has_diagnoses, write_diagnoses
 from pcmklog.incidents.explain import explain_incidents
@@ -70,7 +71,9 @@ class Examined(NamedTuple):
         own = {finding.id for finding in findings}
         incidents = [one for one in whole.incidents if one.root in own]
         is_private = None if application_lines else partial(is_of_application, self.store)
-        return build_story(store, report, incidents, is_private, findings)
+        with contain_errors(store, "the timeline"):
+            return build_story(store, report, incidents, is_private, findings)
+        return Story()
 
     def find_cluster(self, finding: str) -> tuple[Store, Sequence[Finding]]:
         """Return the tables and the findings of the cluster that has the finding with this id."""

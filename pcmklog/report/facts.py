@@ -7,9 +7,9 @@ from collections import Counter
 from collections.abc import Collection, Iterable, Mapping
 from typing import Any, NamedTuple
 
-from pcmklog.bundle.unread import summarize_unread_logs
+from pcmklog.bundle.unread import summarize_incompleteness
 from pcmklog.ingest.files.excerpts import MAX_EXCERPT_LINES
-from pcmklog.model import ONLY_QUOTED, SEVERITIES, UNREAD_CIB
+from pcmklog.model import INTERNAL_ERROR, ONLY_QUOTED, SEVERITIES, UNREAD_CIB
 from pcmklog.report import wording
 from pcmklog.report.data.types import Report as Report  # noqa: PLC0414 - the views import it from here
 from pcmklog.words import count_failed_checks, join_first
@@ -94,7 +94,7 @@ def is_only_quoted(finding: Row) -> bool:
 def classify_health(report: Row) -> str:
     """Return the overall status of a report: `faulty`, `warned` or `healthy`; the last only if nothing is in doubt."""
     health = _rate_findings(report)
-    is_doubtful = describe_unread_logs(report) or get_section(report, "present").get("left_down")
+    is_doubtful = describe_incompleteness(report) or get_section(report, "present").get("left_down")
     return "warned" if health == "healthy" and (is_doubtful or list_leading_traps(report)) else health
 
 
@@ -104,10 +104,16 @@ def list_leading_traps(report: Row) -> list[Row]:
     return failed if failed and has_no_logs(report) and _rate_findings(report) == "healthy" else []
 
 
-def describe_unread_logs(report: Row) -> str:
-    """Return one sentence on the logs that could not be read; nothing if there are none."""
-    notes = get_rows(report, "unread")
-    return summarize_unread_logs((row.get("code") or "", row.get("path") or "", row.get("text") or "") for row in notes)
+def describe_incompleteness(report: Row) -> str:
+    """Return what failed inside pcmklog and which logs could not be read; nothing if neither happened."""
+    rows = get_rows(report, "unread")
+    notes = [(row.get("code") or "", row.get("path") or "", row.get("text") or "") for row in rows]
+    return summarize_incompleteness(notes)
+
+
+def list_internal_errors(report: Row) -> list[Row]:
+    """Return the notes on the parts of the analysis that raised an exception."""
+    return [row for row in get_rows(report, "unread") if row.get("code") == INTERNAL_ERROR]
 
 
 def _rate_findings(report: Row) -> str:
@@ -119,6 +125,13 @@ def _rate_findings(report: Row) -> str:
 
 def format_headline(report: Report, *, counts_info: bool = True) -> str:
     """Return the overall result of a report as one short sentence."""
+    if not list_internal_errors(report):
+        return _format_complete_result(report, counts_info=counts_info)
+    found = f"found so far: {format_severity_counts(report)}" if get_rows(report, "findings") else "no result"
+    return f"Analysis incomplete; {found}"
+
+
+def _format_complete_result(report: Report, *, counts_info: bool) -> str:
     number, health = len(get_rows(report, "findings")), _rate_findings(report)
     is_configured = any(row.get("file") in CLUSTER_FILES for row in get_rows(report, "settings"))
     lacks_cib = any(row.get("code") == UNREAD_CIB for row in get_rows(report, "unread"))
@@ -161,7 +174,7 @@ def _describe_warnings(report: Report) -> str:
 
 def _qualify_result(report: Report, result: str, *, lacks_cib: bool) -> str:
     """Add to a result without faults what could not be read."""
-    if describe_unread_logs(report):
+    if describe_incompleteness(report):
         result = f"Not all logs could be read; in the rest, {result[0].lower()}{result[1:]}"
     return f"{result}, but a CIB could not be read" if lacks_cib else result
 

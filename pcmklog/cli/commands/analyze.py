@@ -13,6 +13,7 @@ from typing import Annotated
 import typer
 
 from pcmklog.cli.app import (
+    FAILED,
     FAULTS,
     FINE,
     app,
@@ -33,7 +34,7 @@ from pcmklog.cli.options import (
 from pcmklog.cli.outputs import choose_file_mode, is_input, list_input_paths
 from pcmklog.cli.terminal import CLOSED, get_terminal_width, should_use_colour, write_stdout
 from pcmklog.cli.words import parse_arguments
-from pcmklog.model import GRAVE, PcmklogError
+from pcmklog.model import GRAVE, INTERNAL_ERROR, PcmklogError
 from pcmklog.query.options import Options
 from pcmklog.report.data.types import Report
 
@@ -175,7 +176,9 @@ def choose_exit_status(report: Report) -> int:
     """Whether there are faults in the time range; what only led to them does not count."""
     causes = (report["window"] or {}).get("causes", ())
     found = {finding["severity"] for finding in report["findings"] if finding["id"] not in causes}
-    return FAULTS if GRAVE & found else FINE
+    if GRAVE & found:
+        return FAULTS
+    return FAILED if any(note["code"] == INTERNAL_ERROR for note in report["unread"]) else FINE
 
 
 def _choose_note_options(notes: Path | None, bundles: list[Path], reading: ReadOptions) -> Options:

@@ -8,7 +8,7 @@ from typing import Annotated
 
 import typer
 
-from pcmklog.cli.app import FAULTS, FINE, app, prepare_analysis, report_errors
+from pcmklog.cli.app import FAILED, FAULTS, FINE, app, prepare_analysis, report_errors
 from pcmklog.cli.options import ReadOptions, expand_option_groups
 from pcmklog.cli.terminal import get_terminal_width, use_pager, write_stdout
 
@@ -50,4 +50,6 @@ def check(
                 if fmt is OutputFormat.JSON
                 else checks.render_text(answer, get_terminal_width(100))
             )
-        return FAULTS if checks.count_status(answer, "failed") else FINE
+        if checks.count_status(answer, "failed"):
+            return FAULTS
+        return FAILED if answer["failed_parts"] else FINE

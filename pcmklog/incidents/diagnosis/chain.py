@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from typing import Any, NamedTuple, TypeVar
 
+from pcmklog.database.internal_errors import contain_errors
 from pcmklog.incidents.claims.base import Claim
 from pcmklog.incidents.diagnosis import questions
 from pcmklog.incidents.diagnosis.catalogue import Remedy
@@ -29,7 +30,7 @@ from pcmklog.incidents.diagnosis.suspects.changes import blame_changes
 from pcmklog.incidents.diagnosis.suspects.ordering.orphans import explain_listed_orphan
 from pcmklog.incidents.diagnosis.suspects.sources import list_sources
 from pcmklog.incidents.failures.subjects import describe_subject
-from pcmklog.model import Finding, Note, interrupted
+from pcmklog.model import Finding
 from pcmklog.rules.engine.detect import RULE
 from pcmklog.state.history.changes import read_change_history
 
@@ -135,14 +136,9 @@ def _judge_source(source: Callable[[Any], Iterable[Suspect | Link]], about: obje
 
 def try_step(case: Case, step: Callable[..., Result], *arguments: object, name: str = "") -> Result | None:
     """Return what a move or a source finds.  One that fails loses only that, and leaves a note in the report."""
-    try:
+    found = None
+    with contain_errors(case.store, f"{RULE}diagnosis ({name.rpartition('.')[2] or step.__name__})"):
         found = step(*arguments)
-    except Exception as error:
-        if interrupted(error):
-            raise
-        text = f"It failed: {type(error).__name__}: {error}".strip()
-        case.store.add_notes([Note("", f"{RULE}diagnosis ({name.rpartition('.')[2] or step.__name__})", text)])
-        return None
     for link in found if isinstance(found, list) else [found]:
         if isinstance(link, Link):
             case.recorder.note_offers(name or _name_function(step), (*link.claims, *link.remedies))

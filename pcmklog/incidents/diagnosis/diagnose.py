@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from math import inf
+from typing import ParamSpec, TypeVar
 
 from pcmklog.incidents.assessment import Chains, drop_guesses, order_claims
 from pcmklog.incidents.claims import AnyClaim
@@ -62,6 +63,8 @@ from pcmklog.state.nodes.absences import list_loss_times
 from pcmklog.state.nodes.ends.traces import has_left_nothing
 from pcmklog.store import Store
 
+Arguments = ParamSpec("Arguments")
+Item = TypeVar("Item")
 MACHINE_EVENTS = ("power", "cloud")
 """Kinds of activities that bear on any failure of their node."""
 MAX_MACHINE_EVENTS = 2
@@ -104,7 +107,7 @@ def diagnose_incident(
     note("Chains.cast", Claim, claims)
     second = [*restart, *takeover, *apart, *map(_make_addition, worsening)]
     waited = {one.target for one in claims if isinstance(one, RecoveryWaited)}
-    worse = find_aggravations(store, case.incident, case.findings)
+    worse = _try_listing(case, find_aggravations, store, case.incident, case.findings)
     claims += (one for one in worse if not (isinstance(one, FencingDelayed) and one.target in waited))
     note("find_aggravations", Claim, claims)
     known = try_step(case, find_known_problems, case, claims) or Link()
@@ -129,7 +132,7 @@ def diagnose_incident(
     is_open = not any(claim.role == "cause" and not isinstance(claim, Found) for claim in claims)
     unexplained = subject if subject and is_open and _is_symptom(store, subject) else None
     measured = unexplained or (describe_subject(store, root) if root.code in causes.load_graph().pauses else None)
-    claims += _list_circumstances(store, measured) if measured else ()
+    claims += _try_listing(case, _list_circumstances, store, measured) if measured else ()
     has_clue = unexplained is not None and _has_clue(case, unexplained, failure, claims, find_leads)
     reason = classify_reason(failure.lines[0].line.message) if failure and failure.has_cause else None
     remedies = _add_known_remedies(_choose_remedies(([*chains[0], *proven], chains[1])), known.remedies)
@@ -140,9 +143,9 @@ def diagnose_incident(
         claims=ordered,
         reason=reason.name if reason else None,
         nothing_found=_record_search(store, unexplained) if unexplained and not has_clue else None,
-        ruled_out=tuple(rule_out(store, unexplained)) if unexplained else (),
+        ruled_out=_try_listing(case, rule_out, store, unexplained) if unexplained else (),
         refuted=_list_refuted([*first, *second], claims),
-        not_covered=tuple(describe_log_limits(store, subject, has_cause=not is_open)) if subject else (),
+        not_covered=_try_listing(case, describe_log_limits, store, subject, has_cause=not is_open) if subject else (),
         root=root,
         is_trigger=is_trigger,
         is_asked_for=is_asked_for,
@@ -153,6 +156,13 @@ def diagnose_incident(
         explained_apart=explained_apart,
         left_open=left_open,
     )
+
+
+def _try_listing(
+    case: Case, function: Callable[Arguments, Iterable[Item]], *arguments: Arguments.args, **options: Arguments.kwargs
+) -> tuple[Item, ...]:
+    """Return what a function adds to a diagnosis; nothing if it fails."""
+    return try_step(case, lambda: tuple(function(*arguments, **options)), name=function.__name__) or ()
 
 
 def _follow_chains(case: Case) -> tuple[Finding | None, list[list[Answer]]]:

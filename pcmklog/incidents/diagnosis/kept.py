@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from dataclasses import replace
 from hashlib import sha256
 
+from pcmklog.database.internal_errors import contain_errors, list_failed_parts
 from pcmklog.database.results import pickle_value, unpickle_value
 from pcmklog.incidents.diagnosis.result import Diagnosis
 from pcmklog.incidents.findings.saved import FINDINGS
@@ -43,9 +45,11 @@ class Diagnoses:
             name = by_leads
             return find_leads(self._store, incident, self._findings, self._incidents) if has_leads else None
 
-        notes = len(self._store.table("note"))
-        diagnosis = diagnose_incident(self._store, incident, by_id, ask_for_leads)
-        has_failed = len(self._store.table("note")) > notes
-        if FINDINGS in results and not has_failed and (pickled := pickle_value(diagnosis, self._ids)):
+        diagnosis = Diagnosis()
+        with contain_errors(self._store, "the diagnosis"):
+            diagnosis = diagnose_incident(self._store, incident, by_id, ask_for_leads)
+        if list_failed_parts(self._store):
+            return replace(diagnosis, nothing_found=None, is_incomplete=True)
+        if FINDINGS in results and (pickled := pickle_value(diagnosis, self._ids)):
             results[name] = pickled
         return diagnosis

@@ -37,6 +37,7 @@ class Diagnosis:
     tests: tuple[tuple[AnyClaim, Remedy], ...] = ()
     explained_apart: tuple[Finding, ...] = ()
     left_open: tuple[Finding, ...] = ()
+    is_incomplete: bool = False  # a part of the analysis has raised, so what was not found may be there
 
     def select(self, *roles: Role) -> list[AnyClaim]:
         """Return the claims that have one of these roles."""

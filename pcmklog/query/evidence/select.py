@@ -10,6 +10,7 @@ from math import inf
 from operator import itemgetter
 from typing import TYPE_CHECKING, Literal, NamedTuple, TypedDict
 
+from pcmklog.database.internal_errors import list_failed_parts
 from pcmklog.database.results import pickle_value, unpickle_value
 from pcmklog.incidents.diagnosis.citations import read_typed_commands
 from pcmklog.incidents.diagnosis.kept import hash_context
@@ -29,7 +30,7 @@ from pcmklog.report.postmortem.anchors import write_heading
 from pcmklog.report.postmortem.types import LeadRow
 from pcmklog.state.config.changes import read_changes
 from pcmklog.state.history.changes import read_change_history
-from pcmklog.state.host.collected.unread import describe_unread_logs
+from pcmklog.state.host.collected.unread import describe_incompleteness
 from pcmklog.state.host.commands.kinds import is_command_of_kind
 from pcmklog.state.host.commands.logged import changes_cluster
 from pcmklog.state.sequences.coverage import find_coverage
@@ -107,12 +108,12 @@ def write_evidence(done: Examined, choice: Choice) -> EvidenceLists:
     store, told = done.store, [finding.id for finding in choice.done.findings]
     context = choice.about, choice.span, told, store.zone.name, hash_context(done.incidents, done.findings)
     name = f"evidence {sha256(repr(context).encode()).hexdigest()}"
-    if name in store.results:
+    if name in store.results and not list_failed_parts(store):
         kept: EvidenceLists = unpickle_value(store.results[name], {})
         return kept
-    notes = len(store.table("note"))
     found = _rank_evidence(done, choice)
-    if FINDINGS in store.results and len(store.table("note")) == notes and (pickled := pickle_value(found)):
+    found["unread"] = describe_incompleteness(store)
+    if FINDINGS in store.results and not list_failed_parts(store) and (pickled := pickle_value(found)):
         store.results[name] = pickled
     return found
 
@@ -131,7 +132,7 @@ def _rank_evidence(done: Examined, choice: Choice) -> EvidenceLists:
         "zone": done.store.zone.name,
         "question": "",
         "summary": "",
-        "unread": describe_unread_logs(done.store),
+        "unread": "",
         "other_incidents": [incident.id for incident in done.incidents if incident.id != choice.about],
         "changed": [], "differs": [], "new": [], "stands": [], "ruled_out": [], "afterwards": [],
         "left_out": {}, "limits": [],

@@ -39,7 +39,7 @@ def ask_sequences(done: Examined, report: Report, name: str | None, wanted: Want
     rows = {f"s{row.id}": row for row in list_sequences(done.store)}
     nodes = [*dict.fromkeys((*(node["name"] for node in report["nodes"]), *(entry["node"] for entry in entries)))]
     head = {"schema": SCHEMA, "timezone": done.store.zone.name, "display_timezone": report["display_timezone"]}
-    head["unread"] = facts.describe_unread_logs(report)
+    head["unread"] = facts.describe_incompleteness(report)
     if name and name not in nodes and name.lower() in rows:
         if wanted:
             raise PcmklogError(f"A time range selects from the list, and cannot be used with {name}.")

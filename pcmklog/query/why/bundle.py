@@ -14,7 +14,7 @@ from pcmklog.query.why.past import explain_past
 from pcmklog.query.why.present import explain_present, list_names, make_answer, refuse_name, resolve_name
 from pcmklog.query.why.shown import NEEDS_CIB, NO_GROUPS, explain_shown, list_shown_names
 from pcmklog.state.cluster_state import find_state
-from pcmklog.state.host.collected.unread import describe_unread_logs
+from pcmklog.state.host.collected.unread import describe_incompleteness
 from pcmklog.state.placement.explain import Placement
 from pcmklog.state.placement.history import (
     CIB_FILE,
@@ -41,7 +41,6 @@ def ask_bundle(store: Store, findings: Sequence[Finding], name: str | None, at: 
     """Return the answer for a resource, a node or, without a name, the whole cluster; `at` is a time as typed."""
     ts = _parse_time(store, findings, at) if at else None
     answer = make_answer(None, store.zone.name)
-    answer["unread"] = describe_unread_logs(store)
     chosen, placement = _choose_input(store, ts, name, answer["notes"])
     services, nodes = store.table("service"), [row.name for row in store.table("node")]
     known = [*(list_names(placement) if placement else ()), *nodes]
@@ -68,6 +67,7 @@ def ask_bundle(store: Store, findings: Sequence[Finding], name: str | None, at: 
     answer["findings"] = _list_findings(store, findings, {subject, *units}, node, ts) if subject else []
     if units or node or not subject:
         answer["incident"] = describe_last_incident(store, findings, units, node, ts)
+    answer["unread"] = describe_incompleteness(store)
     return answer
 
 

@@ -9,6 +9,7 @@ from pathlib import PurePosixPath
 from typing import cast
 
 from pcmklog import __version__
+from pcmklog.database.internal_errors import contain_errors, list_failed_parts
 from pcmklog.database.rows import group_rows
 from pcmklog.database.stamps import load_event_times
 from pcmklog.incidents.findings import evidence
@@ -56,7 +57,7 @@ from pcmklog.rule import Rule
 from pcmklog.rules.advice.final_state import read_final_state
 from pcmklog.rules.engine.dropped import report_dropped
 from pcmklog.state.host.collected.collection import describe_omissions, map_omissions, summarize_omissions
-from pcmklog.state.host.collected.unread import describe_unread_logs
+from pcmklog.state.host.collected.unread import describe_incompleteness
 from pcmklog.state.membership.tenures import date_additions, date_removals
 from pcmklog.state.renames import list_node_renames
 from pcmklog.state.resources.left_down import list_down_services
@@ -93,10 +94,10 @@ def build_report_data(  # noqa: PLR0913 - all that was found
     unexplained = find_open_lines(store, [*findings, *accepted, *(window.outside if window else ())], window)
     told = evidence.build_finding_rows(store, findings, missed)
     covered = build_coverage_keys(store)
-    unread_logs = describe_unread_logs(store)
-    until = window.until if window else inf
-    left_down = [name for own in [part.store for part in parts] or [store] for name in list_left_down(own, until)]
-    checks = summarize_checks([part.store for part in parts] or [store])
+    unread_logs = describe_incompleteness(store)
+    stores, until = [part.store for part in parts] or [store], window.until if window else inf
+    left_down = [name for own in stores for name in list_left_down(own, until)]
+    checks = summarize_checks(stores)
     if parts:
         doings, several, judged = merge_cluster_sections(parts, incidents, unread_logs)
         nodes = sorted((node for part in parts for node in _nodes(part.store)), key=lambda node: natural(node["name"]))
@@ -105,10 +106,11 @@ def build_report_data(  # noqa: PLR0913 - all that was found
     else:
         nodes, several = _nodes(store), []
         doings = build_activity_keys(store, findings)
+        caveats = {"left_down": left_down, "unread_logs": unread_logs, "failed_parts": list_failed_parts(store)}
         judged = write_verdict(
             findings,
             incidents,
-            doings | covered | {"left_down": left_down, "unread_logs": unread_logs, "checks": checks},
+            doings | covered | caveats | {"checks": checks},
             unexplained,
             has_nodes=bool(nodes),
             has_logs=_has_logs(store),
@@ -142,7 +144,7 @@ def build_report_data(  # noqa: PLR0913 - all that was found
         "findings": told,
         "open_lines": _open_lines(store, unexplained[:MAX_LISTED_TEXTS]),
         "open_lines_left_out": len(unexplained[MAX_LISTED_TEXTS:]),
-        "dropped": [row for own in [part.store for part in parts] or [store] for row in report_dropped(own)],
+        "dropped": [row for own in stores for row in report_dropped(own)],
         "verdict": serialize_verdict(judged),
         **build_chart_keys(store, findings),
         **doings,
@@ -162,11 +164,13 @@ def build_report_data(  # noqa: PLR0913 - all that was found
     }
     readable = cast("Report", result)
     with use_report_zone(readable):
-        stores = [part.store for part in parts] or [store]
         stops = [find_stops(own, incidents, window) for own in stores]
         planned = [entry for own in stops for entry in describe_planned(own)]
         build_waterfall = partial(_build_waterfall, store, readable, parts)
-        meanings = [] if parts or window else answer_lines(store, findings, incidents, unexplained[:MAX_LISTED_TEXTS])
+        meanings = []
+        if not (parts or window):
+            with contain_errors(store, "the explanation of single lines"):
+                meanings = answer_lines(store, findings, incidents, unexplained[:MAX_LISTED_TEXTS])
         lines = [*write_line_entries(store, meanings, incidents)]
         postmortem = build_postmortem(
             readable, incidents, planned, build_story, build_waterfall, lines=lines, noted=noted
@@ -177,10 +181,13 @@ def build_report_data(  # noqa: PLR0913 - all that was found
         _add_omissions(store, readable, postmortem["not_covered"])
         postmortem["incomplete"] = summarize_omissions(store)
         postmortem["other_stops"] = [entry for own in stops for entry in describe_others(own)]
-        add_planned_work(readable, postmortem, [entry for own in stops for entry in describe_work(own)])
-        postmortem["reactions"] = [
-            entry for own in stores for entry in describe_other_reactions(own, incidents, window)
-        ]
+        postmortem["planned_work"], postmortem["reactions"] = [], []
+        with contain_errors(store, "the list of planned work"):
+            add_planned_work(readable, postmortem, [entry for own in stops for entry in describe_work(own)])
+        with contain_errors(store, "the list of settings"):
+            postmortem["reactions"] = [
+                entry for own in stores for entry in describe_other_reactions(own, incidents, window)
+            ]
         postmortem["span"] = build_span(stops, incidents, window)
         return result | {"postmortem": postmortem}
 
@@ -198,7 +205,9 @@ def _build_waterfall(
     from pcmklog.report.postmortem.waterfall import build_waterfall  # noqa: PLC0415 - only an incident needs it
 
     peers = next((part.nodes for part in parts if part.name == incident.cluster), None)
-    return build_waterfall(store, report, incident, peers)
+    with contain_errors(store, "the comparison of sequences"):
+        return build_waterfall(store, report, incident, peers)
+    return None
 
 
 def map_origins(store: Store, findings: Sequence[Section]) -> dict[str, list[str]]:

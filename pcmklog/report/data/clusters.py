@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from pcmklog.database.internal_errors import list_failed_parts
 from pcmklog.incidents.findings.clusters import Cluster
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.verdict import Verdict, write_verdict
@@ -36,7 +37,11 @@ def merge_cluster_sections(
         doings = build_activity_keys(cluster.store, cluster.findings)
         ids = {one.id for one in cluster.findings}
         own = [report for report in reports if report.root.id in ids]
-        caveats = {"left_down": list_left_down(cluster.store), "unread_logs": unread_logs}
+        caveats = {
+            "left_down": list_left_down(cluster.store),
+            "unread_logs": unread_logs,
+            "failed_parts": list_failed_parts(cluster.store),
+        }
         judged = write_verdict(cluster.findings, own, doings | caveats, state=read_final_state(cluster.store))
         doings["services"] = [row | {"cluster": cluster.name} for row in doings.get("services", ())]
         _add(whole, _renumbered(doings, whole))

@@ -81,7 +81,7 @@ def build_postmortem(  # noqa: PLR0913 - all but two have a default
         "mood": facts.classify_health(report),
         "assumed": describe_assumed_year(report),
         "incomplete": "",
-        "unread": facts.describe_unread_logs(report),
+        "unread": facts.describe_incompleteness(report),
         "summary": [] if reports else _summarize(report),
         "actions": [] if reports else [*filter(None, [report["verdict"]["next"] or _suggest_step(report)])],
         "overview": build_overview(reports),

@@ -218,6 +218,8 @@ def _describe_lack(report: IncidentReport) -> str:
         return ""
     searched = report.diagnosis.nothing_found
     lack = "Not established for the first failure" if report.second_fault else "Not established"
+    if report.diagnosis.is_incomplete:
+        return f"{lack}: the analysis is incomplete."
     return f"{lack}: {describe_claim(searched)}." if searched else f"{lack}."
 
 

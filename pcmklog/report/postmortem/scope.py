@@ -131,7 +131,9 @@ def _describe_gaps(report: Report) -> Iterator[str]:
     # An excerpt has only the lines that somebody chose, whatever file they are from.
     if without and not facts.is_excerpt(report):
         yield f"There is no system log from {listing(without)}: kernel and service messages are missing."
-    if unread := facts.get_rows(report, "unread"):
+    errors = facts.list_internal_errors(report)
+    yield from (full_stop(f"{row['path']}: {row['text']}") for row in errors[:MAX_LISTED])
+    if unread := [row for row in facts.get_rows(report, "unread") if row not in errors]:
         only = f"{unread[0].get('path')}: {unread[0].get('text')}"
         yield (
             full_stop(only)

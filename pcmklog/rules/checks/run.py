@@ -7,6 +7,7 @@ from functools import partial
 from typing import Any, Literal, NamedTuple
 
 from pcmklog import packaged
+from pcmklog.database.internal_errors import contain_errors
 from pcmklog.model import Finding, Line
 from pcmklog.parsers.software.facts import STORAGE
 from pcmklog.rules.checks import (
@@ -84,24 +85,30 @@ class Result(NamedTuple):
 
 def run_checks(setup: Setup, only: Collection[str] | None = None) -> list[Result]:
     """Return the results in the order of the table; those that need the logs only if the setup has findings."""
-    results, findings = [], setup.findings
+    results: list[Result] = []
     for name, entry in packaged.table("pcmklog.rules.checks", "checks.toml").items():
         if only is not None and name not in only:
             continue
         if _reads_logs(entry) and not setup.reads_logs:
             continue
-        try:
-            traps = _ask_rules(setup, entry, findings or ()) if "codes" in entry else FUNCTIONS[name](setup)
-        except NoPacemakerError:
-            results.append(Result(name, entry, "not applicable"))
-        except UndecidedError as error:
-            results.append(Result(name, entry, "not checked", undecided=str(error)))
-        else:
-            failed = [trap for trap in traps or () if not trap.is_remark]
-            status: Status = "not applicable" if traps is None else "failed" if failed else "passed"
-            remarks = [one for one in traps or () if one.is_remark]
-            results.append(Result(name, entry, status, failed, "", remarks, _find_earlier_report(failed, results)))
+        result = Result(name, entry, "not checked", undecided="the check failed inside pcmklog")
+        with contain_errors(setup.store, f"check {name}"):
+            result = _run_check(setup, name, entry, results)
+        results.append(result)
     return results
+
+
+def _run_check(setup: Setup, name: str, entry: Mapping[str, Any], earlier: Sequence[Result]) -> Result:
+    try:
+        traps = _ask_rules(setup, entry, setup.findings or ()) if "codes" in entry else FUNCTIONS[name](setup)
+    except NoPacemakerError:
+        return Result(name, entry, "not applicable")
+    except UndecidedError as error:
+        return Result(name, entry, "not checked", undecided=str(error))
+    failed = [trap for trap in traps or () if not trap.is_remark]
+    status: Status = "not applicable" if traps is None else "failed" if failed else "passed"
+    remarks = [one for one in traps or () if one.is_remark]
+    return Result(name, entry, status, failed, "", remarks, _find_earlier_report(failed, earlier))
 
 
 def list_static_checks() -> list[str]:

@@ -10,11 +10,12 @@ Every candidate that it drops is recorded.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from contextlib import contextmanager
+from contextlib import AbstractContextManager
 from dataclasses import replace
 
+from pcmklog.database.internal_errors import contain_errors
 from pcmklog.ingest.files.excerpts import MAX_EXCERPT_LINES
-from pcmklog.model import Event, Finding, Line, Note, interrupted
+from pcmklog.model import Event, Finding, Line, Note
 from pcmklog.rule import Rule
 from pcmklog.rules.engine.bystanders import demote_bystanders
 from pcmklog.rules.engine.candidates import Candidate, Origin
@@ -59,12 +60,20 @@ def _apply_rules(store: Store, checks: Sequence[Rule], step: Callable[[], None])
     if size is not InputSize.WHOLE_LOG:
         run.detect_last()
     run.detect_in_lines(size, only_quotes=True)
-    findings = [*demote_bystanders(store, [*attach_repeated_errors(store, run.limit(), run.line_entries)])]
-    findings = demote_planned_work(store, findings)
+    findings = run.limit()
+    with contain_errors(store, "the search for repeated errors"):
+        findings = [*attach_repeated_errors(store, findings, run.line_entries)]
+    with contain_errors(store, "the rating of unrelated errors"):
+        findings = [*demote_bystanders(store, findings)]
+    with contain_errors(store, "the rating of planned work"):
+        findings = demote_planned_work(store, findings)
     if size is not InputSize.EXCERPT:
-        run.record_long_input(findings)
+        with contain_errors(store, "the search of single lines"):
+            run.record_long_input(findings)
     save_dropped(store, run.dropped)
-    return add_identities(store, findings)
+    with contain_errors(store, "the identification of findings"):
+        return add_identities(store, findings)
+    return findings
 
 
 class _Run:
@@ -134,8 +143,9 @@ class _Run:
         for entry in entries:
             own = sorted(pair for kind in entry.pattern.kinds for pair in by_kind.get(kind, ()))
             if events := [event for _, event in own if event.id not in self.accepted.evidence]:
-                for candidate in detect_lines(self.store, entry, events, size):
-                    yield _labelled(candidate, self.rules[entry.code])
+                with self._noting_failure(entry.code):
+                    for candidate in detect_lines(self.store, entry, events, size):
+                        yield _labelled(candidate, self.rules[entry.code])
 
     def _survives(self, candidate: Candidate) -> bool:
         """Return whether a candidate is neither suppressed nor a duplicate; record it otherwise."""
@@ -188,14 +198,8 @@ class _Run:
             text = f"{proof.file}:{proof.line} may state this fault, but {TOO_LONG}."
             self.store.add_notes([Note("", f"{RULE}{first.code}", text)])
 
-    @contextmanager
-    def _noting_failure(self, code: str) -> Iterator[None]:
-        try:
-            yield
-        except Exception as error:
-            if interrupted(error):
-                raise
-            self.store.add_notes([Note("", f"{RULE}{code}", f"It failed: {type(error).__name__}: {error}".strip())])
+    def _noting_failure(self, code: str) -> AbstractContextManager[None]:
+        return contain_errors(self.store, f"{RULE}{code}")
 
 
 def _labelled(candidate: Candidate, check: Rule) -> Candidate:

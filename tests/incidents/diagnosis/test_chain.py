@@ -86,6 +86,7 @@ def test_every_incident_on_the_screen_has_its_cause_and_its_step(tmp_path):
     assert titles == screen.count("   Cause ") == screen.count("   What to do") == 1
 
 
+@pytest.mark.usefixtures("allow_internal_errors")
 def test_a_move_that_fails_leaves_a_note_and_the_other_links(tmp_path, monkeypatch):
     def break_down(_case, _question):
         raise KeyError("x")

@@ -1,11 +1,11 @@
-"""The logs of a bundle that could not be read."""
+"""The logs of a bundle that could not be read, and the parts of its analysis that failed."""
 
 from __future__ import annotations
 
-from pcmklog.bundle.unread import summarize_unread_logs
+from pcmklog.bundle.unread import summarize_incompleteness
 from pcmklog.store import Store
 
 
-def describe_unread_logs(store: Store) -> str:
-    """Return the sentence with which each verdict on this store begins; nothing if all logs were read."""
-    return summarize_unread_logs((note.code, note.path, note.text) for note in store.table("note"))
+def describe_incompleteness(store: Store) -> str:
+    """Return the words with which each verdict on this store begins; nothing if all was read and analysed."""
+    return summarize_incompleteness([(note.code, note.path, note.text) for note in store.table("note")])

@@ -1,0 +1,27 @@
+"""Print what the package logs on standard error."""
+
+from __future__ import annotations
+
+import logging
+from collections.abc import Iterator
+from contextlib import contextmanager
+
+
+class _Formatter(logging.Formatter):
+    def formatMessage(self, record: logging.LogRecord) -> str:  # noqa: N802 - the library's name
+        from pcmklog.report.wording import flatten_text
+
+        return f"pcmklog: {record.levelname.lower()}: {flatten_text(record.message)}"
+
+
+@contextmanager
+def print_warnings(*, debug: bool) -> Iterator[None]:
+    """Print each warning as one line while the block runs; with `debug`, tracebacks too."""
+    logger, handler = logging.getLogger("pcmklog"), logging.StreamHandler()
+    handler.setFormatter(_Formatter())
+    logger.setLevel(logging.DEBUG if debug else logging.WARNING)
+    logger.addHandler(handler)
+    try:
+        yield
+    finally:
+        logger.removeHandler(handler)
