@@ -393,6 +393,8 @@ def _describe_parameter(value: ValueChange, at: str) -> str:
 def _describe_job(claim: concluded.JobCoincided, at: str, on: str) -> str:
     length = f", for {duration(claim.seconds)}" if claim.seconds else ""
     count = {1: "the failed", 2: "both failed"}.get(claim.failures, f"all {claim.failures} failed")
+    if claim.unjudged:
+        count = f"each of the nearest {claim.failures} of {claim.failures + claim.unjudged} failed"
     failures = f"{count} {claim.operation}{'s' * (claim.failures > 1)} of {claim.resource}"
     proof = ", and never ran without a failure; the logs do not show how it affects the service" * (
         claim.role == "cause"

@@ -405,6 +405,7 @@ class JobCoincided(Claim):
     operation: str
     failures: int
     seconds: float | None = None
+    unjudged: int = 0  # further failures, too far away
 
 
 class OperationWasSlow(Claim):

@@ -5,7 +5,9 @@ A job that coincides is the cause only if it is known to use the service; how it
 
 from __future__ import annotations
 
+from bisect import bisect_left, bisect_right
 from collections.abc import Callable, Iterator, Sequence
+from heapq import nsmallest
 from itertools import pairwise
 from typing import NamedTuple
 
@@ -28,7 +30,7 @@ from pcmklog.state.host.actions.jobs import read_job_runs
 from pcmklog.state.resources.failures import find_failures
 from pcmklog.state.resources.tables import Run, list_runs
 
-MAX_FAILURES = 50  # of more, a job is no explanation that could be checked
+MAX_FAILURES = 50  # of more, the nearest are judged
 MAX_CANDIDATES = 2
 MARGIN_S = 1800.0  # before and after the failures, in which a job is looked for
 WEEK_S = 8 * 86400.0  # before and after them, in which a harmless run refutes that it is the cause
@@ -73,7 +75,7 @@ def intersect_jobs(
         met = [run for failure in failures for run in [one for one in own if _meets(one, failure)][-1:]]
         if len(met) < len(failures) or (len(set(met)) == 1 and not (failures[0].has_hung and met[0].ended)):
             continue
-        harmless = sum(is_active(run.began) and not any(_meets(run, one) for one in failures) for run in own)
+        harmless = sum(is_active(run.began) and not _meets_any(run, failures) for run in own)
         pauses = (later.began - _find_end(earlier) for earlier, later in pairwise(own))
         has_paused = len(set(met)) > 1 and max(pauses) >= failures[0].ended - failures[0].began
         if len(failures) > harmless:
@@ -94,6 +96,13 @@ def _meets(run: JobRun, failure: FailedRun) -> bool:
     return overlap >= (failure.ended - failure.began) / 2 - SLACK_S
 
 
+def _meets_any(run: JobRun, failures: Sequence[FailedRun]) -> bool:
+    """Return whether a job ran in the time of one of these failures, which are in order and equally long."""
+    first = bisect_left(failures, run.began - SLACK_S, key=lambda failure: failure.ended)
+    last = bisect_right(failures, _find_end(run) + SLACK_S, key=lambda failure: failure.began)
+    return any(_meets(run, failure) for failure in failures[first:last])
+
+
 def list_jobs(failure: Failure) -> Iterator[Suspect]:
     """Yield the job that ran at each failure of a monitor or at each timeout, and unknown ones before a missed file."""
     yield from _list_coinciding(failure)
@@ -102,15 +111,17 @@ def list_jobs(failure: Failure) -> Iterator[Suspect]:
 
 def _list_coinciding(failure: Failure) -> Iterator[Suspect]:
     case, finding, resource, node = failure.case, failure.finding, failure.name, failure.node
-    failures = [*_list_failures(case, finding)] if failure.is_operation else []
-    if not failures:
+    all_failures = [*_list_failures(case, finding)] if failure.is_operation else []
+    if not all_failures:
         return
+    failures = sorted(nsmallest(MAX_FAILURES, all_failures, key=lambda failed: abs(failed.ended - failure.at)))
     known = [run for run in list_runs(case.store) if (run.resource, run.node) == (resource, node)]
 
     def intersect(margin_s: float) -> list[Coincidence]:
         ranges = _merge_ranges(failures, margin_s)
         runs = {run: None for span in ranges for run in read_job_runs(case.store, *span) if run.node == node}
-        return intersect_jobs(failures, [*runs], lambda ts: _may_have_run(known, failures[0], ts))
+        judged = [run for run in runs if _meets_any(run, failures) or not _meets_any(run, all_failures)]
+        return intersect_jobs(failures, judged, lambda ts: _may_have_run(known, all_failures[0], ts))
 
     found = intersect(MARGIN_S)
     using = [one for one in found if _uses_service(failure, one.runs[0])]
@@ -127,6 +138,7 @@ def _list_coinciding(failure: Failure) -> Iterator[Suspect]:
                 resource=resource,
                 operation=finding.operation,
                 failures=len(failures),
+                unjudged=len(all_failures) - len(failures),
                 seconds=None if run.ended is None or not run.is_end_certain else run.ended - run.began,
                 **cite("inferred" if is_proven else "same time", run.proof, run.began, node),
             )
@@ -176,7 +188,7 @@ def _list_failures(case: Case, finding: Finding) -> Iterator[FailedRun]:
         length = timeout.seconds if (timeout := find_timeout(case, this)) else ASSUMED_TIMEOUT_S
     else:
         length = find_interval(case, this)
-    yield from (FailedRun(ended - length, ended, this.timed_out) for ended in alike if len(alike) <= MAX_FAILURES)
+    yield from (FailedRun(ended - length, ended, this.timed_out) for ended in alike)
 
 
 def _merge_ranges(failures: Sequence[FailedRun], margin_s: float) -> list[tuple[float, float]]:

@@ -92,3 +92,11 @@ def test_a_harmless_run_of_the_day_before_refutes_the_cause(tmp_path):
     told = tell(tmp_path, *earlier, *hang(1000), *hang(2000))  # shop has been running since before the logs
     assert told.said("cause") == []
     assert told.said("candidate")
+
+
+@pytest.mark.slow
+def test_more_failures_than_are_judged_keep_their_cause(tmp_path):
+    hangs = (text for turn in range(1, 54) for text in hang(120 + turn * 60))
+    (cause,) = tell(tmp_path, *operate(100, "start", "ok"), *hangs).said("cause")
+    assert "/opt/dump" in cause
+    assert "nearest 50 of 53" in cause
