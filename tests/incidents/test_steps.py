@@ -114,3 +114,17 @@ def test_a_pacemaker_that_a_boot_left_out_is_enabled(tmp_path):
     start, enable = list_actions(analyze([tmp_path], page=False))
     assert start.endswith("`systemctl start pacemaker`")
     assert enable.endswith("`systemctl enable pacemaker`")
+
+
+def test_a_log_that_begins_just_before_a_kill_is_not_asked_for(tmp_path):
+    lines = [
+        (0, "systemd[1]: Started Session 1 of user root."),
+        (11, "systemd[1]: haproxy.service: Main process exited, code=killed, status=9/KILL"),
+        (18, "pacemaker-controld[91]:  notice: Result of monitor operation for haproxy on n1: not running"),
+        *((59, f"systemd[1]: Started Session {number} of user root.") for number in range(2, 99)),
+    ]
+    log = "".join(f"2026-11-02T10:00:{second:02}.100000+00:00 n1 {text}\n" for second, text in lines)
+    (tmp_path / "syslog").write_text(log)
+    (incident,) = analyze([tmp_path], jobs=1, page=False)["postmortem"]["incidents"]
+    (search,) = re.findall(r"`journalctl [^`]*`", " ".join(incident["actions"]))
+    assert "-t kernel" in search

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from dataclasses import replace
 
 from pcmklog.incidents.diagnosis.catalogue import get_step
 from pcmklog.incidents.diagnosis.configuration import list_service_logs
@@ -121,8 +122,10 @@ def _list_pasted(store: Store) -> list[str]:
 
 def _list_answered(store: Store, subject: Subject) -> Iterator[str]:
     """Yield the commands whose output is in the bundle."""
-    node = subject.finding.node
-    if has_system_log(store, subject):
+    node, at = subject.finding.node, subject.finding.at
+    # A log that begins only just before the failure will do, if it has how the operation failed.
+    is_quoted = subject.is_operation and bool(subject.finding.quote)
+    if has_system_log(store, subject) or (is_quoted and at and has_system_log(store, replace(subject, began=at))):
         yield from SYSTEM_LOG
         if any(
             (event.ts or 0.0) > subject.began for event in store.events("system.booted", "kernel.booted", node=node)
