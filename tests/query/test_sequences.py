@@ -126,3 +126,18 @@ def test_the_shutdown_of_pacemaker_does_not_hide_the_crash_of_corosync_that_caus
     crash = {"id": "f1", "code": "FRK203", "node": "a", "daemon": "corosync", "at": at}
     (entry,) = list_sequence_entries([], {"sequences": [shutdown], "findings": [crash]})
     assert entry["problem"] == "corosync terminated"
+
+
+def test_a_restart_loop_is_one_row_with_the_reason_of_each_turn(tmp_path):
+    refusal = "crit: Could not connect to Corosync CMAP: CS_ERR_LIBRARY"
+    lines = [(16 * turn, f"node1 pacemakerd[{100 + turn}]:  {refusal}") for turn in range(30)]
+    (tmp_path / "messages").write_text(text(lines))
+    done = pipeline.examine([tmp_path], jobs=1)
+    answer = ask_sequences(done, pipeline.assemble_report(done, None, stories=False), None)
+    (problem,) = {entry["problem"] for entry in answer["sequences"]}
+    assert "too early" in problem
+    for view in ("text", "md"):
+        (row,) = (line for line in render_sequences(answer, view).splitlines() if "refused" in line)
+        assert re.search("s1-s30 .* 30 times", row)
+    assert len(render_sequences(answer, "csv").splitlines()) == 31
+    assert "s1-s30" in "".join(Tools(done, {}).sequences(brief=True))

@@ -77,8 +77,8 @@ class Tools:
                 raise
             return output.render_text(folder)
 
-    def sequences(self, node: str = "", name: str = "") -> Iterable[str]:
-        """List the startups and shutdowns as lines of JSON; with a name (s3), show its steps beside a good one."""
+    def sequences(self, node: str = "", name: str = "", *, brief: bool = False) -> Iterable[str]:
+        """List startups and shutdowns: begin with brief=true, a table; else long JSON.  A name (s3) shows its steps."""
         from pcmklog.query.sequences.answer import ask_sequences
         from pcmklog.query.sequences.views import render_sequences
 
@@ -87,9 +87,11 @@ class Tools:
         answer = self._clean(ask_sequences(self._done, self._true_report, name.upper()))
         if name:
             return [render_sequences(answer, width=WIDTH)]
+        entries = [entry for entry in answer["sequences"] if node in ("", entry["node"])]
+        if brief:
+            return [render_sequences(answer | {"sequences": entries}, width=WIDTH)]
         rows = {row["id"]: row for row in self._report["sequences"]}
         empty: dict[str, list[object]] = {"steps": [], "host_steps": [], "deviations": []}
-        entries = (entry for entry in answer["sequences"] if node in ("", entry["node"]))
         return (f"{json.dumps(entry | rows.get(entry['id'], empty))}\n" for entry in entries)
 
     def why(self, name: str = "", at: str = "") -> Iterable[str]:

@@ -7,6 +7,7 @@ import io
 from collections.abc import Iterator, Sequence
 from itertools import groupby
 
+from pcmklog.query.sequences.repeats import format_ids, group_repeats
 from pcmklog.report import facts, json_view, use_report_zone, wording
 from pcmklog.report.facts import Row
 from pcmklog.report.markdown.markup import escape_markdown, format_table
@@ -84,19 +85,25 @@ def _tabulate_list(answer: Row) -> tuple[list[str], list[Cells]]:
     rows += (
         [
             "✗" if entry["is_faulty"] else "",
-            entry["id"] or "-",
+            format_ids([entry, *repeats]),
             entry["node"],
             entry["kind"],
             _format_clock(entry["began"], entry["began"] if day else None),
             "" if entry["seconds"] is None else format_seconds(entry["seconds"]),
             *(entry[key] or "" for key in differing),
             entry["asked_by"] or "",
-            describe_outcome(entry),
+            describe_outcome(entry) + _describe_repeats(entry, repeats),
         ]
-        for entry in entries
+        for entry, *repeats in group_repeats(entries)
     )
     when = f"{day}, times in {answer['timezone']}" if day else f"Times in {answer['timezone']}"
     return [f"{when}; {shared}" if shared else when, *notes], rows
+
+
+def _describe_repeats(first: Row, repeats: Sequence[Row]) -> str:
+    if not repeats:
+        return ""
+    return f", {len(repeats) + 1} times until {_format_clock(repeats[-1]['began'], first['began'])}"
 
 
 def _write_list(answer: Row, width: int) -> Iterator[str]:

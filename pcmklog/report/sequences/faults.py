@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
-from bisect import bisect_right
-from collections.abc import Iterator, Sequence
+from bisect import bisect_left, bisect_right
+from collections.abc import Iterable, Iterator, Sequence
 from functools import cache
+from itertools import takewhile
 from math import inf
 from typing import NamedTuple
 
@@ -17,6 +18,7 @@ from pcmklog.state.sequences.model import StepModel, load_stack_model
 SLACK_S = 1.0  # timestamps of whole seconds
 MAX_STARTUP_S = 900.0  # a startup that never completes has no end; a later fault is no part of it
 STARTS = ("pacemakerd started", "Corosync started")
+FAILED_OUTCOMES = ("refused", "failed", "crashed")
 STOPPING = "stopping "  # with a daemon, a step of the stack models
 
 
@@ -58,10 +60,22 @@ def map_faults(report: Report) -> dict[str, list[StepFault]]:
     found: dict[str, list[StepFault]] = {}
     matches = sorted(_match_models(report), key=lambda pair: (not pair[1].result, pair[0]["at"], pair[1].code))
     for finding, model in matches:
-        sequence = _find_sequence(by_node.get((finding.get("node"), model.kind), []), finding, model)
+        own = by_node.get((finding.get("node"), model.kind), [])
+        sequence = _find_sequence(own, finding, model)
         if sequence and (fault := _build_fault(sequence, finding, model)):
             found.setdefault(sequence["id"], []).append(fault)
+            for turn in _list_further_turns(own, sequence, finding):
+                found.setdefault(turn["id"], []).append({**fault, "at": turn.get("ended"), "evidence": None})
     return found
+
+
+def _list_further_turns(own: Sequence[Row], first: Row, finding: Row) -> Iterable[Row]:
+    """Return the sequences that failed like the first, one after the other, while its finding lasted."""
+    if first.get("outcome") not in FAILED_OUTCOMES or not finding.get("until"):
+        return ()
+    last = bisect_right(own, _parse_seconds(finding["until"]), key=_get_begin)
+    place = own.index(first, bisect_left(own, _get_begin(first), key=_get_begin))
+    return takewhile(lambda turn: turn.get("outcome") == first["outcome"], own[place + 1 : last])
 
 
 def _match_models(report: Report) -> Iterator[tuple[Row, FaultModel]]:
