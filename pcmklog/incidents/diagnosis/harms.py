@@ -25,8 +25,8 @@ from pcmklog.incidents.grades import is_symptom
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.parsers import daemons
 from pcmklog.parsers.resource_names import strip_instance
-from pcmklog.parsers.software.backtracking import search_guarded
 from pcmklog.parsers.software.facts import find_software, list_other_names
+from pcmklog.parsers.user_patterns import compile_pattern
 from pcmklog.state.config.config_files import list_nodes, read_files
 from pcmklog.state.history.change import ANY
 from pcmklog.state.history.changes import ChangeHistory, read_change_history
@@ -164,7 +164,7 @@ def _list_running_needs(failure: Failure, at: float) -> Iterator[Need]:
         added = (
             found[2]
             for line in lines
-            if (found := search_guarded(re.compile(wording), line.message)) and found[1] == address
+            if (found := compile_pattern(wording).search(line.message)) and found[1] == address
         )
         yield Need("address", address)
         yield Need("carrier", resource.parameters.text("nic") or next(added, ANY))

@@ -11,8 +11,8 @@ from typing import Any, Literal, NamedTuple
 
 from pcmklog import packaged
 from pcmklog.lazy_regex import WordIndex, compile_lazily
-from pcmklog.parsers.software.backtracking import search_guarded
 from pcmklog.parsers.software.facts import clear_with_user_software, list_software, list_wordings
+from pcmklog.parsers.user_patterns import compile_pattern
 
 PACKAGE = "pcmklog.incidents.failures"
 LIMITS = "limits"  # the class of all entries of limits.toml
@@ -80,7 +80,7 @@ class Reason(NamedTuple):
 def classify_reason(message: str) -> Reason | None:
     """Return the class of the reason that a message gives; None if it has none, or if that is in doubt."""
     possible = (_load_reasons()[place] for place in _index_reasons().list_possible(message))
-    fitting = (reason for reason in possible if search_guarded(reason.pattern, message))
+    fitting = (reason for reason in possible if reason.pattern.search(message))
     return next((reason for reason in fitting if not (reason.unless and reason.unless.search(message))), None)
 
 
@@ -209,7 +209,7 @@ def _load_reasons() -> list[Reason]:
     return [
         Reason(
             entry["name"],
-            compile_lazily(pattern, re.IGNORECASE),
+            compile_pattern(pattern, re.IGNORECASE),
             {key[4:]: text for key, text in entry.items() if key.startswith("fix")},
             compile_lazily(entry["brought_about_by"]) if "brought_about_by" in entry else None,
             compile_lazily(entry["unless"], re.IGNORECASE) if "unless" in entry else None,

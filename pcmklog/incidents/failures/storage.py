@@ -11,8 +11,8 @@ from pcmklog.incidents.failures.obstacle import Obstacle
 from pcmklog.incidents.failures.subjects import AFTER_S, Subject, load_results
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.parsers.resource_names import strip_instance
-from pcmklog.parsers.software.backtracking import search_guarded
 from pcmklog.parsers.software.facts import list_wordings
+from pcmklog.parsers.user_patterns import compile_pattern
 from pcmklog.state.host.actions.activities import read_activities
 from pcmklog.state.host.boots.shutdowns import find_host_shutdown
 from pcmklog.state.host.boots.unit_order import PACEMAKER, find_opposite_order
@@ -57,7 +57,7 @@ class StorageFailure:
 
     def _says(self, key: str) -> bool:
         return any(
-            search_guarded(re.compile(pattern, re.IGNORECASE), self.said)
+            compile_pattern(pattern, re.IGNORECASE).search(self.said)
             for pattern in (SYSTEM_WORDS[key], *list_wordings(key))
         )
 

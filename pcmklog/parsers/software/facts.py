@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cache, lru_cache
@@ -10,6 +9,7 @@ from importlib.resources import files
 from typing import Any, Protocol, TypeVar
 
 from pcmklog import packaged
+from pcmklog.parsers.user_patterns import compile_pattern
 
 PACKAGE = "pcmklog.parsers.software.services"
 THINGS = (
@@ -122,7 +122,7 @@ def list_wordings(key: str) -> list[str]:
 def is_known_attribute(name: str) -> bool:
     """Return whether a known agent or hook maintains an attribute or property of this name."""
     patterns = (*OF_ANY_AGENT, *(pattern for one in list_software() for pattern in one.attributes))
-    return any(re.fullmatch(pattern, name) for pattern in patterns)
+    return any(compile_pattern(pattern).fullmatch(name) for pattern in patterns)
 
 
 def list_port_units(port: str) -> list[str]:

@@ -4,13 +4,13 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Mapping
-from functools import cache, lru_cache
+from functools import cache
 from string import digits
 from typing import Literal, NamedTuple
 
 from pcmklog.lazy_regex import WordIndex, compile_lazily
-from pcmklog.parsers.software.backtracking import search_guarded
 from pcmklog.parsers.software.facts import Software, Table, read_reasons
+from pcmklog.parsers.user_patterns import compile_pattern
 
 Sort = Literal["setting", "missing", "refusal", "symptom", "noise", "error"]
 SORTS: Mapping[Sort, str] = {
@@ -60,22 +60,17 @@ def list_meanings(software: Software, line: str, *, is_of_agent: bool = True) ->
     for name in (*filter(None, (software.name, software.service)), *([""] if is_of_agent else [])):
         entries = read_reasons(name)
         for entry in map(entries.__getitem__, _index((*(one["pattern"] for one in entries),)).list_possible(text)):
-            found = search_guarded(_compile(entry["pattern"]), text)
-            if found and not ("unless" in entry and search_guarded(_compile(entry["unless"]), text)):
+            found = compile_pattern(entry["pattern"], re.IGNORECASE).search(text)
+            if found and not ("unless" in entry and compile_pattern(entry["unless"], re.IGNORECASE).search(text)):
                 groups = {key.rstrip(digits): value for key, value in found.groupdict().items() if value}
                 yield LineMeaning(entry, name, groups, found[0])
 
 
 def list_groups(pattern: str) -> set[str]:
     """Return the values that a pattern gives; `path2` is a further group for `path`."""
-    return {name.rstrip(digits) for name in _compile(pattern).groupindex}
+    return {name.rstrip(digits) for name in re.compile(pattern).groupindex}
 
 
 @cache
 def _index(patterns: tuple[str, ...]) -> WordIndex:
     return WordIndex(patterns)
-
-
-@lru_cache(1024)
-def _compile(pattern: str) -> re.Pattern[str]:
-    return re.compile(pattern, re.IGNORECASE)

@@ -18,9 +18,10 @@ from typing import NamedTuple
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Event, Finding
 from pcmklog.parsers.resource_names import parse_operation_key
+from pcmklog.parsers.user_patterns import compile_pattern
 from pcmklog.rules.engine.candidates import Candidate, MergeRule, Origin
 from pcmklog.rules.engine.limit import MAX_REPEATS
-from pcmklog.rules.engine.patterns import CONTEXT_WINDOW_S, ERROR_LEVELS, UNRECOGNISED, compile_regex
+from pcmklog.rules.engine.patterns import CONTEXT_WINDOW_S, ERROR_LEVELS, UNRECOGNISED
 from pcmklog.rules.engine.suppress import find_excuse, list_usual_errors
 from pcmklog.rules.engine.tables import LineEntry
 from pcmklog.rules.engine.titles import add_recovery
@@ -159,7 +160,7 @@ def _build_finding(entry: LineEntry, episode: Sequence[_Line], severity: str | N
     operations = [_find_operation(line.fields) for line in episode]
     daemon = entry.daemon.format_map(defaultdict(str, fields, by=first.daemon)).removesuffix(".service")
     pid = fields.get("pid", "")
-    variants = (name for name, text in entry.variant_by_text.items() if compile_regex(text).search(first.text))
+    variants = (name for name, text in entry.variant_by_text.items() if compile_pattern(text).search(first.text))
     lead, has_quote, rest = entry.title.partition("{text}")
     return Finding(
         None if entry.witness else node,

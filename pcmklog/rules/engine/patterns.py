@@ -11,6 +11,7 @@ from typing import Literal, NamedTuple
 from pcmklog import packaged
 from pcmklog.lazy_regex import may_match
 from pcmklog.model import Event
+from pcmklog.parsers.user_patterns import compile_pattern
 from pcmklog.rules.engine.strict_toml import Section, read_section
 from pcmklog.store import Store, once
 
@@ -21,8 +22,6 @@ UNRECOGNISED = "log.unexplained"
 CONTEXT_WINDOW_S = 120.0
 SAME = "{same}"
 """Stands in a context for a name that is taken from the event in question."""
-
-compile_regex = cache(re.compile)  # the tables have more expressions than the cache of `re` holds
 
 
 class EventPattern(NamedTuple):
@@ -46,7 +45,7 @@ class EventPattern(NamedTuple):
             return None
         if not may_match(self.text, event.text):
             return None
-        found = compile_regex(self.emitter).search(event.daemon) and compile_regex(self.text).search(event.text)
+        found = compile_pattern(self.emitter).search(event.daemon) and compile_pattern(self.text).search(event.text)
         return {**event.fields, **found.groupdict("")} if found else None
 
 
@@ -67,7 +66,8 @@ class Context(NamedTuple):
         nodes = {event.node, subject} if self.on_subject and subject else {event.node}
         name = rf"(?<![\w-]){re.escape(same)}(?![\w-])"
         return any(
-            self._is_on_side(other, event) and re.search(text.replace(SAME, name), other.text)
+            self._is_on_side(other, event)
+            and compile_pattern(text.replace(SAME, name), template=text).search(other.text)
             for kind, text in self.lines.items()
             for node in nodes
             for other in _index(store).near(store, kind, node, event.ts, self.within_s)

@@ -9,6 +9,7 @@ from contextlib import contextmanager
 from typing import Any, TypeVar
 
 from pcmklog.model import PcmklogError
+from pcmklog.parsers.user_patterns import limit_pattern
 
 Value = TypeVar("Value")
 TYPE_NAMES = {
@@ -20,7 +21,7 @@ class Section:
     """One TOML table; `where` names it in error messages.
 
     Regular expressions and templates are checked only if `thorough` is set: compiling all those of the package would
-    slow down every start, so its tests do that.
+    slow down every start, so its tests do that.  An expression that was checked has a time limit from then on.
     """
 
     def __init__(self, data: Mapping[str, Any], where: str, *, thorough: bool) -> None:
@@ -78,6 +79,7 @@ class Section:
         try:
             if self.thorough:
                 re.compile(value)
+                limit_pattern(value, f"{self.where}: `{key}`")
         except re.error as error:
             raise self.error(f"`{key}` is not a regular expression: {error}") from error
         return value

@@ -15,6 +15,7 @@ from pcmklog.model import ONLY_QUOTED, SEVERITIES, Event, PcmklogError
 from pcmklog.packaged import USER_ENCODING, USER_TOML
 from pcmklog.parsers import daemons
 from pcmklog.parsers.software.facts import is_service_file
+from pcmklog.parsers.user_patterns import forget_patterns
 from pcmklog.rules import NO_FAMILIES
 from pcmklog.rules.engine.patterns import Context, EventPattern, read_contexts
 from pcmklog.rules.engine.strict_toml import Section, read_section
@@ -200,6 +201,7 @@ def list_declarations() -> dict[str, Declaration]:
 def load_user_tables(folders: Sequence[Path], codes: Sequence[str]) -> None:
     """Use the tables, problems, causes and services of these folders in place of others; modules declare `codes`."""
     _user_tables.clear()
+    forget_patterns()
     declared = {*codes, *list_declarations()}
     parsed = [*_parse_user_files(folders)]
     use_user_problems((path, data) for path, data in parsed if "problem" in data)

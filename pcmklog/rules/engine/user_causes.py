@@ -9,6 +9,7 @@ from pathlib import Path
 from typing import Any
 
 from pcmklog.model import PcmklogError
+from pcmklog.parsers.user_patterns import compile_pattern
 from pcmklog.rules.advice.guard import guard_step
 from pcmklog.rules.advice.render import PLACEHOLDER, REFERENCE, parse_reference
 from pcmklog.rules.engine.strict_toml import read_section
@@ -61,6 +62,6 @@ def parse_cause(data: object, where: str) -> dict[str, Any]:
                 parse_reference(reference)
         except PcmklogError as error:
             raise PcmklogError(f"{where}: {error}") from error
-        if entry["sample"] and not re.search(entry["pattern"], entry["sample"]):
+        if entry["sample"] and not compile_pattern(entry["pattern"]).search(entry["sample"]):
             raise table.error("its `pattern` does not match its `sample`")
     return {key: value for key, value in entry.items() if value}

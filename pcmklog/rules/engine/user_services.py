@@ -2,15 +2,18 @@
 
 from __future__ import annotations
 
+import logging
 import re
-from collections.abc import Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping
+from copy import deepcopy
+from functools import cache
 from pathlib import Path
 from typing import Any
 
 from pcmklog.model import PcmklogError
-from pcmklog.parsers.software.backtracking import guard_pattern, search_guarded
 from pcmklog.parsers.software.facts import THINGS, list_software, use_user_software
 from pcmklog.parsers.software.meanings import SORTS, list_groups
+from pcmklog.parsers.user_patterns import compile_pattern
 from pcmklog.rules.advice.guard import guard_step
 from pcmklog.rules.advice.render import PLACEHOLDER, REFERENCE, parse_reference
 from pcmklog.rules.engine.strict_toml import Section, read_section
@@ -73,7 +76,7 @@ def use_user_services(parsed: Iterable[tuple[Path, Mapping[str, Any]]]) -> None:
 
 
 def check_service(data: Mapping[str, Any], where: str, *, is_of_user: bool = False) -> Mapping[str, Any]:
-    """Return the content of a file; raise PcmklogError for an unknown or mistyped key, placeholder or command."""
+    """Return what can be used of a file; raise PcmklogError for an unknown or mistyped key, placeholder or command."""
     with read_section(data, where, thorough=True) as table:
         lists, texts = {key: table.strings(key) for key in LISTS}, {key: table.get(key, "") for key in TEXTS}
         for key in ("is_infrastructure", "is_in_kernel", "needs_monitor"):
@@ -82,8 +85,7 @@ def check_service(data: Mapping[str, Any], where: str, *, is_of_user: bool = Fal
         table.choice("provides", THINGS)
         table.regex("log_path")
         table.regexes("attributes", dict(zip(lists["attributes"], lists["attributes"], strict=True)))
-        for wording in table.regexes("wordings").values():
-            guard_pattern(wording, f"{table.where}: `wordings`")
+        table.regexes("wordings")
         if not all(port.isascii() and port.isdecimal() for port in data.get("ports", ())):
             raise table.error("the keys of `ports` must be numbers")
         for key in ("configuration", "folders", "logs"):
@@ -91,11 +93,43 @@ def check_service(data: Mapping[str, Any], where: str, *, is_of_user: bool = Fal
                 raise table.error(f"each of `{key}` must be an absolute path, or begin with a {{parameter}}")
         _check_step(table, f"@{texts['test']}" * bool(texts["test"]))
         inner = table.get("replication", dict[str, Any]())
-        with read_section(inner, f"{where}, replication", thorough=True) as replication:
+        with read_section(inner, f"{where}, replication") as replication:
             _check_replication(replication)
         for entry in table.entries("reason"):
             check_reason(entry, is_of_user=is_of_user)
-    return data
+    return _drop_unusable(data, where, is_of_user=is_of_user)
+
+
+def _drop_unusable(data: Mapping[str, Any], where: str, *, is_of_user: bool) -> Mapping[str, Any]:
+    """Return a file without its wrong entries of those kinds that 0.6.0 accepted: such files have to keep working."""
+
+    def is_usable(table: Mapping[str, Any], place: str, check: Callable[[Section], object]) -> bool:
+        try:
+            check(Section(table, f"{where}, {place}", thorough=True))
+        except PcmklogError as error:
+            if not is_of_user:
+                raise
+            _warn_once(f"{error} That entry is left out.")
+            return False
+        return True
+
+    usable = deepcopy(dict(data))
+    if not is_usable(usable.get("fencing", {}), "fencing", lambda table: table.choice("kind", FENCE_KINDS)):
+        del usable["fencing"]
+    replication = usable.get("replication", {})
+    if not is_usable(replication, "replication", lambda table: table.regex("by_hand")):
+        del replication["by_hand"]
+        replication.setdefault("sign", [])  # an empty table would mean that it keeps no copies of data
+    for number, sign in enumerate([*replication.get("sign", ())], 1):
+        place = f"[[replication.sign]] {number}"
+        if not is_usable(sign, place, lambda table: (table.regex("attribute"), table.regex("value"))):
+            replication["sign"].remove(sign)
+    return usable
+
+
+@cache  # `watch` and `fleet` load the files for each analysis
+def _warn_once(sentence: str) -> None:
+    logging.getLogger(__name__).warning(sentence)
 
 
 def _check_inner_tables(table: Section) -> None:
@@ -103,8 +137,6 @@ def _check_inner_tables(table: Section) -> None:
         with read_section(table.get(key, {}), f"{table.where}, {key}") as inner:
             for name in known:
                 inner.get(name, "")
-            if key == "fencing":
-                inner.choice("kind", FENCE_KINDS)
     for key in ("ports", "standby"):
         with read_section(values := table.get(key, dict[str, Any]()), f"{table.where}, {key}") as inner:
             for name in values:
@@ -117,21 +149,18 @@ def _check_inner_tables(table: Section) -> None:
 
 def _check_replication(table: Section) -> None:
     table.strings("ports")
-    guard_pattern(table.regex("by_hand"), f"{table.where}: `by_hand`")
+    table.regex("by_hand")
     table.get("caveat", "")
     table.get("reporter", "")
     table.flag("stops_to_demote")
     for key in ("check", "roles", "backup", "former_primary", "last_primary", "promote", "adopt"):
         _check_step(table, table.get(key, ""))
-    attributes: dict[str, None] = {}
     for sign in table.entries("sign"):
         sign.require("shows")
         sign.choice("shows", SHOWN)
         sign.regex("value")
         if bool(sign.regex("attribute")) == bool(sign.strings("lines")):
             raise sign.error("it needs either `attribute` or `lines`")
-        attributes[sign.get("attribute", "")] = None
-        sign.regexes("attribute", {"all": "|".join(filter(None, attributes))})  # they are searched as one
 
 
 def check_reason(entry: Section, *, is_of_user: bool = False) -> None:
@@ -139,8 +168,7 @@ def check_reason(entry: Section, *, is_of_user: bool = False) -> None:
     entry.require("pattern")
     pattern, means = entry.regex("pattern"), entry.choice("means", SORTS, "error")
     texts = {key: entry.get(key, "") for key in ("name", "parameter", "cause", "fix", "prevent", "sample")}
-    for key, expression in {"pattern": pattern, "unless": entry.regex("unless")}.items():
-        guard_pattern(expression, f"{entry.where}: `{key}`")
+    entry.regex("unless")
     entry.flag("is_likely")
     if not is_of_user and entry.flag("anywhere"):  # it has the keys of a class in reasons.toml
         entry.known_keys |= {"fix_path", "is_shared", "is_aftermath"}
@@ -152,7 +180,7 @@ def check_reason(entry: Section, *, is_of_user: bool = False) -> None:
         raise entry.error(f"<{min(unknown)}> is no group of its pattern")
     _check_step(entry, texts["fix"])
     for sample in (*filter(None, [texts["sample"]]), *entry.strings("also")):
-        if not search_guarded(re.compile(pattern, re.IGNORECASE), sample):
+        if not compile_pattern(pattern, re.IGNORECASE).search(sample):
             raise entry.error(f"its `pattern` does not match the sample {sample!r}")
 
 

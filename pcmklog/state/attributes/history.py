@@ -11,6 +11,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from math import inf
 
+from pcmklog.parsers.user_patterns import compile_pattern
 from pcmklog.state.attributes import witnesses
 from pcmklog.state.attributes.properties import list_changed_names
 from pcmklog.state.attributes.witnesses import Assignment, Listing
@@ -57,7 +58,7 @@ def read_history(store: Store, pattern: str) -> AttributeHistory:
     """Return the logged changes of the attributes whose whole name matches a pattern."""
     known = _get_histories(store)
     if pattern not in known:
-        is_wanted = re.compile(pattern).fullmatch
+        is_wanted = compile_pattern(pattern).fullmatch
         attrd = witnesses.read_attrd(store, [*filter(is_wanted, witnesses.list_attrd_names(store))])
         others = (one for one in witnesses.read_other_logs(store) if is_wanted(one.name))
         properties = witnesses.read_properties(store, filter(is_wanted, list_changed_names(store)))
@@ -69,7 +70,7 @@ def read_whole_history(store: Store, pattern: str, times: Iterable[float]) -> At
     """Return the history with what status output shows, the newest CIB, and those in force at some times."""
     inputs = {one: None for at in (*times, None) if (one := find_input(store, at))}
     listings = (*filter(None, (witnesses.read_cib(store, one) for one in inputs)), *witnesses.read_status_output(store))
-    is_wanted = re.compile(pattern).fullmatch
+    is_wanted = compile_pattern(pattern).fullmatch
     own = (one._replace(values=tuple(value for value in one.values if is_wanted(value.name))) for one in listings)
     return read_history(store, pattern).add_listings(own)
 

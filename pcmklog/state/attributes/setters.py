@@ -10,6 +10,7 @@ from collections.abc import Callable
 
 from pcmklog.parsers.cib.model import Cib, Node, Resource
 from pcmklog.parsers.software.facts import is_known_attribute, list_software
+from pcmklog.parsers.user_patterns import compile_pattern
 
 MEASURED = re.compile(r"(?:.*[-_])?ping.*|ethmonitor-.+")
 
@@ -20,7 +21,7 @@ def find_setter(cib: Cib, name: str) -> Resource | None:
     tests: tuple[Callable[[Resource], bool], ...] = (
         lambda one: name == f"master-{one.id}" or name == name_measurement(one),
         lambda one: name.startswith(f"{one.id}-"),
-        lambda one: any(re.fullmatch(pattern, name) for pattern in one.software.attributes),
+        lambda one: any(compile_pattern(pattern).fullmatch(name) for pattern in one.software.attributes),
         lambda one: any(parameter.value == name for parameter in one.parameters.values()),
     )
     return next((one for test in tests for one in primitives if test(one)), None)

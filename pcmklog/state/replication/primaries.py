@@ -2,12 +2,11 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING, NamedTuple
 
 from pcmklog.model import Finding, Line
-from pcmklog.parsers.software.backtracking import search_guarded
+from pcmklog.parsers.user_patterns import compile_pattern
 from pcmklog.state.host.commands.logged import read_commands
 from pcmklog.state.placement.history import find_input, load_placement
 from pcmklog.state.replication.databases import index_databases
@@ -75,7 +74,7 @@ def _list_promotion_signs(store: Store, database: Resource, runs: Sequence[Run])
             yield ManualPromotion(database.id, sign.node, sign.ts, sign.proof)
     pattern = database.software.replication.get("by_hand")
     for command in read_commands(store) if pattern else ():
-        if command.node and search_guarded(re.compile(str(pattern)), command.text):
+        if command.node and compile_pattern(str(pattern)).search(command.text):
             is_listed = any(sign.is_late and sign.node == command.node and sign.ts > command.ts for sign in signs)
             yield ManualPromotion(database.id, command.node, command.ts, command.proof, is_listed)
 

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING
 
 from pcmklog.ingest.time.raw_lines import find_chunks
 from pcmklog.parsers.software.facts import Software, Table, find_software
+from pcmklog.parsers.user_patterns import compile_pattern, join_patterns
 from pcmklog.state.attributes.history import get_time, read_history, read_whole_history
 from pcmklog.state.attributes.refusals import WRITE_S, list_permitted_writes
 from pcmklog.state.attributes.witnesses import Assignment, read_agent_reports
@@ -88,7 +89,7 @@ def _name_service(software: Software) -> str:
 def _read_attributes(
     store: Store, database: Resource, entries: Sequence[Table], times: Sequence[float]
 ) -> Iterator[CopySign]:
-    names = "|".join(dict.fromkeys(one["attribute"] for one in entries))
+    names = join_patterns([one["attribute"] for one in entries])
     history = read_whole_history(store, names, times)
     others = tuple(f"{name}-" for name in index_databases(store) if not database.id.startswith(name))
     logged = {one.proof for one in read_history(store, names).changes}
@@ -96,8 +97,8 @@ def _read_attributes(
     reports = read_agent_reports(store)
     reported = {report.proof for report in reports}
     for change in (one for one in (*reports, *history.changes) if one.node and not one.name.startswith(others)):
-        own = (one for one in entries if re.fullmatch(one["attribute"], change.name))
-        if entry := next((one for one in own if re.fullmatch(one.get("value", ".*"), change.value)), None):
+        own = (one for one in entries if compile_pattern(one["attribute"]).fullmatch(change.name))
+        if entry := next((one for one in own if compile_pattern(one.get("value", ".*")).fullmatch(change.value)), None):
             at, quote = end if get_time(change) == inf else get_time(change), f"{change.name} {change.value}"
             sign = CopySign(at, change.node, entry["shows"], change.proof, quote, is_stated=True)
             if change.proof in reported:

@@ -20,6 +20,7 @@ from typing import Any
 from pcmklog import packaged
 from pcmklog.incidents.failures.reasons import classify_reason
 from pcmklog.model import Finding
+from pcmklog.parsers.user_patterns import compile_pattern
 from pcmklog.rules.advice.render import PLACEHOLDER, REFERENCE, parse_reference
 from pcmklog.rules.engine.user_causes import USER_CAUSES
 
@@ -93,7 +94,7 @@ def explains(entry: Mapping[str, Any], error: str) -> bool:
     """Return whether an error is of a kind that the cause of an entry leads to."""
     if (reason := classify_reason(error)) and reason.name in entry.get("reasons", ()):
         return True
-    has_wording = bool(entry.get("error")) and re.search(entry["error"], error, re.IGNORECASE) is not None
+    has_wording = bool(entry.get("error") and compile_pattern(entry["error"], re.IGNORECASE).search(error))
     return has_wording and not contradicts(entry, error)
 
 

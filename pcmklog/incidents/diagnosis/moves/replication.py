@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator
 from dataclasses import replace
 from math import inf
@@ -25,7 +24,7 @@ from pcmklog.incidents.diagnosis.rulings import POSSIBLE, PROVEN, Ruling, Suspec
 from pcmklog.incidents.diagnosis.stated import list_stated
 from pcmklog.incidents.lessons import find_lesson
 from pcmklog.model import Finding
-from pcmklog.parsers.software.backtracking import search_guarded
+from pcmklog.parsers.user_patterns import compile_pattern
 from pcmklog.rules.advice.arguments import Arguments, EvidenceEvents
 from pcmklog.rules.advice.render import split_template
 from pcmklog.rules.advice.signs import list_signs
@@ -134,7 +133,7 @@ def explain_second_primary(case: Case, question: WhyFound) -> Link | None:
     if history.has_session(second.node, since, second.at):
         typed += (one.activity for one in reversed(history.undated) if one.node == second.node)
     commands = [
-        cite_activity(one, "cause", "inferred") for one in typed if search_guarded(re.compile(pattern), one.subject)
+        cite_activity(one, "cause", "inferred") for one in typed if compile_pattern(pattern).search(one.subject)
     ][:1]
     values = (("resource", second.resource), ("node", second.node))
     support = cite("inferred", second.proof, second.at, second.node)

@@ -34,6 +34,7 @@ from pcmklog.incidents.leads.lead import Lead
 from pcmklog.incidents.leads.wording import describe_subject
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import GRAVE, Line
+from pcmklog.parsers.user_patterns import compile_pattern
 from pcmklog.rules.checks.run import run_checks
 from pcmklog.rules.checks.setup import Setup
 from pcmklog.rules.engine.causes import is_seldom_root, load_graph
@@ -212,7 +213,7 @@ def _recognise(case: OpenCase, leads: Iterable[Lead], name: str, entry: Mapping[
         texts = [(None, _get_text(lead)), *_read_lines_below(case, lead).items()]
         if "unless" in entry and any(re.search(entry["unless"], text) for _, text in texts):
             continue
-        for line, found in ((line, re.search(entry["pattern"], text)) for line, text in texts):
+        for line, found in ((line, compile_pattern(entry["pattern"]).search(text)) for line, text in texts):
             if found is None:
                 continue
             ruling = case.judge_lead(lead, Strength.FITS, has_control=not entry.get("of_failed"))

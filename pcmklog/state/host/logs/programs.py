@@ -9,6 +9,7 @@ from typing import Literal
 from pcmklog import packaged
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.parsers.software.facts import clear_with_user_software, list_software
+from pcmklog.parsers.user_patterns import compile_pattern
 
 KINDS = packaged.table("pcmklog.state.host.logs", "programs.toml")
 GENERIC_NAME = compile_lazily(r"(?i)(?:pg_)?logs?|err(?:or)?(?:_?log)?|access|trace|data|main|current|var|out|")
@@ -23,7 +24,11 @@ def name_program(path: str) -> str:
     ['mysql', 'postgresql', 'mssql']
     """
     _, in_var_log, below = path.rpartition("var/log/")
-    known = (one.service or one.name for one in list_software() if one.log_path and re.search(one.log_path, f"/{path}"))
+    known = (
+        one.service or one.name
+        for one in list_software()
+        if one.log_path and compile_pattern(one.log_path).search(f"/{path}")
+    )
     if not in_var_log and (name := next(known, None)):
         return name
     parts = [below] if in_var_log else reversed(re.split(r"[/!]", path))
