@@ -44,11 +44,11 @@ def test_an_unknown_incident_is_one_sentence(capsys):
 
 
 def test_several_archives_are_one_bundle_whose_impact_and_cut_lines_are_shown(tmp_path, capsys):
-    with tarfile.open(next((SAMPLES / "lab/network/network_restart").glob("*.tar.*"))) as whole:
+    with tarfile.open(next((SAMPLES / "lab/network/token_lowered").glob("*.tar.*"))) as whole:
         for name, is_second in (("first.tar", False), ("second.tar", True)):
             with tarfile.open(tmp_path / name, "w") as part:
                 for member in whole:
-                    if member.isfile() and ("/sql2/" in member.name) == is_second:
+                    if member.isfile() and ("/lb-2/" in member.name) == is_second:
                         part.addfile(member, whole.extractfile(member))
     assert main([str(tmp_path / "first.tar"), str(tmp_path / "second.tar"), "i1"]) == 0
     assert {"headline", "impact", "cut"} <= {line.split()[0] for line in capsys.readouterr().out.splitlines()}

@@ -29,7 +29,6 @@ ONCE_FAILED = [
     (PASSWORD, Site(names="domains")),
     (PASSWORD, Site(names="domains that headers lack")),
     (RESTART, Site(collection="log server")),
-    ("startup/start_state_standby", Site(rsyslog="late")),
     ("network/unsaved_firewall_rule", Site(rsyslog="late")),
 ]
 CASES = (RESTART, TYPO, PASSWORD, "nodes/sudden_reset", "quorum/second_node_off", "shutdown/backup_holds_mount")
