@@ -23,6 +23,9 @@ ASKS_TO_READ = re.compile(r"Read what the (?:agent|service)|read what it logged|
 RAISES_TIMEOUT = re.compile(
     r"\b(?:[Gg]ive (?!it)\S+ a (?:longer|\w+ operation with a longer)|[Rr]aise the \w+ timeout of)"
 )
+QUOTING_KEYS = frozenset({"quote", "leads", "events", "raw_lines", "unexplained", "open_lines"})
+HIDDEN_IN_PROSE = re.compile(r"\b(?:is|are|was|were|been|not|the) \[hidden by pcmklog\]")
+"""pcmklog puts no secret value behind these words."""
 
 
 def list_contradictions(report):
@@ -51,8 +54,30 @@ def list_muddled_answers(report):
         _unfounded_timeouts,
         list_mistold,
         list_untold_outages,
+        list_hidden_own_words,
     )
     return [text for check in checks for text in check(report)]
+
+
+def list_hidden_own_words(report):
+    """Yield the sentences in which masking took a word, although no line that the report quotes has such a place."""
+    places = [
+        (found, is_quoted) for text, is_quoted in _list_masked(report) for found in HIDDEN_IN_PROSE.finditer(text)
+    ]
+    quoted = {found[0] for found, is_quoted in places if is_quoted}
+    yield from sorted({f"hides a word of its own: {found.string}" for found, _ in places if found[0] not in quoted})
+
+
+def _list_masked(part, *, is_quoted=False):
+    """Yield each text that has a hidden value, and whether it is a line of the bundle or made of one."""
+    if isinstance(part, dict):
+        for key, value in part.items():
+            yield from _list_masked(value, is_quoted=is_quoted or "file" in part or key in QUOTING_KEYS)
+    elif isinstance(part, list):
+        for value in part:
+            yield from _list_masked(value, is_quoted=is_quoted)
+    elif isinstance(part, str) and "[hidden by" in part:
+        yield part, is_quoted
 
 
 def _seconds(text):

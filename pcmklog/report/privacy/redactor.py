@@ -34,8 +34,14 @@ class Redactor:
 
     def text(self, text: str) -> str:
         """The text without secrets."""
-        shown = self._masker.hide(text)
-        shown = self._redaction.text(shown) if self._redaction else shown
+        return self._replace_names(text, self._masker.hide(text))
+
+    def sentence(self, text: str) -> str:
+        """The same for a text that pcmklog may have worded, whose own words stay."""
+        return self._replace_names(text, self._masker.hide_in_sentence(text))
+
+    def _replace_names(self, text: str, masked: str) -> str:
+        shown = self._redaction.text(masked) if self._redaction else masked
         return text if shown == text else shown
 
     def texts(self, many: Sequence[str]) -> list[str]:
@@ -58,13 +64,14 @@ class Redactor:
         What has nothing to hide is returned itself: a report has a row for each of perhaps a million files.
         """
         if type(told) in NO_TEXT or isinstance(told, str):
-            return self.text(told) if isinstance(told, str) else told
+            return self.sentence(told) if isinstance(told, str) else told
         if isinstance(told, dict):
             secret = VALUES if "file" in told and is_secret(str(told.get("path", ""))) else ()
             clean = told = self._hide_file_lines(told) if "text" in told or "marked" in told else told
+            hide = self.text if "file" in told else self.sentence
             for key, value in told.items():
                 if (kind := type(value)) not in NO_TEXT:
-                    shown = self._hidden(value) if key in secret else self.text(value) if kind is str else self(value)
+                    shown = self._hidden(value) if key in secret else hide(value) if kind is str else self(value)
                     if shown is not value:
                         clean = {**told} if clean is told else clean
                         clean[key] = shown

@@ -17,7 +17,7 @@ from __future__ import annotations
 import re
 from bisect import bisect_right
 from collections.abc import Iterable, Iterator, Sequence
-from functools import cache, lru_cache, reduce
+from functools import cache, cached_property, lru_cache, partial, reduce
 from itertools import accumulate, groupby
 from typing import TYPE_CHECKING
 
@@ -27,6 +27,7 @@ from pcmklog.parsers.software.spelling import is_misspelt_secret
 from pcmklog.report.privacy.secrets import encodings, misspellings, patterns, unnamed
 from pcmklog.report.privacy.secrets.known_values import ValueMatcher, fold_case
 from pcmklog.report.privacy.secrets.line_sieve import sieve_texts
+from pcmklog.report.privacy.secrets.own_words import is_own_word
 from pcmklog.report.privacy.secrets.patterns import ANY_NAME, ANY_WORD, HIDDEN, SecretSpan, compile_pattern
 from pcmklog.report.privacy.secrets.places import PLACES
 
@@ -43,12 +44,13 @@ CONTINUED = re.compile(r"(?s) ?\\\n(?!```)[ \t]*|(.)")  # a character of a comma
 FENCE = re.compile(r"(?m)\n?^`{3,}$\n?")
 ELEMENT_NAME = re.compile(r"""\sname=\\*["']([\w.-]+)""")
 SETTING_PARTS = re.compile(r"[.\[\]]")
+RESOURCES = "select resource as name from service union select parent from service union select resource from outage"
 
 
 class Masker:
     """Masks secrets that are recognised by their context, and the values in `known` wherever they occur.
 
-    The `store` is asked only about a text that has an edit, a line of a file or a change of the CIB.
+    The `store` is asked only about a text that has an edit, a line of a file, a change of the CIB or a state.
     """
 
     def __init__(self, known: Iterable[str] = (), store: Store | None = None) -> None:
@@ -57,6 +59,11 @@ class Masker:
         self._known = ValueMatcher(values) if values else None
         self.hide = lru_cache(4096)(self._hide)
         """Return the text without its secrets; what its collector hid by asterisks stays."""
+        self._hide_but_own_words = lru_cache(4096)(partial(self._hide, keeps_own_words=True))
+
+    def hide_in_sentence(self, text: str) -> str:
+        """The same for a text that pcmklog may have worded, whose own words stay."""
+        return text if self.hide(text) == text else self._hide_but_own_words(text)
 
     def hide_all(self, texts: Sequence[str]) -> list[str]:
         """The same for many texts: most have no word that stands beside a secret, which is found out at once."""
@@ -86,14 +93,20 @@ class Masker:
         worded = [*{bisect_right(ends, place) for place in _find_words(low)} - certain]
         return certain.union(worded[number] for number in sieve_texts([texts[position] for position in worded]))
 
-    def _hide(self, text: str) -> str:
+    def _hide(self, text: str, *, keeps_own_words: bool = False) -> str:
+        hide = self._hide_foreign_spans if keeps_own_words else hide_spans
         low = fold_case(text)
         if not (_finder()[2].find_matches_as_indexes(low) or any(sign.search(low) for sign in unnamed.SIGNS)):
-            return hide_spans(text, self._known.find(low)) if self._known else text
+            return hide(text, self._known.find(low)) if self._known else text
         find = _find_spans_in_code if "```\n" in text else _find_spans
-        return encodings.rewrite_audit_fields(
-            text, lambda plain: hide_spans(plain, find(plain, self._known, self._store))
-        )
+        return encodings.rewrite_audit_fields(text, lambda plain: hide(plain, find(plain, self._known, self._store)))
+
+    def _hide_foreign_spans(self, text: str, spans: Iterable[tuple[int, int]]) -> str:
+        return hide_spans(text, (span for span in spans if not is_own_word(text, span, lambda: self._resources)))
+
+    @cached_property
+    def _resources(self) -> set[str]:
+        return {row.name for row in self._store.rows(RESOURCES)} if self._store else set()
 
 
 masked = Masker().hide

@@ -1,0 +1,80 @@
+"""Tell a word of pcmklog's own sentences from a secret.
+
+"The parameter password of ilo was changed" has the form of "the password of root was tulip".  No word is harmless as
+such, because any may be a password.  It is ours only as a fixed word of one of our clauses that stands whole around it.
+"""
+
+from __future__ import annotations
+
+import re
+from collections import defaultdict
+from collections.abc import Callable, Container, Iterator
+from functools import cache
+
+from pcmklog import packaged
+
+WORDED_KEYS = ("text", "because", "brief", "fact", "so", "step", "test", "prevent")
+MIN_FIXED_WORDS = 4  # a shorter clause could be any program's
+REACH = 400  # characters on each side of a word
+MARKS = ".,:;()"
+PLAIN_WORD = re.compile(r"[A-Za-z][a-z]*[.,:;)]{0,2}")
+CLAUSE_END = re.compile(r"[.,:;\]](?:\s|$)|[()\n]")
+SUBJECT = re.compile(r"(?<![^\s(])([\w.-]+)(?: is| was|:) \Z")
+Clause = tuple[str | None, ...]
+"""Words in lower case, with None for a placeholder."""
+
+
+def is_own_word(text: str, span: tuple[int, int], list_resources: Callable[[], Container[str]]) -> bool:
+    """Return whether pcmklog wrote this part of a text, and did not take it from the bundle."""
+    begin, end = span
+    before, after = text[max(begin - REACH, 0) : begin], text[end : end + REACH]
+    if not PLAIN_WORD.fullmatch(text, begin, end) or before[-1:].strip() or after.lstrip(MARKS)[:1].strip():
+        return False
+    word = text[begin:end].strip(MARKS).lower()
+    if word in _load_states() and (subject := SUBJECT.search(before)) and subject[1] in list_resources():
+        return True
+    earlier = _split_words(before)
+    words = [*earlier, word, *_split_words(after)]
+    return any(_has_clause(words, len(earlier) - place, clause) for clause, place in _index_clauses().get(word, ()))
+
+
+def list_wordings() -> Iterator[str]:
+    """Yield the sentences of the catalogue of causes, with their placeholders and without the commands."""
+    from pcmklog.incidents.diagnosis.catalogue import load_catalogue  # noqa: PLC0415 - few secrets are plain words
+
+    for entry in load_catalogue().values():
+        texts = (entry[key] for key in WORDED_KEYS if isinstance(entry.get(key), str))
+        yield from (line for text in texts for line in text.splitlines() if not line.startswith("@"))
+
+
+@cache
+def _load_states() -> frozenset[str]:
+    return frozenset(packaged.table(__package__, "own_words.toml")["states"].split())
+
+
+@cache
+def _index_clauses() -> dict[str, list[tuple[Clause, int]]]:
+    """Return for each word the clauses that have it, with its place in them."""
+    parts = (_parse_clause(part) for wording in list_wordings() for part in CLAUSE_END.split(wording))
+    clauses = {clause for clause in parts if len(clause) - clause.count(None) >= MIN_FIXED_WORDS}
+    clauses.update(map(_parse_clause, packaged.table(__package__, "own_words.toml")["clauses"]))
+    index = defaultdict(list)
+    for clause in clauses:
+        for place, word in enumerate(clause):
+            if word:
+                index[word].append((clause, place))
+    return index
+
+
+def _parse_clause(text: str) -> Clause:
+    return tuple(None if "<" in word else word for word in _split_words(text))
+
+
+def _split_words(text: str) -> list[str]:
+    return [word.strip(MARKS) for word in text.lower().split()]
+
+
+def _has_clause(words: list[str], start: int, clause: Clause) -> bool:
+    if start < 0 or start + len(clause) > len(words):
+        return False
+    return all(wanted in (None, word) for wanted, word in zip(clause, words[start:], strict=False))
