@@ -17,6 +17,7 @@ from typing import NamedTuple
 
 from pcmklog.model import PcmklogError
 from pcmklog.parsers.cleanup.terminal import strip_terminal_codes
+from pcmklog.query.notes.unwrap import undo_wrapping
 
 MAX_ANSWER, MAX_ERRORS = 100_000, 20_000_000  # bytes; clients draw their progress on standard error
 MAX_REASON, CHUNK = 200, 65_536
@@ -62,7 +63,7 @@ class ModelCommand(NamedTuple):
                 _end_process_group(process)
         if process.returncode or not answer.strip():
             raise PcmklogError(_describe_failure(process.returncode, errors))
-        return strip_terminal_codes(answer).decode("utf-8-sig", "replace")
+        return strip_terminal_codes(undo_wrapping(answer.decode("utf-8-sig", "replace")).encode()).decode()
 
 
 def _exchange_bytes(process: subprocess.Popen[bytes], prompt: bytes, timeout_s: int) -> tuple[bytes, bytes]:
