@@ -43,7 +43,7 @@ def redact(
     Host, cluster, resource and user names, domains, email and network addresses and serial numbers are replaced with
     node1, cluster1, 192.0.2.1 and so on, consistently in all files; passwords and keys are hidden.  Only logs, cluster
     configuration and status output are copied; other files are left out and listed.  The copy gives the same findings.
-    Check it before you send it: names that occur only in free text are not recognised.
+    Check it before you send it: a name in free text is recognised only by its form or place.
 
     Exit status: 0 done, 2 the bundle cannot be read or the copy cannot be written.
     """

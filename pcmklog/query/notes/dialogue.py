@@ -75,7 +75,7 @@ class Dialogue:
         author = f"{MODEL_AUTHOR} ({self.program})" if self.program else MODEL_AUTHOR
         heading = f"## {self.heading}\n" if self.heading and not answer.startswith(f"## {self.heading}") else ""
         head, body = f"Author: {author}\n\n", f"{heading}{answer}\n"
-        text = head + (restore_names(body, self.standins) if self.standins else body)
+        text = head + (restore_names(body, self.standins, is_redacted=True) if self.standins else body)
         sections = parse_notes(text)
         with shown_in(self.done.store.zone):
             notes = conclude_notes(self.done, self.report, sections)

@@ -4,10 +4,12 @@ from __future__ import annotations
 
 import re
 from ipaddress import IPv4Address, IPv6Address
+from itertools import accumulate
 from typing import Literal
 
+from pcmklog.report.privacy.identity.free_text import DOTTED, name_owner
 from pcmklog.report.privacy.identity.names import collect_names, find_bundle_labels
-from pcmklog.report.privacy.identity.ordinary import is_ordinary_word
+from pcmklog.report.privacy.identity.ordinary import is_known_term, is_ordinary_word, is_system_user
 from pcmklog.report.privacy.identity.replace import WordReplacer
 from pcmklog.report.privacy.identity.standins import StandIns
 from pcmklog.report.privacy.secrets.bundle_secrets import collect_secrets
@@ -38,6 +40,7 @@ SERIAL = re.compile(
 AUDIT_RECORD = re.compile(rb"[=\"][0-9A-F]{6}")  # a block without it has no field in hexadecimal
 NO_SERIALS = frozenset((b"none", b"unknown", b"null", b"specified", b"console", b"number"))
 HIGHEST = 255
+MAX_LABELS = 16
 PRECEDENCE = ("share", "account", "id", "bundle", "serial", "user", "host", "resource", "cluster", "domain", "node")
 """If a map has a name under several kinds, the last one applies."""
 CLUSTER_KINDS = ("node", "cluster", "resource")
@@ -57,6 +60,7 @@ class Redaction:
         self.store, self.standins = store, standins
         names = collect_names(store)
         self.kept = names.kept
+        standins.reserve(names.like_standins)
         mapped = {old.lower() for kind in PRECEDENCE for old in standins.known[kind]}
         for label in find_bundle_labels(store, bundle):
             standins.name("bundle", label)
@@ -66,6 +70,10 @@ class Redaction:
                 if kind in CLUSTER_KINDS or name.lower() not in mapped:
                     standins.name(kind, name)
         known = {old: new for kind in PRECEDENCE for old, new in standins.known[kind].items()}
+        self._replaced = {old.lower() for old in known}
+        unreplaced = names.like_standins - self._replaced
+        self.ambiguous = {new: old for old, new in known.items() if new in unreplaced}
+        """The stand-ins of a stored map that this bundle has with another meaning, and their names."""
         standins.note_kept_clusters(name for name in names.kept_clusters if name.lower() not in mapped)
         self._lower = {
             kind: {old.lower() for old in standins.known[kind]} for kind in ("node", "resource", "cluster", "user")
@@ -73,11 +81,11 @@ class Redaction:
         known |= self._map_node_ids(store, names.node_ids)
         self.masker = Masker(collect_secrets(store), store)
         self._names = WordReplacer(known, spelled=_match_case)
-        domains = sorted(standins.known["domain"], key=len, reverse=True)
-        ends = b"|".join(re.escape(domain.encode()) for domain in domains)
-        self._hosts = (
-            re.compile(rb"(?<![\w.-])([\w-]{1,63})(?=\.(?:%s)(?![\w-]))" % ends, re.IGNORECASE) if ends else None
-        )
+        self._domains = {domain.lower() for domain in standins.known["domain"]}
+
+    def list_domain_owners(self) -> list[str]:
+        """Return the labels such as `acme` of acme.de, which are replaced only as part of their domain."""
+        return sorted(owner for owner in set(map(name_owner, self._domains)) if not is_known_term(owner))
 
     def is_name(self, text: str) -> bool:
         """Return whether the whole text is a name, even one that is not replaced."""
@@ -106,8 +114,8 @@ class Redaction:
         if b"@" in data:
             data = MAIL.sub(self._replace_mail, data)
         data = SERIAL.sub(self._replace_serial, data)
-        if self._hosts:
-            data = self._hosts.sub(self._replace_host, data)
+        if self._domains:
+            data = DOTTED.sub(self._replace_host, data)
         data = self._names.data(data)
         data = RING.sub(lambda found: found[1] + IPV4.sub(self._replace_ipv4, found[2]), data)
         data = IPV4.sub(self._replace_ipv4, data)
@@ -119,14 +127,21 @@ class Redaction:
 
     def _replace_host(self, found: re.Match[bytes]) -> bytes:
         """Replace a host that is known only by the domain that follows it."""
-        name = found[0].decode("utf-8", "replace").lower()
-        known = any(name in self._lower[kind] for kind in self._lower)
-        return found[0] if known or is_ordinary_word(name) else self.standins.name("host", name).encode()
+        name, *labels = found[0].decode().lower().split(".", MAX_LABELS)
+        endings = [*accumulate(labels, "{}.{}".format)]
+        if self._domains.isdisjoint(endings) or any(f"{name}.{ending}" in self._domains for ending in endings):
+            return found[0]
+        if name in self._replaced or is_ordinary_word(name):
+            return found[0]
+        return self.standins.name("host", name).encode() + found[0][len(name) :]
 
     def _replace_mail(self, found: re.Match[bytes]) -> bytes:
         name, _, domain = found[0].decode("utf-8", "replace").partition("@")
-        hosts = self.standins.known["node"] | self.standins.known["host"]
-        if found[1].lower() in UNITS or domain.partition(".")[0] in hosts or domain.startswith("example."):
+        host, known = domain.partition(".")[0], self.standins.known
+        if found[1].lower() in UNITS or host in known["node"] or domain.startswith("example."):
+            return found[0]
+        is_account = name.lower() in self._replaced or is_system_user(name.rstrip(".0123456789"))
+        if host in known["host"] and is_account and f"{name}@{domain}".lower() not in known["mail"]:
             return found[0]
         return self.standins.name("mail", f"{name}@{domain}".lower()).encode()
 

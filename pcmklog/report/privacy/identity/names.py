@@ -10,9 +10,11 @@ from typing import NamedTuple
 from pcmklog.bundle import kinds
 from pcmklog.database.rawtext import decompress_frame
 from pcmklog.ingest.identity.nodes import COMMON
-from pcmklog.report.privacy.identity.ordinary import is_ordinary_word, is_system_user
+from pcmklog.report.privacy.identity.free_text import find_free_names
+from pcmklog.report.privacy.identity.ordinary import is_known_term, is_ordinary_word, is_system_user
 from pcmklog.report.privacy.identity.parameters import extract_names, find_parameters
-from pcmklog.report.privacy.secrets.bundle_secrets import load_vocabulary
+from pcmklog.report.privacy.identity.standins import find_standin_words
+from pcmklog.report.privacy.secrets.bundle_secrets import collect_secrets, load_vocabulary
 from pcmklog.store import Store
 
 KINDS = ("node", "host", "cluster", "resource", "user", "domain", "id", "account", "share")
@@ -144,6 +146,7 @@ class IdentifyingNames(NamedTuple):
     kept: list[str]
     node_ids: list[int]
     kept_clusters: list[str]
+    like_standins: set[str]  # the words that have the form of a stand-in
 
 
 def collect_names(store: Store) -> IdentifyingNames:
@@ -153,8 +156,12 @@ def collect_names(store: Store) -> IdentifyingNames:
         found[kind] |= {INSTANCE.sub("", row.name) for row in store.rows(query) if row.name}
     values: dict[str, set[str]] = defaultdict(set)
     node_ids: set[int] = set()
+    free: set[tuple[str, str]] = set()
+    like_standins = find_standin_words("\n".join(row.path for row in store.sources).encode(errors="replace"))
     for chunk in store.rows(CHUNKS):
         text = decompress_frame(store.frames.read(chunk.place, chunk.size))
+        free.update(find_free_names(text))
+        like_standins |= find_standin_words(text)
         for kind, name in _find_names(text, is_log=chunk.role == "log"):
             found[kind].add(name)
         for parameter in find_parameters(text):
@@ -174,8 +181,9 @@ def collect_names(store: Store) -> IdentifyingNames:
         kept |= ordinary
         by_kind[kind] = sorted(name for name in names if name.lower() not in taken)
         taken |= {name.lower() for name in names}
+    kept |= _add_free_names(store, by_kind, free, taken | {name.lower() for name in kept})
     kept = {name for name in kept if name.lower() not in taken}
-    return IdentifyingNames(by_kind, sorted(kept), sorted(node_ids), sorted(kept & found["cluster"]))
+    return IdentifyingNames(by_kind, sorted(kept), sorted(node_ids), sorted(kept & found["cluster"]), like_standins)
 
 
 def find_bundle_labels(store: Store, bundle: str) -> list[str]:
@@ -237,6 +245,35 @@ def _add_parameter_values(store: Store, found: dict[str, set[str]], values: dict
             elif kind not in ("share", "domain"):
                 kept.add(name)
     return kept
+
+
+def _add_free_names(
+    store: Store, by_kind: dict[str, list[str]], free: set[tuple[str, str]], settled: set[str]
+) -> set[str]:
+    """Append the names from free text that are not `settled` yet, and return those that have to stay."""
+    agents = {row.name for row in store.rows(AGENTS)}
+    hosts = {row.name.lower().partition(".")[0] for row in store.rows(NODES) if row.name}
+    hosts.update(name.lower() for name in (*by_kind["node"], *by_kind["host"]))
+    skipped = settled | PUBLIC_DOMAINS | {secret.lower() for secret in collect_secrets(store)}
+    kept = set()
+    for kind, name in sorted({_detach_host(kind, name, hosts) for kind, name in free}):
+        low = name.lower()
+        if low in skipped or (kind == "user" and is_system_user(name)):
+            continue
+        skipped.add(low)
+        if is_known_term(name) or low in agents or low in load_vocabulary():
+            kept.add(name)
+        else:
+            by_kind[kind].append(name)
+    return kept
+
+
+def _detach_host(kind: str, name: str, hosts: set[str]) -> tuple[str, str]:
+    """Take a known host off the front of a domain, so that its long and its short name still match in a copy."""
+    first, _, rest = name.partition(".")
+    if kind != "domain" or first not in hosts:
+        return kind, name
+    return (kind, rest) if "." in rest else ("host", first)
 
 
 def _filter_names(kind: str, candidates: set[str]) -> tuple[set[str], set[str]]:

@@ -37,6 +37,8 @@ CIB_CHANGE = re.compile(rb"nvpair\[@id='([^'\n]{1,200})'\]: +@value=([^\n]{1,500
 URL = re.compile(r"\b[a-z][a-z0-9+.-]{1,20}://(?:([\w.-]+)(?::[^\s/]*)?@)?([\w.,-]+)", re.IGNORECASE)
 REMOTE_SHARE = re.compile(r"(?:([\w.-]+):|\[[\w:]+\]:|//([\w.-]+))(/[\w./-]*)")
 IPV6 = re.compile(r"(?<![\w.-])[0-9a-f]{0,4}(?::[0-9a-f]{0,4}){2,7}(?![\w.-])", re.IGNORECASE)
+NEXT_KEY = re.compile(r";(?: ?[A-Za-z][\w ]{0,40}=|(?i:initial|user|data|integrated|connect|connection|persist)$)")
+"""In a connection string.  A value without quotes was cut at a blank, so a key of two words has only its first."""
 SEPARATORS = re.compile(r"[\s,;:=()\[\]]+")
 NAME = re.compile(r"(?!0x|[0-9a-f]{8,}$)\w[\w.@-]+\w", re.ASCII | re.IGNORECASE)
 """Three characters or more, and no memory address such as the kernel logs behind `ip=` and `addr=`."""
@@ -68,6 +70,8 @@ def extract_names(parameter: str, value: str) -> Iterator[tuple[str, str]]:
             yield from (("host", host) for host in share.groups()[:2] if host)
             yield from (("share", folder) for folder in share[3].split("/") if NAME.fullmatch(folder))
     elif kind:
+        if not parameter.lower().endswith("map"):  # whose entries may be NODE=PLUG
+            value = NEXT_KEY.split(value)[0]
         words = (word.removesuffix(".") for word in SEPARATORS.split(IPV6.sub(" ", value)))
         yield from ((kind, word) for word in words if NAME.fullmatch(word))
 

@@ -46,6 +46,8 @@ class StandIns:
         self.known: dict[str, dict[str, str]] = {kind: {} for kind in (*NAMED, *ADDRESSES)} | (known or {})
         self._taken = {kind: {*names.values()} for kind, names in self.known.items()}
         self._hosts = Counter(old.rpartition(".")[0] for old in self.known["address"])
+        self._reserved: set[str] = set()
+        self._last_numbers: Counter[str] = Counter()
         self.kept_clusters: set[str] = set()
         self.on_kept_cluster: Callable[[str], object] | None = None
 
@@ -56,9 +58,27 @@ class StandIns:
             if self.on_kept_cluster:
                 self.on_kept_cluster(name)
 
+    def reserve(self, words: Iterable[str]) -> None:
+        """Make none of these words of a bundle a new stand-in, except its own; they are not saved."""
+        self._reserved.update(words)
+
     def name(self, kind: str, original: str) -> str:
         """Return the stand-in of a name, assigning one if it has none."""
-        return self._of(kind, original, (_choose_id_format(original) if kind == "id" else NAMED[kind]).format)
+        if original not in self.known[kind]:
+            self.known[kind][original] = new = self._choose_name(kind, original)
+            self._taken[kind].add(new)
+        return self.known[kind][original]
+
+    def _choose_name(self, kind: str, original: str) -> str:
+        """Return a free stand-in.  A node called node3 keeps that name, so that it cannot be taken for another."""
+        form, taken = _choose_id_format(original) if kind == "id" else NAMED[kind], self._taken[kind]
+        if re.fullmatch(rf"{kind}[1-9]\d?", original.lower()) and original.lower() not in taken:
+            return original.lower()
+        number = max(len(self.known[kind]), self._last_numbers[kind]) + 1
+        while (new := form.format(number)) in taken or new in self._reserved:
+            number += 1
+        self._last_numbers[kind] = number
+        return new
 
     def address(self, text: str) -> str:
         """The stand-in of an IPv4 address; addresses of one network stay together."""
@@ -104,6 +124,14 @@ class StandIns:
         kinds = {kind: names for kind, names in self.known.items() if names}
         text = json.dumps({"pcmklog map": FORMAT} | kinds, indent=1, ensure_ascii=False)
         atomic_write.write_file(path, f"{text}\n".encode("utf-8", "surrogatepass"), 0o600)
+
+
+def find_standin_words(text: bytes) -> set[str]:
+    """Return the words of a text that have the form of a stand-in, such as the kernel's `host1`."""
+    low = text.lower()
+    patterns = (rf"{kind}(?<![a-z0-9]{kind})[1-9]\d{{0,5}}(?:\.example)?(?![a-z0-9])" for kind in NAMED)
+    words = {word.decode() for pattern in patterns for word in set(re.findall(pattern.encode(), low))}
+    return words | {word.removesuffix(".example") for word in words}
 
 
 def load(path: Path | None) -> StandIns:
