@@ -241,3 +241,20 @@ def test_evidence_prints_the_same_prompt_in_the_display_zone(run, ask, case):
     printed = run("evidence", case, "--prompt", "--redact", "--display-tz", "+08:00").stdout
     assert "Evidence for i1, from 2026-03-01 18:0" in printed
     assert printed == ask("--dry-run", "--display-tz", "+08:00").stdout
+
+
+def test_it_says_what_it_quotes_and_cannot_replace_and_leaves_applications_out(run, tmp_path):
+    more = (
+        "0:52+00:00 alpha1 billing[7]: error: payment of Erika Muster rejected",
+        "0:53+00:00 alpha1 kernel: nfs: server backup not responding, still trying",
+        "1:40+00:00 alpha1 sudo[9]: ops : PWD=/ ; USER=root ; COMMAND=/bin/systemctl restart Erika",
+    )
+    lines = sorted([*LOG.splitlines(), *(f"2026-03-01T10:0{line}" for line in more)])
+    (log := tmp_path / "messages").write_text("\n".join(lines) + "\n")
+    full = run("ask", log, "--with", "cat > prompt", "-f", "json", cwd=tmp_path)
+    assert "Erika" in (tmp_path / "prompt").read_text()
+    assert re.search(r"(?s)Not replaced.*backup.*billing.*Sending", full.stderr)
+    reduced = run("ask", log, "--dry-run", "--no-application-lines", "--quiet")
+    assert "not responding" in reduced.stdout
+    assert not re.search("Erika|billing", reduced.stdout + reduced.stderr)
+    assert "backup" in reduced.stderr

@@ -86,7 +86,7 @@ class AnswerOptions:
     ] = None
     show: Annotated[bool, typer.Option("--open", help="Open the HTML report in the browser.")] = False
     no_application_lines: Annotated[
-        bool, typer.Option("--no-application-lines", help="Report application log lines only if they are evidence.")
+        bool, typer.Option("--no-application-lines", help="Send and report application lines only as evidence.")
     ] = False
     color: ColorOption = ColourMode.AUTO
 
@@ -128,29 +128,31 @@ def ask(
     """
     with report_errors(debug=reading.debug):
         from pcmklog import analyze, pipeline
-        from pcmklog.query.evidence.text import SIZE, render_evidence
+        from pcmklog.cli.model_prompt import PromptRequest, build_prompt
+        from pcmklog.query.evidence.text import SIZE
         from pcmklog.query.notes.dialogue import Dialogue
-        from pcmklog.query.notes.draft import write_prompt
-        from pcmklog.words import shown_in
 
         words, question = split_question(words)
         bundles, window, names = parse_arguments(words, window)
         _check_options(names, model, writing, reading)
         wanted = build_time_selection(window)
+        request = PromptRequest(
+            question, next(iter(names), None), wanted, model.size or SIZE, not writing.no_application_lines
+        )
         with prepare_analysis(replace(reading, redact=not model.real_names, show_secrets=False), bundles) as options:
             done, standins = pipeline.explain(pipeline.examine(bundles, **options)), options["redact"]
-            found = analyze.collect_evidence(done, options, next(iter(names), None), wanted, question=question)
-        with shown_in(done.store.zone):
-            prompt = write_prompt(render_evidence(found, model.size or SIZE), found["heading"], found["question"])
+            prompt = build_prompt(done, standins, request)
         if model.dry_run:
-            write_stdout(prompt)
+            write_stdout(prompt.text)
+            _print_disclosures(prompt.disclosures)
             return FINE
         answer = None
         try:
             command = _choose_command(context, model, bundles)
             ours, _ = pipeline.assemble_in_steps(done, None, stories=False, every_file=False)
-            dialogue = Dialogue(done, ours, standins, found["heading"], command.program)
-            answer = _ask_model(dialogue, command, prompt, quiet=reading.quiet)
+            dialogue = Dialogue(done, ours, standins, prompt.heading, command.program)
+            _print_disclosures(prompt.disclosures)
+            answer = _ask_model(dialogue, command, prompt.text, quiet=reading.quiet)
         except PcmklogError as error:
             print_error(str(error))
         report = analyze.build_report(
@@ -195,7 +197,9 @@ def _choose_command(context: typer.Context, model: ModelOptions, bundles: Sequen
     from pcmklog.cli.model_command import ModelCommand
 
     if not (model.command and model.command.strip()):
-        raise PcmklogError("No model was asked: name its command with --with, such as --with 'ollama run MODEL'.")
+        raise PcmklogError(
+            "No model was asked: name its command with --with, such as --with 'ollama run --nowordwrap MODEL'."
+        )
     source, file = context.get_parameter_source("command"), settings.locate_config_file()
     origin = source.name if source else ""
     if origin == "DEFAULT_MAP" and (settings.is_in_current_folder(file) or is_input(file, bundles)):
@@ -203,6 +207,14 @@ def _choose_command(context: typer.Context, model: ModelOptions, bundles: Sequen
             f"The command in {file} was not run, because that file is in the current folder or the bundle."
         )
     return ModelCommand(model.command, model.timeout, is_typed=origin == "COMMANDLINE")
+
+
+def _print_disclosures(sentences: Sequence[str]) -> None:
+    """Say what the prompt gives away, even with --quiet."""
+    from pcmklog.report.wording import flatten_text
+
+    for sentence in sentences:
+        print_remark(flatten_text(sentence))
 
 
 def _ask_model(dialogue: Dialogue, command: ModelCommand, prompt: str, *, quiet: bool) -> CheckedAnswer:
@@ -215,7 +227,7 @@ def _ask_model(dialogue: Dialogue, command: ModelCommand, prompt: str, *, quiet:
     for number in (signal.SIGHUP, signal.SIGQUIT):  # the terminal's signals do not reach the command's own session
         if signal.getsignal(number) == signal.SIG_DFL:
             signal.signal(number, handle_stop_signal)
-    names = "names replaced" if dialogue.standins else "the real names"
+    names = "the recognised names replaced" if dialogue.standins else "the real names"
     say(f"Sending {len(prompt.encode(errors='replace')):,} bytes to {command.program or 'the model'}, with {names}.")
     return dialogue.request_notes(prompt, command.fetch_answer, say)
 

@@ -62,9 +62,38 @@ def mask_application_lines(store: Store, report: Section) -> dict[str, list[Sect
     return {finding: [*map(reduce, excerpts)] for finding, excerpts in report["context"].items()}
 
 
+def mask_quoted_lines(store: Store, report: Section) -> Section:
+    """Return the key `postmortem` without the lines of applications that it only lists: no finding rests on them."""
+    cited = {(line["file"], line["line"]) for line in list_evidence(report)}
+
+    def is_allowed(line: Section) -> bool:
+        return (line["file"], line["line"]) in cited or name_application(store, line) is None
+
+    postmortem: Section = report["postmortem"]
+    return postmortem | {
+        key: [entry | {"lines": [*filter(is_allowed, entry["lines"])]} for entry in postmortem[key]]
+        for key in ("lines", "not_covered")
+    }
+
+
+def list_quoted_lines(part: object) -> Iterator[Section]:
+    """Yield the lines of the bundle that stand anywhere in a part of a report."""
+    if isinstance(part, dict) and part.keys() >= {"file", "line", "text"}:
+        yield part
+    elif isinstance(part, (dict, list)):
+        for value in part.values() if isinstance(part, dict) else part:
+            yield from list_quoted_lines(value)
+
+
+def name_application(store: Store, line: Section) -> str | None:
+    """Return the application that wrote a line, or its file if that is unknown; None if no application did."""
+    name = next(_name_writers(store, {"file": line["file"], "lines": [line["text"] or ""]}))
+    return line["file"].rpartition("/")[2] if name == "" else name
+
+
 def is_of_application(store: Store, line: Evidence) -> bool:
     """Return whether an application wrote a line, or may have."""
-    return next(_name_writers(store, {"file": line.file, "lines": [line.text]})) is not None
+    return name_application(store, line._asdict()) is not None
 
 
 def list_evidence(report: Section) -> Iterator[Section]:
