@@ -44,7 +44,7 @@ def list_applications(store: Store, found: EvidenceLists, sent: EvidenceLists, r
     for name in LISTS:
         for row in found[name][: len(sent[name])]:
             lines += (*_read_source(store, row), *row["lines"])
-    names = sorted({name for line in lines if (name := name_application(store, line))})
+    names = sorted({writer for line in lines if (writer := name_application(store, line))})
     if sent["afterwards"] or sent["ruled_out"]:
         names.append("logged commands")
     return names

@@ -6,8 +6,10 @@ import pytest
 
 from pcmklog.analyze import analyze
 from pcmklog.report import render
+from pcmklog.report.data.lines.applications import name_application
 from tests.support.diagnosis import BOUND, CIB, line, start
-from tests.support.reports import unpack_lines, with_embedded_lines
+from tests.support.paths import SAMPLES
+from tests.support.reports import examine_once, unpack_lines, with_embedded_lines
 
 pytestmark = pytest.mark.slow
 
@@ -70,6 +72,12 @@ def test_the_option_leaves_only_the_evidence_of_applications_in_any_report(bundl
     assert all(text in embedded for text in (*OWN, BOUND, "Result of start"))
     assert "--no-application-lines" in page
     assert "that the bundle's logs have" not in page.replace("&#39;", "'")
+
+
+def test_a_scheduler_input_is_no_log_of_an_application():
+    store = examine_once(SAMPLES / "bundles/corosync3-missing-certificate.tar.xz").store
+    path = next(row.path for row in store.sources if "pe-warn" in row.path)
+    assert name_application(store, {"file": path, "text": "<cib>"}) is None
 
 
 def test_the_option_can_stand_in_the_settings_and_the_terminal_names_what_is_left(run, bundle, tmp_path):

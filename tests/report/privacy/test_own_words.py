@@ -30,15 +30,14 @@ def test_a_sentence_about_a_password_keeps_its_words(sentence):
 @pytest.mark.slow
 def test_no_wording_loses_a_word_to_a_parameter_that_is_called_password():
     hide = Masker().hide_in_sentence
-    for wording in list_wordings():
+    for wording in {*list_wordings()} - {"the <detail> of <target> was shortened"}:  # which is said of timeouts
         sentence = re.sub(r"<\w+>", "x1", re.sub("<(?:name|detail)>", "password", wording))
         words = (re.findall(r"\b[a-z]+\b", text.replace(HIDDEN, "")) for text in (sentence, hide(sentence)))
         assert next(words) == next(words)
 
 
 def test_a_secret_that_is_one_of_our_words_is_hidden_only_where_it_is_the_secret():
-    ours = "the timeout of db was shortened"
-    assert Masker({"shortened"}).hide_in_sentence(f"{ours}: login shortened") == f"{ours}: login {HIDDEN}"
+    assert Masker({"changed"}).hide_in_sentence(f"{HEADLINE}: login changed") == f"{HEADLINE}: login {HIDDEN}"
     assert Masker().hide_in_sentence(f"{HEADLINE}: password=changed") == f"{HEADLINE}: password={HIDDEN}"
 
 
@@ -48,6 +47,14 @@ def test_a_secret_that_is_one_of_our_words_is_hidden_only_where_it_is_the_secret
 )
 def test_an_ordinary_word_in_the_place_of_a_secret_is_hidden(text):
     assert "changed" not in Masker().hide_in_sentence(text)
+
+
+@pytest.mark.slow
+def test_none_of_our_words_comes_out_as_the_password_of_a_user():
+    masker = Masker()
+    for word in {*re.findall("[a-z]+", " ".join(list_wordings()))}:
+        for text in (f"the password of root was {word}", f"set the password of root to {word}"):
+            assert masker.hide_in_sentence(text) == masker.hide(text)
 
 
 def test_a_line_of_the_bundle_gets_no_exception():

@@ -10,6 +10,7 @@ from collections import Counter, defaultdict
 from collections.abc import Iterator, Sequence
 from functools import lru_cache
 
+from pcmklog.bundle.files import SCHEDULER_INPUT
 from pcmklog.ingest.shapes.records import split_cut_header, split_known_header
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Evidence, Section
@@ -145,7 +146,8 @@ def _name_writers(store: Store, excerpt: Section) -> Iterator[str | None]:
 
 @once
 def _find_system_logs(store: Store) -> frozenset[str]:
-    return frozenset(row.path for row in store.sources if row.role not in ("text", "config"))
+    paths = (row.path for row in store.sources if row.role not in ("text", "config"))
+    return frozenset(path for path in paths if not SCHEDULER_INPUT.search(path))
 
 
 @lru_cache(4096)

@@ -14,7 +14,7 @@ from functools import cache
 from pcmklog import packaged
 
 WORDED_KEYS = ("text", "because", "brief", "fact", "so", "step", "test", "prevent")
-MIN_FIXED_WORDS = 4  # a shorter clause could be any program's
+MIN_FIXED_WORDS = 5  # with four, "the password of root was WORD" could pass for a clause
 REACH = 400  # characters on each side of a word
 MARKS = ".,:;()"
 PLAIN_WORD = re.compile(r"[A-Za-z][a-z]*[.,:;)]{0,2}")
