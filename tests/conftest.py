@@ -10,6 +10,7 @@ import sys
 from collections import Counter
 from collections.abc import Callable, Iterator
 from contextlib import closing
+from itertools import chain
 from pathlib import Path
 from unittest.mock import patch
 
@@ -23,6 +24,7 @@ from tests.support.duckdb_pool import reuse_instances
 from tests.support.forkserver import ForkServer
 from tests.support.paths import ROOT, corpus_folder
 from tests.support.requirements import find_tool
+from tests.support.shards import parse_shard
 from tests.support.shared import share_in
 
 Run = Callable[..., "subprocess.CompletedProcess[str]"]
@@ -40,6 +42,7 @@ PRELOAD = {name: os.environ[name] for name in ["LD_PRELOAD"] if name in os.envir
 
 def pytest_addoption(parser: pytest.Parser) -> None:
     parser.addoption("--require-tools", action="store_true", help="fail instead of skip where a tool is missing")
+    parser.addoption("--shard", type=parse_shard, metavar="K/N", help="run only the Kth of N parts of the tests")
 
 
 def pytest_configure(config: pytest.Config) -> None:
@@ -85,7 +88,10 @@ def pytest_itemcollected(item: pytest.Item) -> None:
 
 @pytest.hookimpl(trylast=True)
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
-    """Start with the files that have the most slow tests, so that the workers end together, with fast ones."""
+    """Keep the shard's tests.  Start with the files that have the most slow ones, so that the workers end together."""
+    if shard := config.getoption("--shard"):
+        config.hook.pytest_deselected(items=[item for item in items if not shard.has(item)])
+        items[:] = filter(shard.has, items)
     if is_worker(config):
         tests = Counter(item.path for item in items)
         slow = Counter(item.path for item in items if item.get_closest_marker("slow"))
@@ -107,6 +113,19 @@ def pytest_runtest_setup(item: pytest.Item) -> None:
     if missing := [tool for marker in item.iter_markers("needs") for tool in marker.args if not find_tool(tool)]:
         give_up = pytest.fail if item.config.getoption("--require-tools") else pytest.skip
         give_up(f"needs {' and '.join(missing)}")
+
+
+def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter, config: pytest.Config) -> None:
+    """With `--durations`, also list the slowest files: most time goes into many short tests."""
+    if (count := config.getoption("--durations")) is None:
+        return
+    seconds = Counter()
+    for report in chain.from_iterable(terminalreporter.stats.values()):
+        if isinstance(report, pytest.TestReport):
+            seconds[report.fspath] += report.duration
+    terminalreporter.section(f"slowest files, of {seconds.total():.0f}s in all")
+    for file, duration in seconds.most_common(count or None):
+        terminalreporter.line(f"{duration:7.1f}s {file}")
 
 
 @pytest.fixture(scope="session")

@@ -15,7 +15,16 @@ concurrency:
 jobs:
   test:
     runs-on: ubuntu-latest
-    timeout-minutes: 90
+    timeout-minutes: 60
+    strategy:
+      fail-fast: false
+      matrix:
+        part:
+          - --checks
+          - --shard 1/4
+          - --shard 2/4
+          - --shard 3/4
+          - --shard 4/4
     container:
       image: debian:bookworm # .ci/run installs Debian's packages, as root
       # The firewall test makes network namespaces, orphans must be reaped, and Chromium needs shared memory.
@@ -31,4 +40,4 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
-      - run: .ci/run
+      - run: .ci/run ${{ matrix.part }}
