@@ -13,7 +13,7 @@ from pcmklog.cli.fleet.like import rank_incidents
 from pcmklog.cli.fleet.rows import add_bundle_id
 from tests.corpus import scoring
 from tests.support.paths import corpus_folder
-from tests.support.selection import list_optional
+from tests.support.selection import WANTS_ALL
 
 pytestmark = [pytest.mark.slow, pytest.mark.corpus]
 
@@ -26,11 +26,7 @@ FORMATS = [
     for case in scoring.cases(kind)
     if "parsed_lines" in json.loads((case / "expect.json").read_text("utf-8"))
 ]
-# With these kinds, likeness is right less than nine times of ten: it is held to what was measured.
-HARD_KINDS = {"causes", "field3", "services"}
-HARDER_KINDS = {"field4", "services2"}
-HARDEST_KINDS = {"field5", "machines", "services3"}
-MISSED_KINDS = {"field6", "field-misses", "misses"}
+STAGES = tomllib.loads(Path(__file__).with_name("likeness.toml").read_text("utf-8"))
 
 
 @pytest.mark.parametrize("kind", KINDS, ids=[kind.name for kind in KINDS])
@@ -64,23 +60,12 @@ def test_year_and_hour_of_public_bundles_are_those_that_their_lines_name():
     assert [case.name for case in public if not scoring.result(case).dates_agree] == []
 
 
-@pytest.mark.parametrize(
-    ("left_out", "most_missed"),
-    [
-        pytest.param(HARD_KINDS | HARDER_KINDS | HARDEST_KINDS | MISSED_KINDS, 1 / 10, id="without the hard kinds"),
-        *list_optional(  # the same questions, to archives between those two
-            pytest.param(HARDER_KINDS | HARDEST_KINDS | MISSED_KINDS, 8 / 68, id="without the harder kinds"),
-            pytest.param(HARDEST_KINDS | MISSED_KINDS, 11 / 69, id="without the hardest kinds"),
-        ),
-        pytest.param(MISSED_KINDS, 12 / 69, id="without the missed kinds"),
-        pytest.param(set(), 13 / 69, id="all kinds"),
-    ],
-)
-def test_what_went_alike_on_another_cluster_is_found_again(tmp_path, left_out, most_missed):
-    """The gravest incident of a bundle finds one of the same scenario among the first three, nine times of ten.
-
-    No scenario lists the cases of the hard kinds, so each of them among the first three can only count as a miss.
-    """
+@pytest.mark.parametrize("stage", [name for name in STAGES if WANTS_ALL or not STAGES[name].get("optional")])
+def test_what_went_alike_on_another_cluster_is_found_again(tmp_path, stage):
+    """A bundle's first incident finds one of the same scenario among the first three, but for the listed misses."""
+    stages, reached = [*STAGES.values()], [*STAGES].index(stage) + 1
+    listed = {case for earlier in stages[:reached] for case in earlier["misses"]}
+    left_out = {kind for later in stages[reached:] for kind in later["kinds"]}
     cases = [case for kind in KINDS if kind.name not in left_out for case in scoring.cases(kind)]
     analysed = {case.name: scoring.result(case) for case in cases}
     found = {name: done.tables for name, done in analysed.items() if done.tables}
@@ -93,12 +78,13 @@ def test_what_went_alike_on_another_cluster_is_found_again(tmp_path, left_out, m
             whole.setdefault(table, []).extend(rows)
     archive.add(whole, "2026-12")
     database = archive.connect()
-    missed, asked = [], 0
+    missed, asked = {}, 0
     for scenario in tomllib.loads(Path(__file__).with_name("scenarios.toml").read_text("utf-8")).values():
         here = [case for case in scenario if case in found]
         for case in here if len(here) > 1 else ():
             asked += 1
             first = [one.bundle for one in rank_incidents(database, case, "i1", 3, {})]
-            missed += [(case, first)] if not set(first) & set(here) else []
+            if not set(first) & set(here):
+                missed[case] = first
     assert asked >= 10, "the scenarios name too few cases of this corpus"
-    assert len(missed) / asked <= most_missed, missed
+    assert {case: first for case, first in missed.items() if case not in listed} == {}, "not in likeness.toml"
