@@ -9,7 +9,7 @@ import subprocess
 import sys
 from collections import Counter
 from collections.abc import Callable, Iterator
-from contextlib import closing
+from contextlib import ExitStack, closing
 from itertools import chain
 from pathlib import Path
 from unittest.mock import patch
@@ -22,10 +22,11 @@ from pcmklog.query.cache.session import NOTICE_GIVEN, CacheSession
 from tests.support.browser import Browser
 from tests.support.duckdb_pool import reuse_instances
 from tests.support.forkserver import ForkServer
+from tests.support.patching import OTHER_PATCHES, WatchedMonkeyPatch
 from tests.support.paths import ROOT, corpus_folder
 from tests.support.requirements import find_tool
-from tests.support.shards import parse_shard
-from tests.support.shared import share_in
+from tests.support.shards import Shard, parse_shard
+from tests.support.shared import get_shared_folder, share_in, suspend_sharing
 
 Run = Callable[..., "subprocess.CompletedProcess[str]"]
 
@@ -36,13 +37,14 @@ MARKERS = (
     "slow: left to `make test-all`: the corpus, variations, large inputs, and what takes longer than a small analysis",
 )
 ALL_SLOW = re.compile(r"^pytestmark = .*\bpytest\.mark\.slow\b", re.MULTILINE)
+SHARD = pytest.StashKey[Shard]()
 PRELOAD = {name: os.environ[name] for name in ["LD_PRELOAD"] if name in os.environ}
 """The faster allocator of `.ci/run`: for workers and the fork server, while new processes run as they do for users."""
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
     parser.addoption("--require-tools", action="store_true", help="fail instead of skip where a tool is missing")
-    parser.addoption("--shard", type=parse_shard, metavar="K/N", help="run only the Kth of N parts of the tests")
+    parser.addoption("--shard", metavar="K/N", help="run only the Kth of N parts of the tests")
 
 
 def pytest_configure(config: pytest.Config) -> None:
@@ -52,6 +54,8 @@ def pytest_configure(config: pytest.Config) -> None:
         config.addinivalue_line("markers", marker)
     if (folder := corpus_folder()) and not any(folder.glob("*/*/expect.json")):
         raise pytest.UsageError(f"PCMKLOG_CORPUS names {folder}, which holds no labelled bundles")
+    if (shard := config.getoption("--shard")) is not None:
+        config.stash[SHARD] = parse_shard(shard)
     if is_worker(config):
         os.environ.pop("LD_PRELOAD", None)
 
@@ -89,7 +93,7 @@ def pytest_itemcollected(item: pytest.Item) -> None:
 @pytest.hookimpl(trylast=True)
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
     """Keep the shard's tests.  Start with the files that have the most slow ones, so that the workers end together."""
-    if shard := config.getoption("--shard"):
+    if shard := config.stash.get(SHARD, None):
         config.hook.pytest_deselected(items=[item for item in items if not shard.has(item)])
         items[:] = filter(shard.has, items)
     if is_worker(config):
@@ -142,17 +146,36 @@ def share_results(run_folder: Path) -> Iterator[None]:
 
 
 @pytest.fixture
-def read_once(run_folder: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[CacheSession]:
+def monkeypatch(monkeypatch: pytest.MonkeyPatch) -> Iterator[WatchedMonkeyPatch]:
+    """From its first patch on, a test neither gets nor leaves a shared result."""
+    with ExitStack() as stack:
+        yield WatchedMonkeyPatch(monkeypatch, lambda: stack.enter_context(suspend_sharing()))
+
+
+@pytest.fixture(scope="module", autouse=True)
+def isolate_other_patches(request: pytest.FixtureRequest) -> Iterator[None]:
+    """Share nothing with a module whose patches cannot be watched."""
+    with ExitStack() as stack:
+        if OTHER_PATCHES.search(request.path.read_text("utf-8")):
+            stack.enter_context(suspend_sharing())
+        yield
+
+
+@pytest.fixture
+def read_once(run_folder: Path, request: pytest.FixtureRequest) -> Iterator[CacheSession | None]:
     """Turn on a cache of analyses that the whole run shares; commands find it, and functions take it as `cache`.
 
-    Not for tests that patch, or that are about reading.
+    Not for tests that are about reading.  For one that may patch, the cache stays off.
     """
-    monkeypatch.delenv("PCMKLOG_NO_CACHE")
-    monkeypatch.delenv("XDG_CACHE_HOME", raising=False)
-    monkeypatch.setenv("HOME", str(run_folder))
-    (open_folder(create=True) / NOTICE_GIVEN).touch()
-    with CacheSession() as session:
-        yield session
+    if "monkeypatch" in request.fixturenames or not get_shared_folder():
+        yield None
+        return
+    with patch.dict(os.environ, HOME=str(run_folder)):
+        del os.environ["PCMKLOG_NO_CACHE"]
+        os.environ.pop("XDG_CACHE_HOME", None)
+        (open_folder(create=True) / NOTICE_GIVEN).touch()
+        with CacheSession() as session:
+            yield session
 
 
 @pytest.fixture(scope="session", autouse=True)

@@ -4,14 +4,13 @@ import os
 import re
 import subprocess
 import sys
-from argparse import ArgumentTypeError
 
 import pytest
 
 from tests.support.paths import ROOT
 from tests.support.shards import Shard, parse_shard
 
-FEW_MODULES = ("tests/lint/test_accuracy.py", "tests/test_lazy_regex.py", "tests/test_duckdb_pool.py")
+FEW_MODULES = ("tests/lint/test_repository.py", "tests/test_lazy_regex.py")  # one for each of two shards
 
 
 @pytest.mark.parametrize("total", [1, 2, 4, 7])
@@ -42,7 +41,7 @@ def test_the_workflow_has_every_shard_and_the_checks():
 
 @pytest.mark.parametrize("text", ["", "2", "0/4", "5/4", "1/0", "1/2/3", "a/b"])
 def test_a_wrong_shard_is_refused_before_any_work(text):
-    with pytest.raises(ArgumentTypeError):
+    with pytest.raises(pytest.UsageError):
         parse_shard(text)
     # Without a PATH, a script that went on could install and start nothing.
     command = ["/bin/bash", ROOT / ".ci/run", "--shard", text]

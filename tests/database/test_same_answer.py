@@ -7,11 +7,10 @@ import pytest
 
 from pcmklog.analyze import analyze
 from pcmklog.database import events, store, tuning
-from pcmklog.pipeline import examine
 from pcmklog.report import render_bytes
 from pcmklog.report.data.lines import event_log
 from tests.support.paths import SAMPLES, list_rule_files
-from tests.support.reports import sample_report
+from tests.support.reports import examine_once, sample_report
 from tests.support.rule_samples import examine_sample, find_alone, load_sample
 from tests.support.selection import pick_distinct
 
@@ -85,7 +84,7 @@ def test_rows_for_which_no_order_was_asked_may_come_in_any(monkeypatch, sample):
 
 @pytest.mark.parametrize(("limit", "value"), [("MOST_EVENTS", 400), ("MOST_BYTES", 40_000)])
 def test_a_page_that_cannot_hold_all_events_keeps_the_proofs(monkeypatch, limit, value):
-    done = examine([SAMPLES / "bundles" / "corosync3-killed-and-fenced.tar.gz"], jobs=1)
+    done = examine_once(SAMPLES / "bundles" / "corosync3-killed-and-fenced.tar.gz")
     whole = event_log.build_event_log(done.store, done.findings)
     monkeypatch.setattr(event_log, limit, value)
     part = event_log.build_event_log(done.store, done.findings)

@@ -20,7 +20,7 @@ from pcmklog.state.config.changes import Change, Difference
 from pcmklog.state.config.edit_wording import describe_edit
 from tests.support.diagnosis import line, start
 from tests.support.paths import ROOT
-from tests.support.reports import render_details, sample_report
+from tests.support.reports import examine_once, render_details, sample_report
 
 SAMPLES = ROOT / "sample_logs"
 BUNDLES = [
@@ -74,7 +74,7 @@ def test_other_titles_and_printed_advice_change_no_claim(bundle):
 
 @pytest.mark.slow
 def test_other_titles_change_nothing_that_a_timeline_selects_by_name():
-    done = examine([BUNDLES[1]])
+    done = examine_once(BUNDLES[1])
     failed = next(one for one in done.findings if one.resources)
     others = [replace(one, title=AWKWARD, explanation=AWKWARD) for one in done.findings]
 
@@ -119,7 +119,7 @@ def test_other_words_for_edits_change_no_claim_and_nothing_that_is_selected_by_n
 
 @pytest.mark.slow
 def test_a_timeline_has_the_whole_change_of_a_user_with_brackets_in_the_name(monkeypatch):
-    done = examine([BUNDLES[0]])
+    done = examine_once(BUNDLES[0])
     at, proof = done.findings[0].at, Line(done.store.table("source")[0].id, 1)
     edits = (Difference(AWKWARD),)
     change = Change(at, "", "pcmk-1", "cibadmin", "ops (night)", "", by_hand=True, differences=edits, proof=proof)

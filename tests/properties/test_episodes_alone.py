@@ -7,6 +7,7 @@ import pytest
 from pcmklog.pipeline import examine
 from pcmklog.state.planned import list_interrupted
 from tests.support.paths import SAMPLES
+from tests.support.reports import examine_once
 from tests.support.selection import list_optional
 from tools.score.trials.scoring import load_trial
 from tools.score.trials.views.rebuilt import cut_out_episode
@@ -19,7 +20,7 @@ TRIO = SAMPLES / "trials" / "trio"
 
 @pytest.fixture(scope="module")
 def whole():
-    return examine([*TRIO.glob("*-logs.tar.xz")], jobs=1)
+    return examine_once(TRIO / "trio-logs.tar.xz")
 
 
 @pytest.fixture(scope="module")

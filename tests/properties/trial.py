@@ -12,6 +12,7 @@ from tests.properties.variations import CUTS, MOMENTS, VARIATIONS, read_files, w
 from tests.support.consistency import list_contradictions
 from tests.support.paths import SAMPLES
 from tests.support.reports import analyze_briefly, sample_report
+from tests.support.shared import shared
 
 COLLECTED_AFTER_S = 3600
 VAGUER = {"MEM402": "MEM407"}
@@ -23,12 +24,19 @@ def analyze_files(files, last_time):
         return analyze_briefly([write_files(files, Path(folder, "bundle"), last_time + COLLECTED_AFTER_S)], jobs=1)
 
 
-@lru_cache(16)
 def load_bundle(bundle):
     paths = list_paths(bundle)
-    return read_files(paths), sample_report(*paths) if bundle.is_relative_to(SAMPLES) else analyze(
-        paths, jobs=1, page=False
-    )
+    return _read_files(*paths), sample_report(*paths) if bundle.is_relative_to(SAMPLES) else _analyze_other(*paths)
+
+
+@lru_cache(16)
+def _read_files(*paths):
+    return read_files(paths)
+
+
+@shared
+def _analyze_other(*paths):
+    return analyze(paths, jobs=1, page=False)
 
 
 def _describe(finding, names):

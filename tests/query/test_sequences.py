@@ -6,7 +6,7 @@ import re
 
 import pytest
 
-from pcmklog import compare, pipeline
+from pcmklog import compare
 from pcmklog.cli.serve.tools import Tools
 from pcmklog.model import PcmklogError
 from pcmklog.query.sequences.answer import ask_sequences
@@ -19,14 +19,14 @@ from pcmklog.report.sequences.listing import list_sequence_entries
 from pcmklog.report.text import summary
 from pcmklog.state.host.commands.logged import Command
 from tests.support.logs import COROSYNC_START, bundle, corosync, pacemaker_start, text
-from tests.support.reports import SAMPLES, sample_report
+from tests.support.reports import SAMPLES, examine_once, sample_report
 
 MIXED = SAMPLES / "bundles" / "plugin-v0-with-v1.tar.bz2"
 
 
 @pytest.fixture(scope="module")
 def done():
-    return pipeline.examine([MIXED])
+    return examine_once(MIXED)
 
 
 def ask(done, name=None, wanted=None):

@@ -8,13 +8,14 @@ import pytest
 from markdown_it import MarkdownIt
 
 from pcmklog.model import PcmklogError
-from pcmklog.pipeline import assemble_report, examine
+from pcmklog.pipeline import assemble_report
 from pcmklog.query.choice import choose_window
 from pcmklog.query.notes.parse import parse_notes
 from pcmklog.query.timeline import Wanted
 from pcmklog.report import render
 from tests.support.page import driven
 from tests.support.paths import SAMPLES
+from tests.support.reports import examine_once
 from tests.support.shop import FAILED, write_shop
 
 pytestmark = pytest.mark.slow
@@ -24,7 +25,7 @@ MASKED = "02:28:00"  # in the outage of cache, whose unit was masked
 
 @pytest.fixture(scope="module")
 def trio():
-    return examine([SAMPLES / "trials/trio/trio-logs.tar.xz"], jobs=1)
+    return examine_once(SAMPLES / "trials/trio/trio-logs.tar.xz")
 
 
 @pytest.fixture(scope="module")

@@ -13,7 +13,6 @@ from pcmklog.incidents.claims.observed import NoPlace, ProgramLogged, RuleStates
 from pcmklog.incidents.diagnosis.result import Diagnosis
 from pcmklog.incidents.lessons import load_lessons
 from pcmklog.model import Evidence
-from pcmklog.pipeline import examine
 from pcmklog.report import facts
 from pcmklog.report.html.layout import lay_out_picture
 from pcmklog.report.postmortem.types import LABELS, select_entries
@@ -22,7 +21,7 @@ from pcmklog.state.placement.reasons import Reason
 from tests.support.paths import ROOT
 from tests.support.report_samples import at, finding, healthy, rich
 from tests.support.report_shape import finish
-from tests.support.reports import sample_report
+from tests.support.reports import examine_once, sample_report
 
 BUNDLES = ROOT / "sample_logs/bundles"
 DEMO = BUNDLES / "corosync3-missing-certificate.tar.xz"
@@ -244,7 +243,7 @@ def test_a_quote_keeps_the_word_by_which_a_secret_is_recognised():
 
 @pytest.mark.slow
 def test_an_outage_that_was_over_before_the_fault_is_not_told_as_its_impact():
-    done = examine([FENCED])
+    done = examine_once(FENCED)
     (whole,) = done.incidents
     first, *others = whole.outages
     earlier = first._replace(**{key: getattr(first, key) - 60 for key in ("began", "earliest", "latest", "ended")})

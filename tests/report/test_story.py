@@ -23,7 +23,7 @@ from pcmklog.state.disruptions import Recovery
 from pcmklog.state.fact import UNKNOWN, Fact
 from tests.support.diagnosis import BOUND, CIB, line, start
 from tests.support.paths import ROOT
-from tests.support.reports import sample_report
+from tests.support.reports import examine_once, sample_report
 
 FENCED = ROOT / "sample_logs/bundles/corosync3-killed-and-fenced.tar.gz"
 FAULT = 1200
@@ -178,7 +178,7 @@ def test_the_table_does_not_call_a_service_down_of_which_instances_may_run(done,
 
 
 def test_the_table_does_not_give_the_name_of_a_rule_as_a_cause():
-    done = pipeline.explain(examine([ROOT / "sample_logs/outages/three-silent-outages.tar.xz"]))
+    done = pipeline.explain(examine_once(ROOT / "sample_logs/outages/three-silent-outages.tar.xz"))
     finding = next(finding for finding in done.findings if finding.variant == "in-maintenance")
     cause = Found(role="cause", finding=finding, **cite("logged", None))
     assert "maintenance mode" in summarize_cause(replace(done.reports[0], cause=(cause,)))

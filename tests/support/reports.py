@@ -2,24 +2,27 @@
 
 import base64
 import json
+import os
 import re
 import zlib
-from functools import cache
+from unittest.mock import patch
 
 from pcmklog.analyze import analyze, build_report
 from pcmklog.pipeline import examine
+from pcmklog.query.cache.session import CacheSession
 from pcmklog.report import SUFFIXES, use_report_zone
 from pcmklog.report.text import summary
 from tests.support.paths import RULE_SAMPLES, SAMPLES
 from tests.support.rule_samples import examine_sample
 from tests.support.selection import WANTS_ALL
-from tests.support.shared import shared
+from tests.support.shared import get_shared_folder, shared
 
+BUNDLES = SAMPLES / "bundles"
 WITHOUT_PAGE = (SAMPLES / "lab", SAMPLES / "ordering", SAMPLES / "old_stacks", SAMPLES / "daemons", RULE_SAMPLES)
 
 
 def sample_report(*paths):
-    """Return the report on a shipped sample as a copy that the caller may change.  Not for tests that patch.
+    """Return the report on a shipped sample as a copy that the caller may change.
 
     The reports of the many samples in `WITHOUT_PAGE` lack the keys that only the HTML page uses.
     """
@@ -30,15 +33,35 @@ def sample_report(*paths):
 
 @shared
 def _analyze_once(*paths):
-    if len(paths) == 1 and paths[0].parent == SAMPLES / "bundles":
-        return build_report(examine_once(*paths))
+    if len(paths) == 1 and paths[0].parent == BUNDLES:
+        return build_report(_examine_with_cache(*paths))
     return analyze(paths, jobs=1, page=not any(map(paths[0].is_relative_to, WITHOUT_PAGE)))
 
 
-@cache
 def examine_once(path):
-    """Return the tables and findings of a shipped sample.  A worker's tests share them: none may write or patch."""
-    return examine([path], jobs=1)
+    """Return the tables and findings of a shipped sample, in a store that belongs to the caller.
+
+    It comes from the product's cache, whichever test is first.  Samples within `MAX_PASTE_LINES` are not kept there.
+    """
+    if get_shared_folder():
+        _fill_cache(path)
+    return _examine_with_cache(path)
+
+
+@shared
+def _fill_cache(path):
+    if path.parent == BUNDLES:
+        _analyze_once(path)  # a golden report is always that of the first reading
+    else:
+        _examine_with_cache(path).store.close()
+
+
+def _examine_with_cache(path):
+    """Examine a sample.  The session ends here, so nothing that the caller computes from the store is kept."""
+    if not (folder := get_shared_folder()):
+        return examine([path], jobs=1)
+    with patch.dict(os.environ, XDG_CACHE_HOME=str(folder)), CacheSession() as session:
+        return examine([path], jobs=1, cache=session)
 
 
 def analyze_briefly(paths, **options):

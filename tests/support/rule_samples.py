@@ -24,6 +24,7 @@ class Outcome(NamedTuple):
     by_function: bool
     alone: list | None
     report: dict | None
+    advice: str
 
 
 def load_sample(code, sample):
@@ -52,4 +53,5 @@ def examine_sample(code, sample):
     proofs = tuple(sum(len(store.evidence(proof, f.node)) for proof in f.evidence) for f in found)
     kinds = frozenset(row.kind for row in store.rows("select distinct kind from event"))
     alone = find_alone(store, code) if sample == "bad" else None
-    return Outcome(proofs, kinds, {one.severity for one in found}, any(RULES[code].find(store)), alone, report)
+    advice = "\n".join(finding.advice for finding in found)
+    return Outcome(proofs, kinds, {one.severity for one in found}, any(RULES[code].find(store)), alone, report, advice)

@@ -2,7 +2,6 @@
 
 import re
 import zlib
-from argparse import ArgumentTypeError
 from functools import cache
 from pathlib import Path
 from typing import NamedTuple
@@ -36,7 +35,7 @@ def parse_shard(text: str) -> Shard:
     """Read `K/N`."""
     found = re.fullmatch(r"([0-9]+)/([0-9]+)", text)
     if not found or not 1 <= int(found[1]) <= int(found[2]):
-        raise ArgumentTypeError(f"expected K/N with K from 1 to N, not {text!r}")
+        raise pytest.UsageError(f"--shard takes K/N with K from 1 to N, not {text!r}")
     return Shard(int(found[1]), int(found[2]))
 
 

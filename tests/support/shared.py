@@ -7,6 +7,7 @@ from contextlib import contextmanager
 from functools import cache, wraps
 
 _folders = []  # the folder of this run, while there is one
+_suspensions = []  # one entry for each open `suspend_sharing`
 
 
 @contextmanager
@@ -20,8 +21,23 @@ def share_in(folder):
         _folders.pop()
 
 
+@contextmanager
+def suspend_sharing():
+    """Compute all values anew and keep none, because the code is patched."""
+    _suspensions.append(True)
+    try:
+        yield
+    finally:
+        _suspensions.pop()
+
+
+def get_shared_folder():
+    """Return the folder of this run; None outside pytest, and while sharing is suspended."""
+    return _folders[-1] if _folders and not _suspensions else None
+
+
 def shared(function):
-    """Call a function once for the same arguments; each caller gets a copy of the result.  Not for tests that patch."""
+    """Call a function once for the same arguments; each caller gets a copy of the result."""
 
     @cache
     def pickle_result(*arguments):
@@ -36,6 +52,8 @@ def shared(function):
 
     @wraps(function)
     def copy_result(*arguments):
+        if _suspensions:
+            return function(*arguments)
         return pickle.loads(pickle_result(*arguments))  # noqa: S301 - written above
 
     return copy_result

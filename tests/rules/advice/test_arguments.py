@@ -8,6 +8,7 @@ from pcmklog.pipeline import examine
 from pcmklog.report.text.summary import render
 from tests.support.paths import ROOT
 from tests.support.reports import sample_report
+from tests.support.rule_samples import examine_sample
 
 SAMPLES = ROOT / "sample_logs" / "rules"
 CIB = """<cib epoch="1" num_updates="0" admin_epoch="0"><configuration><crm_config/><nodes/><resources>
@@ -100,11 +101,6 @@ def test_a_placeholder_stays_only_where_its_name_is_not_known(tmp_path, files, c
     assert f"`{command}`" in found.advice
 
 
-def advice_of(sample):
-    code = sample.partition("/")[0]
-    return "\n".join(finding.advice for finding in examine([SAMPLES / sample]).findings if finding.code == code)
-
-
 def advice_on(tmp_path, code, **files):
     for name, content in files.items():
         (tmp_path / name.replace("_", ".")).write_text(content)
@@ -129,7 +125,7 @@ def advice_on(tmp_path, code, **files):
     ],
 )
 def test_an_argument_is_of_the_type_that_its_command_takes(sample, right, wrong):
-    advice = advice_of(sample)
+    advice = examine_sample(*sample.split("/")).advice
     assert right in advice
     assert not re.search(wrong, advice)
 

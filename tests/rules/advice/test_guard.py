@@ -14,7 +14,7 @@ from pcmklog.rules.advice.table import load_commands
 from pcmklog.rules.known.table import list_problems
 from pcmklog.rules.known.words import describe_remedy
 from tests.support.paths import SAMPLES
-from tests.support.reports import examine_once
+from tests.support.reports import sample_report
 
 DISCARD = "1. [loses-data: split-brain] Overwrite the other copy:\n   @discard-drbd-changes"
 
@@ -84,5 +84,5 @@ def test_a_known_problem_loses_data_only_when_confirmed_and_after_its_check():
 
 @pytest.mark.parametrize(("sample", "is_advised"), [("bad-disk", True), ("bad-connection", False)])
 def test_only_a_failed_disk_is_filled_from_its_peer(sample, is_advised):
-    findings = examine_once(SAMPLES / "rules/RSC812" / sample).findings
-    assert any("drbdadm invalidate" in finding.advice for finding in findings) is is_advised
+    findings = sample_report(SAMPLES / "rules/RSC812" / sample)["findings"]
+    assert any("drbdadm invalidate" in finding["advice"] for finding in findings) is is_advised
