@@ -8,6 +8,7 @@ from __future__ import annotations
 import resource
 import sys
 from collections.abc import Sequence
+from contextlib import suppress
 from typing import Any
 
 import duckdb
@@ -44,7 +45,9 @@ def connect(spill_folder: str) -> duckdb.DuckDBPyConnection:
         # DuckDB estimates a list parameter as a single row, and would compare each of its rows with each event.
         asof_loop_join_threshold=0,
     )
-    connection.execute("set enable_progress_bar = false")  # a notebook would get one for each query
+    # A notebook would get a bar for each query.  Without ipywidgets DuckDB shows none, and refuses the setting.
+    with suppress(duckdb.InvalidInputException):
+        connection.execute("set enable_progress_bar = false")
     allow_sparse_arrays(connection)
     return connection
 

@@ -1,6 +1,9 @@
 """The examples of docs/reference/python.md print what it shows, and its tables of names and options are complete."""
 
+import json
 import re
+import subprocess
+import sys
 from importlib import import_module
 
 import pytest
@@ -9,16 +12,31 @@ from pcmklog import analyze
 from tests.support.paths import ROOT
 
 PAGE = (ROOT / "docs/reference/python.md").read_text("utf-8")
+RUN_CELLS = """
+import json, sys
+from nbclient import NotebookClient
+from nbformat.v4 import new_code_cell, new_notebook
+
+notebook = new_notebook(cells=[new_code_cell(code) for code in json.load(sys.stdin)])
+NotebookClient(notebook, kernel_name="python3", startup_timeout=300).execute()
+print(json.dumps(["".join(output.get("text", repr(output)) for output in cell.outputs) for cell in notebook.cells]))
+"""
+"""Runs in a process of its own: the client leaves threads behind, beside which later analyses would not fork."""
+HIDE_WIDGETS = "import sys; sys.modules['ipywidgets'] = None"
 
 
 @pytest.mark.slow
-def test_each_example_prints_what_the_page_shows(capsys, monkeypatch):
-    monkeypatch.chdir(ROOT)
-    examples, names = re.findall(r"```python\n(.*?)```\n```text\n(.*?)```", PAGE, re.DOTALL), {}
-    assert len(examples) == PAGE.count("```python") > 0
-    for code, output in examples:
-        exec(code, names)  # noqa: S102 - our own page
-        assert capsys.readouterr().out == output
+def test_each_example_prints_what_the_page_shows_in_a_kernel_without_widgets(monkeypatch, tmp_path):
+    for name in ("JUPYTER_DATA_DIR", "IPYTHONDIR"):
+        monkeypatch.setenv(name, str(tmp_path))
+    cells, outputs = zip(*re.findall(r"```python\n(.*?)```\n```text\n(.*?)```", PAGE, re.DOTALL), strict=True)
+    assert len(cells) == PAGE.count("```python")
+    done = subprocess.run(
+        [sys.executable, "-c", RUN_CELLS],
+        input=json.dumps([HIDE_WIDGETS, *cells]), cwd=ROOT, capture_output=True, encoding="utf-8", check=False,
+    )  # fmt: skip
+    assert done.returncode == 0, done.stderr
+    assert json.loads(done.stdout) == ["", *outputs]
 
 
 def test_the_listed_names_exist_and_include_all_of_analyze():
