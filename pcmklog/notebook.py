@@ -8,7 +8,7 @@
     case.frame("select node, count(*) as lines from event group by node")
     case.figure().show()
 
-The tables and their columns are described in `sql/schema.sql` and `sql/derive.sql`.
+docs/reference/sql.md describes the views and the tables.
 """
 
 from __future__ import annotations
@@ -21,11 +21,12 @@ import pandas as pd
 import plotly.graph_objects as go
 
 from pcmklog.analyze import Options, Report, build_report, examine
+from pcmklog.query.sql.store_views import StoreViews
 from pcmklog.report.picture import figure
 
 SECONDS = {
     "event": ("ts", "logged"),
-    "life": ("began", "ready", "stopping", "ended"),
+    "life": ("began", "ready", "stopping", "ended", "last"),
     "sequence": ("began", "ended"),
     "state": ("since", "until"),
 }
@@ -47,8 +48,13 @@ class Analysis:
         """The report, in the shape of the JSON report."""
         return build_report(self._done, secrets=self._secrets, redact=self._redact)
 
+    @cached_property
+    def _views(self) -> StoreViews:
+        return StoreViews(self._done.store)
+
     def frame(self, query: str, *values: object) -> pd.DataFrame:
-        """The rows of a query in SQL; times are seconds since 1970, as in the tables."""
+        """The rows of a query on the views, whose times are in UTC, and the tables, which have seconds since 1970."""
+        self._views.prepare_query(query)
         return self._done.store.frame(query, *values)
 
     @property
@@ -80,7 +86,8 @@ class Analysis:
         return figure.plot_timeline(self.report)
 
     def _table(self, table: str, order: str) -> pd.DataFrame:
-        rows = self.frame(f"from {table} order by {order}")
+        rows = self._done.store.frame(f"from {table} order by {order}")
         for name in SECONDS[table]:
-            rows[name] = pd.to_datetime(rows[name], unit="s", utc=True)
+            # Seconds since 1970 in a float are exact to the microsecond only.
+            rows[name] = pd.to_datetime(rows[name], unit="s", utc=True).dt.round("us")
         return rows

@@ -3,7 +3,8 @@
 import pandas as pd
 import pytest
 
-from pcmklog.analyze import analyze
+from pcmklog.analyze import analyze, answers
+from pcmklog.database.views import load_view_scripts
 from pcmklog.model import PcmklogError
 from pcmklog.notebook import Analysis
 
@@ -30,6 +31,42 @@ def test_a_query_in_sql_is_a_frame(case):
     found = case.frame("select node, count(*) as lines from event where kind = ? group by node", "corosync.started")
     assert {*found.columns} == {"node", "lines"}
     assert found.lines.sum() == 3
+
+
+def test_times_have_no_rounding_noise(case):
+    assert pd.Timestamp("2026-11-22 06:59:23.296", tz="UTC") in {*case.events.logged}
+    for column in (case.events.ts, case.lives.began, case.lives["last"], case.sequences.ended):
+        assert {*column.dropna().dt.nanosecond} == {0}
+
+
+def test_views_and_tables_can_be_joined(case):
+    found = case.frame("select f.time, n.name from findings f join node n on n.name = f.node where code = ?", "FEN601")
+    assert ([*found.name], str(found.time.dtype.tz)) == (["pcmk-3"], "UTC")
+
+
+def test_a_table_keeps_its_name_beside_a_view(case):
+    assert "wanted" in case.frame("from fencing")
+    assert "asked" in case.frame("from pcmklog.fencing")
+
+
+def test_a_query_for_a_part_of_the_log_does_not_shorten_later_answers(case):
+    late = case.frame("from log where time >= '2026-11-22 07:00:08'")
+    early = case.frame("from LOG where time < ?", pd.Timestamp("2026-11-22 07:00:08", tz="UTC"))
+    assert 0 < len(late) < len(early) + len(late) == len(case.frame("from log"))
+
+
+@pytest.mark.slow
+def test_each_view_has_the_columns_and_rows_that_sql_shows(root, tmp_path):
+    bundle, saved = root / "sample_logs/bundles/corosync3-killed-and-fenced.tar.gz", tmp_path / "case.db"
+    cases = [Analysis(bundle, database=saved), Analysis(saved)]
+    session = answers([bundle], secrets=True)
+    for name in load_view_scripts():
+        answer = next(session.ask(f"from {name}"))
+        expected = (answer.names, sum(map(len, answer.batches)))
+        for case in cases:
+            frame = case.frame(f"from pcmklog.{name}")
+            assert (tuple(frame.columns), len(frame)) == expected, name
+    assert all(case.report["incidents"] for case in cases)
 
 
 @pytest.mark.slow

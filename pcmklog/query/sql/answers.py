@@ -47,7 +47,7 @@ CREATE_LINES = "create or replace table filled.log (time timestamptz, origin int
 """Node and file have one number: to write their names in each row takes longer than to read the lines."""
 INSERT_LINES = "insert into filled.log select to_timestamp(ts), origin, line, {text} from batch"
 INSERT_SHAPES = """
-insert into filled.log_shapes
+insert into {schema}.log_shapes
 select to_timestamp(first_ts), to_timestamp(last_ts), node, program, level, shape, lines, earlier,
   path, above + line, text
 from batch
@@ -137,7 +137,7 @@ class BundleSession(SqlSession):
         try:
             self._tables.execute(f"create or replace table filled.{name} as {views.get_view_query(name)}")
             if name == views.LOG_SHAPES:
-                self._insert_shapes()
+                insert_shapes(self._store, self._tables, "filled", self._clean or list)
             elif self._clean:
                 self._clean_view(name, self._clean)
         finally:
@@ -181,21 +181,6 @@ class BundleSession(SqlSession):
             self._tables.unregister("batch")
         return f"time, {_write_list(nodes)}[origin] as node, {_write_list(files)}[origin] as file, line, text"
 
-    def _insert_shapes(self) -> None:
-        """Fill `log_shapes`; its lines are cleaned whole, like those of `log`."""
-        from pcmklog.state.host.logs.shapes import list_shape_rows  # noqa: PLC0415 - few questions are about lines
-
-        clean = self._clean or list
-        name = cache(lambda text: text and clean([text])[0])
-        found = list_shape_rows(self._store)
-        while some := [*islice(found, SHAPE_BATCH)]:
-            rows, texts = zip(*some, strict=True)
-            columns = dict(zip(rows[0]._fields, map(_texts, zip(*rows, strict=True)), strict=True))
-            columns |= {key: _texts([*map(name, columns[key])]) for key in ("node", "program", "path")}
-            self._tables.register("batch", columns | {"text": _texts(clean(texts))})
-            self._tables.execute(INSERT_SHAPES)
-            self._tables.unregister("batch")
-
     def _clean_view(self, name: str, clean: Clean) -> None:
         """Apply `clean` to every text column of a view. Each distinct value is cleaned once."""
         table = f"filled.{name}"
@@ -226,6 +211,21 @@ class BundleSession(SqlSession):
 
     def _path(self, name: str) -> Path:
         return self._folder / f"{name}.duckdb"
+
+
+def insert_shapes(store: Store, connection: duckdb.DuckDBPyConnection, schema: str, clean: Clean) -> None:
+    """Fill the table `log_shapes` of a schema; its lines are cleaned whole, like those of `log`."""
+    from pcmklog.state.host.logs.shapes import list_shape_rows  # noqa: PLC0415 - few questions are about lines
+
+    name = cache(lambda text: text and clean([text])[0])
+    found = list_shape_rows(store)
+    while some := [*islice(found, SHAPE_BATCH)]:
+        rows, texts = zip(*some, strict=True)
+        columns = dict(zip(rows[0]._fields, map(_texts, zip(*rows, strict=True)), strict=True))
+        columns |= {key: _texts([*map(name, columns[key])]) for key in ("node", "program", "path")}
+        connection.register("batch", columns | {"text": _texts(clean(texts))})
+        connection.execute(INSERT_SHAPES.format(schema=schema))
+        connection.unregister("batch")
 
 
 def _texts(values: Sequence[str | None]) -> np.ndarray:

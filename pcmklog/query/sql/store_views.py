@@ -1,0 +1,63 @@
+"""The views of `pcmklog sql` beside the tables of a store, so that one query can use both.  Nothing is masked."""
+
+from __future__ import annotations
+
+import re
+from math import inf
+
+from pcmklog.database import views
+from pcmklog.query.sql.answers import SLACK, insert_shapes
+from pcmklog.query.sql.bounds import ALL, infer_time_bounds
+from pcmklog.query.sql.syntax import Node, list_nodes, parse_select
+from pcmklog.state.host.logs.all_lines import read_all_lines
+from pcmklog.store import Store
+
+INSERT_LINES = f"insert into {views.SCHEMA}.log select to_timestamp(ts), node, file, line, text from batch"  # noqa: S608 - our own name
+
+
+class StoreViews:
+    """Adds the views to a store, in a schema of their own; a table of the same name takes precedence."""
+
+    def __init__(self, store: Store) -> None:
+        self._store = store
+        self._log_range = inf, -inf
+        self._has_shapes = False
+        connection = store.connection
+        connection.execute(f"create schema if not exists {views.SCHEMA}")
+        for name in views.load_view_scripts():
+            kind = "table" if name in views.OF_TEXT else "view"
+            connection.execute(f"create {kind} if not exists {views.SCHEMA}.{name} as {views.get_view_query(name)}")
+        connection.execute(f"set search_path = 'main,{views.SCHEMA}'")
+        connection.execute("set timezone = 'UTC'")
+
+    def prepare_query(self, query: str) -> None:
+        """Unpack the log lines that a query needs."""
+        connection = self._store.connection
+        tree = parse_select(connection, query)
+        names = _list_table_names(query, tree)
+        if views.LOG_SHAPES in names and not self._has_shapes:
+            connection.execute(f"truncate {views.SCHEMA}.{views.LOG_SHAPES}")  # a cell may have been interrupted
+            insert_shapes(self._store, connection, views.SCHEMA, list)
+            self._has_shapes = True
+        if views.LOG in names:
+            first, last = infer_time_bounds(connection, tree) if tree else ALL
+            if first < self._log_range[0] or last > self._log_range[1]:
+                self._fill_log(first, last)
+
+    def _fill_log(self, first: float, last: float) -> None:
+        connection = self._store.connection
+        self._log_range = inf, -inf
+        connection.execute(f"truncate {views.SCHEMA}.{views.LOG}")
+        for lines in read_all_lines(self._store, first - SLACK, last + SLACK):
+            columns = {"ts": lines.ts, "node": lines.node, "file": lines.file, "line": lines.line, "text": lines.text}
+            connection.register("batch", columns)
+            connection.execute(INSERT_LINES)
+            connection.unregister("batch")
+        self._log_range = first, last
+
+
+def _list_table_names(query: str, tree: Node | None) -> set[str]:
+    """Return the tables that a query may read: all its words, unless its syntax tree shows which."""
+    if tree is None or any(node.get("type") == "TABLE_FUNCTION" for node in list_nodes(tree)):
+        return {*re.findall(r"\w+", query.lower())}
+    return {node["table_name"].lower() for node in list_nodes(tree) if node.get("type") == "BASE_TABLE"}
