@@ -1,5 +1,5 @@
 """Follow the journal and the logs of a live cluster, and report each new incident once.
 
 `sources` (`logfile`, `folders`, `pipes`) -> relevant lines (`recent`) -> incidents (`analysis`) -> those not yet
-reported (`history`) -> text, JSON or a command (`notify`).  `loop` repeats this.
+reported (`history`, `losses`) -> text, JSON or a command (`notify`).  `loop` repeats this when `schedule` says so.
 """

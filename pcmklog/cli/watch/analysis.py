@@ -13,7 +13,7 @@ import re
 import signal
 import tarfile
 import tempfile
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import suppress
 from multiprocessing.connection import Connection
 from pathlib import Path
@@ -24,19 +24,22 @@ from pcmklog import analyze, pipeline
 from pcmklog.analyze import Examined, Options
 from pcmklog.bundle.entries import Entry
 from pcmklog.bundle.machine import read_hostname, read_machine_config
+from pcmklog.cli.watch.losses import SHIFT_S, LossStage, NodeLoss, find_losses
 from pcmklog.incidents.findings.evidence import build_evidence_row
 from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.ingest.files.workers import can_fork, count_threads
-from pcmklog.model import SEVERITIES, Finding, PcmklogError
+from pcmklog.model import SEVERITIES, Finding, Line, PcmklogError
 from pcmklog.report.data.incidents import build_incident_row
+from pcmklog.store import Store
 from pcmklog.words import natural, shown_in
 
 Details = dict[str, Any]
 Result = TypeVar("Result")
-NICE = 10  # the daemons of the cluster come first
+NICE = 10  # at least: the daemons of the cluster come first
 MAX_EVIDENCE = 3  # log lines of an incident
 EXPECTED = frozenset({"MEM408", "ORD104", "ORD108", "QRM502"})  # something did not happen, and may do so yet
+IMPLY_LOSS = frozenset({"FEN601", "FEN603", "FEN604", "FEN606", "ORD109"})  # their titles say that a node is gone
 TIME_OR_COUNT = re.compile(r"\b(?:\d{4}-\d\d-\d\d )?\d\d:\d\d(?::\d\d)?\b|\b\d[\d.,]* (?:ms|s|min|h|d|times)\b")
 GRACE_S = 120.0  # seconds that a node may take for it: administrators start nodes one after the other
 
@@ -51,6 +54,14 @@ class FindingSignature(NamedTuple):
     title: str
 
 
+class DetectedLoss(NamedTuple):
+    """A fencing or lost node, with its own title, severity and lines; `is_headline` if its incident's title says it."""
+
+    loss: NodeLoss
+    details: Details
+    is_headline: bool
+
+
 class DetectedIncident(NamedTuple):
     """An incident: its details, its findings, and whether a node is still away or a service down.
 
@@ -62,6 +73,7 @@ class DetectedIncident(NamedTuple):
     lasts: bool
     due: float
     kind: str = ""
+    losses: tuple[DetectedLoss, ...] = ()
 
 
 class LogExcerpt(NamedTuple):
@@ -107,7 +119,7 @@ def _analyze_in_child(pipe: Connection, analysis: Callable[[], object]) -> None:
     """Run the analysis and send the result, or the error, to the parent."""
     for number in (signal.SIGINT, signal.SIGTERM):  # the process that asked decides
         signal.signal(number, signal.SIG_DFL)
-    os.nice(NICE)
+    os.nice(max(0, NICE - os.nice(0)))
     try:
         found: object = analysis()
     except Exception as error:  # noqa: BLE001 - it is raised where the result is asked for
@@ -172,7 +184,9 @@ def _collect_incidents(done: Examined, *, secrets: bool) -> list[DetectedInciden
         due = max(((mark.at or 0.0) + GRACE_S * (mark.code in EXPECTED) for mark in marks), default=0.0)
         if any(mark.code not in EXPECTED for mark in marks):
             due = 0.0
-        detected = DetectedIncident(details, marks, lasts, due, _identify_kind(report))
+        store, _ = done.find_cluster(incident.root)
+        losses = tuple(_describe_losses(store, report))
+        detected = DetectedIncident(details, marks, lasts, due, _identify_kind(report), losses)
         found.append(clean(detected) if clean else detected)
     return found
 
@@ -180,8 +194,6 @@ def _collect_incidents(done: Examined, *, secrets: bool) -> list[DetectedInciden
 def describe_incident(report: IncidentReport) -> Details:
     """Return what an event says about an incident."""
     row, headline = build_incident_row(report), report.headline.finding
-    proofs = dict.fromkeys([*headline.evidence[:1], *report.root.evidence[:1], *headline.evidence[1:]])
-    lines = [build_evidence_row(line) for line in map(report.read_line, [*proofs][:MAX_EVIDENCE]) if line]
     return {
         "severity": row["severity"],
         "began": row["began"],
@@ -195,8 +207,24 @@ def describe_incident(report: IncidentReport) -> Details:
         "next": report.next_step.text if report.next_step else "",
         "services": row["services"],
         "codes": list(dict.fromkeys(finding.code for finding in report.findings)),
-        "log": [{key: line[key] for key in ("node", "file", "text")} for line in lines],
+        "log": _quote_lines(report, [*headline.evidence[:1], *report.root.evidence[:1], *headline.evidence[1:]]),
     }
+
+
+def _quote_lines(report: IncidentReport, proofs: Iterable[int | Line]) -> list[Details]:
+    lines = map(report.read_line, [*dict.fromkeys(proofs)][:MAX_EVIDENCE])
+    rows = [build_evidence_row(line) for line in lines if line]
+    return [{key: row[key] for key in ("node", "file", "text")} for row in rows]
+
+
+def _describe_losses(store: Store, report: IncidentReport) -> Iterator[DetectedLoss]:
+    headline = report.headline.finding
+    for loss, finding in find_losses(store, report.findings).items():
+        is_headline = finding.id == headline.id
+        if loss.stage <= LossStage.LOST and headline.code in IMPLY_LOSS and loss.node in ("", headline.node):
+            is_headline |= headline.at is not None and abs(headline.at - loss.at) <= SHIFT_S
+        details = {"title": finding.title, "severity": finding.severity, "log": _quote_lines(report, finding.evidence)}
+        yield DetectedLoss(loss, details, is_headline)
 
 
 def _identify_kind(report: IncidentReport) -> str:

@@ -36,10 +36,13 @@ def diagnose_events(
     done = examine_files([] if is_complete else [log for log in logs if log.name not in names], files, options, root)
     clean = analyze.make_redactor(done, secrets=options.get("secrets", False), redact=None)
     diagnosed = []
+    reports: dict[str, IncidentReport] = {}  # an incident has an event for each of its fencings
     with shown_in(done.store.zone):
         for event in events:
             if incident := _match_incident(event, done):
-                details = _select_details(event, _explain(incident, done))
+                if incident.id not in reports:
+                    reports[incident.id] = _explain(incident, done)
+                details = _select_details(event, reports[incident.id])
                 details["read"] = "all files" if is_complete else "newest files"
                 diagnosed.append(event._replace(details=event.details | (clean(details) if clean else details)))
             else:
@@ -69,7 +72,7 @@ def _explain(incident: Incident, done: Examined) -> IncidentReport:
 
 
 def _select_details(event: IncidentEvent, report: IncidentReport) -> Details:
-    """Return the report's diagnosis, and its headline unless the event is about another moment of the incident."""
+    """Return the report's diagnosis, and its headline unless the event is about a loss or another moment."""
     details, headline = describe_incident(report), mark_finding(report.headline.finding)
-    has_headline = event.what != UPDATE and any(is_near(headline, own) for own in event.marks)
+    has_headline = event.what != UPDATE and not event.losses and any(is_near(headline, own) for own in event.marks)
     return {key: details[key] for key in (*DIAGNOSIS_KEYS, *(HEADLINE_KEYS if has_headline else ()))}

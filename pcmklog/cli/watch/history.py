@@ -4,13 +4,13 @@ With more lines, the same incident may have other findings, another cause or ano
 if any of its findings is close in time to a known one on the same node.
 
 A recurring failure is a new incident each time.  It is reported again when its count has doubled, or when its
-consequences last.
+consequences last.  Fencings and lost nodes are never only counted.
 """
 
 from __future__ import annotations
 
 import json
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
 from hashlib import sha256
 from math import inf
@@ -18,7 +18,8 @@ from pathlib import Path
 from time import time
 from typing import Any, NamedTuple
 
-from pcmklog.cli.watch.analysis import Details, DetectedIncident, FindingSignature
+from pcmklog.cli.watch.analysis import Details, DetectedIncident, DetectedLoss, FindingSignature
+from pcmklog.cli.watch.losses import STAGES, LossRecord, LossStage, NodeLoss
 from pcmklog.database import atomic_write
 from pcmklog.model import SEVERITIES, PcmklogError
 
@@ -38,6 +39,7 @@ class IncidentEvent(NamedTuple):
     """A change of an incident that has to be reported: `what` is new, repeated, update or resolved.
 
     `key` is the same for all events of an incident, `times` how often one of its kind has happened since `first`.
+    `losses` are those that it reports.
     """
 
     what: str
@@ -46,6 +48,7 @@ class IncidentEvent(NamedTuple):
     times: int = 1
     first: str | None = None
     marks: tuple[FindingSignature, ...] = ()
+    losses: tuple[NodeLoss, ...] = ()
 
 
 @dataclass
@@ -86,28 +89,37 @@ class IncidentHistory:
         self._path = path
         self.since: float | None = None
         self._known: list[TrackedIncident] = []
+        self._losses = LossRecord()
         if path is not None and path.is_file():
             self._load(path)
 
-    def enter(self, found: Iterable[DetectedIncident], *, report_after: float | None = None) -> list[IncidentEvent]:
+    def enter(self, found: Sequence[DetectedIncident], *, report_after: float | None = None) -> list[IncidentEvent]:
         """Record the incidents of an analysis, and return the events to report.
 
         With `report_after` only later incidents are reported; earlier ones are just recorded.
         """
         events: list[IncidentEvent] = []
         lasting: dict[str, bool] = {}
+        new_losses = self._losses.enter(detected.loss for seen in found for detected in seen.losses)
+        if report_after is not None:
+            new_losses = {loss for loss in new_losses if loss.until > report_after}
         for seen in sorted(found, key=lambda seen: seen.details["began"] or ""):
             known = self._find_known(seen)
             latest = max((mark.at for mark in seen.marks if mark.at is not None), default=0.0)
             wanted = report_after is None or latest > report_after
+            losses = [detected for detected in seen.losses if detected.loss in new_losses]
             if known is None:
                 known = self._create_known(seen)
                 self._known.append(known)
-                if wanted and (known.times >= 2 * known.said or _is_ongoing(seen)):
-                    events.append(known.event(REPEATED if known.said else NEW, seen))
+                if losses or (wanted and (known.times >= 2 * known.said or _is_ongoing(seen))):
+                    events += _list_events(known, seen, losses, REPEATED if known.said else NEW)
                     known.said = known.times
                 else:
                     known.silent = wanted
+            elif losses:
+                is_worse = SEVERITIES.index(seen.details["severity"]) > known.grave
+                events += _list_events(known, seen, losses, UPDATE if is_worse else None)
+                known.silent = False
             elif wanted and known.silent and _is_ongoing(seen):
                 events.append(known.event(UPDATE, seen))
                 known.silent = False
@@ -134,18 +146,20 @@ class IncidentHistory:
         silent = [one.marks[-1].at or 0.0 for one in self._known if one.silent and one.lasts and one.marks]
         return min((at + UPDATE_AFTER_S for at in silent if at + UPDATE_AFTER_S > time()), default=inf)
 
-    def forget(self, events: Iterable[IncidentEvent]) -> None:
+    def forget(self, events: Sequence[IncidentEvent]) -> None:
         """Undo `enter` for events that could not be reported."""
         keys = {event.key for event in events}
         self._known = [known for known in self._known if known.key not in keys]
+        self._losses.known -= {loss for event in events for loss in event.losses}
 
-    def save(self, now: float) -> None:
-        """Write the state file atomically; raises PcmklogError if that fails."""
+    def save(self, until: float) -> None:
+        """Write the state file atomically, with the time `until` which all is reported; raises PcmklogError."""
         if self._path is None:
             return
         known = [[one.key, one.grave, one.lasts, one.marks] for one in self._known]
         repeats = {one.key: [one.kinds, one.times, one.said, one.first, one.silent] for one in self._known}
-        text = json.dumps({"format": FORMAT, "until": now, "incidents": known, "repeats": repeats})
+        losses = sorted(self._losses.known)
+        text = json.dumps({"format": FORMAT, "until": until, "incidents": known, "repeats": repeats, "losses": losses})
         try:
             self._path.parent.mkdir(parents=True, exist_ok=True)
         except OSError as error:
@@ -164,6 +178,10 @@ class IncidentHistory:
             for one in self._known:
                 if more := data.get("repeats", {}).get(one.key):  # earlier releases did not count
                     one.kinds, one.times, one.said, one.first, one.silent = more
+            rows = data["losses"] if "losses" in data else _infer_losses(self._known)
+            self._losses = LossRecord(
+                NodeLoss(float(at), float(until), LossStage(stage), str(node)) for at, until, stage, node in rows
+            )
         except OSError as error:
             raise PcmklogError(f"{path} cannot be read: {error.strerror}.") from error
         except (ValueError, TypeError, KeyError) as error:
@@ -185,6 +203,26 @@ class IncidentHistory:
                 known.times, known.said = one.times + 1, one.said
                 return known
         return TrackedIncident(_make_key(seen), -1, lasts=False, first=seen.details["began"])
+
+
+def _infer_losses(incidents: Iterable[TrackedIncident]) -> Iterator[NodeLoss]:
+    """Yield the losses among the findings of a state file up to 0.7.0, which has no list of them."""
+    for incident in incidents:
+        for mark in incident.marks:
+            if mark.code in STAGES and mark.at is not None:
+                yield NodeLoss(mark.at, mark.at, STAGES[mark.code], mark.nodes[0] if mark.nodes else "")
+
+
+def _list_events(
+    known: TrackedIncident, seen: DetectedIncident, losses: Sequence[DetectedLoss], what: str | None
+) -> Iterator[IncidentEvent]:
+    """Yield the event `what` of the whole incident, if any, and an update for each loss that its title leaves out."""
+    if what:
+        in_title = tuple(detected.loss for detected in losses if detected.is_headline)
+        yield known.event(what, seen)._replace(losses=in_title)
+    for detected in losses:
+        if not (what and detected.is_headline):
+            yield known.event(UPDATE, seen)._replace(details=seen.details | detected.details, losses=(detected.loss,))
 
 
 def _is_ongoing(seen: DetectedIncident) -> bool:

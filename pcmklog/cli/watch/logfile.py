@@ -66,17 +66,21 @@ class _OpenFile:
 
 
 class FollowedFile:
-    """A log file that is followed across rotation and may not exist yet; `history` also reads its existing tail."""
+    """A log file that is followed across rotation and may not exist yet.
+
+    With `history` its existing tail is read too; otherwise reading begins at the offset `start`.
+    """
 
     live = False
     caught_up = True  # what was written before now comes with the first look
     over = False
 
-    def __init__(self, path: Path, name: str, *, history: bool = True) -> None:
+    def __init__(self, path: Path, name: str, *, history: bool = True, start: int = 0) -> None:
         self.path = path
         self.name = name
         self.busy = False  # whether there is more to read at once
         self._history = history
+        self._start = start
         self._file: _OpenFile | None = None
         self._moved: list[_OpenFile] = []
 
@@ -134,6 +138,9 @@ class FollowedFile:
     def _before(self, file: _OpenFile) -> bytes:
         """What was written before now, as far as it is wanted: the end of the rotated file, where this one is short."""
         if not self._history:
+            if self._start <= file.state().st_size:
+                file.place = self._start
+            self._start = 0
             return b""
         self._history = False
         size = file.state().st_size

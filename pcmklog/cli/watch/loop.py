@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import resource
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
 from math import inf
 from pathlib import Path
 from time import monotonic, sleep, time
@@ -12,22 +13,19 @@ from typing import Protocol
 from pcmklog.analyze import load_messages, load_rules
 from pcmklog.cli.watch.analysis import DetectedIncident, LogExcerpt, detect_incidents, run_analysis
 from pcmklog.cli.watch.diagnosis import diagnose_events
+from pcmklog.cli.watch.folders import FolderScan
 from pcmklog.cli.watch.history import IncidentEvent, IncidentHistory
 from pcmklog.cli.watch.logfile import FollowedFile
-from pcmklog.cli.watch.recent import RecentLines, Urgency
-from pcmklog.cli.watch.sources import WatchConfig
+from pcmklog.cli.watch.recent import RecentLines
+from pcmklog.cli.watch.schedule import DIAGNOSIS_CREDIT_S, AnalysisSchedule, CpuBudget
+from pcmklog.cli.watch.sources import LogSource, WatchConfig
 from pcmklog.ingest.scanner.lines import LineReader
 from pcmklog.model import PcmklogError
 from pcmklog.query.key_options import list_message_folders
 
 POLL_INTERVAL_S = 1.0  # seconds between two looks at the files
-MAX_SETTLE_FACTOR = 6  # times the settling time that a first line waits while more follow
-ROUTINE_DELAY_S = 3600.0  # seconds that lines wait of which no fault comes
-RECOVERY_DELAY_S = 300.0  # ... while something is down
-CPU_SHARE = 0.02  # of a processor that analyses may take in the long run
-CPU_BURST_S = 60.0  # CPU seconds that they may take at once
-CPU_RESERVE_S = 30.0  # of those, what is kept for detecting incidents: below it no diagnosis begins
 MAX_RECENT_BYTES = 1 << 20  # bytes of all recent lines
+TRIMMED_BYTES = MAX_RECENT_BYTES * 2 // 3  # what is left of them: trimming costs an analysis, so it has to be rare
 BACKLOG_FACTOR = 4  # times the room that lines take which could not be looked at yet
 OVERLAP_S = 60.0  # seconds before the end of an earlier watch whose lines it may not have looked at
 
@@ -42,7 +40,7 @@ class Reporter(Protocol):
         """Reports an event; False where nobody listens any more."""
 
     def warn(self, sentence: str) -> None:
-        """Says what cannot be read."""
+        """Says what cannot be read, is left out or is late."""
 
     def tick(self) -> None:
         """Called once in each round of the loop."""
@@ -61,11 +59,9 @@ class Watcher:
         self._reader = LineReader(load_messages(own), "ahocorasick")  # made in a tenth of the time of the other engine
         self._recent: dict[str, RecentLines] = {}
         self._warnings: set[str] = set()
-        self._waiting: dict[Urgency, float] = {}  # by weight since when lines wait for a look
-        self._latest = 0.0  # when the last of them came
+        self._schedule = AnalysisSchedule(config.settle, monotonic(), reporter.warn)
         self._again = inf  # when an incident is certain that may have been none
-        self._credit = CPU_BURST_S
-        self._counted = monotonic()
+        self._wants_all_lines = config.since is not None  # otherwise, not those from before the watch
         self._has_listener = True  # whether anybody listens
 
     def run(self) -> None:
@@ -76,17 +72,15 @@ class Watcher:
                 self._reporter.announce_start(self.names, [])
             else:
                 self._begin()
+            self._wants_all_lines = True
             while self._has_listener and self._expects_more():
                 self._reporter.tick()
                 self._find_logs(history=False)
                 if not self._read() and self._expects_more():
                     sleep(POLL_INTERVAL_S)
-                if self._is_due():
-                    self._report(self._history.enter(self._analyze()))
-                    self._again = min(self._again, self._history.due)
-                    self._drop_old_lines()
-            if self._waiting:
-                self._report(self._history.enter(self._analyze()))
+                self._report_if_due()
+            if self._schedule.has_lines:
+                self._report_news(self._schedule.general)
         finally:
             for source in self._sources:
                 source.close()
@@ -104,22 +98,35 @@ class Watcher:
         """Learns what was there before now, and reports what an earlier watch has not seen."""
         while self._read() or not all(source.caught_up for source in self._sources):
             sleep(POLL_INTERVAL_S / 10)
-        found = self._analyze()
+        with _charge(self._schedule.general):
+            found = self._analyze()
         since, earlier = self._config.since, self._history.since
         events = self._history.enter(
             found, report_after=since if since is not None else inf if earlier is None else earlier - OVERLAP_S
         )
         new = [event.details for event in events]
         self._reporter.announce_start(self.names, [one for one in found if one.details not in new])
-        self._report(events)
+        self._report(events, self._schedule.general)
 
     def _find_logs(self, *, history: bool) -> None:
         """Follows logs that are new in the folders."""
         for folder in self._config.folders:
-            if found := folder.news():
-                known = {source.path for source in self._sources if isinstance(source, FollowedFile)}
-                new = [path for path in found if path not in known]
-                self._sources += [FollowedFile(path, self._name_log(path), history=history) for path in new]
+            if scan := folder.scan_if_changed(monotonic()):
+                for sentence in scan.warnings:
+                    self._warn_once(sentence)
+                self._follow(scan, history=history)
+
+    def _follow(self, scan: FolderScan, *, history: bool) -> None:
+        followed = {source.path: source for source in self._sources if isinstance(source, FollowedFile)}
+        for path in scan.displaced:
+            source = followed.get(path)
+            if source and source not in self._config.sources:
+                self._read_source(source)
+                source.close()
+                self._sources.remove(source)
+        for path, start in scan.chosen.items():
+            if path not in followed:
+                self._sources.append(FollowedFile(path, self._name_log(path), history=history, start=start))
 
     def _name_log(self, path: Path) -> str:
         """Return the path that a log has on its machine."""
@@ -129,50 +136,49 @@ class Watcher:
     def _read(self) -> bool:
         """Takes over what was written; whether there is more at once."""
         for source in self._sources:
-            try:
-                text = source.read()
-            except OSError as error:
-                self._warn_once(f"{error.filename or source.name}: {error.strerror}.")
-                continue
-            if text:
-                self._add_lines(source.name, text)
+            self._read_source(source)
         return any(source.busy for source in self._sources)
+
+    def _read_source(self, source: LogSource) -> None:
+        try:
+            text = source.read()
+        except OSError as error:
+            self._warn_once(f"{error.filename or source.name}: {error.strerror}.")
+            return
+        if text:
+            self._add_lines(source.name, text)
 
     def _add_lines(self, name: str, text: bytes) -> None:
         recent = self._recent.setdefault(name, RecentLines(self._reader, self._kinds))
-        weight = recent.add(text)
-        if weight:
-            self._latest = monotonic()
-            self._waiting.setdefault(weight, self._latest)
-        if self._size() > BACKLOG_FACTOR * MAX_RECENT_BYTES:
-            self._largest().cut()
+        self._schedule.add_lines(recent.add(text), monotonic())
+        self._cut_lines(BACKLOG_FACTOR * MAX_RECENT_BYTES)
 
-    def _is_due(self) -> bool:
-        """Whether what was written has settled, and analyses have not taken too much of the processor."""
-        now = monotonic()
-        self._credit = min(CPU_BURST_S, self._credit + CPU_SHARE * (now - self._counted))
-        self._counted = now
-        since, settle = self._waiting.get(Urgency.MATTERS, inf), self._config.settle
-        settled = now - since >= settle and (now - self._latest >= settle or now - since >= MAX_SETTLE_FACTOR * settle)
-        patience = RECOVERY_DELAY_S if self._history.lasting else ROUTINE_DELAY_S
-        routine = now - self._waiting.get(Urgency.ROUTINE, inf) >= patience
-        return self._credit > 0 and (settled or routine or time() >= self._again)
+    def _report_if_due(self) -> None:
+        is_asked = time() >= self._again
+        if budget := self._schedule.choose_budget(monotonic(), is_down=self._history.lasting, is_asked=is_asked):
+            self._report_news(budget)
+            with _charge(budget):
+                self._drop_old_lines()
+            self._again = min(self._again, self._history.due)
+
+    def _report_news(self, budget: CpuBudget) -> None:
+        with _charge(budget):
+            events = self._history.enter(self._analyze())
+        self._report(events, budget)
 
     def _analyze(self) -> list[DetectedIncident]:
         """Analyse the recent lines, and return the incidents that are certain."""
-        self._waiting.clear()
         self._again = inf
         logs = self._list_excerpts()
         if not logs:
             return []
-        before = _cpu_seconds()
         try:
             found = detect_incidents(logs, self._config.options, root=self._config.root)
         except PcmklogError as error:
             self._warn_once(str(error))
             return []
-        finally:
-            self._credit -= _cpu_seconds() - before
+        for recent in self._recent.values():
+            recent.mark_analysed()
         now = time()
         self._again = min((seen.due for seen in found if seen.due > now), default=inf)
         return [seen for seen in found if seen.due <= now]
@@ -180,12 +186,11 @@ class Watcher:
     def _list_excerpts(self) -> list[LogExcerpt]:
         return [LogExcerpt(name, recent.text) for name, recent in self._recent.items() if recent.size]
 
-    def _diagnose(self, events: Sequence[IncidentEvent]) -> Sequence[IncidentEvent]:
+    def _diagnose(self, events: Sequence[IncidentEvent], budget: CpuBudget) -> Sequence[IncidentEvent]:
         """Return the events with the diagnoses of the machine's files, or as they are if that is not possible."""
         root = self._config.root
-        if not (events and root and self._config.is_whole_machine and self._credit > CPU_RESERVE_S):
+        if not (events and root and self._config.is_whole_machine and budget.credit > DIAGNOSIS_CREDIT_S):
             return events
-        before = _cpu_seconds()
         try:
             return run_analysis(lambda: diagnose_events(events, self._list_excerpts(), self._config.options, root))
         except PcmklogError as error:
@@ -194,35 +199,41 @@ class Watcher:
         except BaseException:
             self._history.forget(events)
             raise
-        finally:
-            self._credit -= _cpu_seconds() - before
 
     def _drop_old_lines(self) -> None:
         """Drop old lines if there are too many; incidents that look different without them are not reported."""
         if self._size() > MAX_RECENT_BYTES:
-            while self._size() > MAX_RECENT_BYTES:
-                self._largest().cut()
+            self._cut_lines(TRIMMED_BYTES)
             self._history.enter(self._analyze(), report_after=inf)
 
     def _size(self) -> int:
         return sum(recent.size for recent in self._recent.values())
 
-    def _largest(self) -> RecentLines:
-        return max(self._recent.values(), key=lambda recent: recent.size)
+    def _cut_lines(self, max_bytes: int) -> None:
+        while self._size() > max_bytes:
+            name = max(self._recent, key=lambda name: self._recent[name].size)
+            if self._recent[name].cut() and self._wants_all_lines:
+                self._warn_once(
+                    f"{name} has more lines than can be analysed in time: older ones are left out. "
+                    "`pcmklog analyze` reads them all."
+                )
 
-    def _report(self, events: Sequence[IncidentEvent]) -> None:
-        for number, event in enumerate(self._diagnose(events)):
+    def _report(self, events: Sequence[IncidentEvent], budget: CpuBudget) -> None:
+        with _charge(budget):
+            diagnosed = self._diagnose(events, budget)
+        for number, event in enumerate(diagnosed):
             try:
                 self._has_listener = self._reporter.report(event) and self._has_listener
             except BaseException:
                 self._history.forget(events[number:])
                 raise
+        self._schedule.clear_lines()
         if events:
             self._save()
 
     def _save(self) -> None:
         try:
-            self._history.save(time())
+            self._history.save(time() - self._schedule.measure_delay(monotonic()))
         except PcmklogError as error:
             self._warn_once(f"What was reported is not remembered: {error}")
 
@@ -230,6 +241,14 @@ class Watcher:
         if sentence not in self._warnings:
             self._warnings.add(sentence)
             self._reporter.warn(sentence)
+
+
+@contextmanager
+def _charge(budget: CpuBudget) -> Iterator[None]:
+    """Take the CPU time of a block from a budget."""
+    before = _cpu_seconds()
+    yield
+    budget.credit -= _cpu_seconds() - before
 
 
 def _cpu_seconds() -> float:

@@ -12,14 +12,16 @@ import subprocess
 import sys
 import threading
 import time
+from contextlib import closing
 from datetime import UTC, datetime, timedelta
 
 import pytest
 
 from pcmklog.analyze import load_messages, load_rules
 from pcmklog.cli.watch.analysis import DetectedIncident, FindingSignature
-from pcmklog.cli.watch.folders import list_machine_folders
+from pcmklog.cli.watch.folders import MAX_LOGS, RESCAN_S, LogFolder, list_machine_folders
 from pcmklog.cli.watch.history import IncidentHistory
+from pcmklog.cli.watch.logfile import FollowedFile
 from pcmklog.cli.watch.recent import RecentLines, Urgency
 from pcmklog.ingest.scanner.lines import LineReader
 from tests.support.paths import ROOT
@@ -172,8 +174,8 @@ def test_a_failure_that_returns_is_counted(tmp_path, watcher):
 def test_what_lasts_is_reported_though_it_was_only_counted():
     def seen(minutes, *, lasts):
         at = time.time() - 60 * minutes
-        details = {"severity": "critical", "title": "node2 was fenced at 10:15:01.", "began": str(at)}
-        return DetectedIncident(details, (FindingSignature("FEN601", ("node2",), at, 4, ""),), lasts, 0.0)
+        details = {"severity": "critical", "title": "web failed on node2 at 10:15:01.", "began": str(at)}
+        return DetectedIncident(details, (FindingSignature("RSC802", ("node2",), at, 4, ""),), lasts, 0.0)
 
     history = IncidentHistory()
     times = [[event.what for event in history.enter([seen(minutes, lasts=False)])] for minutes in (50, 40, 30, 20)]
@@ -203,6 +205,26 @@ def test_a_command_gets_the_incident_as_text_that_stays_text(tmp_path):
     assert not (tmp_path / "bad").exists()
 
 
+def list_news(folders):
+    scans = [folder.scan_if_changed(0) for folder in folders]
+    return [path.name for scan in scans if scan for path in scan.chosen]
+
+
+def test_a_log_that_was_left_out_is_followed_from_where_it_grows(tmp_path):
+    for number in range(MAX_LOGS + 1):
+        write(tmp_path / f"{number}.log", "old\n")
+        os.utime(tmp_path / f"{number}.log", (number, number))
+    os.mkfifo(tmp_path / "pipe")
+    folder, oldest = LogFolder(tmp_path), tmp_path / "0.log"
+    first = folder.scan_if_changed(0)
+    assert (oldest in first.chosen, len(first.warnings)) == (False, 1)
+    write(oldest, "new\n")
+    second = folder.scan_if_changed(RESCAN_S)
+    assert (len(second.chosen), second.displaced, second.warnings) == (MAX_LOGS, {tmp_path / "1.log"}, [])
+    with closing(FollowedFile(oldest, "", history=False, start=second.chosen[oldest])) as log:
+        assert log.read() == b"new\n"
+
+
 def test_the_logs_of_a_machine_are_found_once_without_the_rotated_ones(tmp_path):
     for name in ("pacemaker/pacemaker.log", "pacemaker/pacemaker.log.1", "syslog", "syslog-20261101.gz", "app.log"):
         (tmp_path / "var/log" / name).parent.mkdir(parents=True, exist_ok=True)
@@ -210,10 +232,10 @@ def test_the_logs_of_a_machine_are_found_once_without_the_rotated_ones(tmp_path)
     os.utime(tmp_path / "var/log", (1, 1))  # or else all could be written within one tick of the clock
     places = list_machine_folders(tmp_path, journal=False)
     assert any(place.logs() for place in places)
-    assert [path.name for place in places for path in place.news()] == ["pacemaker.log", "syslog"]
-    assert [path for place in places for path in place.news()] == []
+    assert list_news(places) == ["pacemaker.log", "syslog"]
+    assert list_news(places) == []
     (tmp_path / "var/log/corosync.log").write_text("")
-    assert [path.name for place in places for path in place.news()] == ["corosync.log", "syslog"]
+    assert list_news(places) == ["corosync.log", "syslog"]
     assert [path.name for place in list_machine_folders(tmp_path, journal=True) for path in place.logs()] == [
         "pacemaker.log",
         "corosync.log",
@@ -231,9 +253,17 @@ Nov 22 10:00:05 node1 app[912]: ERROR request 7 failed
 """
     assert recent.add(ordinary) == Urgency.ROUTINE
     assert recent.add(b"Nov 22 10:00:06 node1 app[912]: request 8 served\n") == Urgency.NOTHING
-    assert recent.add(fence(0).encode()) == Urgency.MATTERS
+    assert recent.add(failure(0).encode()) == Urgency.MATTERS
+    assert recent.add(fence(0).encode()) == Urgency.NODE_LOSS
     assert b"request 7" in recent.text  # what came just before may be the cause
     assert b"was terminated (reboot) by node1" in recent.text
+
+    recent.add(failure(0).encode() * 30)
+    assert recent.cut()
+    assert b"was terminated (reboot) by node1" in recent.text  # a flood does not push out a fencing that waits
+    recent.mark_analysed()
+    assert not recent.cut()
+    assert b"was terminated (reboot) by node1" not in recent.text
 
 
 @pytest.mark.slow
@@ -244,6 +274,18 @@ def test_a_log_that_comes_later_is_followed(tmp_path, watcher):
     assert "pacemaker.log does not exist yet" in one.said[0]
     write(log, failure(0))
     assert codes(one.events(1)) == [("new", "RSC802")]
+
+
+@pytest.mark.slow
+def test_too_many_logs_are_a_warning_and_hide_no_syslog(tmp_path, watcher):
+    (folder := tmp_path / "logs").mkdir()
+    write(folder / "syslog", fence(5))
+    for number in range(MAX_LOGS):
+        write(folder / f"a{number}.log", "")
+    one = watcher(folder, "--format", "json", "--since", "-1h")
+    one.wait(lambda: one.said)
+    assert f"has {MAX_LOGS + 1} logs" in one.said[0]
+    assert codes(one.events(1)) == [("new", "FEN601")]
 
 
 @pytest.mark.slow

@@ -1,0 +1,113 @@
+"""Fencings and lost nodes.  Each is reported, however often it recurs and whichever incident it belongs to."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from enum import IntEnum
+from itertools import takewhile
+from typing import NamedTuple
+
+from pcmklog.model import Finding
+from pcmklog.state.fencing.requests import read_fencings
+from pcmklog.state.nodes.absences import find_absence
+from pcmklog.state.nodes.departures import FENCING_S, SAME_LOSS_S
+from pcmklog.store import Store
+
+SHIFT_S = 30.0  # by which further lines may move a loss: a device's result and the news of it are a token timeout apart
+MAX_LOSSES = 5000  # that are remembered
+
+
+class LossStage(IntEnum):
+    """How far the loss of a node has got.  The state file has these numbers."""
+
+    DOWN = 0  # according to its own log
+    LOST = 1
+    FENCING_FAILED = 2
+    FENCED = 3
+
+
+STAGES = {
+    "ORD109": LossStage.DOWN,
+    "FEN604": LossStage.DOWN,
+    "FEN606": LossStage.DOWN,
+    "MEM402": LossStage.LOST,
+    "MEM407": LossStage.LOST,
+    "MEM413": LossStage.LOST,
+    "FEN602": LossStage.FENCING_FAILED,
+    "FEN601": LossStage.FENCED,
+}
+
+
+class NodeLoss(NamedTuple):
+    """What identifies a fencing or loss across analyses; `node` is empty if several were lost, as in a partition."""
+
+    at: float
+    until: float
+    stage: LossStage
+    node: str
+
+    def may_share_node(self, other: NodeLoss) -> bool:
+        """Return whether both can be about the same node."""
+        return self.node == other.node or not self.node or not other.node
+
+    def measure_gap(self, other: NodeLoss) -> float:
+        """Return the seconds between both; 0 if they overlap."""
+        return max(0.0, self.at - other.until, other.at - self.until)
+
+
+def find_losses(store: Store, findings: Iterable[Finding]) -> dict[NodeLoss, Finding]:
+    """Return the losses of an incident in order of time, each with the finding of the last stage that it reached."""
+    found = {}
+    for finding in findings:
+        if finding.code in STAGES and finding.at is not None and finding.severity != "info":
+            stage = STAGES[finding.code]
+            until = finding.until if finding.until and stage > LossStage.LOST else finding.at
+            loss = NodeLoss(finding.at, until, stage, finding.node or "")
+            if _is_news(store, loss):
+                found[loss] = finding
+    # A node's own log shows its end only after the next boot, when its peers have long reported it.
+    seen_by_peers = {loss.node for loss in found if loss.stage > LossStage.DOWN}
+    losses = sorted(loss for loss in found if loss.stage > LossStage.DOWN or loss.node not in seen_by_peers)
+    return {loss: found[loss] for place, loss in enumerate(losses, 1) if not _has_next_stage(loss, losses[place:])}
+
+
+def _is_news(store: Store, loss: NodeLoss) -> bool:
+    """Return False for a fencing without a result, and for a loss that is only the effect of a fencing."""
+    if loss.stage is LossStage.FENCED:
+        ends = (row.ended for row in read_fencings(store) if row.is_done and row.target == loss.node)
+        return any(end is not None and loss.at <= end <= loss.until for end in ends)
+    absence = find_absence(store, loss.node, loss.at) if loss.stage is LossStage.LOST else None
+    if absence is None or absence.kind != "fenced" or absence.lost is None:
+        return True
+    return abs(absence.lost - loss.at) > SAME_LOSS_S
+
+
+def _has_next_stage(loss: NodeLoss, later: Sequence[NodeLoss]) -> bool:
+    near = takewhile(lambda other: other.at <= loss.until + FENCING_S, later)
+    following = next(filter(loss.may_share_node, near), None)
+    return following is not None and following.stage > loss.stage
+
+
+class LossRecord:
+    """The losses that were reported, or that happened before the watch began."""
+
+    def __init__(self, known: Iterable[NodeLoss] = ()) -> None:
+        self.known = set(known)
+
+    def enter(self, found: Iterable[NodeLoss]) -> set[NodeLoss]:
+        """Record all losses of an analysis, and return the new ones.
+
+        A known loss that the analysis lacks may have moved in time.  It stands for one found loss at most, so two
+        fencings in quick succession stay two.
+        """
+        current = set(found)
+        missing, new = self.known - current, set()
+        for loss in sorted(current - self.known):
+            alike = (other for other in missing if other.stage == loss.stage and other.may_share_node(loss))
+            nearest = min(alike, key=loss.measure_gap, default=None)
+            if nearest is not None and loss.measure_gap(nearest) <= SHIFT_S:
+                missing.remove(nearest)
+            else:
+                new.add(loss)
+        self.known = current.union(sorted(missing)[-MAX_LOSSES:])
+        return new

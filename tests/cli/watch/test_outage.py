@@ -1,0 +1,125 @@
+"""In an outage, `watch` reports each fencing and lost node, and says what it leaves out."""
+
+from __future__ import annotations
+
+import json
+import os
+import subprocess
+import sys
+
+import pytest
+
+from pcmklog.cli.watch import schedule
+from pcmklog.cli.watch.losses import LossRecord, LossStage, NodeLoss
+from pcmklog.cli.watch.recent import Urgency
+
+ANALYSIS_S = 2.7
+FENCED = "pacemaker-fenced[9]:  notice: Operation 'reboot' targeting {} by n1 for pacemaker-controld.117@n1: OK"
+
+
+def line(second, text):
+    return f"2026-11-22T10:{second // 60:02}:{second % 60:02}+00:00 n1 {text}\n"
+
+
+def fence(second, node="n2"):
+    asked = f"pacemaker-controld[117]:  notice: Requesting fencing (reboot) of node {node}"
+    return line(second - 2, asked) + line(second, FENCED.format(node))
+
+
+def lose(second):
+    totem = "corosync[60]:   [TOTEM ] "
+    return "".join([
+        line(second - 4, f"{totem}A processor failed, forming new configuration."),
+        line(second, f"{totem}A new membership (1.{second}) was formed. Members left: 2"),
+        line(second, f"{totem}Failed to receive the leave message. failed: 2"),
+        line(second, "pacemaker-controld[117]:  notice: Node n2 state is now lost | nodeid=2 previous=member"),
+        line(second + 40, f"{totem}A new membership (1.{second + 40}) was formed. Members joined: 2"),
+    ])  # fmt: skip
+
+
+@pytest.fixture
+def watch(run, tmp_path):
+    """Return the titles that a watch reports of a log; all watches of a test share their state."""
+
+    def list_titles(log):
+        done = run("watch", "-", "-f", "json", "--display-tz", "utc", "--state", tmp_path / "state.json", input=log)
+        assert done.returncode == 0, done.stderr
+        return [event["title"] for event in map(json.loads, done.stdout.splitlines()) if event["event"] != "resolved"]
+
+    return list_titles
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("episode", [fence, lose, lambda second: lose(second - 3) + fence(second)])
+def test_each_loss_is_reported_once_whether_in_one_incident_or_in_several(watch, episode):
+    minutes = (1, 3, 5, 15, 25, 35, 45)
+    logs = ["".join(sorted(episode(60 * minute).splitlines(keepends=True))) for minute in minutes]
+    titles = watch("".join(logs[:2])) + watch("".join(logs))
+    assert [sum(f" at 10:{minute:02}:00" in title for title in titles) for minute in minutes] == [1] * 7, titles
+
+
+@pytest.mark.slow
+def test_the_result_of_a_fencing_is_reported_after_its_beginning(watch):
+    log = fence(60) + fence(65, "n3")
+    assert len(watch(log.splitlines(keepends=True)[0])) == 1
+    assert [title.partition(" (")[0] for title in watch(log)] == ["n2 was fenced", "n3 was fenced"]
+
+
+@pytest.mark.slow
+def test_an_analysis_does_not_add_to_the_niceness_of_the_unit():
+    code = "import os; from pcmklog.cli.watch import analysis; print(*analysis.run_analysis(lambda: [os.nice(0)]))"
+    environment = os.environ | {"OPENBLAS_NUM_THREADS": "1"}
+    shown = subprocess.check_output(["nice", "-n", "3", sys.executable, "-c", code], env=environment)
+    assert int(shown) == min(19, max(10, os.nice(0) + 3))
+
+
+def test_a_fencing_whose_time_moves_is_known_and_one_soon_after_it_is_new():
+    first, moved, second = (NodeLoss(at, at + 1, LossStage.FENCED, "n2") for at in (100, 90, 115))
+    record = LossRecord()
+    assert record.enter([first]) == {first}
+    assert record.enter([moved, second]) == {second}
+    assert record.enter([second]) == record.enter([first, second]) == set()
+
+
+def simulate_outage(seconds, fencing_every):
+    """Return the CPU seconds, the delays of the fencings and the warnings, with a fault in each second."""
+    warnings, delays, waiting, spent = [], [], [], 0.0
+    plan = schedule.AnalysisSchedule(5.0, 0, warnings.append)
+    for now in range(seconds + 900):
+        if now < seconds:
+            plan.add_lines(Urgency.MATTERS, now)
+            if now % fencing_every == 0:
+                plan.add_lines(Urgency.NODE_LOSS, now)
+                waiting.append(now)
+        if budget := plan.choose_budget(now):
+            budget.credit -= ANALYSIS_S
+            spent += ANALYSIS_S
+            plan.clear_lines()
+            delays += [now - at for at in waiting]
+            waiting.clear()
+    assert not waiting
+    return spent, delays, warnings
+
+
+def test_a_flood_of_faults_is_a_warning_and_delays_no_fencing():
+    _, delays, warnings = simulate_outage(7200, fencing_every=150)
+    assert max(delays) <= 15
+    assert warnings == [schedule.BEHIND, schedule.CAUGHT_UP]
+
+
+@pytest.mark.parametrize("fencing_every", [1, 60])
+def test_a_fencing_loop_stays_within_both_budgets(fencing_every):
+    spent, delays, warnings = simulate_outage(7200, fencing_every)
+    assert spent <= 2 * (60 + 0.02 * 7200 + 2 * ANALYSIS_S)
+    assert max(delays) <= 150
+    assert warnings[-2:] == [schedule.BEHIND_WITH_LOSSES, schedule.CAUGHT_UP]
+    assert len(warnings) <= 3
+
+
+def test_the_delay_that_a_restart_makes_up_for_is_that_of_the_oldest_fault():
+    plan = schedule.AnalysisSchedule(5.0, 0, pytest.fail)
+    for now, urgency in ((0, Urgency.ROUTINE), (100, Urgency.MATTERS), (200, Urgency.NODE_LOSS)):
+        plan.add_lines(urgency, now)
+    assert plan.measure_delay(300) == 200
+    plan.clear_lines()
+    assert plan.measure_delay(300) == 0
