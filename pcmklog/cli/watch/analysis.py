@@ -39,7 +39,7 @@ Result = TypeVar("Result")
 NICE = 10  # at least: the daemons of the cluster come first
 MAX_EVIDENCE = 3  # log lines of an incident
 EXPECTED = frozenset({"MEM408", "ORD104", "ORD108", "QRM502"})  # something did not happen, and may do so yet
-IMPLY_LOSS = frozenset({"FEN601", "FEN603", "FEN604", "FEN606", "ORD109"})  # their titles say that a node is gone
+IMPLY_LOSS = frozenset({"FEN603", "FEN604", "FEN606", "ORD109"})  # their titles say that a node is gone
 TIME_OR_COUNT = re.compile(r"\b(?:\d{4}-\d\d-\d\d )?\d\d:\d\d(?::\d\d)?\b|\b\d[\d.,]* (?:ms|s|min|h|d|times)\b")
 GRACE_S = 120.0  # seconds that a node may take for it: administrators start nodes one after the other
 

@@ -129,7 +129,7 @@ class IncidentHistory:
             known.take(seen)
             lasting[known.key] = lasting.get(known.key, False) or seen.lasts
             if known.lasts and not lasting[known.key] and not known.silent:
-                events.append(known.event(RESOLVED, seen))
+                events.append(_make_resolved_event(known, seen))
         for known in self._known:
             known.lasts = lasting.get(known.key, known.lasts)
         self._known = self._known[-MAX_INCIDENTS:]
@@ -190,8 +190,12 @@ class IncidentHistory:
             ) from error
 
     def _find_known(self, seen: DetectedIncident) -> TrackedIncident | None:
-        """Return the latest known incident that shares a finding with this one."""
-        return next((one for one in reversed(self._known) if any(map(one.has, seen.marks))), None)
+        """Return the latest known incident that shares a finding with this one, as severe as any that does."""
+        sharing = (known for known in reversed(self._known) if any(map(known.has, seen.marks)))
+        latest = next(sharing, None)
+        if latest and SEVERITIES.index(seen.details["severity"]) > latest.grave:
+            latest.grave = max(known.grave for known in (latest, *sharing))
+        return latest
 
     def _create_known(self, seen: DetectedIncident) -> TrackedIncident:
         """Create the record of a new incident, counting it as a repetition if a similar one was recent."""
@@ -223,6 +227,15 @@ def _list_events(
     for detected in losses:
         if not (what and detected.is_headline):
             yield known.event(UPDATE, seen)._replace(details=seen.details | detected.details, losses=(detected.loss,))
+
+
+def _make_resolved_event(known: TrackedIncident, seen: DetectedIncident) -> IncidentEvent:
+    """Return the event that ends an incident; of several losses, it names the last."""
+    event = known.event(RESOLVED, seen)
+    if any(detected.is_headline for detected in seen.losses[:-1]):
+        last = seen.losses[-1]
+        return event._replace(details=seen.details | last.details, losses=(last.loss,))
+    return event
 
 
 def _is_ongoing(seen: DetectedIncident) -> bool:

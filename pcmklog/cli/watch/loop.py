@@ -16,6 +16,7 @@ from pcmklog.cli.watch.diagnosis import diagnose_events
 from pcmklog.cli.watch.folders import FolderScan
 from pcmklog.cli.watch.history import IncidentEvent, IncidentHistory
 from pcmklog.cli.watch.logfile import FollowedFile
+from pcmklog.cli.watch.losses import LossStage
 from pcmklog.cli.watch.recent import RecentLines
 from pcmklog.cli.watch.schedule import DIAGNOSIS_CREDIT_S, AnalysisSchedule, CpuBudget
 from pcmklog.cli.watch.sources import LogSource, WatchConfig
@@ -25,8 +26,10 @@ from pcmklog.query.key_options import list_message_folders
 
 POLL_INTERVAL_S = 1.0  # seconds between two looks at the files
 MAX_RECENT_BYTES = 1 << 20  # bytes of all recent lines
+MAX_THROTTLED_BYTES = 2 * MAX_RECENT_BYTES  # ... while CPU time is short
 TRIMMED_BYTES = MAX_RECENT_BYTES * 2 // 3  # what is left of them: trimming costs an analysis, so it has to be rare
 BACKLOG_FACTOR = 4  # times the room that lines take which could not be looked at yet
+RESULT_WAIT_S = 120.0  # for which the result of a fencing is awaited
 OVERLAP_S = 60.0  # seconds before the end of an earlier watch whose lines it may not have looked at
 
 
@@ -157,8 +160,9 @@ class Watcher:
         is_asked = time() >= self._again
         if budget := self._schedule.choose_budget(monotonic(), is_down=self._history.lasting, is_asked=is_asked):
             self._report_news(budget)
-            with _charge(budget):
-                self._drop_old_lines()
+            if self._size() > (MAX_RECENT_BYTES if budget.credit > 0 else MAX_THROTTLED_BYTES):
+                with _charge(budget):
+                    self._drop_old_lines()
             self._again = min(self._again, self._history.due)
 
     def _report_news(self, budget: CpuBudget) -> None:
@@ -180,6 +184,10 @@ class Watcher:
         for recent in self._recent.values():
             recent.mark_analysed()
         now = time()
+        losses = (detected.loss for seen in found for detected in seen.losses)
+        self._schedule.awaits_result = any(
+            loss.stage is LossStage.FENCING and now - loss.at < RESULT_WAIT_S for loss in losses
+        )
         self._again = min((seen.due for seen in found if seen.due > now), default=inf)
         return [seen for seen in found if seen.due <= now]
 
@@ -201,10 +209,9 @@ class Watcher:
             raise
 
     def _drop_old_lines(self) -> None:
-        """Drop old lines if there are too many; incidents that look different without them are not reported."""
-        if self._size() > MAX_RECENT_BYTES:
-            self._cut_lines(TRIMMED_BYTES)
-            self._history.enter(self._analyze(), report_after=inf)
+        """Drop old lines; incidents that look different without them are not reported."""
+        self._cut_lines(TRIMMED_BYTES)
+        self._history.enter(self._analyze(), report_after=inf)
 
     def _size(self) -> int:
         return sum(recent.size for recent in self._recent.values())

@@ -22,8 +22,9 @@ class LossStage(IntEnum):
 
     DOWN = 0  # according to its own log
     LOST = 1
-    FENCING_FAILED = 2
-    FENCED = 3
+    FENCING = 2  # no result yet
+    FENCING_FAILED = 3
+    FENCED = 4
 
 
 STAGES = {
@@ -63,7 +64,9 @@ def find_losses(store: Store, findings: Iterable[Finding]) -> dict[NodeLoss, Fin
             stage = STAGES[finding.code]
             until = finding.until if finding.until and stage > LossStage.LOST else finding.at
             loss = NodeLoss(finding.at, until, stage, finding.node or "")
-            if _is_news(store, loss):
+            if stage is LossStage.FENCED and not _has_succeeded(store, loss):
+                loss = loss._replace(stage=LossStage.FENCING)
+            if not _is_effect_of_fencing(store, loss):
                 found[loss] = finding
     # A node's own log shows its end only after the next boot, when its peers have long reported it.
     seen_by_peers = {loss.node for loss in found if loss.stage > LossStage.DOWN}
@@ -71,21 +74,26 @@ def find_losses(store: Store, findings: Iterable[Finding]) -> dict[NodeLoss, Fin
     return {loss: found[loss] for place, loss in enumerate(losses, 1) if not _has_next_stage(loss, losses[place:])}
 
 
-def _is_news(store: Store, loss: NodeLoss) -> bool:
-    """Return False for a fencing without a result, and for a loss that is only the effect of a fencing."""
-    if loss.stage is LossStage.FENCED:
-        ends = (row.ended for row in read_fencings(store) if row.is_done and row.target == loss.node)
-        return any(end is not None and loss.at <= end <= loss.until for end in ends)
+def _has_succeeded(store: Store, fencing: NodeLoss) -> bool:
+    ends = (row.ended for row in read_fencings(store) if row.is_done and row.target == fencing.node)
+    return any(end is not None and fencing.at <= end <= fencing.until for end in ends)
+
+
+def _is_effect_of_fencing(store: Store, loss: NodeLoss) -> bool:
     absence = find_absence(store, loss.node, loss.at) if loss.stage is LossStage.LOST else None
     if absence is None or absence.kind != "fenced" or absence.lost is None:
-        return True
-    return abs(absence.lost - loss.at) > SAME_LOSS_S
+        return False
+    return abs(absence.lost - loss.at) <= SAME_LOSS_S
 
 
 def _has_next_stage(loss: NodeLoss, later: Sequence[NodeLoss]) -> bool:
     near = takewhile(lambda other: other.at <= loss.until + FENCING_S, later)
     following = next(filter(loss.may_share_node, near), None)
     return following is not None and following.stage > loss.stage
+
+
+def _led_to(loss: NodeLoss, other: NodeLoss) -> bool:
+    return other.at - SHIFT_S <= loss.at <= other.until and loss.stage < other.stage and loss.may_share_node(other)
 
 
 class LossRecord:
@@ -107,7 +115,7 @@ class LossRecord:
             nearest = min(alike, key=loss.measure_gap, default=None)
             if nearest is not None and loss.measure_gap(nearest) <= SHIFT_S:
                 missing.remove(nearest)
-            else:
+            elif not any(_led_to(loss, other) for other in self.known):
                 new.add(loss)
         self.known = current.union(sorted(missing)[-MAX_LOSSES:])
         return new

@@ -22,7 +22,7 @@ CAUGHT_UP_CREDIT_S = 5.0  # with less, the next lines would have to wait again
 
 BEHIND = (
     "Behind the logs: the CPU budget for analyses is spent, so reports can be minutes late. "
-    "Fencing and lost nodes are still reported at once."
+    "Fencing and lost nodes are not delayed."
 )
 BEHIND_WITH_LOSSES = (
     "Behind the logs: the CPU reserve for fencing and lost nodes is spent, so all reports can be minutes late."
@@ -46,6 +46,7 @@ class AnalysisSchedule:
 
     def __init__(self, settle: float, now: float, warn: Callable[[str], None]) -> None:
         self.general = CpuBudget()
+        self.awaits_result = False  # of a fencing that was reported as under way
         self._reserve = CpuBudget()
         self._settle = settle
         self._warn = warn
@@ -88,18 +89,19 @@ class AnalysisSchedule:
             return None
         if Urgency.NODE_LOSS in self._waiting and self._reserve.credit > 0:
             # Lesser lines may be overdue, but the reserve is not spent before the fencing has had time to follow.
-            return self._reserve if self._has_settled(Urgency.NODE_LOSS, LOSS_SETTLE_FACTOR, now) else None
+            return self._reserve if self._is_loss_due(now) else None
         if self.general.credit > 0:
             return self.general
         self._warn_of_delay()
         return None
 
     def _is_due(self, now: float, *, is_down: bool) -> bool:
-        if self._has_settled(Urgency.NODE_LOSS, LOSS_SETTLE_FACTOR, now):
-            return True
-        if self._has_settled(Urgency.MATTERS, MAX_SETTLE_FACTOR, now):
+        if self._is_loss_due(now) or self._has_settled(Urgency.MATTERS, MAX_SETTLE_FACTOR, now):
             return True
         return now - self._waiting.get(Urgency.ROUTINE, inf) >= (RECOVERY_DELAY_S if is_down else ROUTINE_DELAY_S)
+
+    def _is_loss_due(self, now: float) -> bool:
+        return self._has_settled(Urgency.NODE_LOSS, 0 if self.awaits_result else LOSS_SETTLE_FACTOR, now)
 
     def _has_settled(self, urgency: Urgency, max_factor: int, now: float) -> bool:
         if urgency not in self._waiting:

@@ -10,6 +10,8 @@ import sys
 import pytest
 
 from pcmklog.cli.watch import schedule
+from pcmklog.cli.watch.analysis import DetectedIncident, DetectedLoss, FindingSignature
+from pcmklog.cli.watch.history import IncidentHistory
 from pcmklog.cli.watch.losses import LossRecord, LossStage, NodeLoss
 from pcmklog.cli.watch.recent import Urgency
 
@@ -123,3 +125,39 @@ def test_the_delay_that_a_restart_makes_up_for_is_that_of_the_oldest_fault():
     assert plan.measure_delay(300) == 200
     plan.clear_lines()
     assert plan.measure_delay(300) == 0
+
+
+def test_a_result_that_is_awaited_does_not_wait_for_further_lines():
+    plan = schedule.AnalysisSchedule(5.0, 0, pytest.fail)
+    plan.add_lines(Urgency.NODE_LOSS, 10)
+    assert not plan.choose_budget(11)
+    plan.awaits_result = True
+    assert plan.choose_budget(11)
+
+
+def test_the_loss_before_a_reported_fencing_is_no_news_when_the_lines_of_the_fencing_are_gone():
+    record = LossRecord([NodeLoss(100, 102, LossStage.FENCED, "n2")])
+    before, after = (NodeLoss(at, at, LossStage.LOST, "n2") for at in (95, 130))
+    assert record.enter([before, after]) == {after}
+
+
+def test_two_reported_incidents_that_become_one_are_no_update():
+    def detect(severity, *times):
+        marks = tuple(FindingSignature("RSC802", ("n2",), at, 2, "") for at in times)
+        return DetectedIncident({"severity": severity, "began": str(times[0])}, marks, lasts=False, due=0.0)
+
+    history = IncidentHistory()
+    assert len(history.enter([detect("critical", 100), detect("error", 300)])) == 2
+    assert history.enter([detect("critical", 100, 300)]) == []
+
+
+def test_an_incident_with_several_fencings_is_resolved_under_the_title_of_the_last():
+    losses = tuple(
+        DetectedLoss(NodeLoss(at, at, LossStage.FENCED, node), {"title": node}, is_headline=node == "n2")
+        for at, node in ((100, "n2"), (200, "n3"))
+    )
+    details = {"severity": "critical", "began": "100", "title": "n2"}
+    marks = (FindingSignature("FEN601", ("n2",), 100, 3, ""),)
+    seen, history = DetectedIncident(details, marks, lasts=True, due=0.0, losses=losses), IncidentHistory()
+    events = history.enter([seen]) + history.enter([seen._replace(lasts=False)])
+    assert [f"{event.what} {event.details['title']}" for event in events] == ["new n2", "update n3", "resolved n3"]
