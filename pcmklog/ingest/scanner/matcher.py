@@ -14,9 +14,9 @@ from importlib.util import cache_from_source
 from pathlib import Path
 from typing import Any, Protocol
 
-import ahocorasick_rs
 import numpy as np
 
+from pcmklog.automata import BytesAhoCorasick
 from pcmklog.packaged import read_cached, write_cached
 
 Hits = tuple[np.ndarray, np.ndarray]
@@ -114,8 +114,8 @@ class AhoCorasickMatcher:
 
 
 @lru_cache(4)  # it takes longer than to read a small bundle, and has no state
-def _build_automaton(literals: tuple[bytes, ...]) -> ahocorasick_rs.BytesAhoCorasick | None:
-    return ahocorasick_rs.BytesAhoCorasick(literals) if literals else None
+def _build_automaton(literals: tuple[bytes, ...]) -> BytesAhoCorasick | None:
+    return BytesAhoCorasick(literals) if literals else None
 
 
 def cut_hits(hits: Hits, begin: int, end: int) -> Hits:
