@@ -17,16 +17,15 @@ import time
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack, contextmanager
 from datetime import timedelta
-from importlib.resources import files
 from itertools import cycle, islice
 from pathlib import Path
 from statistics import median
 
 from distributed import Client
 
+from benchmarks.fleet_size import multiply_archive
 from benchmarks.measure import PYTHON, run
 from pcmklog.cli.fleet.archive import Archive, fetch_rows
-from pcmklog.cli.fleet.page import query_statistics
 from tests.support.restamp import Clock, rewritten
 
 SAMPLES = sorted((Path(__file__).parent.parent / "sample_logs" / "bundles").iterdir())
@@ -57,23 +56,6 @@ def _nodes(sample: Path) -> list[str]:
         return sorted(
             {found[0] for name in tar.getnames() if (found := re.search(r"\b(?:pcmk-|node|rh7-|el6-)\w\b", name))}
         )
-
-
-def grown(archive: Archive, folder: Path, times: int) -> Archive:
-    """An archive with all rows so many times, each time as other bundles."""
-    big = Archive.made(folder)
-    with archive.connect() as database:
-        for table in TABLES:
-            database.execute(
-                f"create temp table big_{table} as select * replace (bundle || '-' || n as bundle) "
-                f"from {table}, range({times}) as numbers (n)"
-            )
-            file = big.folder / table / "2026-01" / "made.parquet"
-            file.parent.mkdir(parents=True)
-            database.execute(f"copy big_{table} to '{file}' (format parquet, compression zstd)")
-        count = database.execute("select count(*) from big_bundles").fetchone()[0]
-    (big.folder / "archive.json").write_text(f'{{"format": 1, "parts": [["2026-01/made", {count}]]}}')
-    return Archive(folder)
 
 
 @contextmanager
@@ -133,21 +115,9 @@ def main() -> None:
         size = sum(path.stat().st_size for path in archive.folder.rglob("*.parquet"))
         print(f"{'archive':48} {size / count / 1024:8.1f} KiB a bundle")
         for bundles in (100, 1_000, 10_000, 100_000):
-            big = grown(archive, folder / f"grown{bundles}", max(1, bundles // count))
+            big = multiply_archive(archive, folder / f"grown{bundles}", bundles)
             for what, question in ASKED.items():
                 print(f"{f'{bundles} bundles: {what}':48} {_seconds(lambda q=question, a=big: _ask(a, q)):8.3f} s")
-            print(f"{f'{bundles} bundles: the page':48} {_seconds(lambda a=big: query_statistics(a)):8.3f} s")
-            print(f"{f'{bundles} bundles: like':48} {_seconds(lambda a=big: _like(a)):8.3f} s", flush=True)
-
-
-def _like(archive: Archive) -> None:
-    with archive.connect() as database:
-        bundle = fetch_rows(database, "select bundle from incidents where id = 'i1' order by bundle limit 1")[0][
-            "bundle"
-        ]
-    question = files("pcmklog.cli.fleet").joinpath("like.sql").read_text("utf-8")
-    with archive.connect() as database:
-        fetch_rows(database, question, {"bundle": bundle, "incident": "i1", "most": 10})
 
 
 def _ask(archive: Archive, question: str) -> None:

@@ -4,10 +4,11 @@ from __future__ import annotations
 
 import importlib.util
 import sys
+from collections.abc import Sequence
 from contextlib import closing
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import Annotated
+from typing import TYPE_CHECKING, Annotated
 
 import typer
 
@@ -19,6 +20,10 @@ from pcmklog.cli.progress import show_progress
 from pcmklog.cli.terminal import get_terminal_width, write_stdout
 from pcmklog.model import PcmklogError
 
+if TYPE_CHECKING:
+    from pcmklog.cli.fleet.sources import BundleSource
+    from pcmklog.cli.fleet.work import AddSummary
+
 fleet = BriefTyper(help="Keep the findings of many bundles; find similar ones.", **PLAIN)
 app.add_typer(fleet, name="fleet")
 
@@ -27,7 +32,7 @@ MISSING = (
     "This needs Dask, which comes with the extra `fleet`: run `pipx install --force '.[fleet]'` in the source folder "
     "of pcmklog, or `pip install distributed` in its environment."
 )
-SHOWN = 20  # failures on the terminal; the page has all
+SHOWN = 20  # bundles that are listed on the terminal
 
 
 @dataclass(frozen=True)
@@ -40,11 +45,13 @@ class FleetAddOptions:
     ] = None
     notes: Annotated[
         Path | None,
-        typer.Option(
-            "--notes", metavar="FILE", help="Notes to store with the bundle.  [default: NAME.notes.md beside a bundle]"
-        ),
+        typer.Option("--notes", metavar="FILE", help="Notes to store.  [default: NAME.notes.md beside a bundle]"),
     ] = None
     by_folder: Annotated[bool, typer.Option("--by-folder", help="Treat the archives in a folder as one bundle.")] = (
+        False
+    )
+    whole: Annotated[bool, typer.Option("--whole", help="Treat each folder that you name as one bundle.")] = False
+    again: Annotated[bool, typer.Option("--again", help="Analyse known bundles again; notes and customers stay.")] = (
         False
     )
     scheduler: Annotated[
@@ -57,9 +64,7 @@ class FleetAddOptions:
         int | None,
         typer.Option("--jobs", "-j", min=1, metavar="N", help="Number of processes.  [default: one per core]"),
     ] = None
-    timeout: Annotated[
-        int, typer.Option("--timeout", min=1, metavar="SECONDS", help="How long to wait for a scheduler or workers.")
-    ] = 30
+    timeout: Annotated[int, typer.Option("--timeout", min=1, metavar="SECONDS", help="How long to wait for Dask.")] = 30
     rules: RulesOption = field(default_factory=list)
     quiet: Annotated[bool, typer.Option("--quiet", "-q", help="No progress bar and no summary.")] = False
     debug: DebugOption = False
@@ -89,38 +94,111 @@ def add(
         if importlib.util.find_spec("distributed") is None:
             raise PcmklogError(MISSING)
         from pcmklog.cli.fleet.archive import Archive
+        from pcmklog.cli.fleet.layout import is_log_name
         from pcmklog.cli.fleet.note_files import attach_adjacent_notes, attach_named_notes
         from pcmklog.cli.fleet.sources import list_bundles
         from pcmklog.cli.fleet.work import AddOptions
         from pcmklog.cli.fleet.work import add_bundles as added
-        from pcmklog.report.wording import flatten_text
 
-        found, others = list_bundles(bundles, by_folder=adding.by_folder)
+        found, others = list_bundles(bundles, by_folder=adding.by_folder, whole=adding.whole)
         problems: list[str] = []
         if adding.notes:
             found = attach_named_notes(found, adding.notes)
         else:
             found, others, problems = attach_adjacent_notes(found, others)
+        if logs := [path for path in others if is_log_name(path)]:
+            problems.append(
+                f"Logs that lie beside bundles were left out, such as {logs[0]}: name them, or add their folder with "
+                "--whole."
+            )
+        # Workers have another current folder, and may have rules that this machine lacks.
+        rules = tuple(folder.absolute() if folder.exists() else folder for folder in adding.rules)
         options = AddOptions(
-            adding.customer, adding.scheduler, adding.jobs, tuple(adding.rules), timeout=adding.timeout
+            adding.customer, adding.scheduler, adding.jobs, rules, timeout=adding.timeout, again=adding.again
         )
         with show_progress(quiet=adding.quiet) as bar:
             done = added(Archive.made(into), found, options, bar.show_bundles if bar else None)
         for warning in (*problems, *done.warnings):
-            print(f"pcmklog: warning: {flatten_text(warning)}", file=sys.stderr)
-        if not adding.quiet:
-            lines = [
-                f"{into}: {done.new} bundles added, {done.known} were there, {len(done.failures)} without a result."
-            ]
-            lines += [f"  {path}: {reason}" for path, reason in done.failures[:SHOWN]]
-            if len(done.failures) > SHOWN:
-                lines.append(f"  and {len(done.failures) - SHOWN} more")
-            if done.noted:
-                lines.append(f"The notes of {done.noted} bundle{'s' * (done.noted > 1)} were stored.")
-            if others:
-                lines.append(f"{len(others)} files are no archives and were left out, such as {others[0]}.")
-            write_stdout("\n".join(lines) + "\n")
+            _warn(warning)
+        if adding.quiet:
+            for path, reason in done.failures:
+                _warn(f"{path}: {reason}")
+        else:
+            write_stdout(_summarize_adding(into, done, found, others))
         return FAULTS if done.failures or problems else FINE
+
+
+def _summarize_adding(into: Path, done: AddSummary, found: Sequence[BundleSource], others: Sequence[str]) -> str:
+    from pcmklog.report.wording import escape_controls, flatten_text, format_count
+
+    lines = [f"{into}: {done.new} bundles added, {done.known} were there, {len(done.failures)} without a result."]
+    lines += _list_some([flatten_text(f"{path}: {reason}") for path, reason in done.failures])
+    if done.renewed:
+        lines.append(f"Analysed again: {format_count(done.renewed, 'bundle')}.")
+    if done.noted:
+        lines.append(f"The notes of {format_count(done.noted, 'bundle')} were stored.")
+    folders = [" + ".join(source.places) for source in found if source.is_unpacked]
+    if folders and done.new:
+        lines += ["Folders that count as one bundle each:", *_list_some(folders)]
+    if copies := [path for path in others if path.endswith("/")]:
+        lines += ["Left out, because an archive of the same name lies beside it:", *_list_some(copies)]
+    if files := [path for path in others if not path.endswith("/")]:
+        lines.append(f"Left out: {format_count(len(files), 'file')} outside any bundle, such as {files[0]}.")
+    return "\n".join(map(escape_controls, lines)) + "\n"
+
+
+def _list_some(items: Sequence[str]) -> list[str]:
+    lines = [f"  {item}" for item in items[:SHOWN]]
+    if len(items) > SHOWN:
+        lines.append(f"  and {len(items) - SHOWN} more")
+    return lines
+
+
+def _warn(text: str) -> None:
+    from pcmklog.report.wording import flatten_text
+
+    print(f"pcmklog: warning: {flatten_text(text)}", file=sys.stderr)
+
+
+def _locate_page(archive: Path) -> Path:
+    return archive.resolve().with_name(f"{archive.resolve().name}.html")
+
+
+@fleet.command()
+def forget(
+    bundles: Annotated[list[str] | None, typer.Argument(metavar="BUNDLE", show_default=False, hidden=True)] = None,
+    *,
+    archive: Annotated[Path, typer.Option("--in", metavar="ARCHIVE", help="The folder of the archive.")],
+    customer: Annotated[
+        str | None,
+        typer.Option("--customer", metavar="NAME", help="Only this customer's bundles; without BUNDLE, all of them."),
+    ] = None,
+    dry_run: Annotated[bool, typer.Option("--dry-run", help="List the bundles, and remove nothing.")] = False,
+    debug: DebugOption = False,
+) -> int:
+    """Remove bundles or a customer from an archive.
+
+    pcmklog fleet forget 4711.tar.xz --in fleet
+
+    BUNDLE is a name, path or digest in the archive, or a copy of the bundle.  Its findings and notes are deleted from
+    the files of the archive, which cannot be undone.  The bundle itself is not touched.
+
+    Exit status: 0 done, 2 not done.
+    """
+    with report_errors(debug=debug):
+        from pcmklog.cli.fleet.archive import Archive
+        from pcmklog.cli.fleet.forget import describe_bundle, forget_bundles, select_bundles
+        from pcmklog.report.wording import format_count
+
+        if dry_run:
+            found, outcome = select_bundles(Archive(archive), bundles or (), customer), "would be removed"
+        else:
+            found, outcome = forget_bundles(Archive(archive), bundles or (), customer), "removed"
+        write_stdout(f"{archive}: {format_count(len(found), 'bundle')} {outcome}.\n")
+        write_stdout("".join(f"  {describe_bundle(row)}\n" for row in found))
+        if not dry_run and (page := _locate_page(archive)).exists():
+            _warn(f"{page} may still show what was removed; `pcmklog fleet report` writes it anew.")
+        return FINE
 
 
 @fleet.command()
@@ -129,7 +207,7 @@ def like(
     *,
     archive: Annotated[Path, typer.Option("--in", metavar="ARCHIVE", help="The folder of the archive.")],
     incident: Annotated[
-        str, typer.Option("--incident", metavar="ID", help="The incident to compare; i1 is the most severe.")
+        str, typer.Option("--incident", metavar="ID", help="The incident to compare; i1 is the most urgent.")
     ] = "i1",
     most: Annotated[int, typer.Option("--most", "-n", min=1, metavar="N", help="Number of incidents to show.")] = 5,
     debug: DebugOption = False,
@@ -145,7 +223,7 @@ def like(
     """
     with report_errors(debug=debug):
         from pcmklog.cli.fleet.archive import Archive
-        from pcmklog.cli.fleet.causes import build_tables
+        from pcmklog.cli.fleet.causes import build_tables_and_report, describe_internal_errors
         from pcmklog.cli.fleet.cited_lines import find_similar_lines
         from pcmklog.cli.fleet.digest import hash_bundle
         from pcmklog.cli.fleet.like import find_similar_incidents, format_similar_incidents
@@ -156,7 +234,12 @@ def like(
         number = hash_bundle(bundles)
         done = examine(bundles, page=False, stories=False)
         with closing(done.store):
-            given = add_bundle_id(number, build_tables(done))
+            tables, analysis = build_tables_and_report(done)
+            if errors := describe_internal_errors(analysis):
+                if incident not in (row["id"] for row in tables["incidents"]):
+                    raise PcmklogError(errors)
+                _warn(errors)
+            given = add_bundle_id(number, tables)
             lines = find_similar_lines(known, done, incident)
         found = find_similar_incidents(known, given, number, incident, most, lines=lines)
         write_stdout(format_similar_incidents(given, incident, found, get_terminal_width(100)))
@@ -185,7 +268,7 @@ def report(
         from pcmklog.database import atomic_write
 
         found = render_page(Archive(archive))
-        target = output or archive.resolve().with_name(f"{archive.resolve().name}.html")
+        target = output or _locate_page(archive)
         protect_inputs(target, [archive])
         atomic_write.write_file(target, found.encode("utf-8", "replace"))
         write_stdout(f"Page: {target}\n")

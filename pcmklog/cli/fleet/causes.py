@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import json
 import re
+from collections.abc import Mapping
+from typing import Any
 
 from pcmklog.analyze import build_report
 from pcmklog.cli.fleet.cited_lines import make_patterns
@@ -13,10 +15,19 @@ from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.pipeline import explain
 from pcmklog.query.examined import Examined
 from pcmklog.report.data.types import Report
+from pcmklog.report.postmortem.types import CaseNotes
+from pcmklog.words import list_first
+
+MAX_NAMED = 2
 
 
 def build_tables(done: Examined) -> Tables:
     """Return the masked rows of a bundle; it has `case_notes` if the analysis has notes."""
+    return build_tables_and_report(done)[0]
+
+
+def build_tables_and_report(done: Examined) -> tuple[Tables, Report]:
+    """Return the masked rows of a bundle, and the report that they are taken from."""
     done = explain(done)
     report = build_report(done, page=False, stories=False)
     tables = extract_rows(report)
@@ -24,8 +35,14 @@ def build_tables(done: Examined) -> Tables:
     for row in tables["incidents"]:
         row["causes"] = causes.get(row["id"])
     if "case_notes" in report:
-        _add_notes(tables, report)
-    return tables
+        add_notes(tables, report["case_notes"], report)
+    return tables, report
+
+
+def describe_internal_errors(report: Mapping[str, Any]) -> str:
+    """Return a sentence on the parts of pcmklog that failed during an analysis; nothing if none did."""
+    errors = [f"{error['part']} ({error['error']})" for error in report.get("internal_errors", ())]
+    return f"The analysis is incomplete: pcmklog failed in {list_first(errors, MAX_NAMED)}." if errors else ""
 
 
 def _list_cause_kinds(report: IncidentReport) -> list[str]:
@@ -41,13 +58,14 @@ def _list_cause_kinds(report: IncidentReport) -> list[str]:
     return sorted(kinds - {""})
 
 
-def _add_notes(tables: Tables, report: Report) -> None:
-    notes = report["case_notes"]
+def add_notes(tables: Tables, notes: CaseNotes, report: Report) -> None:
+    """Put checked notes into the rows of a bundle and of its incidents."""
     tables["bundles"][0]["case_notes"] = json.dumps(notes)
     names = {node["name"] for node in report["nodes"]}
     names |= {service["resource"] for incident in report["incidents"] for service in incident["services"]}
-    conclusions = {conclusion["incident"]: conclusion for conclusion in notes["conclusions"]}
     for row in tables["incidents"]:
-        if conclusion := conclusions.get(row["id"]):
-            row["cause_rejected"] = bool(conclusion["rejected"])
-            row["cited"] = make_patterns(conclusion["evidence"], names)
+        conclusions = [conclusion for conclusion in notes["conclusions"] if conclusion["incident"] == row["id"]]
+        if conclusions:
+            citations = (citation for conclusion in conclusions for citation in conclusion["evidence"])
+            row["cause_rejected"] = any(conclusion["rejected"] for conclusion in conclusions)
+            row["cited"] = make_patterns(citations, names)

@@ -50,7 +50,7 @@ def make_patterns(citations: Iterable[CheckedCitation], names: Collection[str]) 
 
 def find_similar_lines(archive: Archive, done: Examined, incident: str) -> SimilarLines:
     """Search the logs around an incident for all patterns of an archive."""
-    with archive.reporting_damage(), archive.connect() as database:
+    with archive.reading(tables=["incidents"]) as database:
         rows = fetch_rows(database, "select bundle, id, unnest(cited) as pattern from incidents")
     own = next((one for one in done.incidents if one.id == incident), None)
     if not rows or own is None or own.began is None:

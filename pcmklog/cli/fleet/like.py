@@ -26,6 +26,10 @@ from ((from memory.main.incidents limit 0) union all by name from {}) kept
 where kept.cause_rejected and given.cause_rejected is null
   and kept.bundle = given.bundle and kept.id = given.id and kept.headline is not distinct from given.headline
 """
+RECURRING_LINES = """
+create or replace temp table recurring_lines as
+select unnest(from_json(?, '[{"bundle": "text", "incident": "text", "lines": "integer"}]'), recursive := true)
+"""
 
 
 class SimilarIncident(NamedTuple):
@@ -61,7 +65,7 @@ def find_similar_incidents(
     if incident not in known:
         said = f"It has {', '.join(sorted(known))}." if known else "It has none."
         raise PcmklogError(f"The bundle has no incident {incident}. {said}")
-    with archive.reporting_damage(), archive.connect(given) as database:
+    with archive.reading(given, ["bundles", "incidents", "findings"]) as database:
         if archive.parts:
             database.execute(MARK_REJECTED.format(archive.read_parts("incidents")))
         return rank_incidents(database, bundle, incident, most, lines or {})
@@ -72,10 +76,11 @@ def rank_incidents(
 ) -> list[SimilarIncident]:
     """Return the incidents of an open archive that are most like one of its own."""
     question = files("pcmklog.cli.fleet").joinpath("like.sql").read_text("utf-8")
-    recurring = [{"bundle": key[0], "incident": key[1]} for key, own in lines.items() for _ in own]
-    database.execute("set variable recurring = ?::struct(bundle text, incident text)[]", [recurring])
-    found = fetch_rows(database, question, {"bundle": bundle, "incident": incident, "most": most})
-    return [_alike(row, lines) for row in found]
+    recurring = [{"bundle": key[0], "incident": key[1], "lines": len(found)} for key, found in lines.items() if found]
+    database.execute(RECURRING_LINES, [json.dumps(recurring)])
+    for name, value in {"bundle": bundle, "incident": incident, "most": most}.items():
+        database.execute(f"set variable {name} = ?", [value])
+    return [_alike(row, lines) for row in fetch_rows(database, question)]
 
 
 def _alike(row: Mapping[str, Any], lines: SimilarLines) -> SimilarIncident:

@@ -1,5 +1,6 @@
 -- Each incident as the set of what it had, each trait with its weight; rare traits count more than those of many incidents.
-with trait as (
+-- An archive has too many traits to hold them, so each statement streams them from the view.
+create or replace temp view trait as (
   select f.bundle, f.incident, f.code || ' ' || replace(f.name, '-', ' ') as trait,
     max(case f.severity when 'critical' then 3.0 when 'error' then 2.0 when 'warning' then 1.0 else 0.3 end) as weight
   from findings f where f.incident is not null group by f.bundle, f.incident, f.code, f.name
@@ -22,26 +23,30 @@ with trait as (
   union all
   select i.bundle, i.id, 'Pacemaker ' || regexp_extract(b.pacemaker, '^\d+\.\d+'), 0.5
   from incidents i join bundles b using (bundle) where b.pacemaker is not null
-),
-rarity as (
-  select trait, ln(1 + (select count(*) from incidents) / count(*)) as rare from trait group by trait
-),
-weighed as (select t.*, weight * rare as worth from trait t join rarity using (trait)),
-sum_of as (select bundle, incident, sum(worth) as worth from weighed group by all),
-wanted as (select trait, worth from weighed where bundle = $bundle and incident = $incident),
-shared as (
-  select o.bundle, o.incident, sum(least(t.worth, o.worth)) as worth
-  from wanted t join weighed o using (trait) where o.bundle <> $bundle group by all
-),
-overlap as (
-  select s.bundle, s.incident, s.worth / ((select sum(worth) from wanted) + o.worth - s.worth) as likeness
-  from shared s join sum_of o using (bundle, incident)
-),
--- The variable names an incident once for each cited line that the bundle has too; all of them halve the distance.
-recurring as (
-  select bundle, incident, count(*) / any_value(len(i.cited)) as share
-  from (select unnest(getvariable('recurring')::struct(bundle text, incident text)[], recursive := true)) r
-  join incidents i using (bundle) where i.id = r.incident and bundle <> $bundle group by all
+);
+
+create or replace temp table weighed as
+select trait, weight,
+  weight * ln(1 + (select count(*) from incidents) / sum(count(*)) over (partition by trait)) as worth
+from trait where trait is not null group by trait, weight;
+
+create or replace temp table wanted as
+select trait, worth from trait join weighed using (trait, weight)
+where bundle = getvariable('bundle') and incident = getvariable('incident');
+
+create or replace temp table overlap as
+with priced as materialized (
+  select o.*, (select sum(least(t.worth, o.worth)) from wanted t where t.trait = o.trait) as shared from weighed o
+)
+select bundle, incident, sum(shared) / ((select sum(worth) from wanted) + sum(worth) - sum(shared)) as likeness
+from trait join priced using (trait, weight) where bundle <> getvariable('bundle')
+group by bundle, incident having sum(shared) is not null;
+
+create or replace temp table most_alike as
+-- `recurring_lines` has how many cited lines of an incident the bundle has too; all of them halve the distance.
+with recurring as (
+  select bundle, incident, r.lines / len(i.cited) as share
+  from recurring_lines r join incidents i using (bundle) where i.id = r.incident and bundle <> getvariable('bundle')
 ),
 likeness as (
   select bundle, incident, 1 - (1 - coalesce(o.likeness, 0)) * (1 - coalesce(r.share, 0) / 2) as likeness
@@ -51,22 +56,24 @@ likeness as (
 ranked as (
   select l.*, round(l.likeness, 9) as score, i.cause_rejected is not null as has_notes
   from likeness l join incidents i on i.bundle = l.bundle and i.id = l.incident
-),
-most_alike as materialized (
-  select b.*, l.incident, l.likeness, l.score, l.has_notes from ranked l join bundles b using (bundle)
-  qualify row_number() over (partition by bundle order by score desc, has_notes desc, incident) = 1
-  order by score desc, has_notes desc, added, name limit $most
-),
-compared as (
-  select m.bundle, t.trait, t.worth, t.trait in (select trait from wanted) as common
-  from most_alike m join weighed t using (bundle, incident)
+  qualify row_number() over (partition by l.bundle order by score desc, has_notes desc, incident) = 1
 )
-select b.name, b.path, b.customer, b.cluster, b.stack, b.corosync, b.pacemaker, b.incident, i.began, i.title, b.likeness,
+select l.* from ranked l join bundles b using (bundle)
+order by score desc, has_notes desc, added, name, bundle limit getvariable('most');
+
+set variable shown = (select list(bundle) from most_alike);
+
+with compared as materialized (
+  select bundle, trait, worth, trait in (select trait from wanted) as common
+  from (from trait where list_contains(getvariable('shown'), bundle))
+  join most_alike using (bundle, incident) join weighed using (trait, weight)
+)
+select b.name, b.path, b.customer, b.cluster, b.stack, b.corosync, b.pacemaker, m.incident, i.began, i.title, m.likeness,
   b.bundle, b.case_notes, i.causes is not null as has_causes,
   (select list(t.trait order by t.worth desc, t.trait) from wanted t
    where t.trait in (select trait from compared c where c.bundle = b.bundle)) as common,
   (select list(c.trait order by c.worth desc, c.trait) from compared c where c.bundle = b.bundle and not c.common) as only_there,
   (select list(t.trait order by t.worth desc, t.trait) from wanted t
    where t.trait not in (select trait from compared c where c.bundle = b.bundle)) as only_here
-from most_alike b join incidents i on i.bundle = b.bundle and i.id = b.incident
-order by b.score desc, b.has_notes desc, b.added, b.name
+from most_alike m join bundles b using (bundle) join incidents i on i.bundle = m.bundle and i.id = m.incident
+order by m.score desc, m.has_notes desc, b.added, b.name, b.bundle

@@ -9,17 +9,18 @@ from pathlib import Path, PurePosixPath
 
 from fsspec.core import url_to_fs
 
-from pcmklog.cli.fleet.sources import PACKED, BundleSource, NotesFile, fetch_bundle, list_bundles
+from pcmklog.cli.fleet.layout import NOTES_SUFFIX, strip_packing
+from pcmklog.cli.fleet.sources import BundleSource, NotesFile, fetch_bundle, make_source
 from pcmklog.model import PcmklogError
 from pcmklog.query.notes.parse import parse_notes, read_notes
-
-SUFFIX = ".notes.md"
 
 
 def attach_named_notes(found: Sequence[BundleSource], path: Path) -> list[BundleSource]:
     """Return the only bundle with these notes; raise PcmklogError if there are several, or the notes are unreadable."""
     if len(found) != 1:
-        raise PcmklogError(f"--notes is for one bundle, not {len(found)}: put a file NAME{SUFFIX} beside each instead.")
+        raise PcmklogError(
+            f"--notes is for one bundle, not {len(found)}: put a file NAME{NOTES_SUFFIX} beside each instead."
+        )
     sections = tuple(parse_notes(read_notes(path)))
     modified = path.stat().st_mtime if path.is_file() else time.time()
     name = "the notes" if str(path) == "-" else str(path)
@@ -42,19 +43,17 @@ def attach_adjacent_notes(
         except (PcmklogError, OSError) as error:
             problems.append(f"{PurePosixPath(paths[0]).name} is left out. {error}")
             attached.append(source)
-    unused = (path for path in others if path.endswith(SUFFIX) and path not in used)
+    unused = (path for path in others if path.endswith(NOTES_SUFFIX) and path not in used)
     problems += [f"{path} is left out: no bundle beside it has that name." for path in unused]
-    return attached, [path for path in others if not path.endswith(SUFFIX)], problems
+    return attached, [path for path in others if not path.endswith(NOTES_SUFFIX)], problems
 
 
 def _list_names(bundle: PurePosixPath) -> list[str]:
-    stem = bundle
-    while stem.suffix.lower() in PACKED:
-        stem = stem.with_suffix("")
-    return [f"{name}{SUFFIX}" for name in dict.fromkeys((bundle, stem))]
+    return [f"{name}{NOTES_SUFFIX}" for name in dict.fromkeys((str(bundle), strip_packing(str(bundle))))]
 
 
 def _load_notes(address: str) -> NotesFile:
-    (file,), _ = list_bundles([address])
+    files, place = url_to_fs(address)
+    file = make_source(files, [place])
     with fetch_bundle(file) as (path,):
         return NotesFile(file.path, file.modified, tuple(parse_notes(read_notes(path))))

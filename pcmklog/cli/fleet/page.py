@@ -40,7 +40,7 @@ def load_sections() -> tuple[PageSection, ...]:
 
 def query_statistics(archive: Archive) -> dict[str, Any]:
     """Query an archive for the overview and the rows of each section of the fleet page."""
-    with archive.reporting_damage(), archive.connect() as database:
+    with archive.reading(tables=["bundles", "nodes", "incidents", "findings"]) as database:
         overview = fetch_rows(database, OVERVIEW)[0]
         return {
             "overview": overview,

@@ -39,6 +39,11 @@ def add_bundle_id(bundle: str, tables: Tables) -> Tables:
     return {table: [{"bundle": bundle, **row} for row in found] for table, found in tables.items()}
 
 
+def make_storable(path: str) -> str:
+    """Return a path as valid text, which a name on disk need not be."""
+    return path.encode("utf-8", "surrogateescape").decode("utf-8", "backslashreplace")
+
+
 def _bundle(report: Report) -> Row:
     bundle, cluster = report["bundle"], report["cluster"]
     grades = [SEVERITIES.index(finding["severity"]) for finding in report["findings"]]

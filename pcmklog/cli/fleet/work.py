@@ -10,19 +10,22 @@ from contextlib import closing
 from dataclasses import dataclass, field
 from datetime import UTC, datetime
 from pathlib import Path
-from typing import Any, Self
+from typing import TYPE_CHECKING, Any, Self
 
 from pcmklog.bundle.unread import STOPPED, summarize_unread_logs
 from pcmklog.cli.fleet import cluster
 from pcmklog.cli.fleet.archive import Archive, fetch_rows
-from pcmklog.cli.fleet.digest import EMPTY, hash_bundle
-from pcmklog.cli.fleet.rows import Row, Tables, add_bundle_id
+from pcmklog.cli.fleet.digest import EMPTY, list_digests
+from pcmklog.cli.fleet.rows import Row, Tables, add_bundle_id, make_storable
 from pcmklog.cli.fleet.sources import BundleSource, check_visible, fetch_bundle
 from pcmklog.model import READ_ERROR, PcmklogError, interrupted
 
+if TYPE_CHECKING:
+    from pcmklog.report.data.types import Report
+
 BATCH_SIZE, BATCH_AGE_S = 200, 60.0  # bundles, and seconds, after which what was found is written
 Known = defaultdict[int, set[str]]  # by the size of bundles, the digests of their contents
-ORIGIN = ("name", "path", "size", "modified", "customer", "added")  # columns that stay when notes are added
+ORIGIN = ("name", "path", "size", "modified", "customer", "added")  # columns that stay in a new analysis
 ENDED = "its process ended each time, as happens when memory is short"
 # Archives store only the text of a failure, so that has to tell whether another try can give anything else.
 NO_CONTENT = ("There is no cluster log in it", "There is no file in", "Nothing could be read from")
@@ -36,13 +39,19 @@ ENVIRONMENT = (
     STOPPED,
     "could not be read",
 )
+# Only a bundle of the same size can have the same content.
+CANDIDATES = """
+select bundle, name, path, size, modified, customer, added::text as added, notes_modified, failure from bundles
+where size in (select unnest($sizes::json::bigint[]))
+  or (failure is not null and path in (select unnest($paths::json::text[])))
+"""
 
 
 @dataclass(frozen=True)
 class AddOptions:
     """The options of `fleet add`; `scheduler` is the address of a Dask scheduler, `jobs` a number of processes.
 
-    `timeout` is how many seconds the scheduler may be silent, or without workers.
+    `timeout` is how many seconds the scheduler may be silent, or without workers.  `again` analyses known bundles too.
     """
 
     customer: str | None = None
@@ -51,50 +60,62 @@ class AddOptions:
     rules: tuple[Path, ...] = ()
     messages: tuple[Path, ...] = ()
     timeout: float = 30
+    again: bool = False
 
 
 @dataclass(frozen=True)
 class BundleResult:
-    """The digest of one bundle with its rows or its failure; it has neither if the archive has it already."""
+    """The digest of one bundle with its rows or its failure; it has neither if the archive has it already.
+
+    With `again`, the `outline` of its report serves to tie the kept notes to the new incidents.
+    """
 
     bundle: str
     tables: Tables | None = None
     failure: str | None = None
+    outline: Report | None = None
+    clusters: int = 0
 
 
 @dataclass
 class AddSummary:
     """The outcome of `fleet add`: the numbers of new and already archived bundles, and the failures.
 
-    `noted` counts the bundles whose notes were stored, and `warnings` are about notes.
+    `noted` counts the bundles whose notes were stored, and `renewed` the known ones that `again` replaced.
     """
 
     new: int = 0
     known: int = 0
     failures: list[tuple[str, str]] = field(default_factory=list)
     noted: int = 0
+    renewed: int = 0
     warnings: list[str] = field(default_factory=list)
 
 
 def analyze_source(source: BundleSource, known: Collection[str], options: AddOptions) -> BundleResult:
-    """Analyse one bundle on a Dask worker, unless the archive already has the same content and it has no notes."""
-    from pcmklog.cli.fleet.causes import build_tables
+    """Analyse one bundle on a Dask worker, unless the archive has the same content and nothing asks for it."""
+    from pcmklog.cli.fleet.causes import build_tables_and_report, describe_internal_errors
+    from pcmklog.cli.fleet.kept_notes import make_outline
     from pcmklog.pipeline import examine
 
     number = ""
     try:
         check_visible(source)
         with fetch_bundle(source) as paths:
-            number = hash_bundle(paths)
-            if number in known and not source.notes:
+            digests = list_digests(paths)
+            number = next((digest for digest in digests if digest in known), digests[0])
+            if number in known and not source.notes and not options.again:
                 return BundleResult(number)
             done = examine(paths, jobs=1, rules=options.rules, messages=options.messages, page=False, stories=False)
             with closing(done.store):
                 if unread := summarize_unread_logs(note for note in done.bundle.notes if note.code == READ_ERROR):
                     return BundleResult(number, None, unread)  # the archive would never read it again
-                return BundleResult(
-                    number, build_tables(done._replace(notes=source.notes.sections) if source.notes else done)
+                tables, report = build_tables_and_report(
+                    done._replace(notes=source.notes.sections) if source.notes else done
                 )
+            if errors := describe_internal_errors(report):
+                return BundleResult(number, None, f"{errors} It is not stored; the same command tries it again.")
+            return BundleResult(number, tables, None, make_outline(report) if options.again else None, len(done.parts))
     except PcmklogError as error:
         record = (
             {"bundles": [{"failure": str(error)}]} if is_permanent_failure(str(error), number, source.size) else None
@@ -120,25 +141,30 @@ def add_bundles(
 ) -> AddSummary:
     """Analyse the bundles that the archive does not have yet, and add their results to it.
 
-    One that it has is analysed again if it comes with new notes, which replace the kept ones.
+    One that it has is analysed again if it comes with new notes, which replace the kept ones, or with `again`.
+    If that fails, its rows stay.
 
     A bundle without cluster logs is recorded with the reason and not tried again; the next run retries any other
     failure.  Raises PcmklogError if the scheduler is lost or has no workers; the results until then are saved.
     """
     options = options or AddOptions()
     with archive.writing():
-        known, places, unsettled = _read_bundles(archive)
-        kept, done, todo = _read_kept(archive), AddSummary(), []
+        kept, unsettled = _read_candidates(archive, found)
+        known: Known = defaultdict(set)
+        for row in kept.values():
+            known[row["size"]].add(row["bundle"])
+        places = {(row["path"], row["size"], row["modified"]): row for row in kept.values()}
+        done, todo = AddSummary(), []
         for source in found:
-            number = places.get((_printable(source.path), source.size, source.modified))
-            if number is None or _check_notes_are_new(source, kept.get(number, {}), done):
+            same = places.get((make_storable(source.path), source.size, source.modified))
+            if options.again or same is None or _check_notes_are_new(source, same, done):
                 todo.append(source)
         done.known = len(found) - len(todo)
         if not todo:
             return done
         with (
             cluster.connect(options.scheduler, options.jobs, options.timeout) as client,
-            _Batch(archive, unsettled, kept) as batch,
+            _Batch(archive, unsettled, kept, done.warnings) as batch,
         ):
             calls = ((source, tuple(known[source.size]), options) for source in todo)
             for count, (call, result) in enumerate(cluster.run_all(client, analyze_source, calls, options.timeout), 1):
@@ -148,26 +174,20 @@ def add_bundles(
     return done
 
 
-def _read_bundles(archive: Archive) -> tuple[Known, dict[tuple[str, int, float], str], list[Row]]:
-    """Return the digests that the archive has, where those bundles were, and recorded failures that are not final."""
-    known: Known = defaultdict(set)
-    places, unsettled = {}, []
-    with archive.reporting_damage(), archive.connect() as database:
-        for row in fetch_rows(database, "select bundle, name, path, size, modified, failure from bundles"):
+def _read_candidates(archive: Archive, found: Sequence[BundleSource]) -> tuple[dict[str, Row], list[Row]]:
+    """Return by digest the archived bundles that may be among the found ones, and such failures as are not final."""
+    values = {
+        "sizes": json.dumps([source.size for source in found]),
+        "paths": json.dumps([make_storable(source.path) for source in found]),
+    }
+    kept, unsettled = {}, []
+    with archive.reading(tables=["bundles"]) as database:
+        for row in fetch_rows(database, CANDIDATES, values):
             if row["failure"] is None or is_permanent_failure(row["failure"], row["bundle"], row["size"]):
-                known[row["size"]].add(row["bundle"])
-                places[row["path"], row["size"], row["modified"]] = row["bundle"]
+                kept[row["bundle"]] = row
             else:
                 unsettled.append(row)
-    return known, places, unsettled
-
-
-def _read_kept(archive: Archive) -> dict[str, Row]:
-    """Return by digest what the archive knows of each analysed bundle, apart from its content."""
-    question = "select * exclude (case_notes) from bundles where failure is null"
-    with archive.reporting_damage(), archive.connect() as database:
-        rows = fetch_rows(database, question)
-    return {row["bundle"]: row | {"added": row["added"] and row["added"].isoformat()} for row in rows}
+    return kept, unsettled
 
 
 def _check_notes_are_new(source: BundleSource, kept: Row, done: AddSummary) -> bool:
@@ -204,25 +224,39 @@ def _record_result(
     source: BundleSource, result: BundleResult, known: Known, batch: _Batch, done: AddSummary, options: AddOptions
 ) -> None:
     if result.failure:
-        done.failures.append((_printable(source.path), result.failure))
-    kept, is_known = batch.kept.get(result.bundle, {}), result.bundle in known[source.size]
+        done.failures.append((make_storable(source.path), result.failure))
+    if source.is_unpacked and result.clusters > 1:
+        done.warnings.append(
+            f"{make_storable(source.path)} was added as one bundle, but has {result.clusters} clusters; if they are "
+            "separate cases, remove it with `pcmklog fleet forget` and name each."
+        )
+    kept = batch.kept.get(result.bundle, {})
     row = result.tables["bundles"][0] if result.tables else {}
-    if is_known and not kept and row.pop("case_notes", None):
-        done.warnings.append(f"The notes of {source.name} are left out: the archive has that bundle as a failure.")
     has_notes = _accept_notes(source, row, kept, done)
-    if is_known:
+    if result.bundle in known[source.size]:
         done.known += 1
-        if has_notes and result.tables:
-            row |= {key: kept[key] for key in ORIGIN} | {"customer": options.customer or kept["customer"]}
-            batch.replace(result.bundle, result.tables)
+        if result.tables and not result.failure and (has_notes or options.again):
+            row |= {key: kept[key] for key in ORIGIN}
+            if options.customer and not (options.again and kept["customer"]):
+                row["customer"] = options.customer
+            done.renewed += options.again
+            batch.replace(result.bundle, result.tables, None if has_notes else result.outline)
     elif result.tables:
         known[source.size].add(result.bundle)
         done.new += not result.failure
         result.tables["bundles"][0] |= {
-            "name": _printable(source.name), "path": _printable(source.path), "size": source.size,
+            "name": make_storable(source.name), "path": make_storable(source.path), "size": source.size,
             "modified": source.modified, "customer": options.customer,
         }  # fmt: skip
         batch.add(result.bundle, result.tables)
+
+
+def _join_tables(bundles: Mapping[str, Tables]) -> Tables:
+    joined: Tables = {}
+    for bundle, tables in bundles.items():
+        for table, rows in add_bundle_id(bundle, tables).items():
+            joined.setdefault(table, []).extend(rows)
+    return joined
 
 
 class _Batch:
@@ -231,52 +265,57 @@ class _Batch:
     They replace the `unsettled` failures that earlier releases recorded for the same bundles.
     """
 
-    def __init__(self, archive: Archive, unsettled: list[Row], kept: dict[str, Row]) -> None:
-        self.archive, self.unsettled, self.kept = archive, unsettled, kept
+    def __init__(self, archive: Archive, unsettled: list[Row], kept: dict[str, Row], warnings: list[str]) -> None:
+        self.archive, self.unsettled, self.kept, self.warnings = archive, unsettled, kept, warnings
         self.clear()
 
     def clear(self) -> None:
-        self.rows: Tables = {}
-        self.replacements: Tables = {}
+        self.additions: dict[str, Tables] = {}
+        self.replacements: dict[str, Tables] = {}
+        self.awaiting_notes: dict[str, tuple[Tables, Report]] = {}
         self.began = time.monotonic()
 
     def add(self, bundle: str, tables: Tables) -> None:
         added = datetime.now(UTC).replace(tzinfo=None).isoformat(timespec="seconds")
         tables["bundles"][0]["added"] = added
-        self._collect(self.rows, bundle, tables)
+        self._collect(self.additions, bundle, tables)
 
-    def replace(self, bundle: str, tables: Tables) -> None:
-        if any(row["bundle"] == bundle for row in self.replacements.get("bundles", ())):
+    def replace(self, bundle: str, tables: Tables, outline: Report | None) -> None:
+        """Collect the new rows of a known bundle; with an `outline` they get the notes that the archive has."""
+        if bundle in self.replacements:
             self.write()
+        if outline and self.kept[bundle].get("notes_modified") is not None:
+            for incident in tables["incidents"]:  # from notes that were refused
+                incident.update(cause_rejected=None, cited=None)
+            self.awaiting_notes[bundle] = tables, outline
         self._collect(self.replacements, bundle, tables)
 
-    def _collect(self, rows: Tables, bundle: str, tables: Tables) -> None:
-        if "failure" not in (row := tables["bundles"][0]):
-            self.kept[bundle] = {key: row.get(key) for key in (*ORIGIN, "notes_modified")}
-        for table, found in add_bundle_id(bundle, tables).items():
-            rows.setdefault(table, []).extend(found)
-        if len(rows["bundles"]) >= BATCH_SIZE or time.monotonic() - self.began > BATCH_AGE_S:
+    def _collect(self, waiting: dict[str, Tables], bundle: str, tables: Tables) -> None:
+        row = tables["bundles"][0]
+        self.kept.setdefault(bundle, {}).update({key: row[key] for key in (*ORIGIN, "notes_modified") if key in row})
+        waiting[bundle] = tables
+        if len(waiting) >= BATCH_SIZE or time.monotonic() - self.began > BATCH_AGE_S:
             self.write()
 
     def write(self) -> None:
-        if self.rows:
-            added = set().union(*map(_identities, self.rows["bundles"]))
+        rows, replacements, awaiting_notes = _join_tables(self.additions), self.replacements, self.awaiting_notes
+        self.clear()  # first, so that an interruption does not write them twice
+        if rows:
+            added = set().union(*map(_identities, rows["bundles"]))
             if settled := [row for row in self.unsettled if _identities(row) & added]:
-                self.archive.remove_failures(settled)
+                self.archive.remove(settled)
                 self.unsettled = [row for row in self.unsettled if not _identities(row) & added]
-            self.archive.add(self.rows, self.rows["bundles"][0]["added"][:7])
-            self.rows = {}
-        if self.replacements:
-            self.archive.replace(self.replacements)
-        self.clear()
+            self.archive.add(rows, rows["bundles"][0]["added"][:7])
+        if awaiting_notes:
+            from pcmklog.cli.fleet.kept_notes import restore_notes
+
+            self.warnings += restore_notes(self.archive, awaiting_notes)
+        if replacements:
+            self.archive.replace(_join_tables(replacements))
+        self.began = time.monotonic()
 
     def __enter__(self) -> Self:
         return self
 
     def __exit__(self, *_: object) -> None:
         self.write()
-
-
-def _printable(path: str) -> str:
-    """A path as text, for names on disk may be none."""
-    return path.encode("utf-8", "surrogateescape").decode("utf-8", "backslashreplace")
