@@ -169,7 +169,7 @@ class Archive:
     def read_parts(self, table: str) -> str:
         """Return the SQL function that reads a table from all parts, of which there must be one."""
         named = ", ".join(_quoted(self.file(table, part)) for part in self.parts)
-        return f"read_parquet([{named}], union_by_name = true)"
+        return f"read_parquet([{named}], union_by_name = true, hive_partitioning = false)"
 
     @contextmanager
     def reporting_damage(self) -> Iterator[None]:

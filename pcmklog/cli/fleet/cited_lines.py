@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import re
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Sequence
@@ -51,17 +52,22 @@ def make_patterns(citations: Iterable[CheckedCitation], names: Collection[str]) 
 def find_similar_lines(archive: Archive, done: Examined, incident: str) -> SimilarLines:
     """Search the logs around an incident for all patterns of an archive."""
     with archive.reading(tables=["incidents"]) as database:
-        rows = fetch_rows(database, "select bundle, id, unnest(cited) as pattern from incidents")
+        rows = fetch_rows(database, "select bundle, id, to_json(unnest(cited)) as pattern from incidents")
     own = next((one for one in done.incidents if one.id == incident), None)
     if not rows or own is None or own.began is None:
         return {}
     batches = read_all_lines(done.store, own.began - BEFORE_S, (own.ended or own.began) + AFTER_S, ())
     lines = (line for batch in batches for line in iterate_rows(batch, done.store.zone))
     clean = Redactor(done.store)
+    patterns = [*{row["pattern"] for row in rows}]  # many notes cite the same kind of line
+    texts = {
+        patterns[index]: f"{clean.text(line.file)}:{line.line}: {format_log_line(clean.text(line.text))}"
+        for index, line in _match_lines([*map(json.loads, patterns)], lines).items()
+    }
     found: SimilarLines = {}
-    for index, line in sorted(_match_lines([row["pattern"] for row in rows], lines).items()):
-        text = f"{clean.text(line.file)}:{line.line}: {format_log_line(clean.text(line.text))}"
-        found.setdefault((rows[index]["bundle"], rows[index]["id"]), []).append(text)
+    for row in rows:
+        if row["pattern"] in texts:
+            found.setdefault((row["bundle"], row["id"]), []).append(texts[row["pattern"]])
     return found
 
 

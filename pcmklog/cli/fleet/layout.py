@@ -19,7 +19,7 @@ NOTES_SUFFIX = ".notes.md"
 COMPRESSED = (".gz", ".bz2", ".xz", ".zst")
 CONTAINERS = (".tar", ".tgz", ".tbz", ".tbz2", ".txz", ".tzst", ".zip", ".7z", ".rar")
 CLUSTER_LOG = re.compile(
-    r"(?:messages|syslog|ha-log|ha-debug|cluster-log|(?:corosync|pacemaker|daemon|journal\w*)\.log)(?:[.-].*)?"
+    r"(?:messages|syslog|ha-log|ha-debug|cluster-log|(?:corosync|pacemaker|daemon)\.log|journal\w*\.(?:log|txt))(?:[.-].*)?"
 )
 CLUSTER_CONFIG = frozenset({"cib.xml", "corosync.conf", "cluster.conf", "ha.cf"})
 SYSTEM_FOLDERS = (("sos_commands",), ("var", "log"), ("etc", "corosync"), ("etc", "cluster"))

@@ -8,21 +8,19 @@ create or replace temp view trait as (
   select f.bundle, f.incident, f.cause || ' led to ' || f.code, 2.0 from findings f
   where f.incident is not null and f.cause is not null and f.severity <> 'info' group by all
   union all
-  select bundle, id, 'began with ' || root, 3.0 from incidents
-  union all
-  select bundle, id, 'above all ' || headline, 2.0 from incidents
-  union all
-  select bundle, id, 'cause: ' || reason, 6.0 from incidents where reason is not null and cause_rejected is not true
+  select bundle, i.id, unnest([
+    ('began with ' || i.root, 3.0),
+    ('above all ' || i.headline, 2.0),
+    (case when i.cause_rejected is not true then 'cause: ' || i.reason end, 6.0),
+    ('stack ' || b.stack, 0.5),
+    ('Pacemaker ' || regexp_extract(b.pacemaker, '^\d+\.\d+'), 0.5)
+  ]::struct(trait text, weight double)[], recursive := true)
+  from incidents i left join bundles b using (bundle)
   union all
   select bundle, id, 'cause: ' || unnest(causes), 4.0 / len(causes) from incidents
   where len(causes) > 0 and cause_rejected is not true
   union all
   select bundle, id, 'message ' || unnest(messages), 0.5 from incidents
-  union all
-  select i.bundle, i.id, 'stack ' || b.stack, 0.5 from incidents i join bundles b using (bundle) where b.stack is not null
-  union all
-  select i.bundle, i.id, 'Pacemaker ' || regexp_extract(b.pacemaker, '^\d+\.\d+'), 0.5
-  from incidents i join bundles b using (bundle) where b.pacemaker is not null
 );
 
 create or replace temp table weighed as
@@ -63,10 +61,11 @@ order by score desc, has_notes desc, added, name, bundle limit getvariable('most
 
 set variable shown = (select list(bundle) from most_alike);
 
+create or replace temp table shown as from trait where list_contains(getvariable('shown'), bundle);
+
 with compared as materialized (
   select bundle, trait, worth, trait in (select trait from wanted) as common
-  from (from trait where list_contains(getvariable('shown'), bundle))
-  join most_alike using (bundle, incident) join weighed using (trait, weight)
+  from shown join most_alike using (bundle, incident) join weighed using (trait, weight)
 )
 select b.name, b.path, b.customer, b.cluster, b.stack, b.corosync, b.pacemaker, m.incident, i.began, i.title, m.likeness,
   b.bundle, b.case_notes, i.causes is not null as has_causes,

@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 import time
 from collections import defaultdict
-from collections.abc import Callable, Collection, Mapping, Sequence
+from collections.abc import Callable, Collection, Generator, Mapping, Sequence
 from contextlib import closing
 from dataclasses import dataclass, field
 from datetime import UTC, datetime
@@ -13,7 +13,6 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any, Self
 
 from pcmklog.bundle.unread import STOPPED, summarize_unread_logs
-from pcmklog.cli.fleet import cluster
 from pcmklog.cli.fleet.archive import Archive, fetch_rows
 from pcmklog.cli.fleet.digest import EMPTY, list_digests
 from pcmklog.cli.fleet.rows import Row, Tables, add_bundle_id, make_storable
@@ -93,7 +92,7 @@ class AddSummary:
 
 
 def analyze_source(source: BundleSource, known: Collection[str], options: AddOptions) -> BundleResult:
-    """Analyse one bundle on a Dask worker, unless the archive has the same content and nothing asks for it."""
+    """Analyse one bundle, unless the archive has the same content and nothing asks for it."""
     from pcmklog.cli.fleet.causes import build_tables_and_report, describe_internal_errors
     from pcmklog.cli.fleet.kept_notes import make_outline
     from pcmklog.pipeline import examine
@@ -163,15 +162,29 @@ def add_bundles(
         if not todo:
             return done
         with (
-            cluster.connect(options.scheduler, options.jobs, options.timeout) as client,
+            closing(_analyze_sources(todo, known, options)) as results,
             _Batch(archive, unsettled, kept, done.warnings) as batch,
         ):
-            calls = ((source, tuple(known[source.size]), options) for source in todo)
-            for count, (call, result) in enumerate(cluster.run_all(client, analyze_source, calls, options.timeout), 1):
-                _record_result(call[0], result or BundleResult("", None, ENDED), known, batch, done, options)
+            for count, (source, result) in enumerate(results, 1):
+                _record_result(source, result, known, batch, done, options)
                 if progress:
                     progress(count, len(todo))
     return done
+
+
+def _analyze_sources(
+    sources: Sequence[BundleSource], known: Known, options: AddOptions
+) -> Generator[tuple[BundleSource, BundleResult], None, None]:
+    """Yield each bundle with its result; for a single one, starting Dask would cost more than the analysis."""
+    if len(sources) == 1 and not options.scheduler:
+        yield sources[0], analyze_source(sources[0], known[sources[0].size], options)
+        return
+    from pcmklog.cli.fleet import cluster
+
+    with cluster.connect(options.scheduler, options.jobs, options.timeout) as client:
+        calls = ((source, tuple(known[source.size]), options) for source in sources)
+        for call, result in cluster.run_all(client, analyze_source, calls, options.timeout):
+            yield call[0], result or BundleResult("", None, ENDED)
 
 
 def _read_candidates(archive: Archive, found: Sequence[BundleSource]) -> tuple[dict[str, Row], list[Row]]:

@@ -1,6 +1,7 @@
 """Known bundles are analysed again on request, and an analysis in which pcmklog failed is never kept."""
 
 import json
+import re
 import shutil
 from pathlib import Path
 
@@ -92,6 +93,17 @@ def test_an_analysis_with_an_internal_error_is_told_and_never_stored(add, ask, m
 def test_the_folder_around_a_case_is_the_same_bundle(add, tmp_path, order):
     shutil.copytree(CASE, tmp_path / "cases/shop")
     assert [add(tmp_path / name).new for name in order] == [1, 0]
+
+
+@pytest.mark.slow
+def test_cases_that_look_like_nodes_are_not_joined_silently(add, tmp_path):
+    for name in ("shop", "mail"):
+        (tmp_path / "cases" / name).mkdir(parents=True)
+        for log in CASE.glob("*/pacemaker.log"):
+            text = re.sub(r"node(?=\d)", name, log.read_text())
+            (tmp_path / "cases" / name / f"{log.parent.name.replace('node', name)}.log").write_text(text)
+    (warning,) = add(tmp_path / "cases").warnings
+    assert "has 2 clusters" in warning
 
 
 @pytest.mark.slow

@@ -151,3 +151,8 @@ def test_adding_never_rewrites_large_parts(tmp_path):
     for number in range(MANY):
         made.add({"bundles": [{"bundle": f"{number}-{one}"} for one in range(MAX_MERGED + 1)]}, "2026-12")
     assert len(made.parts) == MANY
+
+
+def test_the_name_of_the_folder_is_no_column(archive, tmp_path):
+    moved = Archive(archive.folder.rename(tmp_path / "customer=acme"))
+    assert [row["name"] for row in select_bundles(moved, [], "acme")] == ["acme1", "acme2"]

@@ -107,7 +107,7 @@ def test_our_own_cluster_listens_on_loopback_only(tmp_path):
         return {one.laddr for process in processes for one in process.net_connections() if one.status == "LISTEN"}
 
     before, during = listening(), set()
-    found = list_bundles([str(STORED / "cases/notes.tar.gz")])[0]
+    found = list_bundles([str(STORED / "cases/notes.tar.gz")] * 2)[0]  # a single bundle needs no cluster
     add_bundles(Archive.made(tmp_path / "fleet"), found, AddOptions(jobs=1), lambda *_: during.update(listening()))
     assert {ipaddress.ip_address(address.ip).is_loopback for address in during - before} == {True}
 
