@@ -197,7 +197,7 @@ def forget(
         write_stdout(f"{archive}: {format_count(len(found), 'bundle')} {outcome}.\n")
         write_stdout("".join(f"  {describe_bundle(row)}\n" for row in found))
         if not dry_run and (page := _locate_page(archive)).exists():
-            _warn(f"{page} may still show what was removed; `pcmklog fleet report` writes it anew.")
+            _warn(f"{page} may still show what was removed; `pcmklog fleet report` replaces it.")
         return FINE
 
 

@@ -3,7 +3,7 @@
 A part is there when the list names it, and the list is replaced at once: a run that was killed leaves files that nobody
 reads, and the next one removes them.  Parts of like size become one larger part when there are many, so that an archive
 that grows by a bundle at a time stays as quick as one that was made at once.  No file is changed: to remove or
-replace rows, their part is written anew and the old files are deleted.
+replace rows, their part is rewritten and the old files are deleted.
 """
 
 from __future__ import annotations
