@@ -36,7 +36,7 @@ group by w.event, s.format having min(s.lines) < max(s.lines) limit 1
 """
 PARTS = """
 with told as (   -- not the texts themselves: by these alone all lines that say the same would be joined first
-  select w.event, w.source, w.line, f.logged, f.digits, hash(x.text) as said
+  select w.event, w.source, w.line, x.local, f.digits, hash(x.text) as said
   from witness w join fact f on f.source = w.source and f.line = w.line
   join raw_event x on x.source = w.source and x.line = w.line
   where f.logged is not null
@@ -44,7 +44,7 @@ with told as (   -- not the texts themselves: by these alone all lines that say 
 pair as (
   select a.source as part, b.source as whole, count(*) as n, min((a.line, b.line)) as first,
     max((a.line, b.line)) as last, arg_min((a.line, b.line), (hash(a.line), b.line)) as middle
-  from told a join told b on b.event = a.event and b.logged = a.logged and b.digits = a.digits and b.said = a.said
+  from told a join told b on b.event = a.event and b.local = a.local and b.digits = a.digits and b.said = a.said
     and b.source <> a.source
   group by all
 )

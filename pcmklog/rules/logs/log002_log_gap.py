@@ -31,6 +31,7 @@ from collections.abc import Iterator
 from math import inf
 
 from pcmklog.database.rows import group_rows
+from pcmklog.ingest.identity.duplicates import MAX_LAG_S
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
 from pcmklog.state.episodes import group_episodes
@@ -102,7 +103,7 @@ qualify row_number() over (partition by m.node order by m.n desc, m.began, m.sou
 order by m.began, m.source
 """  # noqa: S608
 FEW, KNOWN, SHORT = 4, 10, 5.0  # events that a log must lack, that it must have, and seconds for which it lacks them
-BOOT_S = 10.0  # from the first sign of a boot to the first line that the syslog daemon writes
+BOOT_S = 10.0  # from the start of the syslog daemon, or else the first sign of a boot, to the first line that it writes
 LOST = ("syslog.rate_limited", "journal.suppressed", "log.dropped", "corosync.log_lost")
 WORKS = {
     "operation": "an operation on {}",
@@ -187,4 +188,8 @@ def _has_trouble(store: Store, gap: Gap) -> bool:
 def _is_reboot(store: Store, node: str, began: float, until: float) -> bool:
     """Return whether a gap lasts from a shutdown to the next boot: the syslog daemon stops early and starts late."""
     shutdown = find_host_shutdown(store, node, began)
-    return shutdown is not None and until <= shutdown.until + BOOT_S
+    if shutdown is None:
+        return False
+    starts = (event.ts for event in store.events("syslog.started", node=node) if event.ts is not None)
+    resumed = next((ts for ts in starts if 0 <= ts - shutdown.until <= MAX_LAG_S), shutdown.until)
+    return until <= resumed + BOOT_S
