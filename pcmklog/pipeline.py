@@ -33,7 +33,7 @@ from pcmklog.query.key_options import list_message_folders
 from pcmklog.query.options import Options, warn_of_unknown_options
 from pcmklog.query.page_data import PageData
 from pcmklog.report.data import assemble
-from pcmklog.report.data.lines.applications import mask_application_lines
+from pcmklog.report.data.lines.applications import mask_application_lines, mask_quoted_lines
 from pcmklog.report.data.types import Report
 from pcmklog.report.privacy.redactor import Redactor
 from pcmklog.report.privacy.secrets.bundle_secrets import clear_unneeded_secret_flags, get_secret_search
@@ -343,6 +343,7 @@ def assemble_in_steps(
         result = _add_notes(done, result, secrets=clean is None)
     if not application_lines:
         result["context"] = mask_application_lines(done.store, result)
+        result["postmortem"] = mask_quoted_lines(done.store, result)
     report = clean.report(result) if clean else result
     return cast("Report", report), lambda: cast("Report", report | page.collect(result))
 

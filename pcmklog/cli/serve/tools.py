@@ -162,4 +162,4 @@ class Tools:
     def _restore(self, text: str) -> str:
         from pcmklog.report.privacy.identity.restore import restore_names
 
-        return restore_names(text, self._names) if self._names else text
+        return restore_names(text, self._names, is_redacted=True) if self._names else text

@@ -85,3 +85,12 @@ def test_the_option_can_stand_in_the_settings_and_the_terminal_names_what_is_lef
     done = run("analyze", bundle, "--output", tmp_path, env={"PCMKLOG_CONFIG": str(tmp_path / "config.toml")})
     assert PRIVATE not in with_embedded_lines((tmp_path / "logs.html").read_text())
     assert "has only the evidence: widgetd\n" in done.stdout
+
+
+def test_the_option_holds_for_the_errors_of_a_paste_that_are_only_listed(tmp_path):
+    (tmp_path / "messages").write_text(
+        "Nov  2 10:00:01 n1 billing[7]: error: payment of Erika Muster was rejected\n"
+        "Nov  2 10:09:00 n1 corosync[40]:   [TOTEM ] A processor failed, forming new configuration.\n"
+    )
+    reports = [analyze([tmp_path], application_lines=wanted) for wanted in (True, False)]
+    assert ["Erika" in render(report, "json") for report in reports] == [True, False]
