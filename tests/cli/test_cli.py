@@ -239,7 +239,8 @@ def test_a_bundle_without_a_command_is_analysed(run, tmp_path):
 
 @pytest.mark.slow
 @pytest.mark.parametrize(
-    "command", ["", *list_command_names(), "fleet add", "fleet like", "fleet report", "rules list", "rules show"]
+    "command",
+    ["", *list_command_names(), "fleet add", "fleet forget", "fleet like", "fleet report", "rules list", "rules show"],
 )
 def test_the_help_of_a_command_fits_on_a_screen(run, command):
     lines = run(*command.split(), "--help", env=os.environ | {"COLUMNS": "80"}).stdout.splitlines()

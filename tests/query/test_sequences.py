@@ -6,7 +6,7 @@ import re
 
 import pytest
 
-from pcmklog import compare
+from pcmklog import compare, pipeline
 from pcmklog.cli.serve.tools import Tools
 from pcmklog.model import PcmklogError
 from pcmklog.query.sequences.answer import ask_sequences

@@ -14,11 +14,9 @@ from pcmklog.incidents.claims.observed import CommandRun, Found, ProgramLogged, 
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.pipeline import explain
 from pcmklog.query.examined import Examined
+from pcmklog.report import facts
 from pcmklog.report.data.types import Report
 from pcmklog.report.postmortem.types import CaseNotes
-from pcmklog.words import list_first
-
-MAX_NAMED = 2
 
 
 def build_tables(done: Examined) -> Tables:
@@ -41,8 +39,7 @@ def build_tables_and_report(done: Examined) -> tuple[Tables, Report]:
 
 def describe_internal_errors(report: Mapping[str, Any]) -> str:
     """Return a sentence on the parts of pcmklog that failed during an analysis; nothing if none did."""
-    errors = [f"{error['part']} ({error['error']})" for error in report.get("internal_errors", ())]
-    return f"The analysis is incomplete: pcmklog failed in {list_first(errors, MAX_NAMED)}." if errors else ""
+    return facts.describe_incompleteness(report) if facts.list_internal_errors(report) else ""
 
 
 def _list_cause_kinds(report: IncidentReport) -> list[str]:

@@ -8,7 +8,6 @@ from pathlib import Path
 import pytest
 from distributed import LocalCluster
 
-from pcmklog.cli.fleet import causes
 from pcmklog.cli.fleet.archive import Archive, fetch_rows
 from pcmklog.cli.fleet.kept_notes import move_conclusions
 from pcmklog.cli.fleet.sources import list_bundles
@@ -71,14 +70,14 @@ def test_a_bundle_that_an_earlier_release_could_not_read_gets_its_rows(add, ask,
 
 
 @pytest.mark.slow
+@pytest.mark.usefixtures("allow_internal_errors")
 def test_an_analysis_with_an_internal_error_is_told_and_never_stored(add, ask, monkeypatch):
     def add_with_error(**options):
-        build, errors = causes.build_report, {"internal_errors": [{"part": "rule FEN601", "error": "KeyError: 3"}]}
         with monkeypatch.context() as patch:
-            patch.setattr(causes, "build_report", lambda *given, **named: build(*given, **named) | errors)
+            patch.setattr("pcmklog.rules.engine.detect.demote_planned_work", None)
             done = add(CASE, **options)
         assert (done.new, done.renewed) == (0, 0)
-        assert "rule FEN601 (KeyError: 3)" in done.failures[0][1]
+        assert "planned work failed inside pcmklog" in done.failures[0][1]
 
     add_with_error()
     assert ask("from bundles") == []
