@@ -110,7 +110,7 @@ def _drop_overlaps(matches: Iterable[Match]) -> Iterator[Match]:
 
 
 if not TYPE_CHECKING and find_spec("ahocorasick_rs"):
-    from ahocorasick_rs import AhoCorasick, BytesAhoCorasick, Implementation, MatchKind
+    from ahocorasick_rs import AhoCorasick, BytesAhoCorasick, Implementation, MatchKind  # noqa: TID251
 else:  # the type checker sees these, and so refuses what only ahocorasick_rs can do
     AhoCorasick = HyperscanText
     BytesAhoCorasick = HyperscanBytes

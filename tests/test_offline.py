@@ -29,8 +29,7 @@ def test_a_binary_for_a_newer_glibc_is_named(tmp_path):
 
 @linux_only
 def test_a_library_that_is_neither_glibc_nor_in_the_archive_is_named(tmp_path):
-    import ahocorasick_rs  # noqa: PLC0415 - written in Rust, so it needs libgcc
-
+    ahocorasick_rs = pytest.importorskip("ahocorasick_rs")  # written in Rust, so it needs libgcc
     (library,) = (ROOT / ahocorasick_rs.__file__).parent.glob("*.so")
     shutil.copy(library, tmp_path / "module.so")
     unmet = "module.so needs libgcc_s.so.1, which is not in the archive."

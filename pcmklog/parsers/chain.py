@@ -8,8 +8,7 @@ from functools import cache
 from itertools import chain
 from typing import IO, NamedTuple
 
-import ahocorasick_rs
-
+from pcmklog import automata
 from pcmklog.parsers.headers import formats
 from pcmklog.parsers.registry import list_transforms
 from pcmklog.parsers.sampling import (
@@ -103,8 +102,8 @@ def _find_cleaning_marks(block: bytes) -> set[bytes]:
 
 
 @cache
-def _build_mark_finder() -> ahocorasick_rs.BytesAhoCorasick:
-    return ahocorasick_rs.BytesAhoCorasick(list_cleaning_marks(), implementation=ahocorasick_rs.Implementation.DFA)
+def _build_mark_finder() -> automata.BytesAhoCorasick:
+    return automata.BytesAhoCorasick(list_cleaning_marks(), implementation=automata.Implementation.DFA)
 
 
 def list_cleaning_marks() -> tuple[bytes, ...]:

@@ -8,8 +8,7 @@ from functools import cache, lru_cache
 from itertools import islice
 from typing import Any
 
-import ahocorasick_rs
-
+from pcmklog import automata
 from pcmklog.parsers import daemons
 from pcmklog.parsers._parts import KERNEL_SAYS
 
@@ -76,7 +75,7 @@ def sample_beginning(text: bytes) -> bytes:
 @cache
 def _daemon_finder() -> Any:
     names = (name.encode() for name in daemons.get_roles() if daemons.get_family(name) != "system")
-    return ahocorasick_rs.BytesAhoCorasick([*names, *SUBSYSTEMS], implementation=ahocorasick_rs.Implementation.DFA)
+    return automata.BytesAhoCorasick([*names, *SUBSYSTEMS], implementation=automata.Implementation.DFA)
 
 
 def find_cluster_record(text: bytes) -> int | None:

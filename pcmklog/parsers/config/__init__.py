@@ -16,8 +16,7 @@ import pkgutil
 from functools import cache
 from typing import NamedTuple
 
-import ahocorasick_rs
-
+from pcmklog import automata
 from pcmklog.model import ConfigParser, ConfigResult
 from pcmklog.parsers.config._text import COPY, COROSYNC_OBJECTS
 
@@ -63,7 +62,7 @@ class _HintFinder:
     """Finds the keywords of all modules in one pass."""
 
     def __init__(self, keywords: list[tuple[bytes, str]]) -> None:
-        self._automaton = ahocorasick_rs.BytesAhoCorasick([word for word, _ in keywords])
+        self._automaton = automata.BytesAhoCorasick([word for word, _ in keywords])
         self._modules = [module for _, module in keywords]
 
     def find(self, text: bytes) -> set[str]:

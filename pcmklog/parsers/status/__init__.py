@@ -18,9 +18,7 @@ from functools import cache, partial
 from operator import itemgetter
 from typing import Any, NamedTuple, Protocol
 
-import ahocorasick_rs
-
-from pcmklog import packaged
+from pcmklog import automata, packaged
 from pcmklog.parsers.explained import has_only_examples
 from pcmklog.parsers.pasted import status_lines
 from pcmklog.parsers.pasted.carriers import strip_carrier
@@ -144,7 +142,7 @@ def _words() -> tuple[Any, tuple[frozenset[_Start], ...]]:
     for start in _list_starts():
         for mark in start.marks:
             marks.setdefault(mark, set()).add(start)
-    return ahocorasick_rs.BytesAhoCorasick([*marks, *answers.list_literals()]), tuple(map(frozenset, marks.values()))
+    return automata.BytesAhoCorasick([*marks, *answers.list_literals()]), tuple(map(frozenset, marks.values()))
 
 
 def _has_words(text: bytes) -> bool:

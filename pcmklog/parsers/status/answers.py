@@ -14,9 +14,7 @@ from collections.abc import Iterator, Mapping
 from functools import cache, cached_property
 from typing import Any, NamedTuple
 
-import ahocorasick_rs
-
-from pcmklog import packaged
+from pcmklog import automata, packaged
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.parsers.explained import has_only_examples
 from pcmklog.parsers.status._snapshot import Fact
@@ -112,7 +110,7 @@ class _Catalogue:
     @cached_property
     def automaton(self) -> Any:
         """Finds the literals; the type is that of a module without annotations."""
-        return ahocorasick_rs.BytesAhoCorasick([one.literal.encode() for one in self.templates])
+        return automata.BytesAhoCorasick([one.literal.encode() for one in self.templates])
 
     def hits(self, text: bytes) -> list[tuple[int, int]]:
         """The templates whose literals are in a text, with the places where these begin."""

@@ -10,8 +10,7 @@ from dataclasses import dataclass
 from itertools import accumulate
 from math import inf
 
-from ahocorasick_rs import AhoCorasick
-
+from pcmklog.automata import AhoCorasick
 from pcmklog.ingest.time.node_clock import get_clock
 from pcmklog.model import PcmklogError
 from pcmklog.query.show.citations import MARKDOWN_ESCAPE, choose_file, resolve_citation

@@ -7,9 +7,7 @@ from collections.abc import Iterator
 from functools import cache
 from typing import Any
 
-import ahocorasick_rs
-
-from pcmklog import packaged
+from pcmklog import automata, packaged
 from pcmklog.report.privacy.identity.ordinary import is_known_term
 
 PLACEHOLDERS = {"<name>": r"([A-Za-z][\w.-]{2,252}+)", "<words>": r"^(?: [^\s;|&]{1,200}+){0,20}?"}
@@ -122,8 +120,8 @@ def _select_arguments(text: bytes, programs: str) -> bytes:
 
 
 @cache
-def _build_finder(programs: str) -> ahocorasick_rs.BytesAhoCorasick:
-    return ahocorasick_rs.BytesAhoCorasick([f"{program} ".encode() for program in programs.split()])
+def _build_finder(programs: str) -> automata.BytesAhoCorasick:
+    return automata.BytesAhoCorasick([f"{program} ".encode() for program in programs.split()])
 
 
 @cache

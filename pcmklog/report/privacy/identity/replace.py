@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Mapping
 
-import ahocorasick_rs
+from pcmklog import automata
 
 WORD = frozenset(b"0123456789abcdefghijklmnopqrstuvwxyz") | frozenset(range(0x80, 0x100))
 FIRST_NON_ASCII, WIDE_BYTES = 0x80, 3
@@ -25,7 +25,7 @@ class WordReplacer:
         self._texts = [*by_text]
         self._new = [new.encode("utf-8", "surrogateescape") for new in by_text.values()]
         self._spelled = spelled or (lambda _found, new: new)
-        self._automaton = ahocorasick_rs.BytesAhoCorasick(self._texts) if by_text else None
+        self._automaton = automata.BytesAhoCorasick(self._texts) if by_text else None
 
     def text(self, text: str) -> str:
         """The text with the replacements."""

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Collection, Iterator
 
-import ahocorasick_rs
+from pcmklog import automata
 
 STRONG = 8  # characters from which a value counts in the middle of a word too
 MANY = 20_000  # values from which on the long ones are looked up by a word, because an automaton takes 1 kB for each
@@ -31,7 +31,7 @@ class ValueMatcher:
                 self._by_word[word] = value
             else:
                 searched.append(value)
-        self._automaton = ahocorasick_rs.AhoCorasick(searched) if searched else None
+        self._automaton = automata.AhoCorasick(searched) if searched else None
 
     def find(self, low: str) -> Iterator[tuple[int, int]]:
         """Yield begin and end of each value in a text that `fold_case` returned."""

@@ -9,9 +9,9 @@ import re
 from collections.abc import Sequence
 from functools import cache
 
-import ahocorasick_rs
 import numpy as np
 
+from pcmklog import automata
 from pcmklog.report.privacy.secrets import encodings, misspellings, patterns, unnamed
 from pcmklog.report.privacy.secrets.places import PLACES
 
@@ -70,7 +70,7 @@ def _find_needed_words(text: bytes) -> list[int]:
 
 
 @cache
-def _build_finder() -> tuple[ahocorasick_rs.BytesAhoCorasick, int]:
+def _build_finder() -> tuple[automata.BytesAhoCorasick, int]:
     """Return the finder of needed words, and the number of the first that is the option of a program."""
     options = {option for _, way in PLACES for option in way.options}
     needed = {word for _, way in PLACES if not way.options for word in way.hints or way.needs}
@@ -79,4 +79,4 @@ def _build_finder() -> tuple[ahocorasick_rs.BytesAhoCorasick, int]:
     names = (patterns.IN_NAMES - {"sess"}).union(patterns.SESSION_IDS, patterns.IN_WORDS)
     words = needed.union(names, ("identified",), misspellings.MARKS, unnamed.MARKS, REWRITTEN)
     literals = [word.encode().translate(FOLDED) for word in (*sorted(words), *sorted(options - words))]
-    return ahocorasick_rs.BytesAhoCorasick(literals, implementation=ahocorasick_rs.Implementation.DFA), len(words)
+    return automata.BytesAhoCorasick(literals, implementation=automata.Implementation.DFA), len(words)

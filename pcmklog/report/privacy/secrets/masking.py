@@ -21,8 +21,7 @@ from functools import cache, cached_property, lru_cache, partial, reduce
 from itertools import accumulate, groupby
 from typing import TYPE_CHECKING
 
-import ahocorasick_rs
-
+from pcmklog import automata
 from pcmklog.parsers.software.spelling import is_misspelt_secret
 from pcmklog.report.privacy.secrets import encodings, misspellings, patterns, unnamed
 from pcmklog.report.privacy.secrets.known_values import ValueMatcher, fold_case
@@ -235,7 +234,7 @@ FEATURE = " cibsecrets "  # of Pacemaker's build, which each start names
 
 
 @cache
-def _finder() -> tuple[list[str], dict[str, list[int]], ahocorasick_rs.AhoCorasick]:
+def _finder() -> tuple[list[str], dict[str, list[int]], automata.AhoCorasick]:
     """Finds the words or escapes beside any secret, in lower case; with the places that need each."""
     others = (*misspellings.MARKS, HIDDEN, *patterns.IN_NAMES, *patterns.IN_WORDS, *encodings.MARKS, *unnamed.MARKS)
     needing: dict[str, list[int]] = {word: [] for word in others}
@@ -243,17 +242,17 @@ def _finder() -> tuple[list[str], dict[str, list[int]], ahocorasick_rs.AhoCorasi
         for word in way.needs:
             needing.setdefault(word, []).append(number)
     words = sorted(needing.keys() - {ANY_NAME, ANY_WORD})
-    return words, needing, ahocorasick_rs.AhoCorasick(words)
+    return words, needing, automata.AhoCorasick(words)
 
 
 @cache
-def _quick_finder() -> ahocorasick_rs.BytesAhoCorasick:
+def _quick_finder() -> automata.BytesAhoCorasick:
     """The same for many texts, where it pays to build a faster one; an ORDINARY name covers the words in it."""
     words = [word.encode() for word in _finder()[0] if word.isascii()]
-    return ahocorasick_rs.BytesAhoCorasick(
+    return automata.BytesAhoCorasick(
         [*ORDINARY, *words],
-        matchkind=ahocorasick_rs.MatchKind.LeftmostFirst,
-        implementation=ahocorasick_rs.Implementation.DFA,
+        matchkind=automata.MatchKind.LeftmostFirst,
+        implementation=automata.Implementation.DFA,
     )
 
 

@@ -6,8 +6,7 @@ from collections.abc import Callable, Iterator
 from functools import cache, partial
 from typing import TYPE_CHECKING
 
-import ahocorasick_rs
-
+from pcmklog import automata
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.report.privacy.secrets import logons, stack_traces
 from pcmklog.report.privacy.secrets.known_values import fold_case
@@ -62,8 +61,8 @@ def find_unnamed_values(
 
 
 @cache
-def _build_finder(marks: tuple[str, ...]) -> ahocorasick_rs.AhoCorasick:
-    return ahocorasick_rs.AhoCorasick(marks)
+def _build_finder(marks: tuple[str, ...]) -> automata.AhoCorasick:
+    return automata.AhoCorasick(marks)
 
 
 def _is_public(store: Store | None, value: str) -> bool:

@@ -144,7 +144,8 @@ def _add_years(local_times: np.ndarray, latest: np.ndarray) -> np.ndarray:
     months = local_times.astype("datetime64[s]").astype("datetime64[M]")
     years = latest.astype("datetime64[s]").astype("datetime64[Y]") - np.datetime64("2000")
     this_year, last_year = (
-        local_times + ((months + step).astype("datetime64[s]") - months).astype(float) for step in (years, years - 1)
+        local_times + ((months + step).astype("datetime64[s]") - months).astype(float)
+        for step in (years, years - np.timedelta64(1, "Y"))
     )
     is_yearless = (local_times >= YEAR_2000[0]) & (local_times < YEAR_2000[1] + 1)
     return np.where(is_yearless, np.where(this_year <= latest, this_year, last_year), local_times)
