@@ -2,6 +2,7 @@
 
 import pytest
 
+from pcmklog.rules.logs.log002_log_gap import log_gap
 from tests.support.logs import loaded
 from tests.support.paths import SAMPLES
 from tests.support.reports import sample_report
@@ -101,3 +102,15 @@ def test_a_healthy_boot_with_late_lines_has_no_incident():
 def test_a_journal_keeps_its_times(tmp_path):
     store = loaded(tmp_path, {"n1/journal.log": write_syslog([(30.5, BOOTED), (30.25, RSYSLOG), (40, BOOTED)])})
     assert [row.ts % 60 for row in store.rows("select ts from event order by id")] == [30.25, 30.5, 40]
+
+
+def test_what_syslog_lacks_until_its_start_in_a_slow_boot_is_only_a_note(tmp_path):
+    def set_loads(*seconds):
+        return [(at, f"pacemaker-attrd[50]:  notice: Setting load[n1]: 0 -> {at}") for at in seconds]
+
+    before = [*set_loads(*range(1, 13)), (13, "systemd-logind[9]: System is rebooting.")]
+    lost = [*set_loads(14, 15, 16, 17, 18), (25, "kernel: Linux version 6.1.0 (root@build) #1 SMP")]
+    after = [(45, RSYSLOG), *set_loads(47)]
+    files = {"n1/syslog": [*before, *after], "n1/journal.log": [*before, *lost, *after]}
+    store = loaded(tmp_path, {name: write_syslog(lines) for name, lines in files.items()})
+    assert [finding.severity for finding in log_gap(store)] == ["info"]
