@@ -183,6 +183,8 @@ def _evicted(store: Store, known: Mapping[str, str]) -> Iterator[Finding]:
 
 def _lost(stops: PlannedStops, event: Event) -> bool:
     """Whether a line reports a loss, and not a consequence of the shutdown of the node."""
+    if event.kind == "qdevice.algorithm_failed" and event.daemon == "corosync-qnetd":  # the device itself says so
+        return False
     if event.kind == "unit.main_exited" and not event.fields.get("unit", "").startswith(DEVICES):
         return False
     if event.kind == "unit.main_exited" and event.fields.get("status", "").partition("/")[0] == "0":
