@@ -341,7 +341,9 @@ def test_an_unexpected_error_is_a_sentence_and_with_debug_a_traceback(run, tmp_p
     command = ("analyze", log, "--rules", tmp_path / "rules", "--output", "-")
     plain, debug = run(*command), run(*command, "--debug")
     assert plain.returncode == 2
-    assert "This is a bug in pcmklog" in one_line(plain.stderr)
+    warning, error = plain.stderr.splitlines(keepends=True)
+    assert "rule ZZZ999" in warning
+    assert "This is a bug in pcmklog" in one_line(error)
     assert debug.returncode != 0
     assert "Traceback" in debug.stderr
 
