@@ -8,6 +8,7 @@ from itertools import takewhile
 from typing import NamedTuple
 
 from pcmklog.model import Finding
+from pcmklog.rules.engine.causes import load_graph
 from pcmklog.state.fencing.requests import read_fencings
 from pcmklog.state.nodes.absences import find_absence
 from pcmklog.state.nodes.departures import FENCING_S, SAME_LOSS_S
@@ -28,14 +29,10 @@ class LossStage(IntEnum):
 
 
 STAGES = {
-    "ORD109": LossStage.DOWN,
-    "FEN604": LossStage.DOWN,
-    "FEN606": LossStage.DOWN,
-    "MEM402": LossStage.LOST,
-    "MEM407": LossStage.LOST,
-    "MEM413": LossStage.LOST,
-    "FEN602": LossStage.FENCING_FAILED,
-    "FEN601": LossStage.FENCED,
+    **dict.fromkeys(load_graph().node_ends, LossStage.DOWN),
+    **dict.fromkeys(load_graph().node_losses, LossStage.LOST),
+    **dict.fromkeys(load_graph().failed_fencings, LossStage.FENCING_FAILED),
+    **dict.fromkeys(load_graph().fencings, LossStage.FENCED),
 }
 
 
