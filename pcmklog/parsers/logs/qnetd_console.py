@@ -2,13 +2,12 @@
 
 Nov 02 10:15:01 debug   New client connected
 Nov 02 10:15:01 error   ffsplit: Received empty membership node list for client ::ffff:10.20.0.12:40112
-
-Any program may write such a header, so only lines with words of qnetd count.
 """
 
 import re
 
 NAME = "qnetd-console"
+# Any program may write such a header, so only lines with words of qnetd count.
 HEADER = re.compile(
     rb"(?P<ts>[A-Z][a-z]{2} [0-3]\d \d\d:\d\d:\d\d) (?P<sev>crit|error|warning|notice|info|debug) +"
     rb"(?=QNetd |ffsplit: |New client connected|Client \S+ (?:\(cluster |doesn't sent )"
