@@ -19,6 +19,7 @@ MARKS = ("schema", "reading", "deriving")
 # The rules and their engine.
 JUDGING = frozenset(
     [
+        "database/internal_errors.py",
         "incidents",
         "rule.py",
         "rules",
@@ -33,7 +34,6 @@ AFTERWARDS = JUDGING | frozenset(
         "compare.py",
         "database/atomic_write.py",
         "database/fingerprints.py",
-        "database/internal_errors.py",
         "database/layout.py",
         "database/saved.py",
         "database/upgrade.py",
