@@ -29,6 +29,7 @@ SAID = {  # where the samples of the messages do not say what makes a fault of t
     "Preventing vip from re-starting on node1: operation stop failed 'unknown error' (1)": "pengine",
     "Preventing vip from re-starting on node1: operation monitor failed 'not configured' (6)": "pengine",
     "Can't init NSS": "corosync-qdevice",
+    "ffsplit: Received empty config node list for client ::ffff:10.20.0.11:40110": "corosync-qnetd",
     "monitor process (PID 92) timed out (try 1).  Killing with signal SIGTERM (15).": "lrmd",
     "Late heartbeat: Node node2: interval 15000 ms": "heartbeat",
     "corosync.service: Main process exited, code=dumped, status=11/SEGV": "systemd",
