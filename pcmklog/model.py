@@ -11,6 +11,8 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import IO, Any, NamedTuple, Protocol
 
+from pcmklog.words import listing
+
 
 class PcmklogError(Exception):
     """What the user gave cannot be analysed; the text is one sentence for standard error (exit status 2)."""
@@ -229,6 +231,29 @@ class Link(NamedTuple):
     by: str
 
 
+class Goal(NamedTuple):
+    """What a step leaves to the runbook of this `name`; the `values` are for the placeholders of one `form` of that."""
+
+    name: str
+    nodes: tuple[str, ...] = ()
+    form: str = "default"
+    values: tuple[tuple[str, str], ...] = ()
+
+    @property
+    def node(self) -> str:
+        """The first of its nodes; empty if it names none."""
+        return next(iter(self.nodes), "")
+
+    @property
+    def arguments(self) -> dict[str, str]:
+        """The values by name, with the nodes."""
+        return {**dict(self.values), "node": listing(self.nodes)}
+
+    def get(self, name: str) -> str:
+        """Return a value; empty if it is not known."""
+        return dict(self.values).get(name, "")
+
+
 class AdviceStep(NamedTuple):
     """A step of an advice: sentences, and commands in backticks on lines of their own.
 
@@ -238,8 +263,8 @@ class AdviceStep(NamedTuple):
     Its `effect` is the gravest of its marks and commands: reads, changes, interrupts or loses-data; else it is empty.
     `changes` are those that do more than read: each with its command line, its `on` as in the table, and the nodes
     that it names.  A sentence that asks for a change has no command line.
-    It `is_harmless` if all of these are declared not to touch a service or its data.  A step that goes on to a start
-    or a cleanup has these `parts`.
+    It `is_harmless` if all of these are declared not to touch a service or its data.  Its `goals` are not in
+    the text, which can be empty.
     """
 
     text: str
@@ -250,7 +275,7 @@ class AdviceStep(NamedTuple):
     effect: str = ""
     changes: tuple[tuple[str, str, str], ...] = ()
     is_harmless: bool = False
-    parts: tuple[AdviceStep, ...] = ()
+    goals: tuple[Goal, ...] = ()
 
 
 KNOWN_LINE = "known-line"

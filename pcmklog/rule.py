@@ -28,8 +28,8 @@ from pcmklog.rules import NO_FAMILIES
 from pcmklog.rules.advice.arguments import Arguments, EvidenceEvents
 from pcmklog.rules.advice.environment import Environment, stack_environment
 from pcmklog.rules.advice.final_state import read_final_state
-from pcmklog.rules.advice.gate import guard_options
 from pcmklog.rules.advice.guard import list_marks
+from pcmklog.rules.advice.plan import plan_options
 from pcmklog.rules.advice.render import lay_out_template, print_steps, render_advice, render_for_finding
 from pcmklog.rules.engine.candidates import Candidate
 from pcmklog.rules.engine.describe import describe_detectors
@@ -132,14 +132,14 @@ class Rule:
         explanation, template = self._choose_texts(store, found)
         proofs = proofs or EvidenceEvents(store, [found])
         steps = render_for_finding(template, Arguments(proofs, replace(found, code=self.code)))
-        guarded = guard_options(steps, read_final_state(store), replace(found, code=self.code))
+        plan = plan_options(steps, read_final_state(store), replace(found, code=self.code))
         return replace(
             complete_title(found, proofs),
             code=self.code,
             name=QUOTED_NAME if found.is_only_quoted else self.name,
             severity=found.severity or self.severity,
             explanation=explanation,
-            advice=print_steps(guarded),
+            advice=print_steps([action.step for action in plan.actions]),
             steps=steps,
         )
 

@@ -24,7 +24,7 @@ from pcmklog.report.data.types import Report
 from pcmklog.report.privacy.redactor import Redactor
 from pcmklog.report.text import summary
 from pcmklog.report.wording import escape_controls
-from pcmklog.rules.advice.gate import Action
+from pcmklog.rules.advice.plan import Action
 
 WIDTH = 160
 

@@ -139,19 +139,6 @@ def is_without_pacemaker(store: Store, absence: Absence, states: Iterable[EndSta
     return lacks_pacemaker(store, absence)
 
 
-def find_fenced_off(store: Store) -> dict[str, str]:
-    """Return the fencing action of each node that has stayed down: it was switched off, or its reboot is overdue."""
-    found = {}
-    for node, state in find_node_states(store).items():
-        if state.state == "down" and state.absence and state.absence.fenced is not None:
-            action = next((row.action for row in store.table("fencing") if row.id == state.absence.fencing), None)
-            coverage, fenced = find_coverage(store), state.absence.fenced
-            is_overdue = coverage.covers(fenced, RETURN_S) and not coverage.covers(fenced, RETURN_S, node)
-            if action in ("off", "poweroff") or (action and is_overdue):
-                found[node] = action
-    return found
-
-
 def _ends_too_soon(store: Store, state: NodeState) -> bool:
     """Return whether an excerpt ends before a node that went down could have rejoined."""
     if state.state not in ("down", "booted") or state.absence is None or not is_excerpt(store):

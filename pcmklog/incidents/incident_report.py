@@ -39,7 +39,7 @@ from pcmklog.incidents.lessons import describe_risk, find_lesson
 from pcmklog.incidents.open_failures import list_open_failures, list_relapses
 from pcmklog.incidents.outage_bounds import bound_by_changes
 from pcmklog.model import GRAVE, AdviceStep, Evidence, Finding
-from pcmklog.rules.advice.gate import Plan
+from pcmklog.rules.advice.plan import Plan
 from pcmklog.rules.engine.causes import load_graph
 from pcmklog.state.resources.blocked import REPORTING_VARIANTS
 from pcmklog.store import Row

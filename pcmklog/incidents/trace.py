@@ -10,7 +10,7 @@ from dataclasses import dataclass, field
 
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.diagnosis.catalogue import Remedy
-from pcmklog.rules.advice.gate import Action
+from pcmklog.rules.advice.plan import Action
 from pcmklog.store import Store, once
 
 Item = AnyClaim | Remedy | Action

@@ -15,9 +15,9 @@ from pcmklog.incidents.open_lines import OpenLine
 from pcmklog.incidents.outage_sentences import describe_outages
 from pcmklog.incidents.sentences import describe_claim, describe_returns, state_claim
 from pcmklog.model import UNREAD_CIB, Finding
-from pcmklog.rules.advice.gate import Action, plan_actions
+from pcmklog.rules.advice.final_state import FinalState
 from pcmklog.rules.advice.next_step import find_first_safe_step
-from pcmklog.rules.advice.precautions import FinalState
+from pcmklog.rules.advice.plan import Action, plan_actions
 from pcmklog.rules.engine import causes
 from pcmklog.words import clock, count_failed_checks, day, full_stop, join_first, list_first, listing
 

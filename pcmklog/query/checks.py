@@ -13,12 +13,12 @@ from pcmklog.query.changed_options import format_changed_option, list_changed_op
 from pcmklog.query.examined import Examined
 from pcmklog.query.missed_orders import find_missed_orders
 from pcmklog.report import wording
-from pcmklog.report.wording import AFTER_CHANGES, BEFORE_CHANGES
+from pcmklog.report.wording import BEFORE_CHANGES
 from pcmklog.rules.advice.arguments import is_valid
 from pcmklog.rules.advice.environment import detect_environment
 from pcmklog.rules.advice.final_state import read_final_state
-from pcmklog.rules.advice.gate import find_frame, select_current
 from pcmklog.rules.advice.next_step import find_first_safe_step
+from pcmklog.rules.advice.plan import Stage, plan_options
 from pcmklog.rules.advice.render import render_steps
 from pcmklog.rules.checks.failover import Failover, simulate_losses
 from pcmklog.rules.checks.run import Result, run_checks
@@ -94,16 +94,15 @@ def _check_cluster(setup: Setup, name: str | None) -> Section:
             "has_status": setup.cib.has_status,
         }
     losses, results = simulate_losses(setup), [*run_checks(setup)]
-    advised: list[AdviceStep] = []
-    checks = [_describe_result(store, result, advised) for result in results]
-    before, after = find_frame(advised, read_final_state(store))
+    warnings: list[AdviceStep] = []
+    checks = [_describe_result(store, result, warnings) for result in results]
     return {
         "name": name,
         "cib": cib,
         "notes": describe_omissions(store, setup.input),
         "checks": checks,
-        "precautions": [step.text for step in before],
-        "closing_steps": [step.text for step in after],
+        "precautions": [*dict.fromkeys(step.text for step in warnings)],
+        "closing_steps": [],
         "roles": [*_describe_roles(setup)],
         "blocked": _describe_loss(losses[0])["stranded"] if losses else [],
         "failover": [_describe_loss(loss) for loss in losses[1:]],
@@ -132,7 +131,7 @@ def _describe_date(cib: Mapping[str, Any], zone: str) -> str:
     return f"{lead}{_show_time(cib['at'])} {IN_UTC.name if zone == NODE_TIME.name else zone}"
 
 
-def _describe_result(store: Store, result: Result, advised: list[AdviceStep]) -> Section:
+def _describe_result(store: Store, result: Result, warnings: list[AdviceStep]) -> Section:
     """Return the result of a check, and add its steps to `advised`."""
     entry = result.entry
     return {
@@ -144,18 +143,19 @@ def _describe_result(store: Store, result: Result, advised: list[AdviceStep]) ->
         "source": entry.get("source") or ", ".join(entry["codes"]),
         "not_checked": result.undecided or None,
         "told_by": result.told_by or None,
-        "traps": [_describe_trap(store, trap, entry, advised) for trap in result.traps],
-        "remarks": [_describe_trap(store, trap, entry, advised) for trap in result.remarks],
+        "traps": [_describe_trap(store, trap, entry, warnings) for trap in result.traps],
+        "remarks": [_describe_trap(store, trap, entry, warnings) for trap in result.remarks],
     }
 
 
-def _describe_trap(store: Store, trap: Trap, entry: Mapping[str, Any], advised: list[AdviceStep]) -> Section:
+def _describe_trap(store: Store, trap: Trap, entry: Mapping[str, Any], warnings: list[AdviceStep]) -> Section:
     template = entry.get("advice_for", {}).get(trap.cause) or entry.get("advice", "")
     step = find_first_safe_step(
         trap.steps or render_steps(f"1. {template}", detect_environment(store), trap.values.get)
     )
-    steps = select_current([step], read_final_state(store), next(iter(trap.findings), None)) if step else []
-    advised += steps
+    plan = plan_options([step] if step else [], read_final_state(store), next(iter(trap.findings), None))
+    warnings += plan.select(Stage.HAZARD)
+    steps = plan.select(Stage.REPAIR, Stage.RUNBOOK, Stage.GOAL)
     proofs = (proof for line in trap.proofs[:MAX_PROOFS] for proof in store.evidence(line))
     change = find_origin(store, trap.ids) if trap.is_change else None
     return {
@@ -240,7 +240,6 @@ def _list_rows(answer: Mapping[str, Any], cluster: Mapping[str, Any]) -> Iterato
         yield from ((0, ""), (0, f"Failed: {names}"), *_list_traps(check["traps"], check["otherwise"]))
     for check in (check for check in cluster["checks"] if check["remarks"]):
         yield from ((0, ""), (0, f"Remark: {check['name']}"), *_list_traps(check["remarks"], None))
-    yield from _list_steps(AFTER_CHANGES, cluster["closing_steps"])
     yield from _list_roles(cluster["roles"])
     if cluster["failover"]:
         yield from ((0, ""), *_list_losses(cluster))

@@ -18,7 +18,7 @@ from pcmklog.parsers.software.declarations import Declaration, find_declaration
 from pcmklog.parsers.software.facts import UNKNOWN, Software, find_software, read_reasons
 from pcmklog.parsers.software.meanings import SORTS, LineMeaning
 from pcmklog.rules.advice.environment import Environment
-from pcmklog.rules.advice.render import render_steps
+from pcmklog.rules.advice.render import render_steps, state_goals
 from pcmklog.rules.known.table import list_problems
 from pcmklog.words import full_stop, listing
 
@@ -51,7 +51,7 @@ def _describe_meaning(meaning: LineMeaning, software: Software, values: dict[str
         yield "look in", f"{log}, just before this line"
     step = write_step(meaning, software, values)
     steps = render_steps(f"1. {step}", Environment(), values.get, lambda: SIGNS.get(meaning.means, ())) if step else ()
-    lines = (line for one in steps for line in one.text.splitlines())
+    lines = (line for one in steps for line in state_goals(one).text.splitlines())
     yield from (("" if at else "step", line.strip()) for at, line in enumerate(lines))
     yield "prevent", meaning.entry.get("prevent", "")
 

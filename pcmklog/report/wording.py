@@ -12,7 +12,7 @@ from typing import Any
 from pcmklog.parsers.cleanup.nul_bytes import GAP
 from pcmklog.words import display_zone
 
-BEFORE_CHANGES, AFTER_CHANGES = "Before you change anything", "After the changes"
+BEFORE_CHANGES = "Before you change anything"
 UNKNOWN = "–"  # noqa: RUF001 - the dash of tables, meant
 SAFE_CONTROLS = "\n\t"
 PLAIN_BYTES = SAFE_CONTROLS.encode() + bytes(range(ord(" "), ord("~") + 1))

@@ -5,7 +5,7 @@ import tarfile
 import pytest
 
 from pcmklog.pipeline import examine
-from pcmklog.rules.advice.gate import Action
+from pcmklog.rules.advice.plan import Action
 from tests.support.paths import SAMPLES
 from tools.trace import main, name_origin, trace_incidents
 

@@ -5,7 +5,7 @@ from pcmklog.incidents.incident_report import arrange_claims
 from pcmklog.incidents.next_step import add_actions
 from pcmklog.incidents.verdict import write_verdict
 from pcmklog.model import AdviceStep
-from pcmklog.rules.advice.precautions import FinalState
+from pcmklog.rules.advice.final_state import FinalState
 from pcmklog.rules.engine import causes
 from pcmklog.rules.engine.tables import packaged_tables
 from tests.support.findings import NOON, SEVERITY, finding

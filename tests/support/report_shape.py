@@ -9,7 +9,7 @@ from pcmklog.incidents.next_step import add_actions
 from pcmklog.model import Evidence, Finding
 from pcmklog.report.postmortem.build import build_postmortem
 from pcmklog.rules.advice.environment import Environment
-from pcmklog.rules.advice.precautions import FinalState
+from pcmklog.rules.advice.final_state import FinalState
 from pcmklog.rules.advice.render import render_steps
 
 SHAPE = {

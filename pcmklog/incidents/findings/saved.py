@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 from typing import Any
 
-from pcmklog.model import AdviceStep, Finding, Line, Link
+from pcmklog.model import AdviceStep, Finding, Goal, Line, Link
 from pcmklog.store import Row, Store
 
 FINDINGS, INCIDENTS = "findings", "incidents"
@@ -24,7 +24,9 @@ def _load_step(values: list[Any]) -> AdviceStep:
     step = AdviceStep(*values)
     changes = tuple((line, on, nodes) for line, on, nodes in step.changes)
     step = step._replace(commands=tuple(step.commands), command_lines=tuple(step.command_lines), changes=changes)
-    return step._replace(parts=tuple(_load_step([*part]) for part in step.parts))
+    saved = (goal for goal in step.goals if len(goal) == len(Goal._fields))  # 0.7.0 kept parts of the text there
+    goals = (Goal(name, tuple(nodes), form, tuple(dict(pairs).items())) for name, nodes, form, pairs in saved)
+    return step._replace(goals=tuple(goals))
 
 
 def _of(row: Row) -> Finding:

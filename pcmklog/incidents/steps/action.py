@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import replace
 from functools import partial
 from itertools import chain
@@ -10,7 +10,6 @@ from math import inf
 
 from pcmklog.incidents.claims.concluded import NodeUnavailable
 from pcmklog.incidents.claims.observed import EndState, NodeEndState
-from pcmklog.incidents.diagnosis.catalogue import get_step
 from pcmklog.incidents.diagnosis.ruled_out import has_log
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.steps.lasting_harms import has_replication_gap
@@ -18,17 +17,29 @@ from pcmklog.model import AdviceStep, Finding
 from pcmklog.rules.advice.arguments import Arguments, EvidenceEvents
 from pcmklog.rules.advice.environment import detect_environment
 from pcmklog.rules.advice.next_step import find_first_safe_step
+from pcmklog.rules.advice.plan import Action, is_risky
 from pcmklog.rules.advice.render import render_steps
+from pcmklog.rules.advice.runbook import NODE_RUNS, STARTS
 from pcmklog.rules.advice.signs import list_signs
-from pcmklog.rules.advice.table import Stage, find_stage, load_commands
+from pcmklog.rules.advice.table import load_commands
 from pcmklog.rules.engine.causes import load_graph
 from pcmklog.state.nodes.intervals import NO_VALUE, group_intervals
 from pcmklog.store import Store
 
 
-def has_stage(step: AdviceStep, stage: Stage) -> bool:
-    """Return whether a step has a command of that stage."""
-    return any(find_stage([name]) == stage for name in step.commands)
+def list_started(actions: Iterable[Action]) -> set[str]:
+    """Return the nodes whose start or restart is the goal of any action."""
+    return {node for action in actions for goal in action.step.goals if goal.name in STARTS for node in goal.nodes}
+
+
+def has_goal(step: AdviceStep, *names: str) -> bool:
+    """Return whether a step has one of these goals."""
+    return any(goal.name in names for goal in step.goals)
+
+
+def is_plain_start(step: AdviceStep | None) -> bool:
+    """Return whether all that a step asks for is to start nodes."""
+    return step is not None and not is_risky(step) and not step.commands and has_goal(step, NODE_RUNS)
 
 
 def is_doubted(claim: EndState) -> bool:
@@ -93,9 +104,3 @@ def render_step(
             lambda: chain(signs, list_signs(arguments)),
         )
     )
-
-
-def write_power_note(store: Store, entry: str, node: str, fence_action: str = "") -> str | None:
-    """Return a sentence of the catalogue on a node that may be off."""
-    note = render_step(store, Finding(node, ""), get_step(entry), {"action": fence_action})
-    return note.text if note else None

@@ -7,7 +7,6 @@ from math import inf
 from typing import TYPE_CHECKING, NamedTuple
 
 from pcmklog.incidents.claims.concluded import EffectStands, ParameterChanged
-from pcmklog.incidents.diagnosis.catalogue import get_step
 from pcmklog.incidents.downtime import is_lasting
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.sentences import capitalize_clause
@@ -22,9 +21,8 @@ from pcmklog.words import listing
 if TYPE_CHECKING:
     from pcmklog.state.placement.explain import Placement, Reason
 
-BARRED = "Recorded failures keep <resource> from running on <barred>. Once the cause is fixed, clear the failures:\n"
-WAY_BACK = "The quickest way to recover is to let <service> return to <node>, where it last ran."
-CLEAN_UP, CLEAN_UP_ON_NODE, CLEAR_MOVES = "@clean-up", "@clean-up-on-node", "@clear-moves"
+WAY_BACK = "[reads] The quickest way to recover is to let <service> return to <node>, where it last ran."
+CLEAR_MOVES = "@clear-moves"
 FAILED = ("fail-count", "hard-error", "fatal-error")
 SWITCHED_OFF = ("standby", "maintenance", "unmanaged", "target-role", "stop-all", "health")
 """Kinds of reasons: those that a cleanup lifts, and those that somebody has set for a while."""
@@ -41,7 +39,10 @@ class Harm(NamedTuple):
 
 def list_stray_copies(store: Store, report: IncidentReport) -> Iterator[Harm]:
     """Yield the copies of the incident's services that run outside the cluster."""
-    return (Harm(get_step("stop-stray"), stray._asdict()) for stray in list_strays(store, _list_resources(report)))
+    return (
+        Harm("@goal unit-stopped form=stray resource=<resource>", stray._asdict())
+        for stray in list_strays(store, _list_resources(report))
+    )
 
 
 def has_replication_gap(store: Store, report: IncidentReport) -> bool:
@@ -112,8 +113,7 @@ def list_barriers(store: Store, report: IncidentReport) -> Iterator[Harm]:
         nodes = [node for node, state in placement.nodes.items() if state.is_online and not state.is_shutting_down]
         failures = [one for one in failures if not _was_fenced_since(store, one)]
         if barred := [node for node in nodes if any(one.node in (node, None) for one in failures)]:
-            values = {"resource": name, "node": barred[0], "barred": listing(barred)}
-            yield Harm(BARRED + (CLEAN_UP if barred[1:] else CLEAN_UP_ON_NODE), values, (CLEAN_UP,))
+            yield Harm("@goal failure-cleared form=node", {"resource": name, "node": listing(barred)})
 
 
 def _was_restarted_in_place(report: IncidentReport) -> bool:
@@ -143,7 +143,7 @@ def _list_settings(placement: Placement, roots: Sequence[Reason]) -> Iterator[Ha
         is_ban = reason.kind == "ban" and reason.subject in bans
         if (is_ban or reason.kind in SWITCHED_OFF) and (step := lift_step(reason, placement.cib)):
             values = {"reason": capitalize_clause(reason.text), "resource": bans.get(reason.subject, reason.resource)}
-            yield Harm(f"<reason>. {step}", values, (CLEAR_MOVES,) if is_ban else ())
+            yield Harm(f"[reads] <reason>. {step}", values, (CLEAR_MOVES,) if is_ban else ())
 
 
 def _list_resources(report: IncidentReport) -> list[str]:

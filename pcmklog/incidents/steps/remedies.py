@@ -19,7 +19,6 @@ from pcmklog.incidents.failures.subjects import BLOCKING, is_operation
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.steps.action import (
     is_being_reset,
-    is_broken,
     is_doubted,
     is_restored,
     only_runs,
@@ -29,11 +28,11 @@ from pcmklog.incidents.steps.done import clears_failure
 from pcmklog.incidents.trace import get_recorder
 from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance
-from pcmklog.rules.advice.gate import Action
-from pcmklog.rules.advice.guard import DATA_GUARD, THEN, continue_sentence
+from pcmklog.rules.advice.guard import DATA_GUARD, continue_sentence
 from pcmklog.rules.advice.next_step import find_first_safe_step
-from pcmklog.rules.advice.render import REFERENCE, parse_reference
-from pcmklog.rules.advice.table import Stage, find_stage
+from pcmklog.rules.advice.plan import Action
+from pcmklog.rules.advice.render import GOAL, parse_goal
+from pcmklog.rules.advice.runbook import STARTS
 from pcmklog.rules.engine import causes
 from pcmklog.state.config.origins import find_origin
 from pcmklog.state.disruptions import judge_restart
@@ -83,12 +82,11 @@ def apply_remedy(store: Store, report: IncidentReport, remedy: Remedy) -> Iterat
                 sequels.insert(0, "clear-move-first")  # else the cleanup would move the service
                 values, left = values | {"constraint": left.id, "moved": left.resource}, None
         elif finding.node and _needs_start(report, finding) and not _starts_node(repair):
-            sequels.append(_choose_start(store, report, finding, values.get("path", "")))
-    is_reset = bool(remedy.look) and is_being_reset(report, values.get("place"))
-    if is_reset:
+            sequels.append(_choose_start(store, finding, values.get("path", "")))
+    if remedy.look and is_being_reset(report, values.get("place")):
         repair = f"{get_step('look-after-reset').format(look=remedy.look)}\n{continue_sentence('Otherwise,', repair)}"
     signs = *remedy.signs, *_list_error_signs(report, finding)
-    if step := render_step(store, finding, f"\n{THEN} ".join((repair, *map(get_step, sequels))), values, signs):
+    if step := render_step(store, finding, "\n".join((repair, *map(get_step, sequels))), values, signs):
         nodes = remedy.values.get("node") or finding.node, *finding.nodes * bool(remedy.failure)
         guards_data = DATA_GUARD in signs and finding.operation == "start"
         offer = get_recorder(store, report.incident.id).find_offer(remedy)
@@ -100,13 +98,12 @@ def apply_remedy(store: Store, report: IncidentReport, remedy: Remedy) -> Iterat
             guards_data=guards_data,
             fault=remedy.failure or remedy.lapse,
             origin=origin,
-            power_note="" if is_reset and values["place"] == nodes[0] else None,
         )
     yield from _advise_clearing(store, finding, left)
 
 
 def _starts_node(template: str) -> bool:
-    return find_stage(parse_reference(line).name for line in REFERENCE.findall(template)) == Stage.START
+    return any(parse_goal(line).name in STARTS for line in GOAL.findall(template))
 
 
 def _advise_clearing(store: Store, failure: Finding, left: Location | None) -> Iterator[Action]:
@@ -116,16 +113,13 @@ def _advise_clearing(store: Store, failure: Finding, left: Location | None) -> I
         yield Action(step, restores=False, origin=("clear-move",))
 
 
-def _choose_start(store: Store, report: IncidentReport, failure: Finding, path: str) -> str:
+def _choose_start(store: Store, failure: Finding, path: str) -> str:
     """Return the entry that brings the node of a failure back after the repair of a file."""
     if path.startswith(COROSYNC_FILES) and has_pacemaker_started(store, failure.node or "", failure.at):
         return "restart-for-file"
-    is_hung = any(is_broken(one) and one.name == failure.node for one in report.state)
     is_outdated = "/pacemaker.service" in path and failure.variant in ("file-limit", "task-limit")
     is_outdated = is_outdated and not has_pacemaker_started(store, failure.node or "", failure.until or failure.at)
-    if is_being_reset(report, failure.node):
-        return "power-on"
-    return "restart-pacemaker" if is_hung or is_outdated else "start-if-down"
+    return "restart-pacemaker" if is_outdated else "start-stopped-node"
 
 
 def _list_error_signs(report: IncidentReport, finding: Finding) -> Iterator[str]:

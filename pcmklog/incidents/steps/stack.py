@@ -8,13 +8,13 @@ from math import inf
 from pcmklog.incidents.diagnosis.catalogue import get_step
 from pcmklog.incidents.downtime import is_lasting
 from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.incidents.steps.action import has_stage, render_step
+from pcmklog.incidents.steps.action import has_goal, list_started, render_step
 from pcmklog.model import GRAVE, AdviceStep, Finding
 from pcmklog.parsers.daemons import get_role
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.advice.environment import detect_environment
-from pcmklog.rules.advice.gate import Action
-from pcmklog.rules.advice.table import Stage
+from pcmklog.rules.advice.plan import Action, Stage
+from pcmklog.rules.advice.runbook import FAILURE_CLEARED
 from pcmklog.rules.engine.causes import is_setting, load_graph
 from pcmklog.state.nodes.presence import find_lasting_start, find_node_states
 from pcmklog.state.nodes.run_index import find_running_pacemaker, has_pacemaker_started
@@ -29,20 +29,20 @@ WITHOUT_ADOPTION = {"pacemaker": "1.0.0-1.1.8"}
 def advise_on_stack(store: Store, report: IncidentReport, chosen: Sequence[Action]) -> Iterator[Action]:
     """Yield the end of orphans, the cleanup of a failed stop, and the way out of forking inside Corosync."""
     graph = load_graph()
-    if any(has_stage(action.step, Stage.START) for action in chosen):
+    if list_started(chosen):
         orphaned = (finding for finding in report.findings if finding.code in graph.orphans and not finding.variant)
         yield from _make_action(store, next((f for f in orphaned if _are_in_the_way(store, f)), None), "end-orphans")
     elif report.root.code in graph.daemon_ends:
         unsaved = (f for f in report.findings if f.code in graph.unsaved and _is_running_since(store, f))
-        yield from _make_action(store, next(unsaved, None), "restart-for-writes")
-    if not any(has_stage(action.step, Stage.CLEAN_UP) for action in chosen):
+        yield from _make_action(store, next(unsaved, None), "resume-writes")
+    if not any(has_goal(action.step, FAILURE_CLEARED) for action in chosen):
         yield from _make_action(store, _find_blocking_stop(store, report), "clean-up-failed-stop")
     yield from _advise_on_leftovers(store, report)
     yield from _advise_on_hung_shutdown(store, report)
     forks = (f for f in (report.root, *report.main_facts) if f.code in graph.of_forks and f.variant != "killed")
     inside = (f for f in forks if not f.resources and _is_of_child(f) and find_stack(store, f) == "plugin-v0")
     for action in _make_action(store, next(inside, None), "leave-plugin-v0"):
-        yield action._replace(stage=Stage.FOLLOW_UP, is_sequel=True, restores=any(one.restores for one in chosen))
+        yield action._replace(stage=Stage.FOLLOW_UP, restores=any(one.restores for one in chosen))
 
 
 def advise_after_start(store: Store, report: IncidentReport, fault: Finding) -> AdviceStep | None:
@@ -72,14 +72,14 @@ def _advise_on_leftovers(store: Store, report: IncidentReport) -> Iterator[Actio
     nodes = sorted({state.node for state in states if state.state in ("stopped", "no pacemaker")})
     if nodes and report.root.operation == "stop":
         step = render_step(store, report.root, get_step("stop-left-running"), {"place": listing(nodes)})
-        yield from [Action(step, is_sequel=True, origin=("stop-left-running",))] if step else ()
+        yield from [Action(step, origin=("stop-left-running",))] if step else ()
 
 
 def _advise_on_hung_shutdown(store: Store, report: IncidentReport) -> Iterator[Action]:
     """Yield the look at a shutdown that a wrong setting has left hanging; the repair may be for other nodes only."""
     hung = (f for f in report.findings if f.code in load_graph().hung_shutdowns and is_setting(report.root))
     for action in _make_action(store, next((f for f in hung if _is_running_since(store, f)), None), "check-shutdown"):
-        yield action._replace(stage=Stage.CHECK, restores=False)
+        yield action._replace(stage=Stage.FOLLOW_UP, restores=False)
 
 
 def _is_running_since(store: Store, finding: Finding) -> bool:

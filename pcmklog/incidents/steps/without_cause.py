@@ -13,6 +13,7 @@ from pcmklog.incidents.failures.errors import is_killed
 from pcmklog.incidents.failures.subjects import Subject
 from pcmklog.incidents.steps.action import (
     is_needless_search,
+    is_plain_start,
     list_reading_commands,
     only_runs,
     render_step,
@@ -20,7 +21,6 @@ from pcmklog.incidents.steps.action import (
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import AdviceStep, Finding
 from pcmklog.parsers.resource_names import strip_instance
-from pcmklog.rules.advice.gate import PLAIN_STARTS
 from pcmklog.rules.advice.next_step import list_safe_steps
 from pcmklog.rules.engine.causes import is_service_end, load_graph
 from pcmklog.state.host.boots.machine_history import read_machine_history
@@ -54,10 +54,9 @@ def advise_without_cause(
     """
     answered = [*_list_answered(store, subject)] if subject else []
     steps = list_safe_steps(finding.steps)
-    has_start = any(only_runs(step, PLAIN_STARTS) for step in steps)
-    is_started = has_start and has_pacemaker_started(store, finding.node, finding.at)
-    done = [*PRESENT_STATE * is_over, *PLAIN_STARTS * is_started, *(_list_pasted(store) if subject else ())]
-    steps = [step for step in steps if not only_runs(step, done)] or steps
+    is_started = any(map(is_plain_start, steps)) and has_pacemaker_started(store, finding.node, finding.at)
+    done = [*PRESENT_STATE * is_over, *(_list_pasted(store) if subject else ())]
+    steps = [step for step in steps if not (only_runs(step, done) or (is_started and is_plain_start(step)))] or steps
     if is_told and steps and only_runs(steps[0], SYSTEM_LOG):
         return render_step(store, finding, get_step("correct-reported-error"), {})
     if subject and steps and (entry := _choose_for_daemon(store, subject, steps[0])):

@@ -22,6 +22,7 @@ from pcmklog.report.postmortem.types import CaseNotes, CheckedCitation, Conclusi
 from pcmklog.report.privacy.redactor import Redactor
 from pcmklog.report.wording import parse_epoch_ms
 from pcmklog.rules.advice.final_state import read_final_state
+from pcmklog.rules.advice.plan import Stage, plan_actions
 
 MIN_QUOTATION = 6  # characters in a row, as in "ver: 1"; a shorter one fits almost any line
 NO = re.compile(r"(?i)(?:no|none|nothing|n/a|-)\.?")
@@ -137,9 +138,9 @@ class _Writer:
         stores = [part.store for part in self._done.parts] or [self._done.store]
         if name in self._incidents:
             stores = [self._done.find_cluster(self._incidents[name]["root"])[0]]
-        guards = [read_final_state(store).safeguards for store in stores]
-        conclusion["precautions"] = [step.text for own in guards for step in (*own.precautions, *own.choices)]
-        conclusion["closing_steps"] = [step.text for own in guards for step in own.release]
+        plans = [plan_actions((), state, state.hazards) for state in map(read_final_state, stores)]
+        conclusion["precautions"] = [step.text for plan in plans for step in plan.select(Stage.HAZARD)]
+        conclusion["closing_steps"] = [step.text for plan in plans for step in plan.select(Stage.GOAL)]
         return conclusion
 
     def _select_rejections(self, fields: Sequence[Field], unread: list[Field]) -> Iterator[str]:

@@ -59,7 +59,7 @@ class Chains:
     ts: float | None = None
     zone: Zone = IN_UTC
     newest: Placement | None = None  # the state at the end, if this CIB is an earlier one
-    lifts: list[AdviceStep] = field(default_factory=list)  # of the chains that were built
+    warnings: list[AdviceStep] = field(default_factory=list)  # for the steps of the chains that were built
 
     def build(self, reasons: Iterable[Reason], *, with_lifts: bool = True) -> list[Json]:
         """Return a step for each distinct reason, in the same order."""
@@ -106,24 +106,23 @@ class Chains:
         step = "\n   ".join(filter(None, (lift_step(reason, cib), write_last_resort(reason, cib))))
         if not step:
             return None
-        from pcmklog.rules.advice.guard import IN_CIB  # noqa: PLC0415 - a healthy cluster needs no advice
+        from pcmklog.rules.advice import final_state  # noqa: PLC0415 - a healthy cluster needs no advice
+        from pcmklog.rules.advice.guard import IN_CIB  # noqa: PLC0415
+        from pcmklog.rules.advice.plan import Action, Stage, plan_actions  # noqa: PLC0415
         from pcmklog.rules.advice.render import render_steps  # noqa: PLC0415
 
         steps = render_steps(f"1. {step}", self._environment, lambda _: None, lambda: [IN_CIB])
-        self.lifts += steps[:1]
-        return next((one.text for one in steps), None)
+        state = final_state.read_final_state(self.store) if self.store else final_state.read_cib_state(self.placement)
+        state = replace(state, environment=self._environment, find_environment=None)
+        resources = (reason.resource,) if reason.resource else ()
+        with shown_in(self.zone):
+            plan = plan_actions([Action(step, resources=resources) for step in steps[:1]], state)
+        self.warnings += plan.select(Stage.HAZARD)
+        return "\n".join(step.text for step in plan.select(Stage.REPAIR, Stage.RUNBOOK, Stage.GOAL)) or None
 
     def write_frame(self) -> Json:
-        """Return what has to come before and after the steps of the chains."""
-        if not self.lifts:
-            return {}
-        from pcmklog.rules.advice import final_state, gate  # noqa: PLC0415 - a healthy cluster needs no advice
-
-        store = self.store
-        state = final_state.read_final_state(store) if store else final_state.read_cib_state(self.placement)
-        with shown_in(self.zone):
-            before, after = gate.find_frame(self.lifts, replace(state, environment=self._environment))
-        return {"precautions": [step.text for step in before], "closing_steps": [step.text for step in after]}
+        """Return what has to come before the steps of the chains."""
+        return {"precautions": [*dict.fromkeys(step.text for step in self.warnings)]} if self.warnings else {}
 
     @cached_property
     def _environment(self) -> Environment:

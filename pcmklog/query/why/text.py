@@ -10,7 +10,7 @@ from typing import cast
 from pcmklog.query.why.chains import Json
 from pcmklog.report.facts import format_location
 from pcmklog.report.postmortem.types import LABELS, Incident, select_entries
-from pcmklog.report.wording import AFTER_CHANGES, BEFORE_CHANGES, escape_json_controls, flatten_text
+from pcmklog.report.wording import BEFORE_CHANGES, escape_json_controls, flatten_text
 from pcmklog.words import COMMAND, full_stop, listing
 
 MAX_STEPS = 40  # of a chain on a terminal
@@ -43,8 +43,7 @@ def render_text(answer: Json, width: int) -> str:
         blocks.append([*writer.write_steps(BEFORE_CHANGES, answer["precautions"])])
         blocks.append([*writer.write_steps("What to change", [*writer.lifts])])
     if answer["incident"]:
-        blocks.append([*writer.write_incident(answer["incident"], [*answer["precautions"], *answer["closing_steps"]])])
-    blocks.append([*writer.write_steps(AFTER_CHANGES, answer["closing_steps"])])
+        blocks.append([*writer.write_incident(answer["incident"], answer["precautions"])])
     if answer["events"]:
         blocks.append(["What happened", *(line for each in answer["events"] for line in writer.write_event(each))])
     if answer["findings"]:

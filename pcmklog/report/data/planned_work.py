@@ -18,7 +18,7 @@ from pcmklog.incidents.work_sentences import advise_on_misstep, describe_misstep
 from pcmklog.model import Finding, Line
 from pcmklog.report.postmortem.types import Entry, WorkEntry, WorkOutcome, make_entry
 from pcmklog.rules.advice.final_state import read_final_state
-from pcmklog.rules.advice.gate import Action, plan_actions
+from pcmklog.rules.advice.plan import Action, plan_actions
 from pcmklog.state.planned import list_interrupted
 from pcmklog.state.procedures.model import SETTLING_S, SLACK_S, Work
 from pcmklog.state.procedures.recognition import NEAR_S

@@ -38,9 +38,7 @@ from pcmklog.report import wording
 from pcmklog.report.postmortem.effects import count_rest, write_impact, write_states, write_steps_remark
 from pcmklog.report.postmortem.numbers import describe_numbers
 from pcmklog.report.postmortem.types import Entry, Incident, Steps, make_entry
-from pcmklog.rules.advice.gate import Plan
-from pcmklog.rules.advice.next_step import find_first_safe_step
-from pcmklog.rules.advice.table import Stage
+from pcmklog.rules.advice.plan import Plan, Stage
 from pcmklog.rules.engine.causes import load_graph
 from pcmklog.state.resources.blocked import REPORTING_VARIANTS
 from pcmklog.words import day, format_iso, listing, local
@@ -101,7 +99,9 @@ def _write_parts(report: IncidentReport, number: int, local_time: str | None, *,
         evidence.append(make_entry(numbers))
     opening = report.first_failure.finding.id if report.first_failure and not explained else ""
     symptoms = (entry for entry in cause if entry["grade"] == "failure" and entry["finding"] != opening)
-    is_about_headline = report.next_step == find_first_safe_step(headline.finding.steps)
+    is_about_headline = any(
+        action.step == report.next_step and action.origin == (headline.finding.code,) for action in report.plan.actions
+    )
     return {
         "id": report.incident.id,
         "number": number,
@@ -159,8 +159,8 @@ def write_plan(plan: Plan) -> Steps:
         "actions": [action.step.text for action in plan.actions],
         "now": [action.step.text for action in plan.actions if action.restores],
         "fix": [action.step.text for action in plan.actions if not action.restores],
-        "precautions": [step.text for step in plan.select(Stage.PRECAUTION)],
-        "closing_steps": [step.text for step in plan.select(Stage.CHOICE, Stage.RELEASE)],
+        "precautions": [step.text for step in plan.select(Stage.HAZARD)],
+        "closing_steps": [step.text for step in plan.select(Stage.GOAL)],
         "required_steps": plan.required,
     }
 

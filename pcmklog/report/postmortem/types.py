@@ -235,7 +235,7 @@ class Steps(TypedDict):
     now: list[str]  # restores the service or the redundancy
     fix: list[str]  # removes the cause, where that is another step
     precautions: NotRequired[list[str]]  # those at the head of `now`, without which no other step may be shown
-    closing_steps: NotRequired[list[str]]  # those of `now` that choose a copy of the data, and end the precautions
+    closing_steps: NotRequired[list[str]]  # those that state a goal in the place of a runbook
     required_steps: NotRequired[int]  # how many of the first `actions` a short view has to show
 
 

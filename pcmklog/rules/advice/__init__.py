@@ -8,6 +8,8 @@ guard.py          the effect that a step declares; what can lose data needs a si
 signs.py          the signs in the evidence of a finding
 render.py         turns the steps that a rule wrote into the text of a finding
 next_step.py      chooses the step that a summary shows
-gate.py           drops, orders and guards steps by the state at the end of the logs (final_state.py)
-precautions.py    the steps that keep copies of data safe (precautions.toml)
+runbook.py        loads runbooks/*.toml: the recoveries that were played
+recovery.py       gives or withholds a runbook, by conditions.py and the state at the end (final_state.py)
+hazard_steps.py   words a hazard (hazards.toml)
+plan.py           puts hazards, repairs and runbooks together
 """

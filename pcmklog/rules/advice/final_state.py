@@ -1,47 +1,93 @@
-"""Collect from the owners in `state/` what the gate needs to know of the end of a bundle."""
+"""Collect from the owners in `state/` what a plan needs to know of the end of a bundle."""
 
 from __future__ import annotations
 
-from math import inf
+from collections.abc import Callable, Collection, Mapping, Sequence
+from dataclasses import dataclass, field
+from functools import cached_property
 from typing import TYPE_CHECKING
 
 from pcmklog.model import Finding
-from pcmklog.rules.advice.environment import detect_environment
-from pcmklog.rules.advice.precautions import FinalState
-from pcmklog.state.config.properties import find_maintenance
+from pcmklog.rules.advice.environment import Environment, detect_environment
+from pcmklog.state import hazards
+from pcmklog.state.config.corosync import CorosyncConfig, read_corosync_configs
 from pcmklog.state.nodes.presence import find_lasting_start, find_node_states
-from pcmklog.state.placement.history import find_input
-from pcmklog.state.replication.copies import list_differing_copies, list_differing_in_cib
+from pcmklog.state.nodes.roster import WITH_COROSYNC, load_last_placement, map_cib_states, map_last_states
+from pcmklog.state.placement.needs import map_tied
 from pcmklog.state.resources.places import read_service_history
 from pcmklog.store import Store, once
 
 if TYPE_CHECKING:
     from pcmklog.state.placement.explain import Placement
 
-WITH_PACEMAKER = ("member", "separated", "unknown")
+
+@dataclass(frozen=True)
+class FinalState:
+    """The state of one cluster when its logs end.
+
+    `nodes` has the states of `roster.py`.  `unseen` are the kinds of hazards that the input cannot show.  `started` has
+    the last good start of each resource on each node, and under the name "" that of a Pacemaker which still runs.
+    """
+
+    environment: Environment = field(default_factory=Environment)
+    nodes: Mapping[str, str] = field(default_factory=dict)
+    hazards: Sequence[hazards.Hazard] = ()
+    unseen: Collection[str] = ()
+    placement: Placement | None = None
+    configs: Sequence[CorosyncConfig] = ()
+    unsettled: Collection[str] = ()  # the settings of Corosync that differ between files, or wait for a restart
+    dropped: Collection[str] = ()  # the nodes that their peers lost, perhaps through the network
+    started: Mapping[tuple[str, str], float] = field(default_factory=dict)
+    find_environment: Callable[[str], Environment] | None = None  # of one node
+
+    @property
+    def running(self) -> list[str]:
+        """The nodes whose Corosync runs."""
+        return [node for node, state in self.nodes.items() if state in WITH_COROSYNC]
+
+    def select(self, kind: str) -> list[hazards.Hazard]:
+        """Return the hazards of one kind."""
+        return [hazard for hazard in self.hazards if hazard.kind == kind]
+
+    def get_environment(self, node: str | None) -> Environment:
+        """Return the environment of a node, or that of the cluster."""
+        return self.find_environment(node) if node and self.find_environment else self.environment
+
+    def list_tied(self, resource: str) -> frozenset[str]:
+        """Return the primitives that a change of a resource can reach; none if that is not known."""
+        cib = self.placement.cib if self.placement else None
+        units = [cib.resources[name] for name in cib.units(resource)] if cib else []
+        if not units or units[0].is_fence_device or units[0].is_connection:
+            return frozenset()
+        return self._tied.get(units[0].id, frozenset())
+
+    @cached_property
+    def _tied(self) -> Mapping[str, frozenset[str]]:
+        return map_tied(self.placement.cib) if self.placement else {}
 
 
 @once
 def read_final_state(store: Store) -> FinalState:
-    """Return the state of one cluster."""
-    nodes = {node: state.state for node, state in find_node_states(store).items()}
-    history, differing = read_service_history(store), list_differing_copies(store)
+    """Return the state that a bundle shows."""
+    nodes, history = map_last_states(store), read_service_history(store)
     started = {(name, row.node): row.ts for name in history.results for row in history.list_successes(name, "start")}
-    names = {row.name for row in store.table("node")}
-    started |= {("", node): since for node in names if (since := find_lasting_start(store, node))}
+    started |= {("", node): since for node in nodes if (since := find_lasting_start(store, node))}
+    absences = filter(None, (state.absence for state in find_node_states(store).values()))
     return FinalState(
         detect_environment(store),
-        differing,
         nodes,
+        hazards.list_hazards(store),
+        hazards.list_unseen(store),
+        load_last_placement(store),
+        read_corosync_configs(store, with_cman=True),
+        hazards.list_unsettled_settings(store),
+        {absence.node for absence in absences if absence.rejoined is None and not absence.is_planned},
         started,
-        is_running=len(names) < 2 or any(nodes.get(name, "member") in WITH_PACEMAKER for name in names),
-        is_in_maintenance=bool(differing and find_maintenance(store, inf)),
-        find_environment=lambda node: detect_environment(store, Finding(node, "")),
-        single={row.resource for row in store.table("service") if row.form == "primitive"} if find_input(store) else (),
+        lambda node: detect_environment(store, Finding(node, "")),
     )
 
 
 def read_cib_state(placement: Placement) -> FinalState:
     """Return the state that a CIB without logs shows."""
-    nodes = {name: "member" if node.is_online else "down" for name, node in placement.nodes.items()}
-    return FinalState(differing=list_differing_in_cib(placement), nodes=nodes)
+    found = hazards.list_hazards_in_cib(placement)
+    return FinalState(nodes=map_cib_states(placement), hazards=found, unseen=("partition",), placement=placement)

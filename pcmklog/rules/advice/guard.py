@@ -3,9 +3,11 @@
 A mark stands before the sentences that it is about, and is not shown:
 
     [changes] Raise the timeout.
-    [interrupts] Reboot the node. [loses-data: file-system] Repair the file system.
+    [interrupts] Upgrade the package. [loses-data: file-system] Repair the file system.
     [changes: harmless] Turn on the debug log.
+    [goal: rebuild-replica] <node> follows the primary again.
 
+A `goal` is one sentence on a state for which there is no runbook; it may name a guide of `pcmklog explain`.
 What can lose data names its damage, an entry of damages.toml.  It is advised only if the bundle has a sign of that
 damage, and then behind the check that confirms it.  Without a sign, the step ends with the check.
 """
@@ -29,8 +31,8 @@ LOSES_DATA = EFFECTS[-1]
 MARK = re.compile(rf"`[^`\n]*`|(?<!\S)\[({'|'.join(EFFECTS)})(?:: ([\w-]+))?\]\s+")  # code has no marks
 ANY_DAMAGE, HARMLESS = "any", "harmless"
 DATA_GUARD = "error:data guard"
-THEN = "[then]"
-"""Begins the sentences of a step that may have to wait for other steps, such as those of a cleanup."""
+THEN = "[then] "  # users' steps may have this mark, which has no effect
+STATED_GOAL = re.compile(r"\[goal(?:: ([\w-]+))?\]\s+(.+?\.)(?!\S)", re.DOTALL)
 WITHHELD = "A step that can lose data is left out, because these logs do not show that it is needed."
 PATH_MISSED, PROBLEM_CONFIRMED, IN_CIB = "path missed", "problem confirmed", "listed:cib"
 
@@ -54,7 +56,20 @@ def list_marks(text: str) -> Iterator[Mark]:
 
 def strip_marks(text: str) -> str:
     """Return a step without its marks."""
-    return MARK.sub(lambda found: "" if found[1] else found[0], text.replace(f"{THEN} ", "")) if "[" in text else text
+    if "[" not in text:
+        return text
+    return MARK.sub(lambda found: "" if found[1] else found[0], word_stated_goals(text).replace(THEN, ""))
+
+
+def word_stated_goals(text: str) -> str:
+    """Return a step with the words for its marks `[goal]`; whatever the reader does for one can interrupt."""
+    return STATED_GOAL.sub(lambda goal: f"[interrupts] Goal: {goal[2]} {refer_to_guides([goal[1]])}".rstrip(), text)
+
+
+def refer_to_guides(names: Iterable[str | None]) -> str:
+    """Return the sentence that points to some guides."""
+    commands = [f"`pcmklog explain {name}`" for name in dict.fromkeys(names) if name]
+    return f"See {' and '.join(commands)}." if commands else ""
 
 
 def continue_sentence(opening: str, step: str) -> str:
@@ -63,6 +78,8 @@ def continue_sentence(opening: str, step: str) -> str:
     >>> continue_sentence("Before the next move,", "[changes] Raise the timeout.")
     '[changes] Before the next move, raise the timeout.'
     """
+    if step.startswith(("@goal", "[goal")):
+        return step
     mark = found[0] if (found := MARK.match(step)) and found[1] else ""
     text = step.removeprefix(mark)
     return f"{mark}{opening} {text[:1].lower()}{text[1:]}"
@@ -78,6 +95,7 @@ def guard_step(text: str, signs: Signs | None) -> str:
 
     `signs` is None for a manual page, which is about no cluster and withholds nothing.
     """
+    text = word_stated_goals(text)
     for mark in reversed([mark for mark in list_marks(text) if mark.effect == LOSES_DATA]):
         damage, before = load_damages()[mark.damage], text[: mark.start]
         if signs is None or any(fnmatchcase(sign, wanted) for sign in signs() for wanted in damage["signs"]):

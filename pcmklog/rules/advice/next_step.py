@@ -14,7 +14,7 @@ MIN_STEP_CHARS = 60  # of unnumbered advice, that say enough
 
 def list_safe_steps(steps: Iterable[AdviceStep]) -> list[AdviceStep]:
     """Return the steps that force no operation, reset no node and discard no data, each as it reads alone."""
-    return [_make_standalone(step) for step in steps if step.is_safe and step.text.strip()]
+    return [_make_standalone(step) for step in steps if step.is_safe and (step.text.strip() or step.goals)]
 
 
 def find_first_safe_step(steps: Iterable[AdviceStep]) -> AdviceStep | None:
@@ -32,23 +32,23 @@ def join_steps(steps: Sequence[AdviceStep]) -> AdviceStep:
         effect=choose_gravest(step.effect for step in steps if step.effect),
         changes=tuple(change for step in steps for change in step.changes),
         is_harmless=all(step.is_harmless or step.effect == "reads" for step in steps),
+        goals=tuple(goal for step in steps for goal in step.goals),
     )
 
 
 def prefix_step(sentence: str, step: AdviceStep) -> AdviceStep:
     """Return a step with a sentence before it."""
-    parts = (*(prefix_step(sentence, part) for part in step.parts[:1]), *step.parts[1:])
-    return step._replace(text=f"{sentence} {step.text}", parts=parts)
+    return step._replace(text=f"{sentence} {step.text}".rstrip(), effect=step.effect if step.text else "reads")
 
 
 def _make_standalone(step: AdviceStep) -> AdviceStep:
     """Remove the indentation of a step; of unnumbered advice, keep the first sentences."""
     if step.is_numbered:
         text = "\n".join(line.strip() for line in step.text.strip().splitlines())
-        return step._replace(text=text, parts=tuple(map(_make_standalone, step.parts)))
+        return step._replace(text=text)
     text, *others = SENTENCE_END.split(" ".join(step.text.split()))
     for sentence in others:
         if len(text) >= MIN_STEP_CHARS:
             break
         text = f"{text.rstrip('.:')}. {sentence}"
-    return step._replace(text=f"{text.rstrip('.:')}.", is_numbered=True, command_lines=(), parts=())
+    return step._replace(text=f"{text.rstrip('.:')}.", is_numbered=True, command_lines=())

@@ -9,6 +9,9 @@ A step is a sentence, followed by commands on lines of their own:
 place.  The result has the spelling for the node in backticks, the place above it, and a warning where the table
 has one.  A step whose commands all do not exist on the node is left out.  guard.py describes the mark in brackets.
 
+`@goal node-runs node=<peer>` leaves the recovery to that runbook (runbook.py), and adds no text.  It takes `form`, the
+placeholders of that form, `when` for a clause that opens the runbook's step, and `stack` if the repair changes that.
+
 What a command changes in the configuration is tried first.  If a check would then fail, the step ends before the
 sentence of that command, and says why.  Where the sentence has the reader edit corosync.conf, the reference below it
 states that edit: `sets="quorum.two_node=1 quorum.auto_tie_breaker="`, where an empty value removes a setting.
@@ -28,23 +31,24 @@ from dataclasses import dataclass, field, replace
 from itertools import count, pairwise
 from typing import NamedTuple
 
-from pcmklog.model import AdviceStep, PcmklogError
+from pcmklog.model import AdviceStep, Goal, PcmklogError
 from pcmklog.rules.advice.arguments import SHARED_MEMORY, Arguments, is_valid, quote_argument
 from pcmklog.rules.advice.edits import SET_COROSYNC, Edit, Forecast
 from pcmklog.rules.advice.environment import Environment, detect_environment
-from pcmklog.rules.advice.guard import HARMLESS, THEN, Signs, choose_gravest, guard_step, list_marks, strip_marks
-from pcmklog.rules.advice.next_step import join_steps
+from pcmklog.rules.advice.guard import HARMLESS, Signs, choose_gravest, guard_step, list_marks, strip_marks
+from pcmklog.rules.advice.runbook import load_runbooks
 from pcmklog.rules.advice.signs import list_signs
-from pcmklog.rules.advice.table import Choice, Spelling, find_by_spelling, find_stage, load_commands
+from pcmklog.rules.advice.table import Choice, Spelling, find_by_spelling, load_commands
 from pcmklog.state.nodes.stacks import CMAN, PLUGIN, SYSV
 from pcmklog.words import COMMAND, STEP, laid_out
 
 Lookup = Callable[[str], str | None]
 """Gives the value of a placeholder, or None."""
 
-REFERENCE = re.compile(r"(?m)^[ \t]*(@[a-z][a-z0-9-]*(?: .*)?)$")
+REFERENCE = re.compile(r"(?m)^[ \t]*(@(?!goal )[a-z][a-z0-9-]*(?: .*)?)$")
+GOAL = re.compile(r"(?m)(?<!\S)@goal .*$")
+LAID_OUT_GOAL = re.compile(r"\s*`@goal ([^`\n]+)`")
 LAID_OUT_REFERENCE = re.compile(r"(?m)^[ \t]*`(@[^`\n]+)`[ \t]*$")
-SEQUEL = re.compile(rf"(?<=\S)\s+{re.escape(THEN)}\s+")
 UNINDENTED = re.compile(r"(?<=\n)(?=[^\s-])")
 UNQUOTED = re.compile(r"[\w @=<>/.,:-]*")  # `shlex` takes fifty times as long to split it
 PLACEHOLDER = re.compile(r"<([a-z][\w ]*)>")
@@ -103,7 +107,21 @@ class _Step:
 
 def render_advice(template: str, environment: Environment, lookup: Lookup | None = None) -> str:
     """Return the advice for a node as text.  Without `lookup` all placeholders stay, as on the page of a rule."""
-    return print_steps(render_steps(template, environment, lookup))
+    return print_steps([*map(state_goals, render_steps(template, environment, lookup))])
+
+
+def describe_goal(goal: Goal) -> str:
+    """Return a goal as a clause."""
+    aim = load_runbooks()[goal.name].form[goal.form]["aim"]
+    return fill_text(aim, goal.arguments.get) + (
+        f" ({when[0].lower()}{when[1:]})" if (when := goal.get("when")) else ""
+    )
+
+
+def state_goals(step: AdviceStep) -> AdviceStep:
+    """Return a step with its goals in words, for a reader whose cluster is not known."""
+    lines = [f"Goal: {describe_goal(goal)}. See `pcmklog explain {goal.name}`." for goal in step.goals]
+    return step._replace(text="\n".join(filter(None, (step.text, *lines))), goals=())
 
 
 def print_steps(steps: Sequence[AdviceStep]) -> str:
@@ -121,7 +139,7 @@ def render_steps(
 
     With a `lookup` they are for a real cluster, and those that can lose data need one of the `signs`.
     """
-    text = lay_out_template(template) if REFERENCE.search(template) else template
+    text = lay_out_template(template) if REFERENCE.search(template) or GOAL.search(template) else template
     renderer = _Renderer(environment, lookup, signs)
     preamble, *steps = split_template(text)
     if environment.facts.get("manager", "pacemaker") != "pacemaker":
@@ -153,18 +171,42 @@ def render_for_finding(template: str, arguments: Arguments) -> tuple[AdviceStep,
 
 def lay_out_template(template: str) -> str:
     """Join the lines of each sentence, and keep each command and each reference on a line of its own."""
-    return laid_out(REFERENCE.sub(r"`\1`", template))
+    return laid_out(GOAL.sub(r"`\g<0>`", REFERENCE.sub(r"`\1`", template)))
 
 
 def parse_reference(line: str) -> Reference:
     """Parse `@name key=value ...`; raises PcmklogError if the table has no such command."""
+    reference = _split_reference(line)
+    if reference.name not in load_commands():
+        raise PcmklogError(f"The advice refers to @{reference.name}, which is not in the table of commands.")
+    return reference
+
+
+def parse_goal(line: str) -> Reference:
+    """Parse `@goal name key=value ...`; raises PcmklogError if there is no such runbook."""
+    goal = _split_reference(line.removeprefix("@goal "))
+    if goal.name not in load_runbooks() or goal.arguments.get("form", "default") not in load_runbooks()[goal.name].form:
+        raise PcmklogError(f"The advice names the goal {goal.name} in a form for which there is no runbook.")
+    return goal
+
+
+def _split_reference(line: str) -> Reference:
     try:
         name, *pairs = (str.split if UNQUOTED.fullmatch(line) else shlex.split)(line.removeprefix("@"))
     except ValueError as error:
         raise PcmklogError(f"The advice `{line}` has a quote that is not closed.") from error
-    if name not in load_commands():
-        raise PcmklogError(f"The advice refers to @{name}, which is not in the table of commands.")
     return Reference(name, {key.replace("_", " "): value for key, _, value in (pair.partition("=") for pair in pairs)})
+
+
+def fill_text(text: str, lookup: Lookup, unnamed_node: str = "the node") -> str:
+    """Fill the placeholders of a sentence; in backticks only with what is safe in a shell."""
+
+    def fill(found: re.Match[str]) -> str:
+        value = lookup(found[1]) or (unnamed_node if found[1] == "node" else "")
+        return value if value and "`" not in value and "\n" not in value else found[0]
+
+    parts = CODE.split(text)
+    return "".join(fill_command(part, lookup) if part[:1] == "`" else PLACEHOLDER.sub(fill, part) for part in parts)
 
 
 def fill_command(command: str, lookup: Lookup) -> str:
@@ -227,12 +269,8 @@ def _render_commands(choice: Choice, lookup: Lookup) -> Iterator[str]:
 def _split_parts(lines: Sequence[str]) -> Iterator[Sequence[str]]:
     """Yield the lines of a step in parts, each with its sentences and the commands below them."""
     is_command = [COMMAND.fullmatch(line.strip()) is not None for line in lines]
-    starts = [at for at in range(1, len(lines)) if (is_command[at - 1] and not is_command[at]) or _is_sequel(lines[at])]
+    starts = [at for at in range(1, len(lines)) if is_command[at - 1] and not is_command[at]]
     return (lines[start:stop] for start, stop in pairwise((0, *starts, len(lines))))
-
-
-def _is_sequel(line: str) -> bool:
-    return line.lstrip().startswith(THEN)
 
 
 def _list_edits(spelling: Spelling, lookup: Lookup) -> Iterator[Edit]:
@@ -275,31 +313,35 @@ class _Renderer:
 
     def render_step(self, text: str) -> AdviceStep | None:
         """Return a step; None if all its commands are missing on the node."""
-        names = [parse_reference(line).name for line in LAID_OUT_REFERENCE.findall(text)]
+        guarded = guard_step(text, self.signs)
+        goals = [*map(self._read_goal, LAID_OUT_GOAL.findall(guarded))]
+        names = [parse_reference(line).name for line in LAID_OUT_REFERENCE.findall(LAID_OUT_GOAL.sub("", text))]
         if names and not any(load_commands()[name].choose(self.environment) for name in names):
             return None
-        step, done = _Step(), []
-        guarded = SEQUEL.sub(f"\n{INDENT}{THEN} ", guard_step(text, self.signs))
-        for part in _split_parts(self._choose_by_stack(guarded.removesuffix("\n").split("\n"))):
-            own = (parse_reference(line).name for line in LAID_OUT_REFERENCE.findall("\n".join(part)))
-            if step.lines and (_is_sequel(part[0]) or find_stage(own) > find_stage(step.commands)):
-                done.append(step.finish())
-                step = _Step(edits=step.edits)
+        step, guarded = _Step(), LAID_OUT_GOAL.sub("", guarded).strip() if goals else guarded.removesuffix("\n")
+        for goal in (goal for goal in goals if goal.get("sets")):
+            self._try_edits(step, load_commands()["reload-corosync-conf"].default, goal.get)
+        for part in _split_parts(self._choose_by_stack(guarded.split("\n"))):
             before = deepcopy(step) if step.lines else _Step()
             for line in part:
                 self._add_line(step, line)
             if step.refusal:
                 before.lines.append(f"{INDENT * bool(before.lines)}{step.refusal}")
-                step = before
+                step, goals = before, []
                 break
             step.lines += step.notes  # below the commands that they are about
             step.notes.clear()
-        if not step.lines:
-            return None
-        if not done:
-            return step.finish()
-        done.append(step.finish())
-        return join_steps(done)._replace(parts=tuple(part._replace(text=part.text.lstrip()) for part in done))
+        return step.finish()._replace(goals=tuple(goals)) if step.lines else None
+
+    def _read_goal(self, line: str) -> Goal:
+        """Return a goal with the values that its form needs; a placeholder for nodes may list several."""
+        name, arguments = parse_goal(line)
+        form, lookup = arguments.get("form", "default"), self._bind(arguments)
+        wanted = {*PLACEHOLDER.findall(load_runbooks()[name].form[form]["step"]), *arguments} - {"form"}
+        values = {key: value for key in sorted(wanted) if (value := lookup(key))}
+        if "when" in values:
+            values["when"] = self._fill_text(values["when"], self.lookup)
+        return Goal(name, tuple(filter(None, re.split(r", | and ", values.pop("node", "")))), form, (*values.items(),))
 
     def _add_line(self, step: _Step, line: str) -> None:
         code = line.strip()[1:-1] if COMMAND.fullmatch(line.strip()) else ""
@@ -324,6 +366,7 @@ class _Renderer:
             return Forecast()
         step.edits += edits
         forecast = self.forecast(tuple(step.edits))
+        step.additions += (INDENT + _flatten(text) for text in forecast.additions)
         if forecast.failure and not step.refusal:
             step.refusal = _write_refusal(spelling, edits[0], forecast.failure)
         return forecast
@@ -352,7 +395,6 @@ class _Renderer:
         if forecast.caution and not spelling.precondition:
             consequence, precondition = map(_flatten, forecast.caution)
             spelling = replace(spelling, consequence=consequence, precondition=precondition)
-        step.additions += (INDENT + _flatten(text) for text in forecast.additions)
         warning = self._render_warning(spelling, lookup)
         is_repeated = place == step.place and warning == step.warning  # it stands above the previous command
         is_known = warning and warning == step.warning and not spelling.is_drastic
@@ -367,7 +409,7 @@ class _Renderer:
             step.changes += ((fill_command(run, lookup), on, lookup("node") or "") for run in spelling.run)
         step.is_safe &= not spelling.is_drastic
         step.place = "" if choice.alternatives else place  # what follows an alternative must not seem part of it
-        if spelling.note and spelling.note not in self.notes and reference.arguments.get("note") != "no":
+        if spelling.note and spelling.note not in self.notes and lookup("note") != "no":
             self.notes.add(spelling.note)
             step.notes.append(f"{INDENT}{spelling.note}")
 
@@ -413,14 +455,7 @@ class _Renderer:
         return lookup
 
     def _fill_text(self, text: str, lookup: Lookup) -> str:
-        """Fill the placeholders of a sentence; in backticks only with what is safe in a shell."""
-
-        def fill(found: re.Match[str]) -> str:
-            value = lookup(found[1]) or (self.unnamed_node if found[1] == "node" else "")
-            return value if value and "`" not in value and "\n" not in value else found[0]
-
-        parts = CODE.split(text)
-        return "".join(fill_command(part, lookup) if part[:1] == "`" else PLACEHOLDER.sub(fill, part) for part in parts)
+        return fill_text(text, lookup, self.unnamed_node)
 
     def _choose_by_stack(self, lines: Sequence[str]) -> list[str]:
         """Return the lines without the written-out commands of other stacks."""

@@ -5,7 +5,8 @@ An entry of `commands/*.toml` has these keys:
     purpose        what the command is for
     effect         reads, changes (configuration or state), interrupts (a service), or loses-data
     is_harmless    true if it changes something, but nothing that a service or its data depends on
-    stage          start (of a node's stack), clean-up, or follow-up (it needs a cluster that acts); else it is a repair
+    recovers       true if it starts, stops, reloads, kills, fences, promotes, cleans up, or switches maintenance or
+                   standby.  Of our own advice, only runbooks and guides may name it
     log            the log that it reads for the time of a finding: system, kernel, cluster, or Pacemaker's detail log
     drastic        true if it forces an operation, resets a node or cannot be undone; implied by loses-data
     precondition   completes "Do it only if ..."; required unless the effect is reads or changes
@@ -28,9 +29,8 @@ with ranges of releases (`pacemaker = "1.1.23-1.1.24, 2.0.4-"`).
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
-from enum import IntEnum
 from functools import cache
 from importlib.resources import files
 from typing import Any, NamedTuple
@@ -40,22 +40,6 @@ from pcmklog.rules.advice.environment import Conditions, Environment
 
 PACKAGE = "pcmklog.rules.advice.commands"
 EFFECTS = ("reads", "changes", "interrupts", "loses-data")
-
-
-class Stage(IntEnum):
-    """The order in which steps work."""
-
-    PRECAUTION = 1
-    REPAIR = 2
-    CHOICE = 3  # of the copy of the data to keep
-    START = 4
-    CLEAN_UP = 5
-    RELEASE = 6  # from the maintenance mode of the precautions
-    FOLLOW_UP = 7
-    CHECK = 8
-
-
-STAGES = {"repair": Stage.REPAIR, "start": Stage.START, "clean-up": Stage.CLEAN_UP, "follow-up": Stage.FOLLOW_UP}
 
 
 @dataclass(frozen=True)
@@ -71,7 +55,7 @@ class Spelling:
     when: Conditions = field(default_factory=dict)
     label: str = ""
     is_harmless: bool = False
-    stage: str = "repair"
+    recovers: bool = False
     log: str = ""
     drastic: bool = False
     precondition: str = ""
@@ -120,12 +104,6 @@ def load_commands() -> Mapping[str, Command]:
     """Load the table of commands, by name."""
     names = sorted(file.name for file in files(PACKAGE).iterdir() if file.name.endswith(".toml"))
     return {name: _parse_entry(name, entry) for file in names for name, entry in packaged.table(PACKAGE, file).items()}
-
-
-def find_stage(names: Iterable[str]) -> Stage:
-    """Return the latest stage of some commands."""
-    table = load_commands()
-    return max((STAGES[table[name].default.stage] for name in names if name in table), default=Stage.REPAIR)
 
 
 def find_by_spelling(text: str) -> Command | None:

@@ -6,6 +6,7 @@ from pcmklog.model import Line
 from pcmklog.parsers.cib.model import Cib, Location, Resource
 from pcmklog.parsers.cib.values import PROMOTED, STOPPED, parse_role
 from pcmklog.rules.checks.setup import Setup, Trap, Traps, UndecidedError
+from pcmklog.state.hazards import CLUSTER_FILE_SYSTEMS
 from pcmklog.state.placement.handlers import is_drbd_fence
 from pcmklog.state.placement.reasons import Reason
 from pcmklog.state.resources.side_effects import list_uninterleaved_orders
@@ -13,7 +14,6 @@ from pcmklog.words import clock, day, listing
 
 LEFT_BY_TOOLS = ("cli-ban-", "cli-prefer-", "cli-standby-")
 """How the constraints of `crm_resource --ban` and `--move` begin; the last is the ban of old releases."""
-CLUSTER_FILE_SYSTEMS = ("gfs2", "ocfs2")
 FAILED = ("fail-count", "hard-error")
 NEVER_THERE = ("ban", "opt-in", "node-kind")
 """Kinds of reasons: those that a cleanup lifts, and those beside which that would change nothing."""

@@ -4,54 +4,35 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable
-from functools import lru_cache
 
-from pcmklog.parsers.cib.edits import apply_edits
 from pcmklog.parsers.cib.model import Cib, Location, Values
-from pcmklog.parsers.cib.values import PROMOTED, parse_bool
+from pcmklog.parsers.cib.values import parse_bool
 from pcmklog.state.attributes.setters import is_agent_attribute, is_agent_standby, is_measured
 from pcmklog.state.placement.explain import explain
 from pcmklog.state.placement.handlers import is_drbd_fence
 from pcmklog.state.placement.membership import read_node_state
 from pcmklog.state.placement.needs import is_ordered_after
 from pcmklog.state.placement.reasons import Reason
-from pcmklog.words import listing
 
 SAFE_NAME = re.compile(r"#?\w[\w.:-]*", re.ASCII)
 MAX_PEERS = 2
-MAX_NAMED = 4
-UNMANAGING = ("is-managed", "maintenance", "maintenance-mode")
+CLEARED, ENABLED, MANAGED = "@goal failure-cleared", "@goal resource-enabled", "@goal maintenance-ended"
 AGENT_ATTRIBUTE = (
     "[reads] Do not change the rule or its attribute, which seems to be an agent's. Read in the agent's log why it has "
     "this value"
 )
 OUTDATED = "DRBD set this constraint when a copy was outdated; removing it after the resync takes an unfence handler."
-LIFTING_VALUES = {
-    "target-role": "Started", "is-managed": "true", "maintenance": "false", "maintenance-mode": "false",
-    "stop-all-resources": "false", "promoted-max": "1", "master-max": "1",
-}  # fmt: skip
+LIFTING_VALUES = {"is-managed": "true", "maintenance": "false", "promoted-max": "1", "master-max": "1"}
 # By kind: the sentence, and the command with the arguments that it takes.
-STEPS = {
-    "fail-count": (
-        "[changes] Remove the cause of the failure. [then] Then let the cluster try again",
-        "@clean-up-on-node resource node",
-    ),
-    "hard-error": (
-        "[changes] Repair what the agent reports. [then] Then let the cluster try again",
-        "@clean-up-on-node resource node",
-    ),
-    "fatal-error": (
-        "[changes] Correct the parameters of the resource. [then] Then let the cluster try again",
-        "@clean-up resource",
-    ),
-    "on-fail": (
-        "[changes] Check the service and remove the cause. [then] Then let the cluster probe it again",
-        "@clean-up resource",
-    ),
+STEPS: dict[str, tuple[str, ...]] = {
+    "fail-count": ("[changes] Remove the cause of the failure", f"{CLEARED} form=node", "resource", "node"),
+    "hard-error": ("[changes] Repair what the agent reports", f"{CLEARED} form=node", "resource", "node"),
+    "fatal-error": ("[changes] Correct the parameters of the resource", CLEARED, "resource"),
+    "on-fail": ("[changes] Check the service and remove the cause", CLEARED, "resource"),
     "unclean": ("[reads] Check whether the node has been fenced", "@show-fencing-history"),
-    "quorum": ("[changes] Bring back enough nodes or votes; see which are missing", "@show-quorum"),
+    "quorum": ("[reads] See which nodes or votes are missing", "@show-quorum"),
     "ticket": (
-        "[reads] See where the ticket is. If no other site has it, `pcmklog why` shows the command that grants it here",
+        "[reads] See where the ticket is. If no other site has it, see `pcmklog explain grant-ticket`",
         "@show-tickets",
     ),
     "no-promotion-score": (
@@ -76,20 +57,13 @@ def lift_step(reason: Reason, cib: Cib, former_value: str = "") -> str | None:
         return step
     if kind not in STEPS:
         return None
-    sentence, reference = STEPS[kind]
-    command, *names = reference.split(" ")
+    sentence, command, *names = STEPS[kind]
     known = {"resource": reason.subject or reason.resource, "node": reason.node or ""}
     return _write_step(sentence, command, **{name: known[name] for name in names})
 
 
 def write_last_resort(reason: Reason, cib: Cib) -> str | None:
     """Return a step that lifts a root reason at the cost of data, for the case that `lift_step` cannot be followed."""
-    if reason.kind == "ticket" and not _is_granted(reason.subject, cib):
-        return _write_step(
-            "[loses-data: lost-ticket] If no other site has the ticket, grant it here",
-            "@grant-ticket",
-            ticket=reason.subject,
-        )
     if (fence := _find_drbd_fence(reason, cib)) is None:
         return None
     if not _find_absent_current(fence, cib):
@@ -105,7 +79,10 @@ def write_last_resort(reason: Reason, cib: Cib) -> str | None:
 def _write_step(sentence: str, command: str, **arguments: str) -> str:
     """Names stay out of the sentence, and one that is not plain stays a placeholder: the step is read as a template."""
     given = (f"{name}={value if SAFE_NAME.fullmatch(value) else ''}" for name, value in arguments.items())
-    return f"{sentence}:\n   {' '.join((command, *given))}" if command else f"{sentence}."
+    reference = " ".join((command, *given))
+    if command.startswith("@goal"):
+        return f"{sentence}.\n   {reference}" if sentence else reference
+    return f"{sentence}:\n   {reference}" if command else f"{sentence}."
 
 
 def _lift_setting(reason: Reason, cib: Cib) -> str:
@@ -113,56 +90,19 @@ def _lift_setting(reason: Reason, cib: Cib) -> str:
     name = pair.get("name") if pair else ""
     sentence, value = "If this setting is no longer intended, change it", LIFTING_VALUES.get(name, "")
     value = str(len(cib.nodes)) if name == "clone-max" else value
-    if reason.kind == "unmanaged":
-        sentence = _warn_of_fencing(reason, cib) + _warn_of_stops(reason, cib) + sentence
     if not name:
         return _write_step("[changes] Raise the number of replicas of the bundle", "")
     if reason.subject == "crm_config":
-        return _write_step(sentence, "@set-property", property=name, value=value)
+        return MANAGED if reason.kind == "unmanaged" else f"{ENABLED} form=all"
+    if reason.subject == "rsc_defaults" and reason.kind != "clone-max":
+        return _write_step("[goal] the resource defaults no longer have this setting, unless it is intended", "")
+    if reason.kind == "unmanaged":
+        return _write_step("", f"{MANAGED} form=resource", resource=reason.subject, name=name, value=value)
+    if reason.kind == "target-role":
+        return _write_step("", ENABLED, resource=reason.subject)
     if reason.subject == "rsc_defaults":
         return _write_step(sentence, "@set-resource-default", name=name, value=value)
     return _write_step(sentence, "@set-meta-attribute", resource=reason.subject, name=name, value=value)
-
-
-def _warn_of_fencing(reason: Reason, cib: Cib) -> str:
-    """Return a warning if unmanaged resources were left active on a node that is out or leaving; it is then fenced."""
-    placement = explain(cib)
-    states = (placement.resources.get(name) for name in cib.units(reason.subject) or placement.resources)
-    hosts = (placement.status.nodes[node] for state in states if state for node in state.running_on)
-    gone = [one.name for one in hosts if one.kind == "cluster" and (one.is_shutting_down or not one.is_online)]
-    if not (gone and cib.is_fencing_enabled and placement.status.has_fence_device):
-        return ""
-    node = gone[0] if SAFE_NAME.fullmatch(gone[0]) else "the node"
-    effect = "" if cib.fences_by_power_off else ", which can power the node on if it is off"
-    return (
-        f"Resources count as active on {node}: while that node is out of the cluster, "
-        f"this step makes the cluster fence it{effect}. "
-    )
-
-
-def _warn_of_stops(reason: Reason, cib: Cib) -> str:
-    """Return a warning if resources keep their role only because they are unmanaged."""
-    units = cib.units(reason.subject) or cib.resources
-    stopped = [name for name in _list_stopped_if_managed(cib) if name in units]
-    if not stopped:
-        return ""
-    names = [*filter(SAFE_NAME.fullmatch, stopped)][:MAX_NAMED]
-    if len(names) < len(stopped):
-        names.append("other resources")
-    return f"After this step the cluster stops or demotes {listing(names)}, because no node is allowed. "
-
-
-@lru_cache(1)
-def _list_stopped_if_managed(cib: Cib) -> tuple[str, ...]:
-    settings = (element.id for element in cib.elements.values() if element.get("name") in UNMANAGING)
-    placement = explain(apply_edits(cib, [("delete", *settings)]) or cib)
-    online = {name for name, node in placement.nodes.items() if node.is_online}
-    return tuple(
-        name
-        for name, state in placement.resources.items()
-        if online.intersection(state.running_on).difference(state.failed_on)
-        and (placement.is_blocked(name) or (state.promoted_on and placement.is_blocked(name, PROMOTED)))
-    )
 
 
 def _is_awaited_by_guest(resource: str, node: str, cib: Cib) -> bool:
@@ -246,7 +186,7 @@ def _find_absent_current(fence: Location, cib: Cib) -> str | None:
 
 def _restore_current_copy(fence: Location, outdated: str, cib: Cib) -> str:
     if current := _find_absent_current(fence, cib):
-        return _write_step(f"{OUTDATED} Bring back the node with the current data", "@start-cluster", node=current)
+        return _write_step(f"[reads] {OUTDATED} The node with the current data is out", "@goal node-runs", node=current)
     sentence = (
         f"[reads] {OUTDATED} Remove it by hand only if both copies are connected and UpToDate (`pcmklog why` has the "
         "command). Check that"
@@ -259,35 +199,26 @@ def _lift_node_state(reason: Reason, cib: Cib) -> str | None:
         return lift_step(reason._replace(kind="fail-count"), cib)
     node = cib.nodes[reason.subject or reason.node or ""]
     if reason.kind == "offline":
-        is_cluster_node = node.kind == "cluster"
-        return (
-            _write_step("Once you know why the node is down, start the cluster there", "@start-cluster", node=node.name)
-            if is_cluster_node
-            else None
-        )
+        goal = "@goal node-runs when='Once you know why it is down'"
+        return _write_step("", goal, node=node.name) if node.kind == "cluster" else None
     if reason.kind == "standby" and is_agent_standby(node):
         sentence = (
             "[reads] Wait: an agent set the standby for an event of the platform, and ends it afterwards. See its state"
         )
         return _write_step(sentence, "@show-attributes")
-    mode = "standby" if reason.kind == "standby" else "maintenance"
-    name = node.name if SAFE_NAME.fullmatch(node.name) else "that node"
-    sentence = f"If the work on {name} is finished, take it out of {mode}"
     if not node.attributes.flag(reason.kind):  # a remote node whose connection is unmanaged
-        return _write_step("[changes] Manage the connection to the node again", "")
-    if node.attributes[reason.kind].owner == "status":
-        return _write_step(sentence, "@delete-transient-attribute", node=node.name, name=reason.kind)
-    command = "@end-standby note=no" if reason.kind == "standby" else "@end-node-maintenance"  # the lifetime is known
-    return _write_step(sentence, command, node=node.name)
+        return _write_step("[goal] the cluster manages the connection to the node again", "")
+    is_transient = node.attributes[reason.kind].owner == "status"
+    if reason.kind == "standby":
+        return _write_step("", f"@goal standby-ended {'form=transient' if is_transient else 'note=no'}", node=node.name)
+    if is_transient:
+        return _write_step("[goal] the transient attribute maintenance of the node is gone, once the work is done", "")
+    return _write_step("", f"{MANAGED} form=node", node=node.name)
 
 
 def _lift_fencing(reason: Reason, _cib: Cib) -> str:
     if reason.subject:
-        return _write_step(
-            "[loses-data: unfenced-node] Repair fencing, or power the node off and say so",
-            "@confirm-fencing",
-            node=reason.subject,
-        )
+        return _write_step("[goal: confirm-fencing] fencing works again, or the node is confirmed to be off", "")
     return _write_step("Configure a fence device", "@create-fence-device")
 
 
@@ -361,7 +292,7 @@ def _is_granted(ticket: str, cib: Cib) -> bool:
 def _lift_ticket_standby(reason: Reason, cib: Cib) -> str | None:
     if not _is_granted(reason.subject, cib):
         return None
-    return _write_step("End the standby of the ticket", "@activate-ticket", ticket=reason.subject)
+    return _write_step("[goal: grant-ticket] the ticket is out of standby", "")
 
 
 LIFTERS: dict[str, Callable[[Reason, Cib], str | None]] = {

@@ -10,10 +10,10 @@ from pcmklog.parsers.software.facts import find_software
 from pcmklog.report.postmortem.incident import write_plan
 from pcmklog.report.text.summary import render
 from pcmklog.rules.advice.environment import stack_environment
-from pcmklog.rules.advice.gate import Action, guard_options, plan_actions
+from pcmklog.rules.advice.plan import Action, guard_options, plan_actions
 from pcmklog.rules.advice.guard import DATA_GUARD
 from pcmklog.rules.advice.next_step import find_first_safe_step
-from pcmklog.rules.advice.precautions import FinalState
+from pcmklog.rules.advice.final_state import FinalState
 from pcmklog.rules.advice.render import render_steps
 from pcmklog.rules.advice.table import Stage
 from pcmklog.state.replication.copies import Copy, CopySet

@@ -1,7 +1,7 @@
 """Findings are linked by identity before time, and one cause makes one incident."""
 
 from pcmklog.incidents.grouping import group_findings
-from pcmklog.incidents.next_step import choose_most_urgent
+from pcmklog.incidents.steps.choice import choose_most_urgent
 from pcmklog.model import Finding, Line
 from pcmklog.rules.engine import causes
 

@@ -163,7 +163,7 @@ def _advise_undo(failure: Failure, harm: Harm, hit: Hit, load: Change | None) ->
     if change.kind == "written":
         is_of_logins = hit.need.part == "login rules"
         return (
-            [_advise_login_rules(failure, hit, values, load)]
+            [_advise_login_rules(failure, hit, values)]
             if is_of_logins
             else _advise_edit(failure, harm, hit, values)
         )
@@ -196,8 +196,8 @@ def _advise_undo(failure: Failure, harm: Harm, hit: Hit, load: Change | None) ->
     return [remedy]
 
 
-def _advise_login_rules(failure: Failure, hit: Hit, values: dict[str, str], load: Change | None) -> Remedy:
-    """Return how to let the agent log in again; `load` has made the service read the edit."""
+def _advise_login_rules(failure: Failure, hit: Hit, values: dict[str, str]) -> Remedy:
+    """Return how to let the agent log in again."""
     change, store = hit.change, failure.store
     command = get_command(change) if is_edit_shown(store, change.activity.subject) else ""
     old, new, *_, first = parse_any_substitution(command)
@@ -208,9 +208,8 @@ def _advise_login_rules(failure: Failure, hit: Hit, values: dict[str, str], load
         "change": how
         if LOGIN_METHOD.fullmatch(old) and LOGIN_METHOD.fullmatch(new)
         else "give the edited lines their former text",
-        "earlier command": load.activity.subject if load and "reload" in load.call.operands else "",
     }
-    return make_undo(Undo("revert-login-rules", "invert-login-rules", own), failure.finding, values)
+    return make_undo(Undo("revert-login-rules", values=own), failure.finding, values)
 
 
 def _advise_edit(failure: Failure, harm: Harm, hit: Hit, values: dict[str, str]) -> Iterable[Remedy]:

@@ -9,7 +9,7 @@ from typing import NamedTuple
 from pcmklog.incidents.diagnosis.catalogue import Remedy, get_step, make_remedy
 from pcmklog.model import Finding
 from pcmklog.rules.advice.arguments import is_valid
-from pcmklog.rules.advice.render import PLACEHOLDER, REFERENCE, parse_reference
+from pcmklog.rules.advice.render import GOAL, PLACEHOLDER, REFERENCE, parse_reference
 from pcmklog.rules.advice.table import load_commands
 
 
@@ -33,8 +33,9 @@ def make_undo(undo: Undo, about: str | Finding, values: Mapping[str, str]) -> Re
     if is_exact(undo, values):
         return replace(remedy, step=get_step(undo.exact))
     if any(_list_unusable(remedy.step, values)):
-        sentences = REFERENCE.sub("", remedy.step).splitlines()
-        return replace(remedy, step=" ".join(f"{sentence.rstrip(':.')}." for sentence in sentences if sentence))
+        sentences = GOAL.sub("", REFERENCE.sub("", remedy.step)).splitlines()
+        words = " ".join(f"{sentence.rstrip(':.')}." for sentence in sentences if sentence)
+        return replace(remedy, step="\n".join((words, *GOAL.findall(remedy.step))))
     return remedy
 
 

@@ -69,16 +69,15 @@ def compare_files(inspection: Inspection) -> Iterator[Misstep]:
     work, (ending, source, targets) = inspection.work, _choose_repair(inspection.store, ahead, behind)
     if ending and not work.select("reload", "all-stopped", "node-added"):
         return  # a single node was restarted with another file: nothing says that the others were to get it
-    if work.select("node-added", "node-removed", "address", "node-renamed", "all-stopped"):  # there is no way back
-        ending = "-started" if work.select("address", "node-renamed", "all-stopped") else ""
-        source, targets = ahead[0], (*behind,)
-    values |= {"working node": source, "node": listing(targets), "reloading node": behind[0]}
+    if work.select("node-added", "node-removed", "address", "node-renamed", "all-stopped"):  # no copy alone mends it
+        ending = "-started"
+    values |= {"working node": source, "node": listing(targets)}
     at = inspection.work.marks[0].ts
     yield Misstep(f"file-on-some{ending}", at, proof, values, trigger=_find_reload(inspection), targets=targets)
 
 
 def _choose_repair(store: Store, ahead: Collection[str], behind: Collection[str]) -> tuple[str, str, tuple[str, ...]]:
-    """Return the ending of the entry, and from where to where to copy: in a split, from the side that works."""
+    """Return the ending of the entry, and from where to where to copy: back, or from the side that works."""
     last = {node: _get_last_value(store, node, "members") for node in (*ahead, *behind)}
     is_split = any(view and not {*view.split(", ")} >= {*last} for view in last.values())
     serving = {run.node for run in list_runs(store) if run.until is None}
@@ -87,7 +86,7 @@ def _choose_repair(store: Store, ahead: Collection[str], behind: Collection[str]
         is_quorate = any(_get_last_value(store, node, "quorum") != "no" and _is_running(store, node) for node in nodes)
         return is_quorate, not serving.isdisjoint(nodes), len(nodes)
 
-    source, targets = (behind, ahead) if is_split and rate_side(behind) > rate_side(ahead) else (ahead, behind)
+    source, targets = (behind, ahead) if not is_split or rate_side(behind) > rate_side(ahead) else (ahead, behind)
     return "-split" if is_split else "", min(source), (*targets,)
 
 

@@ -1,0 +1,130 @@
+"""The checks that runbooks name, against the state at the end of the logs.  hazards.toml has their words."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Collection, Iterable, Mapping
+
+from pcmklog.model import Goal
+from pcmklog.rules.advice.final_state import FinalState
+from pcmklog.state.nodes.roster import WITH_COROSYNC, WITHOUT_COROSYNC
+from pcmklog.state.placement import consequences
+
+RELOADABLE = re.compile(r"totem\.(?:token\w*|consensus|join|hold|merge|max_messages|window_size)|.*config_version")
+STACK_UNITS = ("corosync", "pacemaker", "cman", "openais", "heartbeat", "sbd", "dlm")
+
+
+def _are_all(goal: Goal, state: FinalState, *states: str) -> bool:
+    return bool(goal.nodes) and all(state.nodes.get(node) in states for node in goal.nodes)
+
+
+def _list_lost(state: FinalState) -> list[str]:
+    return [node for hazard in state.select("unfenced") for node in hazard.nodes]
+
+
+def _has_quorum(members: Collection[str], state: FinalState) -> bool:
+    """Return whether nodes have the quorum by each file; the vote of a quorum device is not relied on."""
+    counts = (config.has_quorum(members, size=len(state.nodes), has_device_vote=False) for config in state.configs)
+    return bool(state.configs) and all(count.is_quorate for count in counts)
+
+
+def _ignores_quorum(state: FinalState) -> bool:
+    return state.placement is not None and state.placement.cib.no_quorum_policy == "ignore"
+
+
+def _has_fitting_files(_goal: Goal, state: FinalState) -> bool:
+    return all(map(RELOADABLE.fullmatch, state.unsettled))
+
+
+def _cannot_act_alone(goal: Goal, state: FinalState) -> bool:
+    may_miss_peers = any(node in state.dropped for node in goal.nodes) or not _has_fitting_files(goal, state)
+    if not may_miss_peers or _are_all(goal, state, *WITH_COROSYNC):
+        return True
+    eager = (config for config in state.configs if not config.waits_for_all)
+    counts = (
+        config.has_quorum([node], size=max(2, len(state.nodes)), has_device_vote=False, were_all_up=False)
+        for config in eager
+        for node in goal.nodes
+    )
+    return not (_ignores_quorum(state) or any(count.is_quorate for count in counts))
+
+
+def _has_no_lockspace_left(goal: Goal, state: FinalState) -> bool:
+    clean = ("down", "booted") if state.select("maintenance") else ("down", "booted", "stopped", "offline")
+    return not state.select("dlm") or _are_all(goal, state, *clean)
+
+
+def _starts_lost_nodes(goal: Goal, state: FinalState) -> bool:
+    return all(not hazard.has_failed and {*hazard.nodes} <= {*goal.nodes} for hazard in state.select("unfenced"))
+
+
+def _are_lost_nodes_down(_goal: Goal, state: FinalState) -> bool:
+    """A node that works would lose its services, and without fencing they would run twice."""
+    return state.environment.may_fence and {*_list_lost(state)}.isdisjoint(state.running)
+
+
+def _is_cut_off(goal: Goal, state: FinalState) -> bool:
+    """Return whether the nodes are all that are apart, and run nothing because they have no quorum."""
+    apart = state.select("partition")
+    return bool(apart) and all({*side.nodes} == {*goal.nodes} and side.is_idle for side in apart)
+
+
+def _do_others_keep_quorum(goal: Goal, state: FinalState) -> bool:
+    others = [node for node in state.running if node not in goal.nodes]
+    return _is_cut_off(goal, state) or (bool(others) and (_ignores_quorum(state) or _has_quorum(others, state)))
+
+
+def _can_services_move(goal: Goal, state: FinalState) -> bool:
+    out = [node for node, own in state.nodes.items() if own != "member"]
+    return state.placement is None or not consequences.list_stranded(state.placement, goal.nodes, out)
+
+
+def _is_unit_free(goal: Goal, state: FinalState, nodes: Collection[str] | None) -> bool:
+    unit = goal.get("unit").removesuffix(".service")
+    return unit not in STACK_UNITS and not (state.placement and consequences.uses_unit(state.placement, unit, nodes))
+
+
+def _list_out(goal: Goal, state: FinalState) -> list[str]:
+    return [node for node, own in state.nodes.items() if own != "member" and node not in goal.nodes]
+
+
+CHECKS: Mapping[str, Callable[[Goal, FinalState], bool]] = {
+    "always": lambda _goal, _state: True,
+    "is-out": lambda goal, state: _are_all(goal, state, *WITHOUT_COROSYNC),
+    "lacks-pacemaker": lambda goal, state: _are_all(goal, state, "no pacemaker", *WITHOUT_COROSYNC),
+    "has-broken-pacemaker": lambda goal, state: _are_all(goal, state, "broken pacemaker"),
+    "lacks-plugin-children": lambda goal, state: (
+        (goal.form == "pacemaker" or _are_all(goal, state, "no pacemaker"))
+        and not _are_all(goal, state, *WITHOUT_COROSYNC)
+        and (goal.get("stack") or state.get_environment(goal.node).facts.get("stack")) == "plugin-v0"
+    ),
+    "cannot-act-alone": _cannot_act_alone,
+    "has-no-lockspace-left": _has_no_lockspace_left,
+    "starts-lost-nodes": _starts_lost_nodes,
+    "lost-nodes-are-down": _are_lost_nodes_down,
+    "is-cut-off": _is_cut_off,
+    "others-keep-quorum": _do_others_keep_quorum,
+    "services-can-move": _can_services_move,
+    "would-rejoin": lambda goal, state: _is_cut_off(goal, state) or _has_fitting_files(goal, state),
+    "files-keep-quorum": lambda _, state: _has_quorum(state.running, state),
+    "files-can-be-reloaded": _has_fitting_files,
+    "all-nodes-run": lambda goal, state: not _list_out(goal._replace(nodes=()), state),
+    "nothing-is-stopped-if-managed": lambda goal, state: (
+        not (state.placement and consequences.list_stopped_if_managed(state.placement, goal.get("resource")))
+    ),
+    "unit-is-no-resource": lambda goal, state: _is_unit_free(goal, state, None),
+    "unit-serves-no-resource": lambda goal, state: _is_unit_free(goal, state, goal.nodes),
+}
+ANNOUNCEMENTS: Mapping[str, Callable[[Goal, FinalState], Iterable[str]]] = {
+    "moves": lambda goal, state: (
+        consequences.list_disturbed(state.placement, goal.nodes, goal.get("resource")) if state.placement else ()
+    ),
+    "startup-fencing": lambda goal, state: (
+        {*_list_out(goal, state)} - {*_list_lost(state)}
+        if state.select("no-quorum") and state.environment.may_fence
+        else ()
+    ),
+    "second-copies": lambda _, state: () if state.environment.may_fence else _list_lost(state),
+    "fencing": lambda _, state: _list_lost(state),
+}
+"""Each gives the resources or nodes that a runbook may hit."""

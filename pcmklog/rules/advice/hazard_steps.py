@@ -1,0 +1,73 @@
+"""Word a hazard: what must wait, what is at stake, the facts, and the commands that look or back up."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from typing import TYPE_CHECKING, Any
+
+from pcmklog import packaged
+from pcmklog.model import AdviceStep
+from pcmklog.rules.advice.environment import Environment
+from pcmklog.rules.advice.final_state import FinalState
+from pcmklog.rules.advice.guard import DATA_GUARD
+from pcmklog.rules.advice.next_step import list_safe_steps
+from pcmklog.rules.advice.render import fill_text, render_steps
+from pcmklog.state.hazards import Hazard
+from pcmklog.words import clock, listing
+
+if TYPE_CHECKING:
+    from pcmklog.state.replication.copies import Copy, CopySet
+
+
+def load_words() -> Mapping[str, Any]:
+    """Return the sentences on hazards, conditions and announcements."""
+    return packaged.table("pcmklog.rules.advice", "hazards.toml")
+
+
+def render_template(template: str, environment: Environment, values: Mapping[str, str]) -> list[AdviceStep]:
+    """Return a template as a step; none if its commands do not exist in the environment."""
+    return list_safe_steps(render_steps(f"1. {template}", environment, values.get, lambda: [DATA_GUARD]))
+
+
+def write_warning(hazard: Hazard, state: FinalState) -> list[AdviceStep]:
+    """Return the steps that tell of a hazard."""
+    template, values = load_words()["hazard"][hazard.kind]["step"], _list_values(hazard)
+    if hazard.copies:
+        return _warn_of_copies(template, hazard.copies, state)
+    without_command = template.rpartition(". ")[0] + "."
+    return render_template(template, state.environment, values) or render_template(
+        without_command, state.environment, values
+    )
+
+
+def list_aims(hazard: Hazard, state: FinalState) -> Iterator[str]:
+    """Yield what is so once a hazard is over, where that is not plain."""
+    if aim := load_words()["hazard"][hazard.kind].get("aim"):
+        yield fill_text(aim, _list_values(hazard).get)
+    if hazard.copies and state.nodes and not state.running:
+        yield load_words()["replication"]["stopped"]
+
+
+def _list_values(hazard: Hazard) -> dict[str, str]:
+    nodes, resources = listing(hazard.nodes), listing(hazard.resources)
+    subject = resources or (f"the resources on {nodes}" if nodes else "any resource")
+    resource = hazard.copies.resource if hazard.copies else ""
+    return {"nodes": nodes, "node": next(iter(hazard.nodes), ""), "resource": resource, "subject": subject}
+
+
+def _warn_of_copies(warning: str, copies: CopySet, state: FinalState) -> list[AdviceStep]:
+    words = {**load_words()["replication"], **copies.software.replication}
+    off = listing(copy.node for copy in copies.copies if state.nodes.get(copy.node) == "down")
+    facts = "; ".join(map(_describe_copy, copies.copies))
+    values = {**copies.arguments, "resource": copies.resource, "facts": facts, "off nodes": off}
+    if copies.writers[1:]:
+        warning = f"{warning} {words['writers']}"
+    backup = f"{words['backup']}\n{words['off']}" if off else words["backup"]
+    templates = f"{warning} {words['roles']}", backup
+    return [step for template in templates for step in render_template(template, state.environment, values)]
+
+
+def _describe_copy(copy: Copy) -> str:
+    dated, undated = load_words()["standing"][copy.standing]
+    text: str = undated if copy.since is None else dated.replace("<time>", clock(copy.since))
+    return text.replace("<node>", copy.node)

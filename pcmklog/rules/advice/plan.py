@@ -1,0 +1,242 @@
+"""Put the steps that a reader sees together: the hazards that they can set off, the repairs, and the runbooks.
+
+A step whose reason has passed is not given.  A goal whose runbook is withheld is stated, with the reason.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Container, Iterable, Iterator, Sequence
+from enum import Enum, auto
+from math import inf
+from typing import NamedTuple
+
+from pcmklog.model import AdviceStep, Finding, Goal
+from pcmklog.parsers.resource_names import strip_instance
+from pcmklog.rules.advice.final_state import FinalState
+from pcmklog.rules.advice.guard import LOSES_DATA, refer_to_guides
+from pcmklog.rules.advice.hazard_steps import list_aims, load_words, write_warning
+from pcmklog.rules.advice.next_step import join_steps
+from pcmklog.rules.advice.recovery import (
+    Recovery,
+    Ruling,
+    can_reach,
+    fit_goal,
+    identify_goal,
+    merge_goals,
+    name_hazards,
+)
+from pcmklog.rules.advice.render import describe_goal
+from pcmklog.rules.advice.runbook import NODE_RUNS, STARTS
+from pcmklog.rules.advice.table import load_commands
+from pcmklog.state.hazards import Hazard
+
+LAGS = ("RSC817", "RSC818")  # their findings end when the copy follows again, or its primary is gone
+NOTHING_LEFT = AdviceStep("Nothing is left to do for this: it was over before the logs end.", effect="reads")
+
+
+class Stage(Enum):
+    """The part of a plan that a step belongs to."""
+
+    HAZARD = auto()  # before all others
+    REPAIR = auto()
+    RUNBOOK = auto()
+    GOAL = auto()  # in the place of a runbook
+    FOLLOW_UP = auto()
+
+
+class Action(NamedTuple):
+    """A step for a `fault` and its nodes; it `restores` the service or the redundancy, or else only removes a cause."""
+
+    step: AdviceStep
+    nodes: tuple[str | None, ...] = ()
+    restores: bool = True
+    is_stopgap: bool = False  # it repairs nothing
+    guards_data: bool = False  # it answers the refusal of an agent
+    fault: Finding | None = None
+    stage: Stage = Stage.REPAIR
+    origin: tuple[str, ...] = ()  # the entries of the catalogue, the rule or the runbook that it is from
+    resources: tuple[str, ...] = ()  # to which its effect is confined
+
+
+class Plan(NamedTuple):
+    """Actions in the order in which they are taken."""
+
+    actions: Sequence[Action] = ()
+
+    def select(self, *stages: Stage) -> list[AdviceStep]:
+        """Return the steps of some stages."""
+        return [action.step for action in self.actions if action.stage in stages]
+
+    def drop_told(self, told: Container[object]) -> Plan:
+        """Return the plan without the later steps that the reader has seen already; the required ones stay."""
+        kept = [action.step for action in self.actions[: self.required]] + [self.next_step]
+        return Plan([action for action in self.actions if action.step in kept or action.step not in told])
+
+    @property
+    def required(self) -> int:
+        """How many of the first steps a reader needs, so as not to be left with a cluster that is down."""
+        urgent = ((n, action.stage) for n, action in enumerate(self.actions, 1) if action.restores)
+        ends = (n for n, stage in urgent if stage in (Stage.RUNBOOK, Stage.GOAL))
+        return max(ends, default=min(len(self.actions), len(self.select(Stage.HAZARD)) + 1))
+
+    @property
+    def next_step(self) -> AdviceStep | None:
+        """What a view with a single step shows: the first that is no stopgap, or all that a hazard requires."""
+        if self.select(Stage.HAZARD):
+            return join_steps([action.step for action in self.actions[: self.required]])
+        return next((action.step for action in self.actions if not action.is_stopgap), None)
+
+
+def is_risky(step: AdviceStep) -> bool:
+    """Return whether the text of a step may change something, and is not declared harmless."""
+    return bool(step.text) and step.effect != "reads" and not step.is_harmless
+
+
+def plan_actions(actions: Iterable[Action], state: FinalState, at_stake: Sequence[Hazard] = ()) -> Plan:
+    """Return the plan for some actions.  The hazards `at_stake` are told even if none of these can set them off."""
+    left = [*_drop_passed(actions, state)]
+    urgent = {identify_goal(goal) for action in left if action.restores for goal in action.step.goals}
+    left = [
+        action if urgent.isdisjoint(map(identify_goal, action.step.goals)) else action._replace(restores=True)
+        for action in left
+    ]
+    recovery, rulings, body = Recovery(state), list[Ruling](), list[Action]()
+    for phase in sorted({_rank_urgency(action) for action in left}):
+        own = [action for action in left if _rank_urgency(action) == phase]
+        ruled = {identify_goal(ruling.goal) for ruling in rulings}
+        goals = merge_goals(goal for action in own for goal in action.step.goals if identify_goal(goal) not in ruled)
+        new = [*map(recovery.rule_on, goals)]
+        body += _arrange(own, new)
+        rulings += new
+    withheld = [ruling for ruling in rulings if not ruling.steps]
+    blocking = [hazard for hazard in state.hazards if any(hazard in ruling.hazards for ruling in withheld)]
+    first = [
+        hazard
+        for hazard in state.hazards
+        if (hazard in recovery.state.hazards or hazard in blocking)
+        and (hazard in at_stake or any(_can_set_off(action, hazard, state) for action in left))
+    ]
+    later = [hazard for hazard in blocking if hazard not in first]
+    closing = [*_warn(later, state), *_state_goals(withheld, [*first, *later], state)]
+    is_urgent = not withheld or not urgent.isdisjoint(identify_goal(ruling.goal) for ruling in withheld)
+    is_urgent &= any(action.restores for action in left) or not left
+    before = (n for n, own in enumerate(body, 1) if own.stage != Stage.FOLLOW_UP and (own.restores or not is_urgent))
+    place = max(before, default=0)
+    body[place:place] = (Action(step, restores=is_urgent, stage=Stage.GOAL, origin=("goal",)) for step in closing)
+    body[:0] = (Action(step, stage=Stage.HAZARD, origin=("hazard",)) for step in _warn(first, state))
+    distinct: dict[str, Action] = {}
+    for action in body:
+        distinct.setdefault(action.step.text, action)
+    return Plan(sorted(distinct.values(), key=lambda action: not action.restores))
+
+
+def plan_options(steps: Sequence[AdviceStep], state: FinalState, fault: Finding | None = None) -> Plan:
+    """Return the plan for steps that are partly alternatives, as those of a rule: each keeps its place."""
+    resources = tuple(map(strip_instance, fault.resources)) if fault and fault.operation else ()
+    given = [Action(step, (fault.node,) if fault else (), fault=fault, resources=resources) for step in steps]
+    if not any(step.goals for step in steps) and not state.hazards:
+        return Plan([*_drop_passed(given, state)] or [Action(NOTHING_LEFT)][: len(steps)])
+    actions = [part for action in given for part in plan_actions([action], state).actions]
+    actions.sort(key=lambda action: (action.stage != Stage.HAZARD, action.stage == Stage.GOAL))
+    distinct = {action.step.text: action for action in reversed(actions)}
+    kept = [action for action in actions if distinct[action.step.text] is action]
+    return Plan(kept or [Action(NOTHING_LEFT)][: len(steps)])
+
+
+def _rank_urgency(action: Action) -> tuple[bool, bool]:
+    return not action.restores, not action.is_stopgap
+
+
+def _arrange(actions: Sequence[Action], rulings: Sequence[Ruling]) -> Iterator[Action]:
+    """Yield repairs, runbooks and follow-ups.  A node is powered on only after the repairs on the other nodes."""
+    told = [action._replace(step=action.step._replace(goals=())) for action in actions if action.step.text]
+    off = {node for ruling in rulings if ruling.power for node in ruling.goal.nodes}
+    repairs = [action for action in told if action.stage == Stage.REPAIR]
+    waiting = [action for action in repairs if _is_run_on(action, off)]
+    yield from (action for action in repairs if action not in waiting)
+    for ruling in (ruling for ruling in rulings if ruling.steps):
+        steps = [*ruling.power, *ruling.steps]
+        if ruling.power and not waiting:
+            steps[:2] = [join_steps(steps[:2])]
+        urgency = actions[0].restores, actions[0].is_stopgap
+        for step in steps:
+            yield Action(step, ruling.goal.nodes, *urgency, stage=Stage.RUNBOOK, origin=(ruling.goal.name,))
+            yield from waiting if step in ruling.power else ()
+    yield from (action for action in told if action.stage == Stage.FOLLOW_UP)
+
+
+def _is_run_on(action: Action, nodes: Container[str | None]) -> bool:
+    """Return whether an action is a repair all of whose commands are typed on some nodes."""
+    own = next(iter(action.nodes), None)
+    places = [(named or own) if on == "node" else None for line, on, named in action.step.changes if line]
+    return bool(places) and all(place in nodes for place in places)
+
+
+def _can_set_off(action: Action, hazard: Hazard, state: FinalState) -> bool:
+    """Return whether a hazard is told before an action.  Users' steps may recover by themselves."""
+    step, table = action.step, load_commands()
+    if not (is_risky(step) or action.guards_data):
+        return False
+    is_foreign = not step.effect or any(name not in table or table[name].default.recovers for name in step.commands)
+    if not (is_foreign or can_reach(hazard, action.resources, state)):
+        return False
+    is_by_hand = step.effect in ("interrupts", LOSES_DATA) and not any(line for line, _, _ in step.changes)
+    if is_foreign or (is_by_hand and not action.resources):
+        return True
+    is_confined = hazard.kind == "nodelists" and bool(action.resources)
+    return bool(load_words()["hazard"][hazard.kind].get("before_repairs")) and not is_confined
+
+
+def _warn(hazards: Iterable[Hazard], state: FinalState) -> list[AdviceStep]:
+    return [step for hazard in hazards for step in write_warning(hazard, state)]
+
+
+def _state_goals(withheld: Sequence[Ruling], hazards: Sequence[Hazard], state: FinalState) -> Iterator[AdviceStep]:
+    """Yield the step that says what is to be reached, why no runbook is given, and where to read on."""
+    aims = [aim for hazard in hazards for aim in list_aims(hazard, state)]
+    aims += (describe_goal(ruling.goal) for ruling in withheld)
+    if not aims:
+        return
+    words = load_words()
+    sentences = [f"Goal: {'; '.join(dict.fromkeys(aims))}.", *(ruling.reason for ruling in withheld)]
+    if kinds := [hazard.kind for ruling in withheld for hazard in ruling.hazards]:
+        sentences.append(name_hazards(words["withheld"]["hazard"], kinds, "and"))
+    sentences.append(refer_to_guides(words["hazard"][hazard.kind].get("guide") for hazard in hazards))
+    yield AdviceStep(" ".join(filter(None, dict.fromkeys(sentences))), effect="reads")
+
+
+def _drop_passed(actions: Iterable[Action], state: FinalState) -> Iterator[Action]:
+    """Yield the actions that are still needed, with the goals that are not reached yet."""
+    for action in (action for action in actions if not _is_copy_mended(action, state)):
+        goals = tuple(own for goal in action.step.goals for own in _list_unreached(goal, action, state))
+        if goals or action.step.text:
+            yield action._replace(step=action.step._replace(goals=goals))
+
+
+def _list_unreached(goal: Goal, action: Action, state: FinalState) -> Iterator[Goal]:
+    if goal.name not in STARTS or not goal.nodes:
+        is_confined = action.resources and goal.get("unit") and not goal.get("resource")
+        yield goal._replace(values=(*goal.values, ("resource", action.resources[0]))) if is_confined else goal
+        return
+    since = (action.fault.until or action.fault.at or inf) if action.fault else inf
+    for own in (fit_goal(goal._replace(nodes=(node,)), state) for node in goal.nodes):
+        standing = state.nodes.get(own.node)
+        is_apart = own.name == NODE_RUNS and standing == "separated"
+        if not is_apart and (standing != "member" or state.started.get(("", own.node), -inf) <= since):
+            yield own
+
+
+def _is_copy_mended(action: Action, state: FinalState) -> bool:
+    """Return whether an action is for a lag that has ended, or would replace a copy that has started since."""
+    if (fault := action.fault) is None:
+        return False
+    if fault.code in LAGS and fault.until is not None:
+        return action.step.effect == LOSES_DATA or (is_risky(action.step) and not state.select("copies"))
+    if not (fault.resources and fault.operation and (action.guards_data or action.step.effect == LOSES_DATA)):
+        return False
+    name = strip_instance(fault.resources[0])
+    resource = state.placement.cib.resources.get(name) if state.placement else None
+    if resource and not (resource.is_cloned or action.guards_data):
+        return False
+    started = state.started.get((name, fault.node or ""), -inf)
+    return fault.operation == "start" and started > (fault.until or fault.at or inf)

@@ -1,0 +1,166 @@
+"""Decide for each goal whether its runbook is given, and write it."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable, Iterator, Sequence
+from dataclasses import replace
+from typing import NamedTuple
+
+from pcmklog.model import AdviceStep, Goal
+from pcmklog.rules.advice.conditions import ANNOUNCEMENTS, CHECKS
+from pcmklog.rules.advice.final_state import FinalState
+from pcmklog.rules.advice.guard import continue_sentence
+from pcmklog.rules.advice.hazard_steps import load_words, render_template
+from pcmklog.rules.advice.render import fill_text
+from pcmklog.rules.advice.runbook import FAILURE_CLEARED, NODE_RUNS, STARTS, load_runbooks
+from pcmklog.state.hazards import Hazard
+from pcmklog.state.nodes.roster import WITHOUT_COROSYNC
+from pcmklog.words import list_first
+
+MAX_RUNBOOKS = 2
+MAX_NAMED = 4
+NAMED_IF_UNSEEN = ("unfenced", "copies", "partition")  # what a start or a cleanup can make worse
+
+
+class Ruling(NamedTuple):
+    """The `steps` to a goal; without any, the `hazards` or the other `reason` that withhold them."""
+
+    goal: Goal
+    steps: Sequence[AdviceStep] = ()
+    hazards: Sequence[Hazard] = ()
+    reason: str = ""
+    power: Sequence[AdviceStep] = ()  # comes before any repair on its nodes
+
+
+def can_reach(hazard: Hazard, resources: Collection[str], state: FinalState) -> bool:
+    """Return whether a change of some resources can set off a hazard; one that names none can."""
+    ties = [state.list_tied(name) for name in resources]
+    if not (hazard.resources and ties and all(ties)):
+        return True
+    return any(not tied.isdisjoint(hazard.resources) for tied in ties)
+
+
+def fit_goal(goal: Goal, state: FinalState) -> Goal:
+    """Return the goal that fits the state of its nodes: what is down needs no restart."""
+    for check, other in load_runbooks()[goal.name].instead.items():
+        if CHECKS[check](goal, state):
+            return goal._replace(name=other, form="default")
+    return goal
+
+
+def merge_goals(goals: Iterable[Goal]) -> list[Goal]:
+    """Return each goal once, in the order of the runbooks; nodes start together, and one cleanup does for all."""
+    merged: dict[object, Goal] = {}
+    for goal in sorted(goals, key=lambda goal: load_runbooks()[goal.name].rank):
+        if goal.name in STARTS:
+            taken = {node for other in merged.values() if other.name in STARTS for node in other.nodes}
+            if taken and taken.issuperset(goal.nodes):
+                continue
+        key = identify_goal(goal)
+        first = merged.setdefault(key, goal)
+        if goal.name in STARTS:
+            form = first.form if first.form == goal.form else "default"
+            merged[key] = first._replace(nodes=tuple(sorted({*first.nodes, *goal.nodes})), form=form)
+        elif first.nodes != goal.nodes or (goal.name == FAILURE_CLEARED and goal.nodes[1:]):
+            merged[key] = first._replace(nodes=(), form="default")
+    return [*merged.values()]
+
+
+def identify_goal(goal: Goal) -> object:
+    """Return what is equal for the goals that one step reaches."""
+    if goal.name in (*STARTS, FAILURE_CLEARED):
+        return goal.name, goal.get("resource")
+    return goal.name, goal.nodes, goal.get("unit").removesuffix(".service") or (goal.form, goal.get("resource"))
+
+
+class Recovery:
+    """Rules on the goals of one plan in their order; `state` is what the runbooks so far leave."""
+
+    def __init__(self, state: FinalState) -> None:
+        self.state = state
+        self._given: list[str] = []
+        self._is_stop_withheld = False
+
+    def rule_on(self, goal: Goal) -> Ruling:
+        """Return the steps to a goal, or why there are none."""
+        book, state = load_runbooks()[goal.name], self.state
+        if goal.name == NODE_RUNS and state.nodes and not state.running:  # a node alone would wait, or fence the others
+            goal = goal._replace(nodes=tuple(sorted({*state.nodes, *goal.nodes})))
+        hazards = [hazard for hazard in state.hazards if self._is_withheld_by(hazard, goal)]
+        reason = self._find_unmet(goal) or ("" if hazards else self._find_objection(goal))
+        steps = [] if hazards or reason else [*self._write_steps(goal)]
+        if not steps:
+            self._is_stop_withheld |= book.stops
+            return Ruling(goal, (), hazards, reason if hazards else reason or load_words()["withheld"]["unspelled"])
+        self._given += [] if goal.name in self._given else [goal.name]
+        off = goal._replace(nodes=tuple(node for node in goal.nodes if state.nodes.get(node) == "down"))
+        power = render_template(book.power, state.environment, off.arguments) if book.power and off.nodes else []
+        nodes = {**state.nodes, **dict.fromkeys(goal.nodes if goal.name in STARTS else (), "member")}
+        self.state = replace(state, nodes=nodes, hazards=[left for left in state.hazards if left.kind not in book.ends])
+        return Ruling(goal, steps, power=power)
+
+    def _is_withheld_by(self, hazard: Hazard, goal: Goal) -> bool:
+        book = load_runbooks()[goal.name]
+        reach = book.reach.get(hazard.kind)
+        if reach == "never" or (reach == "resource" and not can_reach(hazard, [goal.get("resource")], self.state)):
+            return False
+        return not (hazard.kind in book.admits and CHECKS[book.admits[hazard.kind]](goal, self.state))
+
+    def _list_unseen(self, goal: Goal) -> list[str]:
+        book = load_runbooks()[goal.name]
+        reached = (kind for kind in self.state.unseen if book.reach.get(kind) != "never")
+        return [kind for kind in reached if book.stops or kind in NAMED_IF_UNSEEN]
+
+    def _find_unmet(self, goal: Goal) -> str:
+        book = load_runbooks()[goal.name]
+        if book.stops and self.state.placement is None:  # its conditions cannot be decided
+            return ""
+        unmet = next((name for name in book.conditions if not CHECKS[name](goal, self.state)), None)
+        return fill_text(load_words()["unmet"][unmet], goal.arguments.get) if unmet else ""
+
+    def _find_objection(self, goal: Goal) -> str:
+        """Return that the facts for a stop are missing, or that the runbook was not played after the earlier ones."""
+        book, words = load_runbooks()[goal.name], load_words()["withheld"]
+        if book.stops and (unseen := self._list_unseen(goal)):
+            return name_hazards(words["unseen"], unseen, "or")
+        is_placed = goal.name not in STARTS or (bool(goal.nodes) and all(map(self.state.nodes.get, goal.nodes)))
+        is_played = self._given[-1:] in ([], [goal.name]) or (
+            len(self._given) < MAX_RUNBOOKS and self._given[-1] in book.follows
+        )
+        return "" if is_played and (is_placed or not book.stops) and not self._is_stop_withheld else str(words["later"])
+
+    def _write_steps(self, goal: Goal) -> Iterator[AdviceStep]:
+        """Yield a step for each group of nodes that type it alike."""
+        state, book = self.state, load_runbooks()[goal.name]
+        groups: dict[tuple[str, str], tuple[str, ...]] = {}
+        for node in goal.nodes or ("",):
+            key = self._choose_form(goal, node), goal.get("stack") or state.get_environment(node).facts.get("stack", "")
+            groups[key] = (*groups.get(key, ()), node)
+        notes = " ".join(self._list_notes(goal))
+        for (form, stack), nodes in groups.items():
+            template = book.form[form]["step"]
+            template = continue_sentence("<when>,", template) if goal.get("when") else template
+            template = template.replace(":\n", ". <notes>:\n", 1) if notes else template
+            values = {**goal._replace(nodes=nodes).arguments, "notes": notes.replace("`", "'").removesuffix(".")}
+            yield from render_template(template, state.get_environment(nodes[0]).with_facts(stack=stack), values)
+            notes = ""
+
+    def _choose_form(self, goal: Goal, node: str) -> str:
+        if goal.name != NODE_RUNS:
+            return goal.form
+        if self.state.nodes.get(node) in WITHOUT_COROSYNC:
+            return "default"
+        return "pacemaker" if self.state.nodes.get(node) == "no pacemaker" else goal.form
+
+    def _list_notes(self, goal: Goal) -> Iterator[str]:
+        for name in load_runbooks()[goal.name].announces:
+            if names := sorted(ANNOUNCEMENTS[name](goal, self.state)):
+                yield load_words()["announcement"][name].replace("<names>", list_first(names, MAX_NAMED))
+        if not self._given and (unseen := self._list_unseen(goal)):
+            yield name_hazards(load_words()["withheld"]["unseen-note"], unseen, "or")
+
+
+def name_hazards(sentence: str, kinds: Iterable[str], conjunction: str) -> str:
+    """Return a sentence with the clauses of some hazards."""
+    *first, last = [load_words()["hazard"][kind]["clause"] for kind in dict.fromkeys(kinds)][:MAX_NAMED]
+    return sentence.replace("<clauses>", f"{', '.join(first)}, {conjunction} {last}" if first else last)

@@ -1,0 +1,53 @@
+"""The runbooks: the only advice that starts, stops, reloads or cleans up.  Each was played in the lab.
+
+A file of `runbooks/` is named after its goal, and has these keys:
+
+    form.NAME    the goal in words (`aim`), and the `step` that reaches it.  A reference chooses one with `form=NAME`
+    rank         the lower comes first in a plan
+    stops        true if it can stop something; then the input has to rule out each hazard within its reach
+    conditions   checks of conditions.py that must hold
+    instead      checks under which another goal takes its place
+    reach        the hazards that it can `never` set off, or only if they are tied to its `resource`.  All others count
+    admits       the hazards under which it was played, each with the check that makes a case like that play
+    ends         those of them that are over afterwards
+    follows      the runbooks after which it was played
+    announces    what else it may bring about, see conditions.py
+    power        the step before any other on a node that may be off
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
+from functools import cache
+from importlib.resources import files
+
+from pcmklog import packaged
+
+PACKAGE = "pcmklog.rules.advice.runbooks"
+NODE_RUNS, NODE_RESTARTED, PACEMAKER_RESTARTED = STARTS = ("node-runs", "node-restarted", "pacemaker-restarted")
+FAILURE_CLEARED = "failure-cleared"
+
+
+@dataclass(frozen=True)
+class Runbook:
+    """The way to one goal."""
+
+    form: Mapping[str, Mapping[str, str]]
+    rank: int
+    stops: bool = False
+    conditions: Sequence[str] = ()
+    instead: Mapping[str, str] = field(default_factory=dict)
+    reach: Mapping[str, str] = field(default_factory=dict)
+    admits: Mapping[str, str] = field(default_factory=dict)
+    ends: Sequence[str] = ()
+    follows: Sequence[str] = ()
+    announces: Sequence[str] = ()
+    power: str = ""
+
+
+@cache
+def load_runbooks() -> Mapping[str, Runbook]:
+    """Return the runbooks by their goals."""
+    names = sorted(file.name for file in files(PACKAGE).iterdir() if file.name.endswith(".toml"))
+    return {name.removesuffix(".toml"): Runbook(**packaged.table(PACKAGE, name)) for name in names}

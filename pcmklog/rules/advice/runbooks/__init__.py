@@ -1,0 +1,1 @@
+"""The runbooks: one file for each goal.  ../runbook.py describes their keys."""

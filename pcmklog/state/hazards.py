@@ -1,0 +1,227 @@
+"""The circumstances at the end of a bundle under which a usual recovery can do harm.  The list is closed."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from math import inf
+from typing import TYPE_CHECKING, NamedTuple
+
+from pcmklog.ingest.files.excerpts import is_excerpt
+from pcmklog.state.config.config_files import is_address
+from pcmklog.state.config.corosync import read_corosync_configs
+from pcmklog.state.config.properties import find_change, is_on, prove_fencing_disabled
+from pcmklog.state.config.shared_settings import get_shared_value, read_shared_settings
+from pcmklog.state.fencing.requests import read_fencings
+from pcmklog.state.nodes.away import find_last_run
+from pcmklog.state.nodes.intervals import group_intervals, select_intervals
+from pcmklog.state.nodes.presence import find_node_states
+from pcmklog.state.nodes.roster import WITH_COROSYNC, load_last_placement, map_last_states, name_node
+from pcmklog.state.nodes.run_index import has_pacemaker_started
+from pcmklog.state.placement.history import find_input
+from pcmklog.state.procedures.witnesses.corosync_files import list_file_steps
+from pcmklog.state.replication.copies import CopySet, list_differing_copies, list_differing_in_cib
+from pcmklog.state.sequences.daemon_run import MESSAGING
+from pcmklog.state.status.status_facts import Stated, list_status_facts
+from pcmklog.store import Store, once
+
+if TYPE_CHECKING:
+    from pcmklog.state.placement.explain import Placement
+
+KINDS = ("unfenced", "copies", "partition", "dlm", "sbd", "maintenance", "no-quorum", "nodelists", "cib-in-memory")
+DLM_AGENTS = ("controld", "o2cb", "clvm", "clvmd", "lvmlockd")
+CLUSTER_FILE_SYSTEMS = ("gfs2", "ocfs2")
+SLACK_S = 2.0
+
+
+class Hazard(NamedTuple):
+    """One hazard.  If it names `resources`, it is confined to these."""
+
+    kind: str
+    nodes: tuple[str, ...] = ()
+    resources: tuple[str, ...] = ()
+    copies: CopySet | None = None
+    has_failed: bool = False  # a fencing of its node was tried
+    is_idle: bool = False  # the nodes of a partition run nothing, for lack of quorum
+
+
+@once
+def list_hazards(store: Store) -> list[Hazard]:
+    """Return the hazards that a bundle shows, in the order of `KINDS`."""
+    placement = load_last_placement(store)
+    found = [*_list_configured(placement)] if placement else []
+    found += (_confine(copies, placement) for copies in list_differing_copies(store))
+    found += (*_list_unfenced(store), *_list_splits(store), *_compare_nodelists(store), *_list_unsaved(store))
+    newest, change = find_input(store), find_change(store, "maintenance-mode", inf)
+    if change and not is_on(change) and newest and change.ts > (newest.ts or inf):
+        found = [hazard for hazard in found if hazard != Hazard("maintenance")]
+    elif change and is_on(change) and Hazard("maintenance") not in found:
+        found.append(Hazard("maintenance"))
+    known = {hazard.kind for hazard in found}
+    found += (hazard for hazard in _list_shown(store) if hazard.kind not in known)
+    return sorted(found, key=lambda hazard: KINDS.index(hazard.kind))
+
+
+def list_hazards_in_cib(placement: Placement) -> list[Hazard]:
+    """Return the same for a CIB without logs."""
+    found = [Hazard("unfenced", (node,)) for node in _list_unclean(placement)]
+    found += (_confine(copies, placement) for copies in list_differing_in_cib(placement))
+    found += _list_configured(placement)
+    return [*found, Hazard("no-quorum")] if placement.cib.has_status and not placement.cib.has_quorum else found
+
+
+def list_unseen(store: Store) -> list[str]:
+    """Return the kinds of hazards that a bundle cannot rule out."""
+    placement, unseen = load_last_placement(store), set()
+    if placement is None:
+        unseen |= {"sbd"} if _list_last_facts(store, "resource") else {"copies", "dlm", "sbd", "maintenance"}
+    if is_excerpt(store) and not (_list_last_facts(store, "node") or (placement and placement.cib.has_status)):
+        unseen |= {"unfenced", "partition", "no-quorum"}
+    if not read_corosync_configs(store, with_cman=True):
+        unseen.add("nodelists")
+    unseen -= {hazard.kind for hazard in list_hazards(store)}
+    return [kind for kind in KINDS if kind in unseen]
+
+
+@once
+def list_unsettled_settings(store: Store) -> set[str]:
+    """Return the keys of `shared_settings.py` that differ between files, and new addresses that are not in use yet."""
+    nodes = map_last_states(store)
+    configs = (config for config in read_corosync_configs(store, with_cman=True) if config.file.node in nodes)
+    files = [(config.is_cman, read_shared_settings(config.file)) for config in configs]
+    first = dict(reversed(files))
+    keys = {
+        key
+        for kind, own in files
+        for key in {*own, *first[kind]}
+        if get_shared_value(own, key) != get_shared_value(first[kind], key) and not key.startswith("service ")
+    }
+    runs = (find_last_run(store, node, MESSAGING, inf) for node, state in nodes.items() if state in WITH_COROSYNC)
+    oldest = min(((run and run.began) or -inf for run in runs), default=inf)
+    for step in (step for step in list_file_steps(store) if step.ts > oldest):
+        if step.kind == "address":
+            keys.add(f"node {step.node} addresses")
+        elif step.subject in ("totem.transport", "totem.cluster_name"):
+            keys.add(step.subject)
+    return keys
+
+
+def _confine(copies: CopySet, placement: Placement | None) -> Hazard:
+    """DRBD and SAP HANA name their copies otherwise than the CIB does."""
+    if placement is None:
+        return Hazard("copies", copies=copies)
+    providers = placement.cib.list_providing(copies.software.provides) if copies.software.provides else ()
+    return Hazard("copies", (), placement.cib.units(copies.resource) or tuple(own.id for own in providers), copies)
+
+
+def _list_configured(placement: Placement) -> Iterator[Hazard]:
+    cib = placement.cib
+    primitives = [resource for resource in cib.resources.values() if resource.kind == "primitive"]
+    if locking := tuple(
+        resource.id
+        for resource in primitives
+        if resource.agent_type in DLM_AGENTS or resource.parameters.text("fstype") in CLUSTER_FILE_SYSTEMS
+    ):
+        yield Hazard("dlm", resources=locking)
+    if cib.properties.flag("have-watchdog") or any(resource.agent.endswith("sbd") for resource in primitives):
+        yield Hazard("sbd")
+    if cib.properties.flag("maintenance-mode"):
+        yield Hazard("maintenance")
+    elif held := tuple(name for name, node in placement.nodes.items() if node.is_in_maintenance):
+        yield Hazard("maintenance", held)
+    elif unmanaged := tuple(
+        resource.id
+        for resource in primitives
+        if resource.meta.flag("maintenance") or not resource.meta.flag("is-managed", default=True)
+    ):
+        yield Hazard("maintenance", resources=unmanaged)
+
+
+def _list_last_facts(store: Store, subject: str) -> list[Stated]:
+    facts = [fact for fact in list_status_facts(store) if fact.subject == subject]
+    return [fact for fact in facts if fact.snapshot == facts[-1].snapshot]
+
+
+def _list_shown(store: Store) -> Iterator[Hazard]:
+    """Yield what logs and status output show of the configuration."""
+    resources = _list_last_facts(store, "resource")
+    agents = {fact.action.rpartition(":")[2] for fact in resources}
+    if store.has("dlm.*") or not agents.isdisjoint(DLM_AGENTS):
+        yield Hazard("dlm")
+    if store.has("sbd.*") or any(agent.endswith("sbd") for agent in agents):
+        yield Hazard("sbd")
+    if held := tuple(fact.name for fact in _list_last_facts(store, "node") if fact.state == "maintenance"):
+        yield Hazard("maintenance", held)
+    elif unmanaged := tuple(fact.name for fact in resources if fact.state in ("unmanaged", "maintenance")):
+        yield Hazard("maintenance", resources=unmanaged)
+
+
+def _list_unclean(placement: Placement) -> list[str]:
+    nodes = placement.nodes.values() if placement.cib.has_status else ()
+    return [node.name for node in nodes if node.state == "unclean" and node.kind != "guest"]
+
+
+def _list_unfenced(store: Store) -> Iterator[Hazard]:
+    """Yield the nodes that may still run services.  An excerpt often ends before the fencing, which says nothing."""
+    states, placement, left = map_last_states(store), load_last_placement(store), find_node_states(store)
+    requests = {row.target: row for row in read_fencings(store)}
+    shown = [fact.name for fact in _list_last_facts(store, "node") if fact.state == "unclean"]
+    unclean = {name_node(store, node) for node in (*shown, *(_list_unclean(placement) if placement else ()))}
+    is_whole = not is_excerpt(store) or bool(prove_fencing_disabled(store, None))
+    for node in sorted({*states, *unclean, *requests}):
+        request, absence = requests.get(node), left[node].absence if node in left else None
+        is_open = request is not None and not request.is_done and request.returned is None
+        has_failed = is_open and request is not None and request.outcome == "failed"
+        if absence and absence.rejoined is None:
+            is_lost = absence.fenced is None and absence.booted is None and not absence.is_planned
+            is_unfenced = (is_lost and (is_whole or node in unclean)) or (has_failed and absence.fenced is None)
+        elif node in unclean:
+            is_unfenced = is_open or (request is None and (states.get(node) != "member" or node in shown))
+        else:
+            is_unfenced = has_failed and placement is None and absence is None
+        if is_unfenced:
+            yield Hazard("unfenced", (node,), has_failed=has_failed)
+
+
+def _list_splits(store: Store) -> Iterator[Hazard]:
+    """Yield the nodes that run apart from the others, and that no side has the quorum."""
+    states, placement = map_last_states(store), load_last_placement(store)
+    running = [node for node, state in states.items() if state in WITH_COROSYNC]
+    views = ((node, select_intervals(group_intervals(store, "quorum")[node], -inf, inf)) for node in running)
+    quorate = {node: own[-1].value != "no" for node, own in views if own}
+    apart = [node for node in running if states[node] == "separated"]
+    if len(apart) == len(running):  # each has lost the others
+        apart = [node for node in apart if not quorate.get(node)] or apart[1:]
+    if apart and len(running) > 1:
+        is_stopping = placement is not None and placement.cib.no_quorum_policy == "stop"
+        yield Hazard("partition", (*apart,), is_idle=is_stopping and all(quorate.get(node) is False for node in apart))
+    known = [*quorate.values()] or [fact.state != "no" for fact in _list_last_facts(store, "quorum")[:1]]
+    if not known and placement and placement.cib.has_status:
+        known = [placement.cib.has_quorum]
+    is_unheard = bool(apart) and {*quorate} <= {*apart} < {*running}
+    is_ignored = placement is not None and placement.cib.no_quorum_policy == "ignore"
+    if (states and not running) or (known and not (any(known) or is_unheard or is_ignored)):
+        yield Hazard("no-quorum")
+
+
+def _compare_nodelists(store: Store) -> Iterator[Hazard]:
+    """Yield the nodes on whose entries the files disagree, and those that run although a file lacks them."""
+    nodes = {key.split()[1] for key in list_unsettled_settings(store) if key.startswith("node ")}
+    running = {node for node, state in map_last_states(store).items() if state in WITH_COROSYNC}
+    for config in read_corosync_configs(store):
+        names = {name_node(store, entry.name) for entry in config.nodes}
+        if not any(not name or is_address(name) for name in names) and names & running:
+            nodes |= running - names
+    if nodes:
+        yield Hazard("nodelists", tuple(sorted(nodes)))
+
+
+def _list_unsaved(store: Store) -> Iterator[Hazard]:
+    """Yield that no running node writes the CIB any more."""
+    if not store.has("cib.writes_disabled"):
+        return
+    last = {event.node: event for event in store.events("cib.writes_disabled", "cib.written")}
+    members = [node for node, state in map_last_states(store).items() if state in ("member", "separated")]
+    disabled = (event for event in last.values() if event.kind == "cib.writes_disabled")
+    unsaved = {own.node for own in disabled if not has_pacemaker_started(store, own.node, (own.ts or inf) + SLACK_S)}
+    if members and unsaved.issuperset(members):
+        yield Hazard("cib-in-memory", (*members,))

@@ -1,0 +1,66 @@
+"""All nodes that belong to a cluster when its logs end, also those that never left or never came."""
+
+from __future__ import annotations
+
+from math import inf
+from typing import TYPE_CHECKING
+
+from pcmklog.ingest.identity.host_keys import get_host_keys
+from pcmklog.state.membership.isolation import find_isolation
+from pcmklog.state.membership.retired import find_retired_nodes
+from pcmklog.state.nodes.away import find_last_run
+from pcmklog.state.nodes.presence import find_node_states
+from pcmklog.state.placement.history import find_input, load_placement
+from pcmklog.state.sequences.daemon_run import MESSAGING
+from pcmklog.state.status.status_facts import list_status_facts
+from pcmklog.store import Store, once
+
+if TYPE_CHECKING:
+    from pcmklog.state.placement.explain import Placement
+
+WITH_COROSYNC = ("member", "no pacemaker", "broken pacemaker", "separated")
+WITHOUT_COROSYNC = ("stopped", "no corosync", "booted", "down", "offline")
+"""The states of `presence.py`, and `offline` for a node of which only a status tells."""
+
+
+def load_last_placement(store: Store) -> Placement | None:
+    """Return the placement in the newest CIB."""
+    newest = find_input(store)
+    return load_placement(store, newest.source) if newest else None
+
+
+def map_cib_states(placement: Placement) -> dict[str, str]:
+    """Return the states of the cluster nodes by a CIB alone."""
+    nodes = (node for node in placement.nodes.values() if node.kind == "cluster")
+    return {node.name: "member" if node.is_online or not placement.cib.has_status else "offline" for node in nodes}
+
+
+def name_node(store: Store, name: str) -> str:
+    """Return the name under which the logs have a node of the configuration."""
+    return _map_short_names(store).get(get_host_keys(store).shorten(name), name)
+
+
+@once
+def _map_short_names(store: Store) -> dict[str, str]:
+    return {get_host_keys(store).shorten(row.name): row.name for row in store.table("node")}
+
+
+@once
+def map_last_states(store: Store) -> dict[str, str]:
+    """Return the state of each cluster node that is not retired; the logs know better than a status."""
+    placement = load_last_placement(store)
+    shown = map_cib_states(placement) if placement else {}
+    for fact in (fact for fact in list_status_facts(store) if fact.subject == "node" and not fact.action):
+        shown[fact.name] = "offline" if fact.state in ("offline", "unclean") and not fact.says_online else "member"
+    states = {name_node(store, name): state for name, state in shown.items()}
+    for row in store.table("node"):
+        run = find_last_run(store, row.name, MESSAGING, inf)
+        if run and run.how == "running":
+            states[row.name] = "separated" if find_isolation(store, row.name, inf) else "member"
+        elif run:
+            states[row.name] = "stopped" if run.how == "stopped" else "no corosync"
+        elif not shown:
+            states[row.name] = "member"
+    left = find_node_states(store)
+    states |= {node: state.state for node, state in left.items() if node in states or not shown}
+    return {node: state for node, state in sorted(states.items()) if node not in find_retired_nodes(store)}

@@ -1,0 +1,114 @@
+"""What becomes of the running resources if a node leaves or returns, or if the cluster manages them again."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Collection, Iterator
+from functools import lru_cache
+from typing import TYPE_CHECKING
+
+from pcmklog.parsers.cib.values import PROMOTED
+from pcmklog.state.placement.history import explain_cib
+from pcmklog.state.placement.needs import map_tied
+
+if TYPE_CHECKING:
+    from pcmklog.parsers.cib.model import Cib
+    from pcmklog.state.placement.explain import Placement
+
+UNMANAGING = ("is-managed", "maintenance", "maintenance-mode")
+
+
+@lru_cache(1)
+def _map_hosts(placement: Placement) -> dict[str, set[str]]:
+    """Return the online nodes on which each service works; of a promotable one, those of its primary."""
+    online = {name for name, node in placement.nodes.items() if node.is_online}
+    hosts = {
+        name: online.intersection(state.promoted_on or state.running_on).difference(state.failed_on)
+        for name, state in placement.resources.items()
+        if not placement.cib.resources[name].is_fence_device
+    }
+    return {name: nodes for name, nodes in hosts.items() if nodes}
+
+
+def list_stranded(placement: Placement, nodes: Collection[str], out: Collection[str]) -> list[str]:
+    """Return the services on some nodes that cannot leave them, while further nodes are `out`."""
+    own = [name for name, hosts in _map_hosts(placement).items() if hosts <= {*nodes}]
+    after = placement.without([node for node in {*nodes, *out} if node in placement.nodes]) if own else placement
+    failures = ((name, failure) for name, state in placement.resources.items() for failure in state.failures)
+    return [name for name in own if _has_no_place(after, name, placement)] + [
+        name for name, failure in failures if failure.node in nodes and failure.entry.action == "stop"
+    ]
+
+
+def _has_no_place(placement: Placement, name: str, before: Placement) -> bool:
+    is_primary = bool(before.resources[name].promoted_on)
+    return placement.is_blocked(name) or (is_primary and placement.is_blocked(name, PROMOTED))
+
+
+def list_stopped_if_managed(placement: Placement, resource: str = "") -> list[str]:
+    """Return the resources that stay active, or keep their role, only because they are unmanaged."""
+    units = placement.cib.units(resource) or placement.cib.resources
+    return [name for name in _list_stopped_if_managed(placement.cib) if name in units]
+
+
+@lru_cache(1)
+def _list_stopped_if_managed(cib: Cib) -> tuple[str, ...]:
+    from pcmklog.parsers.cib.edits import apply_edits  # noqa: PLC0415 - only a bundle with a CIB needs it
+
+    settings = (element.id for element in cib.elements.values() if element.get("name") in UNMANAGING)
+    managed = explain_cib(apply_edits(cib, [("delete", *settings)]) or cib)
+    failed = [
+        name for name, state in managed.resources.items() if any(own.on_fail == "fence" for own in state.failures)
+    ]
+    return *failed, *(
+        name
+        for name, hosts in _map_hosts(managed).items()
+        if _has_no_place(managed, name, managed) or (len(hosts) > 1 and not cib.resources[name].is_cloned)
+    )
+
+
+def list_disturbed(placement: Placement, nodes: Collection[str], resource: str = "") -> set[str]:
+    """Return the running services that may move or restart once some nodes, or all, may run a resource, or any."""
+    cib, hosts = placement.cib, _map_hosts(placement)
+    units = {*cib.units(resource)}
+    within = map_tied(cib)[min(units)] if units else hosts.keys()
+    found = {name for name in _list_drawn(placement, nodes or placement.nodes) if name in within}
+    starting = (units or placement.resources.keys()) - hosts.keys()
+    for colocation in cib.colocations:
+        if colocation.score < 0 and not starting.isdisjoint(cib.units(colocation.primary)):
+            found.update(cib.units(colocation.resource))
+    for order in (order for order in cib.orders if order.is_mandatory and order.then in cib.resources):
+        first, then = [unit for name in order.first for unit in cib.units(name)], cib.resources[order.then]
+        is_waiting = then.kind == "clone" and not then.meta.flag("interleave")
+        if is_waiting and any(cib.resources[unit].is_cloned and (not units or unit in units) for unit in first):
+            found.update(cib.units(order.then))
+    if starting and cib.properties.text("placement-strategy", "default") != "default":
+        highest = max(cib.resources[name].meta.number("priority") for name in starting)
+        found.update(name for name in hosts if cib.resources[name].meta.number("priority") < highest)
+    return {_name_service(cib, name) for name in found if name in hosts}
+
+
+def _name_service(cib: Cib, resource: str) -> str:
+    return [*cib.ancestors(cib.resources[resource])][-1].id
+
+
+def _list_drawn(placement: Placement, nodes: Collection[str]) -> Iterator[str]:
+    """Yield the resources that prefer one of some nodes by more than their stickiness, or have none."""
+    cib = placement.cib
+    scores: Counter[tuple[str, str]] = Counter()
+    for location in (location for location in cib.locations if location.resource in cib.resources):
+        scores.update({(_name_service(cib, location.resource), node): n for node, n in location.scores.items()})
+    for name, hosts in _map_hosts(placement).items():
+        resource, service = cib.resources[name], _name_service(cib, name)
+        if resource.is_cloned and not placement.resources[name].promoted_on:
+            continue
+        stickiness = resource.meta.number("resource-stickiness", int(resource.is_cloned)) * len(cib.units(service))
+        staying = max(scores[service, host] for host in hosts) + stickiness
+        if any(scores[service, node] + (not stickiness) > staying for node in nodes if node not in hosts):
+            yield name
+
+
+def uses_unit(placement: Placement, unit: str, nodes: Collection[str] | None) -> bool:
+    """Return whether a resource is this unit, and works on one of the nodes if any are given."""
+    own = (name for name, rsc in placement.cib.resources.items() if rsc.agent_type.removesuffix(".service") == unit)
+    return any(nodes is None or not _map_hosts(placement).get(name, set()).isdisjoint(nodes) for name in own)
