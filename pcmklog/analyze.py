@@ -269,9 +269,10 @@ def case(paths: Sequence[Path], **options: Unpack[Options]) -> ExportSource:
 def whois(paths: Sequence[Path], name: str, **options: Unpack[Options]) -> list[Profile]:
     """Describe each node, resource, process or finding with this name; it is an error if there is none."""
     from pcmklog.query.whois import find_profiles as known
+    from pcmklog.query.whois import write_incident_plan
 
     with _open_for_question(paths, options) as done:
-        found = known(done.store, done.findings, name)
+        found = known(done.store, done.findings, name, write_incident_plan(done, name))
         clean = _redactor_for(done, options)
         return clean(found) if clean else found
 

@@ -10,9 +10,12 @@ from itertools import chain
 from typing import Any, NamedTuple
 
 from pcmklog.incidents.downtime import measure_downtime
+from pcmklog.incidents.explain import explain_incidents
 from pcmklog.incidents.outage_sentences import describe_length, format_downtime
 from pcmklog.ingest.time.raw_lines import RawLine, find_first_and_last
 from pcmklog.model import Finding, Line, PcmklogError
+from pcmklog.query.examined import Examined
+from pcmklog.rules.advice.render import print_steps
 from pcmklog.state.fencing.requests import DONE_OUTCOMES
 from pcmklog.state.nodes.absences import describe_return, find_absence
 from pcmklog.state.resources.tables import list_outages
@@ -78,14 +81,23 @@ ADDRESS = re.compile(r"[\d.]+|[\da-f]*:[\da-f:]+", re.IGNORECASE)
 ENDING = r"(?=$|[^\w-]|_[a-z]+(?:_[a-z]+)*_\d)"
 
 
-def find_profiles(store: Store, findings: Sequence[Finding], name: str) -> list[Profile]:
+def write_incident_plan(done: Examined, finding: str) -> str:
+    """Return the steps of the incident that has a finding; they know more than the advice of its rule."""
+    ordered = sorted(done.incidents, key=lambda incident: finding.lower() not in incident.findings)
+    if not ordered or finding.lower() not in ordered[0].findings:
+        return ""
+    with shown_in(done.store.zone):
+        return print_steps(explain_incidents(done.store, ordered, done.findings, done.parts, 1)[0].actions)
+
+
+def find_profiles(store: Store, findings: Sequence[Finding], name: str, plan: str = "") -> list[Profile]:
     """Return the profile of everything with this name; raise PcmklogError, with similar names, if there is none."""
     nodes = store.rows(NODES)
     found = [_node(store, findings, node, name) for node in nodes if name.lower() in _names(node)]
     if name.isdecimal() and len(name) <= MAX_PID_DIGITS:
         found += [_process(findings, row, store) for row in store.rows(PROCESSES, int(name))]
     found += [_resource(store, findings, row) for row in store.rows("from service where resource = ?", name)]
-    found += [_finding(store, findings, one) for one in findings if one.id == name.lower()]
+    found += [_finding(store, findings, one, plan) for one in findings if one.id == name.lower()]
     if re.fullmatch(r"[sS]\d+", name):
         found += [_sequence(store, findings, row) for row in store.table("sequence") if f"s{row.id}" == name.lower()]
     if found:
@@ -161,9 +173,10 @@ def _kind(node: Row, asked: str) -> str:
     return "node id" if asked == node.nodeid else "address" if ADDRESS.fullmatch(asked) else "other name"
 
 
-def _finding(store: Store, findings: Sequence[Finding], one: Finding) -> Profile:
+def _finding(store: Store, findings: Sequence[Finding], one: Finding, plan: str) -> Profile:
     """What was found, with its causes, its consequences and the log lines that prove it."""
-    facts = {"What": one.title, "Explanation": one.explanation, "Next": one.advice}
+    facts = {"What": one.title, "Explanation": one.explanation, "Next": plan or one.advice}
+    facts["In general"] = one.advice if plan not in ("", one.advice) else ""
     facts["More"] = f"pcmklog rules show {one.code}"
     lines = []
     for proof, said in zip(one.evidence, store.evidences(one.evidence, one.node, 1), strict=True):

@@ -22,7 +22,6 @@ AGENT_ATTRIBUTE = (
     "this value"
 )
 OUTDATED = "DRBD set this constraint when a copy was outdated; removing it after the resync takes an unfence handler."
-LIFTING_VALUES = {"is-managed": "true", "maintenance": "false", "promoted-max": "1", "master-max": "1"}
 # By kind: the sentence, and the command with the arguments that it takes.
 STEPS: dict[str, tuple[str, ...]] = {
     "fail-count": ("[changes] Remove the cause of the failure", f"{CLEARED} form=node", "resource", "node"),
@@ -85,21 +84,29 @@ def _write_step(sentence: str, command: str, **arguments: str) -> str:
     return f"{sentence}:\n   {reference}" if command else f"{sentence}."
 
 
-def _lift_setting(reason: Reason, cib: Cib) -> str:
+def _name_setting(reason: Reason, cib: Cib) -> str:
     pair = cib.elements.get(reason.ids[0])
-    name = pair.get("name") if pair else ""
-    sentence, value = "If this setting is no longer intended, change it", LIFTING_VALUES.get(name, "")
-    value = str(len(cib.nodes)) if name == "clone-max" else value
-    if not name:
-        return _write_step("[changes] Raise the number of replicas of the bundle", "")
+    return pair.get("name") if pair else ""
+
+
+def _lift_switch(reason: Reason, cib: Cib) -> str:
+    """Return the goal for resources that are disabled or unmanaged."""
     if reason.subject == "crm_config":
         return MANAGED if reason.kind == "unmanaged" else f"{ENABLED} form=all"
-    if reason.subject == "rsc_defaults" and reason.kind != "clone-max":
+    if reason.subject == "rsc_defaults":
         return _write_step("[goal] the resource defaults no longer have this setting, unless it is intended", "")
-    if reason.kind == "unmanaged":
-        return _write_step("", f"{MANAGED} form=resource", resource=reason.subject, name=name, value=value)
     if reason.kind == "target-role":
         return _write_step("", ENABLED, resource=reason.subject)
+    name = _name_setting(reason, cib)
+    value = "true" if name == "is-managed" else "false"
+    return _write_step("", f"{MANAGED} form=resource", resource=reason.subject, name=name, value=value)
+
+
+def _lift_instance_limit(reason: Reason, cib: Cib) -> str:
+    if not (name := _name_setting(reason, cib)):
+        return _write_step("[changes] Raise the number of replicas of the bundle", "")
+    sentence = "If this setting is no longer intended, change it"
+    value = {"clone-max": str(len(cib.nodes)), "promoted-max": "1", "master-max": "1"}.get(name, "")
     if reason.subject == "rsc_defaults":
         return _write_step(sentence, "@set-resource-default", name=name, value=value)
     return _write_step(sentence, "@set-meta-attribute", resource=reason.subject, name=name, value=value)
@@ -211,9 +218,8 @@ def _lift_node_state(reason: Reason, cib: Cib) -> str | None:
     is_transient = node.attributes[reason.kind].owner == "status"
     if reason.kind == "standby":
         return _write_step("", f"@goal standby-ended {'form=transient' if is_transient else 'note=no'}", node=node.name)
-    if is_transient:
-        return _write_step("[goal] the transient attribute maintenance of the node is gone, once the work is done", "")
-    return _write_step("", f"{MANAGED} form=node", node=node.name)
+    transient = "[goal] the transient attribute maintenance of the node is gone, once the work is done."
+    return transient if is_transient else _write_step("", f"{MANAGED} form=node", node=node.name)
 
 
 def _lift_fencing(reason: Reason, _cib: Cib) -> str:
@@ -296,7 +302,8 @@ def _lift_ticket_standby(reason: Reason, cib: Cib) -> str | None:
 
 
 LIFTERS: dict[str, Callable[[Reason, Cib], str | None]] = {
-    **dict.fromkeys(("target-role", "unmanaged", "stop-all", "clone-max"), _lift_setting),
+    **dict.fromkeys(("target-role", "unmanaged", "stop-all"), _lift_switch),
+    "clone-max": _lift_instance_limit,
     **dict.fromkeys(("ban", "rule"), _lift_location),
     **dict.fromkeys(("standby", "maintenance", "offline"), _lift_node_state),
     "fencing": _lift_fencing,

@@ -48,7 +48,7 @@ from pcmklog.rules.advice.render import REFERENCE
 from pcmklog.rules.engine.causes import is_seldom_root, list_ancestors, load_graph
 from pcmklog.rules.resources._blocked import find_attribute_change, locate_reason, rank_roots
 from pcmklog.state.attributes.history import get_time
-from pcmklog.state.attributes.setters import find_setter, is_agent_standby
+from pcmklog.state.attributes.setters import find_setter
 from pcmklog.state.config.origins import find_origin
 from pcmklog.state.history.change import Change
 from pcmklog.state.host.boots.boot_spans import BOOT_S
@@ -237,9 +237,9 @@ def _lift_reasons(
     former = {one: found[0].value for one in reasons if (found := find_wiped_value(case.store, cib, one, blockage.at))}
     steps = {step: one for one in reversed(reasons) if (step := lift_step(one, cib, former.get(one, "")))}
     liftable = sorted(steps.items(), key=lambda pair: reasons.index(pair[1]))
-    if len(liftable) > 1 and (entry := _find_common_step(cib, [reason for _, reason in liftable])):
+    if len(liftable) > 1 and all(reason.subject.startswith("cli-ban-") for _, reason in liftable):
         commands = (found for step, _ in liftable for found in REFERENCE.findall(step))
-        liftable = [("\n".join((get_step(entry), *commands)), liftable[0][1])]
+        liftable = [("\n".join((get_step("clear-bans"), *commands)), liftable[0][1])]
     elif len({step.partition("\n")[0] for step, _ in liftable}) == 1 and liftable[0][1].kind in OF_ALL_NODES:
         further = (found for step, _ in liftable[1:] for found in REFERENCE.findall(step))
         liftable = [("\n".join((liftable[0][0], *further)), liftable[0][1])]
@@ -257,14 +257,6 @@ def _lift_reasons(
             yield replace(make_remedy("old-failure", about, values), restores=restores, follows=follows)
         else:
             yield Remedy(about, step, {"resource": blockage.resources[0]}, restores=restores, follows=follows)
-
-
-def _find_common_step(cib: Cib, reasons: Sequence[Reason]) -> str:
-    """Return the entry that introduces the commands for several bans of moves, or for several standbys."""
-    if all(one.subject.startswith("cli-ban-") for one in reasons):
-        return "clear-bans"
-    nodes = [cib.nodes.get(one.node or "") if one.kind == "standby" and not one.subject else None for one in reasons]
-    return "end-standbys" if all(node and not is_agent_standby(node) for node in nodes) else ""
 
 
 def _is_still_configured(case: Case, then: Cib, reason: Reason) -> bool:

@@ -24,7 +24,6 @@ from pcmklog.incidents.failures.harm import Harm
 from pcmklog.model import Finding
 from pcmklog.parsers.software.facts import find_software
 from pcmklog.rules.advice.guard import PATH_MISSED, continue_sentence
-from pcmklog.state.history.change import Change
 from pcmklog.state.history.witnesses import list_twins
 from pcmklog.state.host.actions.job_effects import list_job_effects, list_last_runs
 from pcmklog.state.host.commands.effects import list_effects
@@ -69,7 +68,7 @@ def advise_change(case: Case, harm: Harm, verdicts: Sequence[Verdict], failure: 
         left = next((one for one in verdicts if one.repair.state != "gone"), best)
         hit = left.hit or hits[0]
         special = get_entry(f"{hit.change.kind}-{harm.name.lower()}")
-        for one in _advise_undo(failure, harm, hit, left.load):
+        for one in _advise_undo(failure, harm, hit):
             remedy = replace(one, step=special.get("step", one.step), prevention=special.get("prevent", one.prevention))
             yield _mention_repair(_mark_missed(remedy, hit), left, harm)
     elif best.end.at == inf and hits[0].strength > Strength.TOUCHES and change.kind != "installed":
@@ -156,17 +155,13 @@ def _undo_network(entry: str, about: str | Finding, verdicts: Sequence[Verdict],
     return make_remedy(entry, about, values)
 
 
-def _advise_undo(failure: Failure, harm: Harm, hit: Hit, load: Change | None) -> Iterable[Remedy]:
+def _advise_undo(failure: Failure, harm: Harm, hit: Hit) -> Iterable[Remedy]:
     """Return the inverse of the best change, for all paths to which its command did the same."""
     change, finding = hit.change, failure.finding
     values = {"target": change.target, "user": harm.name, "word": hit.word, "change": change.activity.text}
     if change.kind == "written":
         is_of_logins = hit.need.part == "login rules"
-        return (
-            [_advise_login_rules(failure, hit, values)]
-            if is_of_logins
-            else _advise_edit(failure, harm, hit, values)
-        )
+        return [_advise_login_rules(failure, hit, values)] if is_of_logins else _advise_edit(failure, harm, hit, values)
     if change.kind == "setting":
         form = find_software(change.target).settings
         folder = next((need.name for need in harm.needs if need.source == form.get("folder")), "")
