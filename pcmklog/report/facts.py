@@ -474,3 +474,8 @@ def quote_inputs(report: Report) -> str:
     name = str(bundle.get("name") or "")
     is_usable = name and name.isprintable() and "`" not in name and bundle.get("inputs", 1) == 1
     return shlex.quote(name) if is_usable else "<bundle>"
+
+
+def has_plan(report: Report, incident: str) -> bool:
+    """Return whether the post-mortem has steps for an incident."""
+    return any(told["id"] == incident and told["actions"] for told in report.get("postmortem", {}).get("incidents", ()))

@@ -12,6 +12,7 @@ from typing import Any
 from pcmklog.parsers.cleanup.nul_bytes import GAP
 from pcmklog.words import display_zone
 
+PLAN_COMES_FIRST = "Take the steps of the incident first, which are above. The advice of a single finding knows less."
 BEFORE_CHANGES = "Before you change anything"
 UNKNOWN = "–"  # noqa: RUF001 - the dash of tables, meant
 SAFE_CONTROLS = "\n\t"

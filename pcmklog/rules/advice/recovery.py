@@ -113,7 +113,7 @@ class Recovery:
 
     def _find_unmet(self, goal: Goal) -> str:
         book = load_runbooks()[goal.name]
-        if book.stops and self.state.placement is None:  # its conditions cannot be decided
+        if book.stops and self._list_unseen(goal) and not self.state.configs:  # its conditions cannot be decided
             return ""
         unmet = next((name for name in book.conditions if not CHECKS[name](goal, self.state)), None)
         return fill_text(load_words()["unmet"][unmet], goal.arguments.get) if unmet else ""
