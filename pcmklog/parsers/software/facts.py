@@ -169,6 +169,11 @@ def clear_with_user_software(cached: Cached) -> Cached:
     return cached
 
 
+def is_user_software(software: Software) -> bool:
+    """Return whether the facts are from a file of the user."""
+    return software.name in _user_files
+
+
 def use_user_software(tables: Iterable[tuple[str, Table]]) -> None:
     """Use these checked files in place of those that were given before."""
     if (given := {name: _normalize_names(table) for name, table in tables}) != _user_files:

@@ -7,9 +7,10 @@ from typing import TYPE_CHECKING, Any
 
 from pcmklog import packaged
 from pcmklog.model import AdviceStep
+from pcmklog.parsers.software.facts import is_user_software
 from pcmklog.rules.advice.environment import Environment
 from pcmklog.rules.advice.final_state import FinalState
-from pcmklog.rules.advice.guard import DATA_GUARD
+from pcmklog.rules.advice.guard import DATA_GUARD, continue_sentence
 from pcmklog.rules.advice.next_step import list_safe_steps
 from pcmklog.rules.advice.render import fill_text, render_steps
 from pcmklog.state.hazards import Hazard
@@ -63,7 +64,14 @@ def _warn_of_copies(warning: str, copies: CopySet, state: FinalState) -> list[Ad
     if copies.writers[1:]:
         warning = f"{warning} {words['writers']}"
     backup = f"{words['backup']}\n{words['off']}" if off else words["backup"]
-    templates = f"{warning} {words['roles']}", backup
+    templates = [f"{warning} {words['roles']}", backup]
+    if is_user_software(copies.software) and copies.rivals:
+        rival, own = copies.rivals[0].node, copies.software.replication
+        other = next((copy.node for copy in (*copies.writers, *copies.copies) if copy.node != rival), "")
+        values |= {"node": rival, "primary": other, "secondary": other}
+        takeover = [own.get(key) for key in ("" if copies.writers else "promote", "former_primary", "adopt")]
+        ways = {"<primary>": "\n".join(filter(None, takeover)), "<node>": own.get("last_primary")}
+        templates += (continue_sentence(f"To keep the copy of {kept},", way) for kept, way in ways.items() if way)
     return [step for template in templates for step in render_template(template, state.environment, values)]
 
 

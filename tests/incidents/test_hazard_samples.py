@@ -1,0 +1,64 @@
+"""An ordinary fault with one more circumstance gets no step that would harm."""
+
+import re
+
+import pytest
+
+from tests.support.paths import RULE_SAMPLES
+from tests.support.reports import sample_report
+
+pytestmark = pytest.mark.slow
+RECOVERY = re.compile(
+    r"(?i)systemctl (?:re)?start|systemctl stop|cfgtool -R|cleanup|--refresh|maintenance-mode|power (?:it|on)\b"
+    r"|cluster (?:start|stop)|pg_ctl|replicaof"
+)
+
+
+def read_advice(name):
+    """Return the steps of all plans in their order, and the advice of the findings."""
+    report = sample_report(RULE_SAMPLES.parent / "hazards" / f"{name}.tar.xz")
+    parts = *report["postmortem"]["incidents"], *report["postmortem"].get("planned_work", ())
+    return "\n".join(step for own in parts for step in own["actions"]), "\n".join(
+        f["advice"] for f in report["findings"]
+    )
+
+
+@pytest.mark.parametrize(
+    ("name", "in_order"),
+    [
+        (
+            "fencing-fails",
+            "no fencing of node1.*Back up.*Repair the fence device.*Goal: node1 [^;]*confirmed to be off",
+        ),
+        ("fenced-off", "Back up.*must not boot into the cluster.*iptables -D.*would act alone"),
+        ("removed-node-runs", "expel a running node.*ash.*explain change-nodelist"),
+        ("address-on-one", "Do not reload, start or restart.*takes it back.*explain change-nodelist"),
+        ("gfs2-in-maintenance", "lockspaces.*explain restart-with-dlm"),
+        ("gfs2-with-lag", "lockspaces.*explain restart-with-dlm"),
+        ("hold-overridden", "Back up.*node1 must not boot into the cluster"),
+        ("transport-on-one", "take it back.*explain restart-all-nodes"),
+        ("all-stopped", "Back up.*started again, first on the node of that copy"),
+    ],
+)
+def test_under_a_hazard_there_is_no_recovery_but_the_danger_and_the_goal(name, in_order):
+    plans, findings = read_advice(name)
+    assert RECOVERY.findall(plans + findings) == []
+    assert re.search(in_order, plans, re.DOTALL)
+
+
+def test_no_reload_costs_the_quorum():
+    plans, findings = read_advice("added-while-one-down")
+    assert "cfgtool -R" not in plans + findings
+    assert "too few of the votes" in plans
+
+
+def test_a_cib_that_is_only_in_memory_is_saved_without_a_restart():
+    plans, findings = read_advice("cib-only-in-memory")
+    assert plans.index("cibadmin --query") < plans.index("pkill -PIPE")
+    assert not re.search("systemctl (?:restart|stop)", plans + findings)
+
+
+def test_an_unrelated_service_does_not_wait_for_the_backup_of_a_database():
+    plans, _ = read_advice("web-down-db-lags")
+    assert "--cleanup -r web" in plans
+    assert "Back up" not in plans
