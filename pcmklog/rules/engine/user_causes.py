@@ -10,9 +10,9 @@ from typing import Any
 
 from pcmklog.model import PcmklogError
 from pcmklog.parsers.user_patterns import compile_pattern
-from pcmklog.rules.advice.guard import guard_step
-from pcmklog.rules.advice.render import PLACEHOLDER, REFERENCE, parse_reference
+from pcmklog.rules.advice.render import PLACEHOLDER
 from pcmklog.rules.engine.strict_toml import read_section
+from pcmklog.rules.engine.user_steps import check_step
 
 USER_CAUSES: dict[str, Mapping[str, Any]] = {}
 """The entries by their names, which begin with `PREFIX` so that they replace no step of ours."""
@@ -56,12 +56,8 @@ def parse_cause(data: object, where: str) -> dict[str, Any]:
         known = {*GIVEN, *re.compile(entry["pattern"]).groupindex}
         if unknown := {name for key in ("text", "because") for name in PLACEHOLDER.findall(entry[key])} - known:
             raise table.error(f"<{min(unknown)}> is no group of its pattern")
-        try:
-            guard_step(entry["step"], None)
-            for reference in REFERENCE.findall(f"{entry['step']}\n{entry['test']}"):
-                parse_reference(reference)
-        except PcmklogError as error:
-            raise PcmklogError(f"{where}: {error}") from error
+        check_step(entry["step"], where)
+        check_step(entry["test"], where)
         if entry["sample"] and not compile_pattern(entry["pattern"]).search(entry["sample"]):
             raise table.error("its `pattern` does not match its `sample`")
     return {key: value for key, value in entry.items() if value}

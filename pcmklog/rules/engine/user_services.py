@@ -14,9 +14,9 @@ from pcmklog.model import PcmklogError
 from pcmklog.parsers.software.facts import THINGS, list_software, use_user_software
 from pcmklog.parsers.software.meanings import SORTS, list_groups
 from pcmklog.parsers.user_patterns import compile_pattern
-from pcmklog.rules.advice.guard import guard_step
-from pcmklog.rules.advice.render import PLACEHOLDER, REFERENCE, parse_reference
+from pcmklog.rules.advice.render import PLACEHOLDER
 from pcmklog.rules.engine.strict_toml import Section, read_section
+from pcmklog.rules.engine.user_steps import check_step
 
 LISTS = (
     "agents",
@@ -91,7 +91,7 @@ def check_service(data: Mapping[str, Any], where: str, *, is_of_user: bool = Fal
         for key in ("configuration", "folders", "logs"):
             if not all(map(PATH_PATTERN.fullmatch, lists[key])):
                 raise table.error(f"each of `{key}` must be an absolute path, or begin with a {{parameter}}")
-        _check_step(table, f"@{texts['test']}" * bool(texts["test"]))
+        check_step(f"@{texts['test']}" * bool(texts["test"]), table.where)
         inner = table.get("replication", dict[str, Any]())
         with read_section(inner, f"{where}, replication") as replication:
             _check_replication(replication)
@@ -154,7 +154,7 @@ def _check_replication(table: Section) -> None:
     table.get("reporter", "")
     table.flag("stops_to_demote")
     for key in ("check", "roles", "backup", "former_primary", "last_primary", "promote", "adopt"):
-        _check_step(table, table.get(key, ""))
+        check_step(table.get(key, ""), table.where)
     for sign in table.entries("sign"):
         sign.require("shows")
         sign.choice("shows", SHOWN)
@@ -178,16 +178,7 @@ def check_reason(entry: Section, *, is_of_user: bool = False) -> None:
         raise entry.error(f"what `means` {means} has no `cause`")
     if unknown := {*PLACEHOLDER.findall(texts["cause"])}.difference(GIVEN, list_groups(pattern)):
         raise entry.error(f"<{min(unknown)}> is no group of its pattern")
-    _check_step(entry, texts["fix"])
+    check_step(texts["fix"], entry.where)
     for sample in (*filter(None, [texts["sample"]]), *entry.strings("also")):
         if not compile_pattern(pattern, re.IGNORECASE).search(sample):
             raise entry.error(f"its `pattern` does not match the sample {sample!r}")
-
-
-def _check_step(table: Section, step: str) -> None:
-    try:
-        guard_step(step, None)
-        for reference in REFERENCE.findall(step):
-            parse_reference(reference)
-    except PcmklogError as error:
-        raise PcmklogError(f"{table.where}: {error}") from error
