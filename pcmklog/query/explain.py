@@ -18,6 +18,7 @@ from pcmklog.ingest.origins import find_function
 from pcmklog.model import Event, Line, PcmklogError
 from pcmklog.parsers.result_codes import DecodedNumber, decode_numbers
 from pcmklog.query.explain_options import describe_options
+from pcmklog.query.explain_recoveries import describe_recovery
 from pcmklog.query.explain_services import TAG, describe_agent_line, describe_service
 from pcmklog.report.upstream import find_documentation
 from pcmklog.report.wording import flatten_text
@@ -110,10 +111,11 @@ def _find_excuse(template: Template | None, message: str, row: Row | None) -> Ex
 
 
 def describe_name(text: str, rules: Sequence[Rule]) -> str:
-    """Return the pages of the known problem, service, rule and options that a text names; nothing for other text."""
+    """Return the pages of the known problem, service, rule, guide, runbook and options that a text names, if any."""
     name = text.strip()
-    options = (f"{heading}\n{_format_rows(rows)}" for heading, rows in describe_options(name))
-    return "\n".join(filter(None, (_describe_subject(name, rules), *options)))
+    sections = *describe_recovery(name), *describe_options(name)
+    pages = (f"{flatten_text(heading)}\n{_format_rows(rows)}" for heading, rows in sections)
+    return "\n".join(filter(None, (_describe_subject(name, rules), *pages)))
 
 
 def _describe_subject(name: str, rules: Sequence[Rule]) -> str:

@@ -20,12 +20,14 @@ def explain(
     rules: RulesOption = [],  # noqa: B006 - typer copies it
     debug: DebugOption = False,
 ) -> int:
-    """Explain a log line, rule, problem, agent or option.
+    """Explain a log line, rule, problem, agent, option or guide.
 
     Shows what the line and its numbers mean, whether it is harmless, its known causes and their fixes, its source file
     and function, and the rules that use it.  Also shows the rule's page for a code such as ORD101, the description of a
     known problem given by name, or what is known about an agent such as galera.  For an option of Pacemaker,
     Corosync or sbd, such as on-fail=block or totem.token, it shows the meaning, the choices and the default by release.
+    For a guide or a goal that the advice names, such as rebuild-replica or node-runs, it shows the steps and when they
+    are safe.
 
     pcmklog explain "Forked child 2143 for process cib"
 
