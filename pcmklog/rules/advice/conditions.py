@@ -6,11 +6,13 @@ import re
 from collections.abc import Callable, Collection, Iterable, Mapping
 
 from pcmklog.model import Goal
+from pcmklog.rules.advice.companions import QDEVICE
 from pcmklog.rules.advice.final_state import FinalState
 from pcmklog.state.nodes.roster import WITH_COROSYNC, WITHOUT_COROSYNC
 from pcmklog.state.placement import consequences
 
 RELOADABLE = re.compile(r"totem\.(?:token\w*|consensus|join|hold|merge|max_messages|window_size)|.*config_version")
+PAIR = 2
 STACK_UNITS = ("corosync", "pacemaker", "cman", "openais", "heartbeat", "sbd", "dlm")
 
 
@@ -88,6 +90,15 @@ def _list_out(goal: Goal, state: FinalState) -> list[str]:
     return [node for node, own in state.nodes.items() if own != "member" and node not in goal.nodes]
 
 
+def _list_late(goal: Goal, state: FinalState) -> Collection[str]:
+    """Return the nodes that can be fenced while they start, because the first of them bring the quorum."""
+    has_device = QDEVICE in state.environment.companions
+    is_pair = len(state.nodes) == PAIR and not has_device and all(config.waits_for_all for config in state.configs)
+    if is_pair or not (state.environment.may_fence and goal.nodes[1:]):
+        return ()
+    return _list_lost(state) if state.running else goal.nodes
+
+
 CHECKS: Mapping[str, Callable[[Goal, FinalState], bool]] = {
     "always": lambda _goal, _state: True,
     "is-out": lambda goal, state: _are_all(goal, state, *WITHOUT_COROSYNC),
@@ -124,6 +135,7 @@ ANNOUNCEMENTS: Mapping[str, Callable[[Goal, FinalState], Iterable[str]]] = {
         if state.select("no-quorum") and state.environment.may_fence
         else ()
     ),
+    "late-fencing": _list_late,
     "second-copies": lambda _, state: () if state.environment.may_fence else _list_lost(state),
     "fencing": lambda _, state: _list_lost(state),
 }
