@@ -14,7 +14,7 @@ class Advised(NamedTuple):
     names_nodes: bool  # instead of "any node" or "each node"
 
 
-def parse_step(step: str, nodes: Sequence[str]) -> Iterator[Advised]:
+def parse_step(step: str, nodes: Sequence[str], device_host: str = "") -> Iterator[Advised]:
     """Yield the commands of a step, each with the last place that the text before it names. Any node is the first."""
     name = rf"(?:{'|'.join(map(re.escape, nodes))}|node \d+)(?![\w-])"
     places = re.compile(
@@ -29,3 +29,11 @@ def parse_step(step: str, nodes: Sequence[str]) -> Iterator[Advised]:
         has_caution = "Caution" in line
         for is_any, is_each, named in places.findall(line):
             place = nodes[:1] if is_any else nodes if is_each else re.findall(name, named)
+        if device_host and line.endswith("On the host of the quorum device:"):
+            place = [device_host]
+
+
+def list_powered(step: str, nodes: Sequence[str]) -> list[str]:
+    """Return the nodes that a step has the reader power on."""
+    sentences = " ".join(re.findall(r"[^.\n]*\b[Pp]ower (?:\w+ )?on\b[^.\n]*", step))
+    return [word for word in re.findall(r"[\w-]+", sentences) if word in nodes]

@@ -1,6 +1,7 @@
 """Run real clusters in namespaces of this machine; see docs/contribute/lab.md."""
 
 import argparse
+import json
 import re
 import subprocess
 import sys
@@ -60,13 +61,8 @@ def build_parser() -> argparse.ArgumentParser:
     trial.set_defaults(handle=run_trial)
 
     add_procedures(commands.add_parser("procedures", help="play planned work, right or with one mistake"))
-
-    play = commands.add_parser("play", help="make the copies of a database differ, and note their records")
-    play.add_argument("name", choices=PLAYS)
-    play.add_argument("--out", type=Path, default=HOME / "cases", help="the folder of cases (%(default)s)")
-    play.add_argument("--hold", type=float, default=0, metavar="SECONDS", help="keep the cluster alive afterwards")
-    play.add_argument("--inside", action="store_true", help=argparse.SUPPRESS)
-    play.set_defaults(handle=run_play)
+    add_runbooks(commands.add_parser("runbooks", help="play the runbooks of the advice, and renew their records"))
+    add_play(commands.add_parser("play", help="make the copies of a database differ, and note their records"))
 
     judge = commands.add_parser("judge", help="tell whether each record of a held play is in the primary or a backup")
     judge.add_argument("run")
@@ -100,6 +96,26 @@ def add_procedures(parser: argparse.ArgumentParser) -> None:
     parser.add_argument("--series", type=int, help=argparse.SUPPRESS)
     parser.add_argument("--inside", action="store_true", help=argparse.SUPPRESS)
     parser.set_defaults(handle=run_procedures)
+
+
+def add_play(parser: argparse.ArgumentParser) -> None:
+    """Give the command `play` its arguments."""
+    parser.add_argument("name", choices=PLAYS)
+    parser.add_argument("--out", type=Path, default=HOME / "cases", help="the folder of cases (%(default)s)")
+    parser.add_argument("--hold", type=float, default=0, metavar="SECONDS", help="keep the cluster alive afterwards")
+    parser.add_argument("--inside", action="store_true", help=argparse.SUPPRESS)
+    parser.set_defaults(handle=run_play)
+
+
+def add_runbooks(parser: argparse.ArgumentParser) -> None:
+    """Give the command `runbooks` its arguments."""
+    parser.add_argument("goals", nargs="*", metavar="GOAL", help="a runbook, or GOAL.SCENE; all by default")
+    parser.add_argument("--jobs", type=int, default=8, help="how many clusters run side by side (%(default)s)")
+    parser.add_argument("--then", default="", metavar="COMMAND", help="type this after the steps, and keep no record")
+    parser.add_argument("--out", type=Path, default=HOME / "cases/runbooks", help="for logs and bundles (%(default)s)")
+    parser.add_argument("--single", action="store_true", help=argparse.SUPPRESS)
+    parser.add_argument("--inside", action="store_true", help=argparse.SUPPRESS)
+    parser.set_defaults(handle=run_runbooks)
 
 
 def run_scenario(options: argparse.Namespace) -> int:
@@ -183,6 +199,26 @@ def run_procedures(options: argparse.Namespace) -> int:
         process.wait()
     print(", ".join(f"{count} {result}" for result, count in count_results(options.seed, out).items()))
     return 2 if any(series.list_open(out) for series in batch) else 0
+
+
+def run_runbooks(options: argparse.Namespace) -> int:
+    """Launch a run for each scene; inside it, play the scene."""
+    from tools.lab.runbooks import driver, scenes  # noqa: PLC0415 (the other commands work without pcmklog's libraries)
+
+    chosen, out = scenes.load_scenes(options.goals), options.out.resolve()
+    if options.jobs < 1:
+        raise LabError("--jobs must be 1 or more.")
+    if not options.single:
+        print(f"The log and the bundle of each play go to {out}.", flush=True)
+        return driver.play_scenes(chosen, options.jobs, out, options.then)
+    (scene,) = chosen
+    if not options.inside:
+        return runs.launch(scene.name, scene.build_setup(), [*sys.argv[1:], "--inside"])
+    from tools.lab.runbooks.play import play_scene  # noqa: PLC0415 (it loads the whole analysis)
+
+    cluster = runs.create_cluster(scene.name, scene.build_setup(), out / scene.name)
+    (out / scene.name / driver.RESULT).write_text(json.dumps(play_scene(scene, cluster, options.then)))
+    return 0
 
 
 def run_play(options: argparse.Namespace) -> int:

@@ -1,0 +1,1 @@
+"""Plays each runbook of the advice as pcmklog prints it, and records the verdicts."""

@@ -1,0 +1,59 @@
+"""The situations in which the runbooks are played; scenes.toml describes the keys."""
+
+import tomllib
+from collections.abc import Sequence
+from dataclasses import dataclass
+from pathlib import Path
+
+from pcmklog.model import Goal
+from pcmklog.rules.advice.render import parse_goal
+from tools.lab.machine import LabError
+from tools.lab.setup import Setup
+
+NODES = ("alpha", "beta", "gamma")
+ARBITER = "arbiter"
+TOKEN_MS = 8000  # outlasts the pauses of a loaded machine
+
+
+@dataclass(frozen=True)
+class Scene:
+    """Some faults, and what pcmklog is asked for after them."""
+
+    runbook: str
+    title: str
+    faults: Sequence[str]
+    goal: str = ""
+    after: str = ""
+    hazards: Sequence[str] = ()
+    shell: str = "plain"
+    nodes: int = 2
+    has_device: bool = False
+    has_fencing: bool = True
+    is_withheld: bool = False
+
+    @property
+    def name(self) -> str:
+        return f"{self.runbook}.{self.title}"
+
+    def list_goals(self) -> list[Goal]:
+        """Return the goal of the predecessor, if there is one, and that of the runbook."""
+        return [_read_goal(line) for line in (self.after, f"{self.runbook} {self.goal}") if line]
+
+    def build_setup(self) -> Setup:
+        return Setup("shop", NODES[: self.nodes], hosts=[ARBITER] if self.has_device else [], token_ms=TOKEN_MS)
+
+
+def _read_goal(line: str) -> Goal:
+    name, arguments = parse_goal(line)
+    values = dict(arguments)
+    nodes, form = values.pop("node", "").replace(",", " ").split(), values.pop("form", "default")
+    return Goal(name, tuple(nodes), form, tuple(values.items()))
+
+
+def load_scenes(names: Sequence[str] = ()) -> list[Scene]:
+    """Return all scenes, or those that are named as GOAL or GOAL.SCENE."""
+    table = tomllib.loads(Path(__file__).with_suffix(".toml").read_text())
+    scenes = [Scene(runbook, title, **keys) for runbook, titles in table.items() for title, keys in titles.items()]
+    if unknown := set(names) - set(table) - {scene.name for scene in scenes}:
+        raise LabError(f"There is no scene for {', '.join(sorted(unknown))}; the goals are {', '.join(table)}.")
+    return [scene for scene in scenes if not names or scene.runbook in names or scene.name in names]
