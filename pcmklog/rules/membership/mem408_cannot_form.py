@@ -32,6 +32,7 @@ from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import coalesce, make_row, sort_rows
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
+from pcmklog.rules.engine.tables import get_advice
 from pcmklog.state.host.network.bound_addresses import is_loopback, list_bound_addresses
 from pcmklog.state.membership.members import map_node_ids, resolve_node_ids
 from pcmklog.state.nodes.run_index import list_started_runs
@@ -39,13 +40,6 @@ from pcmklog.state.virtual_time import get_real_time, pair_with_times
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, duration, listing
 
-BLOCKED = """1. [changes] Open UDP 5405 (before Corosync 3: 5404 and 5405) in the firewall of all nodes.
-2. With firewalld:
-   @open-firewall
-3. [reads] Check that the address of `ring0_addr` or `bindnetaddr` belongs to the host and is not a loopback address:
-   @show-addresses
-4. [reads] With multicast, test it between the nodes:
-   @test-multicast on='all nodes at the same time'"""
 LEAST = 15.0  # seconds both ran
 ROUNDS = 4  # times that a node gathers members without a membership
 FORMED = ("totem.membership_formed", "clm.membership_changed", "quorum.members", "corosync.synced")
@@ -107,7 +101,7 @@ def cannot_form(store: Store) -> Iterator[Finding]:
             at=faults[0].ts,
             until=faults[-1].ts if len(faults) > 1 else None,
             evidence=tuple(event.id for event in faults[:20]),
-            advice=BLOCKED if faults[0].kind == "totem.cannot_form" else "",
+            advice=get_advice("MEM408", "blocked") if faults[0].kind == "totem.cannot_form" else "",
             nodes=tuple(nodes),
         )
 

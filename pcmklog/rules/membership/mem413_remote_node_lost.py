@@ -27,13 +27,11 @@ from pcmklog.database.near import index_by_time
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_COURSE_LINES
+from pcmklog.rules.engine.tables import get_advice
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, listing
 
 EPISODE = 60.0  # seconds in which several members report one loss
-GUEST = """1. [reads] Read the log of the container or virtual machine <node>, and that of its host, for that time.
-2. [reads] Check that the cluster has started it again:
-   @show-status"""
 FOREVER = float("inf")
 LOST = Query(
     requires="controller.remote_lost | remote.taken_over | fencing.scheduled",
@@ -118,7 +116,7 @@ def _finding(store: Store, node: str, episode: list[Row]) -> Finding:
         ),
         explanation=(f"{listing(stopped)} ran there and had to be recovered on another node." if stopped else ""),
         nodes=tuple(dict.fromkeys(filter(None, (node, first[0].observer)))) if hosted else (),
-        advice=GUEST if what == "guest node" else "",
+        advice=get_advice("MEM413", "guest-node") if what == "guest node" else "",
         extra={"resource": node},
         resources=(node,),
     )

@@ -32,6 +32,7 @@ from pcmklog.database.stamps import load_event_times
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_COURSE_LINES
+from pcmklog.rules.engine.tables import get_advice
 from pcmklog.state.host.boots.shutdowns import find_host_shutdown
 from pcmklog.state.nodes.failed_starts import find_last_words
 from pcmklog.state.nodes.run_index import list_started_runs
@@ -79,9 +80,6 @@ group by e.node, floor(coalesce(e.ts, 0) / 60)
 order by ts nulls first, e.node
 """,
 )
-UNORDERED = """1. [changes] The shutdown of <node> did not wait for Pacemaker. Its unit needs After=corosync.service and
-   Requires=corosync.service, as the package has it; see whether a file in /etc/systemd/system takes its place:
-   @show-unit-file unit=pacemaker"""
 
 
 @rule(
@@ -105,6 +103,7 @@ def messaging_stopped_under_pacemaker(store: Store) -> Iterator[Finding]:
         request = next((echo for echo in echoes if echo.kind == "corosync.stopped_by_admin"), None)
         own[:0] = [line.id for line in (words, request) if line]
         ending = "was shut down on request (as by corosync-cfgtool -H)" if request else _ending(run)
+        is_unordered = run.how == "stopped" and not words and _is_by_systemd(store, run.node, moment)
         yield Finding(
             run.node,
             f"Corosync on {run.node} ended itself at {clock(moment)}: {quote}."
@@ -117,7 +116,7 @@ def messaging_stopped_under_pacemaker(store: Store) -> Iterator[Finding]:
             ),
             variant="ended-itself" if words else "stopped" if run.how == "stopped" else "",
             quote=quote,
-            advice=UNORDERED if run.how == "stopped" and not words and _is_by_systemd(store, run.node, moment) else "",
+            advice=get_advice("ORD101", "unordered-units") if is_unordered else "",
         )
     yield from _only_clients(store)
 

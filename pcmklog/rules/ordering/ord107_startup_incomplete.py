@@ -42,6 +42,7 @@ from pcmklog.model import Event, Finding
 from pcmklog.parsers import daemons
 from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate
+from pcmklog.rules.engine.tables import get_advice
 from pcmklog.rules.forks._failed_units import detect_failed_units
 from pcmklog.rules.ordering._not_joined import detect_not_joined
 from pcmklog.state.nodes.units import find_unit_failures
@@ -103,15 +104,6 @@ where kind in ('child.forked', 'daemon.start_failed', 'messaging.connect_failed'
 _around = index_by_time(AROUND)
 
 
-UNIT = """1. [reads] Read what the daemon itself said:
-   @read-service-log
-2. [reads] If it said nothing, check its configuration:
-   @check-corosync-conf
-3. Remove the cause, then start the node again:
-   @reset-failed-services
-   @start-service"""
-
-
 class FailedStart(NamedTuple):
     """A startup that did not complete: its node, time range, reason and evidence."""
 
@@ -168,7 +160,7 @@ def startup_incomplete(store: Store) -> Iterator[Finding]:
         if failure.starting:
             yield Finding(
                 failure.node, failure.describe(), at=failure.at, evidence=tuple(event.id for event in failure.events),
-                advice=UNIT, extra={"unit": failure.name.lower()}, confidence=0.8,
+                advice=get_advice("ORD107", "unit-failed"), extra={"unit": failure.name.lower()}, confidence=0.8,
             )  # fmt: skip
 
 

@@ -25,18 +25,13 @@ from collections.abc import Iterator
 from pcmklog.model import Event, Finding, Line
 from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_REPEATS
+from pcmklog.rules.engine.tables import get_advice
 from pcmklog.state.disruptions import split_episodes
 from pcmklog.state.nodes.run_index import has_pacemaker_started, make_run_lookup
 from pcmklog.state.nodes.units import name_service
 from pcmklog.store import Store
 from pcmklog.words import clock, times
 
-BOTH = """1. Disable the one that does not belong on this node; a full member needs no pacemaker_remote:
-   @disable-service unit=pacemaker_remote
-2. Stop it:
-   @stop-remote
-3. Restart Pacemaker:
-   @restart-pacemaker"""
 EPISODE = 120.0  # seconds between attempts of one story
 UNIT_START_S = 5.0  # from systemd's "Starting" to the refusal
 KINDS = (
@@ -97,7 +92,7 @@ def double_start(store: Store) -> Iterator[Finding]:
             f"pacemaker and pacemaker_remote were both started on {node} at {clock(both[0].ts)}.",
             at=both[0].ts,
             evidence=tuple(event.id for event in both[:MAX_REPEATS]),
-            advice=BOTH,
+            advice=get_advice("ORD110", "beside-remote"),
         )
 
 

@@ -32,6 +32,7 @@ from pcmklog.database.rows import add_columns, coalesce, sort_rows
 from pcmklog.database.stamps import load_event_times
 from pcmklog.model import Finding
 from pcmklog.rule import rule
+from pcmklog.rules.engine.tables import get_advice
 from pcmklog.state.nodes.run_index import list_started_runs
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Query, Row, Store
@@ -62,13 +63,6 @@ order by r.at
 """,
 )
 GIVEN_WHY = "If the missing members are still running, the same resources may run on both sides and damage their data."
-BY_HAND = """
-1. [interrupts] Make sure that the missing members are off, or fence them: otherwise both sides may run the same
-   resources.
-2. [reads] Find out why they did not join: not started, no common membership, another key or address.
-3. Start all nodes together next time:
-   @start-all-nodes
-""".strip()
 # Pacemaker's daemons as they connect to Corosync, of which there is no line.  A new controller that finds no DC times
 # out after `dc-deadtime`, 20 s by default.
 CONNECTED = Query(
@@ -171,7 +165,7 @@ def _given(store: Store) -> Iterator[Finding]:
             names_end=True,
             evidence=(*sorted(row.waits)[:10], row.gained, *sorted(row.members)[:4]),
             explanation=GIVEN_WHY,
-            advice=BY_HAND,
+            advice=get_advice("QRM502", "forced-by-hand"),
         )
 
 
