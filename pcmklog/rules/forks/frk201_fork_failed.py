@@ -20,8 +20,8 @@ Resources can be neither monitored nor stopped, so the node may be fenced. pacem
    @count-processes
 3. For Pacemaker before 1.1.18 set `TasksMax=infinity` in a drop-in:
    @edit-unit unit=pacemaker
-4. Restart Pacemaker; until then the configuration is not written to disk:
-   @restart-pacemaker
+4. [reads] A CIB manager that could not fork no longer writes the configuration to disk.
+   @goal cib-saved when='If it logged "Disabling disk writes"'
 5. [interrupts] If Corosync itself starts the daemons (plugin with `ver: 0`), change to `ver: 1` with pacemakerd, to
    CMAN, or to a current Corosync.
 """

@@ -12,11 +12,10 @@ plugin's `ver: 0` the node continues without that daemon.
 ## What to do
 1. [changes] Check that <program> exists on <node> and can be executed; if not, reinstall its package:
    @verify-packages
+   @goal node-runs form=pacemaker
 2. [changes] `No such file`: install the missing package. `Permission denied`: check for mode 0755, SELinux or AppArmor,
    and a `noexec` mount. `Exec format error`: wrong architecture, or a script without `#!`.
 3. [reads] `Resource temporarily unavailable`: check the process limit of user hacluster (FRK201).
-4. Start Pacemaker again:
-   @start-pacemaker
 """
 
 from __future__ import annotations

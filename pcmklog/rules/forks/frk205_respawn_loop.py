@@ -16,9 +16,9 @@ remains a member and may hold resources.
    @read-cluster-errors
 2. [changes] Status 126 or 127: the file cannot be executed; reinstall the package (FRK202). Status 1 of the controller:
    check the executor and the CIB manager.
-3. When the cause is fixed, restart Pacemaker:
+3. If systemd has reached its start limit, lift that:
    @reset-failed-services
-   @restart-pacemaker
+4. @goal pacemaker-restarted when='Once the cause is removed'
 """
 
 from __future__ import annotations

@@ -9,14 +9,12 @@ A daemon that is forked from the multi-threaded Corosync process can inherit a l
 line. Corosync waits for it without limit at the next shutdown.
 
 ## What to do
-1. [interrupts] Set `ver: 1` in the `service { name: pacemaker }` block on all nodes, and plan a time in which the whole
-   cluster can be stopped: that stops every resource.
-2. Start Corosync, then Pacemaker, on each node, and enable both at boot:
-   @start-plugin-v1
-   @enable-service unit=corosync on=each
+1. [goal: restart-all-nodes] all nodes run with `ver: 1` in the `service { name: pacemaker }` block; the change stops
+   every resource.
+2. With `ver: 1` Pacemaker is a service of its own. After the change, enable it at boot:
    @enable-service unit=pacemaker on=each
 3. [interrupts] Alternatively use CMAN, or better a current Corosync, where only pacemakerd starts the daemons.
-4. [interrupts] If a daemon hangs now, kill it: Corosync starts it again.
+4. [reads] Corosync replaces a daemon that has ended, but not one that hangs.
 """
 
 from __future__ import annotations

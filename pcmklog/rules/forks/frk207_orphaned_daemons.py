@@ -11,13 +11,12 @@ Nothing supervises these daemons: they are not restarted if they fail, and not s
 1.1.9 a second set of daemons is started beside them, and resources may run twice.
 
 ## What to do
-1. With Pacemaker 1.1.9 or later, start it again on <node>; it adopts the running daemons:
-   @start-pacemaker
-2. [interrupts] With an older release, put the node into standby first, because ending its daemons can get it fenced.
-   Then find and end the remaining daemons, and check the resources:
+1. [reads] Since 1.1.9 the next Pacemaker on <node> adopts the daemons that still run.
+   @goal node-runs form=pacemaker when='With Pacemaker 1.1.9 or later'
+2. [reads] With an older release they are in its way, but ending them can get the node fenced; see
+   `pcmklog explain hung-shutdown`. List them:
    @list-daemons
-3. [interrupts] After `Blocked by foreign process` find the process that holds the socket, in containers too, and end
-   it:
+3. [reads] After `Blocked by foreign process` find the process that holds the socket, in containers too:
    @list-ipc-sockets
 4. [reads] Find out what killed the parent: see FRK203, FRK201 and ORD109.
 """

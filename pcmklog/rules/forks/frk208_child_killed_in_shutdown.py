@@ -10,7 +10,7 @@ Resources may still be running if the executor was killed, and the last changes 
 was the CIB manager.
 
 ## What to do
-1. [reads] Check that no daemon is left on <node> before you start the cluster there again:
+1. [reads] Check that no daemon is left on <node> before the next startup:
    @list-daemons
 2. [reads] Read the last lines of the daemon: usually it waited for a disk or NFS below /var, or for another node, or it
    was itself stopped (state T).

@@ -13,13 +13,12 @@ releases the node stays a member without that daemon and cannot shut down.
 ## What to do
 1. [reads] Read the last errors of that daemon on <node>; they name the reason:
    @read-cluster-errors
-2. [changes] If it names `fencing-watchdog-timeout` (before 3.0.2 `stonith-watchdog-timeout`), start sbd, or set the
-   property to twice the watchdog timeout of sbd, or delete it.
+2. [changes] If it names `fencing-watchdog-timeout` (before 3.0.2 `stonith-watchdog-timeout`): that property needs a
+   running sbd. Set it to twice the watchdog timeout of sbd, or delete it.
 3. [reads] Otherwise see the finding for the reason: `incompatible` or `feature set` VER306; `permissions` or `digest`
    CFG710; `share the same name` CFG713; `allegedly just fenced` FEN604; `Cannot exec` FRK202; `does not support` VER308
    and VER313.
-4. Remove the reason, then start Pacemaker:
-   @start-pacemaker
+4. @goal node-runs form=pacemaker when='Once the reason is removed'
 """
 
 from __future__ import annotations

@@ -16,9 +16,8 @@ fenced, and its resources are recovered on another node.
    @show-interface-counters on='the node that dropped out'
 2. [changes] If all members came back and the hosts were only busy, raise `totem.token` in corosync.conf on all nodes
    (for example to 5000 ms). Where `consensus` or `SBD_DELAY_START` is set, raise it too.
-3. Load the changed file:
-   @reload-corosync-conf
-4. [changes] Add a second knet link over other hardware if there is only one.
+   @goal corosync-reloaded when='If you have raised the timeout'
+3. [changes] Add a second knet link over other hardware if there is only one.
 """
 
 from __future__ import annotations

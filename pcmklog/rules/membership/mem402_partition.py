@@ -18,8 +18,7 @@ In a two-node cluster both keep quorum, so only fencing decides.
    @show-interface-counters on=each
 2. [reads] Check that no resource runs on both sides:
    @show-status
-3. If a node came back with its old state, restart the cluster there (CMAN stops such a node itself):
-   @restart-cluster on='that node'
+3. [reads] If a node came back with its old state, see `pcmklog explain work-on-node`; CMAN stops such a node itself.
 4. [interrupts] Add a second knet link over other hardware, and a quorum device or a third node in the place of
    `two_node`. In a two-node cluster give the fence devices a random delay (`pcmk_delay_max`), so that the nodes do not
    fence each other. With unfencing, a change of a fence device restarts the services.

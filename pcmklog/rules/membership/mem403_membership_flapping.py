@@ -14,8 +14,8 @@ fencing is decided on outdated information.
    @show-links
 2. [reads] Compare the totem settings; `token`, `consensus` and encryption must be equal:
    @show-totem-settings
-3. [interrupts] Give each cluster in the same network its own multicast address, port and `cluster_name`.
-   Stop the whole cluster for that. The keys of fence_scsi depend on the name.
+3. [reads] Check that each cluster in the same network has its own multicast address, port and `cluster_name`. To change
+   them, see `pcmklog explain restart-all-nodes`. The keys of fence_scsi depend on the name.
 """
 
 from __future__ import annotations

@@ -20,8 +20,7 @@ the other nodes wait, or risk running them twice.
    @list-boots
 3. [reads] If it was running all the time, check the network between the nodes (MEM404) and look for pauses of a virtual
    machine (MEM405).
-4. When the cause is known, start the cluster on <node> again:
-   @start-pacemaker
+4. @goal node-runs when='When the cause is known'
 """
 
 from __future__ import annotations

@@ -16,8 +16,7 @@ configuration.
    @show-load
 2. [reads] Check the free space for the daemons' message buffers:
    @show-free-space-of files=/dev/shm
-3. If the connection is gone (`Bad handle`, `Bad file descriptor`), restart Pacemaker:
-   @restart-pacemaker
+3. @goal pacemaker-restarted when='If a daemon still logs "Bad handle" or "Bad file descriptor"'
 4. [changes] If a client is disconnected repeatedly, find out what blocks that daemon. Pacemaker 1.1.17 to 3.0.1 can
    buffer more with the property `cluster-ipc-limit`; later releases ignore it.
 """

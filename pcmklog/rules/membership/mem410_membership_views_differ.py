@@ -11,10 +11,7 @@ The nodes may decide differently which node is fenced and where resources run.
    @save-blackbox
 2. [reads] Look for node ids that two nodes share (CFG703), for two clusters with one address and port, and for
    different releases of Corosync (VER307).
-3. Update Corosync, and stop the whole cluster:
-   @stop-all-nodes
-   When it is stopped everywhere, start it again:
-   @start-all-nodes
+3. [goal: restart-all-nodes] all nodes run an updated Corosync, and have formed a new membership.
 """
 
 from __future__ import annotations

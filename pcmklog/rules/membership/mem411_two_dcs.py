@@ -11,11 +11,9 @@ Resources may be started twice, and one node may fence the other, because two sc
 ## What to do
 1. [reads] Check which node each one takes for the DC, and whether a resource runs twice:
    @show-status on=each
-2. Stop Pacemaker:
-   @stop-pacemaker on='the node that should not be DC'
-3. [reads] Find out why the two nodes do not hold one election: Pacemaker releases or stacks that do not understand each
+2. [reads] Find out why the two nodes do not hold one election: Pacemaker releases or stacks that do not understand each
    other (VER302, VER304, VER305), a shared node name or id (CFG703, CFG713), a firewall.
-4. [interrupts] Bring both nodes to the same release and configuration, and start Pacemaker again.
+3. [goal: work-on-node] only one node is DC, and both have the same release and configuration.
 """
 
 from __future__ import annotations

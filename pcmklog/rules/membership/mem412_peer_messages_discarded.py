@@ -14,9 +14,7 @@ fencing requests are lost.
    (CFG711):
    @show-pacemaker-release
    @show-corosync-release
-2. [interrupts] Bring all nodes to one release and one way of starting Pacemaker.
-3. Restart Pacemaker:
-   @restart-pacemaker on='the node whose messages are discarded, then on the one that discards them'
+2. [goal: work-on-node] both nodes have joined again, with one release and one way of starting Pacemaker.
 """
 
 from __future__ import annotations

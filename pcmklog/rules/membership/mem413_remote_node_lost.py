@@ -15,8 +15,7 @@ down.
 2. [reads] Check the service on <node>:
    @show-service unit=pacemaker_remote
 3. [reads] Check the network and the firewall between the cluster nodes and <node> (TCP port 3121).
-4. When <node> is up again, clean up its connection:
-   @clean-up
+4. @goal failure-cleared when='When <node> is up again'
 """
 
 from __future__ import annotations

@@ -19,15 +19,9 @@ The cluster runs no resources there, so after another failure there may be no no
 the cluster does not react to failures at all.
 
 ## What to do
-1. [reads] Check whether somebody stopped the cluster or set standby or maintenance mode on purpose.
-2. Let a node in standby run resources again:
-   @end-standby
-3. End the maintenance mode of the node:
-   @end-node-maintenance
-4. End the maintenance mode of the whole cluster:
-   @set-property property=maintenance-mode value=false
-5. If the cluster is not running there, start it:
-   @start-cluster
+1. [reads] Check whether somebody stopped the cluster or set standby or maintenance mode on purpose. For the
+   way back from those, see `pcmklog explain standby-ended` and `pcmklog explain maintenance-ended`.
+2. @goal node-runs when='If <node> is offline and not meant to stay out'
 """
 
 from __future__ import annotations
@@ -55,6 +49,7 @@ WORDS = {
     "maintenance": "in maintenance mode",
     "disallowed": "not allowed to take part (disallowed by CMAN)",
 }
+ADVICE_BY_STATE = {"standby": "in-standby", "maintenance": "node-in-maintenance"}
 GONE = ("offline", "pending")
 NAMED = 4  # resources in a title
 LEFT_OUT = {
@@ -94,10 +89,11 @@ def member_not_active(store: Store) -> Iterator[Finding]:
             and (fact.name, fact.state) not in told
         ):
             told.add((fact.name, fact.state))
-            found = _finding(fact.name, f"{fact.name} was {WORDS[fact.state]}", fact)
+            found = _report_node_state(fact)
             yield replace(found, severity="warning") if alone and fact.state in GONE else found
         elif (fact.subject, fact.name) == ("warning", "maintenance mode"):
             found = _finding(None, "The whole cluster was in maintenance mode", fact)
+            found = replace(found, advice=get_advice("MEM414", "in-maintenance"))
             yield replace(found, severity="warning", variant="in-maintenance") if alone else found
         elif (fact.subject, fact.name) == ("warning", "not running"):
             if (fact.host or "", fact.name) in told:
@@ -174,6 +170,13 @@ def _report_left_out(one: LeftOut) -> Finding:
     return Finding(
         one.node, title, at=one.since, evidence=(one.event,), severity="warning", advice=advice, variant="left-out"
     )
+
+
+def _report_node_state(fact: Stated) -> Finding:
+    found = _finding(fact.name, f"{fact.name} was {WORDS[fact.state]}", fact)
+    if fact.state in ADVICE_BY_STATE:
+        return replace(found, advice=get_advice("MEM414", ADVICE_BY_STATE[fact.state]))
+    return found
 
 
 def _report_not_running(what: str, fact: Stated) -> Finding:

@@ -10,9 +10,8 @@ Clients do not reach the service, although the cluster shows it as started. The 
 it is configured. Without a connectivity check nothing moves the service.
 
 ## What to do
-1. Repair the link of <interface> on <node>: its cable, switch port or virtual network. Until then, move <service> to
-   another node:
-   @start-standby
+1. [changes] Repair the link of <interface> on <node>: its cable, switch port or virtual network.
+   [goal: work-on-node] until then, <service> runs on another node.
 """
 
 from __future__ import annotations

@@ -15,10 +15,9 @@ other nodes fence it, or start the same resources a second time if fencing is no
    @show-status
 2. [reads] Find out who stopped or killed Corosync: an operator, a script, the OOM killer or a crash:
    @read-log
-3. Start the cluster again:
-   @start-cluster
-4. In future, stop Pacemaker before Corosync. Corosync 2.0.0 to 3.1.0 does not refuse the wrong order:
-   @stop-cluster
+3. @goal node-runs
+4. [reads] In future, Pacemaker has to be stopped before Corosync. Corosync 2.0.0 to 3.1.0 does not refuse the wrong
+   order.
 """
 
 from __future__ import annotations

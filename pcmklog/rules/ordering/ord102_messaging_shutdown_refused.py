@@ -13,10 +13,9 @@ Nothing is down: the refusal protects the resources. With the plugin the request
 soon as Pacemaker does.
 
 ## What to do
-1. On <node>, stop Pacemaker first, wait until it has exited, then stop Corosync or CMAN:
-   @stop-cluster
-2. [changes] Correct the script or runbook that stops Corosync first.
-3. [reads] Do not force the shutdown with `kill` or `--force`: the node would be fenced.
+1. [changes: harmless] Correct the script or runbook that stops Corosync or CMAN on <node>: Pacemaker must have exited
+   first. See `pcmklog explain work-on-node`.
+2. [reads] Do not force the shutdown with `kill` or `--force`: the node would be fenced.
 """
 
 from __future__ import annotations

@@ -14,9 +14,8 @@ later.
 1. [reads] Check whether Corosync or CMAN is running on <node>, and if not, why:
    @show-cluster-services
    @read-cluster-log
-2. Start Corosync first, then Pacemaker:
-   @start-cluster
-3. Enable both; the init system then keeps this order at boot:
+2. @goal node-runs
+3. Enable Corosync or CMAN, and Pacemaker; the init system then starts them in this order at boot:
    @enable-cluster
 """
 

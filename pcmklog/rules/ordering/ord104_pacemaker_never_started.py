@@ -11,8 +11,7 @@ started and failed, or was stopped on request, and a node without a log in which
 The node is a member and has a vote, but it runs no resources. The other nodes wait for it in elections.
 
 ## What to do
-1. Start Pacemaker on <node>:
-   @start-pacemaker
+1. @goal node-runs form=pacemaker
 2. Enable Pacemaker on <node>, so that it starts at each boot:
    @enable-service unit=pacemaker
 3. [reads] If it was enabled and did not run, check for a failed dependency; Pacemaker itself logs nothing about that:

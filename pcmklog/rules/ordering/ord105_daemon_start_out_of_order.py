@@ -14,9 +14,7 @@ the node then runs no resources. A different order points to a patched or mixed 
 1. [reads] Check that all Pacemaker packages on <node> are of one build:
    @list-packages
    @verify-packages
-2. Restart Pacemaker:
-   @restart-pacemaker
-3. [changes] If the order is wrong again, reinstall the packages.
+2. [changes] If they are not, or if the order is wrong again at the next startup, reinstall the packages.
 """
 
 from __future__ import annotations

@@ -13,11 +13,9 @@ keep running, the shutdown hangs, or the node is fenced.
 ## What to do
 1. [changes] Correct the script, monitoring or runbook that signals single daemons on <node>: only pacemakerd may stop
    them.
-2. [reads] Check whether resources or daemons are still running there before you start the cluster again:
+2. [reads] Check whether resources or daemons were left running there:
    @list-daemons
    @show-status on=other
-3. Always stop Pacemaker as a whole:
-   @stop-pacemaker
 """
 
 from __future__ import annotations

@@ -18,14 +18,10 @@ the other nodes.
 ## What to do
 1. [reads] Read the last errors on <node>: a daemon waits for the CIB manager, the executor, a DC, quorum or memory:
    @read-cluster-errors
-2. Remove the cause, stop Pacemaker and make sure that none of its daemons is left:
-   @stop-pacemaker
-   @list-daemons
-3. Start it again:
-   @start-pacemaker
-4. [interrupts] After `found uncontrolled lockspace` the node needs a reboot. If CMAN timed out waiting for quorum,
-   start all nodes together and raise CMAN_QUORUM_TIMEOUT.
-5. [changes] If Pacemaker waits for sbd, set SBD_SYNC_RESOURCE_STARTUP to the same value for both.
+2. [reads] After `found uncontrolled lockspace`, see `pcmklog explain restart-with-dlm`.
+3. [changes] If CMAN timed out waiting for quorum, raise CMAN_QUORUM_TIMEOUT.
+4. [changes] If Pacemaker waits for sbd, set SBD_SYNC_RESOURCE_STARTUP to the same value for both.
+5. @goal pacemaker-restarted when='Once the cause is removed'
 """
 
 from __future__ import annotations

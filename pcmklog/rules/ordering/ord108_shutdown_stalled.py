@@ -16,9 +16,7 @@ killed now, it must be fenced first.
 1. [reads] Check which resource or daemon does not stop on <node>:
    @show-status
    @list-daemons
-2. [interrupts] If a resource does not stop, stop its application by hand, and make sure that it is down.
-   [then] Then clean up the failure; the shutdown continues:
-   @clean-up
+2. [goal: hung-shutdown] the shutdown of <node> is complete, and no resource is left running there.
 3. [changes] Give the stop operation a sufficient timeout, and configure fencing: it recovers from failed stops
    automatically.
 4. [interrupts] The plugin with `ver: 0` does not kill a controller that hangs: change to `ver: 1`, CMAN or a current

@@ -25,8 +25,7 @@ only after fencing.
    If that log shows nothing before a fencing action, the node or its Corosync hung: check your monitoring for load,
    swapping or stalled storage at that time.
 4. [reads] Check file systems and DRBD before the node runs resources again.
-5. Start the cluster:
-   @start-cluster
+   @goal node-runs
 """
 
 from __future__ import annotations

@@ -10,10 +10,9 @@ The new daemon is refused, or adopts daemons that are about to end. Often the no
 to be restarted.
 
 ## What to do
-1. Start the cluster on <node> again once the shutdown is complete:
-   @start-cluster
-2. [changes] Find the person or script that started it so early. Start Pacemaker only through the init system, or wait
-   for `Shutdown complete`.
+1. @goal node-runs when='Once the shutdown is complete'
+2. [changes] Correct the script or runbook that started it so early: it has to use the init system, or wait for
+   `Shutdown complete`.
 3. [reads] If shutdowns are slow, find the resource that takes the time (ORD108).
 4. [changes] Old init scripts of cman returned before Corosync had ended: update cman to 3.0.12 or later.
 """

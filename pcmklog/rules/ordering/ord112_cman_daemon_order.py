@@ -12,12 +12,9 @@ GFS2 and clustered LVM block without a fence domain, and Pacemaker needs fenced 
 After a shutdown in the wrong order lock spaces may be left in the kernel; then only a reboot helps.
 
 ## What to do
-1. Start the services in this order:
-   @start-cman-stack
-2. Stop them in the reverse order. Since Pacemaker 1.1.9 its init script stops CMAN as well:
-   @stop-cman-stack
-3. [changes] If quorum comes late at boot, raise CMAN_QUORUM_TIMEOUT in /etc/sysconfig/cman and start all nodes
-   together.
+1. [changes] Correct the script or runbook that has another order than CMAN, clvmd, Pacemaker at startup, and the
+   reverse at shutdown. Since Pacemaker 1.1.9 its init script stops CMAN as well.
+2. [changes] If quorum comes late at boot, raise CMAN_QUORUM_TIMEOUT in /etc/sysconfig/cman.
 """
 
 from __future__ import annotations

@@ -11,15 +11,15 @@ The node runs no resources. The daemon itself logged nothing because it never ra
 otherwise the network, sbd or a file system.
 
 ## What to do
-1. Find the service that failed first on <node>:
+1. [changes] Find the service that failed first on <node>, and repair it; systemd does not try again by itself:
    @list-failed-services
    @read-cluster-log
-   Repair it, then start Pacemaker; systemd does not try again by itself:
    @reset-failed-services
-   @start-cluster
+   @goal node-runs
 2. If sbd found a fencing message, find out why the node was fenced, then clear its slot:
    @clear-sbd-slot
-3. [interrupts] With CMAN, configure the interfaces without NetworkManager, then stop and disable it.
+3. [interrupts] With CMAN, configure the interfaces without NetworkManager, and disable it: CMAN does not start while it
+   runs.
 """
 
 from __future__ import annotations

@@ -16,8 +16,7 @@ Without a DC no resource is started, moved or recovered, and no node is fenced.
    the plugin (VER302) or another release (VER305, VER306):
    @show-status on=node
    @show-quorum
-2. Repair that node, or stop the cluster there; the election then ends:
-   @stop-cluster on='that node'
+2. [goal: work-on-node] that node is repaired or out of the cluster, so that the election ends.
 3. [reads] If all nodes run the same release and configuration, check the network and the load: lost votes have the same
    effect.
 """

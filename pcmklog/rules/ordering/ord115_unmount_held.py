@@ -11,7 +11,7 @@ timeout, the node is fenced.
 ## What to do
 1. [reads] While <resource> runs, see what uses it beside the cluster's services:
    @list-mount-users
-2. [changes] Make that a resource which starts after <resource>, or end it before a stop or a reboot.
+2. [changes] Make that a resource which starts after <resource>, or keep it off that file system.
 """
 
 from __future__ import annotations

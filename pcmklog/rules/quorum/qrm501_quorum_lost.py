@@ -10,12 +10,11 @@ Without quorum Pacemaker stops the services on this node (by default, `no-quorum
 fences no other node. They are down until enough members are back.
 
 ## What to do
-1. [changes] Bring the missing members back online; check which are missing and how many votes are needed:
+1. [reads] The missing members have to be online again. Check which they are, and how many votes are needed:
    @show-quorum
-2. [changes] Find out why they are missing: a network partition (MEM402), a lost node (MEM407), a link (MEM404), or too
-   many nodes shut down at once. Bring them back.
-3. [loses-data: no-quorum] If they cannot come back, lower the number of expected votes:
-   @lower-expected-votes
+2. [reads] Find out why they are missing: a network partition (MEM402), a lost node (MEM407), a link (MEM404), or too
+   many nodes shut down at once.
+3. [reads] If they cannot come back, see `pcmklog explain force-quorum`.
 """
 
 from __future__ import annotations

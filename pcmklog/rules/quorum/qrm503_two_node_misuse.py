@@ -16,7 +16,8 @@ enough. Only working fencing prevents this.
 2. [changes] With two nodes, remove `expected_votes` from corosync.conf if that has a `nodelist`; without one keep it at
    2, or Corosync refuses to start. In cluster.conf it must be 1:
    `<cman two_node="1" expected_votes="1"/>`
-3. [changes] Configure and test fencing, delay it for one of the nodes, and keep `wait_for_all`.
+3. [changes] Configure fencing, delay it for one of the nodes, and keep `wait_for_all`. See
+   `pcmklog explain test-fencing`.
 """
 
 from __future__ import annotations

@@ -8,10 +8,8 @@ none is needed: it counts the votes itself.
 The node runs no resources: Pacemaker's controller gets no quorum information, and exits or hangs after every restart.
 
 ## What to do
-1. Add the provider to the `quorum` section of corosync.conf on <node>, as on the others:
-   `provider: corosync_votequorum`
-   Restart Corosync and Pacemaker on <node>:
-   @restart-cluster
+1. [changes] Add `provider: corosync_votequorum` to the `quorum` section of corosync.conf on <node>, as on the others.
+   @goal node-restarted
 2. [changes] `Couldn't load quorum provider` means a misspelt name or a missing package. Corosync 1.x needs the plugin
    (`service { name: pacemaker }`) or CMAN instead.
 """

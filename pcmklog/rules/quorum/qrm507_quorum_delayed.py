@@ -10,10 +10,8 @@ all others once.
 
 ## What to do
 1. [reads] If the other nodes were started later on purpose, nothing has to be done.
-2. Otherwise start all nodes together, and enable the cluster at boot:
-   @start-all-nodes
-3. [loses-data: no-quorum] To start with one node alone, cancel the waiting:
-   @cancel-wait-for-all
+2. [changes] Otherwise enable the cluster at boot on all nodes, so that they come up together.
+3. [reads] If one node has to run alone, see `pcmklog explain force-quorum`.
 """
 
 from __future__ import annotations

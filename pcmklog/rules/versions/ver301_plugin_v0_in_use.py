@@ -9,10 +9,9 @@ Pacemaker's daemons may hang or crash without a message, because they are forked
 process. If a fork fails, Corosync aborts, and nothing prevents Corosync from being stopped before Pacemaker.
 
 ## What to do
-1. [interrupts] Plan a maintenance window, and set `ver: 1` in the `service { name: pacemaker }` block on all nodes
-   (Pacemaker 1.1.3 or later).
-2. Restart Corosync, then start and enable Pacemaker:
-   @restart-plugin-v1 on=each
+1. [goal: restart-all-nodes] all nodes run with `ver: 1` in the `service { name: pacemaker }` block (Pacemaker 1.1.3 or
+   later); the change needs a maintenance window.
+2. With `ver: 1` Pacemaker is a service of its own. After the change, enable it at boot:
    @enable-service unit=pacemaker on=each
 3. [interrupts] On RHEL 6 and its derivatives use CMAN with pacemakerd instead. Better is a current Corosync with
    Pacemaker 2 or later, which have no plugin.

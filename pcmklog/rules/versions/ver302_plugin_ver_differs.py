@@ -10,14 +10,13 @@ The nodes with `ver: 1` run no resources and cannot shut down: a DC with `ver: 0
 membership looks healthy meanwhile.
 
 ## What to do
-1. Stop the cluster, which stops every resource, and set `ver: 1` in the `service { name: pacemaker }` block on all
-   nodes. Then start Corosync, and Pacemaker after it:
-   @start-plugin-v1
-2. Enable Pacemaker, which is a service of its own now:
+1. [goal: restart-all-nodes] all nodes run with `ver: 1` in the `service { name: pacemaker }` block; the change stops
+   every resource.
+2. With `ver: 1` Pacemaker is a service of its own. After the change, enable it at boot:
    @enable-service unit=pacemaker on=each
 3. [reads] Check that the blocks are equal; without `ver` it is 0:
    @show-service-block
-4. [interrupts] If a node with `ver: 1` hangs meanwhile, stop the DC with `ver: 0`.
+4. [reads] A node with `ver: 1` can hang for as long as the DC has `ver: 0`.
 """
 
 from __future__ import annotations

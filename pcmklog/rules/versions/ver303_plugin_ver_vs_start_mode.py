@@ -12,10 +12,8 @@ With `ver: 1` and no pacemakerd the node runs no resources. With `ver: 0` the in
 ## What to do
 1. With `ver: 0` Corosync starts Pacemaker itself. Either change to `ver: 1`, or disable the init script on <node>:
    @disable-service unit=pacemaker
-2. To use pacemakerd (recommended), set `ver: 1` in the `service { name: pacemaker }` block on all nodes. Restart
-   Corosync, then start and enable Pacemaker:
-   @restart-plugin-v1
-   @enable-service unit=pacemaker
+2. [reads] pacemakerd (recommended) needs `ver: 1` in the `service { name: pacemaker }` block on all nodes, and the init
+   script enabled. For that change see `pcmklog explain restart-all-nodes`.
 """
 
 from __future__ import annotations

@@ -10,9 +10,9 @@ Both sides may start the same resources: each elects its own DC and tries to fen
 cannot exchange messages with Pacemaker on another stack.
 
 ## What to do
-1. [interrupts] Run one stack, with one key, on all nodes. Stop the smaller group of nodes; this stops their resources.
-   Then switch these nodes to the stack that the others use, and start them again.
-2. [reads] Check which stack each node runs then:
+1. [goal: restart-all-nodes] all nodes run one stack, with one key; the change stops the resources of the nodes that
+   switch.
+2. [reads] Check which stack each node runs:
    @show-corosync-release
    @show-stack
 3. [changes] If they are to be two clusters during a migration, give the new one its own multicast address, port and

@@ -15,8 +15,7 @@ rejoin once the last old node has left (VER306).
 ## What to do
 1. [reads] Compare the installed releases:
    @list-packages on=each
-2. Complete the upgrade one node at a time: standby, stop, upgrade, start, end of standby. Begin with standby:
-   @start-standby
+2. [interrupts] Complete the upgrade one node at a time; see `pcmklog explain work-on-node`.
 3. [reads] Keep one node of the old release running until all others are upgraded, and upgrade remote nodes last.
 """
 

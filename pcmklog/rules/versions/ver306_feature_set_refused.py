@@ -17,9 +17,8 @@ only join a DC whose feature set is not newer than its own.
 ## What to do
 1. [interrupts] Compare the releases, and upgrade <node> to the release of the others:
    @show-pacemaker-release
-2. Start it again:
-   @start-pacemaker
-3. [changes] During an upgrade keep at least one node of the old release running until all are upgraded; after that an
+   @goal node-runs form=pacemaker
+2. [changes] During an upgrade keep at least one node of the old release running until all are upgraded; after that an
    old node cannot join again.
 """
 

@@ -14,8 +14,7 @@ its daemons fail.
 2. [reads] Check that the plugin is installed, for the same architecture as Corosync:
    @list-files files='/usr/libexec/lcrso/pacemaker.lcrso /usr/lib*/lcrso/pacemaker.lcrso'
    @list-packages
-3. Restart Corosync, then start Pacemaker:
-   @restart-plugin-v1
+3. @goal node-restarted when='Once the cause is removed'
 4. [changes] RHEL 6 supports CMAN only. Pacemaker 2 and later have no plugin: use Corosync 2 or later.
 """
 

@@ -10,9 +10,8 @@ plugin counts quorum separately, and the two may differ.
 
 ## What to do
 1. [changes] Remove the `service { name: pacemaker }` block on all nodes; nothing depends on it.
-2. Start Pacemaker as a service of its own:
+2. Enable Pacemaker as a service of its own:
    @enable-service unit=pacemaker
-   @start-pacemaker
 3. On RHEL 6 and its derivatives convert the cluster to CMAN with /etc/cluster/cluster.conf:
    @enable-cman
 """

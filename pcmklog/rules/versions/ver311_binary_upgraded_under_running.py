@@ -15,14 +15,8 @@ upgrade was planned, an automatic update did this.
 1. [reads] Check which releases are installed, and which daemons still run a program that was replaced:
    @list-packages
    @list-replaced-binaries
-2. Move the services away:
-   @start-standby
-3. Restart the whole cluster stack:
-   @stop-cluster
-   @start-cluster
-4. End standby:
-   @end-standby
-5. Exclude the cluster packages from automatic updates:
+2. @goal node-restarted when='If a daemon still runs a program that was replaced'
+3. Exclude the cluster packages from automatic updates:
    @hold-packages
 """
 

@@ -9,10 +9,10 @@ The node is a member but runs no resources: Pacemaker's controller exits, becaus
 plain Corosync.
 
 ## What to do
-1. Copy Pacemaker's service block to <node> from a working node, or add
-   `service { name: pacemaker ver: 1 }`, each setting on its own line. Then restart Corosync, and start Pacemaker:
-   @restart-plugin-v1
-2. With CMAN start Corosync only through `service cman start`, and disable its own init script:
+1. [changes] Copy Pacemaker's service block to <node> from a working node, or add `service { name: pacemaker ver: 1 }`,
+   each setting on its own line.
+   @goal node-restarted stack=plugin-v1
+2. With CMAN, only its init script may start Corosync. Disable Corosync's own:
    @disable-corosync-for-cman
 """
 

@@ -9,11 +9,11 @@ Services are not affected now. Pacemaker 2.0 and later support none of these sta
 cannot join.
 
 ## What to do
-1. [interrupts] Plan the change to a current Corosync: stop the whole cluster once, or build a new cluster beside the
-   old one.
+1. [interrupts] Plan the change to a current Corosync. It takes a new cluster beside the old one, or one downtime of all
+   nodes; see `pcmklog explain restart-all-nodes`.
 2. [reads] Until then keep the Pacemaker packages at 1.1.
-3. [interrupts] Remove `groupd_compat="1"` from cluster.conf once no old node is left, raise `config_version`, and
-   restart CMAN node by node.
+3. [changes] Remove `groupd_compat="1"` from cluster.conf once no old node is left, and raise `config_version`. CMAN
+   reads that at its next start.
 """
 
 from __future__ import annotations
