@@ -18,14 +18,10 @@ the other nodes.
 ## What to do
 1. [reads] Read the last errors on <node>: a daemon waits for the CIB manager, the executor, a DC, quorum or memory:
    @read-cluster-errors
-2. Remove the cause, stop Pacemaker and make sure that none of its daemons is left:
-   @stop-pacemaker
-   @list-daemons
-3. Start it again:
-   @start-pacemaker
-4. [interrupts] After `found uncontrolled lockspace` the node needs a reboot. If CMAN timed out waiting for quorum,
-   start all nodes together and raise CMAN_QUORUM_TIMEOUT.
-5. [changes] If Pacemaker waits for sbd, set SBD_SYNC_RESOURCE_STARTUP to the same value for both.
+2. [reads] After `found uncontrolled lockspace`, see `pcmklog explain restart-with-dlm`.
+3. [changes] If CMAN timed out waiting for quorum, raise CMAN_QUORUM_TIMEOUT.
+4. [changes] If Pacemaker waits for sbd, set SBD_SYNC_RESOURCE_STARTUP to the same value for both.
+5. @goal pacemaker-restarted when='Once the cause is removed'
 """
 
 from __future__ import annotations
@@ -42,6 +38,7 @@ from pcmklog.model import Event, Finding
 from pcmklog.parsers import daemons
 from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate
+from pcmklog.rules.engine.tables import get_advice
 from pcmklog.rules.forks._failed_units import detect_failed_units
 from pcmklog.rules.ordering._not_joined import detect_not_joined
 from pcmklog.state.nodes.units import find_unit_failures
@@ -103,15 +100,6 @@ where kind in ('child.forked', 'daemon.start_failed', 'messaging.connect_failed'
 _around = index_by_time(AROUND)
 
 
-UNIT = """1. [reads] Read what the daemon itself said:
-   @read-service-log
-2. [reads] If it said nothing, check its configuration:
-   @check-corosync-conf
-3. Remove the cause, then start the node again:
-   @reset-failed-services
-   @start-service"""
-
-
 class FailedStart(NamedTuple):
     """A startup that did not complete: its node, time range, reason and evidence."""
 
@@ -168,7 +156,7 @@ def startup_incomplete(store: Store) -> Iterator[Finding]:
         if failure.starting:
             yield Finding(
                 failure.node, failure.describe(), at=failure.at, evidence=tuple(event.id for event in failure.events),
-                advice=UNIT, extra={"unit": failure.name.lower()}, confidence=0.8,
+                advice=get_advice("ORD107", "unit-failed"), extra={"unit": failure.name.lower()}, confidence=0.8,
             )  # fmt: skip
 
 

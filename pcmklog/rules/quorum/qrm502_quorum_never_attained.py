@@ -12,14 +12,12 @@
 The services stay down: Pacemaker runs, but without quorum it starts no resources and fences no node.
 
 ## What to do
-1. [changes] Bring the missing members back online; check which are missing and how many votes are needed:
+1. [reads] The missing members have to be online. Check which they are, and how many votes are needed:
    @show-quorum
-2. [changes] Start the missing nodes. If they are running, find out why they are not members: Pacemaker or Corosync not
-   started (ORD104), no common membership (MEM408), another node id, key or address (CFG701 to CFG706), or too many
-   expected votes (QRM504).
-3. [loses-data: no-quorum] `Waiting for all cluster members` means that all nodes must be seen once (`wait_for_all`, set
-   by `two_node`). If the other node cannot come back, cancel this:
-   @cancel-wait-for-all
+2. [reads] Find out why they are not members: Pacemaker or Corosync not started (ORD104), no common membership (MEM408),
+   another node id, key or address (CFG701 to CFG706), or too many expected votes (QRM504).
+3. [reads] `Waiting for all cluster members` means that all nodes must be seen once (`wait_for_all`, set by `two_node`).
+   If the other node cannot come back, see `pcmklog explain force-quorum`.
 """
 
 from __future__ import annotations
@@ -32,6 +30,7 @@ from pcmklog.database.rows import add_columns, coalesce, sort_rows
 from pcmklog.database.stamps import load_event_times
 from pcmklog.model import Finding
 from pcmklog.rule import rule
+from pcmklog.rules.engine.tables import get_advice
 from pcmklog.state.nodes.run_index import list_started_runs
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Query, Row, Store
@@ -62,13 +61,6 @@ order by r.at
 """,
 )
 GIVEN_WHY = "If the missing members are still running, the same resources may run on both sides and damage their data."
-BY_HAND = """
-1. [interrupts] Make sure that the missing members are off, or fence them: otherwise both sides may run the same
-   resources.
-2. [reads] Find out why they did not join: not started, no common membership, another key or address.
-3. Start all nodes together next time:
-   @start-all-nodes
-""".strip()
 # Pacemaker's daemons as they connect to Corosync, of which there is no line.  A new controller that finds no DC times
 # out after `dc-deadtime`, 20 s by default.
 CONNECTED = Query(
@@ -171,7 +163,7 @@ def _given(store: Store) -> Iterator[Finding]:
             names_end=True,
             evidence=(*sorted(row.waits)[:10], row.gained, *sorted(row.members)[:4]),
             explanation=GIVEN_WHY,
-            advice=BY_HAND,
+            advice=get_advice("QRM502", "forced-by-hand"),
         )
 
 
