@@ -33,6 +33,7 @@ from pcmklog.rules.advice.plan import plan_options
 from pcmklog.rules.advice.render import lay_out_template, print_steps, render_advice, render_for_finding
 from pcmklog.rules.engine.candidates import Candidate
 from pcmklog.rules.engine.describe import describe_detectors
+from pcmklog.rules.engine.general_advice import load_general_advice
 from pcmklog.rules.engine.limit import limit_findings
 from pcmklog.rules.engine.status import detect_entry
 from pcmklog.rules.engine.tables import Declaration, RuleTable, find_table, list_declarations, load_user_tables
@@ -45,7 +46,6 @@ SECTION = re.compile(r"^## (.+?)\n", re.MULTILINE)
 # What a finding that only quotes its line has in place of the name and the texts of its rule.
 QUOTED_NAME = "quoted-line"
 QUOTED_WHY = "This message is not recognised. The line alone does not show whether anything failed."
-QUOTED_ADVICE = "1. [reads] Read what <program> logged on <node> around that time, or send those lines:\n   @read-log"
 WHAT, WHY, REMEDY = "What it finds", "Why it matters", "What to do"
 
 
@@ -146,7 +146,7 @@ class Rule:
     def _choose_texts(self, store: Store, found: Finding) -> tuple[str, str]:
         """Return the explanation of a finding and the template of its advice."""
         if found.is_only_quoted:
-            return found.explanation or QUOTED_WHY, found.advice or QUOTED_ADVICE
+            return found.explanation or QUOTED_WHY, found.advice or load_general_advice()["quoted-line"]
         stack = find_stack(store, found)
         by_pacemaker = has_pacemaker(store, stack) and self.code.startswith(("RSC", "FEN"))
         own = {} if by_pacemaker else self._templates_on(stack)

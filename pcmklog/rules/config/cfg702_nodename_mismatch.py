@@ -38,6 +38,7 @@ from pcmklog.ingest.identity.host_keys import get_host_keys
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
 from pcmklog.rules.config._ids import find_shared_ids
+from pcmklog.rules.engine.tables import get_advice
 from pcmklog.state.config import config_files
 from pcmklog.state.host.network.bound_addresses import find_own_entry
 from pcmklog.state.nodes.run_index import list_started_runs
@@ -79,7 +80,6 @@ INVOKED = """
 select id from event where node = ? and kind in ('pacemakerd.invoked', 'daemon.core_directory') order by ts, id limit 3
 """
 CAPITALS = "No service is affected. Pacemaker recommends node names in lower case."
-LOWER = "1. [reads] Use lower case when you name new nodes; this one need not be renamed."
 
 
 @rule("CFG702", "nodename-mismatch", "error", reads=("corosync.started", "pacemakerd.invoked", "cman.started"))
@@ -151,7 +151,7 @@ def _loopback(store: Store) -> Iterator[Finding]:
             evidence=(event.id,),
             severity="info" if capitals else None,
             explanation=CAPITALS if capitals else "",
-            advice=LOWER if capitals else "",
+            advice=get_advice("CFG702", "upper-case") if capitals else "",
         )
 
 

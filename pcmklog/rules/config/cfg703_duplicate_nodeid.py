@@ -27,6 +27,7 @@ from collections.abc import Iterator
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
 from pcmklog.rules.config._ids import SharedId, find_shared_ids
+from pcmklog.rules.engine.tables import get_advice
 from pcmklog.state.config import config_files
 from pcmklog.store import Query, Row, Store, once
 from pcmklog.words import clock, listing, times
@@ -52,13 +53,6 @@ CONFLICTS = (
 )
 EXITED = "select id from event where node = ? and kind = 'corosync.failed' and ts between ? and ? + 2 limit 2"
 CMAN = "select 1 from node where name = ? and stack = 'cman'"
-COPIED = """\
-1. [changes] Set `nodename` in the `cman` section of corosync.conf to the name of the host, on each node. CMAN uses
-   the node id that belongs to this name, so a copied `nodename` gives two nodes the same id:
-   @show-node-list on=each
-   @show-host-name on=each
-2. Restart the cluster:
-   @restart-cluster on='the node that had the wrong name'"""
 
 
 @rule(
@@ -120,7 +114,7 @@ def _ran(store: Store, pair: SharedId) -> Finding:
             *_listed(store, later.nodeid),
         ),
         nodes=(later.node, earlier.node),
-        advice=COPIED if copied else "",
+        advice=get_advice("CFG703", "copied-nodename") if copied else "",
     )
 
 

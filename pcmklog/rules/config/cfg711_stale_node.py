@@ -22,6 +22,7 @@ from collections.abc import Iterator
 from pcmklog.ingest.identity.host_keys import get_host_keys
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
+from pcmklog.rules.engine.tables import get_advice
 from pcmklog.state.config import config_files
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, listing
@@ -34,10 +35,6 @@ where kind = 'node.id_changed' or (kind = 'node.conflict_removed' and text like 
 order by ts nulls first, id
 """,
 )
-TWO_IDS = """1. [reads] Find the id that <node> uses now:
-   @list-node-ids
-2. Remove the old id from both sections of the CIB:
-   @remove-node-id"""
 
 
 @rule(
@@ -61,7 +58,7 @@ def stale_node(store: Store) -> Iterator[Finding]:
                     f"The CIB has two ids for node {name}: {listing(ids)}.",
                     evidence=lines,
                     nodes=(name,),
-                    advice=TWO_IDS,
+                    advice=get_advice("CFG711", "two-ids"),
                 )
             elif members and get_host_keys(store).shorten(name) not in members:
                 told.add(name)
@@ -79,7 +76,7 @@ def stale_node(store: Store) -> Iterator[Finding]:
                 f"Pacemaker found a second id for node {row.subject} at {clock(row.ts)}: {row.text.rstrip('.')}.",
                 at=row.ts,
                 evidence=(row.id,),
-                advice=TWO_IDS,
+                advice=get_advice("CFG711", "two-ids"),
             )
 
 

@@ -10,14 +10,12 @@ from typing import Literal
 
 from pcmklog.model import Finding
 from pcmklog.rules.engine.candidates import Candidate
+from pcmklog.rules.engine.general_advice import load_general_advice
 from pcmklog.rules.engine.status import CONFIDENCE, facts_about, status_candidate
 from pcmklog.store import Store
 from pcmklog.words import full_stop
 
 WHY = "Pacemaker recorded this failure. Its node, operation and time could not be read from this wording."
-ADVICE = """1. [reads] Read the entry itself, and see whether the failure is still listed:
-   @show-status
-2. [reads] Collect the logs of the node that it names."""
 
 
 def detect_unread_actions(store: Store, kind: Literal["resource", "fencing"]) -> Iterator[Candidate]:
@@ -34,7 +32,7 @@ def detect_unread_actions(store: Store, kind: Literal["resource", "fencing"]) ->
             severity="error",
             confidence=CONFIDENCE,
             explanation=WHY,
-            advice=ADVICE,
+            advice=load_general_advice()["unread-action"],
         )
         # It names no resource, so no other finding is taken for the same one.
         yield status_candidate(store, fact, finding, same_resources=True)

@@ -7,6 +7,7 @@ from math import ceil
 
 from pcmklog.database.stamps import load_event_times
 from pcmklog.model import Finding
+from pcmklog.rules.engine.tables import get_advice
 from pcmklog.state.config.token_timeout import find_token_ms
 from pcmklog.state.fencing.episodes import list_fencing_episodes
 from pcmklog.state.nodes.returns import STARTS, Sign, read_returns
@@ -30,17 +31,6 @@ where path = 'SBD_DEVICE' or (file = 'cib.xml' and value in ('fence_sbd', 'exter
 limit 1
 """,
 )
-DELAY_SBD = """\
-1. [changes] Set `SBD_DELAY_START=yes` in /etc/sysconfig/sbd or /etc/default/sbd on all nodes; if msgwait is below
-   <seconds> s, write <seconds> in place of `yes`. TimeoutStartSec of sbd.service must be longer than that delay."""
-DELAY_COROSYNC = """1. Delay the start of Corosync by <seconds> s (with sbd, set `SBD_DELAY_START` and
-   TimeoutStartSec instead):
-   @delay-corosync"""
-DELAY_SYSV = """1. [changes] Let the init script of Corosync or CMAN wait <seconds> s at boot \
-(with sbd, set `SBD_DELAY_START` instead)."""
-START = """
-2. Start the cluster on <node>:
-   @start-cluster"""
 
 
 def find_return(store: Store, node: str, reported: float) -> Sign | None:
@@ -65,15 +55,20 @@ def explain_report(store: Store, finding: Finding) -> Finding:
         )
         return replace(finding, title=title, variant="told")
     seconds = _choose_delay(store, node, at)
-    is_sysv = find_stack(store, finding) in SYSV
     return replace(
         finding,
         title=f"{node} learnt of its fencing at {clock(at)}, {duration(at - back.ts)} after {STARTED[back.kind]}.",
         evidence=(*finding.evidence, back.event),
-        advice=(DELAY_SBD if store.rows(SBD) else DELAY_SYSV if is_sysv else DELAY_COROSYNC) + START,
+        advice=_advise_delay(store, finding),
         extra={"seconds": str(seconds), "timeout": str(seconds + START_TIMEOUT_S)},
         variant="back-too-early",
     )
+
+
+def _advise_delay(store: Store, finding: Finding) -> str:
+    if store.rows(SBD):
+        return get_advice("FEN604", "delay-sbd")
+    return get_advice("FEN604", "delay-sysv" if find_stack(store, finding) in SYSV else "delay-corosync")
 
 
 def _find_request(store: Store, node: str, reported: float) -> float | None:

@@ -31,6 +31,7 @@ from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate
 from pcmklog.rules.engine.limit import MAX_COURSE_LINES
 from pcmklog.rules.engine.status import facts_about, status_candidate, status_finding
+from pcmklog.rules.engine.tables import get_advice
 from pcmklog.rules.fencing._power import PowerFailure, find_power_failure
 from pcmklog.rules.fencing._status import is_being_fenced, make_history_candidate, name_executioner, name_target
 from pcmklog.state.episodes import fill_in_node
@@ -44,46 +45,13 @@ from pcmklog.store import Store, once
 from pcmklog.words import clock, duration, listing
 
 RESULT = 30.0  # seconds of log behind the last word on a fencing in which its result would stand
-CONFIRMED = """
-1. [reads] Make sure that <node> was really off when its fencing was confirmed.
-2. [interrupts] Find out why no fencing device did it, and test the devices.
-""".strip()
 
 ANSWER = 3.0  # seconds from the last word of a device to the result
 LATE_S = 2.0  # a notification that comes later is mentioned
-CRASHED = "1. [reads] Read the kernel's last messages in the dump of <node>, by default in /var/crash."
-LEFT_OFF = "1. [changes] Switch <node> on by hand, and find out why its fencing device could not."
-WAS_OFF = "1. [interrupts] Find out why the fencing device could not switch <node> on, and test it."
-PARTLY_ON = """
-1. [reads] Find out why <node> had to be fenced: read its findings of the minute before.
-2. [reads] Check that the node is back and runs its resources:
-   @show-status
-3. [reads] Find out why a fencing device failed to switch <node> on: one of its power supplies may still be off.
-""".strip()
-CUT_OFF = """
-1. [changes] Corosync ran on <node> without finding its peers: open its UDP ports between the nodes, and compare
-   corosync.conf. Then check that the links are up:
-   @show-links
-""".strip()
 RESOURCE_FAILED = re.compile(r"failed there|resource failure|failed action")
-FAILED_THERE = """
-1. [reads] Find out why the resource failed on <node>; unless on-fail=fence is set, it was its stop:
-   @read-log
-""".strip()
-WAS_LOST = """
-1. [reads] Find out what happened on <node>: read the minute before in its log (reset, crash of a daemon, memory,
-   network):
-   @read-log
-   @list-boots
-""".strip()
 FORMING_S = 30.0  # in which a Corosync that can reach its peers has joined them
 POST_JOIN = "post_join_delay"  # how long CMAN's fenced waits for the nodes that have not joined
 POST_JOIN_S = 60.0  # from the end of that wait to the result
-BY_HAND = """
-1. [reads] Find out who requested the fencing, and why: it was asked for with a command, not decided by the cluster.
-2. [reads] Check that the node is back and runs its resources:
-   @show-status
-""".strip()
 
 
 class FencingRemark(NamedTuple):
@@ -124,18 +92,22 @@ def node_fenced(store: Store) -> Iterator[Finding]:
 
 def _special(store: Store, episode: FencingEpisode) -> FencingRemark:
     if episode.is_confirmed:
-        return FencingRemark(advice=CONFIRMED)
+        return FencingRemark(advice=get_advice("FEN601", "confirmed-by-hand"))
     power = find_power_failure(store, episode)
     if power and not (power.worked or power.has_booted):
         return FencingRemark(
-            "; it could not be switched on again", WAS_OFF if power.has_returned else LEFT_OFF, power.events
+            "; it could not be switched on again",
+            get_advice("FEN601", "was-off" if power.has_returned else "left-off"),
+            power.events,
         )
     note = _explain_occasion(store, episode)
     if power is None:
         return note
     why = f"{note.explanation or _why(episode, _last_request(episode))} {_describe_power(power)}".strip()
     return note._replace(
-        advice=note.advice or ("" if note.variant else PARTLY_ON), events=(*note.events, *power.events), explanation=why
+        advice=note.advice or ("" if note.variant else get_advice("FEN601", "partly-on")),
+        events=(*note.events, *power.events),
+        explanation=why,
     )
 
 
@@ -146,12 +118,14 @@ def _describe_power(power: PowerFailure) -> str:
 
 def _explain_occasion(store: Store, episode: FencingEpisode) -> FencingRemark:
     if episode.manual_command:
-        return FencingRemark(advice=BY_HAND, variant="requested")
+        return FencingRemark(variant="requested")
     nodes = dict.fromkeys(row.node or "" for row in episode.rows)
     for event in _dumps(store).between(nodes, (episode.fenced or 0.0) - ANSWER, episode.successes[0].ts or 0.0):
-        return FencingRemark(": its kernel had crashed, according to fence_kdump", CRASHED, (event.id,))
+        return FencingRemark(
+            ": its kernel had crashed, according to fence_kdump", get_advice("FEN601", "kernel-dump"), (event.id,)
+        )
     if episode.is_by_attribute:
-        return FencingRemark(", on request: its node attribute terminate was set", BY_HAND, variant="requested")
+        return FencingRemark(", on request: its node attribute terminate was set", variant="requested")
     startup = _explain_startup(store, episode)
     return startup if startup.variant or not is_excerpt(store) else _quote_reason(episode)
 
@@ -160,7 +134,7 @@ def _quote_reason(episode: FencingEpisode) -> FencingRemark:
     """Return the remark on a fencing whose reason is in the excerpt, so that no step has to fetch it."""
     if not (reason := _find_reason(episode)):
         return FencingRemark()
-    advice = FAILED_THERE if RESOURCE_FAILED.search(reason) else WAS_LOST
+    advice = get_advice("FEN601", "resource-failed" if RESOURCE_FAILED.search(reason) else "was-lost")
     return FencingRemark(advice=advice, variant="reason-logged", reason=reason.removeprefix("of "))
 
 
@@ -180,7 +154,7 @@ def _explain_startup(store: Store, episode: FencingEpisode) -> FencingRemark:
     is_cut_off = any(run.began is not None and (at or 0.0) - run.began >= FORMING_S for run in runs)
     return FencingRemark(
         ": it had not joined since the cluster started",
-        CUT_OFF if is_cut_off and _was_alone(store, target, at or 0.0) else "",
+        get_advice("FEN601", "found-no-peers") if is_cut_off and _was_alone(store, target, at or 0.0) else "",
         tuple(waited[:1]),
         f"This is startup fencing: its peers could not know whether {target} still ran resources.",
         "not-joined",

@@ -32,6 +32,7 @@ from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate
 from pcmklog.rules.engine.limit import MAX_COURSE_LINES
 from pcmklog.rules.engine.status import facts_about, status_candidate, status_finding
+from pcmklog.rules.engine.tables import get_advice
 from pcmklog.rules.engine.unread_actions import detect_unread_actions
 from pcmklog.rules.fencing._status import is_being_fenced, make_history_candidate, name_executioner, name_target
 from pcmklog.state.fencing.agents import AgentError, choose_reason, select_agent_errors
@@ -41,20 +42,7 @@ from pcmklog.store import Store
 from pcmklog.words import clock, times
 
 ATTEMPT = 2.0  # seconds in which all nodes tell of one failure
-NO_DEVICE = """
-1. [reads] Check which devices can fence <node>:
-   @list-fence-devices
-2. [interrupts] If there is none, configure one, or add the node to `pcmk_host_list` or `pcmk_host_map` of a device.
-   With unfencing, that restarts running resources.
-3. [loses-data: unfenced-node] If no device can do it, power the node off yourself, and confirm this to the cluster:
-   @confirm-fencing
-""".strip()
 NOT_RUN = ("Not installed (complete)", "Not installed (Done)")
-NOT_TOLD = """
-1. [interrupts] Upgrade Pacemaker to 1.1.6 or later: older controllers are not permitted to connect to CMAN.
-2. [loses-data: untold-cman] Until then, confirm the fencing to CMAN by hand:
-   @confirm-fencing-to-cman node=<target> on=any
-""".strip()
 
 
 @rule("FEN602", "fencing-failed", "critical", reads=FENCING_KINDS)
@@ -85,7 +73,7 @@ def fencing_failed(store: Store) -> Iterator[Finding]:
             until=last if first is not None and last is not None and last > first else None,
             evidence=tuple(_proofs(episode, said)[:MAX_COURSE_LINES]),
             nodes=tuple(dict.fromkeys((episode.target, *(row.node for row in failed if row.node)))),
-            advice=NO_DEVICE if no_device else "",
+            advice=get_advice("FEN602", "without-device") if no_device else "",
             variant="no-device" if no_device else "",
         )
 
@@ -102,7 +90,6 @@ def _not_told(store: Store) -> Iterator[Finding]:
                 evidence=(event.id,),
                 nodes=tuple(name for name in (event.fields.get("target"), event.node) if name),
                 severity="error",
-                advice=NOT_TOLD,
                 variant="cman-not-told",
                 extra={"target": event.fields.get("target", "")},
             )

@@ -40,6 +40,7 @@ from pcmklog.rules.checks.fence_devices import read_devices
 from pcmklog.rules.engine.candidates import Candidate, MergeRule, Origin
 from pcmklog.rules.engine.limit import MAX_COURSE_LINES
 from pcmklog.rules.engine.lines import EPISODE_GAP_S, shorten_quote
+from pcmklog.rules.engine.tables import get_advice
 from pcmklog.rules.known.errors import find_exception
 from pcmklog.rules.known.lines import read_short_input
 from pcmklog.rules.known.matching import Proof
@@ -58,24 +59,6 @@ NEEDED_THEN = (
 )
 ONLY_OUTPUT = "The fencer logs what an agent writes to stderr also if it succeeds. No failure of it is in these logs."
 DISK = "its sbd disk"
-DISK_ADVICE = """
-1. [reads] Check that the node sees the disk, and all paths to it:
-   @list-sbd-slots
-   @show-paths
-2. If the disk is back, restart the cluster, with which sbd is started:
-   @stop-cluster
-   @start-cluster
-3. [changes] Use three sbd disks, or one disk and `SBD_PACEMAKER=yes`, so that the loss of one disk has no effect.
-""".strip()
-NO_DISK_ADVICE = """
-1. Restore access to the sbd disk on <node>. Check whether its iSCSI session is logged in and its paths are up:
-   @show-iscsi-sessions
-   @show-paths
-   When sbd can read the disk, start the cluster:
-   @list-sbd-slots
-   @start-cluster
-2. [changes] Let <node> connect to that storage at each boot.
-""".strip()
 NO_SBD = "Where sbd is enabled, systemd does not start Pacemaker without it, so the node runs no resources."
 WAITED = "The disk came late, but within the time that sbd waits for it."
 SBD_UNIT = ("sbd.service", "Shared-storage based fencing")
@@ -83,22 +66,7 @@ FAILED_START = ("unit.start_failed", "unit.timed_out")
 SBD_START_S = 150.0  # by default sbd waits 120 s for its disk
 SBD_WAIT_S = 120.0
 WATCHDOG = "the watchdog of sbd"
-OLD_MESSAGE = """1. sbd does not start while the slot of <node> holds the message that fenced it.
-   Clear that, then start the cluster:
-   @clear-sbd-slot
-   @start-cluster
-2. [changes] To let a fenced node start by itself, set `SBD_STARTMODE=always`."""
-WATCHDOG_ADVICE = """
-1. [reads] Check which watchdogs <node> has, and whether another program holds them:
-   @list-watchdogs
-2. [changes] If there is none, load the module of the machine's watchdog at each boot (/etc/modules-load.d).
-3. [changes] Name the device in `SBD_WATCHDOG_DEV`, and start the cluster again.
-""".strip()
 UNUSED_SBD = "The cluster fences with other devices, and is not set to use sbd. Its fencing is not affected."
-UNUSED_SBD_ADVICE = """
-1. [changes] If sbd is not meant to run on <node>, disable the unit sbd or sbd_remote. Else list the watchdogs:
-   @list-watchdogs
-""".strip()
 OTHERS = Query(
     requires="fencing.* | sbd.* | drbd.fencing_failed | pve.watchdog_missing | ha.watchdog_failed",
     sql="""
@@ -164,7 +132,9 @@ def fencing_device_unavailable(store: Store) -> Iterator[Finding]:
             is_bare = all(one.is_bare for one in group) and not _was_needed(group, failed)
             finding = _quote_output(group) if is_bare else _finding(store, group, failed)
             if group[0].what == WATCHDOG and _is_sbd_unused(store, group[0].node):
-                finding = replace(finding, severity="info", explanation=UNUSED_SBD, advice=UNUSED_SBD_ADVICE)
+                finding = replace(
+                    finding, severity="info", explanation=UNUSED_SBD, advice=get_advice("FEN608", "sbd-not-used")
+                )
             elif _has_only_waited(store, group[0]):
                 title = f"sbd on {finding.node} had to wait for its disk at {clock(finding.at)}, and then started."
                 finding = replace(finding, severity="info", title=title, explanation=WAITED)
@@ -198,7 +168,7 @@ def _add_failed_start(store: Store, finding: Finding, group: list[DeviceError]) 
         until=max(last.ts, ends[-1].ts or 0.0),
         evidence=(*finding.evidence, *(event.id for event in ends)),
         explanation=NO_SBD,
-        advice=NO_DISK_ADVICE if finding.advice == DISK_ADVICE else finding.advice,
+        advice=_choose_advice(group, has_start_failed=True),
         variant="",
     )
 
@@ -301,9 +271,7 @@ def _finding(store: Store, group: list[DeviceError], failed: list[float]) -> Fin
     attempts = 1 + sum((later.ts or 0.0) - (one.ts or 0.0) > AT_ONCE for one, later in pairwise(group))
     count = f" ({times(attempts)})" if attempts > 1 else ""
     disk = next((one.disk for one in group if one.disk), None)
-    why = next((one.why for one in group if not one.why.startswith("Servant")), first.why)
-    at_once = (one.why for one in group if (one.ts or 0.0) - (at or 0.0) <= AT_ONCE and SPECIFIC.search(one.why))
-    why = max(at_once, key=len, default=why)  # the system's own answer says more than that the agent failed
+    why = _choose_reason(group)
     extent = measure_extent(store, first.node, (one.ts for one in group))
     when = f" {extent.describe(at, last.ts)}" if at is not None else ""
     is_lasting = extent.at_end and _is_only_device(store, first)
@@ -315,9 +283,7 @@ def _finding(store: Store, group: list[DeviceError], failed: list[float]) -> Fin
         evidence=tuple(one.event for one in group[:MAX_COURSE_LINES]),
         severity="error" if needed or is_lasting or first.what == OF_PROXMOX else None,
         explanation=NEEDED_THEN if needed else "",
-        advice=OLD_MESSAGE
-        if "fencing message" in why
-        else {DISK: DISK_ADVICE, WATCHDOG: WATCHDOG_ADVICE}.get(first.what, ""),
+        advice=_choose_advice(group, has_start_failed=False),
         confidence=0.9 if len(group) > 1 else 0.7,
         extra={"device": disk} if disk else {},
         daemon="sbd" if first.what in (DISK, WATCHDOG) else "",
@@ -342,3 +308,19 @@ def detect_last(store: Store, evidence: Container[Proof]) -> Iterator[Candidate]
             extra={"fence agent": agents[record]},
         )
         yield Candidate(finding, Origin.LINE, MergeRule(("FEN60",), "fault", EPISODE_GAP_S, EPISODE_GAP_S))
+
+
+def _choose_reason(group: list[DeviceError]) -> str:
+    first = group[0]
+    why = next((one.why for one in group if not one.why.startswith("Servant")), first.why)
+    at_once = (one.why for one in group if (one.ts or 0.0) - (first.ts or 0.0) <= AT_ONCE and SPECIFIC.search(one.why))
+    return max(at_once, key=len, default=why)  # the system's own answer says more than that the agent failed
+
+
+def _choose_advice(group: list[DeviceError], *, has_start_failed: bool) -> str:
+    """Return the advice for a part of sbd; nothing where that of the page holds."""
+    if "fencing message" in _choose_reason(group):
+        return get_advice("FEN608", "old-message")
+    if group[0].what == DISK:
+        return get_advice("FEN608", "no-disk-at-start" if has_start_failed else "disk-lost")
+    return get_advice("FEN608", "no-watchdog") if group[0].what == WATCHDOG else ""

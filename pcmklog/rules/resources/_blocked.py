@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING
 
 from pcmklog.model import Finding, Line
 from pcmklog.parsers.resource_names import strip_instance
+from pcmklog.rules.engine.tables import get_advice
 from pcmklog.state.attributes.history import find_last_change, get_time
 from pcmklog.state.attributes.witnesses import Assignment
 from pcmklog.state.placement.history import find_input, load_placement
@@ -44,10 +45,6 @@ PHRASES = {
 """Completes "because of ..." for each kind of root reason, the most telling first."""
 OTHER = "the constraints between resources"
 ORDER = {kind: rank for rank, kind in enumerate(PHRASES)}
-SHOW_STATUS = "See the state of the cluster:\n   @show-status"
-SEE_REASONS = "See all reasons, and who set them:\n   "
-ENDED = """1. [reads] The outage is over. To prevent another, see what the reasons were and how they came about:
-   @explain-past-placement"""
 
 
 def rank_roots(blockage: Blockage) -> list[Reason]:
@@ -94,7 +91,7 @@ def report_blockage(store: Store, blockage: Blockage) -> Finding | None:
         at=blockage.at,
         until=blockage.until,
         evidence=(*proofs, *([change.proof] if change else [])),
-        advice=ENDED if has_ended else _write_advice(store, blockage),
+        advice=get_advice("RSC810", "blockage-ended") if has_ended else _write_advice(store, blockage),
         # Whoever took the nodes away, or has enabled the other resource again, may have known what that would stop.
         severity="warning" if intent in ("absence", "dragged") and has_ended else None,
         extra={"resource": names[0], **_name_time(blockage)},
@@ -150,9 +147,10 @@ def _write_advice(store: Store, blockage: Blockage) -> str:
     assert placement is not None
     steps = dict.fromkeys(filter(None, (lift_step(reason, placement.cib) for reason in rank_roots(blockage))))
     if not blockage.is_present:  # the reasons may be gone by now
-        return _number([SHOW_STATUS, f"{SEE_REASONS}@explain-past-placement"])
+        return get_advice("RSC810", "blockage-past")
     resorts = dict.fromkeys(filter(None, (write_last_resort(reason, placement.cib) for reason in blockage.roots)))
-    return _number([*[*steps][:MAX_ROOTS], f"{SEE_REASONS}@explain-placement", *[*resorts][:MAX_ROOTS]])
+    reasons = get_advice("RSC810", "blockage-reasons").removeprefix("1. ")
+    return _number([*[*steps][:MAX_ROOTS], reasons, *[*resorts][:MAX_ROOTS]])
 
 
 def _number(steps: Sequence[str]) -> str:
@@ -202,7 +200,7 @@ def report_unnoticed_deaths(store: Store) -> Iterator[Finding]:
             "these logs have no reaction of the cluster.",
             at=ended.ts,
             evidence=(ended.id, started),
-            advice=_number([SHOW_STATUS]),
+            advice=get_advice("RSC810", "no-reaction"),
             variant="unit-failed",
         )
 

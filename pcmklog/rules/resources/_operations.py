@@ -13,6 +13,7 @@ from pcmklog.model import ONLY_QUOTED, Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.engine.limit import MAX_COURSE_LINES
 from pcmklog.rules.engine.periods import LEAD_S
+from pcmklog.rules.engine.tables import get_advice
 from pcmklog.state.disruptions import find_disruptions
 from pcmklog.state.fencing.agents import is_fence_device
 from pcmklog.state.resources.blocked import FAILED as FAILED_KINDS
@@ -69,54 +70,9 @@ OTHER_ROLES = {
     "ok": "it was running unpromoted, but the cluster expected another role",
 }
 """Results of a monitor that are a failure only because another was expected."""
-MISSING = """1. [changes] Install on <node> what is missing: the agent, or the program that it calls:
-   @list-agents
-2. [changes] If the service is never to run there, add a location constraint with `resource-discovery=never`.
-3. Clean up the failure:
-   @clean-up"""
-WRONG = """1. [changes] Correct the parameters of <resource> that its agent refused. See them, and which agent it has:
-   @show-resource
-   The metadata of the agent describe them:
-   @show-agent
-2. Clean up the failure:
-   @clean-up"""
-PROMOTING = """\
-1. [reads] Read the log of the service itself on <node> for that time: its data may not be fit for this role.
-2. [reads] Do not change a role by hand: two promoted copies can destroy data. Check which node is promoted now:
-   @show-attributes
-3. Clean up the failure, so that the cluster tries again:
-   @clean-up-on-node"""
-MOVING = """\
-1. [reads] Read what the agent said, if anything. A virtual machine moves only if <node> can log in to the other:
-   @test-libvirt
-2. [reads] Check that both nodes reach the same storage and networks, and that their CPUs are compatible.
-3. Clean up the failure:
-   @clean-up"""
-BUSY = """1. [reads] Find out what keeps <resource> busy (`mount` shows the mount points):
-   @list-mount-users
-2. End those processes. If it is still not stopped, run the stop by hand and read the agent's output:
-   @force-stop
-3. Once it is really stopped, clean up the failure:
-   @clean-up-on-node
-4. [reads] Make sure that fencing works: only fencing recovers from a failed stop automatically."""
-WAITED = """1. [changes] Correct what the agent of <resource> complained about before its time was up, on <node>.
-2. [changes] If the service was only slow, raise the timeout of its start.
-3. Clean up the failure:
-   @clean-up-on-node"""
 ONLY_COMPLAINT = "These logs have only the agent's message: the result, and what became of the service, are not known."
 ONLY_OUTPUT = "Agents also write to stderr in operations that succeed. The result of this one is not in these logs."
 PROBED = "The cluster does not know whether the resource runs on this node, and by default stops it there to be sure."
-COMPLAINED = """1. [reads] Check which operation of <resource> failed, if any:
-   @show-status
-2. [reads] Read what the agent and the service logged at that time:
-   @read-log"""
-# `crm_resource --force-start` runs no fence agent.
-DEVICE = """1. [reads] Look up the parameters of the device, and use them to run its agent manually:
-   @show-fence-devices on=node
-   @query-fence-agent
-2. [changes] Correct what it complains about: address, user, password or role, plug, firewall, expired certificate.
-3. Clean up the failure:
-   @clean-up"""
 
 
 class Episode(NamedTuple):
@@ -184,10 +140,12 @@ class Episode(NamedTuple):
     @property
     def _advice(self) -> str:
         if not any(f.is_task_read for f in self.failures):
-            return COMPLAINED
+            return get_advice("RSC803", "agent-complained")
         reasons, tasks = [f.reason or "" for f in self.failures], [f.task for f in self.failures]
         refused = all(f.timed_out and f.quoted and f.task == "start" for f in self.failures)
-        return choose_advice(reasons, tasks, fences=self.fences, busy=self.busy) or (WAITED if refused else "")
+        if advice := choose_advice(reasons, tasks, fences=self.fences, busy=self.busy):
+            return advice
+        return get_advice("RSC804", "agent-waited") if refused else ""
 
     def sentence(self) -> str:
         """For example: vip could not be stopped on beta at 12:01:02 (3 times): target is busy."""
@@ -252,7 +210,7 @@ def quote_bare_output(store: Store, tasks: Collection[str]) -> Iterator[Finding]
             at=row.ts,
             evidence=tuple(event for event in (row.id, row.sent) if event is not None),
             explanation=ONLY_OUTPUT,
-            advice=COMPLAINED,
+            advice=get_advice("RSC803", "agent-complained"),
             severity="warning",
             confidence=UNPROVED,
             extra={"resource": row.rsc},
@@ -293,16 +251,16 @@ def describe_repeats(names: Iterable[str]) -> str:
 def choose_advice(reasons: Sequence[str], tasks: Sequence[str], *, fences: bool, busy: bool) -> str:
     """Return the advice for fencing devices, single operations, and failures with the same simple reason."""
     if fences:
-        return DEVICE
+        return get_advice("RSC802", "of-fence-device")
     if all(reason.startswith("not installed") for reason in reasons):
-        return MISSING
+        return get_advice("RSC802", "not-installed")
     if all(reason.startswith(("invalid parameter", "not configured")) for reason in reasons):
-        return WRONG
+        return get_advice("RSC802", "refused-parameters")
     if all(task.startswith("migrate") for task in tasks):
-        return MOVING
+        return get_advice("RSC802", "live-migration")
     if tasks[0] in ("promote", "demote") and len({*tasks}) == 1:
-        return PROMOTING
-    return BUSY if busy else ""
+        return get_advice("RSC802", "role-change")
+    return get_advice("RSC801", "kept-busy") if busy else ""
 
 
 def _short(reason: str, most: int = LONGEST) -> str:

@@ -16,6 +16,7 @@ from pcmklog.rules.engine.status import (
     status_candidate,
     status_finding,
 )
+from pcmklog.rules.engine.tables import get_advice
 from pcmklog.rules.resources._operations import (
     EPISODE,
     PLACES,
@@ -37,8 +38,6 @@ COULD_NOT = {
     "start": "be started", "stop": "be stopped", "promote": "be promoted", "demote": "be demoted",
     "migrate_to": "be migrated away", "migrate_from": "be migrated", "migrate": "be migrated", "probe": "be probed",
 }  # fmt: skip
-UNNAMED = """1. [reads] Check whether an operation of a resource failed, and which:
-   @show-status"""
 NO_REASON = ("error", "unknown error", "unknown exec error", "error occurred")
 
 
@@ -121,7 +120,7 @@ def _build_finding(store: Store, node: str, episode: Sequence[Stated]) -> Findin
         evidence=tuple(dict.fromkeys(fact.proof for fact in episode)),
         nodes=(node,) if node else (),
         explanation=PROBED if first.action == "probe" else "",
-        advice=advice if first.action else UNNAMED,
+        advice=advice if first.action else get_advice("RSC803", "unnamed-operation"),
         confidence=CONFIDENCE,
         extra={"resource": first.name},
         resources=resources,

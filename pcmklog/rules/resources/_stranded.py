@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from pcmklog.model import Finding
+from pcmklog.rules.engine.tables import get_advice
 from pcmklog.state.resources.stranded import Obstacle, Stranding, Trigger
 from pcmklog.words import clock, list_first, listing
 
@@ -14,17 +15,14 @@ OBSTACLES: dict[Obstacle, str] = {
     "pacemaker stopped": "Pacemaker had been stopped on {nodes}",
     "unknown": "{nodes} did not take over",
 }
-STEPS = {
-    "no corosync": "Start the cluster on <spare>:\n   @start-cluster node=<spare>",
-    "no pacemaker": "Start Pacemaker on <spare>:\n   @start-pacemaker node=<spare>",
-    "pacemaker stopped": "Start Pacemaker on <spare>:\n   @start-pacemaker node=<spare>",
-    "unknown": "[reads] Ask the cluster why <resource> does not run on <spare>:\n   @explain-resource",
-    "shutdown": "Start the cluster on <node> again:\n   @start-cluster",
-    "standby": "Let <node> run resources again:\n   @end-standby",
+ADVICE_VARIANTS = {
+    "no corosync": "spare-without-cluster",
+    "no pacemaker": "spare-without-pacemaker",
+    "pacemaker stopped": "spare-without-pacemaker",
+    "unknown": "spare-idle",
+    "shutdown": "source-shut-down",
+    "standby": "source-in-standby",
 }
-ENDED = (
-    "1. [reads] The outage is over. Before you stop a node again, check that another one is online:\n   @show-status"
-)
 
 
 def report_stranding(stranding: Stranding) -> Finding:
@@ -43,8 +41,14 @@ def report_stranding(stranding: Stranding) -> Finding:
         until=stranding.until,
         evidence=tuple(event for event in proofs if event is not None),
         nodes=(first.source, *(one.node for one in stranding.spares)),
-        advice=ENDED if stranding.until else f"1. {STEPS[spare.obstacle]}\n2. {STEPS[stranding.trigger]}",
+        advice=_write_advice(stranding, spare.obstacle),
         extra={"resource": resources[0], "spare": spare.node},
         resources=resources,
         variant="stranded",
     )
+
+
+def _write_advice(stranding: Stranding, obstacle: Obstacle) -> str:
+    if stranding.until:
+        return get_advice("RSC810", "stranding-ended")
+    return "\n".join(get_advice("RSC810", ADVICE_VARIANTS[reason]) for reason in (obstacle, stranding.trigger))

@@ -27,6 +27,7 @@ from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate
+from pcmklog.rules.engine.tables import get_advice
 from pcmklog.rules.known.lines import read_short_input
 from pcmklog.rules.resources._operations import READS, group_episodes
 from pcmklog.rules.resources._status import failed_operations, timed_out
@@ -35,9 +36,6 @@ from pcmklog.words import listing
 
 WAITING = compile_lazily(r"Waiting for (\d{1,4}) resources? to (?:stop|start again):")
 LISTED = compile_lazily(r"(?m)(?:^| )\* ([\w.:-]+)$")
-OTHER_REMAINS = """1. [reads] A restart waits for every resource that was about to stop. If something else restarted
-   <resource> meanwhile, restart them one at a time; else see why that one hangs:
-   @show-status"""
 
 
 @rule("RSC804", "operation-timeout", "error", reads=READS)
@@ -54,7 +52,9 @@ def detect_status(store: Store) -> Iterator[Candidate]:
         remaining = _list_remaining(store) if finding.operation == "restart" else []
         if remaining and {*remaining}.isdisjoint(finding.resources):
             title = f"{finding.title.rstrip('.')}: the command was still waiting for {listing(remaining)}."
-            finding = replace(finding, title=title, advice=OTHER_REMAINS, extra={"resource": remaining[0]})
+            finding = replace(
+                finding, title=title, advice=get_advice("RSC804", "other-remains"), extra={"resource": remaining[0]}
+            )
         yield candidate._replace(finding=finding)
 
 

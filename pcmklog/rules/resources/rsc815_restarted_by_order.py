@@ -22,6 +22,7 @@ from collections.abc import Iterator
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.advice.arguments import is_valid
+from pcmklog.rules.engine.tables import get_advice
 from pcmklog.state.resources.side_effects import SideEffect, find_side_effects
 from pcmklog.state.resources.tables import list_outages
 from pcmklog.store import Store
@@ -32,7 +33,6 @@ EVENTS = {
     "other-instance": "an instance of {first} started on another node",
     "moved": "{first} was moved",
 }
-INTERLEAVE = "1. [changes] Set interleave=true, so that each instance depends only on the instance on its own node:"
 
 
 @rule("RSC815", "restarted-by-order", "warning")
@@ -65,4 +65,4 @@ def _advise_interleave(effect: SideEffect) -> str:
     """Return one step for all clones that lack the attribute; nothing where the advice of the table holds."""
     names = [name for name in effect.clones if is_valid("resource", name)]
     commands = [f"   @set-meta-attribute resource={name} name=interleave value=true" for name in names]
-    return "\n".join((INTERLEAVE, *commands)) if commands else ""
+    return "\n".join((get_advice("RSC815", "set-interleave"), *commands)) if commands else ""

@@ -23,18 +23,13 @@ from collections.abc import Iterator
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_COURSE_LINES
+from pcmklog.rules.engine.tables import get_advice
 from pcmklog.state.disruptions import split_episodes
 from pcmklog.state.virtual_time import fill_in_times, get_real_time
 from pcmklog.store import Store
 from pcmklog.words import clock, listing, times
 
 STUCK = "While a CPU is stuck, Corosync may miss its token, and the node may be fenced."
-STUCK_ADVICE = """\
-1. [reads] On a virtual machine, check its host: overcommitment, snapshots, live migration. If many CPUs
-   were stuck at the same time, the whole machine was paused.
-2. [reads] Read the call trace on <node>: it names the function in which the CPU was stuck, and its module:
-   @read-call-trace
-3. [reads] On real hardware, look for hardware errors and a newer kernel or firmware."""
 EPISODE = 600.0  # seconds; the kernel looks every 120 s
 
 
@@ -54,5 +49,5 @@ def hung_task(store: Store) -> Iterator[Finding]:
             until=last if last != first else None,
             evidence=tuple(event.id for event in group[:MAX_COURSE_LINES]),
             explanation="" if hung else STUCK,
-            advice="" if hung else STUCK_ADVICE,
+            advice="" if hung else get_advice("SYS954", "cpu-stuck"),
         )

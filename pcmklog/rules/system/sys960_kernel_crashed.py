@@ -29,6 +29,7 @@ from collections.abc import Iterable, Iterator
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_REPEATS
+from pcmklog.rules.engine.tables import get_advice
 from pcmklog.rules.system._oops import OopsPlace, list_oops_proofs, read_oops_place
 from pcmklog.state.disruptions import split_episodes
 from pcmklog.state.episodes import fill_in_node
@@ -58,10 +59,7 @@ group by all order by t.ts, t.id
 """,
 )
 BUILD_FOLDER = re.compile(r"(?<=BUG at )/\S*/(?=[^/\s]+/[^/\s]+$)")
-REPORT = "Look for an update that fixes the crash in {part} on <node>, or send the trace to the kernel vendor."
 FILE_SYSTEMS = ("ocfs2", "gfs2", "gfs", "xfs", "ext3", "ext4", "btrfs")
-CHECK_FILE_SYSTEM = "Check the file system of type <module> while it is unmounted on all nodes."
-RESTART = "Restart <node> at the next opportunity: the locks of the process are never released."
 TRACE_LINES = 20  # after a panic, in which its call trace begins
 
 
@@ -156,6 +154,9 @@ def _advise(place: OopsPlace, *, has_panicked: bool) -> str:
     """Return the steps for an oops whose trace need not be fetched; none if the log lacks it."""
     if not (place.module or place.function):
         return ""
-    steps = [REPORT.format(part="the kernel module <module>" if place.module else "the kernel")]
-    steps += [CHECK_FILE_SYSTEM] * (place.module in FILE_SYSTEMS) + [RESTART] * (not has_panicked)
-    return "\n".join(f"{number}. {step}" for number, step in enumerate(steps, 1))
+    variants = ["oops-in-module" if place.module else "oops-in-kernel"]
+    if place.module in FILE_SYSTEMS:
+        variants.append("oops-in-file-system")
+    if not has_panicked:
+        variants.append("oops-survived")
+    return "\n".join(get_advice("SYS960", variant) for variant in variants)

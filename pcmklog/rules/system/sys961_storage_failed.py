@@ -32,6 +32,7 @@ from dataclasses import replace
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_COURSE_LINES
+from pcmklog.rules.engine.tables import get_advice
 from pcmklog.state.disruptions import split_episodes
 from pcmklog.state.episodes import fill_in_node
 from pcmklog.state.standing import Extent, measure_extent
@@ -51,9 +52,6 @@ TOLD_BY = ("kernel.read_only", "kernel.filesystem_withdrawn", "kernel.filesystem
 HARMLESS = re.compile(
     r"\b(?:dev|device) (?:sr|fd|loop|zram|ram|nbd|drbd)\d|Synchronize Cache|DISCARD|WRITE_(?:ZEROES|SAME)"
 )
-OF_SERVER = """1. [reads] Check the file server, and the network between it and <node>.
-2. [reads] Check which file systems depend on it, and their timeouts:
-   @show-nfs-mounts"""
 SBD = "select distinct fields->>'device' as disk from event where kind like 'sbd.%' and fields->>'device' is not null"
 
 
@@ -102,7 +100,7 @@ def _finding(node: str, lost: list[Event], group: list[Event], extent: Extent) -
         until=last if last != first else None,
         evidence=tuple(dict.fromkeys(e.id for e in (gravest, *lost[:MAX_COURSE_LINES], back, left) if e)),
         severity="info" if left and gravest.kind == PATH else severity,
-        advice=OF_SERVER if gravest.kind == SERVER else "",
+        advice=get_advice("SYS961", "of-file-server") if gravest.kind == SERVER else "",
         confidence=0.9 if len(lost) > 1 else 0.7,
     )
 

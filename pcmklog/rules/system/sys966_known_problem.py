@@ -26,6 +26,7 @@ from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate, MergeRule, Origin
 from pcmklog.rules.engine.lines import CONFIDENCE, EPISODE_GAP_S, MAX_QUOTED_CHARS, QUOTE_CONFIDENCE, shorten_quote
 from pcmklog.rules.engine.suppress import explain_harmless
+from pcmklog.rules.engine.tables import get_advice
 from pcmklog.rules.known.errors import choose_error, find_exception, find_level
 from pcmklog.rules.known.lines import match_short_input, read_short_input
 from pcmklog.rules.known.matching import Proof, Record
@@ -83,7 +84,7 @@ def _quote_unknown(store: Store, evidence: Container[Proof]) -> Iterator[Finding
             confidence=QUOTE_CONFIDENCE,
             quote=quote,
             explanation="No known problem fits this line.",
-            advice="1. [reads] Send the command, its whole output, and the cluster's log of that time.",
+            advice=get_advice("SYS966", "send-output"),
             variant=KNOWN_LINE,
         )
 
