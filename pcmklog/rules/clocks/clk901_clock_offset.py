@@ -13,7 +13,7 @@ Pacemaker's failure timeouts, date rules and fencing history are wrong too.
    @show-time-sync
 2. If it is off, switch it on:
    @enable-time-sync
-3. [changes] Start the cluster only after the clock is synchronised. With systemd, pacemaker.service is ordered after
+3. [changes] Let the cluster wait at boot for a synchronised clock. With systemd, pacemaker.service is ordered after
    time-sync.target, which takes effect only if a service such as chrony-wait is enabled.
 """
 

@@ -10,7 +10,7 @@ correct the clock with a jump.
 ## What to do
 1. [reads] Check time synchronisation on <node>:
    @show-time-sync
-2. [changes] On a virtual machine check the clock source, and stop a second time service such as that of the guest
+2. [changes] On a virtual machine check the clock source, and disable a second time service such as that of the guest
    tools:
    @show-clock-source
 """

@@ -10,10 +10,9 @@ its next startup. Names are CFG702, node ids CFG703, permissions CFG706, an old 
 The node runs no resources: Corosync does not start, and Pacemaker needs it.
 
 ## What to do
-1. Correct the reported error in the configuration of <node>.
-   Then check the file and start the cluster on <node>:
+1. [changes] Correct the reported error in the configuration of <node>, and check the file:
    @check-corosync-conf
-   @start-cluster
+   @goal node-runs
 2. [reads] If you do not find the error, compare the file with that of a working node:
    @fetch-corosync-conf
 3. [changes] If the key is missing, copy it from another node (/etc/corosync/authkey, owner root, mode 0400).

@@ -21,8 +21,8 @@ host; with a copied name two nodes share one name and one node id.
 4. [reads] Check that the host has the configured address, and that its name does not resolve to 127.0.0.1:
    @resolve-own-name
    @show-addresses
-5. Restart the cluster:
-   @restart-cluster
+5. [reads] A node that runs keeps its old name; see `pcmklog explain change-nodelist`.
+   @goal node-runs when='If Corosync refused to start'
 """
 
 from __future__ import annotations

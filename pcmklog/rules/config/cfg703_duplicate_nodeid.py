@@ -9,11 +9,10 @@ The second node stays alone or replaces the first one in the membership, and Pac
 Corosync and Pacemaker identify a node by its id.
 
 ## What to do
-1. Compare the ids of the nodes:
+1. [changes] Compare the ids of the nodes:
    @show-node-list on=each
    Give each node its own `nodeid` in `nodelist` (with CMAN in cluster.conf), and use the same file on all nodes.
-   Restart the cluster:
-   @restart-cluster on='the node that had the wrong id'
+   A node keeps its id until its restart; see `pcmklog explain change-nodelist`.
 2. [changes] If the machine is a clone, change its host name, address and corosync.conf before its first startup, and
    remove /var/lib/corosync/ringid_*.
 3. Remove an entry that is left of the wrong node in Pacemaker:

@@ -12,18 +12,15 @@ Nodes may not see each other (encryption, addresses), drop out of the cluster (t
 have quorum (votes). Corosync does not compare the files itself.
 
 ## What to do
-1. Use the same file on all nodes. Compare the files first, and decide which one is right:
+1. [changes] All nodes need the same file. Find out which one is intended, and take an unintended edit back. Compare
+   the files:
    @hash-corosync-conf
-   Copy the correct file to all nodes, unless it contains a node-specific `bindnetaddr`, `totem.nodeid` or
-   `cman.nodename`:
+   If only timeouts or `config_version` differ, copy the intended file to all nodes, unless it contains a node-specific
+   `bindnetaddr`, `totem.nodeid` or `cman.nodename`:
    @copy-corosync-conf
-   If it changes encryption, transport, addresses or the quorum provider, restart the cluster on the changed nodes.
-   Otherwise reload it, unless that would leave the current members without quorum:
-   @reload-corosync-conf
-2. If encryption, transport or addresses were changed, or it cannot be reloaded, plan a restart of the whole cluster:
-   @stop-all-nodes
-   When it is stopped everywhere, start it again:
-   @start-all-nodes
+   @goal corosync-reloaded when='After such a copy'
+2. [reads] For an intended change of nodes or addresses, see `pcmklog explain change-nodelist`; for one of encryption,
+   transport, cluster name or quorum, `pcmklog explain restart-all-nodes`.
 """
 
 from __future__ import annotations

@@ -13,15 +13,14 @@ The nodes cannot form one cluster. Without quorum no resource starts; if both si
 resources or fence each other.
 
 ## What to do
-1. [interrupts] Give the node that differs the key of the others, and restart the cluster there.
-   Compare the keys (with CMAN the file that `keyfile` in cluster.conf names):
+1. [changes] Compare the keys (with CMAN the file that `keyfile` in cluster.conf names):
    @hash-files files=/etc/corosync/authkey on=each
-2. Copy the right key to the node that differs:
+   Give the node that differs the key that the others run with:
    @copy-authkey
-3. [changes] If the keys are equal, set `secauth`, `crypto_cipher` and `crypto_hash` to the same values on all nodes.
-4. Restart the cluster:
-   @restart-cluster on='the node whose key was changed'
-5. [changes] In future, run `corosync-keygen` on one node only, and copy the new key to all others.
+   @goal node-restarted when='If <node> got another key'
+2. [changes] If the keys are equal, set `secauth`, `crypto_cipher` and `crypto_hash` to the same values on all nodes.
+   Corosync reads them at its next start; see `pcmklog explain restart-all-nodes`.
+3. [changes] In future, run `corosync-keygen` on one node only, and copy the new key to all others.
 """
 
 from __future__ import annotations

@@ -16,9 +16,8 @@ daemons run as hacluster, not as root.
 2. With SELinux, check what was denied, and restore the labels:
    @list-denials
    @restore-labels
-3. If a connection to Corosync was refused, allow the user and group in a file in /etc/corosync/uidgid.d (Pacemaker
-   1.1.10 and later do this themselves). Then restart Pacemaker:
-   @restart-pacemaker
+3. [changes] If a connection to Corosync was refused, allow the user and group in a file in /etc/corosync/uidgid.d
+   (Pacemaker 1.1.10 and later do this themselves). Corosync reads it at its next start.
 4. [reads] For `not authentic`, find out who runs that process, especially in containers:
    @show-process
 """

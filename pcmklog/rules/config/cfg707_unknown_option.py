@@ -8,9 +8,8 @@ one by a letter or two. Other unknown options may belong to a service or build a
 The setting has no effect: Corosync ignores unknown options and uses the default, for example a shorter token timeout.
 
 ## What to do
-1. Correct the option on all nodes; the title names the likely one. It then takes effect, so run `pcmklog check` on
-   the corrected file and the CIB first. Load the file:
-   @reload-corosync-conf
+1. [changes] Correct the option on all nodes; the title names the likely one. It takes effect when Corosync is next
+   started or reloaded, so run `pcmklog check` on the corrected file and the CIB first.
 2. [reads] Check the values in use:
    @show-totem-settings
 """

@@ -13,9 +13,9 @@ Pacemaker does not start on this node, because most of its daemons run as haclus
    If they are missing, create them with the ids that the other nodes use (189 on RHEL):
    @create-cluster-user
 2. [changes] If they come from LDAP or NIS, create them locally: the cluster starts before the directory can be reached.
-3. Correct the owner of Pacemaker's files, and start it:
+3. Correct the owner of Pacemaker's files:
    @own-pacemaker-files
-   @start-pacemaker
+   @goal node-runs form=pacemaker
 """
 
 from __future__ import annotations

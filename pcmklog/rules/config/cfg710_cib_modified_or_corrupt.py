@@ -13,16 +13,14 @@ starts first, the whole cluster runs with that: resources stop, constraints and 
 ## What to do
 1. [reads] Check which versions of the CIB are on the disk, and whether another node runs with the right configuration:
    @list-cib-files
-2. If one does, stop Pacemaker:
-   @stop-pacemaker
-3. Move the damaged copy away:
+2. If one does, <node> gets that configuration when it joins. If Pacemaker is down there, move the damaged copy away:
    @set-cib-aside
-4. Start Pacemaker again; the node gets the current configuration when it joins:
-   @start-pacemaker
-5. [loses-data: damaged-cib] If no node has the right configuration, plan to stop the whole cluster. Then copy the
-   newest good backup (cib-*.raw) to cib.xml, remove cib.xml.sig, and make hacluster:haclient the owner of cib.xml.
-6. [reads] Find the cause: a full disk (SYS953), a failing disk, or an edit by hand.
-7. [changes] Change the configuration only with `pcs`, `crm configure` or `cibadmin`, not with an editor.
+   @goal node-runs form=pacemaker when='If you have moved it away'
+3. [loses-data: damaged-cib] If no node has the right configuration, and only while Pacemaker runs on none (see
+   `pcmklog explain restart-all-nodes`), copy the newest good backup (cib-*.raw) to cib.xml, remove cib.xml.sig, and
+   make hacluster:haclient the owner of cib.xml.
+4. [reads] Find the cause: a full disk (SYS953), a failing disk, or an edit by hand.
+5. [changes] Change the configuration only with `pcs`, `crm configure` or `cibadmin`, not with an editor.
 """
 
 from __future__ import annotations

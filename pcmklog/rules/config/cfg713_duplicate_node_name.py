@@ -11,12 +11,10 @@ releases shut down instead.
 ## What to do
 1. [reads] Find out which host has the wrong name:
    @show-host-name on=each
-2. Stop the cluster:
-   @stop-cluster on='the host with the wrong name'
-3. Give it its own name:
+2. Only while the cluster does not run on that host (see `pcmklog explain change-nodelist`), give it its own name:
    @set-host-name
-4. [changes] Use the same name in corosync.conf: `name` in `nodelist`, or with CMAN `nodename` in the `cman` section.
-5. [changes] Start the cluster there, and check the names:
+3. [changes] Use the same name in corosync.conf: `name` in `nodelist`, or with CMAN `nodename` in the `cman` section.
+4. [reads] Once it has joined again, check the names:
    @show-node-name
 """
 

@@ -10,10 +10,9 @@ The service worked before the change, so the change is a clue. Nearness in time 
 report of the incident names the setting and its old value where more ties it to the failure.
 
 ## What to do
-1. Check whether the change that this finding lists can explain the failure of <resource>:
+1. [reads] Check whether the change that this finding lists can explain the failure of <resource>:
    @show-resource
-   Clean up the failure, so that the cluster tries again:
-   @clean-up
+   @goal failure-cleared
 """
 
 from __future__ import annotations

@@ -14,12 +14,7 @@ although healthy nodes are there. With CMAN, DLM and GFS wait too.
    reported, or increase a timeout that is too short (`fencing-timeout`, or `stonith-timeout` before Pacemaker 3.0.2).
 2. [reads] Check that the device answers, with the parameters of its configuration:
    @query-fence-agent on='the node that tried it'
-3. Fence the node by hand:
-   @reboot-node
-4. [loses-data: unfenced-node] If the device cannot work, power the node off yourself, and confirm this to the cluster:
-   @confirm-fencing
-5. [loses-data: untold-cman] With CMAN, confirm it to its fence daemon as well:
-   @confirm-fencing-to-cman
+3. [reads] If no device can fence <node>, see `pcmklog explain confirm-fencing`.
 """
 
 from __future__ import annotations

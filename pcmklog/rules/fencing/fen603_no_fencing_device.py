@@ -16,8 +16,7 @@ run there, which can destroy data. After a failed stop the resource stays blocke
 2. Configure a fencing device for every node:
    @create-fence-device
 3. [changes] Without power switches or management boards use sbd with a watchdog.
-4. Test the fencing:
-   @reboot-node
+4. [goal: test-fencing] a test has shown that each node can be fenced.
 5. Enable fencing:
    @enable-fencing
 """

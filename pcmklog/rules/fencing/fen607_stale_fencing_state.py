@@ -12,8 +12,7 @@ result answers a new request, a node keeps running that should be off.
 ## What to do
 1. [reads] Check where the resources are really running:
    @show-status
-2. Make Pacemaker check all nodes again:
-   @probe-resources
+2. [goal] the status shows each resource where it really runs.
 3. Delete the old record:
    @clear-fencing-history
 4. [interrupts] Upgrade Pacemaker 1.1.8 to 1.1.12: these releases keep an old list of fenced nodes when another node

@@ -23,8 +23,7 @@ If a node fails while the device cannot be used, it cannot be fenced, and its se
    @show-fence-devices on=node
    @query-fence-agent
 2. [changes] Correct what it complains about: address, user, password or role, plug, firewall, expired certificate.
-3. Clean up the failure, and check that the device stays started:
-   @clean-up-fence-device
+   @goal fencing-retried
 """
 
 from __future__ import annotations

@@ -12,11 +12,9 @@ With fencing the node is fenced; without it the resource stays blocked, and a sh
 1. [reads] Read what the agent and the service logged during the stop:
    @read-log
 2. [changes] If the service only needs longer, raise the timeout of its stop operation.
-3. If it still runs there, run the stop by hand and read the agent's output:
-   @force-stop
-4. Once it is really stopped, clean up the failure:
-   @clean-up-on-node
-5. [reads] Make sure that fencing works: only fencing recovers from a failed stop automatically.
+3. [goal: debug-agent] nothing of <resource> is left running on <node>.
+   @goal failure-cleared form=node when='If <resource> is really stopped'
+4. [reads] Make sure that fencing works: only fencing recovers from a failed stop automatically.
 """
 
 from __future__ import annotations

@@ -12,16 +12,8 @@ to keep the resource off that node until the failure is cleaned up.
 1. [reads] Read what the agent and the service logged during the start:
    @read-log
 2. [reads] For `not installed` or `not configured`, compare packages, files and parameters with a node where it starts.
-3. When the cause is removed, clean up the failure, so that the node may run it again:
-   @clean-up-on-node
-4. [loses-data: failed-start] If the logs do not show the cause, start it by hand for a test. Disable it first:
-   @disable-resource
-   Then read the agent's output:
-   @force-start
-   Stop it again:
-   @force-stop
-   Give it back to the cluster:
-   @enable-resource
+3. [reads] If the logs do not show the cause, see `pcmklog explain debug-agent`.
+4. @goal failure-cleared form=node
 """
 
 from __future__ import annotations

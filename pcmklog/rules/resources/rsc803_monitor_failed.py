@@ -17,8 +17,8 @@ monitors fail at once, suspect the node rather than the services.
    @read-log
 2. If it is not clear why the check fails, run it by hand:
    @force-check
-3. Clean up the failure; it counts towards `migration-threshold`:
-   @clean-up-on-node
+3. [reads] The failure counts towards `migration-threshold`.
+   @goal failure-cleared form=node
 """
 
 from __future__ import annotations

@@ -14,8 +14,7 @@ been slow. If several resources time out at once, the cause is the machine: load
    @read-log
 2. [reads] Compare the timeout with the usual run time of the operation (`exec-time` in pacemaker.log).
 3. [changes] If the service is only slow, raise the timeout of that operation to several times its usual run time.
-4. Clean up the failure:
-   @clean-up-on-node
+4. @goal failure-cleared form=node
 """
 
 from __future__ import annotations

@@ -11,9 +11,8 @@ nodes too, the service is down.
 
 ## What to do
 1. [changes] Fix the failure itself; see the findings on this resource.
-2. Clean up the failures, so that the node may run it again:
-   @clean-up-on-node
-3. [changes] Set the resource's `failure-timeout` if failures are to expire by themselves.
+   @goal failure-cleared form=node
+2. [changes] Set the resource's `failure-timeout` if failures are to expire by themselves.
 """
 
 from __future__ import annotations

@@ -11,7 +11,7 @@ maintenance mode, or with `is-managed=false`, they are left running on purpose; 
 ## What to do
 1. [reads] Check whether the resources were to keep running, in maintenance mode or unmanaged; if so, leave them alone:
    @show-status
-2. [interrupts] Otherwise see what is still running on <node>, and stop it by hand before anything else is started.
+2. [reads] Otherwise see what is still running on <node>. Do not start it on another node while it runs there.
 3. [reads] Find out why the shutdown did not stop them: a failed stop, `shutdown-escalation`, or no DC to run the stops.
 """
 

@@ -32,8 +32,7 @@ The service is down, and the cluster does not start it by itself.
 2. [reads] Usual reasons are lost quorum, no usable fencing device, a constraint that allows no node, or a fail count
    that reached migration-threshold. Look for them:
    @show-status
-3. Once the cause of failures is removed, clean them up:
-   @clean-up
+3. @goal failure-cleared when='If it has failed'
 """
 
 from __future__ import annotations

@@ -12,8 +12,7 @@ until a site has the ticket again.
 1. [reads] Check which site has the ticket now:
    @show-tickets
 2. [reads] Check the connection from this site to the other sites and the arbitrator (UDP port 9929).
-3. [loses-data: lost-ticket] When the sites are connected again, grant the ticket if no site got it automatically:
-   @grant-ticket
+3. [goal: grant-ticket] the sites are connected again, and one of them has the ticket.
 """
 
 from __future__ import annotations

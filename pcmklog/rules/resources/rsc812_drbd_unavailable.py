@@ -14,16 +14,15 @@ become read-only, and services on it hang or stop. Without its local disk a node
 ## What to do
 1. [reads] Check which connections and disks are missing:
    @show-drbd
-2. After lost quorum, restore the replication network or start the missing nodes. DRBD connects again by itself,
+2. After lost quorum, restore the replication network, or see why nodes are missing. DRBD connects again by itself,
    unless it is `StandAlone`: look for a split brain in the kernel log (RSC809); if there is none, connect it:
    @connect-drbd
 3. [reads] After an I/O error, look for errors of the disk:
    @search-kernel-log pattern='i/o error|ata|nvme|scsi'
 4. When the disk works again, attach it:
    @attach-drbd
-5. [loses-data: drbd-disk] A new, empty disk needs its metadata first. If that is external, DRBD does not notice the
-   swap; after attaching the disk, have it filled from the peer:
-   @invalidate-drbd
+5. [reads] Do not just attach a new, empty disk: it needs metadata, and if that is external, DRBD does not notice the
+   swap. See `pcmklog explain rebuild-replica`.
 """
 
 from __future__ import annotations

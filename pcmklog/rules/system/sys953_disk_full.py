@@ -15,8 +15,6 @@ daemons cannot communicate with each other.
 2. [changes] Find the largest files. Typical are core files, debug logs, pe-input files without limit, and old `qb-*` in
    /dev/shm (delete those only while the cluster is stopped on <node>):
    @list-large-folders
-3. If Pacemaker had stopped writing the CIB (SYS957), restart it:
-   @restart-pacemaker
 """
 
 from __future__ import annotations

@@ -6,19 +6,14 @@ failed write, with the failed writes before them.
 
 ## Why it matters
 If this node starts first after a power failure, the cluster gets an old configuration, and later changes are lost. This
-lasts until Pacemaker is restarted on the node.
+lasts until the writes are enabled again; a restart of Pacemaker loses the changes that no other node has.
 
 ## What to do
 1. [changes] Remove the cause: the process limit (FRK201), or a full disk (SYS953). Check the free space:
    @show-free-space-of files=/var/lib
-2. Move the services to another node:
-   @start-standby
-3. Restart Pacemaker:
-   @restart-pacemaker
-4. [reads] Check that the file is written again:
+   @goal cib-saved when='Once the cause is gone'
+2. [reads] After the next change of the configuration, check that the file is written again:
    @list-cib-files
-5. End standby:
-   @end-standby
 """
 
 from __future__ import annotations

@@ -18,7 +18,7 @@ process are never released, so that file systems, DRBD or DLM may hang until the
    the management board's log, or in a dump of kdump:
    @list-kernel-dumps
 2. [reads] Look for a newer kernel or driver that corrects it.
-3. [interrupts] Restart the node at the next opportunity, if the kernel went on.
+3. [reads] A kernel that went on is no longer reliable. [goal: work-on-node] <node> runs a freshly booted kernel.
 """
 
 from __future__ import annotations

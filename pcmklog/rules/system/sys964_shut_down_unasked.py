@@ -11,9 +11,9 @@ A hypervisor, a guest agent, a BMC, a UPS or a root shell can shut a machine dow
 Its services are interrupted, and the cluster lacks that node until it is back.
 
 ## What to do
-1. Look in the log of the hypervisor, cloud or BMC for who shut <node> down at <time>, and power on the machine unless
-   it is to stay off. If the cluster does not start with it:
-   @start-cluster
+1. [reads] Look in the log of the hypervisor, cloud or BMC for who shut <node> down at <time>, and whether it is to stay
+   off.
+   @goal node-runs when='If the node is meant to run'
 """
 
 from __future__ import annotations
