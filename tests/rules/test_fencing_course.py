@@ -152,7 +152,7 @@ def level(preposition, *more):
 def test_a_node_that_no_device_switched_on_is_left_off(tmp_path, preposition):
     (fenced,) = of(report(tmp_path, level(preposition)), "FEN601")
     assert "could not be switched on again" in fenced["title"]
-    assert "on by hand" in str(fenced["advice"])
+    assert "power it on" in str(fenced["advice"])
 
 
 @pytest.mark.slow
@@ -170,14 +170,14 @@ def test_a_node_that_was_switched_on_all_the_same_is_not_left_off(tmp_path, sign
     logs = [(65.5, line) if at == 68 else (at, line) for at, line in level("targeting", *sign)]
     (fenced,) = of(report(tmp_path, logs), "FEN601")
     assert "could not be switched on" not in fenced["title"]
-    assert "on by hand" not in str(fenced["advice"])
+    assert "power it on" not in str(fenced["advice"])
     assert "pdu1 failed to switch it on" in fenced["explanation"]
 
 
 def test_a_node_that_came_back_much_later_needs_no_switching_on(tmp_path):
     (fenced,) = of(report(tmp_path, level("targeting", *start(3000, "node2", 11, "node1"))), "FEN601")
     assert "could not be switched on again" in fenced["title"]
-    assert "on by hand" not in str(fenced["advice"])
+    assert "power it on" not in str(fenced["advice"])
 
 
 # ---------------------------------------------------------------- whether it was enabled

@@ -125,9 +125,9 @@ def test_no_copy_is_discarded_before_drbd_reports_a_split_brain(tmp_path):
 
 def test_each_way_out_names_its_node_and_its_loss(tmp_path):
     (finding,) = select_stale(make_report(tmp_path, [*WRITER, *STALE, SPLIT.format("a")]))
-    first, second, _ = finding["advice"].split("--discard-my-data r0")
-    assert all(text in first for text in ("Back up both copies", "You lose what a wrote", "On a:"))
-    assert all(text in second for text in ("You lose all that b has written", "On b:"))
+    losses = ("With that of b, you lose what a wrote", "With that of a, you lose all that b has written")
+    assert all(text in finding["advice"] for text in ("Back up both copies", *losses, "explain drbd-split-brain"))
+    assert "--discard-my-data" not in finding["advice"]
 
 
 def test_a_lost_link_alone_names_the_primary(tmp_path):
@@ -138,7 +138,7 @@ def test_a_lost_link_alone_names_the_primary(tmp_path):
 def test_a_bare_split_brain_starts_and_discards_nothing(tmp_path):
     step = make_report(tmp_path, [SPLIT.format("a")])["verdict"]["next"]
     assert "Back up both copies" in step
-    assert "`" not in step
+    assert step.split("`")[1::2] == ["pcmklog explain drbd-split-brain"]
 
 
 @pytest.mark.parametrize(

@@ -167,5 +167,6 @@ def test_a_database_is_counted_by_its_roles_and_its_barred_copy_is_backed_up_fir
     answer = check(write(tmp_path, {"cib.xml": cib(f'<clone id="db-clone">{clone}</clone>', status=status)}))
     assert answer["clusters"][0]["roles"] == [{"resource": "db", "running_on": ["a"], "promoted_on": ["a"]}]
     (trap,) = by_status(answer, "failed")["fail-counts"]["traps"]
-    assert "cleanup" in trap["advice"]
-    assert answer["clusters"][0]["precautions"][2].startswith("Back up each copy.")
+    assert "--cleanup" not in trap["advice"]
+    assert "explain rebuild-replica" in trap["advice"]
+    assert any(step.startswith("Back up each copy.") for step in answer["clusters"][0]["precautions"])
