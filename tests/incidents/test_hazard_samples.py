@@ -30,7 +30,7 @@ def read_advice(name):
             "fencing-fails",
             "no fencing of node1.*Back up.*Repair the fence device.*Goal: node1 [^;]*confirmed to be off",
         ),
-        ("fenced-off", "Back up.*must not boot into the cluster.*iptables -D.*would act alone"),
+        ("fenced-off", "Back up.*must not boot into the cluster.*iptables -D.*act alone"),
         ("removed-node-runs", "expel a running node.*ash.*explain change-nodelist"),
         ("address-on-one", "Do not reload, start or restart.*takes it back.*explain change-nodelist"),
         ("gfs2-in-maintenance", "lockspaces.*explain restart-with-dlm"),

@@ -6,7 +6,8 @@ from pathlib import Path
 
 import pcmklog
 from pcmklog.rule import rules
-from pcmklog.rules.advice.guard import ANY_DAMAGE, LOSES_DATA, list_marks
+from pcmklog.rules.advice.guard import ANY_DAMAGE, LOSES_DATA, list_marks, word_stated_goals
+from pcmklog.rules.advice.render import GOAL
 from pcmklog.rules.advice.table import load_commands
 from pcmklog.state.placement import remedies
 from tests.support.advice import templates
@@ -64,8 +65,9 @@ def list_steps():
     texts = [text for path in tables for text in walk_steps(tomllib.loads(path.read_text()), keys)]
     commands = load_commands()
     for text in {*texts, *templates(), *map("\n".join, remedies.STEPS.values())}:
-        for step in (step for step in re.split(r"(?m)^\d+\. ", text) if " " in step.strip()):
-            names = re.findall(r"(?m)^\s*`?@([\w-]+)", step)
+        parts = (word_stated_goals(GOAL.sub("", part)) for part in re.split(r"(?m)^\d+\. ", text))
+        for step in (step for step in parts if " " in step.strip()):
+            names = re.findall(r"(?m)^\s*`?@(?!goal )([\w-]+)", step)
             yield step, [*list_marks(step)], {commands[name].default.effect for name in names}
 
 

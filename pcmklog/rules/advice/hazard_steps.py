@@ -49,6 +49,13 @@ def list_aims(hazard: Hazard, state: FinalState) -> Iterator[str]:
         yield load_words()["replication"]["stopped"]
 
 
+def find_guide(hazard: Hazard) -> str | None:
+    """Return the guide that says how to go on."""
+    words = load_words()["hazard"][hazard.kind]
+    own = words["guide_for"].get(hazard.copies.software.provides) if hazard.copies else None
+    return str(own or words.get("guide", "")) or None
+
+
 def _list_values(hazard: Hazard) -> dict[str, str]:
     nodes, resources = listing(hazard.nodes), listing(hazard.resources)
     subject = resources or (f"the resources on {nodes}" if nodes else "any resource")

@@ -14,7 +14,7 @@ from pcmklog.model import AdviceStep, Finding, Goal
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.advice.final_state import FinalState
 from pcmklog.rules.advice.guard import LOSES_DATA, refer_to_guides
-from pcmklog.rules.advice.hazard_steps import list_aims, load_words, write_warning
+from pcmklog.rules.advice.hazard_steps import find_guide, list_aims, load_words, write_warning
 from pcmklog.rules.advice.next_step import join_steps
 from pcmklog.rules.advice.recovery import (
     Recovery,
@@ -108,39 +108,47 @@ def plan_actions(actions: Iterable[Action], state: FinalState, at_stake: Sequenc
         new = [*map(recovery.rule_on, goals)]
         body += _arrange(own, new)
         rulings += new
-    withheld = [ruling for ruling in rulings if not ruling.steps]
-    blocking = [hazard for hazard in state.hazards if any(hazard in ruling.hazards for ruling in withheld)]
-    first = [
-        hazard
-        for hazard in state.hazards
-        if (hazard in recovery.state.hazards or hazard in blocking)
-        and (hazard in at_stake or any(_can_set_off(action, hazard, state) for action in left))
-    ]
-    later = [hazard for hazard in blocking if hazard not in first]
-    closing = [*_warn(later, state), *_state_goals(withheld, [*first, *later], state)]
-    is_urgent = not withheld or not urgent.isdisjoint(identify_goal(ruling.goal) for ruling in withheld)
-    is_urgent &= any(action.restores for action in left) or not left
-    before = (n for n, own in enumerate(body, 1) if own.stage != Stage.FOLLOW_UP and (own.restores or not is_urgent))
-    place = max(before, default=0)
-    body[place:place] = (Action(step, restores=is_urgent, stage=Stage.GOAL, origin=("goal",)) for step in closing)
-    body[:0] = (Action(step, stage=Stage.HAZARD, origin=("hazard",)) for step in _warn(first, state))
-    distinct: dict[str, Action] = {}
-    for action in body:
-        distinct.setdefault(action.step.text, action)
-    return Plan(sorted(distinct.values(), key=lambda action: not action.restores))
+    lasting = *recovery.state.hazards, *(hazard for ruling in rulings for hazard in ruling.hazards)
+    first = [own for own in lasting if own in at_stake or any(_can_set_off(action, own, state) for action in left)]
+    withheld = {identify_goal(ruling.goal) for ruling in rulings if not ruling.steps}
+    is_urgent = bool(withheld & urgent) if withheld else not left or any(action.restores for action in left)
+    return _frame(body, rulings, first, state, is_urgent=is_urgent)
 
 
 def plan_options(steps: Sequence[AdviceStep], state: FinalState, fault: Finding | None = None) -> Plan:
     """Return the plan for steps that are partly alternatives, as those of a rule: each keeps its place."""
     resources = tuple(map(strip_instance, fault.resources)) if fault and fault.operation else ()
     given = [Action(step, (fault.node,) if fault else (), fault=fault, resources=resources) for step in steps]
-    if not any(step.goals for step in steps) and not state.hazards:
-        return Plan([*_drop_passed(given, state)] or [Action(NOTHING_LEFT)][: len(steps)])
-    actions = [part for action in given for part in plan_actions([action], state).actions]
-    actions.sort(key=lambda action: (action.stage != Stage.HAZARD, action.stage == Stage.GOAL))
-    distinct = {action.step.text: action for action in reversed(actions)}
-    kept = [action for action in actions if distinct[action.step.text] is action]
-    return Plan(kept or [Action(NOTHING_LEFT)][: len(steps)])
+    left = [*_drop_passed(given, state)]
+    body, rulings, first = list[Action](), list[Ruling](), list[Hazard]()
+    for action in left:
+        recovery = Recovery(state)
+        new = [*map(recovery.rule_on, merge_goals(action.step.goals))]
+        body += _arrange([action], new)
+        rulings += new
+        first += (hazard for hazard in recovery.state.hazards if _can_set_off(action, hazard, state))
+    return _frame(body, rulings, first, state, is_urgent=True) if left or not steps else Plan([Action(NOTHING_LEFT)])
+
+
+def _frame(
+    body: Sequence[Action], rulings: Sequence[Ruling], set_off: Sequence[Hazard], state: FinalState, *, is_urgent: bool
+) -> Plan:
+    """Return steps behind the hazards that they can set off, and before the goals whose runbooks are withheld."""
+    withheld = [ruling for ruling in rulings if not ruling.steps]
+    first = [hazard for hazard in state.hazards if hazard in set_off]
+    later = [hazard for ruling in withheld for hazard in ruling.hazards if hazard not in first]
+    closing = *_warn(later, state), *_state_goals(withheld, [*first, *later], state)
+    before = (n for n, own in enumerate(body, 1) if own.stage != Stage.FOLLOW_UP and (own.restores or not is_urgent))
+    place = max(before, default=0)
+    distinct: dict[str, Action] = {}
+    for action in (
+        *(Action(step, stage=Stage.HAZARD, origin=("hazard",)) for step in _warn(first, state)),
+        *body[:place],
+        *(Action(step, restores=is_urgent, stage=Stage.GOAL, origin=("goal",)) for step in closing),
+        *body[place:],
+    ):
+        distinct.setdefault(action.step.text, action)
+    return Plan(sorted(distinct.values(), key=lambda action: not action.restores))
 
 
 def _rank_urgency(action: Action) -> tuple[bool, bool]:
@@ -201,7 +209,7 @@ def _state_goals(withheld: Sequence[Ruling], hazards: Sequence[Hazard], state: F
     sentences = [f"Goal: {'; '.join(dict.fromkeys(aims))}.", *(ruling.reason for ruling in withheld)]
     if kinds := [hazard.kind for ruling in withheld for hazard in ruling.hazards]:
         sentences.append(name_hazards(words["withheld"]["hazard"], kinds, "and"))
-    sentences.append(refer_to_guides(words["hazard"][hazard.kind].get("guide") for hazard in hazards))
+    sentences.append(refer_to_guides(map(find_guide, hazards)))
     yield AdviceStep(" ".join(filter(None, dict.fromkeys(sentences))), effect="reads")
 
 

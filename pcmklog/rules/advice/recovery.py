@@ -8,6 +8,7 @@ from typing import NamedTuple
 
 from pcmklog.model import AdviceStep, Goal
 from pcmklog.rules.advice.conditions import ANNOUNCEMENTS, CHECKS
+from pcmklog.rules.advice.environment import Environment
 from pcmklog.rules.advice.final_state import FinalState
 from pcmklog.rules.advice.guard import continue_sentence
 from pcmklog.rules.advice.hazard_steps import load_words, render_template
@@ -57,7 +58,8 @@ def merge_goals(goals: Iterable[Goal]) -> list[Goal]:
             if taken and taken.issuperset(goal.nodes):
                 continue
         key = identify_goal(goal)
-        first = merged.setdefault(key, goal)
+        first = merged.get(key, goal)
+        first = merged[key] = first._replace(values=(*dict((*goal.values, *first.values)).items(),))
         if goal.name in STARTS:
             form = first.form if first.form == goal.form else "default"
             merged[key] = first._replace(nodes=tuple(sorted({*first.nodes, *goal.nodes})), form=form)
@@ -88,13 +90,14 @@ class Recovery:
             goal = goal._replace(nodes=tuple(sorted({*state.nodes, *goal.nodes})))
         hazards = [hazard for hazard in state.hazards if self._is_withheld_by(hazard, goal)]
         reason = self._find_unmet(goal) or ("" if hazards else self._find_objection(goal))
-        steps = [] if hazards or reason else [*self._write_steps(goal)]
+        off = goal._replace(nodes=tuple(node for node in goal.nodes if state.nodes.get(node) == "down" and book.power))
+        notes = "" if hazards or reason else " ".join(self._list_notes(goal))
+        steps = [] if hazards or reason else [*self._write_steps(goal, notes, is_first=not off.nodes)]
         if not steps:
             self._is_stop_withheld |= book.stops
             return Ruling(goal, (), hazards, reason if hazards else reason or load_words()["withheld"]["unspelled"])
         self._given += [] if goal.name in self._given else [goal.name]
-        off = goal._replace(nodes=tuple(node for node in goal.nodes if state.nodes.get(node) == "down"))
-        power = render_template(book.power, state.environment, off.arguments) if book.power and off.nodes else []
+        power = _render(book.power, off, notes, state.environment) if off.nodes else []  # the node may join at its boot
         nodes = {**state.nodes, **dict.fromkeys(goal.nodes if goal.name in STARTS else (), "member")}
         self.state = replace(state, nodes=nodes, hazards=[left for left in state.hazards if left.kind not in book.ends])
         return Ruling(goal, steps, power=power)
@@ -129,21 +132,20 @@ class Recovery:
         )
         return "" if is_played and (is_placed or not book.stops) and not self._is_stop_withheld else str(words["later"])
 
-    def _write_steps(self, goal: Goal) -> Iterator[AdviceStep]:
+    def _write_steps(self, goal: Goal, notes: str, *, is_first: bool) -> Iterator[AdviceStep]:
         """Yield a step for each group of nodes that type it alike."""
         state, book = self.state, load_runbooks()[goal.name]
         groups: dict[tuple[str, str], tuple[str, ...]] = {}
         for node in goal.nodes or ("",):
             key = self._choose_form(goal, node), goal.get("stack") or state.get_environment(node).facts.get("stack", "")
             groups[key] = (*groups.get(key, ()), node)
-        notes = " ".join(self._list_notes(goal))
         for (form, stack), nodes in groups.items():
-            template = book.form[form]["step"]
-            template = continue_sentence("<when>,", template) if goal.get("when") else template
-            template = template.replace(":\n", ". <notes>:\n", 1) if notes else template
-            values = {**goal._replace(nodes=nodes).arguments, "notes": notes.replace("`", "'").removesuffix(".")}
-            yield from render_template(template, state.get_environment(nodes[0]).with_facts(stack=stack), values)
-            notes = ""
+            environment = state.get_environment(nodes[0]).with_facts(stack=stack)
+            template, own = book.form[form]["step"], goal._replace(nodes=nodes)
+            if is_first:
+                yield from _render(template, own, notes, environment)
+            else:
+                yield from render_template(template, environment, own.arguments)
 
     def _choose_form(self, goal: Goal, node: str) -> str:
         if goal.name != NODE_RUNS:
@@ -158,6 +160,13 @@ class Recovery:
                 yield load_words()["announcement"][name].replace("<names>", list_first(names, MAX_NAMED))
         if not self._given and (unseen := self._list_unseen(goal)):
             yield name_hazards(load_words()["withheld"]["unseen-note"], unseen, "or")
+
+
+def _render(template: str, goal: Goal, notes: str, environment: Environment) -> list[AdviceStep]:
+    """Return the first step of a runbook, with the condition of its goal, and the notes before its commands."""
+    sentence, *commands = (continue_sentence("<when>,", template) if goal.get("when") else template).split("\n")
+    text = "\n".join((f"{sentence[:-1]}. <notes>{sentence[-1]}" if notes else sentence, *commands))
+    return render_template(text, environment, {**goal.arguments, "notes": notes.replace("`", "'").removesuffix(".")})
 
 
 def name_hazards(sentence: str, kinds: Iterable[str], conjunction: str) -> str:
