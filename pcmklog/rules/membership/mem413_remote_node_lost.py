@@ -15,8 +15,7 @@ down.
 2. [reads] Check the service on <node>:
    @show-service unit=pacemaker_remote
 3. [reads] Check the network and the firewall between the cluster nodes and <node> (TCP port 3121).
-4. When <node> is up again, clean up its connection:
-   @clean-up
+4. @goal failure-cleared when='When <node> is up again'
 """
 
 from __future__ import annotations
@@ -27,13 +26,11 @@ from pcmklog.database.near import index_by_time
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_COURSE_LINES
+from pcmklog.rules.engine.tables import get_advice
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, listing
 
 EPISODE = 60.0  # seconds in which several members report one loss
-GUEST = """1. [reads] Read the log of the container or virtual machine <node>, and that of its host, for that time.
-2. [reads] Check that the cluster has started it again:
-   @show-status"""
 FOREVER = float("inf")
 LOST = Query(
     requires="controller.remote_lost | remote.taken_over | fencing.scheduled",
@@ -118,7 +115,7 @@ def _finding(store: Store, node: str, episode: list[Row]) -> Finding:
         ),
         explanation=(f"{listing(stopped)} ran there and had to be recovered on another node." if stopped else ""),
         nodes=tuple(dict.fromkeys(filter(None, (node, first[0].observer)))) if hosted else (),
-        advice=GUEST if what == "guest node" else "",
+        advice=get_advice("MEM413", "guest-node") if what == "guest node" else "",
         extra={"resource": node},
         resources=(node,),
     )

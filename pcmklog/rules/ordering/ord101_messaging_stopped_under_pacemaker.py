@@ -15,10 +15,9 @@ other nodes fence it, or start the same resources a second time if fencing is no
    @show-status
 2. [reads] Find out who stopped or killed Corosync: an operator, a script, the OOM killer or a crash:
    @read-log
-3. Start the cluster again:
-   @start-cluster
-4. In future, stop Pacemaker before Corosync. Corosync 2.0.0 to 3.1.0 does not refuse the wrong order:
-   @stop-cluster
+3. @goal node-runs
+4. [reads] In future, Pacemaker has to be stopped before Corosync. Corosync 2.0.0 to 3.1.0 does not refuse the wrong
+   order.
 """
 
 from __future__ import annotations
@@ -32,6 +31,7 @@ from pcmklog.database.stamps import load_event_times
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_COURSE_LINES
+from pcmklog.rules.engine.tables import get_advice
 from pcmklog.state.host.boots.shutdowns import find_host_shutdown
 from pcmklog.state.nodes.failed_starts import find_last_words
 from pcmklog.state.nodes.run_index import list_started_runs
@@ -79,9 +79,6 @@ group by e.node, floor(coalesce(e.ts, 0) / 60)
 order by ts nulls first, e.node
 """,
 )
-UNORDERED = """1. [changes] The shutdown of <node> did not wait for Pacemaker. Its unit needs After=corosync.service and
-   Requires=corosync.service, as the package has it; see whether a file in /etc/systemd/system takes its place:
-   @show-unit-file unit=pacemaker"""
 
 
 @rule(
@@ -105,6 +102,7 @@ def messaging_stopped_under_pacemaker(store: Store) -> Iterator[Finding]:
         request = next((echo for echo in echoes if echo.kind == "corosync.stopped_by_admin"), None)
         own[:0] = [line.id for line in (words, request) if line]
         ending = "was shut down on request (as by corosync-cfgtool -H)" if request else _ending(run)
+        is_unordered = run.how == "stopped" and not words and _is_by_systemd(store, run.node, moment)
         yield Finding(
             run.node,
             f"Corosync on {run.node} ended itself at {clock(moment)}: {quote}."
@@ -117,7 +115,7 @@ def messaging_stopped_under_pacemaker(store: Store) -> Iterator[Finding]:
             ),
             variant="ended-itself" if words else "stopped" if run.how == "stopped" else "",
             quote=quote,
-            advice=UNORDERED if run.how == "stopped" and not words and _is_by_systemd(store, run.node, moment) else "",
+            advice=get_advice("ORD101", "unordered-units") if is_unordered else "",
         )
     yield from _only_clients(store)
 
