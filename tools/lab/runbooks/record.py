@@ -60,6 +60,7 @@ def merge_records(old: Mapping[str, Any], new: Mapping[str, Any], titles: Collec
 
 def write_record(goal: str, record: Mapping[str, Any]) -> None:
     """Replace the record of a runbook."""
+    RECORDS.mkdir(exist_ok=True)
     (RECORDS / f"{goal}.json").write_text(json.dumps(record, indent=1) + "\n")
 
 
