@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 
 from pcmklog.incidents.claims.concluded import NodeUnavailable
 from pcmklog.incidents.claims.observed import ProgramLogged
-from pcmklog.incidents.diagnosis.catalogue import Remedy, get_step
+from pcmklog.incidents.diagnosis.catalogue import FENCE_DEVICE, Remedy, get_step
 from pcmklog.incidents.diagnosis.citations import read_typed_commands
 from pcmklog.incidents.diagnosis.log_limits import SYSTEM_LOG
 from pcmklog.incidents.diagnosis.result import Diagnosis
@@ -83,6 +83,8 @@ def apply_remedy(store: Store, report: IncidentReport, remedy: Remedy) -> Iterat
                 values, left = values | {"constraint": left.id, "moved": left.resource}, None
         elif finding.node and _needs_start(report, finding) and not _starts_node(repair):
             sequels.append(_choose_start(store, finding, values.get("path", "")))
+    if remedy.about == FENCE_DEVICE and restores and "fence device" in values and not GOAL.search(repair):
+        sequels.append("retry-fencing")
     if remedy.look and is_being_reset(report, values.get("place")):
         repair = f"{get_step('look-after-reset').format(look=remedy.look)}\n{continue_sentence('Otherwise,', repair)}"
     signs = *remedy.signs, *_list_error_signs(report, finding)

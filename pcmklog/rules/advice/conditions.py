@@ -123,6 +123,14 @@ CHECKS: Mapping[str, Callable[[Goal, FinalState], bool]] = {
     "nothing-is-stopped-if-managed": lambda goal, state: (
         not (state.placement and consequences.list_stopped_if_managed(state.placement, goal.get("resource")))
     ),
+    "resource-is-single": lambda goal, state: (
+        not (
+            state.placement
+            and any(
+                state.placement.cib.resources[own].is_cloned for own in state.placement.cib.units(goal.get("resource"))
+            )
+        )
+    ),
     "unit-is-no-resource": lambda goal, state: _is_unit_free(goal, state, None),
     "unit-serves-no-resource": lambda goal, state: _is_unit_free(goal, state, goal.nodes),
 }

@@ -49,10 +49,12 @@ def _map_short_names(store: Store) -> dict[str, str]:
 def map_last_states(store: Store) -> dict[str, str]:
     """Return the state of each cluster node that is not retired; the logs know better than a status."""
     placement = load_last_placement(store)
-    shown = map_cib_states(placement) if placement else {}
-    for fact in (fact for fact in list_status_facts(store) if fact.subject == "node" and not fact.action):
-        shown[fact.name] = "offline" if fact.state in ("offline", "unclean") and not fact.says_online else "member"
-    states = {name_node(store, name): state for name, state in shown.items()}
+    shown = {name_node(store, name): state for name, state in map_cib_states(placement).items()} if placement else {}
+    known = {*shown} or {row.name for row in store.table("node")}  # Corosync's tools may name a node by its address
+    for fact in list_status_facts(store):
+        if fact.subject == "node" and not fact.action and (name := name_node(store, fact.name)) in known:
+            shown[name] = "offline" if fact.state in ("offline", "unclean") and not fact.says_online else "member"
+    states = {**shown}
     for row in store.table("node"):
         run = find_last_run(store, row.name, MESSAGING, inf)
         if run and run.how == "running":
