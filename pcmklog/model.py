@@ -276,6 +276,7 @@ class AdviceStep(NamedTuple):
     changes: tuple[tuple[str, str, str], ...] = ()
     is_harmless: bool = False
     goals: tuple[Goal, ...] = ()
+    has_guide: bool = False  # it leaves the recovery to one
 
 
 KNOWN_LINE = "known-line"

@@ -61,7 +61,7 @@ def add_actions(
     at_stake = [own for own in state.hazards if own.copies and (is_tested or _has_parted(report, own.copies))]
     failed = {own.name: own.state.state for own in report.state if isinstance(own, NodeEndState) and own.has_failed}
     confined = [action._replace(resources=_list_reached(report, action)) for action in actions]
-    plan = plan_actions(confined, replace(state, nodes={**state.nodes, **failed}), at_stake)
+    plan = plan_actions(confined, state.with_nodes(failed) if failed else state, at_stake)
     note("plan_actions", plan.actions)
     return replace(report, tests=tests, plan=plan, verification=advise_verification(store, report, plan.actions))
 

@@ -73,7 +73,7 @@ def list_unseen(store: Store) -> list[str]:
     """Return the kinds of hazards that a bundle cannot rule out."""
     placement, unseen = load_last_placement(store), set()
     if placement is None:
-        unseen |= {"sbd"} if _list_last_facts(store, "resource") else {"copies", "dlm", "sbd", "maintenance"}
+        unseen |= {"copies", "sbd"} if _list_last_facts(store, "resource") else {"copies", "dlm", "sbd", "maintenance"}
     has_status = bool(_list_last_facts(store, "node")) or (placement is not None and placement.cib.has_status)
     is_collected = placement is not None and sum(bool(row.has_logs) for row in store.table("node")) > 1
     if is_excerpt(store) and not (has_status or is_collected):

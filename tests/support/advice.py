@@ -28,7 +28,7 @@ def _strings(value):
 def templates():
     """Return every text of numbered steps, of a page its section `What to do`."""
     texts = []
-    for path in SOURCES:
+    for path in (path for path in SOURCES if path.name != "guides.toml"):  # no report has their steps
         source = path.read_text("utf-8")
         if path.suffix == ".toml":
             texts += _strings(tomllib.loads(source))

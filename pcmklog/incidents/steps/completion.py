@@ -46,7 +46,8 @@ def complete_actions(store: Store, report: IncidentReport, chosen: Sequence[Acti
     chosen = [one for one in chosen if one.step.command_lines not in given]
     actions = [*(one._replace(is_stopgap=True) for one in ways_back), *chosen, *strays]
     started = list_started(actions)
-    actions += _advise_starts(store, report, started)
+    if not any(one.step.has_guide and one.restores for one in actions):
+        actions += _advise_starts(store, report, started)
     actions += [*advise_on_stack(store, report, [*actions, *barriers])] if report.diagnosis else []
     can_wait = not any(map(is_lasting, report.incident.outages))  # then no move is risked before the repair
     if any(one.restores and (can_wait or has_goal(one.step, FAILURE_CLEARED)) for one in barriers):

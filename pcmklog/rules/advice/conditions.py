@@ -40,15 +40,20 @@ def _has_fitting_files(_goal: Goal, state: FinalState) -> bool:
 
 def _cannot_act_alone(goal: Goal, state: FinalState) -> bool:
     may_miss_peers = any(node in state.dropped for node in goal.nodes) or not _has_fitting_files(goal, state)
-    if not may_miss_peers or _are_all(goal, state, *WITH_COROSYNC):
-        return True
+    return not (may_miss_peers and _can_act_alone(goal, state))
+
+
+def _can_act_alone(goal: Goal, state: FinalState) -> bool:
+    """Return whether a node that starts would run services without having found its peers."""
+    if _are_all(goal, state, "no pacemaker") or len(state.nodes) == 1:
+        return False
     eager = (config for config in state.configs if not config.waits_for_all)
     counts = (
         config.has_quorum([node], size=max(2, len(state.nodes)), has_device_vote=False, were_all_up=False)
         for config in eager
         for node in goal.nodes
     )
-    return not (_ignores_quorum(state) or any(count.is_quorate for count in counts))
+    return _ignores_quorum(state) or any(count.is_quorate for count in counts)
 
 
 def _has_no_lockspace_left(goal: Goal, state: FinalState) -> bool:
@@ -62,13 +67,15 @@ def _starts_lost_nodes(goal: Goal, state: FinalState) -> bool:
 
 def _are_lost_nodes_down(_goal: Goal, state: FinalState) -> bool:
     """A node that works would lose its services, and without fencing they would run twice."""
-    return state.environment.may_fence and {*_list_lost(state)}.isdisjoint(state.running)
+    return state.environment.may_fence and all(
+        state.nodes.get(node) not in ("no corosync", *WITH_COROSYNC) for node in _list_lost(state)
+    )
 
 
 def _is_cut_off(goal: Goal, state: FinalState) -> bool:
-    """Return whether the nodes are all that are apart, and run nothing because they have no quorum."""
+    """Return whether the nodes are apart, and run nothing because they have no quorum."""
     apart = state.select("partition")
-    return bool(apart) and all({*side.nodes} == {*goal.nodes} and side.is_idle for side in apart)
+    return bool(apart and goal.nodes) and all({*side.nodes} >= {*goal.nodes} and side.is_idle for side in apart)
 
 
 def _do_others_keep_quorum(goal: Goal, state: FinalState) -> bool:
@@ -78,7 +85,9 @@ def _do_others_keep_quorum(goal: Goal, state: FinalState) -> bool:
 
 def _can_services_move(goal: Goal, state: FinalState) -> bool:
     out = [node for node, own in state.nodes.items() if own != "member"]
-    return state.placement is None or not consequences.list_stranded(state.placement, goal.nodes, out)
+    if state.placement is None or _is_cut_off(goal, state):
+        return True
+    return not consequences.list_stranded(state.placement, goal.nodes, out)
 
 
 def _is_unit_free(goal: Goal, state: FinalState, nodes: Collection[str] | None) -> bool:
@@ -87,7 +96,7 @@ def _is_unit_free(goal: Goal, state: FinalState, nodes: Collection[str] | None) 
 
 
 def _list_out(goal: Goal, state: FinalState) -> list[str]:
-    return [node for node, own in state.nodes.items() if own != "member" and node not in goal.nodes]
+    return [node for node, own in state.nodes.items() if own not in ("member", "separated") and node not in goal.nodes]
 
 
 def _list_late(goal: Goal, state: FinalState) -> Collection[str]:
@@ -138,6 +147,10 @@ ANNOUNCEMENTS: Mapping[str, Callable[[Goal, FinalState], Iterable[str]]] = {
     "moves": lambda goal, state: (
         consequences.list_disturbed(state.placement, goal.nodes, goal.get("resource")) if state.placement else ()
     ),
+    "stops": lambda goal, state: (
+        consequences.list_displaced(state.placement, goal.get("resource")) if state.placement else ()
+    ),
+    "lone-start": lambda goal, state: goal.nodes if _can_act_alone(goal, state) else (),
     "startup-fencing": lambda goal, state: (
         {*_list_out(goal, state)} - {*_list_lost(state)}
         if state.select("no-quorum") and state.environment.may_fence

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import cached_property
 from typing import TYPE_CHECKING
 
@@ -44,6 +44,12 @@ class FinalState:
     def running(self) -> list[str]:
         """The nodes whose Corosync runs."""
         return [node for node, state in self.nodes.items() if state in WITH_COROSYNC]
+
+    def with_nodes(self, states: Mapping[str, str]) -> FinalState:
+        """Return a copy with other states of some nodes; a node that runs alone is no partition."""
+        changed = replace(self, nodes={**self.nodes, **states})
+        is_split = len(changed.running) > 1
+        return replace(changed, hazards=[own for own in self.hazards if is_split or own.kind != "partition"])
 
     def select(self, kind: str) -> list[hazards.Hazard]:
         """Return the hazards of one kind."""

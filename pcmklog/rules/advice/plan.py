@@ -26,7 +26,7 @@ from pcmklog.rules.advice.recovery import (
     name_hazards,
 )
 from pcmklog.rules.advice.render import describe_goal
-from pcmklog.rules.advice.runbook import NODE_RUNS, STARTS
+from pcmklog.rules.advice.runbook import FAILURE_CLEARED, NODE_RUNS, STARTS
 from pcmklog.rules.advice.table import load_commands
 from pcmklog.state.hazards import Hazard
 
@@ -96,10 +96,7 @@ def plan_actions(actions: Iterable[Action], state: FinalState, at_stake: Sequenc
     """Return the plan for some actions.  The hazards `at_stake` are told even if none of these can set them off."""
     left = [*_drop_passed(actions, state)]
     urgent = {identify_goal(goal) for action in left if action.restores for goal in action.step.goals}
-    left = [
-        action if urgent.isdisjoint(map(identify_goal, action.step.goals)) else action._replace(restores=True)
-        for action in left
-    ]
+    left = [action._replace(restores=True) if _is_awaited(action, urgent) else action for action in left]
     recovery, rulings, body = Recovery(state), list[Ruling](), list[Action]()
     for phase in sorted({_rank_urgency(action) for action in left}):
         own = [action for action in left if _rank_urgency(action) == phase]
@@ -149,6 +146,13 @@ def _frame(
     ):
         distinct.setdefault(action.step.text, action)
     return Plan(sorted(distinct.values(), key=lambda action: not action.restores))
+
+
+def _is_awaited(action: Action, urgent: Container[object]) -> bool:
+    """Return whether an action has to precede an urgent goal: its own, or the cleanup of its failure."""
+    failed = action.resources if action.fault and action.stage == Stage.REPAIR else ()
+    cleanups = (Goal(FAILURE_CLEARED, values=(("resource", name),)) for name in failed)
+    return any(identify_goal(goal) in urgent for goal in (*action.step.goals, *cleanups))
 
 
 def _rank_urgency(action: Action) -> tuple[bool, bool]:

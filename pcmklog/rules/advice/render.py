@@ -35,7 +35,7 @@ from pcmklog.model import AdviceStep, Goal, PcmklogError
 from pcmklog.rules.advice.arguments import SHARED_MEMORY, Arguments, is_valid, quote_argument
 from pcmklog.rules.advice.edits import SET_COROSYNC, Edit, Forecast
 from pcmklog.rules.advice.environment import Environment, detect_environment
-from pcmklog.rules.advice.guard import HARMLESS, Signs, choose_gravest, guard_step, list_marks, strip_marks
+from pcmklog.rules.advice.guard import HARMLESS, STATED_GOAL, Signs, choose_gravest, guard_step, list_marks, strip_marks
 from pcmklog.rules.advice.runbook import load_runbooks
 from pcmklog.rules.advice.signs import list_signs
 from pcmklog.rules.advice.table import Choice, Spelling, find_by_spelling, load_commands
@@ -331,7 +331,8 @@ class _Renderer:
                 break
             step.lines += step.notes  # below the commands that they are about
             step.notes.clear()
-        return step.finish()._replace(goals=tuple(goals)) if step.lines else None
+        has_guide = any(guide for guide, _ in STATED_GOAL.findall(text))
+        return step.finish()._replace(goals=tuple(goals), has_guide=has_guide) if step.lines else None
 
     def _read_goal(self, line: str) -> Goal:
         """Return a goal with the values that its form needs; a placeholder for nodes may list several."""

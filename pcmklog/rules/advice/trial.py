@@ -12,6 +12,7 @@ from pcmklog.rules.advice.edits import MAY_UNFENCE, SET_COROSYNC, Caution, Edit,
 from pcmklog.rules.checks.fence_devices import uses_unfencing
 from pcmklog.rules.checks.regressions import Defects, list_defects
 from pcmklog.rules.checks.setup import Setup
+from pcmklog.state.placement.consequences import list_newly_fenced
 from pcmklog.state.placement.needs import collect_reachable, map_successors
 from pcmklog.store import Store, once
 from pcmklog.words import listing
@@ -48,6 +49,9 @@ class Model:
             return Forecast(additions=(self._words["untried"],))
         if (changed := self._apply(edits)) is None:
             return Forecast()
+        before, after = self._setup.placement, changed.placement
+        if before and after and (fenced := list_newly_fenced(before, after)):
+            return Forecast(self._words["fences"].format(nodes=listing(fenced)))
         new = [(key[0], trap) for key, trap in list_defects(changed).items() if key not in self._defects]
         completions = self._words["completion"]
         failures = (trap.text for check, trap in new if check not in completions)

@@ -9,7 +9,7 @@ If this node starts first after a power failure, the cluster gets an old configu
 lasts until the writes are enabled again; a restart of Pacemaker loses the changes that no other node has.
 
 ## What to do
-1. [changes] Remove the cause: the process limit (FRK201), or a full disk (SYS953). Check the free space:
+1. [changes] Remove the cause, such as a limit (FRK201), a wrong owner or a full disk (SYS953). Check the free space:
    @show-free-space-of files=/var/lib
    @goal cib-saved when='Once the cause is gone'
 2. [reads] After the next change of the configuration, check that the file is written again:

@@ -10,7 +10,7 @@ from pcmklog.state.membership.isolation import find_isolation
 from pcmklog.state.membership.retired import find_retired_nodes
 from pcmklog.state.nodes.away import find_last_run
 from pcmklog.state.nodes.presence import find_node_states
-from pcmklog.state.placement.history import find_input, load_placement
+from pcmklog.state.placement.history import find_input, list_inputs, load_placement
 from pcmklog.state.sequences.daemon_run import MESSAGING
 from pcmklog.state.status.status_facts import list_status_facts
 from pcmklog.store import Store, once
@@ -23,9 +23,14 @@ WITHOUT_COROSYNC = ("stopped", "no corosync", "booted", "down", "offline")
 """The states of `presence.py`, and `offline` for a node of which only a status tells."""
 
 
+@once
 def load_last_placement(store: Store) -> Placement | None:
-    """Return the placement in the newest CIB."""
+    """Return the placement in the newest CIB; a node that is cut off does not know what the others run."""
     newest = find_input(store)
+    if newest and newest.node and find_isolation(store, newest.node, inf):
+        states = find_node_states(store)
+        joined = (own for own in reversed(list_inputs(store)) if own.has_status and own.node not in (None, newest.node))
+        newest = next((own for own in joined if own.node not in states or states[own.node].state == "member"), newest)
     return load_placement(store, newest.source) if newest else None
 
 

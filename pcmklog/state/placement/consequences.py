@@ -8,13 +8,16 @@ from functools import lru_cache
 from typing import TYPE_CHECKING
 
 from pcmklog.parsers.cib.values import PROMOTED
+from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.placement.history import explain_cib
 from pcmklog.state.placement.needs import map_tied
+from pcmklog.words import natural
 
 if TYPE_CHECKING:
     from pcmklog.parsers.cib.model import Cib
     from pcmklog.state.placement.explain import Placement
 
+NOT_RUNNING = "7"
 UNMANAGING = ("is-managed", "maintenance", "maintenance-mode")
 
 
@@ -47,8 +50,26 @@ def _has_no_place(placement: Placement, name: str, before: Placement) -> bool:
 
 def list_stopped_if_managed(placement: Placement, resource: str = "") -> list[str]:
     """Return the resources that stay active, or keep their role, only because they are unmanaged."""
-    units = placement.cib.units(resource) or placement.cib.resources
-    return [name for name in _list_stopped_if_managed(placement.cib) if name in units]
+    units = placement.cib.units(resource)
+    stopped = *_list_stopped_if_managed(placement.cib), *_list_orphans(placement.cib)
+    return [name for name in stopped if not units or name in units]
+
+
+def _list_orphans(cib: Cib) -> Iterator[str]:
+    """Yield the resources that were deleted while they ran."""
+    for history in cib.root.find_all("status", "node_state", "lrm", "lrm_resources", "lrm_resource"):
+        name = strip_instance(history.id)
+        if name not in cib.resources and name not in cib.implicit and history.children:
+            last = max(history.children, key=lambda entry: natural(entry.get("call-id")))
+            if last.get("operation") != "stop" and last.get("rc-code") != NOT_RUNNING:
+                yield name
+
+
+def list_newly_fenced(before: Placement, after: Placement) -> list[str]:
+    """Return the online nodes that the cluster fences after a change of its configuration."""
+    doomed = (name for name, node in after.nodes.items() if node.unclean_because and after.cib.is_fencing_enabled)
+    online = (name for name in doomed if name in before.nodes and before.nodes[name].is_online)
+    return [name for name in online if not (before.cib.is_fencing_enabled and before.nodes[name].unclean_because)]
 
 
 @lru_cache(1)
@@ -73,15 +94,21 @@ def list_disturbed(placement: Placement, nodes: Collection[str], resource: str =
     units = {*cib.units(resource)}
     within = map_tied(cib)[min(units)] if units else hosts.keys()
     found = {name for name in _list_drawn(placement, nodes or placement.nodes) if name in within}
-    starting = (units or placement.resources.keys()) - hosts.keys()
-    for colocation in cib.colocations:
-        if colocation.score < 0 and not starting.isdisjoint(cib.units(colocation.primary)):
-            found.update(cib.units(colocation.resource))
     for order in (order for order in cib.orders if order.is_mandatory and order.then in cib.resources):
         first, then = [unit for name in order.first for unit in cib.units(name)], cib.resources[order.then]
         is_waiting = then.kind == "clone" and not then.meta.flag("interleave")
         if is_waiting and any(cib.resources[unit].is_cloned and (not units or unit in units) for unit in first):
             found.update(cib.units(order.then))
+    return {_name_service(cib, name) for name in found if name in hosts}
+
+
+def list_displaced(placement: Placement, resource: str = "") -> set[str]:
+    """Return the running services that may have to make room once a resource, or any that is down, starts."""
+    cib, hosts = placement.cib, _map_hosts(placement)
+    units = cib.units(resource)
+    starting = {*(map_tied(cib)[units[0]] if units else placement.resources)} - hosts.keys()
+    apart = (own for own in cib.colocations if own.score < 0 and not starting.isdisjoint(cib.units(own.primary)))
+    found = {name for colocation in apart for name in cib.units(colocation.resource)}
     if starting and cib.properties.text("placement-strategy", "default") != "default":
         highest = max(cib.resources[name].meta.number("priority") for name in starting)
         found.update(name for name in hosts if cib.resources[name].meta.number("priority") < highest)

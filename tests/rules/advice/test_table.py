@@ -85,11 +85,11 @@ def test_advice_spells_no_command_out():
 
 
 def test_a_reference_gives_only_arguments_that_its_command_takes():
-    for line in {line for text in templates() for line in re.findall(r"(?m)^\s+`?(@[^`\n]*)", text)}:
+    for line in {line for text in templates() for line in re.findall(r"(?m)^\s+`?(@(?!goal )[^`\n]*)", text)}:
         reference = parse_reference(line)
         command = COMMANDS[reference.name]
         taken = {name for one in (command.default, *command.variants) for name in PLACEHOLDER.findall(str(one.run))}
-        assert {*reference.arguments} <= {*taken, "on", "sets"}, line
+        assert {*reference.arguments} <= {*taken, "on", "sets", "note"}, line
 
 
 @pytest.mark.slow
