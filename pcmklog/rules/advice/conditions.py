@@ -136,6 +136,7 @@ ANNOUNCEMENTS: Mapping[str, Callable[[Goal, FinalState], Iterable[str]]] = {
         else ()
     ),
     "late-fencing": _list_late,
+    "unclean-stop": lambda goal, state: goal.nodes if state.environment.may_fence else (),
     "second-copies": lambda _, state: () if state.environment.may_fence else _list_lost(state),
     "fencing": lambda _, state: _list_lost(state),
 }
