@@ -7,6 +7,8 @@ from typing import NamedTuple
 
 from pcmklog.rules.advice.hazard_steps import load_words
 
+REPEATED = ("late-fencing", "unclean-stop")  # they announce a fencing, after which the step is to be repeated
+
 
 class Typed(NamedTuple):
     """A command that the reader has typed. One that only looks has not failed, whatever its status."""
@@ -56,7 +58,7 @@ def list_objections(outcome: Outcome) -> Iterator[str]:
 
 
 def _list_surprises(outcome: Outcome) -> Iterator[str]:
-    targets = list_announced(outcome.text, "fencing", "startup-fencing", "late-fencing")
+    targets = list_announced(outcome.text, "fencing", "startup-fencing", *REPEATED)
     yield from (f"{node} was fenced unannounced" for node in outcome.fenced if node not in targets)
     moving = {name.removesuffix("-group") for name in list_announced(outcome.text, "moves")}
     warned = list_announced(outcome.text, "second-copies") | targets.intersection(outcome.fenced)

@@ -6,7 +6,7 @@ from collections.abc import Container, Iterator, Sequence
 
 from pcmklog.model import AdviceStep
 from tools.lab.node import Node, wait_until
-from tools.lab.runbooks.judge import Typed, list_announced
+from tools.lab.runbooks.judge import REPEATED, Typed, list_announced
 from tools.lab.runbooks.scenes import ARBITER
 from tools.lab.runbooks.stage import LONGEST_S, Stage
 from tools.steps import list_powered, parse_step
@@ -20,17 +20,20 @@ def follow_steps(stage: Stage, steps: Sequence[AdviceStep]) -> Iterator[Typed]:
     """Do what the steps say. "Any node" is alpha."""
     for node in stage.cluster.nodes:
         node.boot_s = BOOT_S
+    watched = []  # the steps to repeat on a fenced node, with how often their nodes had gone down before
     for step in steps:
         for name in list_powered(step.text, stage.cluster.setup.nodes):
             time.sleep(READING_S)
             if stage.machines[name].pid is None:
                 stage.machines[name].reset()
             yield Typed(name, POWER_ON)
-        ends = {name: len(stage.machines[name].ends) for name in sorted(list_announced(step.text, "late-fencing"))}
+        ends = {name: len(stage.machines[name].ends) for name in sorted(list_announced(step.text, *REPEATED))}
         yield from _type_step(stage, step, stage.machines)
-        if ends:  # the text says to repeat the step on a node that is fenced
-            stage.settle()
-            yield from _type_step(stage, step, [name for name in ends if len(stage.machines[name].ends) > ends[name]])
+        if ends:
+            watched.append((step, ends))
+    for step, ends in watched:
+        stage.settle()
+        yield from _type_step(stage, step, [name for name in ends if len(stage.machines[name].ends) > ends[name]])
 
 
 def _type_step(stage: Stage, step: AdviceStep, only_on: Container[str]) -> Iterator[Typed]:
