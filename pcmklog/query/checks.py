@@ -18,7 +18,7 @@ from pcmklog.rules.advice.arguments import is_valid
 from pcmklog.rules.advice.environment import detect_environment
 from pcmklog.rules.advice.final_state import read_final_state
 from pcmklog.rules.advice.next_step import find_first_safe_step
-from pcmklog.rules.advice.plan import Stage, plan_options
+from pcmklog.rules.advice.plan import Action, Stage, plan_actions
 from pcmklog.rules.advice.render import render_steps
 from pcmklog.rules.checks.failover import Failover, simulate_losses
 from pcmklog.rules.checks.run import Result, run_checks
@@ -153,9 +153,11 @@ def _describe_trap(store: Store, trap: Trap, entry: Mapping[str, Any], warnings:
     step = find_first_safe_step(
         trap.steps or render_steps(f"1. {template}", detect_environment(store), trap.values.get)
     )
-    plan = plan_options([step] if step else [], read_final_state(store), next(iter(trap.findings), None))
+    resources = tuple(filter(None, [trap.values.get("resource")]))
+    actions = [Action(step, fault=next(iter(trap.findings), None), resources=resources)] if step else []
+    plan = plan_actions(actions, read_final_state(store))
     warnings += plan.select(Stage.HAZARD)
-    steps = plan.select(Stage.REPAIR, Stage.RUNBOOK, Stage.GOAL)
+    steps = plan.select(*{*Stage} - {Stage.HAZARD})
     proofs = (proof for line in trap.proofs[:MAX_PROOFS] for proof in store.evidence(line))
     change = find_origin(store, trap.ids) if trap.is_change else None
     return {

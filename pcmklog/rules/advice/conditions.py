@@ -56,9 +56,9 @@ def _can_act_alone(goal: Goal, state: FinalState) -> bool:
     return _ignores_quorum(state) or any(count.is_quorate for count in counts)
 
 
-def _has_no_lockspace_left(goal: Goal, state: FinalState) -> bool:
-    clean = ("down", "booted") if state.select("maintenance") else ("down", "booted", "stopped", "offline")
-    return not state.select("dlm") or _are_all(goal, state, *clean)
+def _is_single(goal: Goal, state: FinalState) -> bool:
+    resource = state.placement.cib.resources.get(goal.get("resource")) if state.placement else None
+    return resource is not None and resource.kind in ("primitive", "group") and not resource.is_cloned
 
 
 def _starts_lost_nodes(goal: Goal, state: FinalState) -> bool:
@@ -119,7 +119,7 @@ CHECKS: Mapping[str, Callable[[Goal, FinalState], bool]] = {
         and (goal.get("stack") or state.get_environment(goal.node).facts.get("stack")) == "plugin-v0"
     ),
     "cannot-act-alone": _cannot_act_alone,
-    "has-no-lockspace-left": _has_no_lockspace_left,
+    "has-no-newer-cib": lambda goal, state: {*goal.nodes}.isdisjoint(state.ahead),
     "starts-lost-nodes": _starts_lost_nodes,
     "lost-nodes-are-down": _are_lost_nodes_down,
     "is-cut-off": _is_cut_off,
@@ -132,14 +132,7 @@ CHECKS: Mapping[str, Callable[[Goal, FinalState], bool]] = {
     "nothing-is-stopped-if-managed": lambda goal, state: (
         not (state.placement and consequences.list_stopped_if_managed(state.placement, goal.get("resource")))
     ),
-    "resource-is-single": lambda goal, state: (
-        not (
-            state.placement
-            and any(
-                state.placement.cib.resources[own].is_cloned for own in state.placement.cib.units(goal.get("resource"))
-            )
-        )
-    ),
+    "resource-is-single": _is_single,
     "unit-is-no-resource": lambda goal, state: _is_unit_free(goal, state, None),
     "unit-serves-no-resource": lambda goal, state: _is_unit_free(goal, state, goal.nodes),
 }

@@ -13,8 +13,10 @@ from pcmklog.state import hazards
 from pcmklog.state.config.corosync import CorosyncConfig, read_corosync_configs
 from pcmklog.state.nodes.presence import find_lasting_start, find_node_states
 from pcmklog.state.nodes.roster import WITH_COROSYNC, load_last_placement, map_cib_states, map_last_states
+from pcmklog.state.placement.history import list_inputs
 from pcmklog.state.placement.needs import map_tied
 from pcmklog.state.resources.places import read_service_history
+from pcmklog.state.status.status_facts import list_status_facts
 from pcmklog.store import Store, once
 
 if TYPE_CHECKING:
@@ -37,6 +39,8 @@ class FinalState:
     configs: Sequence[CorosyncConfig] = ()
     unsettled: Collection[str] = ()  # the settings of Corosync that differ between files, or wait for a restart
     dropped: Collection[str] = ()  # the nodes that their peers lost, perhaps through the network
+    ahead: Collection[str] = ()  # the nodes whose CIB on disk is newer than that of the running cluster
+    unfencers: Collection[str] = ()  # the fence devices whose change restarts the services
     started: Mapping[tuple[str, str], float] = field(default_factory=dict)
     find_environment: Callable[[str], Environment] | None = None  # of one node
 
@@ -62,7 +66,7 @@ class FinalState:
     def list_tied(self, resource: str) -> frozenset[str]:
         """Return the primitives that a change of a resource can reach; none if that is not known."""
         cib = self.placement.cib if self.placement else None
-        units = [cib.resources[name] for name in cib.units(resource)] if cib else []
+        units = [cib.resources[name] for name in cib.units(resource) if name in cib.resources] if cib else []
         if not units or units[0].is_fence_device or units[0].is_connection:
             return frozenset()
         return self._tied.get(units[0].id, frozenset())
@@ -88,9 +92,26 @@ def read_final_state(store: Store) -> FinalState:
         read_corosync_configs(store, with_cman=True),
         hazards.list_unsettled_settings(store),
         {absence.node for absence in absences if absence.rejoined is None and not absence.is_planned},
+        _list_ahead(store, nodes),
+        _list_unfencers(store),
         started,
         lambda node: detect_environment(store, Finding(node, "")),
     )
+
+
+def _list_ahead(store: Store, nodes: Mapping[str, str]) -> set[str]:
+    versions = [(own.node, own.version[:2]) for own in list_inputs(store) if own.node in nodes]
+    running = max((version for node, version in versions if nodes[node or ""] == "member"), default=None)
+    return {node for node, version in versions if node and running and version > running}
+
+
+def _list_unfencers(store: Store) -> set[str]:
+    if placement := load_last_placement(store):
+        from pcmklog.rules.checks.fence_devices import uses_unfencing  # noqa: PLC0415 - only a CIB needs it
+
+        devices = {name for name, resource in placement.cib.resources.items() if resource.is_fence_device}
+        return devices if uses_unfencing(placement.cib) else set()
+    return {fact.name for fact in list_status_facts(store) if fact.action.endswith(("fence_scsi", "fence_mpath"))}
 
 
 def read_cib_state(placement: Placement) -> FinalState:

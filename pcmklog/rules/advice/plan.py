@@ -12,22 +12,25 @@ from typing import NamedTuple
 
 from pcmklog.model import AdviceStep, Finding, Goal
 from pcmklog.parsers.resource_names import strip_instance
+from pcmklog.rules.advice.edits import MAY_UNFENCE
 from pcmklog.rules.advice.final_state import FinalState
 from pcmklog.rules.advice.guard import LOSES_DATA, refer_to_guides
 from pcmklog.rules.advice.hazard_steps import find_guide, list_aims, load_words, write_warning
-from pcmklog.rules.advice.next_step import join_steps
+from pcmklog.rules.advice.next_step import join_steps, prefix_step
 from pcmklog.rules.advice.recovery import (
     Recovery,
     Ruling,
     can_reach,
     fit_goal,
     identify_goal,
+    is_withheld_by,
     merge_goals,
     name_hazards,
 )
-from pcmklog.rules.advice.render import describe_goal
-from pcmklog.rules.advice.runbook import FAILURE_CLEARED, NODE_RUNS, STARTS
+from pcmklog.rules.advice.render import describe_goal, state_goals
+from pcmklog.rules.advice.runbook import FAILURE_CLEARED, FENCING_RETRIED, NODE_RUNS, STARTS
 from pcmklog.rules.advice.table import load_commands
+from pcmklog.rules.engine.causes import load_graph
 from pcmklog.state.hazards import Hazard
 
 LAGS = ("RSC817", "RSC818")  # their findings end when the copy follows again, or its primary is gone
@@ -112,19 +115,20 @@ def plan_actions(actions: Iterable[Action], state: FinalState, at_stake: Sequenc
     return _frame(body, rulings, first, state, is_urgent=is_urgent)
 
 
-def plan_options(steps: Sequence[AdviceStep], state: FinalState, fault: Finding | None = None) -> Plan:
-    """Return the plan for steps that are partly alternatives, as those of a rule: each keeps its place."""
-    resources = tuple(map(strip_instance, fault.resources)) if fault and fault.operation else ()
-    given = [Action(step, (fault.node,) if fault else (), fault=fault, resources=resources) for step in steps]
-    left = [*_drop_passed(given, state)]
-    body, rulings, first = list[Action](), list[Ruling](), list[Hazard]()
-    for action in left:
-        recovery = Recovery(state)
-        new = [*map(recovery.rule_on, merge_goals(action.step.goals))]
-        body += _arrange([action], new)
-        rulings += new
-        first += (hazard for hazard in recovery.state.hazards if _can_set_off(action, hazard, state))
-    return _frame(body, rulings, first, state, is_urgent=True) if left or not steps else Plan([Action(NOTHING_LEFT)])
+def plan_options(steps: Sequence[AdviceStep], state: FinalState, fault: Finding) -> Plan:
+    """Return the advice of a finding.  Its steps are partly alternatives, so their goals are only stated."""
+    resources = tuple(map(strip_instance, fault.resources)) if fault.operation else ()
+    left = [*_drop_passed((Action(step, (fault.node,), fault=fault, resources=resources) for step in steps), state)]
+    if steps and not left:
+        return Plan([Action(NOTHING_LEFT)])
+    first = [
+        hazard
+        for hazard in state.hazards
+        for action in left
+        if _can_set_off(action, hazard, state) or any(is_withheld_by(hazard, goal, state) for goal in action.step.goals)
+    ]
+    stated = [own._replace(step=state_goals(own.step._replace(goals=(*merge_goals(own.step.goals),)))) for own in left]
+    return _frame(stated, (), first, state, is_urgent=True)
 
 
 def _frame(
@@ -165,12 +169,13 @@ def _arrange(actions: Sequence[Action], rulings: Sequence[Ruling]) -> Iterator[A
     off = {node for ruling in rulings if ruling.power for node in ruling.goal.nodes}
     repairs = [action for action in told if action.stage == Stage.REPAIR]
     waiting = [action for action in repairs if _is_run_on(action, off)]
+    urgency = actions[0].restores, actions[0].is_stopgap
+    yield from (Action(step, (), *urgency, origin=(own.goal.name,)) for own in rulings for step in own.checks)
     yield from (action for action in repairs if action not in waiting)
     for ruling in (ruling for ruling in rulings if ruling.steps):
         steps = [*ruling.power, *ruling.steps]
         if ruling.power and not waiting:
             steps[:2] = [join_steps(steps[:2])]
-        urgency = actions[0].restores, actions[0].is_stopgap
         for step in steps:
             yield Action(step, ruling.goal.nodes, *urgency, stage=Stage.RUNBOOK, origin=(ruling.goal.name,))
             yield from waiting if step in ruling.power else ()
@@ -222,7 +227,23 @@ def _drop_passed(actions: Iterable[Action], state: FinalState) -> Iterator[Actio
     for action in (action for action in actions if not _is_copy_mended(action, state)):
         goals = tuple(own for goal in action.step.goals for own in _list_unreached(goal, action, state))
         if goals or action.step.text:
-            yield action._replace(step=action.step._replace(goals=goals))
+            yield _caution_on_fencing(action._replace(step=action.step._replace(goals=goals)), state)
+
+
+def _caution_on_fencing(action: Action, state: FinalState) -> Action:
+    """Return an action with what a repair of the fencing can cost; a command for the CIB has its own forecast."""
+    step, fault = action.step, action.fault
+    if not is_risky(step):
+        return action
+    is_of_fencing = any(goal.name == FENCING_RETRIED for goal in step.goals) or (
+        fault is not None and fault.code in load_graph().failed_fencings
+    )
+    is_of_unfencer = any(is_of_fencing or name in action.resources for name in state.unfencers)
+    if is_of_unfencer and not any(line for line, _, _ in step.changes):
+        step = prefix_step(MAY_UNFENCE, step)
+    if is_of_fencing and state.select("partition"):
+        return action._replace(step=prefix_step(load_words()["caution"]["split"], step), stage=Stage.FOLLOW_UP)
+    return action._replace(step=step)
 
 
 def _list_unreached(goal: Goal, action: Action, state: FinalState) -> Iterator[Goal]:

@@ -16,7 +16,7 @@ from pcmklog.rules.advice.render import fill_text
 from pcmklog.rules.advice.runbook import FAILURE_CLEARED, NODE_RUNS, STARTS, load_runbooks
 from pcmklog.state.hazards import Hazard
 from pcmklog.state.nodes.roster import WITHOUT_COROSYNC
-from pcmklog.words import list_first
+from pcmklog.words import list_first, listing
 
 MAX_RUNBOOKS = 2
 MAX_NAMED = 4
@@ -31,6 +31,7 @@ class Ruling(NamedTuple):
     hazards: Sequence[Hazard] = ()
     reason: str = ""
     power: Sequence[AdviceStep] = ()  # comes before any repair on its nodes
+    checks: Sequence[AdviceStep] = ()  # come before all repairs
 
 
 def can_reach(hazard: Hazard, resources: Collection[str], state: FinalState) -> bool:
@@ -39,6 +40,15 @@ def can_reach(hazard: Hazard, resources: Collection[str], state: FinalState) -> 
     if not (hazard.resources and ties and all(ties)):
         return True
     return any(not tied.isdisjoint(hazard.resources) for tied in ties)
+
+
+def is_withheld_by(hazard: Hazard, goal: Goal, state: FinalState) -> bool:
+    """Return whether the runbook of a goal can reach a hazard, and was not played under it."""
+    book = load_runbooks()[goal.name]
+    reach = book.reach.get(hazard.kind)
+    if reach == "never" or (reach == "resource" and not can_reach(hazard, [goal.get("resource")], state)):
+        return False
+    return not (hazard.kind in book.admits and CHECKS[book.admits[hazard.kind]](goal, state))
 
 
 def fit_goal(goal: Goal, state: FinalState) -> Goal:
@@ -88,7 +98,7 @@ class Recovery:
         book, state = load_runbooks()[goal.name], self.state
         if goal.name == NODE_RUNS and state.nodes and not state.running:  # a node alone would wait, or fence the others
             goal = goal._replace(nodes=tuple(sorted({*state.nodes, *goal.nodes})))
-        hazards = [hazard for hazard in state.hazards if self._is_withheld_by(hazard, goal)]
+        hazards = [hazard for hazard in state.hazards if is_withheld_by(hazard, goal, state)]
         reason = self._find_unmet(goal) or ("" if hazards else self._find_objection(goal))
         off = goal._replace(nodes=tuple(node for node in goal.nodes if state.nodes.get(node) == "down" and book.power))
         notes = "" if hazards or reason else " ".join(self._list_notes(goal))
@@ -100,14 +110,9 @@ class Recovery:
         power = _render(book.power, off, notes, state.environment) if off.nodes else []  # the node may join at its boot
         nodes = {**state.nodes, **dict.fromkeys(goal.nodes if goal.name in STARTS else (), "member")}
         self.state = replace(state, nodes=nodes, hazards=[left for left in state.hazards if left.kind not in book.ends])
-        return Ruling(goal, steps, power=power)
-
-    def _is_withheld_by(self, hazard: Hazard, goal: Goal) -> bool:
-        book = load_runbooks()[goal.name]
-        reach = book.reach.get(hazard.kind)
-        if reach == "never" or (reach == "resource" and not can_reach(hazard, [goal.get("resource")], self.state)):
-            return False
-        return not (hazard.kind in book.admits and CHECKS[book.admits[hazard.kind]](goal, self.state))
+        fenced = listing(ANNOUNCEMENTS["fencing"](goal, state)) if "fencing" in book.announces else ""
+        checks = render_template(load_words()["caution"]["plug"], state.environment, {"node": fenced}) if fenced else []
+        return Ruling(goal, steps, power=power, checks=checks)
 
     def _list_unseen(self, goal: Goal) -> list[str]:
         book = load_runbooks()[goal.name]

@@ -28,7 +28,7 @@ def _map_hosts(placement: Placement) -> dict[str, set[str]]:
     hosts = {
         name: online.intersection(state.promoted_on or state.running_on).difference(state.failed_on)
         for name, state in placement.resources.items()
-        if not placement.cib.resources[name].is_fence_device
+        if name in placement.cib.resources and not placement.cib.resources[name].is_fence_device
     }
     return {name: nodes for name, nodes in hosts.items() if nodes}
 
@@ -91,13 +91,15 @@ def _list_stopped_if_managed(cib: Cib) -> tuple[str, ...]:
 def list_disturbed(placement: Placement, nodes: Collection[str], resource: str = "") -> set[str]:
     """Return the running services that may move or restart once some nodes, or all, may run a resource, or any."""
     cib, hosts = placement.cib, _map_hosts(placement)
-    units = {*cib.units(resource)}
-    within = map_tied(cib)[min(units)] if units else hosts.keys()
+    units, tied = {*cib.units(resource)} & cib.resources.keys(), map_tied(cib)
+    within = tied[min(units)] if units else hosts.keys()
     found = {name for name in _list_drawn(placement, nodes or placement.nodes) if name in within}
+    followers = (own for own in cib.colocations if own.score > 0 and hosts.keys().isdisjoint(cib.units(own.resource)))
+    found.update(name for own in followers for name in cib.units(own.primary) if not (units or _is_cloned(cib, name)))
     for order in (order for order in cib.orders if order.is_mandatory and order.then in cib.resources):
         first, then = [unit for name in order.first for unit in cib.units(name)], cib.resources[order.then]
         is_waiting = then.kind == "clone" and not then.meta.flag("interleave")
-        if is_waiting and any(cib.resources[unit].is_cloned and (not units or unit in units) for unit in first):
+        if is_waiting and any(_is_cloned(cib, unit) and (not units or unit in units) for unit in first):
             found.update(cib.units(order.then))
     return {_name_service(cib, name) for name in found if name in hosts}
 
@@ -105,14 +107,18 @@ def list_disturbed(placement: Placement, nodes: Collection[str], resource: str =
 def list_displaced(placement: Placement, resource: str = "") -> set[str]:
     """Return the running services that may have to make room once a resource, or any that is down, starts."""
     cib, hosts = placement.cib, _map_hosts(placement)
-    units = cib.units(resource)
-    starting = {*(map_tied(cib)[units[0]] if units else placement.resources)} - hosts.keys()
+    within = map_tied(cib).get(next(iter(cib.units(resource)), ""), placement.resources)
+    starting = {name for name in within if name in cib.resources and name not in hosts}
     apart = (own for own in cib.colocations if own.score < 0 and not starting.isdisjoint(cib.units(own.primary)))
     found = {name for colocation in apart for name in cib.units(colocation.resource)}
     if starting and cib.properties.text("placement-strategy", "default") != "default":
         highest = max(cib.resources[name].meta.number("priority") for name in starting)
         found.update(name for name in hosts if cib.resources[name].meta.number("priority") < highest)
     return {_name_service(cib, name) for name in found if name in hosts}
+
+
+def _is_cloned(cib: Cib, resource: str) -> bool:
+    return resource in cib.resources and cib.resources[resource].is_cloned
 
 
 def _name_service(cib: Cib, resource: str) -> str:

@@ -104,14 +104,14 @@ def test_each_repair_is_given_and_comes_before_its_runbook(cases):
     for _, actions, plan in cases:
         texts = [action.step.text for action in plan.actions]
         for step in (action.step for action in actions if action.step.text):
-            earlier = plan.actions[: texts.index(step.text)]
+            earlier = plan.actions[: [text.endswith(step.text) for text in texts].index(True)]
             assert not any(own.origin == (goal.name,) and own.step.commands and goal.node in own.nodes
                            for own in earlier for goal in step.goals)  # fmt: skip
 
 
 def test_copies_are_backed_up_before_any_repair_in_each_view(cases):
     for state, actions, plan in (case for case in cases if case[0].select("copies")):
-        options = plan_options([action.step for action in actions], state)
+        options = plan_options([action.step for action in actions], state, actions[0].fault)
         for text in (*(" ".join(a.step.text for a in own.actions) for own in (plan, options)),):
             assert "REPAIR" not in text or text.index("Back up") < text.index("REPAIR")
         assert not plan.actions or "REPAIR" not in plan.next_step.text or "Back up" in plan.next_step.text
@@ -126,7 +126,7 @@ def test_a_screen_has_the_first_steps_without_a_gap_and_all_that_recover(cases):
         assert shown[0]
         assert shown == sorted(shown, reverse=True)
         for action, is_shown in zip(plan.actions, shown, strict=True):
-            assert is_shown or not action.restores or action.stage == Stage.REPAIR
+            assert is_shown or not action.restores or action.stage in (Stage.REPAIR, Stage.FOLLOW_UP)
 
 
 def test_steps_that_read_or_are_declared_harmless_need_no_warning():

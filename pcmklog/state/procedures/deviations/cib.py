@@ -105,9 +105,11 @@ def find_unlisted_node(inspection: Inspection) -> Iterator[Misstep]:
         return
     keys = HostKeys(find_namesakes([cib.nodes]))
     listed = {keys.shorten(host) for hosts in lists for host in hosts}
+    names = lists[0]  # each step replaces the list, so it has the nodes of the earlier ones
     for node, mark in {mark.node: mark for mark in inspection.work.marks}.items():
         if keys.shorten(node) not in listed and node not in inspection.removed:
-            hosts = " ".join((*(host for host in lists[0] if host != mark.old), node))
+            names = [*(host for host in names if host != mark.old), node]
+            hosts = " ".join(names)
             values = {"node": node, "fence device": listing(device.id for device in devices), "nodes": hosts}
             proof = inspection.cite_cib(devices[0].parameters["pcmk_host_list"].line)
             kind = "not-in-host-list" if len(devices) == 1 and len(lists[0]) > 1 else "without-fence-device"
