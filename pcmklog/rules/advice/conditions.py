@@ -143,6 +143,7 @@ ANNOUNCEMENTS: Mapping[str, Callable[[Goal, FinalState], Iterable[str]]] = {
     "stops": lambda goal, state: (
         consequences.list_displaced(state.placement, goal.get("resource")) if state.placement else ()
     ),
+    "checks": lambda goal, _: [goal.get("resource") or "the services"],
     "lone-start": lambda goal, state: goal.nodes if _can_act_alone(goal, state) else (),
     "startup-fencing": lambda goal, state: (
         {*_list_out(goal, state)} - {*_list_lost(state)}

@@ -49,7 +49,7 @@ def _has_no_place(placement: Placement, name: str, before: Placement) -> bool:
 
 
 def list_stopped_if_managed(placement: Placement, resource: str = "") -> list[str]:
-    """Return the resources that stay active, or keep their role, only because they are unmanaged."""
+    """Return the resources that stay active, or keep their role, only because they are unmanaged, or may fence."""
     units = placement.cib.units(resource)
     stopped = *_list_stopped_if_managed(placement.cib), *_list_orphans(placement.cib)
     return [name for name in stopped if not units or name in units]
@@ -78,9 +78,10 @@ def _list_stopped_if_managed(cib: Cib) -> tuple[str, ...]:
 
     settings = (element.id for element in cib.elements.values() if element.get("name") in UNMANAGING)
     managed = explain_cib(apply_edits(cib, [("delete", *settings)]) or cib)
-    failed = [
-        name for name, state in managed.resources.items() if any(own.on_fail == "fence" for own in state.failures)
-    ]
+    monitors = ((name, own) for name, rsc in cib.resources.items() for own in rsc.operations if own.interval_ms)
+    failures = ((name, own) for name, state in managed.resources.items() for own in state.failures)
+    failed = [name for name, own in monitors if own.on_fail == "fence"]
+    failed += (name for name, own in failures if own.on_fail == "fence")
     return *failed, *(
         name
         for name, hosts in _map_hosts(managed).items()
