@@ -31,6 +31,7 @@ from pcmklog.incidents.steps.remedies import (
 from pcmklog.incidents.trace import Recorder
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import GRAVE, AdviceStep
+from pcmklog.parsers.daemons import get_role
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.advice.final_state import FinalState
 from pcmklog.rules.advice.plan import Action, is_risky, plan_actions
@@ -61,6 +62,8 @@ def add_actions(
     at_stake = [own for own in state.hazards if own.copies and (is_tested or _has_parted(report, own.copies))]
     failed = {own.name: own.state.state for own in report.state if isinstance(own, NodeEndState) and own.has_failed}
     confined = [action._replace(resources=_list_reached(report, action)) for action in actions]
+    attrd = {own.node for own in report.findings if own.severity in GRAVE and get_role(own.daemon) == "attrd"}
+    state = replace(state, without_attrd=attrd) if attrd else state
     plan = plan_actions(confined, state.with_nodes(failed) if failed else state, at_stake)
     note("plan_actions", plan.actions)
     return replace(report, tests=tests, plan=plan, verification=advise_verification(store, report, plan.actions))

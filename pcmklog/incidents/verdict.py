@@ -16,8 +16,8 @@ from pcmklog.incidents.outage_sentences import describe_outages
 from pcmklog.incidents.sentences import describe_claim, describe_returns, state_claim
 from pcmklog.model import UNREAD_CIB, Finding
 from pcmklog.rules.advice.final_state import FinalState
-from pcmklog.rules.advice.next_step import find_first_safe_step
-from pcmklog.rules.advice.plan import Action, plan_actions
+from pcmklog.rules.advice.next_step import find_first_safe_step, join_steps
+from pcmklog.rules.advice.plan import Action, Stage, plan_actions
 from pcmklog.rules.engine import causes
 from pcmklog.words import clock, count_failed_checks, day, full_stop, join_first, list_first, listing
 
@@ -83,7 +83,7 @@ def write_verdict(  # noqa: PLR0913 - what is known beside the findings
         words = [f"{_format_date(roots[0])}{full_stop(roots[0].title)}"]
         firsts = ((root, find_first_safe_step(root.steps)) for root in roots)
         plans = (plan_actions([Action(first, (root.node,), fault=root)], state) for root, first in firsts if first)
-        step = next(filter(None, (plan.next_step for plan in plans)), None)
+        step = next((join_steps(plan.select(*Stage)) for plan in plans if plan.actions), None)
     words = [*unread, *words]
     advice = [f"Next: {' '.join(step.text.split())}"] if step else []
     summary = " ".join([*words, *advice, *_describe_unknown(unknown)])

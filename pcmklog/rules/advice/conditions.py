@@ -10,6 +10,7 @@ from pcmklog.rules.advice.companions import QDEVICE
 from pcmklog.rules.advice.final_state import FinalState
 from pcmklog.state.nodes.roster import WITH_COROSYNC, WITHOUT_COROSYNC
 from pcmklog.state.placement import consequences
+from pcmklog.state.placement.needs import collect_reachable, map_successors
 
 RELOADABLE = re.compile(r"totem\.(?:token\w*|consensus|join|hold|merge|max_messages|window_size)|.*config_version")
 PAIR = 2
@@ -123,6 +124,7 @@ CHECKS: Mapping[str, Callable[[Goal, FinalState], bool]] = {
     "starts-lost-nodes": _starts_lost_nodes,
     "lost-nodes-are-down": _are_lost_nodes_down,
     "is-cut-off": _is_cut_off,
+    "has-attrd": lambda goal, state: {*goal.nodes}.isdisjoint(state.without_attrd),
     "others-keep-quorum": _do_others_keep_quorum,
     "services-can-move": _can_services_move,
     "would-rejoin": lambda goal, state: _is_cut_off(goal, state) or _has_fitting_files(goal, state),
@@ -142,6 +144,9 @@ ANNOUNCEMENTS: Mapping[str, Callable[[Goal, FinalState], Iterable[str]]] = {
     ),
     "stops": lambda goal, state: (
         consequences.list_displaced(state.placement, goal.get("resource")) if state.placement else ()
+    ),
+    "restarts": lambda goal, state: (
+        collect_reachable(map_successors(state.placement.cib), goal.get("resource")) if state.placement else ()
     ),
     "checks": lambda goal, _: [goal.get("resource") or "the services"],
     "lone-start": lambda goal, state: goal.nodes if _can_act_alone(goal, state) else (),

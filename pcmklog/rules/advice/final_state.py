@@ -43,6 +43,7 @@ class FinalState:
     unfencers: Collection[str] = ()  # the fence devices whose change restarts the services
     started: Mapping[tuple[str, str], float] = field(default_factory=dict)
     find_environment: Callable[[str], Environment] | None = None  # of one node
+    without_attrd: Collection[str | None] = ()  # the nodes on which that daemon has failed
 
     @property
     def running(self) -> list[str]:

@@ -60,7 +60,7 @@ def list_objections(outcome: Outcome) -> Iterator[str]:
 def _list_surprises(outcome: Outcome) -> Iterator[str]:
     targets = list_announced(outcome.text, "fencing", "startup-fencing", *REPEATED)
     yield from (f"{node} was fenced unannounced" for node in outcome.fenced if node not in targets)
-    moving = {name.removesuffix("-group") for name in list_announced(outcome.text, "moves")}
+    moving = {name.removesuffix("-group") for name in list_announced(outcome.text, "moves", "restarts")}
     warned = list_announced(outcome.text, "second-copies") | targets.intersection(outcome.fenced)
     emptied = {typed.node for typed in outcome.typed if typed.has_caution}
     for service, nodes in outcome.stopped.items():
