@@ -62,7 +62,9 @@ class FinalState:
 
     def get_environment(self, node: str | None) -> Environment:
         """Return the environment of a node, or that of the cluster."""
-        return self.find_environment(node) if node and self.find_environment else self.environment
+        found = self.find_environment(node) if node and self.find_environment else self.environment
+        configured = self.placement.nodes.get(node or "") if self.placement else None
+        return found.with_facts(stack="remote") if configured and configured.kind != "cluster" else found
 
     def list_tied(self, resource: str) -> frozenset[str]:
         """Return the primitives that a change of a resource can reach; none if that is not known."""

@@ -79,9 +79,8 @@ def _list_stopped_if_managed(cib: Cib) -> tuple[str, ...]:
     settings = (element.id for element in cib.elements.values() if element.get("name") in UNMANAGING)
     managed = explain_cib(apply_edits(cib, [("delete", *settings)]) or cib)
     monitors = ((name, own) for name, rsc in cib.resources.items() for own in rsc.operations if own.interval_ms)
-    failures = ((name, own) for name, state in managed.resources.items() for own in state.failures)
-    failed = [name for name, own in monitors if own.on_fail == "fence"]
-    failed += (name for name, own in failures if own.on_fail == "fence")
+    failed = [name for name, own in monitors if own.on_fail in ("fence", "standby")]
+    failed += (name for name, state in managed.resources.items() if state.failed_on)
     return *failed, *(
         name
         for name, hosts in _map_hosts(managed).items()
