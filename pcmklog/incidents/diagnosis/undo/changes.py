@@ -24,6 +24,7 @@ from pcmklog.incidents.failures.harm import Harm
 from pcmklog.model import Finding
 from pcmklog.parsers.software.facts import find_software
 from pcmklog.rules.advice.guard import PATH_MISSED, continue_sentence
+from pcmklog.state.history.changes import read_change_history
 from pcmklog.state.history.witnesses import list_twins
 from pcmklog.state.host.actions.job_effects import list_job_effects, list_last_runs
 from pcmklog.state.host.commands.effects import list_effects
@@ -31,6 +32,7 @@ from pcmklog.state.host.commands.substitutions import parse_any_substitution, pa
 from pcmklog.state.host.filters.rules import ADDITIONS
 from pcmklog.state.host.peers.named_values import is_edit_shown
 from pcmklog.state.sequences.coverage import find_coverage
+from pcmklog.store import Store
 from pcmklog.words import clock, listing
 
 DENIED_USER = re.compile(r"not (?:writ|read)able by (?:user )?([a-z_][\w-]*)$")
@@ -118,16 +120,17 @@ def _advise_network(case: Case, harm: Harm, verdicts: Sequence[Verdict], failure
         if is_cause and ended == inf and harm.ended < inf:
             entry = "filter-outlived" if change.kind == "filtered" else "link-came-back"
             return make_remedy(entry, "network", values | {"time": clock(harm.ended)})
-        return _undo_network(entry, "network", verdicts, values)
-    return _advise_connection(harm, verdicts, failure, values, ports)
+        return _undo_network(case.store, entry, "network", verdicts, values)
+    return _advise_connection(case.store, harm, verdicts, failure, values | {"ports": ports})
 
 
 def _advise_connection(
-    harm: Harm, verdicts: Sequence[Verdict], failure: Failure | None, values: dict[str, str], ports: str
+    store: Store, harm: Harm, verdicts: Sequence[Verdict], failure: Failure | None, values: dict[str, str]
 ) -> Remedy:
     """Return the step for a connection of a resource or of the quorum device."""
     change, is_cause = verdicts[0].change, verdicts[0].role == "cause"
     needs = [need for need in harm.needs if need.part == "traffic"]
+    ports = values["ports"]
     peer = f" to {listing(needs[0].source.split())}" if needs[0].source else ""
     values["traffic"] = f"port {ports}{peer}" if ports else f"its connections{peer}"
     if needs[0].name == "icmp":
@@ -139,14 +142,21 @@ def _advise_connection(
         entry = "allow-traffic-in-file"
     elif change.edits and all(edit.action in ADDITIONS for edit in change.edits):
         entry = "remove-filter-rule"
-    return _undo_network(entry, failure.finding if failure and failure.is_operation else harm.name, verdicts, values)
+    return _undo_network(
+        store, entry, failure.finding if failure and failure.is_operation else harm.name, verdicts, values
+    )
 
 
-def _undo_network(entry: str, about: str | Finding, verdicts: Sequence[Verdict], values: dict[str, str]) -> Remedy:
+def _undo_network(
+    store: Store, entry: str, about: str | Finding, verdicts: Sequence[Verdict], values: dict[str, str]
+) -> Remedy:
     """Return the inverse command if one command is the cause and still in force; else the entry."""
     standing = [one.change for one in verdicts if one.role == "cause" and one.end.at == inf]
     if len({one.call for one in standing}) == 1:
         undo = invert_network_change(standing[0], entry)
+        history = read_change_history(store)  # a rule that stays on one node would leave the links half open
+        twins = (twin for twin in history.list_twins(standing[0]) if twin.call == standing[0].call)
+        standing += [twin for twin in twins if history.find_end(twin).at == inf]
         place = listing(sorted({one.node or "" for one in standing}))
         if is_exact(undo, values | {"place": place}):
             return replace(
