@@ -18,10 +18,11 @@ An entry of `commands/*.toml` has these keys:
                    are tried on the bundle's configuration before the command is advised, see trial.py
     is_free_form   true if only the reader knows what it adds to the CIB; later commands of the advice are not tried
     needs          conditions under which `run` exists
-    source         where the spelling and the effect were read
-    checked        run (on a live cluster), read (in its source), or no
+    source         where the spelling and the effect were read, and whether it was `run` on a live cluster.  Each
+                   spelling has its own; one without is unchecked
     variant        other spellings, of which the first whose conditions `when` hold is used.  A variant may override any
                    key above.  One with a `label` is also shown where the bundle does not decide its conditions.
+    run_with       further variants, tried after those: the command for each entry of variants.toml
 
 A condition names a fact of the environment with one or more values (`stack = ["cman", "rgmanager"]`), or a product
 with ranges of releases (`pacemaker = "1.1.23-1.1.24, 2.0.4-"`).
@@ -50,8 +51,7 @@ class Spelling:
     purpose: str
     effect: str
     on: str
-    source: str
-    checked: str
+    source: str = ""
     when: Conditions = field(default_factory=dict)
     label: str = ""
     is_harmless: bool = False
@@ -118,10 +118,15 @@ def _index_spellings() -> Mapping[str, Command]:
     return variants | {one.default.run[0]: one for one in reversed([*commands]) if len(one.default.run) == 1}
 
 
+@cache
+def _load_variants() -> Mapping[str, Any]:
+    return packaged.table("pcmklog.rules.advice", "variants.toml")
+
+
 def _parse_entry(name: str, entry: Mapping[str, Any]) -> Command:
-    shared = {key: value for key, value in entry.items() if key not in ("variant", "needs")}
-    inherited = shared | {"checked": "no"}  # each spelling is checked on its own
-    variants = tuple(_parse_spelling(inherited | variant) for variant in entry.get("variant", ()))
+    shared = {key: value for key, value in entry.items() if key not in ("variant", "run_with", "needs")}
+    named = (_load_variants()[variant] | {"run": run} for variant, run in entry.get("run_with", {}).items())
+    variants = tuple(_parse_spelling(shared | {"source": ""} | own) for own in (*entry.get("variant", ()), *named))
     return Command(name, _parse_spelling(shared | {"when": entry.get("needs", {})}), variants)
 
 

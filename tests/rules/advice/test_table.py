@@ -38,11 +38,6 @@ def test_each_spelling_has_an_effect_and_known_conditions():
             assert key in PRODUCTS or {*([wanted] if isinstance(wanted, str) else wanted)} <= {*FACTS[key]}, name
 
 
-def test_what_was_checked_names_its_source():
-    assert offenders(lambda one: one.checked not in ("run", "read", "no")) == []
-    assert offenders(lambda one: one.checked != "no" and not one.source) == []
-
-
 def test_what_forces_resets_or_discards_is_marked_drastic():
     assert offenders(lambda one: DRASTIC.search(" ".join(one.run)) and not one.is_drastic) == []
 
