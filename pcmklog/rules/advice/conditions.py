@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Collection, Iterable, Mapping
 
+from pcmklog.state.replication.copies import list_replicated
 from pcmklog.model import Goal
 from pcmklog.rules.advice.companions import QDEVICE
 from pcmklog.rules.advice.final_state import FinalState
@@ -148,6 +149,7 @@ ANNOUNCEMENTS: Mapping[str, Callable[[Goal, FinalState], Iterable[str]]] = {
     "restarts": lambda goal, state: (
         collect_reachable(map_successors(state.placement.cib), goal.get("resource")) if state.placement else ()
     ),
+    "resync": lambda _, state: list_replicated(state.placement.cib) if state.placement else (),
     "checks": lambda goal, _: [goal.get("resource") or "the services"],
     "lone-start": lambda goal, state: goal.nodes if _can_act_alone(goal, state) else (),
     "startup-fencing": lambda goal, state: (

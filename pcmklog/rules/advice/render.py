@@ -58,6 +58,7 @@ STACK_LABELS = {"With CMAN:": CMAN, "With Corosync 1.x:": PLUGIN, "On SysV:": SY
 PLACES = {"any": "any node", "each": "each node"}
 INDENT = "   "
 SAME_CAUTION = "Caution: the same applies here."
+NOT_YET = "That can stop services or fence a node, so go by the steps of the incident, or first read"
 IN_BUNDLE = "The bundle has that log."
 DANGER = "Danger:"
 """Begins the warning above a command that forces an operation, resets a node or discards data."""
@@ -119,8 +120,8 @@ def describe_goal(goal: Goal) -> str:
 
 
 def state_goals(step: AdviceStep) -> AdviceStep:
-    """Return a step with its goals in words, for a reader whose cluster is not known."""
-    lines = [f"Goal: {describe_goal(goal)}. See `pcmklog explain {goal.name}`." for goal in step.goals]
+    """Return a step with its goals in words, for a reader who gets no runbook here."""
+    lines = [f"Goal: {describe_goal(goal)}. {NOT_YET} `pcmklog explain {goal.name}`." for goal in step.goals]
     return step._replace(text="\n".join(filter(None, (step.text, *lines))), goals=())
 
 

@@ -14,7 +14,8 @@ file system that was withdrawn cannot be used on that node until the node restar
 ## What to do
 1. [reads] On <node>, look for errors of the disk, the path or the SAN in the minute before:
    @search-kernel-log pattern='error|offline|reset'
-2. [goal: work-on-node] <node> can use the file system again, which usually takes a reboot.
+2. [goal: work-on-node] <node> can use the file system again. That usually takes a reboot, after which the volume may
+   not come back: back up what is still readable before that.
 3. [loses-data: file-system] Check the file system before it is mounted again; after a withdraw of GFS2 the other nodes
    still have it mounted:
    @check-file-system

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 from pcmklog.parsers.cib.values import PROMOTED
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.placement.history import explain_cib
-from pcmklog.state.placement.needs import map_tied
+from pcmklog.state.placement.needs import map_primaries, map_tied
 from pcmklog.words import natural
 
 if TYPE_CHECKING:
@@ -94,8 +94,8 @@ def list_disturbed(placement: Placement, nodes: Collection[str], resource: str =
     units, tied = {*cib.units(resource)} & cib.resources.keys(), map_tied(cib)
     within = tied[min(units)] if units else hosts.keys()
     found = {name for name in _list_drawn(placement, nodes or placement.nodes) if name in within}
-    followers = (own for own in cib.colocations if own.score > 0 and hosts.keys().isdisjoint(cib.units(own.resource)))
-    found.update(name for own in followers for name in cib.units(own.primary) if not (units or _is_cloned(cib, name)))
+    awaited = (primaries for name, primaries in map_primaries(cib).items() if name not in hosts and not units)
+    found.update(name for primaries in awaited for name in primaries if not _is_cloned(cib, name))
     for order in (order for order in cib.orders if order.is_mandatory and order.then in cib.resources):
         first, then = [unit for name in order.first for unit in cib.units(name)], cib.resources[order.then]
         is_waiting = then.kind == "clone" and not then.meta.flag("interleave")

@@ -28,7 +28,7 @@ from pcmklog.state.status.status_facts import list_status_facts
 from pcmklog.store import Store, once
 
 if TYPE_CHECKING:
-    from pcmklog.parsers.cib.model import Resource
+    from pcmklog.parsers.cib.model import Cib, Resource
     from pcmklog.state.placement.explain import Placement
 
 Standing = Literal["primary", "promoted by hand", "told to promote", "former primary", "unknown", "behind", "secondary"]
@@ -96,6 +96,12 @@ def list_differing_in_cib(placement: Placement) -> list[CopySet]:
         if rsc.kind == "primitive" and rsc.meta.number("promoted-max", 1) == 1 and _has_data(rsc.software)
     )
     return [copies for copies in found if copies.may_differ]
+
+
+def list_replicated(cib: Cib) -> list[str]:
+    """Return the resources that keep a copy of their data on each node."""
+    promotable = (rsc for rsc in cib.resources.values() if rsc.kind == "primitive" and rsc.is_promotable)
+    return [rsc.id for rsc in promotable if rsc.agent_type != "Stateful"]
 
 
 def _has_data(software: Software) -> bool:

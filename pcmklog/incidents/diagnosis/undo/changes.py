@@ -155,7 +155,7 @@ def _undo_network(
     if len({one.call for one in standing}) == 1:
         undo = invert_network_change(standing[0], entry)
         history = read_change_history(store)  # a rule that stays on one node would leave the links half open
-        twins = (twin for twin in history.list_twins(standing[0]) if twin.call == standing[0].call)
+        twins = (twin for twin in history.dated if twin.kind == "filtered" and twin.call == standing[0].call)
         standing += [twin for twin in twins if history.find_end(twin).at == inf]
         place = listing(sorted({one.node or "" for one in standing}))
         if is_exact(undo, values | {"place": place}):
