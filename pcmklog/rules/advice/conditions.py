@@ -5,13 +5,13 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Collection, Iterable, Mapping
 
-from pcmklog.state.replication.copies import list_replicated
 from pcmklog.model import Goal
 from pcmklog.rules.advice.companions import QDEVICE
 from pcmklog.rules.advice.final_state import FinalState
 from pcmklog.state.nodes.roster import WITH_COROSYNC, WITHOUT_COROSYNC
 from pcmklog.state.placement import consequences
 from pcmklog.state.placement.needs import collect_reachable, map_successors
+from pcmklog.state.replication.copies import list_replicated
 
 RELOADABLE = re.compile(r"totem\.(?:token\w*|consensus|join|hold|merge|max_messages|window_size)|.*config_version")
 PAIR = 2
@@ -135,6 +135,7 @@ CHECKS: Mapping[str, Callable[[Goal, FinalState], bool]] = {
     "nothing-is-stopped-if-managed": lambda goal, state: (
         not (state.placement and consequences.list_stopped_if_managed(state.placement, goal.get("resource")))
     ),
+    "takes-nothing": lambda goal, state: not state.list_taken([goal.get("resource")]),
     "resource-is-single": _is_single,
     "unit-is-no-resource": lambda goal, state: _is_unit_free(goal, state, None),
     "unit-serves-no-resource": lambda goal, state: _is_unit_free(goal, state, goal.nodes),

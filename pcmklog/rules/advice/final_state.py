@@ -13,6 +13,7 @@ from pcmklog.state import hazards
 from pcmklog.state.config.corosync import CorosyncConfig, read_corosync_configs
 from pcmklog.state.nodes.presence import find_lasting_start, find_node_states
 from pcmklog.state.nodes.roster import WITH_COROSYNC, load_last_placement, map_cib_states, map_last_states
+from pcmklog.state.placement.consequences import list_taken
 from pcmklog.state.placement.history import list_inputs
 from pcmklog.state.placement.needs import map_tied
 from pcmklog.state.resources.places import read_service_history
@@ -73,6 +74,12 @@ class FinalState:
         if not units or units[0].is_fence_device or units[0].is_connection:
             return frozenset()
         return self._tied.get(units[0].id, frozenset())
+
+    def list_taken(self, resources: Collection[str]) -> list[str]:
+        """Return what the start of some resources, or of those tied to them, would take from others."""
+        addresses = [address for config in self.configs for node in config.nodes for address in node.addresses]
+        tied = {name for resource in resources for name in self.list_tied(resource)}
+        return [*list_taken(self.placement, tied, addresses)] if self.placement and tied else []
 
     @cached_property
     def _tied(self) -> Mapping[str, frozenset[str]]:

@@ -27,11 +27,12 @@ from pcmklog.rules.advice.recovery import (
     merge_goals,
     name_hazards,
 )
-from pcmklog.rules.advice.render import describe_goal, state_goals
+from pcmklog.rules.advice.render import describe_goal, fill_text, state_goals
 from pcmklog.rules.advice.runbook import FAILURE_CLEARED, FENCING_RETRIED, NODE_RUNS, STARTS
 from pcmklog.rules.advice.table import load_commands
 from pcmklog.rules.engine.causes import load_graph
 from pcmklog.state.hazards import Hazard
+from pcmklog.words import listing
 
 LAGS = ("RSC817", "RSC818")  # their findings end when the copy follows again, or its primary is gone
 NOTHING_LEFT = AdviceStep("Nothing is left to do for this: it was over before the logs end.", effect="reads")
@@ -227,14 +228,16 @@ def _drop_passed(actions: Iterable[Action], state: FinalState) -> Iterator[Actio
     for action in (action for action in actions if not _is_copy_mended(action, state)):
         goals = tuple(own for goal in action.step.goals for own in _list_unreached(goal, action, state))
         if goals or action.step.text:
-            yield _caution_on_fencing(action._replace(step=action.step._replace(goals=goals)), state)
+            yield _add_cautions(action._replace(step=action.step._replace(goals=goals)), state)
 
 
-def _caution_on_fencing(action: Action, state: FinalState) -> Action:
-    """Return an action with what a repair of the fencing can cost; a command for the CIB has its own forecast."""
+def _add_cautions(action: Action, state: FinalState) -> Action:
+    """Return an action with what its repair alone can cost; a command for the CIB also has its own forecast."""
     step, fault = action.step, action.fault
     if not is_risky(step):
         return action
+    if taken := listing(state.list_taken(action.resources)):
+        step = prefix_step(fill_text(load_words()["caution"]["taken"], {"names": taken}.get), step)
     is_of_fencing = any(goal.name == FENCING_RETRIED for goal in step.goals) or (
         fault is not None and fault.code in load_graph().failed_fencings
     )

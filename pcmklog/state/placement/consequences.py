@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 from pcmklog.parsers.cib.values import PROMOTED
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.placement.history import explain_cib
-from pcmklog.state.placement.needs import map_primaries, map_tied
+from pcmklog.state.placement.needs import list_provided, map_primaries, map_tied
 from pcmklog.words import natural
 
 if TYPE_CHECKING:
@@ -145,3 +145,13 @@ def uses_unit(placement: Placement, unit: str, nodes: Collection[str] | None) ->
     """Return whether a resource is this unit, and works on one of the nodes if any are given."""
     own = (name for name, rsc in placement.cib.resources.items() if rsc.agent_type.removesuffix(".service") == unit)
     return any(nodes is None or not _map_hosts(placement).get(name, set()).isdisjoint(nodes) for name in own)
+
+
+def list_taken(placement: Placement, resources: Collection[str], addresses: Collection[str]) -> Iterator[str]:
+    """Yield the addresses and folders that stopped resources would take from a node or a running service."""
+    cib, hosts = placement.cib, _map_hosts(placement)
+    used = {*addresses, *(value for name in hosts for _, value in list_provided(cib.resources[name]))}
+    for name in sorted({*resources} - hosts.keys()):
+        for _, value in list_provided(cib.resources[name]):
+            if value in used or any(other.startswith(f"{value}/") for other in used):
+                yield value
