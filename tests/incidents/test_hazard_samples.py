@@ -62,3 +62,21 @@ def test_an_unrelated_service_does_not_wait_for_the_backup_of_a_database():
     plans, _ = read_advice("web-down-db-lags")
     assert "--cleanup -r web" in plans
     assert "Back up" not in plans
+
+
+@pytest.mark.parametrize(
+    ("name", "in_order", "absent"),
+    [
+        ("quorum-ignored", "keeps rh7-a from its peers.*systemctl start", "Power on"),
+        ("failed-stop-without-fencing", "fuser.*cleanup.*would fence ash", "property set stonith-enabled"),
+        ("orphan-in-maintenance", "Do not end the maintenance", "maintenance-mode=false"),
+        ("remote-in-maintenance", "start pacemaker_remote.*Do not end the maintenance", "maintenance-mode=false"),
+        ("plug-of-two-nodes", "switches no other machine.*stonith enable.*--refresh.*systemctl start", "Goal:"),
+        ("rule-on-two-nodes", "on ash and elm.*iptables -D.*Power on fir", "Goal:"),
+        ("address-of-a-node", r"10\.20\.0\.12.*--set-parameter nic", "--cleanup"),
+    ],
+)
+def test_the_conditions_of_a_runbook_are_read_from_the_bundle(name, in_order, absent):
+    plans, _ = read_advice(name)
+    assert re.search(in_order, plans, re.DOTALL)
+    assert absent not in plans

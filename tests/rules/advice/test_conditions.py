@@ -1,0 +1,58 @@
+"""A runbook is withheld where one of its conditions fails, and names the services that it may hit."""
+
+from dataclasses import replace
+
+import pytest
+
+from pcmklog.model import Goal
+from pcmklog.rules.advice.conditions import ANNOUNCEMENTS
+from pcmklog.rules.advice.final_state import read_cib_state
+from pcmklog.rules.advice.recovery import Recovery
+from pcmklog.state.hazards import Hazard
+from tests.state.placement.cibs import DOWN, history, node, place, primitive, wrap
+
+DB, IP = primitive("db", "resource-stickiness=100"), primitive("ip")
+ON_A = node("a", history("db", "start"))
+PREFERS_B = '<rsc_location id="l" rsc="db" node="b" score="{}"/>'
+
+
+def make_state(resources=DB, constraints="", nodes=ON_A + node("b")):
+    return replace(read_cib_state(place(resources, constraints, nodes)), unseen=())
+
+
+@pytest.mark.parametrize(
+    ("goal", "change"),
+    [
+        (Goal("node-runs", ("b",)), {"ahead": {"b"}}),
+        (Goal("node-runs", ("b",)), {"hazards": [Hazard("unfenced", ("b",), has_failed=True)]}),
+        (Goal("pacemaker-restarted", ("a",)), {"without_attrd": {"a"}}),
+        (Goal("pacemaker-restarted", ("a",)), {"nodes": {"a": "member", "b": "stopped"}}),
+        (Goal("fencing-retried"), {"hazards": [Hazard("unfenced", ("b",))], "nodes": {"b": "no corosync"}}),
+        (Goal("maintenance-ended"), {"nodes": {"a": "member", "b": "stopped"}}),
+    ],
+)
+def test_one_more_circumstance_withholds_a_runbook(goal, change):
+    assert Recovery(make_state()).rule_on(goal).steps
+    assert not Recovery(replace(make_state(), **change)).rule_on(goal).steps
+
+
+@pytest.mark.parametrize(("resources", "is_given"), [(DB + IP, True), (wrap("group", "g", DB + IP), False)])
+def test_a_hazard_of_one_resource_reaches_only_those_that_are_tied_to_it(resources, is_given):
+    state = replace(make_state(resources), hazards=[Hazard("dlm", resources=("db",))])
+    assert bool(Recovery(state).rule_on(Goal("failure-cleared", values=(("resource", "ip"),))).steps) == is_given
+
+
+@pytest.mark.parametrize(
+    ("kind", "resources", "constraints", "names"),
+    [
+        ("moves", DB, PREFERS_B.format(50), set()),
+        ("moves", DB, PREFERS_B.format(500), {"db"}),
+        ("moves", primitive("db"), "", {"db"}),
+        ("moves", wrap("group", "g", DB + IP), "", {"g"}),
+        ("stops", DB + IP, "", set()),
+        ("stops", DB + IP, '<rsc_colocation id="c" rsc="db" with-rsc="ip" score="-INFINITY"/>', {"db"}),
+    ],
+)
+def test_the_return_of_a_node_names_the_running_services_that_it_may_hit(kind, resources, constraints, names):
+    state = make_state(resources, constraints, ON_A + node("b", state=DOWN))
+    assert {*ANNOUNCEMENTS[kind](Goal("node-runs", ("b",)), state)} == names
