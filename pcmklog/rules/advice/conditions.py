@@ -28,7 +28,8 @@ def _list_lost(state: FinalState) -> list[str]:
 
 def _has_quorum(members: Collection[str], state: FinalState) -> bool:
     """Return whether nodes have the quorum by each file; the vote of a quorum device is not relied on."""
-    counts = (config.has_quorum(members, size=len(state.nodes), has_device_vote=False) for config in state.configs)
+    sure = [node for node in members if node not in state.unconfirmed]
+    counts = (config.has_quorum(sure, size=len(state.nodes), has_device_vote=False) for config in state.configs)
     return bool(state.configs) and all(count.is_quorate for count in counts)
 
 
@@ -86,7 +87,7 @@ def _do_others_keep_quorum(goal: Goal, state: FinalState) -> bool:
 
 
 def _can_services_move(goal: Goal, state: FinalState) -> bool:
-    out = [node for node, own in state.nodes.items() if own != "member"]
+    out = [node for node, own in state.nodes.items() if own != "member" or node in state.unconfirmed]
     if state.placement is None or _is_cut_off(goal, state):
         return True
     return not consequences.list_stranded(state.placement, goal.nodes, out)

@@ -12,7 +12,13 @@ from pcmklog.rules.advice.environment import Environment, detect_environment
 from pcmklog.state import hazards
 from pcmklog.state.config.corosync import CorosyncConfig, read_corosync_configs
 from pcmklog.state.nodes.presence import find_lasting_start, find_node_states
-from pcmklog.state.nodes.roster import WITH_COROSYNC, load_last_placement, map_cib_states, map_last_states
+from pcmklog.state.nodes.roster import (
+    WITH_COROSYNC,
+    list_unconfirmed,
+    load_last_placement,
+    map_cib_states,
+    map_last_states,
+)
 from pcmklog.state.placement.consequences import list_taken
 from pcmklog.state.placement.history import list_inputs
 from pcmklog.state.placement.needs import map_tied
@@ -40,6 +46,7 @@ class FinalState:
     configs: Sequence[CorosyncConfig] = ()
     unsettled: Collection[str] = ()  # the settings of Corosync that differ between files, or wait for a restart
     dropped: Collection[str] = ()  # the nodes that their peers lost, perhaps through the network
+    unconfirmed: Collection[str] = ()  # the nodes that count as members only because nothing says otherwise
     ahead: Collection[str] = ()  # the nodes whose CIB on disk is newer than that of the running cluster
     unfencers: Collection[str] = ()  # the fence devices whose change restarts the services
     started: Mapping[tuple[str, str], float] = field(default_factory=dict)
@@ -102,6 +109,7 @@ def read_final_state(store: Store) -> FinalState:
         read_corosync_configs(store, with_cman=True),
         hazards.list_unsettled_settings(store),
         {absence.node for absence in absences if absence.rejoined is None and not absence.is_planned},
+        list_unconfirmed(store),
         _list_ahead(store, nodes),
         _list_unfencers(store),
         started,

@@ -199,7 +199,7 @@ def _can_set_off(action: Action, hazard: Hazard, state: FinalState) -> bool:
     if not (is_foreign or can_reach(hazard, action.resources, state)):
         return False
     is_by_hand = step.effect in ("interrupts", LOSES_DATA) and not any(line for line, _, _ in step.changes)
-    if is_foreign or (is_by_hand and not action.resources):
+    if is_foreign or ((is_by_hand or step.has_guide) and not action.resources):
         return True
     is_confined = hazard.kind == "nodelists" and bool(action.resources)
     return bool(load_words()["hazard"][hazard.kind].get("before_repairs")) and not is_confined

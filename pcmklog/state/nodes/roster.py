@@ -71,3 +71,12 @@ def map_last_states(store: Store) -> dict[str, str]:
     left = find_node_states(store)
     states |= {node: state.state for node, state in left.items() if node in states or not shown}
     return {node: state for node, state in sorted(states.items()) if node not in find_retired_nodes(store)}
+
+
+def list_unconfirmed(store: Store) -> set[str]:
+    """Return the nodes that have no logs, and that no status shows."""
+    placement = load_last_placement(store)
+    shown = [fact.name for fact in list_status_facts(store) if fact.subject == "node"]
+    shown += placement.nodes if placement and placement.cib.has_status else ()
+    logged = {row.name for row in store.table("node") if row.has_logs}
+    return map_last_states(store).keys() - logged - {name_node(store, name) for name in shown}

@@ -13,10 +13,11 @@ from tests.state.placement.cibs import DOWN, history, node, place, primitive, wr
 
 DB, IP = primitive("db", "resource-stickiness=100"), primitive("ip")
 ON_A = node("a", history("db", "start"))
+BOTH = ON_A + node("b")
 PREFERS_B = '<rsc_location id="l" rsc="db" node="b" score="{}"/>'
 
 
-def make_state(resources=DB, constraints="", nodes=ON_A + node("b")):
+def make_state(resources=DB, constraints="", nodes=BOTH):
     return replace(read_cib_state(place(resources, constraints, nodes)), unseen=())
 
 
