@@ -14,15 +14,13 @@ become read-only, and services on it hang or stop. Without its local disk a node
 ## What to do
 1. [reads] Check which connections and disks are missing:
    @show-drbd
-2. After lost quorum, restore the replication network, or see why nodes are missing. DRBD connects again by itself,
-   unless it is `StandAlone`: look for a split brain in the kernel log (RSC809); if there is none, connect it:
-   @connect-drbd
+2. [changes] After lost quorum, restore the replication network, or see why nodes are missing. DRBD connects again by itself,
+   unless it is `StandAlone`: then see `pcmklog explain connect-drbd`, because a connection overwrites one copy.
 3. [reads] After an I/O error, look for errors of the disk:
    @search-kernel-log pattern='i/o error|ata|nvme|scsi'
-4. When the disk works again, attach it:
-   @attach-drbd
+4. [goal: connect-drbd] the disk works, and is attached again.
 5. [reads] Do not just attach a new, empty disk: it needs metadata, and if that is external, DRBD does not notice the
-   swap. See `pcmklog explain rebuild-replica`.
+   swap. See `pcmklog explain replace-drbd-disk`.
 """
 
 from __future__ import annotations
