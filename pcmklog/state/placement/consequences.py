@@ -14,7 +14,7 @@ from pcmklog.state.placement.needs import list_provided, map_primaries, map_tied
 from pcmklog.words import natural
 
 if TYPE_CHECKING:
-    from pcmklog.parsers.cib.model import Cib
+    from pcmklog.parsers.cib.model import Cib, Resource
     from pcmklog.state.placement.explain import Placement
 
 NOT_RUNNING = "7"
@@ -148,10 +148,18 @@ def uses_unit(placement: Placement, unit: str, nodes: Collection[str] | None) ->
 
 
 def list_taken(placement: Placement, resources: Collection[str], addresses: Collection[str]) -> Iterator[str]:
-    """Yield the addresses and folders that stopped resources would take from a node or a running service."""
+    """Yield the addresses, folders and disks that stopped resources would take from a node or a running service."""
     cib, hosts = placement.cib, _map_hosts(placement)
-    used = {*addresses, *(value for name in hosts for _, value in list_provided(cib.resources[name]))}
+    used = {*addresses, *(value for name in hosts for value in _list_exclusive(cib.resources[name]))}
     for name in sorted({*resources} - hosts.keys()):
-        for _, value in list_provided(cib.resources[name]):
+        for value in _list_exclusive(cib.resources[name]):
             if value in used or any(other.startswith(f"{value}/") for other in used):
                 yield value
+
+
+def _list_exclusive(resource: Resource) -> Iterator[str]:
+    yield from (value for _, value in list_provided(resource))
+    if resource.software.provides == "volume-group" and resource.provided:
+        yield resource.provided
+    if resource.software.provides == "mount" and (device := resource.parameters.text("device")).startswith("/dev/"):
+        yield device
