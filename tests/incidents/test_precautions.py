@@ -30,6 +30,8 @@ LOCKED = SAMPLES / "lab/service_start/old_primary_locked/ledger-report.tar.gz"
 HANA = REDIS.replace('provider="heartbeat" type="redis"', 'provider="suse" type="SAPHana"')
 LOCK = "pgsql(db)[9]: ERROR: My data may be inconsistent. You have to remove /var/lib/pgsql/tmp/PGSQL.lock file to force start."  # noqa: E501
 UNREGISTERED = "SAPHana(db)[9]: WARNING: LPA: OLD primary needs manual registration (AUTOMATED_REGISTER='false')"
+GUIDE = "explain rebuild-replica"
+CLEANUP = re.compile(r"resource (?:--)?(?:cleanup|refresh)")
 PROMOTION = run_sudo("10:15:00", "node2", "/usr/bin/pg_ctl -D /var/lib/pgsql/data promote")
 
 
@@ -56,44 +58,44 @@ def list_takeovers(report):
 @pytest.mark.parametrize("width", [60, 80, 200])
 def test_a_partition_is_healed_only_after_the_backup(width):
     screen = tell(sample_report(SAMPLES / "replication/redis-partition.tar.xz"), width)
-    assert_in_order(screen, "maintenance-mode=true", "redis.sock save", "tar -czhf", "iptables -D", "mode=false")
+    assert_in_order(screen, "redis.sock save", "tar -czhf", "iptables -D", GUIDE)
     assert "db-frankfurt2 has been the primary since" in screen  # the newest CIB is that of the other side
 
 
 @pytest.mark.slow
-def test_a_recorded_takeover_by_hand_is_told_and_maintenance_ends_last():
+def test_a_recorded_takeover_by_hand_is_told_and_maintenance_is_not_ended():
     report = sample_report(SAMPLES / "replication/pgsql-takeover-by-hand.tar.xz")
     screen = tell(report)
     assert list_takeovers(report) == [("db-frankfurt2", "yes")]
-    assert_in_order(screen, "Leave the cluster in maintenance", "pg_dumpall", "--refresh", "maintenance-mode=false")
+    assert_in_order(screen, "pg_dumpall", "Goal:", "out of maintenance mode", GUIDE)
+    assert "maintenance-mode=false" not in screen
     assert screen.count("property maintenance-mode is true") <= 1
     assert "Is the server running" not in screen  # that was before the replication worked
 
 
-def test_either_copy_of_postgresql_gets_what_its_agent_needs_to_keep_it_promoted(report_of):
-    screen = tell(report_of(add(NOT_PROMOTED, PROMOTION), PGSQL))
-    score, status = "--node node2 --name master-db --update 1000", "--node node1 --name db-data-status --update LATEST"
-    assert_in_order(screen, "To keep that of node2", score, "To keep that of node1", status, "end the maintenance")
-    assert "crm_resource --refresh Wait" in screen  # of all resources: the address may have been added by hand
-    assert "swap" not in screen  # nothing can be rebuilt from a server that is down
+def test_either_copy_of_postgresql_gets_what_its_agent_needs_to_keep_it_promoted(report_of, run):
+    assert GUIDE in tell(report_of(add(NOT_PROMOTED, PROMOTION), PGSQL))
+    guide = " ".join(run(*GUIDE.split()).stdout.split())
+    assert all(piece in guide for piece in ("--update 1000", "--update LATEST", "PGSQL.lock", "--refresh"))
 
 
 def test_the_backup_needs_no_cib(tmp_path):
     (tmp_path / "messages").write_text(add(read_sample("RSC819/bad")[0], finish("10:10:06", "node1", "start", "error")))
-    assert_in_order(tell(analyze([tmp_path], page=False)), "may differ", "Back up the data of db", "--cleanup")
+    assert_in_order(tell(analyze([tmp_path], page=False)), "may differ", "Back up the data of db", GUIDE)
 
 
 def test_after_a_takeover_by_hand_the_old_primary_is_not_simply_brought_back(report_of):
     timeline = "10:15:00 node2 postgres[5]: LOG:  selected new timeline ID: 2"
     report = report_of(add(NOT_PROMOTED, IN_SYNC, DISCONNECTED, PROMOTION, timeline), PGSQL)
     assert list_takeovers(report) == [("node2", "yes")]
-    assert_in_order(tell(report), "node2 was promoted by hand", "pg_dumpall", "To keep that of node2", "PGSQL.lock")
+    assert_in_order(tell(report), "node2 was promoted by hand", "pg_dumpall", GUIDE)
+    assert "PGSQL.lock" not in tell(report)
 
 
 def test_a_command_to_promote_is_enough_for_care_but_proves_no_promotion(report_of):
     report = report_of(add(NOT_PROMOTED, IN_SYNC, DISCONNECTED, PROMOTION), PGSQL)
     assert list_takeovers(report) == [(None, "yes")]
-    assert_in_order(tell(report), "the logs do not show its result", "pg_dumpall", "To keep that of node2")
+    assert_in_order(tell(report), "the logs do not show its result", "pg_dumpall", GUIDE)
 
 
 @pytest.mark.parametrize(("cib", "refusal"), [(PGSQL, LOCK), (HANA, UNREGISTERED)], ids=["pgsql", "HANA"])
@@ -102,24 +104,24 @@ def test_a_copy_that_has_started_since_its_refusal_is_not_to_be_rebuilt(report_o
     log = add(QUIET, IN_SYNC, f"10:10:06 node1 {refusal}", finish("10:10:06", "node1", "start", "error"))
     report = report_of(add(log, *(finish(*row) for row in failback), finish("10:17:03", "node1", "promote")), cib)
     advice = [told["actions"] for told in report["postmortem"]["incidents"]], [f["advice"] for f in report["findings"]]
-    given = re.sub(r"To keep that of node2.*?\\n", "", str(advice))  # the reader may still choose the other copy
-    assert not re.search("only node1 has|[Rr]egister node1|node1 must be registered|lock on node1", given)
+    assert not re.search("only node1 has|node1 (is|must be) registered|registered as|lock on node1", str(advice))
 
 
-def test_the_cleanup_is_a_later_step_than_the_registration(report_of):
+def test_a_site_that_is_not_registered_gets_no_cleanup(report_of):
     log = add(QUIET, f"10:10:06 node1 {UNREGISTERED}", finish("10:10:06", "node1", "start", "error"))
     steps = list_steps(report_of(log, HANA))
-    assert_in_order(" ".join(steps), "Back up both sites", "register it", "--cleanup")
-    assert not any("register" in step and "--cleanup" in step for step in steps)
+    assert_in_order(" ".join(steps), "Back up both sites", "registered as secondary", "explain register-hana")
+    assert not any(map(CLEANUP.search, steps))
 
 
 def test_a_running_redis_saves_its_memory_before_its_files_are_copied(report_of):
-    assert_in_order(tell(report_of(*read_sample("RSC821/bad"))), "redis.sock save", "tar -czhf", "shut down Redis")
+    assert_in_order(tell(report_of(*read_sample("RSC821/bad"))), "redis.sock save", "tar -czhf", GUIDE)
 
 
-def test_a_crashed_redis_is_not_taken_for_the_newer_copy(report_of):
+def test_a_crashed_redis_is_not_taken_for_the_newer_copy(report_of, run):
     log = re.sub(r".*promote operation for db on node2.*\n", "", read_sample("RSC819/bad")[0])
-    assert_in_order(tell(report_of(log)), "redis.sock save", "node2 may have more", "To keep that of node2")
+    assert_in_order(tell(report_of(log)), "redis.sock save", "that you choose", GUIDE)
+    assert "may have more" in " ".join(run(*GUIDE.split()).stdout.split())
 
 
 def test_a_resource_without_data_needs_no_backup(report_of):
@@ -128,15 +130,16 @@ def test_a_resource_without_data_needs_no_backup(report_of):
 
 
 @pytest.mark.slow
-def test_every_view_has_the_backup_before_the_cleanup(run, tmp_path):
+def test_every_view_has_the_backup_and_the_guide_but_no_cleanup(run, tmp_path):
     views = write_views(run, LOCKED, tmp_path, ("md", "html", "postmortem", "json"))
     report = json.loads(views.pop("json"))
     single = report["verdict"]["next"], report["incidents"][0]["diagnosis"]["fix"]
-    advice = [finding["advice"] for finding in report["findings"] if "resource cleanup" in finding["advice"]]
+    advice = [finding["advice"] for finding in report["findings"] if "failure-cleared" in finding["advice"]]
     assert advice
     answers = run("why", LOCKED, "ledger-db").stdout, run("check", LOCKED).stdout
     for text in (*views.values(), *single, *advice, *answers):
-        assert_in_order(text, "maintenance-mode=true", "pg_dumpall", "resource cleanup", "maintenance-mode=false")
+        assert_in_order(text, "pg_dumpall", "rebuild-replica")
+        assert not CLEANUP.search(text)
 
 
 @pytest.mark.slow
@@ -145,7 +148,7 @@ def test_a_cib_alone_gets_the_backup_too(run, tmp_path):
         member = next(member for member in archive if member.name.endswith("/cib.xml") and member.isfile())
         (tmp_path / "cib.xml").write_bytes(archive.extractfile(member).read())
     for command in (("why", tmp_path / "cib.xml", "ledger-db"), ("check", tmp_path / "cib.xml")):
-        assert_in_order(run(*command).stdout, "may differ", "pg_dumpall", "cleanup")
+        assert_in_order(run(*command).stdout, "may differ", "pg_dumpall", "rebuild-replica")
 
 
 def test_our_fix_keeps_its_precautions_beside_the_first_step_of_notes(report_of, tmp_path_factory):
@@ -177,6 +180,5 @@ def test_a_report_of_the_hook_counts_although_the_cib_did_not_get_it(tmp_path):
 def test_a_takeover_of_hana_by_hand_is_protected(tmp_path):
     command = "/usr/bin/su - ha1adm -c 'hdbnsutil -sr_takeover'"
     screen = tell(analyze_sap_case(tmp_path, "sap02", "hana02", "16:10:50", "ops", command))
-    assert_in_order(
-        screen, "Data may have been lost", "Back up both sites", "To keep that of hana02", "systemctl start"
-    )
+    assert_in_order(screen, "Data may have been lost", "Back up both sites", "explain register-hana")
+    assert "systemctl start" not in screen

@@ -17,14 +17,13 @@ WRITTEN = 1_798_000_000  # late in 2026
 PASTES = [part.splitlines() for part in Path(__file__).with_name("stuck.txt").read_text().split("\n\n")]
 FIRST_STEPS = {
     "ORD101/bad": "systemctl start corosync pacemaker",
-    "ORD103/bad-cmap-retries": "Start Corosync on node1, then Pacemaker",
+    "ORD103/bad-cmap-retries": "systemctl start corosync pacemaker",
     "ORD103/bad-corosync-soon-after": "`chkconfig corosync on` `chkconfig pacemaker on`",
     "ORD103/bad-waited": "systemctl enable corosync pacemaker",
     "ORD107/bad-cman-died": "Correct /etc/cluster/cluster.conf",
-    "ORD107/bad-no-quorum-in-time": "Start CMAN on the other nodes",
+    "ORD107/bad-no-quorum-in-time": "waits for the votes of the other nodes",
     "ORD107/bad-sbd-trigger": "SBD_SYNC_RESOURCE_STARTUP",
-    "ORD107/bad-uncontrolled-lockspace": "Reboot node1",
-    "ORD108/bad-cannot-shut-down": "Make sure that fs is down on node1",
+    "ORD108/bad-cannot-shut-down": "whether fs is really down on node1",
     "ORD108/bad-stop-sigterm-timed-out": "TimeoutStopSec",
     "ORD109/bad-during-stop": "Find out what killed pacemakerd",
     "ORD110/bad-cman-corosync-running": "chkconfig corosync off",
@@ -36,15 +35,15 @@ FIRST_STEPS = {
     "FRK202/bad": "yum reinstall pacemaker",
     "FRK202/bad-chdir": "WorkingDirectory",
     "FRK207/bad-adopted-in-part": "has been started again",
-    "FRK207/bad-foreign-process": "End the process that holds the socket",
-    "FRK210/bad-watchdog-timeout": "systemctl enable sbd",
+    "FRK207/bad-foreign-process": "the process that holds the socket",
+    "FRK210/bad-watchdog-timeout": "stonith-watchdog-timeout --delete",
     "FRK210/bad-watchdog-too-short": "twice SBD_WATCHDOG_TIMEOUT",
     "VER302/bad": "with `ver: 1`",
     "VER303/bad": "chkconfig pacemaker off",
     "VER308/bad": "Set `ver:`",
     "VER309/bad-build-without-cman": "built for this stack",
     "VER309/bad-plugin-under-cman": "Remove the `service { name: pacemaker }` block",
-    "VER313/bad": "service corosync restart",
+    "VER313/bad": "the same `service { name: pacemaker }` block",
 }
 
 
@@ -75,6 +74,13 @@ def test_a_stuck_sequence(tmp_path, paste):
 @pytest.mark.parametrize(("sample", "words"), FIRST_STEPS.items())
 def test_the_first_step_mends_the_cause_that_a_finding_states(sample, words):
     assert words in list_actions(sample_report(ROOT / "sample_logs/rules" / sample))[0]
+
+
+@pytest.mark.slow
+def test_lockspaces_that_were_left_are_listed_before_the_guide_is_named():
+    look, goal, *_ = list_actions(sample_report(ROOT / "sample_logs/rules/ORD107/bad-uncontrolled-lockspace"))
+    assert "`dlm_tool ls`" in look
+    assert re.match(r"Goal: .* node1 .* explain restart-with-dlm", goal)
 
 
 @pytest.mark.slow

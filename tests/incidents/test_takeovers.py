@@ -125,9 +125,10 @@ def test_nothing_is_asked_for_a_former_primary_that_runs_again(report_of):
     assert "redis.sock save" not in str(list_steps(report_of(add(CRASH, finish("10:11:00", "node1", "start")))))
 
 
-def test_without_a_takeover_the_last_primary_can_be_brought_back(report_of):
+def test_without_a_takeover_the_last_primary_and_the_stale_copy_are_named(report_of):
     report = report_of(add(NOT_PROMOTED, IN_SYNC, DISCONNECTED), PGSQL)
-    assert "Remove /var/lib/pgsql/tmp/PGSQL.lock on node1" in tell(report)
+    assert "node1 was the primary until" in tell(report)
+    assert "explain rebuild-replica" in tell(report)
     assert "node2 has been behind since about 10:05:00" in tell(report)
 
 
@@ -250,7 +251,7 @@ def test_of_two_primaries_that_both_went_down_both_are_backed_up(report_of):
     )
     steps = str(list_steps(report_of(log, PGSQL)))
     assert "node1 was the primary until" in steps
-    assert steps.index("node2 was the primary until") < steps.index("pg_dumpall") < steps.index("Choose the copy")
+    assert steps.index("node2 was the primary until") < steps.index("pg_dumpall") < steps.index("rebuild-replica")
 
 
 def test_a_standby_that_never_followed_explains_the_score_with_which_it_began(report_of):

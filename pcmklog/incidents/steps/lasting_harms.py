@@ -11,6 +11,7 @@ from pcmklog.incidents.downtime import is_lasting
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.sentences import capitalize_clause
 from pcmklog.parsers.resource_names import strip_instance
+from pcmklog.rules.advice.render import GOAL
 from pcmklog.rules.engine.causes import is_service_end
 from pcmklog.state.fencing.requests import read_fencings
 from pcmklog.state.placement.history import find_input, load_placement
@@ -143,7 +144,8 @@ def _list_settings(placement: Placement, roots: Sequence[Reason]) -> Iterator[Ha
         is_ban = reason.kind == "ban" and reason.subject in bans
         if (is_ban or reason.kind in SWITCHED_OFF) and (step := lift_step(reason, placement.cib)):
             values = {"reason": capitalize_clause(reason.text), "resource": bans.get(reason.subject, reason.resource)}
-            yield Harm(f"[reads] <reason>. {step}", values, (CLEAR_MOVES,) if is_ban else ())
+            template = step if GOAL.match(step) else f"[reads] <reason>. {step}"  # a runbook names what it ends
+            yield Harm(template, values, (CLEAR_MOVES,) if is_ban else ())
 
 
 def _list_resources(report: IncidentReport) -> list[str]:

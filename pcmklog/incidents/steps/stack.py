@@ -36,7 +36,7 @@ def advise_on_stack(store: Store, report: IncidentReport, chosen: Sequence[Actio
         unsaved = (f for f in report.findings if f.code in graph.unsaved and _is_running_since(store, f))
         yield from _make_action(store, next(unsaved, None), "resume-writes")
     if not any(has_goal(action.step, FAILURE_CLEARED) for action in chosen):
-        yield from _make_action(store, _find_blocking_stop(store, report), "clean-up-failed-stop")
+        yield from _make_action(store, _find_blocking_stop(store, report), "unfenced-stop")
     yield from _advise_on_leftovers(store, report)
     yield from _advise_on_hung_shutdown(store, report)
     forks = (f for f in (report.root, *report.main_facts) if f.code in graph.of_forks and f.variant != "killed")

@@ -81,7 +81,8 @@ def steps(report):
 def test_the_error_of_a_taught_service_is_the_cause_in_the_headline(tell, line):
     report = tell(*move(line))
     assert title(report) == "shop is down because the catalogue spring has no index."
-    assert steps(report).startswith("Rebuild the index of spring on n2. Then clear the failure")
+    assert steps(report).startswith("Rebuild the index of spring on n2.")
+    assert "`crm_resource --cleanup -r db`" in steps(report)
     assert "after each import" in report["postmortem"]["incidents"][0]["prevention"][0]
 
 

@@ -241,7 +241,7 @@ def find_change_of_device(case: Case, device: str, before: float) -> Link | None
         replace(
             one,
             about=FENCE_DEVICE,
-            step=f"{one.step}\n{get_step('clean-up-device')}",
+            step=f"{one.step}\n{get_step('retry-fencing')}",
             values={"resource": device, "fence device": device, **one.values},
             failure=None,
         )

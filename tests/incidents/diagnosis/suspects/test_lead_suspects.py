@@ -104,7 +104,8 @@ def test_a_wording_that_several_faults_share_asserts_none_of_them(tmp_path):
             part.addfile(member, whole.extractfile(member))
     incident = get_incident(analyze([tmp_path / "logs.tar"], jobs=1, page=False))
     assert incident["grade"] != "cause"
-    assert "sha256sum" in incident["actions"][0]
+    _hazard, comparison = incident["actions"]
+    assert "sha256sum" in comparison
 
 
 def test_a_last_command_decides_among_the_faults_that_share_a_wording():

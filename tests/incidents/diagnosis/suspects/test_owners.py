@@ -297,7 +297,7 @@ def test_the_holder_is_not_to_be_stopped_if_the_resource_has_started_since(tmp_p
     lines = operate(2000, "start", "error", "widgetd[700]: 0.0.0.0:8443: Address already in use")
     told = tell(tmp_path, *lines, *later, files={"n2/sysstats.txt": sockets})
     assert ("the port 8443 was held by java on n2 when the bundle was collected" in told.said("cause")) != bool(later)
-    assert ("Stop java on n2" in told.steps) != bool(later)
+    assert ("java no longer holds port 8443 on n2" in told.steps) != bool(later)
 
 
 # ---------------------------------------------------------------------- fence devices
