@@ -38,7 +38,8 @@ def test_what_was_disabled_is_planned_and_what_it_dragged_down_is_not(silent):
     assert "report-ip has target-role=Stopped" in said(diagnosis, "cause")
     assert "report-then-cache" in said(diagnosis, "cause")
     assert said(diagnosis, "trigger") == "ops ran: pcs resource disable report-ip"
-    assert "report-ip --meta --set-parameter target-role --parameter-value Started" in diagnosis["fix"]
+    assert "maintenance-mode=false" in diagnosis["fix"]  # it was set later, and nothing starts while it lasts
+    assert "Goal: report-ip is enabled" in str([told["actions"] for told in silent["postmortem"]["incidents"]])
 
 
 def test_an_outage_that_has_ended_is_explained_by_the_input_of_its_time(silent):

@@ -45,7 +45,6 @@ def test_an_old_failure_is_the_cause_and_a_command_about_another_service_is_noth
         "The start of shop failed on n1 (error), and its fail count on that node is"
     )
     assert not any("wiki" in text for _, text in told.statements)
-    assert "Let n1 try again" in told.steps
     assert "`crm resource cleanup shop n1`" in told.steps
 
 

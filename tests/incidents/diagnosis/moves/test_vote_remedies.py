@@ -49,7 +49,8 @@ def test_a_removal_minds_scsi_keys_and_the_votes_of_the_device(tmp_path):
     conf = corosync("a b c", quorum="device {\nmodel: net\nvotes: 2\n}")
     advice = render_removal(loaded(tmp_path, {"cib.xml": cib(fence("fence_scsi")), "corosync.conf": conf}))
     assert "votes of the quorum device to 1" in advice
-    assert "stop of the whole cluster" in advice
+    assert "explain restart-all-nodes" in advice
+    assert "corosync-reloaded" not in advice
     assert "two_node" not in advice
 
 
@@ -59,6 +60,7 @@ def test_expected_votes_go_with_the_weights(tmp_path):
     assert remedy.values["name"] == "quorum_votes and expected_votes"
 
 
-def test_all_nodes_stop_before_one_starts():
+def test_a_tie_breaker_is_replaced_only_with_a_restart_of_all_nodes():
     advice = render_advice("1. " + get_step("replace-tie-breaker"), Environment())
-    assert advice.index("systemctl stop") < advice.index("stopped on all nodes") < advice.index("systemctl start")
+    assert "explain restart-all-nodes" in advice
+    assert "systemctl" not in advice

@@ -42,4 +42,4 @@ def test_the_cib_alone_shows_a_missing_unit(tmp_path):
 def test_an_old_fail_count_leads_on_to_its_reason(tmp_path):
     failure = operate(50, "start", "error", "widgetd[9]: cannot open /srv/shop/a.db: Permission denied", node="n1")
     told = tell_old_failure(tmp_path, 1, *failure)
-    assert told.steps.index("access to /srv/shop/a.db on n1") < told.steps.index("Let n1 try again")
+    assert told.steps.index("access to /srv/shop/a.db on n1") < told.steps.index("--cleanup -r shop -N n1")

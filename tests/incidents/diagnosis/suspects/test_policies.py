@@ -3,6 +3,9 @@
 import pytest
 
 from pcmklog.parsers.cib.document import parse_cib
+from pcmklog.rules.advice.final_state import read_cib_state
+from pcmklog.rules.advice.hazard_steps import render_template
+from pcmklog.rules.advice.plan import Action, Stage, plan_actions
 from pcmklog.state.placement.explain import explain
 from pcmklog.state.placement.holds import list_holds
 from pcmklog.state.placement.remedies import lift_step
@@ -54,10 +57,12 @@ def test_nothing_holds_a_resource_that_runs_or_can_be_recovered(given):
 
 
 @pytest.mark.parametrize("is_leaving", [True, False])
-def test_managing_a_resource_again_warns_of_the_fencing_of_the_node_that_left_it_running(is_leaving):
+def test_managing_a_resource_again_waits_for_the_node_that_left_it_running(is_leaving):
     placement = place(meta={"is-managed": "false"}, past=history("db"), shutdown=str(int(is_leaving)))
     reason = next(one for one in placement.reasons("db") if one.kind == "unmanaged")
-    assert ("makes the cluster fence it" in lift_step(reason, placement.cib)) is is_leaving
+    state = read_cib_state(placement)
+    plan = plan_actions(map(Action, render_template(lift_step(reason, placement.cib), state.environment, {})), state)
+    assert bool(plan.select(Stage.RUNBOOK)) is not is_leaving
 
 
 def analyze_case(name):
@@ -70,7 +75,9 @@ def test_the_policy_is_the_cause_and_a_change_near_in_time_is_not():
     summary = " ".join(report["incidents"][0]["sentences"])
     assert "Cause: The monitor of shop-db has on-fail=block" in summary
     assert "after its configuration was changed by" not in summary
-    assert 'on-fail="restart"' in report["postmortem"]["incidents"][0]["now"][0]
+    *_, repair, cleanup = report["postmortem"]["incidents"][0]["now"]
+    assert 'on-fail="restart"' in repair
+    assert "resource cleanup shop-db" in cleanup
 
 
 @pytest.mark.slow
