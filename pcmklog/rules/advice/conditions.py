@@ -11,6 +11,7 @@ from pcmklog.rules.advice.final_state import FinalState
 from pcmklog.state.nodes.roster import WITH_COROSYNC, WITHOUT_COROSYNC
 from pcmklog.state.placement import consequences
 from pcmklog.state.placement.needs import collect_reachable, map_successors
+from pcmklog.state.replication.copies import list_replicated
 
 RELOADABLE = re.compile(r"totem\.(?:token\w*|consensus|join|hold|merge|max_messages|window_size)|.*config_version")
 PAIR = 2
@@ -27,7 +28,8 @@ def _list_lost(state: FinalState) -> list[str]:
 
 def _has_quorum(members: Collection[str], state: FinalState) -> bool:
     """Return whether nodes have the quorum by each file; the vote of a quorum device is not relied on."""
-    counts = (config.has_quorum(members, size=len(state.nodes), has_device_vote=False) for config in state.configs)
+    sure = [node for node in members if node not in state.unconfirmed]
+    counts = (config.has_quorum(sure, size=len(state.nodes), has_device_vote=False) for config in state.configs)
     return bool(state.configs) and all(count.is_quorate for count in counts)
 
 
@@ -85,7 +87,7 @@ def _do_others_keep_quorum(goal: Goal, state: FinalState) -> bool:
 
 
 def _can_services_move(goal: Goal, state: FinalState) -> bool:
-    out = [node for node, own in state.nodes.items() if own != "member"]
+    out = [node for node, own in state.nodes.items() if own != "member" or node in state.unconfirmed]
     if state.placement is None or _is_cut_off(goal, state):
         return True
     return not consequences.list_stranded(state.placement, goal.nodes, out)
@@ -134,6 +136,7 @@ CHECKS: Mapping[str, Callable[[Goal, FinalState], bool]] = {
     "nothing-is-stopped-if-managed": lambda goal, state: (
         not (state.placement and consequences.list_stopped_if_managed(state.placement, goal.get("resource")))
     ),
+    "takes-nothing": lambda goal, state: not state.list_taken([goal.get("resource")]),
     "resource-is-single": _is_single,
     "unit-is-no-resource": lambda goal, state: _is_unit_free(goal, state, None),
     "unit-serves-no-resource": lambda goal, state: _is_unit_free(goal, state, goal.nodes),
@@ -148,6 +151,7 @@ ANNOUNCEMENTS: Mapping[str, Callable[[Goal, FinalState], Iterable[str]]] = {
     "restarts": lambda goal, state: (
         collect_reachable(map_successors(state.placement.cib), goal.get("resource")) if state.placement else ()
     ),
+    "resync": lambda _, state: list_replicated(state.placement.cib) if state.placement else (),
     "checks": lambda goal, _: [goal.get("resource") or "the services"],
     "lone-start": lambda goal, state: goal.nodes if _can_act_alone(goal, state) else (),
     "startup-fencing": lambda goal, state: (

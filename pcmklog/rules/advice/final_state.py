@@ -12,7 +12,14 @@ from pcmklog.rules.advice.environment import Environment, detect_environment
 from pcmklog.state import hazards
 from pcmklog.state.config.corosync import CorosyncConfig, read_corosync_configs
 from pcmklog.state.nodes.presence import find_lasting_start, find_node_states
-from pcmklog.state.nodes.roster import WITH_COROSYNC, load_last_placement, map_cib_states, map_last_states
+from pcmklog.state.nodes.roster import (
+    WITH_COROSYNC,
+    list_unconfirmed,
+    load_last_placement,
+    map_cib_states,
+    map_last_states,
+)
+from pcmklog.state.placement.consequences import list_taken
 from pcmklog.state.placement.history import list_inputs
 from pcmklog.state.placement.needs import map_tied
 from pcmklog.state.resources.places import read_service_history
@@ -39,6 +46,7 @@ class FinalState:
     configs: Sequence[CorosyncConfig] = ()
     unsettled: Collection[str] = ()  # the settings of Corosync that differ between files, or wait for a restart
     dropped: Collection[str] = ()  # the nodes that their peers lost, perhaps through the network
+    unconfirmed: Collection[str] = ()  # the nodes that count as members only because nothing says otherwise
     ahead: Collection[str] = ()  # the nodes whose CIB on disk is newer than that of the running cluster
     unfencers: Collection[str] = ()  # the fence devices whose change restarts the services
     started: Mapping[tuple[str, str], float] = field(default_factory=dict)
@@ -62,7 +70,9 @@ class FinalState:
 
     def get_environment(self, node: str | None) -> Environment:
         """Return the environment of a node, or that of the cluster."""
-        return self.find_environment(node) if node and self.find_environment else self.environment
+        found = self.find_environment(node) if node and self.find_environment else self.environment
+        configured = self.placement.nodes.get(node or "") if self.placement else None
+        return found.with_facts(stack="remote") if configured and configured.kind != "cluster" else found
 
     def list_tied(self, resource: str) -> frozenset[str]:
         """Return the primitives that a change of a resource can reach; none if that is not known."""
@@ -71,6 +81,12 @@ class FinalState:
         if not units or units[0].is_fence_device or units[0].is_connection:
             return frozenset()
         return self._tied.get(units[0].id, frozenset())
+
+    def list_taken(self, resources: Collection[str]) -> list[str]:
+        """Return what the start of some resources, or of those tied to them, would take from others."""
+        addresses = [address for config in self.configs for node in config.nodes for address in node.addresses]
+        tied = {name for resource in resources for name in self.list_tied(resource)}
+        return [*list_taken(self.placement, tied, addresses)] if self.placement and tied else []
 
     @cached_property
     def _tied(self) -> Mapping[str, frozenset[str]]:
@@ -93,6 +109,7 @@ def read_final_state(store: Store) -> FinalState:
         read_corosync_configs(store, with_cman=True),
         hazards.list_unsettled_settings(store),
         {absence.node for absence in absences if absence.rejoined is None and not absence.is_planned},
+        list_unconfirmed(store),
         _list_ahead(store, nodes),
         _list_unfencers(store),
         started,
