@@ -16,6 +16,8 @@ from tools.golden import render_screen
 
 pytestmark = pytest.mark.slow
 
+SAME_FILE = "Goal: Corosync runs with the same corosync.conf"
+
 
 def read(name):
     report = sample_report(SAMPLES / f"procedures/{name}.tar.xz")
@@ -63,13 +65,13 @@ def test_a_requested_fencing_that_takes_a_service_down_is_a_warning_with_its_out
         ("old-backup-restored", "the configuration that was put back lacks cache", "cibadmin --replace"),
         ("constraint-keeps-old-name", "docs-second still names test2", 'id="docs-second" node="doc2"'),
         ("reload-before-copy", "only lab1 got the new corosync.conf", "lab1:/etc/corosync/corosync.conf"),
-        ("cipher-not-reloaded", "no reload is logged on kyiv", "On kyiv: corosync-cfgtool -R"),
+        ("cipher-not-reloaded", "no reload is logged on kyiv", SAME_FILE),
         ("key-not-copied", "only prd7a had the new key", "prd7b:/etc/corosync/authkey"),
         ("started-before-key-copy", "ash started with another key", "sha256sum /etc/corosync/authkey"),
-        ("token-on-one-node", "with 30000 as totem.token", "ash:/etc/corosync/corosync.conf scp"),
+        ("token-on-one-node", "with 30000 as totem.token", "On ash: scp -p /etc/corosync/corosync.conf fir:"),
         ("started-on-one-node", "started again on ash and elm", "start the cluster on ash and elm"),
         ("service-not-started", "ended before cache-kv had been started again", "cleanup cache-kv"),
-        ("fenced-in-reload", "reloaded before ash had the new corosync.conf", "On each node: corosync-cfgtool -R"),
+        ("fenced-in-reload", "reloaded before ash had the new corosync.conf", "Start the cluster on elm"),
         ("qnetd-not-started", "corosync-qnetd did not answer", "enable --now corosync-qnetd"),
     ],
 )
@@ -79,6 +81,13 @@ def test_the_deviation_is_the_cause_and_the_advice_mends_it(name, cause, step):
     assert any(cause in entry["text"] and entry["grade"] == "cause" for entry in incident["cause"])
     assert cause in screen
     assert step in screen
+
+
+@pytest.mark.parametrize(
+    ("name", "is_whole"), [("token-on-one-node", True), ("cipher-not-reloaded", False), ("fenced-in-reload", False)]
+)
+def test_only_a_whole_cluster_is_to_reload(name, is_whole):
+    assert ("corosync-cfgtool -R" in read(name)[1].partition("What to do")[2]) == is_whole
 
 
 @pytest.mark.parametrize(

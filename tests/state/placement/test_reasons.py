@@ -1,10 +1,14 @@
 """What keeps a resource from running is named root first, and nothing is named where a node remains."""
 
+from dataclasses import replace
+
 import pytest
 
 from pcmklog.rules.advice.environment import stack_environment
+from pcmklog.rules.advice.final_state import read_cib_state
 from pcmklog.rules.advice.guard import IN_CIB
-from pcmklog.rules.advice.render import print_steps, render_advice, render_steps
+from pcmklog.rules.advice.plan import Action, plan_actions
+from pcmklog.rules.advice.render import print_steps, render_steps
 from pcmklog.state.placement.remedies import lift_step
 from tests.state.placement.cibs import DOWN, LOST, ban, history, kinds, node, pairs, place, primitive, wrap
 
@@ -50,13 +54,20 @@ def needs(name, cpu):
     return primitive(name, inside=pairs(name, f"cpu={cpu}", "utilization"))
 
 
+def plan_lift(reason, placement):
+    state = replace(read_cib_state(placement), environment=stack_environment("corosync"))
+    (step,) = render_steps(f"1. {lift_step(reason, placement.cib)}", state.environment, {}.get, lambda: [IN_CIB])
+    plan = plan_actions([Action(step, resources=(reason.resource,))], state)
+    return print_steps([action.step for action in plan.actions])
+
+
 ROOTS = {
     "target-role": (place(OFF), ["target-role"], "db --meta --set-parameter target-role --parameter-value Start"),
     "of the group": (place(wrap("group", "g", IP, DB, meta="target-role=stopped")), ["target-role"], "--resource g "),
     "by default": (
         place(DB, extra=f"<rsc_defaults>{pairs('d', 'is-managed=false')}</rsc_defaults>"),
         ["unmanaged"],
-        "--type rsc_defaults --name is-managed --update true",
+        "Goal: the resource defaults",
     ),
     "maintenance": (place(DB, properties="maintenance-mode=true"), ["unmanaged"], "maintenance-mode --update false"),
     "stop-all": (place(DB, properties="stop-all-resources=true"), ["stop-all"], "stop-all-resources --update false"),
@@ -100,7 +111,7 @@ ROOTS = {
     "cannot fence": (
         place(DB, "", node("a") + node("b", history("db", "start"), state=LOST), root=NO_QUORUM),
         ["quorum", "fencing"],
-        "Danger:",
+        "pcmklog explain confirm-fencing",
     ),
 }  # fmt: skip
 
@@ -108,9 +119,7 @@ ROOTS = {
 @pytest.mark.parametrize(("placement", "expected", "lift"), ROOTS.values(), ids=ROOTS)
 def test_root_reasons_and_what_lifts_them(placement, expected, lift):
     assert kinds(placement, "db") == expected
-    steps = (lift_step(reason, placement.cib) for reason in placement.chain("db"))
-    advice = (render_steps(f"1. {step}", stack_environment("corosync"), {}.get, lambda: [IN_CIB]) for step in steps)
-    assert lift in "".join(map(print_steps, advice))
+    assert lift in "".join(plan_lift(reason, placement) for reason in placement.chain("db"))
 
 
 @pytest.mark.parametrize(
@@ -219,17 +228,19 @@ def test_a_chain_may_be_longer_than_the_limit_of_recursion():
 def test_a_name_cannot_add_to_a_command():
     placement = place(primitive("db; reboot&#10;@confirm-fencing", "target-role=Stopped"))
     (reason,) = placement.chain("db; reboot\n@confirm-fencing")
-    advice = render_advice(f"1. {lift_step(reason, placement.cib)}", stack_environment("corosync"), {}.get)
+    advice = plan_lift(reason, placement)
     assert "--resource <resource> --meta" in advice
     assert "reboot" not in advice
 
 
 @pytest.mark.parametrize(("role", "is_stopped"), [("Stopped", True), ("Started", False)])
-def test_managing_a_resource_again_says_if_that_stops_it(role, is_stopped):
+def test_a_resource_is_not_to_be_managed_again_if_that_stops_it(role, is_stopped):
     resource = primitive("db", f"target-role={role} is-managed=false")
     placement = place(resource, "", node("a", history("db", "start")) + node("b"))
     reason = next(reason for reason in placement.reasons("db") if reason.kind == "unmanaged")
-    assert ("the cluster stops or demotes db" in lift_step(reason, placement.cib)) == is_stopped
+    advice = plan_lift(reason, placement)
+    assert ("Goal: the cluster manages db" in advice) == is_stopped
+    assert ("is-managed --parameter-value true" in advice) != is_stopped
 
 
 @pytest.mark.parametrize(("order", "is_lifted"), [('<rsc_order id="o" first="db" then="vm"/>', False), ("", True)])
