@@ -129,9 +129,11 @@ def test_a_node_that_stays_out_after_a_reboot_is_named_beside_another_incident(t
 @pytest.mark.slow
 def test_a_fence_device_is_repaired_in_one_step_and_tried_again_in_the_next():
     report = sample_report(next((SAMPLES / "lab/fencing/pdu_password_changed").glob("*.tar.*")))
-    first, second, *_ = report["postmortem"]["incidents"][0]["actions"]
-    assert first.startswith("Log in to the device")
-    assert re.match(r"Once \S+ works, clear its failures", second)
+    caution, repair, retry, *_ = report["postmortem"]["incidents"][0]["actions"]
+    assert "edi-fra1" in caution
+    assert repair.startswith("Log in to the device")
+    assert retry.endswith("`crm_resource --refresh -r fence-pdu`")
+    assert report["verdict"]["next"] == f"{caution}\n{repair}"
 
 
 def test_the_only_quoted_proof_stays_on_a_full_screen():

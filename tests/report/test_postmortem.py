@@ -57,9 +57,10 @@ def test_the_demo_has_impact_trigger_cause_fix_and_prevention():
     (cause,) = incident["cause"]
     assert cause["text"] == "A file or directory was missing. nginx on web2 logged at 19:23:02:"
     assert "shop-2027.pem" in cause["quote"]
-    assert incident["actions"][0].startswith("The quickest way to recover is to let shop return to web1")
-    assert incident["actions"][1].startswith("First confirm that /etc/ssl/shop/shop-2027.pem is missing on web2")
-    assert "Restore" in incident["actions"][1]
+    way_back, _, repair = "\n".join(incident["actions"]).partition("`crm node online web1`\n")
+    assert way_back.startswith("The quickest way to recover is to let shop return to web1")
+    assert repair.startswith("First confirm that /etc/ssl/shop/shop-2027.pem is missing on web2")
+    assert repair.index("Restore") < repair.index("`crm resource cleanup shop-web`")
     assert incident["prevention"][0].startswith("Deploy the service's files to all nodes")
     assert "Not known" not in str(postmortem)
 
@@ -84,9 +85,8 @@ def test_the_markdown_report_has_its_details_below_the_incidents():
 def test_a_node_that_has_not_rejoined_gets_a_state_and_an_action():
     (incident,) = sample_report(FENCED)["postmortem"]["incidents"]
     assert any("pcmk-3" in said and "has not rejoined" in said for said in texts(incident["state"]))
-    assert incident["actions"][-1].endswith(
-        "has not rejoined by itself, start the cluster there. On pcmk-3:\n`systemctl start corosync pacemaker`"
-    )
+    assert incident["actions"][-1].startswith("Start the cluster on pcmk-3")
+    assert incident["actions"][-1].endswith("`systemctl start corosync pacemaker`")
 
 
 def with_failed_fencing():

@@ -150,9 +150,10 @@ def level(preposition, *more):
 @pytest.mark.slow
 @pytest.mark.parametrize("preposition", ["targeting", "for"])
 def test_a_node_that_no_device_switched_on_is_left_off(tmp_path, preposition):
-    (fenced,) = of(report(tmp_path, level(preposition)), "FEN601")
+    (fenced,) = of(whole := report(tmp_path, level(preposition)), "FEN601")
     assert "could not be switched on again" in fenced["title"]
-    assert "power it on" in str(fenced["advice"])
+    assert "Goal: the cluster runs again on node2" in fenced["advice"]
+    assert "Power on node2" in str(whole["postmortem"]["incidents"][0]["actions"])
 
 
 @pytest.mark.slow

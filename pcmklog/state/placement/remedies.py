@@ -159,7 +159,7 @@ def _give_attribute(reason: Reason, cib: Cib, tested: list[str], former_value: s
     steps = [_write_step(sentence, "@set-node-attribute", node=node, name=name, value=value)]
     held = ((one.name, one.attributes[name]) for one in cib.nodes.values() if name in one.attributes)
     for peer, found in [pair for pair in held if pair[1].owner == "status"][:MAX_PEERS]:
-        sentence = "Make the attribute permanent on any node that would lose it at its next restart"
+        sentence = "Make the attribute permanent on any node that would lose it at a restart"
         steps.append(_write_step(sentence, "@set-node-attribute", node=peer, name=name, value=found.value))
     return "\n   ".join(steps)
 

@@ -6,6 +6,8 @@ import pytest
 
 from pcmklog.pipeline import examine
 from pcmklog.report.text.summary import render
+from pcmklog.rules.advice.arguments import Arguments, EvidenceEvents
+from pcmklog.rules.advice.render import print_steps, render_for_finding
 from tests.support.paths import ROOT
 from tests.support.reports import sample_report
 from tests.support.rule_samples import examine_sample
@@ -55,17 +57,9 @@ GROUP = """<cib epoch="1"><configuration><resources><group id="g"><primitive id=
 @pytest.mark.parametrize(
     ("files", "code", "commands"),
     [
-        (
-            {"cib.xml": CIB, "messages": STOPPED},
-            "RSC801",
-            ["fuser -vm /srv/erp", "crm_resource --force-stop -r fs1 -V"],
-        ),
-        ({"messages": STOPPED}, "RSC801", ["fuser -vm <mount point>", "crm_resource --force-stop -r fs1 -V"]),
-        (
-            {"cib.xml": GROUP, "messages": STOPPED},
-            "RSC801",
-            ["fuser -vm <mount point>", "crm_resource --force-stop -r fs1 -V"],
-        ),
+        ({"cib.xml": CIB, "messages": STOPPED}, "RSC801", ["fuser -vm /srv/erp"]),
+        ({"messages": STOPPED}, "RSC801", ["fuser -vm <mount point>"]),
+        ({"cib.xml": GROUP, "messages": STOPPED}, "RSC801", ["fuser -vm <mount point>"]),
         ({"messages": LINK}, "MEM404", ["cl_status listhblinks db2", "cl_status hblinkstatus db2 eth2"]),
     ],
     ids=["configured", "not-configured", "no-file-system", "heartbeat"],
@@ -81,17 +75,12 @@ def test_commands_have_the_names_that_the_log_and_the_configuration_have(tmp_pat
 @pytest.mark.parametrize(
     ("files", "code", "command"),
     [
-        ({"messages": HUNG}, "ORD108", "crm_resource --cleanup -r erpdb"),
-        ({"messages": REFUSED, "cib.xml": FENCED}, "FEN608", "crm_resource --cleanup -r f-gce"),
-        ({"messages": REFUSED}, "FEN608", "crm_resource --cleanup -r <fence device>"),
-        ({"messages": ALONE}, "QRM501", "corosync-quorumtool -e 1"),
         (
             {"messages": UNFIT.format("fs1"), "cib.xml": OWN},
             "RSC802",
             "crm_resource --show-metadata ocf:acme:Filesystem",
         ),
         ({"messages": UNFIT.format("r0")}, "RSC802", "crm_resource --show-metadata ocf:heartbeat:<agent>"),
-        ({"messages": ALONE, "corosync.conf": WEIGHTED}, "QRM501", "corosync-quorumtool -e <votes>"),
     ],
 )
 def test_a_placeholder_stays_only_where_its_name_is_not_known(tmp_path, files, code, command):
@@ -99,6 +88,59 @@ def test_a_placeholder_stays_only_where_its_name_is_not_known(tmp_path, files, c
         (tmp_path / name).write_text(text)
     (found,) = (finding for finding in examine([tmp_path]).findings if finding.code == code)
     assert f"`{command}`" in found.advice
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("files", "code", "aim"),
+    [
+        ({"messages": HUNG}, "ORD108", "tries erpdb again"),
+        ({"messages": REFUSED, "cib.xml": FENCED}, "FEN608", "can fence with f-gce again"),
+        ({"messages": REFUSED}, "FEN608", "can fence with <fence device> again"),
+    ],
+)
+def test_a_goal_has_the_name_that_is_known(tmp_path, files, code, aim):
+    assert f"Goal: the cluster {aim}" in advice_on(tmp_path, code, **files)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("files", "code", "name", "command"),
+    [
+        ({"messages": STOPPED}, "RSC801", "force-stop", "crm_resource --force-stop -r fs1 -V"),
+        ({"messages": ALONE}, "QRM501", "lower-expected-votes", "corosync-quorumtool -e 1"),
+        (
+            {"messages": ALONE, "corosync.conf": WEIGHTED},
+            "QRM501",
+            "lower-expected-votes",
+            "corosync-quorumtool -e <votes>",
+        ),
+    ],
+)
+def test_a_recovery_in_a_users_rule_has_the_names_that_are_known(tmp_path, files, code, name, command):
+    for file, text in files.items():
+        (tmp_path / file).write_text(text)
+    assert f"`{command}`" in render_own_step(tmp_path, code, name)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("code", "sample", "name", "command"),
+    [
+        ("RSC809", "bad", "discard-drbd-changes", "drbdadm disconnect <drbd resource>"),  # not the device
+        ("RSC802", "bad-proxmox", "recover-guest", "ha-manager set vm:104 --state disabled"),
+    ],
+)
+def test_a_recovery_in_a_users_rule_has_arguments_of_the_right_type(code, sample, name, command):
+    assert f"`{command}`" in render_own_step(SAMPLES / code / sample, code, name)
+
+
+def render_own_step(bundle, code, command):
+    """Return a step with a command that only guides and users' rules name, for the first finding of a rule."""
+    done = examine([bundle])
+    found = next(finding for finding in done.findings if finding.code == code)
+    arguments = Arguments(EvidenceEvents(done.store, [found]), found)
+    return print_steps(render_for_finding(f"1. Do it:\n@{command}", arguments))
 
 
 def advice_on(tmp_path, code, **files):
@@ -112,14 +154,13 @@ def advice_on(tmp_path, code, **files):
     ("sample", "right", "wrong"),
     [
         ("FEN605/bad", "f-pdu", r"(--resource|update) node\d"),
-        ("RSC809/bad", "drbdadm disconnect <drbd resource>", "drbdadm .*drbd0"),
         ("RSC812/bad", "drbdadm connect r0", "<drbd resource>"),
         ("FEN604/bad-ocfs2", "sbd -d <sbd disk> dump", "dm-3"),
         ("FEN608/bad-sbd-disk", "sbd -d /dev/disk/by-id/", "<sbd disk>"),
-        ("RSC802/bad-proxmox", "ha-manager set vm:104 --state disabled", "<guest>|pct unlock"),
+        ("RSC802/bad-proxmox", "qm unlock 104", "<guest>|pct unlock"),
         ("FEN604/bad", "pcmk_host_map", "--reboot"),
         ("FEN603/bad", "--name stonith-enabled", "fencing-enabled"),
-        ("QRM504/bad", "corosync-cfgtool -R", "cman_tool"),
+        ("QRM504/bad", "corosync-quorumtool -s", "cman_tool"),
         ("FRK203/bad", "--since '<year>-11-22 06:51:00' --until '<year>-11-22 06:58:00' -t kernel", r" -[kb]\b"),
         ("FRK204/bad", "'^(Nov 22 07:2|Nov 22 07:3)' /var/log/messages", "journalctl"),
     ],
@@ -138,7 +179,8 @@ def test_a_failed_start_is_not_forced_in_the_summary():
 
 def test_a_guest_of_rgmanager_keeps_its_type(tmp_path):
     log = "Nov 22 09:00:01 db1 rgmanager[4410]: #68: Failed to start vm:guest1; return value: 1\n"
-    assert "`clusvcadm -e vm:guest1 -m db1`" in advice_on(tmp_path, "RSC802", messages=log)
+    assert "`pcmklog explain recover-rgmanager`" in advice_on(tmp_path, "RSC802", messages=log)
+    assert "`clusvcadm -e vm:guest1 -m db1`" in render_own_step(tmp_path, "RSC802", "enable-rgmanager-service-on-node")
 
 
 def test_the_mtu_is_tested_on_the_link_that_failed(tmp_path):

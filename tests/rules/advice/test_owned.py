@@ -53,7 +53,7 @@ def test_the_fencing_constraint_of_drbd_asks_for_the_node_with_the_data(tmp_path
     report = analyze(paths)
     step = report["verdict"]["next"]
     assert "outdated" in step
-    assert "On a:\n`systemctl start corosync pacemaker`" in step
+    assert re.search(r"Start the cluster on a\b.*\n`systemctl start corosync pacemaker`", step)
     (advice,) = (finding["advice"] for finding in report["findings"] if finding["variant"] == "blocked")
     for text in (advice, "\n".join(list_lifts(paths))):
         before, deletion, _ = text.partition("cibadmin --delete")
