@@ -15,6 +15,7 @@ Row = tuple[str, str]
 NOT_PLAYED = "We have not played this guide on a cluster, and nothing here is checked against yours."
 PLAYED = "We have played this runbook in our lab. `pcmklog analyze` checks it against your cluster; this page does not."
 SPELLING = "Unless a step says otherwise, the commands are for current releases with systemd."
+ABOUT_RESOURCES = ("moves", "stops", "checks", "restarts", "resync")  # the other announcements name nodes
 REPLICA_GUIDE = "rebuild-replica"
 REPLICA_CASES = {
     "former_primary": "To give up the copy on <node>:",
@@ -79,7 +80,8 @@ def _list_limits(book: Runbook) -> Iterator[Row]:
         yield "rule out", "Each of these objections also withholds it, where it applies:"
     yield from (("", f"- {words['unmet'][name]}") for name in book.conditions)
     for name in book.announces:
-        yield "effect", words["announcement"][name].replace("<names>", "<resources>" if name == "moves" else "<nodes>")
+        names = "<resources>" if name in ABOUT_RESOURCES else "<nodes>"
+        yield "effect", words["announcement"][name].replace("<names>", names)
 
 
 def _list_forms(book: Runbook) -> Iterator[Row]:

@@ -1,9 +1,13 @@
 """The parts of a customer's post-mortem agree with each other, with the summary, and with the notes."""
 
+import re
+
 import pytest
 
 from pcmklog.analyze import analyze
+from pcmklog.query.explain_recoveries import describe_recovery
 from pcmklog.report import render_bytes
+from tests.state.placement.cibs import cib, primitive
 from tests.support.paths import SAMPLES
 from tests.support.reports import sample_report
 from tests.support.shop import FAILED, write_shop
@@ -70,7 +74,7 @@ def test_an_event_that_two_rules_find_is_told_with_its_line_and_makes_no_timelin
 def test_the_remark_on_any_node_goes_with_the_steps_that_it_is_about(tmp_path):
     sample, remark = "procedures/next-node-too-early.tar.xz", 'Where a step says "any node"'
     assert remark in write_postmortem(sample).partition("## What to do")[2]
-    assert "pcmklog explain" not in write_postmortem(sample)
+    assert all(map(describe_recovery, re.findall(r"pcmklog explain ([\w-]*)", write_postmortem(sample))))  # no rule
     (notes := tmp_path / "notes.md").write_text("Cause: The second node was stopped too early.\nNow: Start prd7a.\n")
     assert remark not in render_bytes(analyze([SAMPLES / sample], notes=notes), "postmortem").decode()
 
@@ -118,10 +122,14 @@ def test_the_step_allows_for_a_repair_if_a_later_boot_had_the_right_order(sample
     )
 
 
-def test_no_caution_warns_of_a_fencing_that_is_disabled():
-    text = write_postmortem("bundles/plugin-v0-with-v1.tar.bz2")
-    assert "can be fenced" not in text
-    assert "if a stop fails, that resource is blocked" in text
+@pytest.mark.parametrize("is_enabled", [True, False])
+def test_no_caution_warns_of_a_fencing_that_is_disabled(tmp_path, is_enabled):
+    properties = f"maintenance-mode=true stonith-enabled={str(is_enabled).lower()}"
+    (tmp_path / "cib.xml").write_text(cib(primitive("db"), properties=properties))
+    step = analyze([tmp_path / "cib.xml"])["verdict"]["next"]
+    assert "maintenance-mode --update false" in step
+    assert bool(re.search("can (be )?fence", step)) == is_enabled
+    assert ("block" in step) != is_enabled
 
 
 def test_the_summary_has_the_longest_downtime_of_other_work():

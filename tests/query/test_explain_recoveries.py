@@ -49,3 +49,11 @@ def test_a_runbook_names_only_the_hazards_that_withhold_it_and_its_conditions():
     named = {kind for kind, hazard in words["hazard"].items() if hazard["clause"] in limits}
     assert named == {"unfenced", "copies", "dlm", "partition", "nodelists"}
     assert words["unmet"]["cannot-act-alone"] in read_page("node-runs")
+
+
+@pytest.mark.parametrize("name", ["failure-cleared", "maintenance-ended", "resource-restarted"])
+def test_the_effects_on_resources_name_no_nodes(name):
+    [(_, rows)] = describe_recovery(name)
+    effects = " ".join(text for label, text in rows if label == "effect")
+    assert "<resources>" in effects
+    assert "<nodes>" not in effects

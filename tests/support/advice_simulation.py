@@ -117,8 +117,6 @@ def _is_announced(loss: InstanceLoss, step: str) -> bool:
     """A standby says that resources start elsewhere, so it may only cost a clone an instance."""
     if re.search(r"this stops \S+ and all that depends on it", step):
         return True
-    if named := re.search(r"the cluster stops or demotes (.+?), because", step):
-        return not {loss.resource, "other resources"}.isdisjoint(re.split(", | and ", named[1]))
     return loss.left > 0 and "this stops all resources on" in step
 
 
