@@ -68,10 +68,10 @@ def test_the_new_keys_of_the_report(tmp_path):
     assert "unread" in report["postmortem"]
 
 
-def test_a_stored_step_lists_its_changes(tmp_path):
-    store = analyze.examine([write_shop(tmp_path, *LOST)]).store
+def test_a_stored_step_lists_its_changes():
+    store = analyze.examine([SAMPLES / "rules/VER313/bad"]).store
     steps = [step for row in store.rows("select steps from finding") for step in json.loads(row.steps)]
-    assert any("systemctl start" in str(step[-3]) for step in steps)
+    assert any("chkconfig pacemaker on" in str(step[6]) for step in steps)
 
 
 def test_the_count_of_faults_and_the_prevention_are_left_to_the_longer_views():

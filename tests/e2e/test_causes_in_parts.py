@@ -57,8 +57,8 @@ def test_the_lock_of_a_former_primary_is_told_and_is_no_cause_of_the_takeover(tm
 @pytest.mark.parametrize(
     ("name", "part", "step"),
     [
-        ("quorum/retired_node_votes", "logs", "If birch is off, power it on"),
-        ("quorum/retired_node_votes", "detail", "If birch is off, power it on"),
+        ("quorum/retired_node_votes", "logs", "Start the cluster on birch, unless"),
+        ("quorum/retired_node_votes", "detail", "Start the cluster on birch, unless"),
         ("network/node_renumbered", "late", "do not show whether hel-web1 is running"),
     ],
 )
