@@ -127,10 +127,7 @@ def test_an_incident_does_not_clean_up_the_failure_of_a_later_one(tmp_path):
     lost = (*LOST, *start_shop(326, "n2"), *boot(335), *join(340, "d"))
     later = (*stop(395, "n2", "vip"), *stop(397, "n2", "db"), result(400, "n1", "start", "db", 1))
     report = analyze_shop(tmp_path, *lost, *later, *start_shop(405, "n2"), more={"n2/cib.xml": dated})
-    assert ["Recorded failures keep db" in " ".join(one["actions"]) for one in report["postmortem"]["incidents"]] == [
-        False,
-        True,
-    ]
+    assert ["--cleanup -r db" in str(one["actions"]) for one in report["postmortem"]["incidents"]] == [False, True]
 
 
 def test_consequences_share_a_row_only_if_they_are_of_one_fault_and_near():

@@ -128,6 +128,7 @@ def test_a_recovery_in_a_users_rule_has_the_names_that_are_known(tmp_path, files
     ("code", "sample", "name", "command"),
     [
         ("RSC809", "bad", "discard-drbd-changes", "drbdadm disconnect <drbd resource>"),  # not the device
+        ("RSC812", "bad", "connect-drbd", "drbdadm connect r0"),
         ("RSC802", "bad-proxmox", "recover-guest", "ha-manager set vm:104 --state disabled"),
     ],
 )
@@ -154,7 +155,6 @@ def advice_on(tmp_path, code, **files):
     ("sample", "right", "wrong"),
     [
         ("FEN605/bad", "f-pdu", r"(--resource|update) node\d"),
-        ("RSC812/bad", "drbdadm connect r0", "<drbd resource>"),
         ("FEN604/bad-ocfs2", "sbd -d <sbd disk> dump", "dm-3"),
         ("FEN608/bad-sbd-disk", "sbd -d /dev/disk/by-id/", "<sbd disk>"),
         ("RSC802/bad-proxmox", "qm unlock 104", "<guest>|pct unlock"),

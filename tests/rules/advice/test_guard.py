@@ -82,7 +82,9 @@ def test_a_known_problem_loses_data_only_when_confirmed_and_after_its_check():
         assert dangerous not in describe_remedy(problem, is_confirmed=False)
 
 
-@pytest.mark.parametrize(("sample", "is_advised"), [("bad-disk", True), ("bad-connection", False)])
-def test_only_a_failed_disk_is_filled_from_its_peer(sample, is_advised):
+@pytest.mark.parametrize("sample", ["bad-disk", "bad-connection"])
+def test_only_a_guide_has_a_disk_filled_from_its_peer(sample):
     findings = sample_report(SAMPLES / "rules/RSC812" / sample)["findings"]
-    assert any("drbdadm invalidate" in finding["advice"] for finding in findings) is is_advised
+    advice = "\n".join(finding["advice"] for finding in findings)
+    assert "`pcmklog explain replace-drbd-disk`" in advice
+    assert "drbdadm invalidate" not in advice

@@ -11,7 +11,7 @@ from tests.support.advice import templates
 HAZARDS = {
     "nodes with different transports do not see each other": (
         r"transport: (udpu|knet` or)|its own (mcastaddr|multicast address, port and `)|protocol=sctp",
-        r"whole cluster",
+        r"restart-all-nodes",
     ),
     "sbd gives up a disk whose header changes": (r'create the (SBD )?header|sbd command "create"', r"on all nodes"),
     "the others must wait longer than the watchdog": (
