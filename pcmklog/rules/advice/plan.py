@@ -32,6 +32,7 @@ from pcmklog.rules.advice.runbook import FAILURE_CLEARED, FENCING_RETRIED, NODE_
 from pcmklog.rules.advice.table import load_commands
 from pcmklog.rules.engine.causes import load_graph
 from pcmklog.state.hazards import Hazard
+from pcmklog.state.placement.consequences import list_switching_devices
 from pcmklog.words import listing
 
 LAGS = ("RSC817", "RSC818")  # their findings end when the copy follows again, or its primary is gone
@@ -166,7 +167,12 @@ def _rank_urgency(action: Action) -> tuple[bool, bool]:
 
 def _arrange(actions: Sequence[Action], rulings: Sequence[Ruling]) -> Iterator[Action]:
     """Yield repairs, runbooks and follow-ups.  A node is powered on only after the repairs on the other nodes."""
-    told = [action._replace(step=action.step._replace(goals=())) for action in actions if action.step.text]
+    given = {identify_goal(ruling.goal) for ruling in rulings if ruling.steps}
+    remarks = (own for own in actions if own.step.effect == "reads" and not own.step.commands)
+    leads = {key: own for own in remarks for key in map(identify_goal, own.step.goals[:1]) if key in given}
+    told = [
+        own._replace(step=own.step._replace(goals=())) for own in actions if own.step.text and own not in leads.values()
+    ]
     off = {node for ruling in rulings if ruling.power for node in ruling.goal.nodes}
     repairs = [action for action in told if action.stage == Stage.REPAIR]
     waiting = [action for action in repairs if _is_run_on(action, off)]
@@ -177,9 +183,11 @@ def _arrange(actions: Sequence[Action], rulings: Sequence[Ruling]) -> Iterator[A
         steps = [*ruling.power, *ruling.steps]
         if ruling.power and not waiting:
             steps[:2] = [join_steps(steps[:2])]
+        if lead := leads.get(identify_goal(ruling.goal)):  # a mere remark is no step of its own
+            steps[0] = prefix_step(lead.step.text, steps[0])
         for step in steps:
             yield Action(step, ruling.goal.nodes, *urgency, stage=Stage.RUNBOOK, origin=(ruling.goal.name,))
-            yield from waiting if step in ruling.power else ()
+            yield from waiting if ruling.power and step is steps[0] else ()
     yield from (action for action in told if action.stage == Stage.FOLLOW_UP)
 
 
@@ -241,6 +249,9 @@ def _add_cautions(action: Action, state: FinalState) -> Action:
     is_of_fencing = any(goal.name == FENCING_RETRIED for goal in step.goals) or (
         fault is not None and fault.code in load_graph().failed_fencings
     )
+    switching = list_switching_devices(state.placement.cib) if state.placement else ()
+    if devices := listing(name for name in switching if is_of_fencing or name in action.resources):
+        step = prefix_step(fill_text(load_words()["caution"]["monitor"], {"names": devices}.get), step)
     is_of_unfencer = any(is_of_fencing or name in action.resources for name in state.unfencers)
     if is_of_unfencer and not any(line for line, _, _ in step.changes):
         step = prefix_step(MAY_UNFENCE, step)

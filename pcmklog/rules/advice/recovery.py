@@ -13,7 +13,7 @@ from pcmklog.rules.advice.final_state import FinalState
 from pcmklog.rules.advice.guard import continue_sentence
 from pcmklog.rules.advice.hazard_steps import load_words, render_template
 from pcmklog.rules.advice.render import fill_text
-from pcmklog.rules.advice.runbook import FAILURE_CLEARED, NODE_RUNS, STARTS, load_runbooks
+from pcmklog.rules.advice.runbook import FAILURE_CLEARED, NODE_RUNS, STARTS, UNIT_STOPPED, load_runbooks
 from pcmklog.state.hazards import Hazard
 from pcmklog.state.nodes.roster import WITHOUT_COROSYNC
 from pcmklog.words import list_first, listing
@@ -104,7 +104,7 @@ class Recovery:
         notes = "" if hazards or reason else " ".join(self._list_notes(goal))
         steps = [] if hazards or reason else [*self._write_steps(goal, notes, is_first=not off.nodes)]
         if not steps:
-            self._is_stop_withheld |= book.stops
+            self._is_stop_withheld |= goal.name == UNIT_STOPPED  # what follows could start a second copy
             return Ruling(goal, (), hazards, reason if hazards else reason or load_words()["withheld"]["unspelled"])
         self._given += [] if goal.name in self._given else [goal.name]
         power = _render(book.power, off, notes, state.environment) if off.nodes else []  # the node may join at its boot

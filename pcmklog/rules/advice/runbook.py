@@ -26,7 +26,7 @@ from pcmklog import packaged
 
 PACKAGE = "pcmklog.rules.advice.runbooks"
 NODE_RUNS, NODE_RESTARTED, PACEMAKER_RESTARTED = STARTS = ("node-runs", "node-restarted", "pacemaker-restarted")
-FAILURE_CLEARED, FENCING_RETRIED = "failure-cleared", "fencing-retried"
+FAILURE_CLEARED, FENCING_RETRIED, UNIT_STOPPED = "failure-cleared", "fencing-retried", "unit-stopped"
 
 
 @dataclass(frozen=True)

@@ -81,6 +81,7 @@ def _list_stopped_if_managed(cib: Cib) -> tuple[str, ...]:
     monitors = ((name, own) for name, rsc in cib.resources.items() for own in rsc.operations if own.interval_ms)
     failed = [name for name, own in monitors if own.on_fail in ("fence", "standby")]
     failed += (name for name, state in managed.resources.items() if state.failed_on)
+    failed += (name for name, node in cib.nodes.items() if node.attributes.text("terminate"))
     return *failed, *(
         name
         for name, hosts in _map_hosts(managed).items()
@@ -94,14 +95,24 @@ def list_disturbed(placement: Placement, nodes: Collection[str], resource: str =
     units, tied = {*cib.units(resource)} & cib.resources.keys(), map_tied(cib)
     within = tied[min(units)] if units else hosts.keys()
     found = {name for name in _list_drawn(placement, nodes or placement.nodes) if name in within}
-    awaited = (primaries for name, primaries in map_primaries(cib).items() if name not in hosts and not units)
-    found.update(name for primaries in awaited for name in primaries if not _is_cloned(cib, name))
+    for name, primaries in map_primaries(cib).items():  # what runs goes with what is placed anew, in both directions
+        for pair in ({name, primary} for primary in primaries):
+            waiting, is_group = pair - hosts.keys(), len({_name_service(cib, own) for own in pair}) == 1
+            if waiting and not (units and (is_group or pair.isdisjoint(within))):
+                found.update(own for own in pair if not _is_cloned(cib, own))
     for order in (order for order in cib.orders if order.is_mandatory and order.then in cib.resources):
         first, then = [unit for name in order.first for unit in cib.units(name)], cib.resources[order.then]
         is_waiting = then.kind == "clone" and not then.meta.flag("interleave")
         if is_waiting and any(_is_cloned(cib, unit) and (not units or unit in units) for unit in first):
             found.update(cib.units(order.then))
-    return {_name_service(cib, name) for name in found if name in hosts}
+    services = {_name_service(cib, name) for name in found if name in hosts}
+    return {service for service in services if _is_serving(cib, service, hosts)}
+
+
+def _is_serving(cib: Cib, service: str, running: Collection[str]) -> bool:
+    """Return whether a service runs whole, or more of it than an address or a disk."""
+    active = [cib.resources[name] for name in cib.units(service) if name in running]
+    return len(active) == len(cib.units(service)) or not all(any(_list_exclusive(own)) for own in active)
 
 
 def list_displaced(placement: Placement, resource: str = "") -> set[str]:
@@ -122,7 +133,7 @@ def _is_cloned(cib: Cib, resource: str) -> bool:
 
 
 def _name_service(cib: Cib, resource: str) -> str:
-    return [*cib.ancestors(cib.resources[resource])][-1].id
+    return [*cib.ancestors(cib.resources[resource])][-1].id if resource in cib.resources else resource
 
 
 def _list_drawn(placement: Placement, nodes: Collection[str]) -> Iterator[str]:
@@ -163,3 +174,9 @@ def _list_exclusive(resource: Resource) -> Iterator[str]:
         yield resource.provided
     if resource.software.provides == "mount" and (device := resource.parameters.text("device")).startswith("/dev/"):
         yield device
+
+
+def list_switching_devices(cib: Cib) -> list[str]:
+    """Return the fence devices whose harmless actions are mapped to ones that switch a node."""
+    names = [f"pcmk_{action}_action" for action in ("monitor", "status", "list", "on")]
+    return [rsc.id for rsc in cib.resources.values() if {*map(rsc.parameters.text, names)} & {"reboot", "off"}]
