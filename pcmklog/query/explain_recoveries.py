@@ -9,7 +9,7 @@ from pcmklog.parsers.software.facts import list_software
 from pcmklog.rules.advice.environment import Environment
 from pcmklog.rules.advice.hazard_steps import load_words
 from pcmklog.rules.advice.render import render_steps, state_goals
-from pcmklog.rules.advice.runbook import Runbook, load_runbooks
+from pcmklog.rules.advice.runbook import WITH_STOPS, Runbook, load_runbooks
 
 Row = tuple[str, str]
 NOT_PLAYED = "We have not played this guide on a cluster, and nothing here is checked against yours."
@@ -82,6 +82,8 @@ def _list_limits(book: Runbook) -> Iterator[Row]:
     for name in book.announces:
         names = "<resources>" if name in ABOUT_RESOURCES else "<nodes>"
         yield "effect", words["announcement"][name].replace("<names>", names)
+        if name in WITH_STOPS:
+            yield "", words["caution"]["stop-fences"]
 
 
 def _list_forms(book: Runbook) -> Iterator[Row]:

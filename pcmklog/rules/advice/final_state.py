@@ -8,6 +8,7 @@ from functools import cached_property
 from typing import TYPE_CHECKING
 
 from pcmklog.model import Finding
+from pcmklog.parsers.software.facts import find_software
 from pcmklog.rules.advice.environment import Environment, detect_environment
 from pcmklog.state import hazards
 from pcmklog.state.config.corosync import CorosyncConfig, read_corosync_configs
@@ -129,7 +130,8 @@ def _list_unfencers(store: Store) -> set[str]:
 
         devices = {name for name, resource in placement.cib.resources.items() if resource.is_fence_device}
         return devices if uses_unfencing(placement.cib) else set()
-    return {fact.name for fact in list_status_facts(store) if fact.action.endswith(("fence_scsi", "fence_mpath"))}
+    facts = list_status_facts(store)
+    return {fact.name for fact in facts if find_software(fact.action).fencing.get("kind") == "storage"}
 
 
 def read_cib_state(placement: Placement) -> FinalState:

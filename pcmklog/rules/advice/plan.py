@@ -61,6 +61,7 @@ class Action(NamedTuple):
     stage: Stage = Stage.REPAIR
     origin: tuple[str, ...] = ()  # the entries of the catalogue, the rule or the runbook that it is from
     resources: tuple[str, ...] = ()  # to which its effect is confined
+    is_preamble: bool = False  # it only leads up to the next step
 
 
 class Plan(NamedTuple):
@@ -89,7 +90,10 @@ class Plan(NamedTuple):
         """What a view with a single step shows: the first that is no stopgap, or all that a hazard requires."""
         if self.select(Stage.HAZARD):
             return join_steps([action.step for action in self.actions[: self.required]])
-        return next((action.step for action in self.actions if not action.is_stopgap), None)
+        lasting = [action for action in self.actions if not action.is_stopgap]
+        count = next((n for n, action in enumerate(lasting, 1) if not action.is_preamble), len(lasting))
+        steps = [action.step for action in lasting[:count]]
+        return join_steps(steps) if steps[1:] else next(iter(steps), None)
 
 
 def is_risky(step: AdviceStep) -> bool:
@@ -177,7 +181,8 @@ def _arrange(actions: Sequence[Action], rulings: Sequence[Ruling]) -> Iterator[A
     repairs = [action for action in told if action.stage == Stage.REPAIR]
     waiting = [action for action in repairs if _is_run_on(action, off)]
     urgency = actions[0].restores, actions[0].is_stopgap
-    yield from (Action(step, (), *urgency, origin=(own.goal.name,)) for own in rulings for step in own.checks)
+    for ruling in rulings:
+        yield from (Action(step, (), *urgency, origin=(ruling.goal.name,), is_preamble=True) for step in ruling.checks)
     yield from (action for action in repairs if action not in waiting)
     for ruling in (ruling for ruling in rulings if ruling.steps):
         steps = [*ruling.power, *ruling.steps]
@@ -227,7 +232,8 @@ def _state_goals(withheld: Sequence[Ruling], hazards: Sequence[Hazard], state: F
     sentences = [f"Goal: {'; '.join(dict.fromkeys(aims))}.", *(ruling.reason for ruling in withheld)]
     if kinds := [hazard.kind for ruling in withheld for hazard in ruling.hazards]:
         sentences.append(name_hazards(words["withheld"]["hazard"], kinds, "and"))
-    sentences.append(refer_to_guides(map(find_guide, hazards)))
+    guides = [*filter(None, map(find_guide, hazards))] or [own.goal.name for own in withheld if not own.reason]
+    sentences.append(refer_to_guides(guides))
     yield AdviceStep(" ".join(filter(None, dict.fromkeys(sentences))), effect="reads")
 
 

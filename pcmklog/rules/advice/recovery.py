@@ -13,7 +13,7 @@ from pcmklog.rules.advice.final_state import FinalState
 from pcmklog.rules.advice.guard import continue_sentence
 from pcmklog.rules.advice.hazard_steps import load_words, render_template
 from pcmklog.rules.advice.render import fill_text
-from pcmklog.rules.advice.runbook import FAILURE_CLEARED, NODE_RUNS, STARTS, UNIT_STOPPED, load_runbooks
+from pcmklog.rules.advice.runbook import FAILURE_CLEARED, NODE_RUNS, STARTS, UNIT_STOPPED, WITH_STOPS, load_runbooks
 from pcmklog.state.hazards import Hazard
 from pcmklog.state.nodes.roster import WITHOUT_COROSYNC
 from pcmklog.words import list_first, listing
@@ -163,6 +163,8 @@ class Recovery:
         for name in load_runbooks()[goal.name].announces:
             if names := sorted(ANNOUNCEMENTS[name](goal, self.state)):
                 yield load_words()["announcement"][name].replace("<names>", list_first(names, MAX_NAMED))
+                if name in WITH_STOPS:
+                    yield load_words()["caution"]["stop-fences" if self.state.environment.may_fence else "stop-blocks"]
         if not self._given and (unseen := self._list_unseen(goal)):
             yield name_hazards(load_words()["withheld"]["unseen-note"], unseen, "or")
 

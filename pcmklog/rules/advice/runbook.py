@@ -27,6 +27,7 @@ from pcmklog import packaged
 PACKAGE = "pcmklog.rules.advice.runbooks"
 NODE_RUNS, NODE_RESTARTED, PACEMAKER_RESTARTED = STARTS = ("node-runs", "node-restarted", "pacemaker-restarted")
 FAILURE_CLEARED, FENCING_RETRIED, UNIT_STOPPED = "failure-cleared", "fencing-retried", "unit-stopped"
+WITH_STOPS = ("moves", "checks", "restarts")  # announcements that are followed by what a failed stop costs
 
 
 @dataclass(frozen=True)

@@ -14,8 +14,8 @@ become read-only, and services on it hang or stop. Without its local disk a node
 ## What to do
 1. [reads] Check which connections and disks are missing:
    @show-drbd
-2. [changes] After lost quorum, restore the replication network, or see why nodes are missing. DRBD connects again by itself,
-   unless it is `StandAlone`: then see `pcmklog explain connect-drbd`, because a connection overwrites one copy.
+2. [changes] After lost quorum, restore the replication network, or see why nodes are missing. DRBD connects again
+   by itself, unless it is `StandAlone`: then see `pcmklog explain connect-drbd`, because that overwrites one copy.
 3. [reads] After an I/O error, look for errors of the disk:
    @search-kernel-log pattern='i/o error|ata|nvme|scsi'
 4. [goal: connect-drbd] the disk works, and is attached again.
