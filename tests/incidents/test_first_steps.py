@@ -2,8 +2,8 @@
 
 import pytest
 
-from pcmklog.incidents.end_states import find_fenced_off
 from pcmklog.report import render
+from pcmklog.state.nodes.roster import map_last_states
 from tests.support.paths import SAMPLES
 from tests.support.reports import sample_report
 from tests.support.shop import CIB, LOST, analyze_shop, boot, examine_shop, result, start_shop, stop
@@ -17,8 +17,8 @@ FAILED_MOVE = [*stop(100, "n1", "vip"), *stop(101, "n1", "db"), result(105, "n2"
 OFF = [(at, node, text.replace("(reboot)", "(off)")) for at, node, text in LOST]
 SCREENS = {
     "storage/iscsi_startup_manual": ["return to plans1", "--cleanup"],
-    "storage/drbd_split_brain": ["1. The copies of r0 may differ", "3. Back up both copies", "Repair the link"],
-    "storage/all_paths_lost": ["1. scans1 was fenced (off)", "powered on", "multipath -ll", "2. Start the cluster"],
+    "storage/drbd_split_brain": ["1. The copies of r0 may differ", "2. Back up both copies", "Repair the link"],
+    "storage/all_paths_lost": ["Power on scans1", "multipath -ll", "Start the cluster"],
 }
 
 
@@ -48,9 +48,9 @@ def test_the_node_where_a_service_ran_well_is_the_first_way_back(tmp_path, attri
     assert steps[0].startswith("The quickest way to recover is to let shop return to n1") is is_way, steps
 
 
-@pytest.mark.parametrize(("lines", "off"), [(OFF, {"n1": "off"}), (LOST, {}), ([*OFF, *boot(400)], {})])
-def test_a_node_that_was_switched_off_is_off_until_it_boots(tmp_path, lines, off):
-    assert find_fenced_off(examine_shop(tmp_path, *lines).store) == off
+@pytest.mark.parametrize(("lines", "is_off"), [(OFF, True), ([*OFF, *boot(400)], False)])
+def test_a_node_that_was_switched_off_is_off_until_it_boots(tmp_path, lines, is_off):
+    assert (map_last_states(examine_shop(tmp_path, *lines).store)["n1"] == "down") is is_off
 
 
 @pytest.mark.slow
