@@ -102,6 +102,13 @@ def _list_out(goal: Goal, state: FinalState) -> list[str]:
     return [node for node, own in state.nodes.items() if own not in ("member", "separated") and node not in goal.nodes]
 
 
+def _do_all_nodes_run(goal: Goal, state: FinalState) -> bool:
+    """The last CIB may show a node as online that is about to leave its unmanaged resources behind."""
+    shown = state.placement.nodes.values() if state.placement else ()
+    is_leaving = any(node.is_online and node.is_shutting_down for node in shown)
+    return not (is_leaving or _list_out(goal._replace(nodes=()), state))
+
+
 def _list_late(goal: Goal, state: FinalState) -> Collection[str]:
     """Return the nodes that can be fenced while they start, because the first of them bring the quorum."""
     has_device = QDEVICE in state.environment.companions
@@ -132,7 +139,7 @@ CHECKS: Mapping[str, Callable[[Goal, FinalState], bool]] = {
     "would-rejoin": lambda goal, state: _is_cut_off(goal, state) or _has_fitting_files(goal, state),
     "files-keep-quorum": lambda _, state: _has_quorum(state.running, state),
     "files-can-be-reloaded": _has_fitting_files,
-    "all-nodes-run": lambda goal, state: not _list_out(goal._replace(nodes=()), state),
+    "all-nodes-run": _do_all_nodes_run,
     "nothing-is-stopped-if-managed": lambda goal, state: (
         not (state.placement and consequences.list_stopped_if_managed(state.placement, goal.get("resource")))
     ),

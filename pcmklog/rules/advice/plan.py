@@ -200,6 +200,9 @@ def _is_run_on(action: Action, nodes: Container[str | None]) -> bool:
     """Return whether an action is a repair all of whose commands are typed on some nodes."""
     own = next(iter(action.nodes), None)
     places = [(named or own) if on == "node" else None for line, on, named in action.step.changes if line]
+    if not places and is_risky(action.step):  # a change by hand is made where its commands look
+        table = load_commands()
+        places = [own if name in table and table[name].default.on == "node" else None for name in action.step.commands]
     return bool(places) and all(place in nodes for place in places)
 
 

@@ -144,7 +144,7 @@ def render_steps(
     renderer = _Renderer(environment, lookup, signs)
     preamble, *steps = split_template(text)
     if environment.facts.get("manager", "pacemaker") != "pacemaker":
-        steps = [step for step in steps if not ABOUT_PACEMAKER.search(re.sub(r"`@.*", "", step))] or steps
+        steps = [step for step in steps if not ABOUT_PACEMAKER.search(re.sub(r"`@(?!goal pacemaker-).*", "", step))] or steps
     numbered = dict.fromkeys(filter(None, map(renderer.render_step, steps)))  # two may be left as the same check
     opening = renderer.render_step(preamble) if preamble else None
     return (*([opening._replace(is_numbered=False)] if opening else ()), *numbered)
