@@ -7,6 +7,7 @@ PcmklogError, with one sentence, for a bundle that cannot be analysed and for a 
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator, Sequence
 from contextlib import closing, contextmanager
 from functools import partial
@@ -271,8 +272,10 @@ def whois(paths: Sequence[Path], name: str, **options: Unpack[Options]) -> list[
     from pcmklog.query.whois import find_profiles as known
     from pcmklog.query.whois import write_incident_plan
 
-    with _open_for_question(paths, options) as done:
-        found = known(done.store, done.findings, name, write_incident_plan(done, name))
+    whole = examine(paths, **options) if re.fullmatch(r"[fF]\d+", name) else None  # a finding needs its incident
+    done = whole or _open_or_examine(paths, options)
+    with closing(done.store):
+        found = known(done.store, done.findings, name, write_incident_plan(whole, name) if whole else "")
         clean = _redactor_for(done, options)
         return clean(found) if clean else found
 

@@ -11,8 +11,6 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import IO, Any, NamedTuple, Protocol
 
-from pcmklog.words import listing
-
 
 class PcmklogError(Exception):
     """What the user gave cannot be analysed; the text is one sentence for standard error (exit status 2)."""
@@ -243,11 +241,6 @@ class Goal(NamedTuple):
     def node(self) -> str:
         """The first of its nodes; empty if it names none."""
         return next(iter(self.nodes), "")
-
-    @property
-    def arguments(self) -> dict[str, str]:
-        """The values by name, with the nodes."""
-        return {**dict(self.values), "node": listing(self.nodes)}
 
     def get(self, name: str) -> str:
         """Return a value; empty if it is not known."""

@@ -15,7 +15,7 @@ Row = tuple[str, str]
 NOT_PLAYED = "We have not played this guide on a cluster, and nothing here is checked against yours."
 PLAYED = "We have played this runbook in our lab. `pcmklog analyze` checks it against your cluster; this page does not."
 SPELLING = "Unless a step says otherwise, the commands are for current releases with systemd."
-ABOUT_RESOURCES = ("moves", "stops", "checks", "restarts", "resync")  # the other announcements name nodes
+ABOUT_RESOURCES = ("first-start", "moves", "stops", "checks", "restarts", "resync")  # the others name nodes
 REPLICA_GUIDE = "rebuild-replica"
 REPLICA_CASES = {
     "former_primary": "To give up the copy on <node>:",

@@ -36,7 +36,7 @@ def _text(profile: Profile, width: int) -> str:
     for name, value in profile.facts.items():
         head = f"  {name:{ROOM}}"
         # Only the steps of an advice are ours; other values may hold anything.
-        for part in value.splitlines() if name == "Next" else [value]:
+        for part in value.splitlines() if name in ("Next", "In general") else [value]:
             is_command = COMMAND.fullmatch(part.strip())
             text = flatten_text(part)
             lines += [f"{head}   {text.strip('`')}"] if is_command else _wrapped(head, text, width)

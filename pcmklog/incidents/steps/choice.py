@@ -73,7 +73,7 @@ def choose_repairs(store: Store, report: IncidentReport) -> list[Action]:
         settled.add(CAUSE)
     for action, about, is_first in [*_offer_main_steps(store, report, chosen, settled), *_offer_others(store, report)]:
         goals = {goal.name for other in chosen for goal in other.step.goals}
-        rules_steps = (other.step for other in chosen if other.fault is action.fault)
+        rules_steps = [other.step for other in chosen if other.fault is action.fault]
         is_told = action.fault is not None and find_first_safe_step(action.fault.steps) in rules_steps
         if about not in settled | goals | list_started(chosen) and not is_told:
             origin = (action.fault.code,) if action.fault else ()

@@ -159,6 +159,7 @@ ANNOUNCEMENTS: Mapping[str, Callable[[Goal, FinalState], Iterable[str]]] = {
         collect_reachable(map_successors(state.placement.cib), goal.get("resource")) if state.placement else ()
     ),
     "resync": lambda _, state: list_replicated(state.placement.cib) if state.placement else (),
+    "first-start": lambda goal, state: {goal.get("resource")}.intersection(state.untried),
     "checks": lambda goal, _: [goal.get("resource") or "the services"],
     "lone-start": lambda goal, state: goal.nodes if _can_act_alone(goal, state) else (),
     "startup-fencing": lambda goal, state: (

@@ -5,13 +5,15 @@ from __future__ import annotations
 from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property
+from math import inf
 from typing import TYPE_CHECKING
 
 from pcmklog.model import Finding
 from pcmklog.parsers.software.facts import find_software
 from pcmklog.rules.advice.environment import Environment, detect_environment
-from pcmklog.state import hazards
 from pcmklog.state.config.corosync import CorosyncConfig, read_corosync_configs
+from pcmklog.state.hazards import Hazard, list_hazards, list_hazards_in_cib, list_unseen, list_unsettled_settings
+from pcmklog.state.history.changes import read_change_history
 from pcmklog.state.nodes.presence import find_lasting_start, find_node_states
 from pcmklog.state.nodes.roster import (
     WITH_COROSYNC,
@@ -23,7 +25,7 @@ from pcmklog.state.nodes.roster import (
 from pcmklog.state.placement.consequences import list_taken
 from pcmklog.state.placement.history import list_inputs
 from pcmklog.state.placement.needs import map_tied
-from pcmklog.state.resources.places import read_service_history
+from pcmklog.state.resources.places import find_places, read_service_history
 from pcmklog.state.status.status_facts import list_status_facts
 from pcmklog.store import Store, once
 
@@ -41,7 +43,7 @@ class FinalState:
 
     environment: Environment = field(default_factory=Environment)
     nodes: Mapping[str, str] = field(default_factory=dict)
-    hazards: Sequence[hazards.Hazard] = ()
+    hazards: Sequence[Hazard] = ()
     unseen: Collection[str] = ()
     placement: Placement | None = None
     configs: Sequence[CorosyncConfig] = ()
@@ -50,6 +52,7 @@ class FinalState:
     unconfirmed: Collection[str] = ()  # the nodes that count as members only because nothing says otherwise
     ahead: Collection[str] = ()  # the nodes whose CIB on disk is newer than that of the running cluster
     unfencers: Collection[str] = ()  # the fence devices whose change restarts the services
+    untried: Collection[str] = ()  # the resources that have not run as they are defined now, while others do
     started: Mapping[tuple[str, str], float] = field(default_factory=dict)
     find_environment: Callable[[str], Environment] | None = None  # of one node
     without_attrd: Collection[str | None] = ()  # the nodes on which that daemon has failed
@@ -65,7 +68,7 @@ class FinalState:
         is_split = len(changed.running) > 1
         return replace(changed, hazards=[own for own in self.hazards if is_split or own.kind != "partition"])
 
-    def select(self, kind: str) -> list[hazards.Hazard]:
+    def select(self, kind: str) -> list[Hazard]:
         """Return the hazards of one kind."""
         return [hazard for hazard in self.hazards if hazard.kind == kind]
 
@@ -104,15 +107,16 @@ def read_final_state(store: Store) -> FinalState:
     return FinalState(
         detect_environment(store),
         nodes,
-        hazards.list_hazards(store),
-        hazards.list_unseen(store),
+        list_hazards(store),
+        list_unseen(store),
         load_last_placement(store),
         read_corosync_configs(store, with_cman=True),
-        hazards.list_unsettled_settings(store),
+        list_unsettled_settings(store),
         {absence.node for absence in absences if absence.rejoined is None and not absence.is_planned},
         list_unconfirmed(store),
         _list_ahead(store, nodes),
         _list_unfencers(store),
+        _list_untried(store),
         started,
         lambda node: detect_environment(store, Finding(node, "")),
     )
@@ -122,6 +126,21 @@ def _list_ahead(store: Store, nodes: Mapping[str, str]) -> set[str]:
     versions = [(own.node, own.version[:2]) for own in list_inputs(store) if own.node in nodes]
     running = max((version for node, version in versions if nodes[node or ""] == "member"), default=None)
     return {node for node, version in versions if node and running and version > running}
+
+
+def _list_untried(store: Store) -> set[str]:
+    places, placement = find_places(store), load_last_placement(store)
+    shown = {fact.name: fact.state == "started" for fact in list_status_facts(store) if fact.subject == "resource"}
+    is_up = shown | {name: bool(place.nodes) for name, place in places.items() if place.state != "unknown"}
+    untried = set()
+    for name in [name for name in is_up if not is_up[name]] if any(is_up.values()) else ():
+        last = max((run.first_seen for run in read_service_history(store).runs.get(name, ())), default=None)
+        resource = placement.cib.resources.get(name) if placement else None
+        unit = f"/{resource.agent_type.removesuffix('.service')}.service" if resource else None
+        later = read_change_history(store).list_between(last, inf) if unit and last else ()
+        if last is None or any(unit and unit in change.target for change in later):
+            untried.add(name)
+    return untried
 
 
 def _list_unfencers(store: Store) -> set[str]:
@@ -136,5 +155,5 @@ def _list_unfencers(store: Store) -> set[str]:
 
 def read_cib_state(placement: Placement) -> FinalState:
     """Return the state that a CIB without logs shows."""
-    found = hazards.list_hazards_in_cib(placement)
+    found = list_hazards_in_cib(placement)
     return FinalState(nodes=map_cib_states(placement), hazards=found, unseen=("partition",), placement=placement)

@@ -12,7 +12,7 @@ from pcmklog.rules.advice.environment import Environment
 from pcmklog.rules.advice.final_state import FinalState
 from pcmklog.rules.advice.guard import continue_sentence
 from pcmklog.rules.advice.hazard_steps import load_words, render_template
-from pcmklog.rules.advice.render import fill_text
+from pcmklog.rules.advice.render import fill_text, list_values
 from pcmklog.rules.advice.runbook import FAILURE_CLEARED, NODE_RUNS, STARTS, UNIT_STOPPED, WITH_STOPS, load_runbooks
 from pcmklog.state.hazards import Hazard
 from pcmklog.state.nodes.roster import WITHOUT_COROSYNC
@@ -124,7 +124,7 @@ class Recovery:
         if book.stops and self._list_unseen(goal) and not self.state.configs:  # its conditions cannot be decided
             return ""
         unmet = next((name for name in book.conditions if not CHECKS[name](goal, self.state)), None)
-        return fill_text(load_words()["unmet"][unmet], goal.arguments.get) if unmet else ""
+        return fill_text(load_words()["unmet"][unmet], list_values(goal).get) if unmet else ""
 
     def _find_objection(self, goal: Goal) -> str:
         """Return that the facts for a stop are missing, or that the runbook was not played after the earlier ones."""
@@ -150,7 +150,7 @@ class Recovery:
             if is_first:
                 yield from _render(template, own, notes, environment)
             else:
-                yield from render_template(template, environment, own.arguments)
+                yield from render_template(template, environment, list_values(own))
 
     def _choose_form(self, goal: Goal, node: str) -> str:
         if goal.name != NODE_RUNS:
@@ -173,7 +173,7 @@ def _render(template: str, goal: Goal, notes: str, environment: Environment) -> 
     """Return the first step of a runbook, with the condition of its goal, and the notes before its commands."""
     sentence, *commands = (continue_sentence("<when>,", template) if goal.get("when") else template).split("\n")
     text = "\n".join((f"{sentence[:-1]}. <notes>{sentence[-1]}" if notes else sentence, *commands))
-    return render_template(text, environment, {**goal.arguments, "notes": notes.replace("`", "'").removesuffix(".")})
+    return render_template(text, environment, {**list_values(goal), "notes": notes.replace("`", "'").removesuffix(".")})
 
 
 def name_hazards(sentence: str, kinds: Iterable[str], conjunction: str) -> str:

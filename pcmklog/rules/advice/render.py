@@ -40,7 +40,7 @@ from pcmklog.rules.advice.runbook import load_runbooks
 from pcmklog.rules.advice.signs import list_signs
 from pcmklog.rules.advice.table import Choice, Spelling, find_by_spelling, load_commands
 from pcmklog.state.nodes.stacks import CMAN, PLUGIN, SYSV
-from pcmklog.words import COMMAND, STEP, laid_out
+from pcmklog.words import COMMAND, STEP, laid_out, listing
 
 Lookup = Callable[[str], str | None]
 """Gives the value of a placeholder, or None."""
@@ -111,10 +111,15 @@ def render_advice(template: str, environment: Environment, lookup: Lookup | None
     return print_steps([*map(state_goals, render_steps(template, environment, lookup))])
 
 
+def list_values(goal: Goal) -> dict[str, str]:
+    """Return the values for the placeholders of a goal, with its nodes."""
+    return {**dict(goal.values), "node": listing(goal.nodes)}
+
+
 def describe_goal(goal: Goal) -> str:
     """Return a goal as a clause."""
     aim = load_runbooks()[goal.name].form[goal.form]["aim"]
-    return fill_text(aim, goal.arguments.get) + (
+    return fill_text(aim, list_values(goal).get) + (
         f" ({when[0].lower()}{when[1:]})" if (when := goal.get("when")) else ""
     )
 
@@ -144,7 +149,9 @@ def render_steps(
     renderer = _Renderer(environment, lookup, signs)
     preamble, *steps = split_template(text)
     if environment.facts.get("manager", "pacemaker") != "pacemaker":
-        steps = [step for step in steps if not ABOUT_PACEMAKER.search(re.sub(r"`@(?!goal pacemaker-).*", "", step))] or steps
+        steps = [
+            step for step in steps if not ABOUT_PACEMAKER.search(re.sub(r"`@(?!goal pacemaker-).*", "", step))
+        ] or steps
     numbered = dict.fromkeys(filter(None, map(renderer.render_step, steps)))  # two may be left as the same check
     opening = renderer.render_step(preamble) if preamble else None
     return (*([opening._replace(is_numbered=False)] if opening else ()), *numbered)
