@@ -68,6 +68,8 @@ def _warn_of_copies(warning: str, copies: CopySet, state: FinalState) -> list[Ad
     off = listing(copy.node for copy in copies.copies if state.nodes.get(copy.node) == "down")
     facts = "; ".join(map(_describe_copy, copies.copies))
     values = {**copies.arguments, "resource": copies.resource, "facts": facts, "off nodes": off}
+    if any(copy.node in state.running for copy in copies.rivals):
+        warning = f"{warning} {words['rivals']}"
     if copies.writers[1:]:
         warning = f"{warning} {words['writers']}"
     backup = f"{words['backup']}\n{words['off']}" if off else words["backup"]

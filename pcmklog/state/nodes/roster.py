@@ -18,6 +18,7 @@ from pcmklog.store import Store, once
 if TYPE_CHECKING:
     from pcmklog.state.placement.explain import Placement
 
+HALTING = ""
 WITH_COROSYNC = ("member", "no pacemaker", "broken pacemaker", "separated")
 WITHOUT_COROSYNC = ("stopped", "no corosync", "booted", "down", "offline")
 """The states of `presence.py`, and `offline` for a node of which only a status tells."""
@@ -70,6 +71,8 @@ def map_last_states(store: Store) -> dict[str, str]:
             states[row.name] = "member"
     left = find_node_states(store)
     states |= {node: state.state for node, state in left.items() if node in states or not shown}
+    last = {event.node: event.kind for event in store.events(HALTING, "system.booted", "kernel.booted")}
+    states |= {node: "down" for node, state in states.items() if state == "stopped" and last.get(node) == HALTING}
     return {node: state for node, state in sorted(states.items()) if node not in find_retired_nodes(store)}
 
 

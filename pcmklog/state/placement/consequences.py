@@ -82,6 +82,8 @@ def _list_stopped_if_managed(cib: Cib) -> tuple[str, ...]:
     failed = [name for name, own in monitors if own.on_fail in ("fence", "standby")]
     failed += (name for name, state in managed.resources.items() if state.failed_on)
     failed += (name for name, node in cib.nodes.items() if node.attributes.text("terminate"))
+    active = ((name, {*state.running_on}) for name, state in managed.resources.items() if name in _map_hosts(managed))
+    failed += (name for name, nodes in active if not nodes <= {*managed.open_nodes(name)})
     return *failed, *(
         name
         for name, hosts in _map_hosts(managed).items()
