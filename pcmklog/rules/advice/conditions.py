@@ -133,6 +133,7 @@ CHECKS: Mapping[str, Callable[[Goal, FinalState], bool]] = {
     "starts-lost-nodes": _starts_lost_nodes,
     "lost-nodes-are-down": _are_lost_nodes_down,
     "is-cut-off": _is_cut_off,
+    "runs-no-stray": lambda goal, state: all(stray.node not in goal.nodes for stray in state.list_strays()),
     "has-attrd": lambda goal, state: {*goal.nodes}.isdisjoint(state.without_attrd),
     "others-keep-quorum": _do_others_keep_quorum,
     "services-can-move": _can_services_move,

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 from math import inf
@@ -25,6 +25,7 @@ from pcmklog.state.nodes.roster import (
 from pcmklog.state.placement.consequences import list_taken
 from pcmklog.state.placement.history import list_inputs
 from pcmklog.state.placement.needs import map_tied
+from pcmklog.state.resources.outside.strays import Stray, list_strays
 from pcmklog.state.resources.places import find_places, read_service_history
 from pcmklog.state.status.status_facts import list_status_facts
 from pcmklog.store import Store, once
@@ -55,6 +56,7 @@ class FinalState:
     untried: Collection[str] = ()  # the resources that have not run as they are defined now, while others do
     started: Mapping[tuple[str, str], float] = field(default_factory=dict)
     find_environment: Callable[[str], Environment] | None = None  # of one node
+    list_strays: Callable[[], Iterable[Stray]] = tuple  # the services that run outside the cluster
     without_attrd: Collection[str | None] = ()  # the nodes on which that daemon has failed
 
     @property
@@ -119,6 +121,7 @@ def read_final_state(store: Store) -> FinalState:
         _list_untried(store),
         started,
         lambda node: detect_environment(store, Finding(node, "")),
+        lambda: list_strays(store, find_places(store)),
     )
 
 

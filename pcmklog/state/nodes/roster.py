@@ -18,7 +18,7 @@ from pcmklog.store import Store, once
 if TYPE_CHECKING:
     from pcmklog.state.placement.explain import Placement
 
-HALTING = ""
+HALTING = "system.shutting_down"
 WITH_COROSYNC = ("member", "no pacemaker", "broken pacemaker", "separated")
 WITHOUT_COROSYNC = ("stopped", "no corosync", "booted", "down", "offline")
 """The states of `presence.py`, and `offline` for a node of which only a status tells."""

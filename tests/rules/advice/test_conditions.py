@@ -9,6 +9,7 @@ from pcmklog.rules.advice.conditions import ANNOUNCEMENTS
 from pcmklog.rules.advice.final_state import read_cib_state
 from pcmklog.rules.advice.recovery import Recovery
 from pcmklog.state.hazards import Hazard
+from pcmklog.state.resources.outside.strays import Stray
 from tests.state.placement.cibs import DOWN, history, node, place, primitive, wrap
 
 DB, IP = primitive("db", "resource-stickiness=100"), primitive("ip")
@@ -25,6 +26,7 @@ def make_state(resources=DB, constraints="", nodes=BOTH):
     ("goal", "change"),
     [
         (Goal("node-runs", ("b",)), {"ahead": {"b"}}),
+        (Goal("node-runs", ("b",)), {"list_strays": lambda: [Stray("db", "redis", "b")]}),
         (Goal("node-runs", ("b",)), {"hazards": [Hazard("unfenced", ("b",), has_failed=True)]}),
         (Goal("pacemaker-restarted", ("a",)), {"without_attrd": {"a"}}),
         (Goal("pacemaker-restarted", ("a",)), {"nodes": {"a": "member", "b": "stopped"}}),
