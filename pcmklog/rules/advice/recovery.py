@@ -123,8 +123,8 @@ class Recovery:
         book = load_runbooks()[goal.name]
         if book.stops and self._list_unseen(goal) and not self.state.configs:  # its conditions cannot be decided
             return ""
-        unmet = next((name for name in book.conditions if not CHECKS[name](goal, self.state)), None)
-        return fill_text(load_words()["unmet"][unmet], list_values(goal).get) if unmet else ""
+        unmet = [load_words()["unmet"][name] for name in book.conditions if not CHECKS[name](goal, self.state)]
+        return fill_text(f"{unmet[0]} {load_words()['withheld']['again']}", list_values(goal).get) if unmet else ""
 
     def _find_objection(self, goal: Goal) -> str:
         """Return that the facts for a stop are missing, or that the runbook was not played after the earlier ones."""
