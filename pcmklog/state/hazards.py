@@ -75,8 +75,8 @@ def list_unseen(store: Store) -> list[str]:
     if placement is None:
         unseen |= {"copies", "sbd"} if _list_last_facts(store, "resource") else {"copies", "dlm", "sbd", "maintenance"}
     has_status = bool(_list_last_facts(store, "node")) or (placement is not None and placement.cib.has_status)
-    is_collected = placement is not None and sum(bool(row.has_logs) for row in store.table("node")) > 1
-    if is_excerpt(store) and not (has_status or is_collected):
+    has_peers = sum(bool(row.has_logs) for row in store.table("node")) > 1
+    if not (has_status or (has_peers and (placement is not None or not is_excerpt(store)))):
         unseen |= {"unfenced", "partition", "no-quorum"}
     if not read_corosync_configs(store, with_cman=True):
         unseen.add("nodelists")

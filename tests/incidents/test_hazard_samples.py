@@ -73,6 +73,7 @@ def test_an_unrelated_service_does_not_wait_for_the_backup_of_a_database():
         ("remote-in-maintenance", "start pacemaker_remote.*Do not end the maintenance", "maintenance-mode=false"),
         ("plug-of-two-nodes", "switches no other machine.*stonith enable.*--refresh.*systemctl start", "Goal:"),
         ("rule-on-two-nodes", "on ash and elm.*iptables -D.*Power on fir", "Goal:"),
+        ("drbd-promoted-by-hand", "files1 is the primary.*Back up.*Repair the link", "drbdadm connect"),
         ("address-of-a-node", r"10\.20\.0\.12.*--set-parameter nic", "--cleanup"),
     ],
 )

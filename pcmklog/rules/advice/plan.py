@@ -144,9 +144,11 @@ def _frame(
     withheld = [ruling for ruling in rulings if not ruling.steps]
     first = [hazard for hazard in state.hazards if hazard in set_off]
     later = [hazard for ruling in withheld for hazard in ruling.hazards if hazard not in first]
-    closing = *_warn(later, state), *_state_goals(withheld, [*first, *later], state)
     before = (n for n, own in enumerate(body, 1) if own.stage != Stage.FOLLOW_UP and (own.restores or not is_urgent))
     place = max(before, default=0)
+    if not place:  # no repair comes before them
+        first, later = [*first, *later], []
+    closing = *_warn(later, state), *_state_goals(withheld, [*first, *later], state)
     distinct: dict[str, Action] = {}
     for action in (
         *(Action(step, stage=Stage.HAZARD, origin=("hazard",)) for step in _warn(first, state)),
