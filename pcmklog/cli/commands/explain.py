@@ -20,7 +20,7 @@ def explain(
     rules: RulesOption = [],  # noqa: B006 - typer copies it
     debug: DebugOption = False,
 ) -> int:
-    """Explain a log line, rule, problem, agent, option or guide.
+    """Explain a line, rule, problem, agent, option or guide.
 
     Shows what the line and its numbers mean, whether it is harmless, its known causes and their fixes, its source file
     and function, and the rules that use it.  Also shows the rule's page for a code such as ORD101, the description of a
