@@ -122,7 +122,7 @@ def test_separate_causes_are_told_apart_and_the_repair_comes_first(read):
 
 
 def test_the_node_whose_shutdown_exposed_a_ban_is_started_again(read):
-    assert "Once the work on prd7a is finished" in read("pair622", 13)
+    assert re.search(r"When the work is done, (?:power on|start the cluster on) prd7a", read("pair622", 13))
 
 
 def test_the_move_before_a_failed_restart_has_its_length_and_corosync_its_own_prevention(read):
@@ -138,7 +138,7 @@ def test_a_frozen_daemon_explains_the_fencing_after_its_clients_exit(read):
 def test_a_fence_agent_that_cannot_be_executed_is_restored(read):
     text = read("pair9113", 10)
     assert "dest=/usr/sbin/fence_pdu" in text
-    assert "1. Restore /usr/sbin/fence_pdu on prd7a" in text
+    assert "2. Restore /usr/sbin/fence_pdu on prd7a" in text
 
 
 def test_an_old_change_is_not_why_a_node_is_out_after_a_later_fault(read):

@@ -174,7 +174,8 @@ def _rank_urgency(action: Action) -> tuple[bool, bool]:
 def _arrange(actions: Sequence[Action], rulings: Sequence[Ruling]) -> Iterator[Action]:
     """Yield repairs, runbooks and follow-ups.  A node is powered on only after the repairs on the other nodes."""
     given = {identify_goal(ruling.goal) for ruling in rulings if ruling.steps}
-    remarks = (own for own in actions if own.step.effect == "reads" and not own.step.commands)
+    last = [own for own in actions if own.step.text and own.stage == Stage.REPAIR][-1:]
+    remarks = (own for own in last if own.step.effect == "reads" and not own.step.commands)
     leads = {key: own for own in remarks for key in map(identify_goal, own.step.goals[:1]) if key in given}
     told = [
         own._replace(step=own.step._replace(goals=())) for own in actions if own.step.text and own not in leads.values()
