@@ -180,7 +180,9 @@ def _list_unfenced(store: Store) -> Iterator[Hazard]:
             is_unfenced = is_open or (request is None and (states.get(node) != "member" or node in shown))
         else:
             is_unfenced = has_failed and placement is None and absence is None
-        if is_unfenced:
+        won = (row.ended or -inf for row in requests.values() if row.is_done and node in (row.origin, row.executor))
+        has_won_race = states.get(node) == "member" and request and max(won, default=-inf) >= (request.wanted or inf)
+        if is_unfenced and not has_won_race:
             yield Hazard("unfenced", (node,), has_failed=has_failed)
 
 

@@ -45,6 +45,7 @@ from pcmklog.report.text.overview import write_overview
 from pcmklog.report.text.paragraphs import INDENT, ParagraphWriter
 from pcmklog.words import full_stop, join_first
 
+ACCOUNT, LONG_PLAN = 16, 18  # lines; beside a plan that overflows the screen anyway, the account keeps so many
 ONE_FAULT, HEIGHT = 25, 39
 """The lines for a single incident, and for anything else: a terminal of 40 lines keeps one for the prompt."""
 
@@ -166,6 +167,10 @@ class _Screen(ParagraphWriter):
         if self.told and self.told[0].get("precautions"):  # they take no room from the account
             safeguards = *self.told[0]["precautions"], *self.told[0]["closing_steps"]
             self.height += sum(len(self.write_step(StyledText(INDENT * 2), step, INDENT * 2)) for step in safeguards)
+        elif self.told:
+            required = self.told[0]["actions"][: self.told[0].get("required_steps", 1)]
+            lines = sum(len(self.write_step(StyledText(INDENT * 2), step, INDENT * 2)) for step in required)
+            self.height = max(self.height, lines + ACCOUNT) if lines > LONG_PLAN else self.height
 
     def write_blocks(self) -> Iterator[LineBlock]:
         """Yield all that may be said."""

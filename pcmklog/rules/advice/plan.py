@@ -182,7 +182,8 @@ def _arrange(actions: Sequence[Action], rulings: Sequence[Ruling]) -> Iterator[A
     ]
     off = {node for ruling in rulings if ruling.power for node in ruling.goal.nodes}
     repairs = [action for action in told if action.stage == Stage.REPAIR]
-    waiting = [action for action in repairs if _is_run_on(action, off)]
+    of_fencing = {own.step.text for own in actions if any(goal.name == FENCING_RETRIED for goal in own.step.goals)}
+    waiting = [action for action in repairs if _is_run_on(action, off) and action.step.text not in of_fencing]
     urgency = actions[0].restores, actions[0].is_stopgap
     for ruling in rulings:
         yield from (Action(step, (), *urgency, origin=(ruling.goal.name,), is_preamble=True) for step in ruling.checks)
