@@ -58,6 +58,7 @@ def apply_remedy(store: Store, report: IncidentReport, remedy: Remedy) -> Iterat
     finding, repair, values = remedy.failure or report.root, remedy.step, dict(remedy.values)
     restores = remedy.restores and not is_restored(store, report)
     left = _find_leftover(store, finding) if remedy.failure else None
+    clears_first = False
     sequels: list[str] = []  # entries of the catalogue
     if remedy.failure is not None:
         if not remedy.is_specific and not only_runs(find_first_safe_step(finding.steps), SYSTEM_LOG):
@@ -74,13 +75,8 @@ def apply_remedy(store: Store, report: IncidentReport, remedy: Remedy) -> Iterat
         elif is_operation(finding):
             sequels += advise_recovery(store, blocked) if remedy.is_proven else ()
             restores |= bool(sequels)
-            if (
-                left
-                and sequels
-                and ("clean-up-to-allow" in sequels or not any(map(is_lasting, report.incident.outages)))
-            ):
-                sequels.insert(0, "clear-move-first")  # else the cleanup would move the service
-                values, left = values | {"constraint": left.id, "moved": left.resource}, None
+            is_up = "clean-up-to-allow" in sequels or not any(map(is_lasting, report.incident.outages))
+            clears_first = bool(sequels) and is_up  # else the cleanup would move the service
         elif finding.node and _needs_start(report, finding) and not _starts_node(repair):
             sequels.append(_choose_start(store, finding, values.get("path", "")))
     if remedy.about == FENCE_DEVICE and restores and "fence device" in values and not GOAL.search(repair):
@@ -101,18 +97,17 @@ def apply_remedy(store: Store, report: IncidentReport, remedy: Remedy) -> Iterat
             fault=remedy.failure or remedy.lapse,
             origin=origin,
         )
-    yield from _advise_clearing(store, finding, left)
+    yield from _advise_clearing(store, finding, left, is_first=clears_first) if left else ()
 
 
 def _starts_node(template: str) -> bool:
     return any(parse_goal(line).name in STARTS for line in GOAL.findall(template))
 
 
-def _advise_clearing(store: Store, failure: Finding, left: Location | None) -> Iterator[Action]:
-    if left and (
-        step := render_step(store, failure, get_step("clear-move"), {"constraint": left.id, "moved": left.resource})
-    ):
-        yield Action(step, restores=False, origin=("clear-move",))
+def _advise_clearing(store: Store, failure: Finding, left: Location, *, is_first: bool) -> Iterator[Action]:
+    entry = "clear-move-first" if is_first else "clear-move"
+    if step := render_step(store, failure, get_step(entry), {"constraint": left.id, "moved": left.resource}):
+        yield Action(step, restores=is_first, origin=(entry,))
 
 
 def _choose_start(store: Store, failure: Finding, path: str) -> str:
