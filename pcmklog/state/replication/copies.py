@@ -286,16 +286,16 @@ def _list_drbd_resources(store: Store) -> Iterator[CopySet]:
             writer = Copy(gap.node, "former primary" if gap.node in away else "primary")
             found.setdefault(gap.first.resource, [writer, Copy(peer, "behind", gap.began)])
     for split in (split for split in divergences.list_divergences(store) if split.ended is None):
-        writer, stale = split.writer or "its peer", split.stale or "its peer"
+        kept, stale = split.writer or "its peer", split.stale or "its peer"
         promoted = {node for place in find_places(store).values() for node in place.promoted}
-        if promoted == {writer}:  # the cluster never gave it up
+        if promoted == {kept}:  # the cluster never gave it up
             found[split.gaps[0].first.resource] = [
-                Copy(writer, "primary"),
+                Copy(kept, "primary"),
                 Copy(stale, "promoted by hand", split.promoted),
             ]
         else:
             found[split.gaps[0].first.resource] = [
-                Copy(writer, "former primary"),
+                Copy(kept, "former primary"),
                 Copy(stale, "primary", split.promoted),
             ]
     yield from (CopySet(name, find_software("drbd"), own, {"drbd resource": name}) for name, own in found.items())
