@@ -162,9 +162,12 @@ def test_a_resource_that_runs_nowhere_is_told_with_what_keeps_it_from_running(tm
 
 
 def test_advice_for_output_of_crmsh_names_its_commands(tmp_path):
-    (tmp_path / "paste.txt").write_text("n1:~ # crm status\nNode n2: standby\nOnline: [ n1 ]\n")
-    advice = analyze_briefly([tmp_path / "paste.txt"])["findings"][0]["advice"]
-    assert "`crm node online n2`" in advice
+    (tmp_path / "paste.txt").write_text(
+        "n1:~ # crm status\nOnline: [ n1 n2 ]\n vip\t(ocf::heartbeat:IPaddr2):\tStopped\nFailed Actions:\n"
+        "* vip_start_0 on n1 'not configured' (6): call=5, status=complete, exitreason='none'\n"
+    )
+    advice = "\n".join(analyze_briefly([tmp_path / "paste.txt"])["postmortem"]["incidents"][0]["actions"])
+    assert "`crm resource cleanup vip`" in advice
     assert "pcs " not in advice
 
 
