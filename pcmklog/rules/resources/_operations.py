@@ -8,12 +8,12 @@ from dataclasses import replace
 from itertools import groupby
 from typing import NamedTuple
 
+from pcmklog import packaged
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import ONLY_QUOTED, Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.engine.limit import MAX_COURSE_LINES
 from pcmklog.rules.engine.periods import LEAD_S
-from pcmklog.rules.engine.tables import get_advice
 from pcmklog.state.disruptions import find_disruptions
 from pcmklog.state.fencing.agents import is_fence_device
 from pcmklog.state.resources.blocked import FAILED as FAILED_KINDS
@@ -140,12 +140,12 @@ class Episode(NamedTuple):
     @property
     def _advice(self) -> str:
         if not any(f.is_task_read for f in self.failures):
-            return get_advice("RSC803", "agent-complained")
+            return _get_advice("agent-complained")
         reasons, tasks = [f.reason or "" for f in self.failures], [f.task for f in self.failures]
         refused = all(f.timed_out and f.quoted and f.task == "start" for f in self.failures)
         if advice := choose_advice(reasons, tasks, fences=self.fences, busy=self.busy):
             return advice
-        return get_advice("RSC804", "agent-waited") if refused else ""
+        return _get_advice("agent-waited") if refused else ""
 
     def sentence(self) -> str:
         """For example: vip could not be stopped on beta at 12:01:02 (3 times): target is busy."""
@@ -210,7 +210,7 @@ def quote_bare_output(store: Store, tasks: Collection[str]) -> Iterator[Finding]
             at=row.ts,
             evidence=tuple(event for event in (row.id, row.sent) if event is not None),
             explanation=ONLY_OUTPUT,
-            advice=get_advice("RSC803", "agent-complained"),
+            advice=_get_advice("agent-complained"),
             severity="warning",
             confidence=UNPROVED,
             extra={"resource": row.rsc},
@@ -251,16 +251,20 @@ def describe_repeats(names: Iterable[str]) -> str:
 def choose_advice(reasons: Sequence[str], tasks: Sequence[str], *, fences: bool, busy: bool) -> str:
     """Return the advice for fencing devices, single operations, and failures with the same simple reason."""
     if fences:
-        return get_advice("RSC802", "of-fence-device")
+        return _get_advice("of-fence-device")
     if all(reason.startswith("not installed") for reason in reasons):
-        return get_advice("RSC802", "not-installed")
+        return _get_advice("not-installed")
     if all(reason.startswith(("invalid parameter", "not configured")) for reason in reasons):
-        return get_advice("RSC802", "refused-parameters")
+        return _get_advice("refused-parameters")
     if all(task.startswith("migrate") for task in tasks):
-        return get_advice("RSC802", "live-migration")
+        return _get_advice("live-migration")
     if tasks[0] in ("promote", "demote") and len({*tasks}) == 1:
-        return get_advice("RSC802", "role-change")
-    return get_advice("RSC801", "kept-busy") if busy else ""
+        return _get_advice("role-change")
+    return _get_advice("kept-busy") if busy else ""
+
+
+def _get_advice(name: str) -> str:
+    return str(packaged.table("pcmklog.rules.advice", "operations.toml")[name])
 
 
 def _short(reason: str, most: int = LONGEST) -> str:
