@@ -32,6 +32,5 @@ def test_a_post_mortem_is_what_its_input_gives(name):
 def test_a_page_is_of_this_release_and_has_the_headline_and_the_commands_of_its_post_mortem(name):
     page, postmortem = html.unescape((REPORTS / f"{name}.html").read_text("utf-8")), read_postmortem(name)
     headline, commands = re.search(r"(?m)^## (.+)", postmortem)[1], re.findall(r"```sh\n *(.+)", postmortem)
-    commands = commands[:-1] if commands[-1:] == ["crm_mon -1rf"] else commands  # only a post-mortem adds that check
     assert commands
     assert [text for text in (f"pcmklog {__version__} ", headline, *commands) if text not in page] == []

@@ -36,7 +36,7 @@ from pcmklog.report.html.template_cache import TemplateCache
 from pcmklog.report.order import CausalChain
 from pcmklog.report.picture import drawing, svg, timeline
 from pcmklog.report.postmortem import tables
-from pcmklog.report.postmortem.types import LABELS, list_stop_sections, name_basis, select_entries
+from pcmklog.report.postmortem.types import LABELS, list_closing_checks, list_stop_sections, name_basis, select_entries
 from pcmklog.report.sequences import comparison, listing, process_tree
 from pcmklog.report.sequences.timing import TimedSequence, list_timed_sequences
 from pcmklog.report.text import commands
@@ -221,6 +221,7 @@ def make_jinja_environment() -> Environment:
         "name_basis": name_basis,
         "list_stop_sections": list_stop_sections,
         "select_entries": select_entries,
+        "list_closing_checks": list_closing_checks,
         "lay_out_picture": lay_out_picture,
         "place_ticks": place_ticks,
         "time": format_time,

@@ -28,7 +28,9 @@ from pcmklog.report.postmortem.types import (
     Incident,
     Postmortem,
     TimelineEntry,
+    has_own_steps,
     is_concluded,
+    list_closing_checks,
     make_entry,
     select_entries,
 )
@@ -91,7 +93,7 @@ def _write_story(report: Report, incident: Incident) -> Iterator[str]:
     yield from _write_part("Timeline", _write_timeline(incident))
     yield from _write_part("State at the end of the logs", [write_text(" ".join(map(_get_text, incident["state"])))])
     steps = _list_steps(incident)
-    steps += filter(None, [incident.get("verification")]) if steps and not _has_own_steps(incident) else ()
+    steps += list_closing_checks(incident) if steps else ()
     yield from write_steps("## What to do", steps)
     yield _write_steps_remark(incident)
     yield describe_command_zone(report, COMMAND.findall("".join(steps)))
@@ -256,7 +258,7 @@ def _write_closing(report: Report, told: Sequence[Incident]) -> Iterator[str]:
         own = (*_write_entries(statement["entries"]), *map(format_prose, statement["steps"]))
         yield from _write_part(write_text(statement["title"]), own)
     yield from _write_part("Planned work", _write_work(report, told))
-    if postmortem["needed"] and any(one.get("not_established") and not _has_own_steps(one) for one in told):
+    if postmortem["needed"] and any(one.get("not_established") and not has_own_steps(one) for one in told):
         yield from ("## Still needed", write_list(map(facts.capitalize_sentence, postmortem["needed"])))
         for request in postmortem["requests"]:
             yield from (escape_markdown(request["text"]), format_code_block(request["commands"], "sh"))
@@ -277,7 +279,7 @@ def _write_work(report: Report, told: Sequence[Incident]) -> Iterator[str]:
     work = [one for one in report["postmortem"].get("planned_work", ()) if one["deviations"] and not one["is_minor"]]
     work = [one for one in work if not _is_one_story(report) or ids.intersection(one["incidents"])][-MAX_OPEN:]
     yield from (escape_markdown(wording.date_work(report, one)) for one in work)
-    if not any(one.get("precautions") or _has_own_steps(one) for one in incidents):
+    if not any(one.get("precautions") or has_own_steps(one) for one in incidents):
         advised = {command for one in incidents for step in one["actions"] for command in COMMAND.findall(step)}
         steps = [step for one in work for step in one["actions"] if advised.isdisjoint(COMMAND.findall(step))]
         yield from write_steps("**To finish it, after the steps above:**", steps)
@@ -308,14 +310,8 @@ def _list_steps(incident: Incident) -> list[str]:
 
 
 def _write_steps_remark(incident: Incident) -> str:
-    is_due = _list_steps(incident) and not _has_own_steps(incident)
+    is_due = _list_steps(incident) and not has_own_steps(incident)
     return write_text(incident.get("steps_remark", "")) if is_due else ""
-
-
-def _has_own_steps(incident: Incident) -> bool:
-    """Return whether an author has said what to do, and so also what to send."""
-    ours = incident.get("automatic", incident)
-    return any(step not in (*ours["now"], *ours["fix"]) for step in incident["actions"])
 
 
 def _describe_basis(report: Report, told: Sequence[Incident], others: int) -> Iterator[str]:

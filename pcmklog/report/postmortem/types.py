@@ -521,3 +521,15 @@ def make_entry(
     """Build a post-mortem statement that has no number yet."""
     kept = [{key: line.get(key) for key in ("node", "file", "line", "text")} for line in lines]
     return {"text": text, "quote": quote, "lines": kept, "at": at, "finding": finding, "basis": basis, "mark": None}
+
+
+def has_own_steps(incident: Incident) -> bool:
+    """Return whether an author has said what to do, and so also what to send."""
+    ours = incident.get("automatic", incident)
+    return any(step not in (*ours["now"], *ours["fix"]) for step in incident["actions"])
+
+
+def list_closing_checks(incident: Incident) -> list[str]:
+    """Return the check that follows our own steps, where none of them has it."""
+    check = incident.get("verification")
+    return [check] if check and incident["actions"] and not has_own_steps(incident) else []
