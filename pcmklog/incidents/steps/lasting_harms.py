@@ -69,7 +69,7 @@ def list_ways_back(store: Store, report: IncidentReport) -> Iterator[Harm]:
     harmed = {node for one in report.cause if isinstance(one, EffectStands) for node in one.nodes}
     for row in (one for one in down if one.source not in harmed):
         nodes = {node for name, node in starts if name == row.resource}
-        if nodes and row.source not in nodes and _has_run_well(store, row) and (last := _load_last_placement(store)):
+        if nodes and row.source not in nodes and _has_run_well(store, row) and (last := _load_current_placement(store)):
             service = row.parent or row.resource
             members = [one.resource for one in down if (one.parent or one.resource) == service]
             for harm in _list_settings(last, _find_only_barrier(last, members, row.source)):
@@ -100,7 +100,7 @@ def _find_only_barrier(placement: Placement, resources: Sequence[str], node: str
 def list_barriers(store: Store, report: IncidentReport) -> Iterator[Harm]:
     """Yield what keeps the incident's services from a node in the last CIB: settings first, then failures."""
     resources = _list_resources(report)
-    if not resources or (placement := _load_last_placement(store)) is None:
+    if not resources or (placement := _load_current_placement(store)) is None:
         return
     known = [name for name in resources if name in placement.resources]
     roots = [reason for name in known for reason in placement.reasons(name) if not reason.after]
@@ -155,7 +155,7 @@ def _list_resources(report: IncidentReport) -> list[str]:
 
 
 @once
-def _load_last_placement(store: Store) -> Placement | None:
+def _load_current_placement(store: Store) -> Placement | None:
     """Return the placement in the newest CIB with a status, unless the scheduler has seen a later state."""
     newest = find_input(store)
     if newest is None or newest.ts is None or not newest.has_status:

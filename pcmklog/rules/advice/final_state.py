@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property
-from math import inf
 from typing import TYPE_CHECKING
 
 from pcmklog.model import Finding
@@ -13,20 +12,20 @@ from pcmklog.parsers.software.facts import find_software
 from pcmklog.rules.advice.environment import Environment, detect_environment
 from pcmklog.state.config.corosync import CorosyncConfig, read_corosync_configs
 from pcmklog.state.hazards import Hazard, list_hazards, list_hazards_in_cib, list_unseen, list_unsettled_settings
-from pcmklog.state.history.changes import read_change_history
 from pcmklog.state.nodes.presence import find_lasting_start, find_node_states
 from pcmklog.state.nodes.roster import (
     WITH_COROSYNC,
+    list_ahead,
     list_unconfirmed,
     load_last_placement,
     map_cib_states,
     map_last_states,
 )
 from pcmklog.state.placement.consequences import list_taken
-from pcmklog.state.placement.history import list_inputs
 from pcmklog.state.placement.needs import map_tied
 from pcmklog.state.resources.outside.strays import Stray, list_strays
 from pcmklog.state.resources.places import find_places, read_service_history
+from pcmklog.state.resources.untried import list_untried
 from pcmklog.state.status.status_facts import list_status_facts
 from pcmklog.store import Store, once
 
@@ -116,34 +115,13 @@ def read_final_state(store: Store) -> FinalState:
         list_unsettled_settings(store),
         {absence.node for absence in absences if absence.rejoined is None and not absence.is_planned},
         list_unconfirmed(store),
-        _list_ahead(store, nodes),
+        list_ahead(store),
         _list_unfencers(store),
-        _list_untried(store),
+        list_untried(store),
         started,
         lambda node: detect_environment(store, Finding(node, "")),
         lambda: list_strays(store, find_places(store)),
     )
-
-
-def _list_ahead(store: Store, nodes: Mapping[str, str]) -> set[str]:
-    versions = [(own.node, own.version[:2]) for own in list_inputs(store) if own.node in nodes]
-    running = max((version for node, version in versions if nodes[node or ""] == "member"), default=None)
-    return {node for node, version in versions if node and running and version > running}
-
-
-def _list_untried(store: Store) -> set[str]:
-    places, placement = find_places(store), load_last_placement(store)
-    shown = {fact.name: fact.state == "started" for fact in list_status_facts(store) if fact.subject == "resource"}
-    is_up = shown | {name: bool(place.nodes) for name, place in places.items() if place.state != "unknown"}
-    untried = set()
-    for name in [name for name in is_up if not is_up[name]] if any(is_up.values()) else ():
-        last = max((run.first_seen for run in read_service_history(store).runs.get(name, ())), default=None)
-        resource = placement.cib.resources.get(name) if placement else None
-        unit = f"/{resource.agent_type.removesuffix('.service')}.service" if resource else None
-        later = read_change_history(store).list_between(last, inf) if unit and last else ()
-        if last is None or any(unit and unit in change.target for change in later):
-            untried.add(name)
-    return untried
 
 
 def _list_unfencers(store: Store) -> set[str]:

@@ -112,7 +112,7 @@ def plan_actions(actions: Iterable[Action], state: FinalState, at_stake: Sequenc
         ruled = {identify_goal(ruling.goal) for ruling in rulings}
         goals = merge_goals(goal for action in own for goal in action.step.goals if identify_goal(goal) not in ruled)
         new = [*map(recovery.rule_on, goals)]
-        body += _arrange(own, new)
+        body += (action._replace(step=action.step._replace(goals=())) for action in _arrange(own, new))
         rulings += new
     lasting = *recovery.state.hazards, *(hazard for ruling in rulings for hazard in ruling.hazards)
     first = [own for own in lasting if own in at_stake or any(_can_set_off(action, own, state) for action in left)]
@@ -177,13 +177,10 @@ def _arrange(actions: Sequence[Action], rulings: Sequence[Ruling]) -> Iterator[A
     last = [own for own in actions if own.step.text and own.stage == Stage.REPAIR][-1:]
     remarks = (own for own in last if own.step.effect == "reads" and not own.step.commands)
     leads = {key: own for own in remarks for key in map(identify_goal, own.step.goals[:1]) if key in given}
-    told = [
-        own._replace(step=own.step._replace(goals=())) for own in actions if own.step.text and own not in leads.values()
-    ]
+    told = [own for own in actions if own.step.text and own not in leads.values()]
     off = {node for ruling in rulings if ruling.power for node in ruling.goal.nodes}
     repairs = [action for action in told if action.stage == Stage.REPAIR]
-    of_fencing = {own.step.text for own in actions if any(goal.name == FENCING_RETRIED for goal in own.step.goals)}
-    waiting = [action for action in repairs if _is_run_on(action, off) and action.step.text not in of_fencing]
+    waiting = [action for action in repairs if _is_run_on(action, off) and not _retries_fencing(action.step)]
     urgency = actions[0].restores, actions[0].is_stopgap
     for ruling in rulings:
         yield from (Action(step, (), *urgency, origin=(ruling.goal.name,), is_preamble=True) for step in ruling.checks)
@@ -198,6 +195,10 @@ def _arrange(actions: Sequence[Action], rulings: Sequence[Ruling]) -> Iterator[A
             yield Action(step, ruling.goal.nodes, *urgency, stage=Stage.RUNBOOK, origin=(ruling.goal.name,))
             yield from waiting if ruling.power and step is steps[0] else ()
     yield from (action for action in told if action.stage == Stage.FOLLOW_UP)
+
+
+def _retries_fencing(step: AdviceStep) -> bool:
+    return any(goal.name == FENCING_RETRIED for goal in step.goals)
 
 
 def _is_run_on(action: Action, nodes: Container[str | None]) -> bool:
@@ -259,9 +260,7 @@ def _add_cautions(action: Action, state: FinalState) -> Action:
         return action
     if taken := listing(state.list_taken(action.resources)):
         step = prefix_step(fill_text(load_words()["caution"]["taken"], {"names": taken}.get), step)
-    is_of_fencing = any(goal.name == FENCING_RETRIED for goal in step.goals) or (
-        fault is not None and fault.code in load_graph().failed_fencings
-    )
+    is_of_fencing = _retries_fencing(step) or (fault is not None and fault.code in load_graph().failed_fencings)
     switching = list_switching_devices(state.placement.cib) if state.placement else ()
     if devices := listing(name for name in switching if is_of_fencing or name in action.resources):
         step = prefix_step(fill_text(load_words()["caution"]["monitor"], {"names": devices}.get), step)

@@ -83,3 +83,11 @@ def list_unconfirmed(store: Store) -> set[str]:
     shown += placement.nodes if placement and placement.cib.has_status else ()
     logged = {row.name for row in store.table("node") if row.has_logs}
     return map_last_states(store).keys() - logged - {name_node(store, name) for name in shown}
+
+
+def list_ahead(store: Store) -> set[str]:
+    """Return the nodes whose CIB is newer than that of the running cluster."""
+    nodes = map_last_states(store)
+    versions = [(own.node, own.version[:2]) for own in list_inputs(store) if own.node in nodes]
+    running = max((version for node, version in versions if nodes[node or ""] == "member"), default=None)
+    return {node for node, version in versions if node and running and version > running}

@@ -24,7 +24,7 @@ AGENT_ATTRIBUTE = (
 OUTDATED = "DRBD set this constraint when a copy was outdated; removing it after the resync takes an unfence handler."
 # By kind: the sentence, and the command with the arguments that it takes.
 STEPS: dict[str, tuple[str, ...]] = {
-    "fail-count": ("[changes] Remove the cause of the failure", f"{CLEARED} form=node", "resource", "node"),
+    "fail-count": ("", f"{CLEARED} form=node", "resource", "node"),
     "hard-error": ("[changes] Repair what the agent reports", f"{CLEARED} form=node", "resource", "node"),
     "fatal-error": ("[changes] Correct the parameters of the resource", CLEARED, "resource"),
     "on-fail": ("[changes] Check the service and remove the cause", CLEARED, "resource"),

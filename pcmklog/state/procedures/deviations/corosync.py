@@ -125,7 +125,7 @@ def find_unloaded_files(inspection: Inspection) -> Iterator[Misstep]:
     if not files or any(compare_files(inspection)):
         return
     if early := next(compare_encryption(inspection), None):  # that shows it even if the nodes have restarted since
-        yield early._replace(kind="reloaded-early-split" if early.is_open else "reloaded-early")
+        yield early._replace(kind="reloaded-early")
         return
     written = {node: version.written for node, version in files.items() if version.written}
     stale = [

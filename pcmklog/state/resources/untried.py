@@ -1,0 +1,27 @@
+"""Find the resources whose next start would be their first."""
+
+from __future__ import annotations
+
+from math import inf
+
+from pcmklog.state.history.changes import read_change_history
+from pcmklog.state.nodes.roster import load_last_placement
+from pcmklog.state.resources.places import find_places, read_service_history
+from pcmklog.state.status.status_facts import list_status_facts
+from pcmklog.store import Store
+
+
+def list_untried(store: Store) -> set[str]:
+    """Return the resources that have not run as they are defined now, while others do run."""
+    places, placement = find_places(store), load_last_placement(store)
+    shown = {fact.name: fact.state == "started" for fact in list_status_facts(store) if fact.subject == "resource"}
+    is_up = shown | {name: bool(place.nodes) for name, place in places.items() if place.state != "unknown"}
+    untried = set()
+    for name in [name for name in is_up if not is_up[name]] if any(is_up.values()) else ():
+        last = max((run.first_seen for run in read_service_history(store).runs.get(name, ())), default=None)
+        resource = placement.cib.resources.get(name) if placement else None
+        unit = f"/{resource.agent_type.removesuffix('.service')}.service" if resource else None
+        later = read_change_history(store).list_between(last, inf) if unit and last else ()
+        if last is None or any(unit and unit in change.target for change in later):
+            untried.add(name)
+    return untried
