@@ -27,7 +27,7 @@ FILES = {"totem": "corosync.conf", "quorum": "corosync.conf", "sbd": "the config
 STICKINESS = "resource-stickiness"
 WITHOUT_DEFAULT = frozenset({"interval", "standby", "maintenance", "terminate"})
 """Options whose default would tell a reader nothing."""
-MAX_SETTINGS, MAX_BRIEF = 3, 2
+MAX_SETTINGS = 3
 
 
 def describe_decision(decision: Decision, resources: Sequence[str] = ()) -> str:
@@ -51,20 +51,6 @@ def describe_settings(decision: Decision, *, is_bare: bool = False) -> str:
     if more := len(decision.settings[MAX_SETTINGS:]):
         clauses.append(f"{more} more {'setting applies' if more == 1 else 'settings apply'}")
     return ", and ".join(clauses) if len(clauses) <= 2 else f"{', '.join(clauses[:-1])}, and {clauses[-1]}"
-
-
-def describe_meanings(settings: Sequence[Setting]) -> str:
-    """Return what the options among some settings do."""
-    options = {each.option: None for each in settings[:MAX_SETTINGS] if isinstance(each, OptionValue)}
-    return " ".join(f"{option.name}: {option.what}" for option in options)
-
-
-def describe_briefly(decision: Decision, resources: Sequence[str] = ()) -> str:
-    """Return the sentence on a decision; where that gives no effect, also what its first option does."""
-    if not load_entries()[decision.entry].get("is_beside"):
-        return describe_decision(decision, resources)
-    short = decision._replace(settings=decision.settings[:MAX_BRIEF], origins=decision.origins[:MAX_BRIEF])
-    return f"{describe_decision(short, resources)} {describe_meanings(decision.settings[:1])}".strip()
 
 
 def _name_constraint(constraint: Constraint) -> tuple[str, str]:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Iterator, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from math import inf
 from typing import NamedTuple
 
@@ -13,13 +13,16 @@ from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.window import Window
 from pcmklog.model import Finding, Line
 from pcmklog.parsers.resource_names import strip_instance
-from pcmklog.state.reactions.history import find_unusual_settings, list_decisions
+from pcmklog.state.fencing.requests import read_fencings
+from pcmklog.state.reactions.history import list_decisions
 from pcmklog.state.reactions.matching import load_entries
 from pcmklog.state.reactions.model import Constraint, Decision, OptionValue, Setting
-from pcmklog.store import Store
+from pcmklog.state.resources.tables import list_outages
+from pcmklog.store import Row, Store
 
 MAX_TOLD, MAX_SHOWN = 8, 2
 MIN_SHOWN_WEIGHT, MAX_WAIT_WEIGHT, DEFAULT_PENALTY, COMMON_PENALTY = 30, 60, 25, 10
+MIN_WAIT_SHARE = 0.33  # of the downtime
 BEFORE_S, AFTER_S, OPEN_S = 5.0, 5.0, 180.0
 """The reactions of an incident begin so long before it, and end so long after its recovery, or else its last sign."""
 ALWAYS_CHOSEN = frozenset(
@@ -39,13 +42,45 @@ class ToldDecision(NamedTuple):
     is_shown: bool = False
 
 
-def list_incident_decisions(store: Store, incident: Incident, findings: Iterable[Finding]) -> list[Decision]:
-    """Return the decisions of an incident, which has these findings."""
+def list_incident_decisions(store: Store, incident: Incident, findings: Sequence[Finding]) -> list[Decision]:
+    """Return the decisions behind the harm of an incident, which has these findings."""
     if (span := _find_span(incident)) is None:
         return []
     resources = _collect_resources(incident, findings)
-    unusual = find_unusual_settings(store, incident.began, resources)
-    return [*(each for each in list_decisions(store, *span) if _is_about(each, resources)), *filter(None, [unusual])]
+    failed = {strip_instance(name) for own in findings if own.severity != "info" for name in own.resources}
+    harm = _collect_harm(store, span, incident.outages, failed)
+    is_of_stack = bool(incident.absences) or not all(finding.resources for finding in findings)
+    found = (each for each in list_decisions(store, *span) if _is_about(each, resources) and _has_decided(each, harm))
+    return [each for each in found if each.reaction.resource or is_of_stack]
+
+
+class _Harm(NamedTuple):
+    """What an entry of the table `needs`, each with its resources or nodes, and the longest downtime."""
+
+    subjects: Mapping[str, Collection[str]]
+    downtime_s: float
+
+
+def _collect_harm(store: Store, span: tuple[float, float], outages: Sequence[Row], failed: Collection[str]) -> _Harm:
+    fenced = {row.target for row in read_fencings(store) if row.is_done and span[0] <= (row.ended or -inf) <= span[1]}
+    down = {name for row in outages for name in (row.resource, row.parent) if name}
+    longest = max((row.seconds or 0.0 for row in outages), default=0.0)
+    return _Harm({"fencing": fenced, "outage": down, "failure": failed}, longest)
+
+
+def _has_decided(decision: Decision, harm: _Harm) -> bool:
+    """Return whether settings decided the harm, and were no defaults that acted as usual."""
+    entry, reaction = load_entries()[decision.entry], decision.reaction
+    need = entry.get("needs")
+    subjects = {reaction.node, reaction.resource, reaction.other if need == "failure" else ""}
+    if need and subjects.isdisjoint(harm.subjects[need]):
+        return False
+    if is_fallback(decision) or (entry.get("is_wait") and reaction.seconds < MIN_WAIT_SHARE * harm.downtime_s):
+        return False
+    is_by_group = all(setting.scope == "group" for setting in decision.settings)
+    if entry.get("is_surprise") and not is_by_group:
+        return True
+    return is_rare(decision) if entry.get("is_beside") else is_unusual(decision)
 
 
 def list_other_decisions(
@@ -64,9 +99,8 @@ def list_other_decisions(
         and not known.issuperset(map(identify_setting, each.settings))
         and not any(since <= each.reaction.ts <= until and _is_about(each, own) for (since, until), own in spans)
     )
-    notable = [each for each in found if _is_notable(each) and not is_fallback(each)]
-    is_whole = not spans and (window.since, window.until) == (-inf, inf)
-    return select_decisions([*notable, *filter(None, [find_unusual_settings(store, None) if is_whole else None])])
+    harm = _collect_harm(store, (window.since, window.until), list_outages(store), ())._replace(downtime_s=0.0)
+    return select_decisions([each for each in found if _has_decided(each, harm) and _is_notable(each)])
 
 
 def _find_span(incident: Incident) -> tuple[float, float] | None:
@@ -96,7 +130,7 @@ def select_decisions(
     """
     alike: dict[tuple[object, ...], list[Decision]] = {}
     named, told, shown = _collect_named(claims), list[ToldDecision](), 0
-    for each in sorted(_narrow_fallbacks(decisions, named), key=_rank_decision):
+    for each in sorted(decisions, key=_rank_decision):
         alike.setdefault((each.entry, *map(identify_setting, each.settings)), []).append(each)
     for first, *others in [*alike.values()][:MAX_TOLD]:
         places = first.reaction.node, first.reaction.target
@@ -118,22 +152,9 @@ def is_fallback(decision: Decision) -> bool:
     return bool(load_entries()[decision.entry].get("is_fallback"))
 
 
-def _narrow_fallbacks(decisions: Sequence[Decision], named: Collection[object]) -> Iterator[Decision]:
-    """Yield the decisions; a fallback keeps only the settings that nothing else tells."""
-    others = [each for each in decisions if not is_fallback(each)]
-    yield from others
-    known = {*named, *(identify_setting(setting) for each in others if _is_notable(each) for setting in each.settings)}
-    answered = {each.reaction.proof for each in others if _is_notable(each) and _has_rare_option(each)}
-    for each in (each for each in decisions if is_fallback(each) and each.reaction.proof not in answered - {None}):
-        pairs = zip(each.settings, each.origins, strict=True)
-        if left := {setting: origin for setting, origin in pairs if _is_unnamed(setting, known)}:
-            known.update(map(identify_setting, left))
-            yield each._replace(settings=(*left,), origins=(*left.values(),))
-
-
 def _rank_decision(decision: Decision) -> tuple[bool, float]:
     """Return a sort key: rare settings that something ties to the reaction come first, whatever their weight."""
-    is_tied = _has_rare_option(decision) and _is_notable(decision) and not is_fallback(decision)
+    is_tied = _has_rare_option(decision) and _is_notable(decision)
     return not is_tied, -weigh_decision(decision)
 
 

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator
 
-from pcmklog.incidents.decision_sentences import describe_briefly, describe_decision, describe_meanings
-from pcmklog.incidents.decisions import ToldDecision, identify_setting, is_fallback, is_rare, is_unusual, weigh_decision
+from pcmklog.incidents.decision_sentences import describe_decision
+from pcmklog.incidents.decisions import ToldDecision, identify_setting, is_rare, is_unusual, weigh_decision
 from pcmklog.model import Evidence, Line
 from pcmklog.report.postmortem.types import DecidingSetting, Entry, make_entry
 from pcmklog.state.reactions.model import Constraint, Decision, Origin, Setting
@@ -17,7 +17,7 @@ MAJOR_WEIGHT = 35  # from which an unusual setting takes the room of other detai
 def write_decisions(
     decisions: Iterable[ToldDecision], read_line: Callable[[int | Line], Evidence | None], *, has_cause: bool = False
 ) -> Iterator[Entry]:
-    """Yield the entries of decisions.  The page also says what an option does, and quotes its line, each once."""
+    """Yield the entries of decisions.  The page quotes the line of each setting once."""
     known: set[object] = set()
     for told in decisions:
         decision = told.decision
@@ -26,14 +26,14 @@ def write_decisions(
         sentence = describe_decision(decision, told.resources)
         line = next((read_line(setting.proof) for setting in new if setting.proof), None)
         entry = make_entry(
-            f"{sentence} {describe_meanings(new)}".strip(),
+            sentence,
             [line._asdict()] if line else [],
-            at=None if decision.reaction.kind == "configured" else format_iso(decision.reaction.ts),
+            at=format_iso(decision.reaction.ts),
             basis="inferred",
         )
-        short = describe_briefly(decision, told.resources) if told.is_shown else ""
+        short = sentence if told.is_shown else ""
         is_minor = not is_unusual(decision) or weigh_decision(decision) < MAJOR_WEIGHT
-        is_minor |= has_cause and (is_fallback(decision) or not is_rare(decision))
+        is_minor |= has_cause and not is_rare(decision)
         yield entry | {
             "brief": short,
             "for_customer": short,

@@ -70,7 +70,8 @@ def match_reaction(reaction: Reaction, look_up: LookUp) -> Iterator[Decision]:
 def _list_fitting(entry: Entry, reaction: Reaction, look_up: LookUp) -> Iterator[OptionValue]:
     for setting in _list_values(entry["options"], reaction, look_up):
         has_value = "values" not in entry or any(map(setting.equals, entry["values"]))
-        is_wanted = not setting.is_default or (entry.get("also_default") and bool(setting.value))
+        is_usual = setting.is_default or (setting.default is None and setting.equals(setting.option.default))
+        is_wanted = not is_usual or (entry.get("also_default") and bool(setting.value))
         if has_value and is_wanted and TESTS[entry.get("test", "")](setting, reaction):
             yield setting
 

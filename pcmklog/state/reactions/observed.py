@@ -32,7 +32,17 @@ def list_logged(store: Store, kinds: Collection[str], since: float, until: float
     """Yield the events of some kinds; that of a timer has the timer's input in its kind."""
     for event in store.events(*filter(store.has, kinds)) if any(map(store.has, kinds)) else ():
         if event.ts is not None and since <= event.ts <= until:
-            yield _read_event(event, event.ts)
+            reaction = _read_event(event, event.ts)
+            if event.kind == "fencing.delayed" and "target" not in event.fields:  # its node is the one that fences
+                reaction = reaction._replace(node=_find_target(store, event.ts))
+            yield reaction
+
+
+def _find_target(store: Store, at: float) -> str:
+    """Return the only node that was being fenced at a time, or ""."""
+    spans = ((row.target, row.wanted or row.tried, row.ended) for row in read_fencings(store))
+    targets = {node for node, began, ended in spans if began and ended and began - TIMER_S <= at <= ended}
+    return targets.pop() if len(targets) == 1 else ""
 
 
 def _read_event(event: Event, ts: float) -> Reaction:
