@@ -40,6 +40,7 @@ from pcmklog.words import clock, listing
 PLAN_S = 10.0  # from the last finding of an incident to a plan that reacts to it
 FEW_FINDINGS = 10  # their lines are read one by one, as far as they are needed
 MIN_DIAGNOSED, MAX_DIAGNOSED = 10, 250
+MAX_WITH_LINES = 4  # a summary tells no more incidents
 DIAGNOSIS_BUDGET_BYTES = 4e9
 """The first incidents are diagnosed, as many as this divided by the size of the bundle: each one reads its logs."""
 
@@ -157,7 +158,21 @@ def _explain_cluster(
         if is_excerpt(store) and not (down or incident.outages):
             with contain_errors(store, "the search for planned stops"):
                 report = _add_open_stops(store, report)
+        if diagnosis and has_leads and place < MAX_WITH_LINES:
+            with contain_errors(store, "the choice of lines"):
+                report = _add_key_lines(store, report, findings, own)
         yield _add_advice(store, report, has_settings=diagnosis is not None and place < MIN_DIAGNOSED)
+
+
+def _add_key_lines(
+    store: Store, report: IncidentReport, findings: Sequence[Finding], incidents: Sequence[Incident]
+) -> IncidentReport:
+    """Return the report with the lines around its first failure, unless the diagnosis explains that."""
+    if report.grade == "cause" and report.select_graded("cause") and not report.open_trigger:
+        return report
+    from pcmklog.incidents.leads.key_lines import choose_key_lines  # noqa: PLC0415 - a paste has no leads
+
+    return replace(report, key_lines=(*choose_key_lines(store, report, findings, incidents),))
 
 
 def _add_advice(store: Store, report: IncidentReport, *, has_settings: bool) -> IncidentReport:

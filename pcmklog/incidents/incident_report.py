@@ -47,6 +47,7 @@ from pcmklog.words import natural, told_on
 
 if TYPE_CHECKING:
     from pcmklog.incidents.decisions import ToldDecision
+    from pcmklog.incidents.leads.lead import Lead
 
 MAX_PREVENTION = 3
 MAX_RISKS = 3
@@ -86,6 +87,7 @@ class IncidentReport:
     read_line: ReadLine = field(compare=False, repr=False)
     state: tuple[EndState, ...] = ()
     also_out: tuple[NodeEndState, ...] = ()  # nodes that run without the cluster in the end, and are in no incident
+    key_lines: tuple[Lead, ...] = ()  # to be quoted, where the cause is open
     first_failure: Found | None = None  # with which the way to the headline's finding began
     second_fault: Found | None = None  # that the first failure brought to light
     main_facts: tuple[Finding, ...] = ()  # further failures of the stack

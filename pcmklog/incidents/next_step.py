@@ -15,6 +15,7 @@ from pcmklog.incidents.failures.subjects import BLOCKING, is_operation
 from pcmklog.incidents.grades import ACTS
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.steps.action import (
+    is_needless_search,
     is_restored,
     render_step,
 )
@@ -40,10 +41,12 @@ from pcmklog.state.history.change import Change
 from pcmklog.state.history.changes import read_change_history
 from pcmklog.state.placement.history import find_input
 from pcmklog.state.replication.copies import CopySet
+from pcmklog.state.resources.untried import is_deleted
 from pcmklog.store import Store
-from pcmklog.words import clock
+from pcmklog.words import clock, listing
 
 REPAIRED = "Nothing is left to undo: the repair was made at {time}."
+DELETED = "Nothing is left to repair: the configuration no longer has {names}."
 
 
 def add_actions(
@@ -51,7 +54,7 @@ def add_actions(
 ) -> IncidentReport:
     """Return the report with the steps that undo its chains, repair what made it worse, and end what lasts."""
     note = partial(_note_pass, recorder or Recorder(is_on=False))
-    actions = note("choose_repairs", choose_repairs(store, report))
+    actions = note("choose_repairs", _drop_needless(store, report, choose_repairs(store, report)))
     left, repairs = _drop_done(store, report, [*actions, *_advise_way_back(store, report)])
     actions, report = note("_drop_done", left), replace(report, repairs=tuple(repairs))
     actions = note("complete_actions", complete_actions(store, report, actions))
@@ -67,6 +70,22 @@ def add_actions(
     plan = plan_actions(confined, state.with_nodes(failed) if failed else state, at_stake)
     note("plan_actions", plan.actions)
     return replace(report, tests=tests, plan=plan, verification=advise_verification(store, report, plan.actions))
+
+
+def _drop_needless(store: Store, report: IncidentReport, actions: Iterable[Action]) -> Iterator[Action]:
+    """Yield the actions, but for the repair of a deleted resource, and a search of the logs that the report quotes."""
+    for action in actions:
+        fault, step = action.fault or report.root, action.step
+        if (
+            fault.operation == "start"
+            and fault.resources
+            and is_deleted(store, fault.resources, fault.until or fault.at)
+        ):
+            yield Action(AdviceStep(DELETED.format(names=listing(fault.resources)), effect="reads"), restores=False)
+        elif report.key_lines and step.effect == "reads" and is_needless_search(store, fault, step):
+            yield action._replace(step=AdviceStep("", goals=step.goals))
+        else:
+            yield action
 
 
 def _list_reached(report: IncidentReport, action: Action) -> tuple[str, ...]:

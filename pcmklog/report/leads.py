@@ -17,7 +17,7 @@ KINDS = {
     "LinesDiffer": "lines", "ContentDiffers": "copies", "ValuesDiffer": "value", "BootDiffers": "boot",
     "NewLine": "line", "StoppedLine": "stopped", "LastLine": "last line",
     "Configured": "configuration", "FileQuoted": "file", "Durations": "durations", "Trap": "trap", "Finding": "finding",
-    "ServiceEndState": "state", "NodeEndState": "state",
+    "ServiceEndState": "state", "NodeEndState": "state", "Decision": "setting",
 }  # fmt: skip
 """The `kind` of a row by the type of its subject; an activity has a kind of its own."""
 

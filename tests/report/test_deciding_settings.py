@@ -2,6 +2,7 @@
 
 import pytest
 
+from pcmklog.parsers.options import get_option
 from tests.support.consistency import list_contradictions
 from tests.support.paths import SAMPLES
 from tests.support.reports import sample_report
@@ -14,15 +15,13 @@ SAID = {
     "notify": "waited 30 s for a notification of routesync because routesync-clone has notify=true",
     "knet_pong_count": "knet_pong_count=90 (default: 2; set by ops at 15:43:56)",
     "ip_version": "corosync.conf has ip_version=ipv6 (default: ipv6-4; set by ops at 15:50:22)",
-    "heartbeat_failures_allowed": "declare a failure before the token timeout does",
+    "heartbeat_failures_allowed": "heartbeat_failures_allowed=",
     "kind": "left tix-worker running while it stopped tix-redis, because the constraint tix-order",
     "shutdown-escalation": "ldg was down for 24 s because shutdown-escalation is 20s.",
     "promoted-node-max": "than promoted-max allows, because shard-clone has promoted-node-max=1 (the default",
     "pcmk_off_retries": "fence-bmc failed to fence pay-a after 58 s; fence-bmc has pcmk_off_retries=60",
     "node-health-green": "node-health-green is 500",
     "last_man_standing": "The side that fenced dc2-n1 had quorum; corosync.conf has last_man_standing=1",
-    "enabled": "An unusual setting may matter: the monitor of app has enabled=false",
-    "allow-unhealthy-nodes": "db has allow-unhealthy-nodes=true",
     "on-fail": "because the monitor of exporter has on-fail=fence.",
     "failure-timeout": "The cluster could move app to n1 because app has failure-timeout=25s",
     "loss-policy": "ties app to the ticket site-a, with loss-policy=fence",
@@ -30,6 +29,10 @@ SAID = {
     "placement-strategy": "No other node could take over ana-redis and ana-ip because placement-strategy is",
     "node-health-base": "node-health-base is -100 (default: 0",
 }  # fmt: skip
+LEADS = {
+    "enabled": "the monitor of app has enabled=false",
+    "allow-unhealthy-nodes": "db has allow-unhealthy-nodes=true",
+}
 
 
 def read(name):
@@ -46,7 +49,7 @@ def test_the_summary_names_the_option(name):
 
 
 def test_each_sample_is_tested():
-    assert {file.name.partition(".tar")[0] for file in (SAMPLES / "settings").iterdir()} == SAID.keys()
+    assert {file.name.partition(".tar")[0] for file in (SAMPLES / "settings").iterdir()} == {*SAID, *LEADS}
 
 
 def test_a_setting_leaves_the_fencing_on_the_screen():
@@ -79,3 +82,16 @@ def test_json_has_the_value_the_default_and_who_changed_it():
 def test_why_names_the_settings_of_a_move_that_scores_decided(run):
     done = run("why", SAMPLES / "settings/node-health-green.tar.bz2", "rep-web")
     assert "node-health-strategy is progressive" in " ".join(done.stdout.split())
+
+
+@pytest.mark.parametrize("name", LEADS)
+def test_a_setting_without_a_tie_is_only_a_lead(run, name):
+    report, _ = read(name)
+    assert report["postmortem"]["reactions"] == []
+    done = run("evidence", SAMPLES / f"settings/{name}.tar.xz", "--around", report["bundle"]["span"][1][:19])
+    assert LEADS[name] in " ".join(done.stdout.split())
+
+
+def test_the_meaning_of_an_option_is_left_to_explain():
+    (incident,) = read("knet_pong_count")[0]["postmortem"]["incidents"]
+    assert get_option("totem", "knet_pong_count").what not in str(incident["reactions"])

@@ -13,7 +13,7 @@ from pcmklog.incidents.leads.candidates import Candidates
 from pcmklog.incidents.leads.changed import list_changed
 from pcmklog.incidents.leads.differs import list_differs, list_file_limits
 from pcmklog.incidents.leads.focus import Focus, focus_on_incident
-from pcmklog.incidents.leads.lead import Lead, Limit
+from pcmklog.incidents.leads.lead import Lead, Limit, rank_leads
 from pcmklog.incidents.leads.new import list_errors, list_new
 from pcmklog.incidents.leads.relations import Relations
 from pcmklog.model import Evidence, Finding, Line
@@ -57,6 +57,12 @@ class Leads:
         from pcmklog.incidents.leads.stands import list_stands  # noqa: PLC0415 - a report has parts of its own for it
 
         return list_stands(self._store, self.focus, self._relations, (self.errors, self.changed), (findings, states))
+
+    def list_doubts(self) -> list[Lead]:
+        """Return the part of `list_stands` that may be at fault."""
+        from pcmklog.incidents.leads.stands import list_doubts  # noqa: PLC0415
+
+        return rank_leads(list_doubts(self._store, self.focus, self._relations), 0.0)
 
     @property
     def limits(self) -> list[Limit]:

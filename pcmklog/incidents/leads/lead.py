@@ -19,6 +19,7 @@ if TYPE_CHECKING:
     from pcmklog.state.host.actions.job_run import JobRun
     from pcmklog.state.host.changes import HostChange
     from pcmklog.state.host.logs.records import LogLine
+    from pcmklog.state.reactions.model import Decision
 
 RelationKind = Literal["failed", "error", "needed", "topic", "word"]
 PER_REPETITION, MAX_REPETITIONS = 0.6, 5
@@ -136,7 +137,7 @@ class Lead(NamedTuple):
         Activity | Change | HostChange | JobRun | UnitsChanged | FileWritten
         | LinesDiffer | ContentDiffers | ValuesDiffer | BootDiffers
         | NewLine | StoppedLine | LastLine
-        | Configured | FileQuoted | Durations | Trap | Finding | EndState
+        | Configured | FileQuoted | Durations | Trap | Decision | Finding | EndState
     )  # fmt: skip
     score: float
     at: float | None = None

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 
 from pcmklog.incidents.claims.observed import EndState
+from pcmklog.incidents.decisions import is_fallback
 from pcmklog.incidents.failures.reasons import extract_arguments
 from pcmklog.incidents.failures.subjects import find_beginning, load_results
 from pcmklog.incidents.leads.configuration import RESOURCES, list_cib_parts, list_file_parts
@@ -21,12 +22,14 @@ from pcmklog.state.host.actions.activity import Activity
 from pcmklog.state.host.changes import HostChange
 from pcmklog.state.host.collected.node_files import map_node_files
 from pcmklog.state.host.peers.peer_files import FileLine, is_compared_by_lines, read_file_lines
+from pcmklog.state.reactions.history import find_unusual_settings, list_decisions
 from pcmklog.store import Row, Store
 
 # Points.
 RESOURCE, CONSTRAINT, OPTIONS, NODE, SECTION, TRAP, OTHER_FINDING, STATE = 0.5, 2.5, 3.0, 2.0, 1.5, 1.5, 1.5, 3.0
 NAMED_FILE, UNCOLLECTED, SLOWER, DURATION, NEAR = 5.0, 2.5, 5.0, 2.0, 1.5
 OWN_PART = 1.5  # for that of a node or resource that failed
+OF_NODE = 2.5  # for a trap outside of the CIB, on a node whose stack failed
 LEAST = 2.0
 MAX_FILES, WHOLE_FILE_LINES, MAX_QUOTED = 6, 12, 6
 MAX_GOOD_RUNS = 3
@@ -51,14 +54,33 @@ def list_stands(
         lead for lead in _list_cib(focus, relations) if any(one.kind in ("error", "word") for one in lead.relations)
     )
     leads += _list_cib(focus, relations) if focus.findings else named_by_errors
+    leads += list_doubts(store, focus, relations) if focus.findings else _list_settings(store, focus)
     if focus.findings:
         leads += _list_membership(store, focus, relations)
-        leads += [*_list_traps(store, focus, relations), *_list_durations(store, focus)]
         leads += (
             Lead(state, STATE - state.is_well, state.at, proof=next(iter(state.evidence), None), sort="state")
             for state in states
         )
     return rank_leads(leads, LEAST)
+
+
+def list_doubts(store: Store, focus: Focus, relations: Relations) -> list[Lead]:
+    """Return the failed checks, the rare settings, and how long what failed took otherwise."""
+    return [*_list_traps(store, focus, relations), *_list_settings(store, focus), *_list_durations(store, focus)]
+
+
+def _list_settings(store: Store, focus: Focus) -> Iterator[Lead]:
+    """Yield the rare settings of what failed; one that somebody is seen to change counts more."""
+    if not store.has("setting"):
+        return
+    of_cib = find_unusual_settings(store, focus.onset, focus.resources if focus.findings else None)
+    for decision in filter(None, (of_cib, *list_decisions(store, focus.moments[0].began - 1, focus.until))):
+        if is_fallback(decision):
+            is_changed = any(origin and origin.user for origin in decision.origins)
+            is_of_fault = decision.reaction.kind != "fenced"  # that has worked
+            yield Lead(
+                decision, OPTIONS + is_of_fault + is_changed / 2, proof=decision.settings[0].proof, sort=decision.entry
+            )
 
 
 def _list_cib(focus: Focus, relations: Relations) -> Iterator[Lead]:
@@ -100,9 +122,10 @@ def _list_traps(store: Store, focus: Focus, relations: Relations) -> Iterator[Le
     for result in run_checks(Setup(store, at=focus.onset)):
         for trap in result.traps:
             found = relations.find(" ".join((result.name, *trap.ids, *trap.values.values())))
+            is_of_node = not (trap.ids or focus.resources) and trap.values.get("node") in focus.nodes
             yield Lead(
                 trap,
-                TRAP + rate_relations(found),
+                TRAP + rate_relations(found) + OF_NODE * is_of_node,
                 proof=next(iter(trap.proofs), None),
                 relations=found,
                 sort=result.name,

@@ -9,6 +9,7 @@ from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from pcmklog.incidents.claims.base import Claim
+from pcmklog.incidents.decision_sentences import describe_settings
 from pcmklog.incidents.leads import lead as leads
 from pcmklog.incidents.sentences import describe_claim
 from pcmklog.model import Finding
@@ -18,6 +19,7 @@ from pcmklog.state.host.actions.job_run import JobRun
 from pcmklog.state.host.changes import HostChange
 from pcmklog.state.host.changes.as_activities import TOOLS
 from pcmklog.state.host.commands.logged import FOLDER
+from pcmklog.state.reactions.model import Decision
 from pcmklog.words import clock, duration, join_first, list_first, listing, times
 
 if TYPE_CHECKING:
@@ -83,6 +85,8 @@ def describe_subject(subject: object) -> str:  # noqa: C901, PLR0911, PLR0912 - 
             return (
                 f"the failed {subject.task} of {subject.resource} ran {duration(subject.failed)}; good ones took {good}"
             )
+        case Decision():
+            return f"rare setting: {describe_settings(subject)}"
         case Finding():
             return f"{subject.id} {subject.code}: {subject.title}"
         case Claim():

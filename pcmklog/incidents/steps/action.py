@@ -81,6 +81,9 @@ def is_needless_search(store: Store, finding: Finding, step: AdviceStep) -> bool
     """Return whether a step of a rule only searches logs that the bundle has; the DC logs why a node is fenced."""
     table = load_commands()
     logs = {table[name].default.log if name in table else "" for name in step.commands}
+    first = table.get(next(iter(step.commands), ""))
+    if step.effect == "reads" and first and first.default.log:  # the other commands only add to that search
+        logs.discard("")
     if not logs or "" in logs:
         return False
     nodes = {finding.node}

@@ -3,17 +3,18 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from difflib import get_close_matches
 from typing import NamedTuple, NoReturn
 
 from pcmklog.model import PcmklogError
-from pcmklog.query.show.files import StoredFile, split_path
+from pcmklog.query.show.files import StoredFile
+from pcmklog.report.paths import match_paths, split_path
 from pcmklog.words import list_first
 
 SPAN = r"\d{1,18}(?:-\d{1,18})?"
 CITATION = re.compile(rf"(?P<name>.+?):(?P<lines>{SPAN}(?:(?:, ?| and ){SPAN})*)[:,.]?")
-LINE_BREAK = re.compile(r"\s*\n\s*")  # the summary wraps a long path
+LINE_BREAK = re.compile(r"\s*\n\s*")  # a narrow terminal wraps a long path
 MARKDOWN_ESCAPE = re.compile(r"\\(?=[^A-Za-z0-9\s])")
 MAX_CANDIDATES, MAX_NEAREST = 8, 3
 MAX_COMPARED_CHARS = 200
@@ -74,20 +75,8 @@ def _match_files(files: Sequence[StoredFile], wanted: list[str]) -> list[StoredF
     if not wanted:
         return []
     named = [file for file in files if file.path.endswith(wanted[-1]) or file.shown.path.endswith(wanted[-1])]
-    return _match_paths(named, wanted, lambda file: (file.shown.path, file.shown.node)) or _match_paths(
+    return match_paths(named, wanted, lambda file: (file.shown.path, file.shown.node)) or match_paths(
         named, wanted, lambda file: (file.path, file.node)
-    )
-
-
-def _match_paths(
-    files: Sequence[StoredFile], wanted: list[str], locate: Callable[[StoredFile], tuple[str, str | None]]
-) -> list[StoredFile]:
-    """Return the files with this whole path, else with this end of it, else with a node and the end of a path."""
-    places = [(file, split_path(path), node) for file in files for path, node in [locate(file)]]
-    return (
-        [file for file, parts, _ in places if parts == wanted]
-        or [file for file, parts, _ in places if parts[-len(wanted) :] == wanted]
-        or [file for file, parts, node in places if node == wanted[0] and parts[1 - len(wanted) :] == wanted[1:]]
     )
 
 

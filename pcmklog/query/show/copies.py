@@ -10,7 +10,8 @@ from itertools import takewhile
 from pcmklog.ingest.identity.host_keys import drop_domain
 from pcmklog.model import PcmklogError
 from pcmklog.query.show.citations import raise_ambiguity
-from pcmklog.query.show.files import StoredFile, split_path
+from pcmklog.query.show.files import StoredFile
+from pcmklog.report.paths import split_path
 from pcmklog.state.host.peers.peer_files import UNDER_ETC
 from pcmklog.words import natural
 

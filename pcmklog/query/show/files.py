@@ -2,19 +2,18 @@
 
 from __future__ import annotations
 
-import re
 from collections import defaultdict
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import NamedTuple
 
 from pcmklog.bundle.files import SECRET_PATH
 from pcmklog.query.show.types import BundleFile
+from pcmklog.report.paths import SEPARATOR
 from pcmklog.store import Row, Store
 
 Clean = Callable[[Sequence[str]], list[str]]
 SECRET_KIND = "key or password file"  # noqa: S105 - a label
 LAST_LINES = "select source, max(first_line + lines - 1) as last from chunk group by source"
-SEPARATOR = re.compile(r"[/!]")
 
 
 class StoredFile(NamedTuple):
@@ -53,11 +52,6 @@ def list_files(store: Store, links: Mapping[str, str], clean: Clean) -> list[Sto
         )
         for path, source in files.items()
     ]
-
-
-def split_path(path: str) -> list[str]:
-    """Return the folders and the name of a file; an archive counts as a folder."""
-    return [part for part in SEPARATOR.split(path) if part not in ("", ".")]
 
 
 def _name_kind(path: str, source: Row) -> str:

@@ -4,9 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from pcmklog.query.show.files import list_files, split_path
+from pcmklog.query.show.files import list_files
 from pcmklog.query.show.reader import FileReader
 from pcmklog.query.show.types import BundleFile, FileList
+from pcmklog.report.paths import split_path
 from pcmklog.words import natural
 
 

@@ -13,8 +13,9 @@ from functools import partial
 from pcmklog.bundle.files import SCHEDULER_INPUT, SHELL_HISTORY
 from pcmklog.ingest.files.classify import LOG_NAME
 from pcmklog.query.show.continued import find_values_below, hide_values_in_line, mark_secret_blocks, measure_indent
-from pcmklog.query.show.files import SECRET_KIND, Clean, StoredFile, split_path
+from pcmklog.query.show.files import SECRET_KIND, Clean, StoredFile
 from pcmklog.query.show.outputs import LISTED_FILE, LISTING, PROCESSES, UNIT_VARIABLES, is_plain_output
+from pcmklog.report.paths import split_path
 from pcmklog.report.privacy.redactor import Redactor
 from pcmklog.report.privacy.secrets.arguments import drop_names, guess_in_process
 from pcmklog.report.privacy.secrets.masking import COVERED, HIDDEN, hide_spans

@@ -119,6 +119,7 @@ def _write_parts(report: IncidentReport, number: int, local_time: str | None, *,
         "reactions": [*_write_reactions(report)],
         "suspects": [*_write_suspects(report, proof)],
         "evidence": evidence,
+        "key_lines": _write_key_lines(report),
         "nearby": [*_write_causes(report, report.nearby, is_nearby=True)],
         "worse": worse,
         "related": _write_related(report),
@@ -173,6 +174,16 @@ def _write_reactions(report: IncidentReport) -> Iterator[Entry]:
         from pcmklog.report.postmortem.reactions import write_decisions  # noqa: PLC0415 - few bundles have any
 
         yield from write_decisions(report.decisions, report.read_line, has_cause=report.grade == "cause")
+
+
+def _write_key_lines(report: IncidentReport) -> list[Entry]:
+    """Return the lines, unless there is only that of the failure."""
+    if not report.key_lines:
+        return []
+    from pcmklog.report.postmortem.key_lines import write_key_lines  # noqa: PLC0415 - a paste has no leads
+
+    entries = [*write_key_lines(report)]
+    return entries if entries[1:] else []
 
 
 def _write_triggers(report: IncidentReport) -> list[Entry]:

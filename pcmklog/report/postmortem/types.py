@@ -8,7 +8,7 @@ from typing import Any, Literal, NotRequired, TypedDict
 
 Part = Literal[
     "impact", "trigger", "failure", "cause", "suspects", "evidence", "nearby", "worse", "related", "ruled_out", "state",
-    "done", "remarks", "grounds", "exposure", "reactions",
+    "done", "remarks", "grounds", "exposure", "reactions", "key_lines",
 ]  # fmt: skip
 LABELS: dict[Part, str] = {
     "impact": "Impact",
@@ -19,6 +19,7 @@ LABELS: dict[Part, str] = {
     "grounds": "Grounds",
     "suspects": "Suspects",
     "evidence": "Evidence",
+    "key_lines": "Lines of that time",
     "nearby": "Around the same time",
     "worse": "Made worse by",
     "reactions": "Why the cluster reacted so",
@@ -258,6 +259,7 @@ class Incident(Steps):
     reactions: NotRequired[list[Entry]]  # why the cluster answered a failure as it did
     suspects: list[Entry]
     evidence: list[Entry]
+    key_lines: NotRequired[list[Entry]]  # where the cause is open; quoted in order of time, and not interpreted
     nearby: list[Entry]  # a first fault that is not shown to have led to the headline, with its own cause
     worse: list[Entry]
     related: list[Entry]
@@ -425,6 +427,13 @@ class CollectionRequest(TypedDict):
     commands: list[str]
 
 
+class ShortPath(TypedDict):
+    """A short name of a cited file, which `pcmklog show` takes."""
+
+    path: str
+    short: str
+
+
 class Postmortem(TypedDict):
     """The post-mortem that opens a report: summary, incidents, actions, and what was and was not covered."""
 
@@ -454,6 +463,7 @@ class Postmortem(TypedDict):
     not_covered: list[Entry]
     needed: list[str]
     requests: list[CollectionRequest]
+    short_paths: NotRequired[list[ShortPath]]
     statements: NotRequired[list[Statement]]  # only with notes
 
 
@@ -469,7 +479,7 @@ def select_entries(incident: Incident, part: Part) -> list[Entry]:
     if part in ("trigger", "exposure"):
         is_wanted = part == "exposure"
         return [entry for entry in incident.get("trigger", ()) if entry.get("is_exposure", False) == is_wanted]
-    if part == "grounds" and is_concluded(incident):
+    if part in ("grounds", "key_lines") and is_concluded(incident):
         return []
     if part != "cause" or "grade" not in incident:  # a stored report of an earlier release has no grades
         return incident.get(part, [])

@@ -46,6 +46,7 @@ class LineBlock:
     is_request: bool = False  # for what is still needed
     is_firm: bool = False  # it does not give way to an inserted block
     is_inserted: bool = False  # it is always shown, and takes room only from what is of little weight
+    is_extra: bool = False  # it is always shown, and takes no room from others
 
 
 def choose_blocks(blocks: Sequence[LineBlock], room: int, *, steps_first: bool = False) -> list[LineBlock]:
@@ -57,7 +58,7 @@ def choose_blocks(blocks: Sequence[LineBlock], room: int, *, steps_first: bool =
         key=lambda block: (_effective_rank(block), steps_first and not (block.steps or block.is_request)),
     ):
         size = sum(len(one.lines) for one in (block, *followers[block]))
-        if block.is_inserted:
+        if block.is_inserted or block.is_extra:
             chosen.add(block)
         elif block.rank == ALWAYS or (size <= room and (block.continues is None or block.continues in chosen)):
             room -= size

@@ -32,6 +32,7 @@ from pcmklog.report.text.blocks import (
     LineBlock,
     StyledText,
 )
+from pcmklog.report.text.key_lines import write_key_lines
 from pcmklog.report.text.paragraphs import INDENT, ParagraphWriter
 
 LABEL_WIDTH, MIN_WIDTH_FOR_COLUMNS = 9, 40
@@ -57,6 +58,7 @@ PARTS: tuple[tuple[Part, str, int, int | None], ...] = (
 
 TRIGGERING: tuple[Part, ...] = ("trigger", "exposure")
 QUOTING: tuple[Part, ...] = ("failure", "cause", "nearby")  # the parts that cite a line
+MAX_STATE_CHARS = 200  # a longer state needs room
 UNKNOWN = "not in the logs"  # a basis
 READ_EVIDENCE = "Look for the cause among the changes and unusual log lines of that time:"
 
@@ -79,6 +81,8 @@ class IncidentWriter:
         self.guards_failure = not self.has_cause and len(out.report.get("incidents", ())) > 1
         self.is_only_proof = not any(one["lines"] for part in QUOTING for one in select_entries(incident, part))
         self.indent = INDENT + " " * LABEL_WIDTH * (out.width >= MIN_WIDTH_FOR_COLUMNS)
+        self.key_lines = select_entries(incident, "key_lines") if self.is_first and not self.details else []
+        self.quoted = {facts.format_location(line) for entry in self.key_lines for line in entry["lines"]}
         self.sequence, self.in_sequence = self._write_sequence()
 
     def _write_sequence(self) -> tuple[Sequence[Line], frozenset[str]]:
@@ -103,6 +107,8 @@ class IncidentWriter:
         for part, label, of_first, of_others in PARTS:
             if part == "trigger" and self.sequence:
                 yield LineBlock(ALWAYS, self.sequence, self.title, is_inserted=True)
+            if part == "nearby" and self.key_lines:
+                yield LineBlock(ALWAYS, write_key_lines(self.out, self.key_lines), self.title, is_extra=True)
             rank = of_first if self.is_first else of_others
             if rank is None or not (entries := self._select(part)):
                 continue
@@ -140,6 +146,8 @@ class IncidentWriter:
             if part == "ruled_out" and self.has_cause:
                 return []
             entries = [one | {"text": one.get("brief", one["text"])} for one in entries if one.get("brief") != ""]
+        if part in ("evidence", "suspects"):
+            entries = [entry for entry in entries if entry.get("test") or not self._is_quoted(entry)]
         if part == "grounds" and not self.details:
             return sorted(entries, key=lambda one: one["basis"] != UNKNOWN)
         if part == "failure":
@@ -148,6 +156,10 @@ class IncidentWriter:
         if part in ("state", "ruled_out") and entries and not any(map(has_code, entries)):  # one paragraph
             return [entries[0] | {"text": " ".join(entry["text"] for entry in entries)}]
         return entries
+
+    def _is_quoted(self, entry: Entry) -> bool:
+        """Return whether the key lines have the line of an entry."""
+        return bool(entry["lines"]) and facts.format_location(entry["lines"][0]) in self.quoted
 
     def _write_part(self, part: Part, label: str, entries: Sequence[Entry], rank: int) -> Iterator[LineBlock]:
         """Yield the entries; those after the one that cites a line have a lower rank."""
@@ -177,7 +189,7 @@ class IncidentWriter:
             if self.is_first and part in QUOTING and entry["finding"] and entry["text"] and is_proof:
                 later = FOURTH if quoted or at else ALWAYS if part == "cause" and entry.get("needs_proof") else SECOND
                 later = min(later, own) if part == "failure" and self.guards_failure and not (at or quoted) else later
-                proofs = (self._write_proof(line, "Proof") for line in entry["lines"])
+                proofs = (self._write_proof(line, "Proof") for line in entry["lines"] if not self._is_quoted(entry))
                 yield from (LineBlock(later, proof, block, is_firm=True) for proof in proofs)
 
     def _rank_setting(self, entry: Entry, at: int) -> int:
@@ -192,14 +204,15 @@ class IncidentWriter:
             return ALWAYS
         if part == "worse" and not at and self.incident.get("precautions"):  # such as why a copy does not start
             return ALWAYS
-        if part == "cause":
-            return ESSENTIAL if entry.get("is_minor") else ALWAYS
+        if part in ("cause", "state"):
+            is_long = part == "state" and len(entry["text"]) > MAX_STATE_CHARS
+            return ESSENTIAL if is_long or entry.get("is_minor") else ALWAYS
         if (part in TRIGGERING and not at and entry["finding"]) or (part == "grounds" and entry["basis"] == UNKNOWN):
             return ESSENTIAL  # a fault that the cause does not explain
-        if part == "failure" and not at and self.is_failure_proof:
-            return ALWAYS if entry["quote"] else FIRST
         is_all_known = self.guards_failure and not at
-        main = ESSENTIAL if self._select("reactions") else FIRST  # a setting is no reason to leave out a main failure
+        main = ALWAYS if self._select("reactions") else FIRST  # a setting is no reason to leave out a main failure
+        if part == "failure" and not at and self.is_failure_proof:
+            return ALWAYS if entry["quote"] else main
         return main if part == "failure" and (is_all_known or self._is_leading_fencing(entry)) else rank
 
     def _write_suspects(self, entries: Sequence[Entry], rank: int) -> Iterator[LineBlock]:
@@ -209,11 +222,12 @@ class IncidentWriter:
             lines = self._write_entry("" if at else "Suspects", entry | {"text": text})
             if entry["lines"]:
                 lines += self._write_source(entry["lines"][0])
-            yield (before := LineBlock(max(rank, SECOND) if at else rank, lines, before))
+            is_needed = self.is_first and not (self.has_cause or self.details)  # the steps refer to them
+            yield (before := LineBlock(ESSENTIAL if is_needed else max(rank, SECOND) if at else rank, lines, before))
 
     def _list_tests(self) -> list[str]:
         """Return the steps that would decide about the suspects; where no step is known, where to look."""
-        incident, suspects = self.incident, self.incident.get("suspects", [])
+        incident, suspects = self.incident, self._select("suspects")
         tests = [
             f"For suspect ({letter}): {test}" if len(suspects) > 1 else test
             for letter, entry in zip(ascii_lowercase, suspects, strict=False)
@@ -223,7 +237,13 @@ class IncidentWriter:
             return tests
         if self.has_cause:
             return []
-        if tests or incident["actions"] or self.out.report["postmortem"]["needed"] or facts.is_excerpt(self.out.report):
+        if (
+            tests
+            or self.key_lines
+            or incident["actions"]
+            or self.out.report["postmortem"]["needed"]
+            or facts.is_excerpt(self.out.report)
+        ):
             return tests
         return [f"{READ_EVIDENCE}\n`pcmklog evidence <bundle> {incident['id']}`"]
 
@@ -278,4 +298,5 @@ class IncidentWriter:
     def _write_source(self, line: Row, *, is_inferred: bool = False) -> list[Line]:
         """Return where a line stands, and whether it only lets the cause be inferred."""
         lead = "inferred from " if is_inferred else ""
-        return self.out.write_remark(f"({lead}{facts.format_location(line)})", self.indent)
+        place = self.out.cite(line, self.out.width - len(f"{self.indent}({lead})"))
+        return self.out.write_remark(f"({lead}{place})", self.indent)

@@ -24,6 +24,15 @@ class ParagraphWriter:
     def __init__(self, report: Report, width: int) -> None:
         self.report, self.width = report, width
         self.by_id = {finding.get("id"): finding for finding in facts.get_rows(report, "findings")}
+        rows = facts.get_rows(facts.get_section(report, "postmortem"), "short_paths")
+        self._short_paths = {row["path"]: row["short"] for row in rows}
+
+    def cite(self, line: Row, room: int = 0) -> str:
+        """Return the place of a line: with its whole path if there is room for that, else with a short one."""
+        place = facts.format_location(line)
+        if measure_width(place) <= room or line.get("file") not in self._short_paths:
+            return place
+        return facts.format_location({**line, "file": self._short_paths[line["file"]]})
 
     def wrap(self, text: str, *start: StyledText, indent: str = INDENT, style: str = "") -> list[Line]:
         """Return text in lines; the first begins with `start`, the others with `indent`."""
@@ -44,7 +53,7 @@ class ParagraphWriter:
     def write_log_line(self, line: Row, indent: str) -> list[Line]:
         """Return the place of a line, and its message."""
         message = self.wrap(format_message(line["text"]), StyledText(indent), indent=indent)
-        return [*self.write_remark(facts.format_location(line), indent), *message]
+        return [*self.write_remark(self.cite(line, self.width - len(indent)), indent), *message]
 
     def write_step(self, label: StyledText, step: str, indent: str) -> list[Line]:
         """Return a step.  Code of several lines is not indented, because that would change a here-document."""

@@ -1,11 +1,12 @@
 """The post-mortem for a terminal: what was down, why, and what to do, on one screen whatever was found.
 
-No sentence is cut.  What has no room is left out whole, the least important first, and the last line says so.
+No sentence is cut.  What has no room is left out whole, the least important first; the last line counts such steps.
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from math import ceil
 
 from pcmklog.report import facts, wording
 from pcmklog.report.facts import Report, Row
@@ -53,19 +54,17 @@ NARROWEST, WIDTH = 20, 80
 MAX_NODE_NAME = 24  # cells to which the names of nodes are padded
 MAX_TOLD = 4
 MAX_WORK, MAX_BRIEF_WORK = 8, 2
-LEFT_OUT = "The report has more details."
-REQUEST_LEFT_OUT = "The report has the command that collects what is still needed."
 TRY_TOOLS = "Try `pcmklog evidence` or `ask`."
 FIND_CAUSE = "For the cause, try `pcmklog evidence` or `ask`."
-ALL_WELL = "If a service failed anyway, see `pcmklog evidence`. The report has more details."
+ALL_WELL = "If a service failed anyway, see `pcmklog evidence`."
 PRODUCTS, APART = ("corosync", "cman", "pacemaker"), 0.05
 
 
 def render(report: Report, colour: bool = False, width: int = WIDTH, *, details: bool = False) -> str:  # noqa: FBT001, FBT002 - the views' common face
     """Return the summary in lines of `width` cells, but for long commands; ANSI sequences only with `colour`.
 
-    A single fault has at most 25 lines, unless its impact, cause, proof and required steps alone need more;
-    the table of a broken startup or shutdown can add up to 5.
+    A single fault has at most 25 lines, unless its impact, cause, proof, state and required steps alone need more;
+    the table of a broken startup or shutdown, and the lines that stand for an open cause, come on top.
     `details` is for readers without the page: they also get related events, the prevention and what was not covered.
     """
     screen = _Screen(report, max(width, NARROWEST), details=details)
@@ -104,46 +103,30 @@ def _select_told(report: Report) -> list[Incident]:
 
 
 def _choose_full(screen: _Screen) -> list[LineBlock]:
-    blocks = [*screen.write_blocks()]
+    """Return the blocks that have room, and the footer if that has something to say."""
+    blocks, request = [*screen.write_blocks()], screen.first_request
     chosen = choose_blocks(blocks, screen.height)
-    if len(chosen) < len(blocks):
-        return _shorten(screen, blocks)
-    return _add_hint(screen, chosen, FIND_CAUSE) if screen.lacks_cause else chosen
-
-
-def _add_hint(screen: _Screen, chosen: Sequence[LineBlock], hint: str) -> list[LineBlock]:
-    """Return the blocks and a last line; on a full screen only an empty line gives way to it."""
-    blocks = [*chosen, LineBlock(ALWAYS, screen.write_remark(hint, ""))]
-    is_full = sum(len(block.lines) for block in blocks) > screen.height
-    gap = next((block for block in blocks if is_full and block.lines and not block.lines[0]), None)
-    return [LineBlock(block.rank, block.lines[1:]) if block is gap else block for block in blocks]
-
-
-def _write_hint(steps: int, *, lacks_request: bool) -> str:
-    """Return where to look for the cause and what is left out, within 80 cells."""
-    more = wording.format_count(steps, "more step") if steps else "more details"
-    if not lacks_request:
-        return f"{FIND_CAUSE} The report has {more}."
-    left_out = f"{more}, and what to send" if steps else "the command that collects data"
-    return f"{TRY_TOOLS} The report has {left_out}."
-
-
-def _shorten(screen: _Screen, blocks: Sequence[LineBlock]) -> list[LineBlock]:
-    """Return the blocks of a full screen, and a last line on what is left out."""
-    request, room = screen.first_request, screen.height - len(screen.write_remark(REQUEST_LEFT_OUT, ""))
-    chosen, end = choose_blocks(blocks, room), LEFT_OUT
+    if not _write_footer(screen, blocks, chosen):
+        return chosen
+    room = screen.height - ceil(WIDTH / screen.width)
+    chosen = choose_blocks(blocks, room)
     if request and request not in chosen and request.continues in chosen:
-        if request in (other := choose_blocks(blocks, room, steps_first=True)):
-            chosen = other
-        else:
-            end = REQUEST_LEFT_OUT
-    steps = sum(block.steps for block in blocks if block not in chosen)
-    if screen.lacks_cause:
-        return _add_hint(screen, chosen, _write_hint(steps, lacks_request=end == REQUEST_LEFT_OUT))
-    if steps:
-        more = "the command that collects data" if end == REQUEST_LEFT_OUT else "more details"
-        end = f"The report has {wording.format_count(steps, 'more step')}, and {more}."
-    return [*chosen, LineBlock(ALWAYS, screen.write_remark(end, ""))]
+        other = choose_blocks(blocks, room, steps_first=True)
+        chosen = other if request in other else chosen
+    return [*chosen, LineBlock(ALWAYS, screen.write_remark(_write_footer(screen, blocks, chosen), ""))]
+
+
+def _write_footer(screen: _Screen, blocks: Sequence[LineBlock], chosen: Sequence[LineBlock]) -> str:
+    """Return where to look for an open cause, and which steps had no room, within 80 cells."""
+    steps, request = sum(block.steps for block in blocks if block not in chosen), screen.first_request
+    left_out = wording.format_count(steps, "more step") if steps else ""
+    hint = FIND_CAUSE
+    if request and request not in chosen and request.continues in chosen:
+        left_out, hint = f"{left_out}, and what to send" if steps else "the command that collects data", TRY_TOOLS
+    elif screen.details and len(chosen) < len(blocks):  # its reader has no page
+        left_out = f"{left_out}, and more details" if steps else "more details"
+    sentences = [hint] if screen.lacks_cause else []
+    return " ".join([*sentences, f"The report has {left_out}."] if left_out else sentences)
 
 
 class _Screen(ParagraphWriter):

@@ -13,7 +13,6 @@ otherwise the network, sbd or a file system.
 ## What to do
 1. [changes] Find the service that failed first on <node>, and repair it; systemd does not try again by itself:
    @list-failed-services
-   @read-cluster-log
    @reset-failed-services
    @goal node-runs
 2. If sbd found a fencing message, find out why the node was fenced, then clear its slot:

@@ -1,11 +1,14 @@
-"""Find the resources whose next start would be their first."""
+"""Find the resources whose next start would be their first, and those that will have none."""
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from math import inf
 
+from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.history.changes import read_change_history
 from pcmklog.state.nodes.roster import load_last_placement
+from pcmklog.state.placement.history import find_input, load_cib
 from pcmklog.state.resources.places import find_places, read_service_history
 from pcmklog.state.status.status_facts import list_status_facts
 from pcmklog.store import Store
@@ -25,3 +28,12 @@ def list_untried(store: Store) -> set[str]:
         if last is None or any(unit and unit in change.target for change in later):
             untried.add(name)
     return untried
+
+
+def is_deleted(store: Store, resources: Iterable[str], since: float | None) -> bool:
+    """Return whether the CIB had these resources at a time, and has none of them in the end."""
+    then, last = find_input(store, since), find_input(store)
+    if since is None or then is None or last is None or (last.ts or -inf) <= since:
+        return False
+    before, after, names = load_cib(store, then.source), load_cib(store, last.source), {*map(strip_instance, resources)}
+    return bool(before and after and names <= before.resources.keys() and names.isdisjoint(after.resources))

@@ -70,11 +70,20 @@ def mask_quoted_lines(store: Store, report: Section) -> Section:
     def is_allowed(line: Section) -> bool:
         return (line["file"], line["line"]) in cited or name_application(store, line) is None
 
+    def mask_incident(incident: Section) -> Section:
+        allowed = [entry for entry in incident["key_lines"] if all(map(is_allowed, entry["lines"]))]
+        return incident | {"key_lines": allowed}
+
     postmortem: Section = report["postmortem"]
-    return postmortem | {
-        key: [entry | {"lines": [*filter(is_allowed, entry["lines"])]} for entry in postmortem[key]]
-        for key in ("lines", "not_covered")
-    }
+    incidents = {key: [*map(mask_incident, postmortem[key])] for key in ("incidents", "other_incidents")}
+    return (
+        postmortem
+        | incidents
+        | {
+            key: [entry | {"lines": [*filter(is_allowed, entry["lines"])]} for entry in postmortem[key]]
+            for key in ("lines", "not_covered")
+        }
+    )
 
 
 def list_quoted_lines(part: object) -> Iterator[Section]:

@@ -1,0 +1,29 @@
+"""Write the lines that an incident without a known cause quotes."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from pcmklog.incidents.incident_report import IncidentReport
+from pcmklog.incidents.leads.lead import NewLine
+from pcmklog.incidents.leads.wording import describe_subject
+from pcmklog.model import Finding
+from pcmklog.report.postmortem.types import Entry, make_entry
+from pcmklog.report.quotations import format_message
+from pcmklog.words import format_iso
+
+
+def write_key_lines(report: IncidentReport) -> Iterator[Entry]:
+    """Yield an entry for each line, once.  Only a change, a difference or a setting gets words of ours."""
+    known: set[str] = set()
+    for lead in report.key_lines:
+        lines = [line for proof in (lead.proof, *lead.lines) if proof is not None and (line := report.read_line(proof))]
+        at = format_iso(lead.at)
+        if not isinstance(lead.subject, NewLine | Finding):
+            own = [lines.pop(0)._asdict()] if lines and lead.proof is not None else []
+            yield make_entry(describe_subject(lead.subject), own, at=at)
+        for line in sorted(lines, key=lambda line: (line.file, line.line)):
+            message = format_message(line.text).split(": ", 1)[-1]  # several logs have it, with other prefixes
+            if not any(message.endswith(other) or other.endswith(message) for other in known):
+                known.add(message)
+                yield make_entry("", [line._asdict() | {"node": line.node or lead.node}], at=at)

@@ -1,0 +1,73 @@
+"""Where the cause is open, the summary quotes the lines around the first failure, and `show` takes their places."""
+
+import re
+from types import SimpleNamespace
+
+import pytest
+
+from pcmklog.analyze import analyze
+from pcmklog.report import render
+from pcmklog.report.paths import list_short_paths, match_paths, split_path
+from tests.support.paths import SAMPLES
+from tests.support.reports import sample_report
+
+VANISHED = next(SAMPLES.glob("lab/storage/mount_vanishes/media-report.*"))
+NOISY = next(SAMPLES.glob("lab/shutdown/slow_squid_stop/egress-report.*"))
+SOSREPORT = next(SAMPLES.glob("lab/nodes/silent_hardware_reset/sosreport-tky-ns2-*"))
+
+
+def list_key_lines(report):
+    return report["postmortem"]["incidents"][0]["key_lines"]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("bundle", [VANISHED, NOISY, SOSREPORT], ids=lambda path: path.parent.name)
+def test_up_to_eight_lines_are_quoted_in_order_of_time(bundle):
+    times = [entry["at"] or "" for entry in list_key_lines(sample_report(bundle))]
+    assert 2 <= len(times) <= 8
+    assert times == sorted(times)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("view", ["text", "md"])
+def test_the_line_before_the_failure_is_shown(view):
+    assert (
+        "srv-media.mount: Deactivated"
+        in " ".join(render(sample_report(VANISHED), view).split()).partition("Lines of that time")[2]
+    )
+
+
+@pytest.mark.slow
+def test_errors_of_other_programs_are_not():
+    assert not re.search("nrpe|log-shipper|metrics-agent|trainee", str(list_key_lines(sample_report(NOISY))))
+
+
+@pytest.mark.slow
+def test_a_known_cause_needs_no_lines():
+    assert list_key_lines(sample_report(SAMPLES / "lab/service_start/unit_left_masked/webproxy-report.tar.gz")) == []
+
+
+@pytest.mark.slow
+def test_lines_of_applications_can_be_left_out():
+    bundle = SAMPLES / "settings/ip_version.tar.xz"
+    assert "sed -i" in str(list_key_lines(sample_report(bundle)))
+    assert "sed -i" not in str(list_key_lines(analyze([bundle], application_lines=False, stories=False)))
+
+
+@pytest.mark.slow
+def test_show_takes_the_citation_of_a_sosreport_as_the_screen_has_it(run):
+    place = re.search(r"link: 0 is down\s+\((\S+:\d+)\)", render(sample_report(SOSREPORT), "text"))[1]
+    assert "link: 0 is down" in run("show", SOSREPORT, place).stdout
+
+
+def test_a_short_path_means_one_file_even_where_each_sosreport_has_a_copy():
+    files = [
+        SimpleNamespace(
+            path=f"sosreport-{host}-2027-01-01-{suffix}/sos_commands/crm_report/{node}/ha-log.txt", node=node
+        )
+        for host, suffix in (("n1", "abcdefg"), ("n2", "hijklmn"))
+        for node in ("n1", "n2")
+    ]
+    for file, row in zip(files, list_short_paths(files, [file.path for file in files]), strict=True):
+        assert len(row["short"]) < 40
+        assert match_paths(files, split_path(row["short"]), lambda file: (file.path, file.node)) == [file]
