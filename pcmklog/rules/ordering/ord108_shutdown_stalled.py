@@ -52,11 +52,14 @@ from pcmklog.rules.ordering._held_stops import (
 )
 from pcmklog.state.host.peers.peer_files import read_etc_files
 from pcmklog.state.nodes.absences import read_absences
+from pcmklog.state.nodes.away import find_last_run
 from pcmklog.state.nodes.run_index import has_pacemaker_started
 from pcmklog.state.sequences.coverage import find_coverage
+from pcmklog.state.sequences.daemon_run import MESSAGING
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, duration
 
+AT_ONCE_S = 2.0
 UNFINISHED = 30.0  # seconds that the log must go on after a stop that has no end
 SLOW = 20.0  # seconds from which a stop that ended well is worth a word
 EPISODE_S = 1800.0  # the scheduler repeats itself at least every 15 minutes
@@ -119,7 +122,6 @@ def shutdown_stalled(store: Store) -> Iterator[Finding]:
     told: dict[str, list[Row]] = defaultdict(list)
     for sign in store.rows(SIGNS):
         told[sign.node].append(sign)
-    covered = find_coverage(store)
     reported: set[int] = set()
     for stop in store.rows(STOPS):
         until = stop.over if stop.over is not None else stop.log_end
@@ -128,7 +130,7 @@ def shutdown_stalled(store: Store) -> Iterator[Finding]:
         whole = stop.role == "mcp" or stop.stack == "plugin-v0"
         if not whole:
             signs = [sign for sign in signs if sign.kind.startswith("unit.") and "corosync" in sign.text]
-        endless = stop.over is None and covered.covers(stop.stopping, UNFINISHED, stop.node)
+        endless = _is_endless(store, stop)
         if stop.role == "messaging" and stop.refused:
             continue
         if _serious(signs) or endless or (whole and stop.over is None and is_given_up(store, stop.node, stop.stopping)):
@@ -146,6 +148,14 @@ def shutdown_stalled(store: Store) -> Iterator[Finding]:
                 held = HeldStop(first.rsc, node, first.ts, first.id)
                 is_over = has_pacemaker_started(store, node, last.ts)
                 yield _report_failed_stop(found, held, f" at {clock(first.ts)}", is_over=is_over)
+
+
+def _is_endless(store: Store, stop: Row) -> bool:
+    """Return whether the log goes on without the end of a stop, unless all daemons fell silent as Corosync ended."""
+    if stop.over is not None or not find_coverage(store).covers(stop.stopping, UNFINISHED, stop.node):
+        return False
+    corosync = find_last_run(store, stop.node, MESSAGING, stop.stopping)
+    return not (corosync and corosync.ended and stop.log_end - stop.stopping <= AT_ONCE_S)
 
 
 def _name_obstacle(store: Store, found: Finding, stop: Row, signs: list[Row]) -> Finding:
@@ -228,7 +238,9 @@ def _serious(signs: list[Row]) -> bool:
 
 def _finding(store: Store, stop: Row, until: float, signs: list[Row], *, endless: bool) -> Finding:
     reason = _reason(signs)
-    took = duration(until - stop.stopping)
+    is_silent = endless and until - stop.stopping < UNFINISHED  # only the lines of other programs go on
+    last = find_coverage(store).find_end(stop.node) if is_silent else None
+    took = duration((last or until) - stop.stopping)
     end = f"not complete after {took}" if endless else f"complete after {took} only"
     return Finding(
         stop.node,
