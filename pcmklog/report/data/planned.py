@@ -7,7 +7,7 @@ from math import inf
 from typing import NamedTuple
 
 from pcmklog.database.near import has_time_between
-from pcmklog.incidents.downtime import merge_outages
+from pcmklog.incidents.downtime import REACTION_S, merge_outages
 from pcmklog.incidents.findings.evidence import build_evidence_row
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.outage_sentences import describe_outage
@@ -21,10 +21,10 @@ from pcmklog.state.nodes.shutdowns import find_shutdown
 from pcmklog.state.planned import MAX_EXAMINED, Interruption, Order, find_planned, list_interrupted
 from pcmklog.state.procedures.model import WorkStep
 from pcmklog.state.resources.blocked import list_holds
-from pcmklog.state.resources.tables import Outage, group_by_service
+from pcmklog.state.resources.tables import Outage, group_by_service, index_services
 from pcmklog.state.unexplained import Stop, find_other_stops
 from pcmklog.store import Row, Store
-from pcmklog.words import clock, duration, format_iso, join_first, times
+from pcmklog.words import clock, duration, format_iso, join_first, listing, times
 
 MAX_SERVICES = 3  # that have a sentence of their own in an entry
 MAX_EDITS = 2
@@ -60,18 +60,42 @@ def find_stops(store: Store, reports: Sequence[IncidentReport] = (), window: Win
         one for one in read_absences(store) if one.is_planned and one not in away and since <= one.left <= until
     ]
     others = find_other_stops(store, left[-MAX_EXAMINED:], [] if reports else absences[-MAX_EXAMINED:])
-    work = select_work(store, reports, window)
+    ordered = {row: stop.order.ts for stop in found for row in stop.outages}
+    ordered |= {row: stop.order.ts for stop in others if stop.order for row in stop.outages}
+    work = select_work(store, reports, window, ordered)
     others = [stop._replace(order=stop.order or _find_order_in_work(stop, work)) for stop in others]
     of_work = [
         stop for stop in others if (own := _find_work(stop, work)) and own.outcome == "finished" and _is_over(stop)
     ]
     stops = sorted([*(Stop(one.order.ts, *one) for one in planned), *of_work], key=lambda stop: stop.ts)
-    return Stops(
+    dated = Stops(
         store,
         [one for one in stops if window.is_about(row.resource for row in one.outages)],
         [one for one in others if one not in of_work and window.is_about(row.resource for row in one.outages)],
         [rows for rows in left[:-MAX_EXAMINED] if window.is_about(row.resource for row in rows)],
         work,
+    )
+    return _open_unwatched_begins(dated)
+
+
+def _open_unwatched_begins(stops: Stops) -> Stops:
+    """Return the stops without an earliest begin for the services that nobody had watched until they were stopped."""
+    services = index_services(stops.store)
+    opened = {
+        row: row._replace(earliest=None, basis="assumed")
+        for told in stops.work
+        for row in told.outages
+        if row.ended and told.work.is_unwatched_before(row, services[row.resource].parent)
+    }
+
+    def reopen(rows: Sequence[Outage]) -> tuple[Outage, ...]:
+        return tuple(opened.get(row, row) for row in rows)
+
+    return stops._replace(
+        planned=[stop._replace(outages=reopen(stop.outages)) for stop in stops.planned],
+        others=[stop._replace(outages=reopen(stop.outages)) for stop in stops.others],
+        older=[*map(reopen, stops.older)],
+        work=[told._replace(outages=reopen(told.outages)) for told in stops.work],
     )
 
 
@@ -168,6 +192,8 @@ def _describe_occasion(store: Store, stop: Stop) -> Iterator[str]:
             yield f"The cluster was being stopped on {row.source}."
         elif away and away.rejoined and 0 <= row.began - away.rejoined <= FAILBACK_S:
             yield f"{row.target} had just rejoined."
+        elif gone := [left.node for left in read_absences(store) if 0 <= row.began - left.noticed <= REACTION_S]:
+            yield f"{listing(gone)} had just left the cluster."
 
 
 def _describe_holds(store: Store, stop: Stop) -> list[str]:

@@ -2,16 +2,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from math import inf
 from typing import NamedTuple
 
 from pcmklog.database.rows import group_rows
 from pcmklog.incidents.claims.concluded import is_misstep
-from pcmklog.incidents.downtime import measure_downtime, merge_outages
+from pcmklog.incidents.downtime import list_down_meanwhile, measure_downtime, merge_outages
 from pcmklog.incidents.findings.evidence import build_evidence_row
 from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.incident_report import IncidentReport
+from pcmklog.incidents.outage_sentences import format_range
 from pcmklog.incidents.steps.action import render_step
 from pcmklog.incidents.window import Window
 from pcmklog.incidents.work_sentences import advise_on_misstep, describe_misstep, describe_step, name_work
@@ -47,15 +48,26 @@ class ToldWork(NamedTuple):
             return "unfinished"
         return "deviated" if self.work.missteps else "finished"
 
+    def list_summed(self) -> list[Outage]:
+        """Return the outages whose length its entry gives: those of the services that came back in the end."""
+        left = {row.resource for row in self.outages if row.ended is None}
+        return [row for row in self.outages if row.resource not in left]
 
-def select_work(store: Store, reports: Sequence[IncidentReport], window: Window) -> list[ToldWork]:
-    """Return the work of a time range.  What began in the course of an incident is its repair, and was not planned."""
+
+def select_work(
+    store: Store, reports: Sequence[IncidentReport], window: Window, ordered: Mapping[Outage, float]
+) -> list[ToldWork]:
+    """Return the work of a time range.  What began in the course of an incident is its repair, and was not planned.
+
+    `ordered` has the time of the command or change that asked for an outage.
+    """
     incidents = [*(report.incident for report in reports), *window.others]
     planned = [work for work in list_work(store) if not any(_is_repair(work, incident) for incident in incidents)]
     told = {row for incident in incidents for row in incident.outages}
     costs: dict[int, list[Outage]] = {}
     for row in (row for row in list_interrupted(store) if row not in told) if planned else ():
-        steps = ((at, number) for number, work in enumerate(planned) if (at := work.date_step_for(row)) is not None)
+        dates = (work.date_step_for(row, ordered.get(row, -inf)) for work in planned)
+        steps = ((at, number) for number, at in enumerate(dates) if at is not None)
         costs.setdefault(max(steps, default=(0.0, -1))[1], []).append(row)
     causes = ((claim, report.incident) for report in reports for claim in report.cause if is_misstep(claim))
     blamed = {claim.evidence[0]: incident for claim, incident in causes}
@@ -94,7 +106,7 @@ def write_work_entry(store: Store, told: ToldWork) -> WorkEntry:
     with told_on(work.began):
         span = " to ".join(dict.fromkeys((clock(work.began), clock(ended))))
         opening = f"{span}, {name_work(work)}"
-        text = " ".join(("; ".join((opening, *_describe_cost(told))) + ".", *_describe_outcome(told)))
+        text = " ".join(("; ".join((opening, *_describe_cost(store, told))) + ".", *_describe_outcome(told)))
         brief = " ".join((f"{opening}.", *_describe_missteps(work)))
         steps = _write_steps(store, work)
     return {
@@ -114,7 +126,7 @@ def write_work_entry(store: Store, told: ToldWork) -> WorkEntry:
     }
 
 
-def _describe_cost(told: ToldWork) -> Iterator[str]:
+def _describe_cost(store: Store, told: ToldWork) -> Iterator[str]:
     """Yield what was down, and for how long the cluster did not watch."""
     merged = merge_outages(told.outages)
     if lasting := [row for row in merged if row.ended is None]:
@@ -132,15 +144,25 @@ def _describe_cost(told: ToldWork) -> Iterator[str]:
         what = list_first([*dict.fromkeys(hold.subject or "the services" for hold in holds)], MAX_SERVICES)
         until = max(hold.until or inf for hold in holds)
         when = f"since {clock(holds[0].ts)}" if until == inf else f"for {duration(until - holds[0].ts)}"
+        if any(row.earliest is None and row.ended for row in merged):
+            when += ", and downtime in that period is not counted"
         yield f"the cluster {'has not watched' if until == inf else 'did not watch'} {what} {when}"
-    elif not (merged or told.incidents):
+    elif not (merged or told.incidents or _is_beside_outage(store, told.work)):
         yield "no outage is logged"
+
+
+def _is_beside_outage(store: Store, work: Work) -> bool:
+    """Return whether any service was down during a piece of work or right after it, for whatever reason."""
+    down = list_down_meanwhile(list_interrupted(store), work.began, work.ended + SETTLING_S)
+    return bool(down or work.select("all-stopped"))
 
 
 def _describe_downtime(rows: Sequence[Row]) -> str:
     name, state = rows[0].resource, "without a promoted instance" if rows[0].role == "promoted" else "down"
     length = measure_downtime(rows)
     total = duration(length.seconds) if length and length.seconds else "under a second"
+    if length and length.most is None:
+        total = format_range(length.least, None)
     return f"{name} was {state} {times(len(rows))}, {total} in all" if rows[1:] else f"{name} was {state} for {total}"
 
 

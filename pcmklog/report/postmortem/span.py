@@ -74,8 +74,9 @@ def _list_outages(stops: Stops, reports: Sequence[IncidentReport]) -> Iterator[_
 
     for stop in stops.planned:
         yield from list_items(merge_outages(stop.outages), "planned")
+    of_work = {row for told in stops.work for row in told.list_summed()}
     for rows in (*stops.older, *(stop.outages for stop in stops.others)):
-        yield from list_items(merge_outages(rows), "stop")
+        yield from list_items(merge_outages(rows), "planned" if of_work.issuperset(rows) else "stop")
     for report in reports:
         yield from list_items([one.outage for one in report.outages], "outage", report.incident.id)
 

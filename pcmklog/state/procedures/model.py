@@ -14,6 +14,7 @@ from pcmklog.state.resources.tables import Outage
 
 SLACK_S = 2.0  # timestamps of whole seconds, and what clocks differ by
 SETTLING_S = 30.0  # after a step, in which the cluster reacts to it
+RESUMING_S = 5.0  # from the end of a maintenance to the first action
 MAINTENANCES = ("maintenance", "unmanaged")  # the kinds of steps that keep the cluster from acting
 
 
@@ -116,15 +117,24 @@ class Work(NamedTuple):
         """Return its steps of some kinds."""
         return [step for step in self.steps if step.kind in kinds]
 
-    def date_step_for(self, outage: Outage) -> float | None:
-        """Return when the last step was taken that can have led to an orderly stop of a service."""
+    def date_step_for(self, outage: Outage, ordered: float = -inf) -> float | None:
+        """Return when the last step was taken that can have led to an orderly stop of a service.
+
+        A stop that was `ordered` after that step belongs to its own command.
+        """
         if outage.cause not in ("stopped", "removed"):
             return None
         own = "", outage.source, outage.target
         steps = (step for step in self.steps if step.node in own or abs(outage.began - step.ts) <= SLACK_S)
-        times = (at for step in steps for at in (step.ts, step.last_seen))
+        times = (at for step in steps for at in (step.ts, step.last_seen) if ordered <= at + SLACK_S)
         stops = (step.ts for step in self.select("stop") if step.node == outage.source and step.covers(outage.began))
         return max((*stops, *(at for at in times if -SLACK_S <= outage.began - at <= SETTLING_S)), default=None)
+
+    def is_unwatched_before(self, outage: Outage, wrapper: str | None = None) -> bool:
+        """Return whether an outage began in or right after a maintenance of its resource, group, clone or node."""
+        names = "", outage.resource, outage.parent, wrapper, outage.source
+        holds = (hold for hold in self.select(*MAINTENANCES) if hold.subject in names)
+        return any(hold.ts + SLACK_S < outage.began <= (hold.until or inf) + RESUMING_S for hold in holds)
 
 
 @cache

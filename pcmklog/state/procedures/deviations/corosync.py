@@ -154,8 +154,10 @@ def _has_other_links(store: Store, node: str, version: FileVersion) -> bool:
 def _runs_with_older_file(store: Store, node: str, written: float) -> bool:
     """Return whether a node has neither reloaded nor restarted since a time, by a log that would show it."""
     logs = (source for source in store.sources if source.node == node and source.role == "log")
-    own = (log for log in logs if COROSYNC_LOG.search(log.path))
-    if not any((log.last_ts or -inf) >= written for log in own) or find_coverage(store).list_gaps(node, written):
+    own = [log for log in logs if COROSYNC_LOG.search(log.path)]
+    first = min((log.first_ts or inf for log in own), default=inf)
+    last = max((log.last_ts or -inf for log in own), default=-inf)
+    if not first - SETTLING_S <= written <= last or find_coverage(store).list_gaps(node, written):
         return False
     run = find_last_run(store, node, MESSAGING, inf)
     loads = [event.ts or inf for reload in list_reloads(store) for event in reload.requests]

@@ -20,10 +20,12 @@ from pcmklog.state.procedures.model import SETTLING_S, SLACK_S, WorkStep, load_s
 from pcmklog.state.procedures.witnesses.cib_history import load_cib_before
 from pcmklog.state.procedures.witnesses.nodes import date_first_start
 from pcmklog.state.sequences.coverage import find_coverage
+from pcmklog.state.sequences.daemon_run import MESSAGING, read_runs
 from pcmklog.store import Store, once
 
 LOADING_S = 600.0  # from an edit to the reload or start that is meant for it
 COLLECTING_S = 120.0  # that it takes to copy the files of a node
+OPENING_S = 5.0  # from the first line of a startup to that of Corosync
 MAX_LINKS = 8  # of knet
 DEVICE = "quorum.device.model"
 
@@ -54,8 +56,16 @@ def _date_file(store: Store, file: ConfigFile) -> float | None:
     written, oldest = own[file.source].mtime - ahead, min(source.mtime for source in own.values()) - ahead
     began, ended = find_coverage(store).find_extent() or (inf, -inf)
     are_times_kept = oldest < max(began + SLACK_S, ended - COLLECTING_S) or written < ended - SETTLING_S
-    since = max(began - SETTLING_S, date_first_start(store) + SLACK_S)
+    since = max(began - SETTLING_S, date_first_start(store) + SLACK_S, _date_opening_start(store, began) + SLACK_S)
     return written if are_times_kept and since <= written <= ended + SETTLING_S else None
+
+
+def _date_opening_start(store: Store, began: float) -> float:
+    """Return the start of Corosync with which the logs begin, or -inf; another node's log may have lost its own."""
+    runs = [run for run in read_runs(store) if run.role == MESSAGING]
+    first = min((run.began for run in runs if run.began), default=inf)
+    is_restart = any(run.ended and run.ended <= first for run in runs)
+    return first if first <= began + OPENING_S and not is_restart else -inf
 
 
 def list_file_steps(store: Store) -> Iterator[WorkStep]:
