@@ -7,19 +7,12 @@ from math import inf
 from typing import NamedTuple
 
 from pcmklog.database.rows import add_columns, coalesce
-from pcmklog.state.resources.tables import IN_PLACE, NO_SERVICES, Outage, group_by_service
+from pcmklog.state.resources.tables import NO_SERVICES, Outage, group_by_service
+from pcmklog.state.resources.waits import is_stop_unfinished
 from pcmklog.store import Row
 
 REACTION_S = 3.0  # from a finding to the stop that it leads to
 MOMENT_S = 2.0  # what is shorter has one time, and bounds that are closer are not told
-WAITING_S = 5.0  # the cluster plans a start in less
-
-
-class Part(NamedTuple):
-    """A phase of an outage: detection, stop, fencing, waiting, failed start, waiting for a node, or restart."""
-
-    name: str
-    seconds: float
 
 
 def list_down_meanwhile(outages: Iterable[Outage], since: float | None, until: float | None) -> tuple[str, ...]:
@@ -60,7 +53,7 @@ def _merge(rows: Sequence[Row]) -> Row:
     requested = min(filter(None, (row.requested for row in rows)), default=None)
     before_start = (row for row in firsts if row.began <= coalesce(requested, inf) + REACTION_S)
     stops = [row.stopped for row in before_start if row.stopped is not None and row.source == first.source]
-    if any(map(_is_stop_unfinished, firsts)):
+    if any(map(is_stop_unfinished, firsts)):
         stops = [row.noticed for row in firsts if row.cause == "node lost" and row.noticed][:1]  # the loss ended a stop
     waiting = max(rows, key=lambda row: coalesce(row.stalled, -inf))
     whole = first._replace(
@@ -110,38 +103,3 @@ def _measure_union(spans: Iterable[tuple[float, float]]) -> float:
     for began, ended in sorted(spans):
         total, counted = total + max(0.0, ended - max(began, counted)), max(counted, ended)
     return round(total, 3)
-
-
-def _is_stop_unfinished(outage: Row) -> bool:
-    """Return whether an outage began with a stop that had no result when its node was fenced."""
-    is_stop = outage.sign == "operation" and outage.cause != "failed"
-    return bool(is_stop and outage.stopped is None and outage.fenced is not None)
-
-
-def split_into_parts(outage: Row) -> list[Part]:
-    """Return the consecutive phases of an outage, as far as the logs show them."""
-    if _is_stop_unfinished(outage):
-        return []  # nothing tells where the stop ended and the fencing began
-    if outage.cause in IN_PLACE:
-        return []
-    idle_since = max(filter(None, (outage.began, outage.noticed, outage.stopped, outage.fenced)))
-    has_waited = outage.requested is not None and outage.requested - idle_since >= WAITING_S
-    has_stalled = outage.stalled is not None and outage.resumed - max(outage.stalled, idle_since) >= WAITING_S
-    marks = (
-        ("detection", outage.noticed),
-        ("stop", outage.stopped),
-        ("fencing", outage.fenced),
-        ("waiting", outage.requested if has_waited else None),
-        ("failed start", outage.stalled if has_stalled else None),
-        ("waiting for a node", outage.resumed if has_stalled else None),
-        ("restart", outage.ended if outage.is_end_seen else None),
-    )
-    parts, since = [], outage.began
-    for name, mark in marks:
-        if mark is not None and (until := min(mark, coalesce(outage.ended, inf))) > since:
-            # Rounding the marks, not their differences, lets the parts add up.
-            digits = 0 if outage.is_coarse else 3
-            seconds = round(round(until - outage.began, digits) - round(since - outage.began, digits), 3)
-            parts += [Part(name, seconds)] if seconds else []
-            since = until
-    return parts

@@ -7,7 +7,7 @@ from math import inf
 
 from pcmklog.incidents.claims import observed
 from pcmklog.incidents.claims.observed import EndState
-from pcmklog.incidents.downtime import MOMENT_S, split_into_parts, was_cut_off
+from pcmklog.incidents.downtime import MOMENT_S, was_cut_off
 from pcmklog.state.resources.tables import IN_PLACE, NO_WRITES
 from pcmklog.store import Row
 from pcmklog.words import (
@@ -98,7 +98,7 @@ def _identify_course(claim: observed.ServiceDown) -> tuple[object, ...]:
     )
 
 
-def describe_outage_briefly(claim: observed.ServiceDown, *alike: observed.ServiceDown) -> str:
+def describe_outage_briefly(claim: observed.ServiceDown, *alike: observed.ServiceDown, has_length: bool = True) -> str:
     """Return when services were down, and where they came back.  What needs a reservation has the full sentence."""
     row, rows = claim.outage, [one.outage for one in (claim, *alike)]
     if claim.may_have_run:
@@ -122,7 +122,8 @@ def describe_outage_briefly(claim: observed.ServiceDown, *alike: observed.Servic
     if row.ended is None:
         return f"{went}; the logs show no {'promotion by the cluster' if is_role else 'recovery'}."
     back = f"{row.target} was promoted" if is_role else f"{was} back on {row.target}"
-    return f"{went}, and {back} at {clock(row.ended)} (after {format_outage_length(row)})."
+    length = f" (after {format_outage_length(row)})" if has_length else ""
+    return f"{went}, and {back} at {clock(row.ended)}{length}."
 
 
 def describe_unstopped(*rows: Row) -> str:
@@ -259,12 +260,12 @@ def describe_length(outage: Row) -> str:
 
 def _describe_range(outage: Row, span: str) -> str:
     """Return the length of an outage whose begin is known only within bounds."""
-    shortest, end = _format_whole(outage.ended - outage.latest), clock(outage.ended)
+    shortest, end = format_whole(outage.ended - outage.latest), clock(outage.ended)
     is_brief = outage.ended - outage.latest < 1
     if outage.earliest is None:
         return f"for an unknown time, until {end}" if is_brief else f"for at least {shortest}, {span}"
     if outage.sign == "no response":
-        longest = _format_whole(outage.ended - outage.earliest)
+        longest = format_whole(outage.ended - outage.earliest)
         if outage.fenced is None and outage.latest == outage.noticed:  # neither a fencing nor a boot bounds it
             return f"for about {longest}, {span} (perhaps not at all if {outage.source} ran on)"
         return f"for about {longest}, {span} ({'under 1 s' if is_brief else shortest} if only Corosync hung)"
@@ -288,10 +289,10 @@ def format_range(least: float, most: float | None) -> str:
     ('8 to 53 s', 'up to 20 s', 'at least 12 s')
     """
     if most is None:
-        return "an unknown time" if least < 1 else f"at least {_format_whole(least)}"
+        return "an unknown time" if least < 1 else f"at least {format_whole(least)}"
     if least < 1:
-        return f"up to {_format_whole(most)}"
-    return f"{round(least) if round(most) < MINUTES_FROM_S else _format_whole(least)} to {_format_whole(most)}"
+        return f"up to {format_whole(most)}"
+    return f"{round(least) if round(most) < MINUTES_FROM_S else format_whole(least)} to {format_whole(most)}"
 
 
 def _name_end(outage: Row) -> str:
@@ -313,24 +314,12 @@ def _describe_begin(outage: Row) -> str:
     return f"{'' if outage.basis == 'seen' else 'about '}{clock(outage.began)}{occasion}"
 
 
-def describe_parts(outage: Row) -> str:
-    """Return `Detection 22 s, fencing 0.8 s, restart 3.4 s.`; nothing where there is only one part."""
-    parts = [part for part in split_into_parts(outage) if part.seconds >= SHORTEST_S]
-    if len(parts) < 2 or sum(part.seconds for part in parts) < MOMENT_S or outage.earliest is None:
-        return ""
-    words = [
-        f"{part.name} {_format_whole(part.seconds) if outage.is_coarse else duration(part.seconds)}" for part in parts
-    ]
-    if outage.basis != "seen" and not was_cut_off(outage):
-        words[0] = f"{parts[0].name} about {_format_whole(max(parts[0].seconds, 1))}"
-    return f"{', '.join(words).capitalize()}."
-
-
 def _format_length(seconds: float, *, is_rough: bool) -> str:
     if is_rough:
-        return "about a second or less" if round(seconds) <= 1 else f"about {_format_whole(seconds)}"
+        return "about a second or less" if round(seconds) <= 1 else f"about {format_whole(seconds)}"
     return duration(seconds) if seconds >= SHORTEST_S else f"less than {duration(SHORTEST_S)}"
 
 
-def _format_whole(seconds: float) -> str:
+def format_whole(seconds: float) -> str:
+    """Return a length without tenths of a second."""
     return f"{round(seconds)} s" if seconds < 10 else duration(seconds)

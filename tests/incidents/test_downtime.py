@@ -173,7 +173,7 @@ def test_the_first_monitor_after_maintenance_bounds_the_begin_by_the_pause(analy
 def test_a_unit_that_dies_in_maintenance_is_down_and_a_wait_is_no_restart():
     report = sample_report(SAMPLES / "outages" / "three-silent-outages.tar.xz")
     assert any("has been unavailable since 21:23:26" in text for text in texts(report))
-    assert any("waiting" in row["parts_text"] for row in report["impact"])
+    assert any(part["name"] == "idle" for row in report["impact"] for part in row["parts"])
 
 
 @pytest.mark.slow

@@ -7,10 +7,11 @@ from collections.abc import Sequence
 from pcmklog.incidents.claims.observed import NodeEndState, ServiceEndState
 from pcmklog.incidents.end_states import sort_end_states
 from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.incidents.outage_sentences import describe_parts
 from pcmklog.incidents.sentences import describe_claim, describe_end_states
 from pcmklog.model import Section
 from pcmklog.report.data.services import serialize_outage
+from pcmklog.report.data.waits import build_wait_rows, describe_parts
+from pcmklog.state.resources.activities import Wait
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Store
 from pcmklog.words import format_iso
@@ -22,7 +23,7 @@ def describe_impact(store: Store, reports: Sequence[IncidentReport], left_down: 
     """Return the report keys `impact` and `present`: the outages, and the final state of services and nodes."""
     states = sort_end_states(dict.fromkeys(state for report in reports for state in report.state))
     return {
-        "impact": _list_impact(reports),
+        "impact": _list_impact(store, reports),
         "present": {
             "at": format_iso(find_coverage(store).find_end()),
             "services": [_describe_service(one) for one in states if isinstance(one, ServiceEndState)][:MAX_ROWS],
@@ -33,17 +34,25 @@ def describe_impact(store: Store, reports: Sequence[IncidentReport], left_down: 
     }
 
 
-def _list_impact(reports: Sequence[IncidentReport]) -> list[Section]:
+def _list_impact(store: Store, reports: Sequence[IncidentReport]) -> list[Section]:
     """Return the outages of all incidents, the open and the longest first."""
-    rows: list[Section] = []
+    rows: list[tuple[Section, list[Wait], IncidentReport]] = []
     for report in reports:
         for claim in report.outages:
-            row = claim.outage
+            row, waits = claim.outage, report.waits.get(claim.outage, [])
             names = {"incident": report.incident.id, "service": row.resource, "resources": [*row.resources]}
             with report.bind_day():
-                words = {"text": describe_claim(claim), "parts_text": describe_parts(row)}
-            rows.append(names | serialize_outage(row) | words)
-    return sorted(rows, key=lambda row: (row["up"] is not None, -(row["seconds"] or 0.0)))[:MAX_ROWS]
+                words = {"text": describe_claim(claim), "parts_text": describe_parts(row, waits)}
+            rows.append((names | serialize_outage(row, waits) | words, waits, report))
+    rows.sort(key=lambda found: (found[0]["up"] is not None, -(found[0]["seconds"] or 0.0)))
+    del rows[MAX_ROWS:]
+    # The events of one of several clusters are in its own store, which only its reports can read.
+    events = [*{wait.event for _, own, report in rows if not report.cluster for wait in own if wait.event is not None}]
+    lines = {event: own[0] for event, own in zip(events, store.evidences(events, most=1), strict=True) if own}
+    return [
+        entry | {"waits": build_wait_rows(own, report.read_line if report.cluster else lines.get)}
+        for entry, own, report in rows
+    ]
 
 
 def _describe_service(claim: ServiceEndState) -> Section:

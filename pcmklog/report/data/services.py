@@ -2,18 +2,20 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 
 from pcmklog.database.rows import group_rows
-from pcmklog.incidents.downtime import measure_downtime, merge_outages, split_into_parts
+from pcmklog.incidents.downtime import measure_downtime, merge_outages
 from pcmklog.incidents.findings.evidence import build_evidence_row
 from pcmklog.incidents.outage_sentences import describe_length
 from pcmklog.model import Section
 from pcmklog.report.data.types import PeriodRow
 from pcmklog.state.config.properties import list_maintenance_times
 from pcmklog.state.resources import tables
+from pcmklog.state.resources.activities import Wait
 from pcmklog.state.resources.places import Place, find_places
 from pcmklog.state.resources.tables import NO_SERVICES, Run, Service, index_services, list_runs
+from pcmklog.state.resources.waits import split_outages, sum_by_kind
 from pcmklog.store import Row, Store
 from pcmklog.words import format_iso
 
@@ -23,9 +25,10 @@ MAX_SERVICES = 500  # those that were down longest stand first
 def list_services(store: Store) -> list[Section]:
     """Return the report key `services`, starting with those that were down longest."""
     outages: dict[str, list[Section]] = {}
-    own = (row for row in tables.list_outages(store) if row.form not in NO_SERVICES)
+    own = [row for row in tables.list_outages(store) if row.form not in NO_SERVICES]
+    waits = split_outages(store, own)
     for row in sorted(own, key=lambda row: (row.began, row.role)):
-        outages.setdefault(row.resource, []).append(serialize_outage(row))
+        outages.setdefault(row.resource, []).append(serialize_outage(row, waits[row]))
     runs = group_rows(sorted(list_runs(store), key=lambda run: run.since or 0.0), "resource")
     found = (row for row in index_services(store).values() if row.form not in NO_SERVICES)
     rows = sorted(found, key=lambda row: (-row.downtime, row.resource))[:MAX_SERVICES]
@@ -66,15 +69,18 @@ def _describe_run(run: Run) -> Section:
     }
 
 
-def list_outages(rows: Sequence[Row]) -> list[Section]:
+def list_outages(rows: Sequence[Row], waits: Mapping[Row, Sequence[Wait]]) -> list[Section]:
     """Return the outages of an incident: those of its resources, then those of whole groups, with their `members`."""
     groups = (row for row in merge_outages(rows) if len(row.resources) > 1)
-    return [*map(serialize_outage, rows), *(serialize_outage(row) | {"members": [*row.resources]} for row in groups)]
+    return [
+        *(serialize_outage(row, waits.get(row, ())) for row in rows),
+        *(serialize_outage(row, waits.get(row, ())) | {"members": [*row.resources]} for row in groups),
+    ]
 
 
-def serialize_outage(row: Row) -> Section:
+def serialize_outage(row: Row, waits: Sequence[Wait]) -> Section:
     """Convert a row of the table `outage` to its dictionary in the report."""
-    length = measure_downtime([row])
+    length, totals = measure_downtime([row]), sum_by_kind(waits, is_coarse=row.is_coarse)
     return {
         "resource": row.resource,
         "role": row.role,
@@ -91,7 +97,7 @@ def serialize_outage(row: Row) -> Section:
         "unseen_on": row.unseen_on.split(),
         "from": row.source,
         "to": row.target,
-        "parts": [part._asdict() for part in split_into_parts(row)],
+        "parts": [{"name": kind, "seconds": seconds} for kind, seconds in totals.items()],
         "length": describe_length(row),
     }
 

@@ -59,10 +59,21 @@ class FindingRow(TypedDict):
 
 
 class OutagePart(TypedDict):
-    """A phase of an outage, such as detection, fencing or restart."""
+    """The time that an outage spent in one kind of wait, such as detection, fencing or restart."""
 
     name: str
     seconds: float
+
+
+class WaitRow(OutagePart):
+    """One wait of an outage.  Its `subject` is the resource of an `operation`, or the node that was waited for."""
+
+    since: str
+    until: str
+    subject: str | None
+    operation: str | None
+    node: str | None  # where it happened
+    evidence: list[EvidenceRow]
 
 
 _Move = TypedDict("_Move", {"from": str | None, "to": str | None})  # `from` is a keyword
@@ -97,6 +108,7 @@ class ImpactRow(OutageRow):
     resources: list[str]
     text: str
     parts_text: str
+    waits: NotRequired[list[WaitRow]]
 
 
 class RunRow(TypedDict):

@@ -15,12 +15,12 @@ from pcmklog.incidents.claims.observed import (
     ServiceEndState,
     ServicesMoved,
 )
-from pcmklog.incidents.downtime import is_lasting
+from pcmklog.incidents.downtime import MOMENT_S, is_lasting
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.outage_sentences import (
+    MAX_NODES,
     describe_harm,
     describe_outage_briefly,
-    describe_parts,
     explain_range,
     group_alike,
 )
@@ -28,11 +28,14 @@ from pcmklog.incidents.sentences import (
     describe_claim,
     describe_end_states,
 )
+from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.report import wording
+from pcmklog.report.data.waits import describe_main_wait, describe_parts
 from pcmklog.report.postmortem.types import Entry, make_entry
 from pcmklog.rules.advice.table import load_commands
 from pcmklog.rules.engine.causes import load_graph
 from pcmklog.state.resources.tables import Outage
+from pcmklog.state.resources.waits import select_main_waits
 from pcmklog.store import Row
 from pcmklog.words import clock, listing
 
@@ -53,9 +56,10 @@ def write_impact(report: IncidentReport) -> list[Entry]:
     is_in_headline = bool(describe_harm(report.outages, report.state))
     is_paused = any(one.code in load_graph().pauses for one in report.findings)
     main = {*map(id, report.main_outages)}
-    shared = {} if report.takeovers else _share_sentences(report.main_outages[:MAX_OUTAGES])
+    has_length = not (is_in_headline and _fit_headline(report))
+    shared = {} if report.takeovers else _share_sentences(report.main_outages[:MAX_OUTAGES], has_length=has_length)
     for claim in sorted(report.outages, key=lambda claim: id(claim) not in main):
-        parts = describe_parts(claim.outage) if claim in firsts else ""
+        parts = describe_parts(claim.outage, report.waits.get(claim.outage, ())) if claim in firsts else ""
         lead = EARLIER * claim.is_earlier if id(claim) in main else LATER
         own = (one for one in report.takeovers if _is_part_of(one.takeover.outage, claim.outage))
         data = [*filter(None, map(describe_claim, own))]
@@ -66,12 +70,17 @@ def write_impact(report: IncidentReport) -> list[Entry]:
             "for_customer": whole,
             "brief": shared.get(id(claim), brief),
         }
+        if not outages and (wait := _describe_main_wait(report, claim.outage)):
+            words["brief"] += f" {wait}"
+            words["for_customer"] += f" {wait}"
         is_told = (is_in_headline or not is_lasting(claim.outage)) and not claim.may_have_run
         outages.append(words | {"is_minor": True} if outages and is_told and not data else words)
     entries = _limit(outages, MAX_OUTAGES, "outage")
     for one in report.impact:
         if not isinstance(one, ServiceDown | PrimaryLost) and (text := describe_claim(one)):
             entry = make_entry(text, basis=one.basis)
+            if isinstance(one, NoOutage) and _adds_nothing(one):
+                entry["brief"] = ""
             entries.append(entry | {"is_minor": True} if outages and isinstance(one, ServicesMoved) else entry)
     if outages and report.locked_out:
         view, first = CLUSTERS_VIEW.format(resource=report.locked_out), entries[0]
@@ -83,11 +92,35 @@ def write_impact(report: IncidentReport) -> list[Entry]:
     return entries
 
 
-def _share_sentences(outages: Sequence[ServiceDown]) -> dict[int, str]:
+def _fit_headline(report: IncidentReport) -> bool:
+    """Return whether a headline that tells the harm has the length of each outage."""
+    rows = [claim.outage for claim in report.main_outages if not claim.is_earlier]
+    names = {row.resource for row in rows if row.ended is not None and row.role == rows[0].role}
+    return len(names) == len(report.outages) <= MAX_NODES
+
+
+def _adds_nothing(claim: NoOutage) -> bool:
+    """Return whether it only says that whatever else went down did so in order."""
+    return claim.is_orderly and not (claim.effect or claim.unplaced or claim.left_stopped or claim.open_stops)
+
+
+def _describe_main_wait(report: IncidentReport, outage: Row) -> str:
+    """Return what took most of an outage, unless the failure or a setting tells that already."""
+    waits = select_main_waits(outage, report.waits.get(outage, ()))
+    if not waits or waits[0].subject in map(strip_instance, report.root.resources):
+        return ""
+    seconds = sum(wait.seconds for wait in waits)
+    if any(told.is_shown and abs(told.decision.reaction.seconds - seconds) <= MOMENT_S for told in report.decisions):
+        return ""
+    return describe_main_wait(waits)
+
+
+def _share_sentences(outages: Sequence[ServiceDown], *, has_length: bool) -> dict[int, str]:
     """Return the brief words of each outage by its `id`: the first of those that are alike speaks for all."""
     words = dict.fromkeys(map(id, outages), "")
     for first, *others in group_alike(outages):
-        words[id(first)] = (EARLIER if first.is_earlier else "") + describe_outage_briefly(first, *others)
+        lead = EARLIER if first.is_earlier else ""
+        words[id(first)] = lead + describe_outage_briefly(first, *others, has_length=has_length)
     return words
 
 

@@ -1,0 +1,89 @@
+"""The waits of an outage as rows of the report, and in words."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+
+from pcmklog.incidents.downtime import MOMENT_S, was_cut_off
+from pcmklog.incidents.findings.evidence import build_evidence_row
+from pcmklog.incidents.outage_sentences import SHORTEST_S, format_whole
+from pcmklog.model import Evidence, Section
+from pcmklog.state.resources.activities import Wait, WaitKind
+from pcmklog.state.resources.waits import sum_by_kind
+from pcmklog.store import Row
+from pcmklog.words import duration, format_iso
+
+MAX_WAITS = 100  # of one outage, the longest
+TASK_NOUNS = {
+    "promote": "promotion",
+    "demote": "demotion",
+    "notify": "notification",
+    "migrate_to": "migration",
+    "migrate_from": "migration",
+}
+
+
+def build_wait_rows(waits: Sequence[Wait], read_line: Callable[[int], Evidence | None]) -> list[Section]:
+    """Return the key `waits` of an outage, in order of time."""
+    longest = sorted(waits, key=lambda wait: -wait.seconds)[:MAX_WAITS]
+    rows: list[Section] = []
+    for wait in sorted(longest, key=lambda wait: wait.began):
+        line = None if wait.event is None else read_line(wait.event)
+        rows.append(
+            {
+                "name": wait.kind,
+                "seconds": round(wait.seconds, 3),
+                "since": format_iso(wait.began),
+                "until": format_iso(wait.ended),
+                "subject": wait.subject or None,
+                "operation": wait.task or None,
+                "node": wait.node or None,
+                "evidence": [build_evidence_row(line)] if line else [],
+            }
+        )
+    return rows
+
+
+def describe_parts(outage: Row, waits: Sequence[Wait]) -> str:
+    """Return `Detection 22 s, fencing 0.8 s, restart 3.4 s.`; nothing where there is only one part."""
+    totals = sum_by_kind(waits, is_coarse=outage.is_coarse)
+    totals = {kind: seconds for kind, seconds in totals.items() if seconds >= SHORTEST_S}
+    if len(totals) < 2 or sum(totals.values()) < MOMENT_S or outage.earliest is None:
+        return ""
+    words: list[str] = []
+    for kind, seconds in totals.items():
+        length = format_whole(seconds) if outage.is_coarse else duration(seconds)
+        if not words and outage.basis != "seen" and not was_cut_off(outage):
+            length = f"about {format_whole(max(seconds, 1))}"
+        words.append(f"{_name_part(kind, waits)} {length}")
+    text = ", ".join(words)
+    return f"{text[0].upper()}{text[1:]}."
+
+
+def _name_part(kind: WaitKind, waits: Sequence[Wait]) -> str:
+    if kind == "idle":
+        return "cluster idle"
+    if kind not in ("operation", "delay"):
+        return kind
+    names = {_name_awaited(wait) for wait in waits if wait.kind == kind}
+    if len(names) == 1:
+        return f"waiting for {names.pop()}"
+    return "delays" if kind == "delay" else "waiting for other resources"
+
+
+def _name_awaited(wait: Wait) -> str:
+    if wait.kind == "operation":
+        return f"the {TASK_NOUNS.get(wait.task, wait.task)} of {wait.subject}"
+    if wait.kind == "fencing":
+        return f"the fencing of {wait.subject}"
+    if wait.kind == "delay":
+        return "the fencing delay" if wait.subject else "the transition-delay"
+    return "the election of a DC"
+
+
+def describe_main_wait(waits: Sequence[Wait]) -> str:
+    """Return the sentence on the waits that `select_main_waits` has found."""
+    first, length = waits[0], duration(sum(wait.seconds for wait in waits))
+    is_on_one_node = first.kind == "operation" and all(wait.node == first.node for wait in waits)
+    place = f" on {first.node}" if is_on_one_node else ""
+    return f"The recovery waited {length} for {_name_awaited(first)}{place}."
