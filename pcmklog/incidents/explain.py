@@ -33,6 +33,7 @@ from pcmklog.state.fencing.agents import is_fence_device
 from pcmklog.state.resources.open_stops import list_open_stops
 from pcmklog.state.resources.places import find_places
 from pcmklog.state.resources.tables import NO_SERVICES, Outage, list_outages, list_runs
+from pcmklog.state.resources.waits import split_outages
 from pcmklog.state.resources.witnesses import read_witnesses
 from pcmklog.store import Store
 from pcmklog.words import clock, listing
@@ -154,6 +155,9 @@ def _explain_cluster(
         report = replace(report, impact=impact, returns=returns, state=_doubt_stops(states[incident.id], report))
         series = () if place else (*list_series(report.root, by_id.values()),)
         report = replace(report, main_cause=choose_main_cause(report), series=series)
+        with contain_errors(store, "the search for waits"):
+            outages = *incident.outages, *merge_outages(incident.outages), *(claim.outage for claim in report.outages)
+            report = replace(report, waits=split_outages(store, outages))
         if is_excerpt(store) and not (down or incident.outages):
             with contain_errors(store, "the search for planned stops"):
                 report = _add_open_stops(store, report)

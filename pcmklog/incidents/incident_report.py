@@ -41,6 +41,7 @@ from pcmklog.incidents.outage_bounds import bound_by_changes
 from pcmklog.model import GRAVE, AdviceStep, Evidence, Finding
 from pcmklog.rules.advice.plan import Plan
 from pcmklog.rules.engine.causes import load_graph
+from pcmklog.state.resources.activities import Wait
 from pcmklog.state.resources.blocked import REPORTING_VARIANTS
 from pcmklog.store import Row
 from pcmklog.words import natural, told_on
@@ -92,6 +93,7 @@ class IncidentReport:
     series: tuple[Finding, ...] = ()  # the kills of which its root is one
     main_cause: AnyClaim | None = None  # that a headline names
     decisions: tuple[ToldDecision, ...] = ()  # the settings behind the cluster's reactions
+    waits: Mapping[Row, list[Wait]] = field(default_factory=dict, compare=False)  # by outage of a resource or group
     cluster: str | None = None
     repairs: tuple[AnyClaim, ...] = ()  # the acts that have removed a cause
     plan: Plan = field(default_factory=Plan)

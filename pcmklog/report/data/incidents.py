@@ -37,7 +37,7 @@ def build_incident_row(report: IncidentReport) -> IncidentRow:
         "root": incident.root,
         "findings": list(incident.findings),
         "follows": list(incident.follows),
-        "services": cast("list[OutageRow]", list_outages(incident.outages)),
+        "services": cast("list[OutageRow]", list_outages(incident.outages, report.waits)),
         "returned": [{"node": name, "at": format_iso(at)} for name, at in sorted(incident.returned.items())],
         "diagnosis": diagnosis,
         "takeovers": [_describe_takeover(claim) for claim in report.takeovers],
