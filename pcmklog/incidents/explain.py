@@ -172,7 +172,7 @@ def _add_key_lines(
     store: Store, report: IncidentReport, findings: Sequence[Finding], incidents: Sequence[Incident]
 ) -> IncidentReport:
     """Return the report with the lines around its first failure, unless the diagnosis explains that."""
-    if report.grade == "cause" and report.select_graded("cause") and not report.open_trigger:
+    if report.grade == "cause" and (report.select_graded("cause") or report.first_triggers) and not report.open_trigger:
         return report
     from pcmklog.incidents.leads.key_lines import choose_key_lines  # noqa: PLC0415 - a paste has no leads
 

@@ -11,7 +11,7 @@ from pcmklog.report.paths import list_short_paths, match_paths, split_path
 from tests.support.paths import SAMPLES
 from tests.support.reports import sample_report
 
-VANISHED = next(SAMPLES.glob("lab/storage/mount_vanishes/media-report.*"))
+EDITED = SAMPLES / "settings/ip_version.tar.xz"
 NOISY = next(SAMPLES.glob("lab/shutdown/slow_squid_stop/egress-report.*"))
 SOSREPORT = next(SAMPLES.glob("lab/nodes/silent_hardware_reset/sosreport-tky-ns2-*"))
 
@@ -21,7 +21,7 @@ def list_key_lines(report):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("bundle", [VANISHED, NOISY, SOSREPORT], ids=lambda path: path.parent.name)
+@pytest.mark.parametrize("bundle", [EDITED, NOISY, SOSREPORT], ids=lambda path: path.parent.name)
 def test_up_to_eight_lines_are_quoted_in_order_of_time(bundle):
     times = [entry["at"] or "" for entry in list_key_lines(sample_report(bundle))]
     assert 2 <= len(times) <= 8
@@ -30,11 +30,8 @@ def test_up_to_eight_lines_are_quoted_in_order_of_time(bundle):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("view", ["text", "md"])
-def test_the_line_before_the_failure_is_shown(view):
-    assert (
-        "srv-media.mount: Deactivated"
-        in " ".join(render(sample_report(VANISHED), view).split()).partition("Lines of that time")[2]
-    )
+def test_the_change_before_the_failure_is_shown(view):
+    assert "ops ran: sed -i" in " ".join(render(sample_report(EDITED), view).split()).partition("Lines of that time")[2]
 
 
 @pytest.mark.slow
@@ -49,9 +46,8 @@ def test_a_known_cause_needs_no_lines():
 
 @pytest.mark.slow
 def test_lines_of_applications_can_be_left_out():
-    bundle = SAMPLES / "settings/ip_version.tar.xz"
-    assert "sed -i" in str(list_key_lines(sample_report(bundle)))
-    assert "sed -i" not in str(list_key_lines(analyze([bundle], application_lines=False, stories=False)))
+    assert "sed -i" in str(list_key_lines(sample_report(EDITED)))
+    assert "sed -i" not in str(list_key_lines(analyze([EDITED], application_lines=False, stories=False)))
 
 
 @pytest.mark.slow

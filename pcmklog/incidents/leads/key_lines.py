@@ -21,8 +21,9 @@ from pcmklog.incidents.leads.lead import (
     UnitsChanged,
     load_lead_pattern,
 )
-from pcmklog.model import Finding
+from pcmklog.model import Finding, Line
 from pcmklog.rules.checks.setup import Trap
+from pcmklog.rules.engine.suppress import explain_harmless
 from pcmklog.state.config.changes import Change
 from pcmklog.state.host.actions.activity import Activity
 from pcmklog.state.host.changes import HostChange
@@ -54,19 +55,25 @@ def choose_key_lines(
     ranked: list[tuple[int, Lead]] = []
     for name, found in lists.items():
         new = (lead for lead in found if known.isdisjoint(lead.lines if lead.proof is None else [lead.proof]))
-        telling = (_drop_echoes(lead, report) for lead in new if sieve.is_telling(lead))
+        telling = (_drop_echoes(store, lead, report) for lead in new if sieve.is_telling(lead))
         ranked += enumerate(islice(filter(None, telling), SHARES[name]))
     ranked.sort(key=lambda pair: (pair[0], -pair[1].score))  # the best of each list, before the second of any
     return sorted(_share_room([*failure, *(lead for _, lead in ranked)]), key=lambda lead: lead.at or -inf)
 
 
-def _drop_echoes(lead: Lead, report: IncidentReport) -> Lead | None:
-    """Return a burst of lines without those that only repeat a failure; None if none is left."""
+def _drop_echoes(store: Store, lead: Lead, report: IncidentReport) -> Lead | None:
+    """Return a burst of lines without those that are harmless or only repeat a failure; None if none is left."""
     if not isinstance(lead.subject, NewLine):
         return lead
     lines = ((proof, report.read_line(proof)) for proof in (lead.subject.line.proof, *lead.lines))
     left = [proof for proof, line in lines if line and not load_lead_pattern("echoes").search(line.text)]
+    left = [proof for proof in left if not _is_harmless(store, proof)]
     return lead._replace(proof=left[0], lines=tuple(left[1:])) if left else None
+
+
+def _is_harmless(store: Store, line: Line) -> bool:
+    rows = store.rows("select id from event where source = ? and line = ?", line.source, line.line)
+    return any(explain_harmless(store, store.event(row.id)) for row in rows)
 
 
 def _share_room(ranked: Sequence[Lead]) -> Iterator[Lead]:
@@ -93,6 +100,8 @@ class _Sieve:
     def is_telling(self, lead: Lead) -> bool:
         if lead.score < LEAST or lead.is_routine or (lead.at or -inf) > self._focus.last_symptom:
             return False
+        if self._is_of_next_boot(lead) and not any(relation.kind == "failed" for relation in lead.relations):
+            return False
         match subject := lead.subject:
             case NewLine() | LastLine():
                 return self._is_telling_line(lead, subject)
@@ -101,6 +110,10 @@ class _Sieve:
             case BootDiffers() | UnitsChanged():  # the cluster stops its own
                 return any(relation.kind == "error" for relation in lead.relations)
         return self._is_telling_change(lead)
+
+    def _is_of_next_boot(self, lead: Lead) -> bool:
+        boots = (away.booted for away in self._focus.absences if away.node == lead.node and away.booted)
+        return any(self._focus.onset < at - SAME_ACT_S <= (lead.at or -inf) for at in boots)
 
     def _is_tied(self, lead: Lead) -> bool:
         """What a service needs is no tie to the loss of its node."""
@@ -113,13 +126,16 @@ class _Sieve:
             return line.program == "kernel"
         if line.ts < self._worked and any(relation.kind in ("failed", "needed") for relation in lead.relations):
             return False  # it has started since
-        return is_of_cluster(line) or self._is_tied(lead)
+        if is_of_cluster(line):  # what it only notes after the failure is its reaction
+            return subject.is_trouble or line.ts < self._focus.onset
+        return self._is_tied(lead)
 
     def _is_telling_change(self, lead: Lead) -> bool:
         at = lead.at or inf
         match subject := lead.subject:
             case Change():
-                return len(subject.owners) <= MAX_OWNERS or (at > self._worked and self._is_tied(lead))
+                is_small = max(len(subject.owners), len(subject.edits)) <= MAX_OWNERS
+                return is_small or (at > self._worked and self._is_tied(lead))
             case FileWritten():
                 is_typed = any(abs((other.at or -inf) - at) <= SAME_ACT_S for other in self._commands)
                 return self._is_tied(lead) and at > self._set_up and not is_typed
