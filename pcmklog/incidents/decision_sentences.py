@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from math import isfinite
 
 from pcmklog.rules.advice.render import PLACEHOLDER
 from pcmklog.state.reactions.matching import load_entries
@@ -36,7 +35,6 @@ def describe_decision(decision: Decision, resources: Sequence[str] = ()) -> str:
     values = {name: str(value) for name, value in reaction._asdict().items()}
     values |= {"resource": listing(resources or [reaction.resource]), "seconds": duration(reaction.seconds)}
     values["settings"] = describe_settings(decision)
-    values["time"] = clock(reaction.ts) if isfinite(reaction.ts) else ""
     return PLACEHOLDER.sub(lambda found: values[found[1]], load_entries()[decision.entry]["text"])
 
 

@@ -163,8 +163,7 @@ def _explain_cluster(
             with contain_errors(store, "the search for planned stops"):
                 report = _add_open_stops(store, report)
         if diagnosis and has_leads and place < MAX_WITH_LINES:
-            with contain_errors(store, "the choice of lines"):
-                report = _add_key_lines(store, report, findings, own)
+            report = _add_key_lines(store, report, findings, own)
         yield _add_advice(store, report, has_settings=diagnosis is not None and place < MIN_DIAGNOSED)
 
 
@@ -176,7 +175,9 @@ def _add_key_lines(
         return report
     from pcmklog.incidents.leads.key_lines import choose_key_lines  # noqa: PLC0415 - a paste has no leads
 
-    return replace(report, key_lines=(*choose_key_lines(store, report, findings, incidents),))
+    with contain_errors(store, "the choice of lines"):
+        return replace(report, key_lines=(*choose_key_lines(store, report, findings, incidents),))
+    return report
 
 
 def _add_advice(store: Store, report: IncidentReport, *, has_settings: bool) -> IncidentReport:

@@ -21,9 +21,10 @@ from pcmklog.incidents.leads.lead import (
     UnitsChanged,
     load_lead_pattern,
 )
-from pcmklog.model import Finding, Line
+from pcmklog.model import Finding
 from pcmklog.rules.checks.setup import Trap
 from pcmklog.rules.engine.suppress import explain_harmless
+from pcmklog.rules.known.lines import find_harmless_problem
 from pcmklog.state.config.changes import Change
 from pcmklog.state.host.actions.activity import Activity
 from pcmklog.state.host.changes import HostChange
@@ -33,6 +34,7 @@ from pcmklog.store import Store
 MAX_KEY_LINES, MAX_FURTHER = 8, 2
 MAX_OWNERS = 2  # of a change of the CIB; one with more sets a service up
 SAME_ACT_S = 1.5  # between a command and the file that it writes
+NEARBY = "select id, text from event where node = ? and daemon = ? and abs(ts - ?) <= 3 order by id limit 200"
 SHARES = {"new": 4, "changed": 3, "differs": 2, "stands": 2}
 LEAST, LEAST_UNTIED = 4.0, 6.0  # points; the second for what a person did to something else
 
@@ -65,15 +67,14 @@ def _drop_echoes(store: Store, lead: Lead, report: IncidentReport) -> Lead | Non
     """Return a burst of lines without those that are harmless or only repeat a failure; None if none is left."""
     if not isinstance(lead.subject, NewLine):
         return lead
-    lines = ((proof, report.read_line(proof)) for proof in (lead.subject.line.proof, *lead.lines))
-    left = [proof for proof, line in lines if line and not load_lead_pattern("echoes").search(line.text)]
-    left = [proof for proof in left if not _is_harmless(store, proof)]
+    first, left = lead.subject.line, []
+    rows = store.rows(NEARBY, first.node, first.program, first.ts) if is_of_cluster(first) else ()
+    for proof in (first.proof, *lead.lines):
+        if (line := report.read_line(proof)) and not load_lead_pattern("echoes").search(line.text):
+            event = next((store.event(row.id) for row in rows if row.text in line.text), None)  # of whichever log
+            if event is None or not (explain_harmless(store, event) or find_harmless_problem(store, event)):
+                left.append(proof)
     return lead._replace(proof=left[0], lines=tuple(left[1:])) if left else None
-
-
-def _is_harmless(store: Store, line: Line) -> bool:
-    rows = store.rows("select id from event where source = ? and line = ?", line.source, line.line)
-    return any(explain_harmless(store, store.event(row.id)) for row in rows)
 
 
 def _share_room(ranked: Sequence[Lead]) -> Iterator[Lead]:
