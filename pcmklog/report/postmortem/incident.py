@@ -167,7 +167,7 @@ def write_plan(plan: Plan) -> Steps:
 
 def _write_reactions(report: IncidentReport) -> Iterator[Entry]:
     """Yield how the cluster answers such faults in general, and then the settings that decided here."""
-    for text in describe_reactions(report.findings):
+    for text in describe_reactions(report.findings, has_outage=bool(report.outages)):
         yield make_entry(text, basis="inferred") | {"brief": ""}
     if report.decisions:
         from pcmklog.report.postmortem.reactions import write_decisions  # noqa: PLC0415 - few bundles have any
@@ -261,6 +261,8 @@ def _make_entry(report: IncidentReport, claim: AnyClaim, sentence: Sentence, *, 
         entry["for_customer"] = entry["brief"] = introduce_claim(plain).text
     elif isinstance(claim, KnownProblem) and claim.role == "cause":  # its id is for `explain`
         entry["for_customer"] = f"{state_claim(claim)} {claim.match.problem.what}"
+    elif isinstance(claim, KnownProblem):
+        entry["for_customer"] = f"A known problem: {describe_claim(claim)}."
     elif isinstance(claim, RuleStates) and claim.role == "cause":
         entry["for_customer"] = entry["brief"] = state_claim(replace(claim, at=None))
     return entry

@@ -17,6 +17,7 @@ KINDS = {
     "good": "Last good",
     "trigger": LABELS["trigger"],
     "exposure": LABELS["exposure"],
+    "work": "Planned work",
     "left": "Left",
     "cause": LABELS["cause"],
     "worse": LABELS["worse"],
