@@ -5,7 +5,6 @@ import re
 import pytest
 
 from pcmklog.analyze import analyze
-from pcmklog.query.explain_recoveries import describe_recovery
 from pcmklog.report import render_bytes
 from tests.state.placement.cibs import cib, primitive
 from tests.support.paths import SAMPLES
@@ -74,8 +73,7 @@ def test_an_event_that_two_rules_find_is_told_with_its_line_and_makes_no_timelin
 def test_the_remark_on_any_node_goes_with_the_steps_that_it_is_about(tmp_path):
     sample, remark = "procedures/next-node-too-early.tar.xz", 'Where a step says "any node"'
     assert remark in write_postmortem(sample).partition("## What to do")[2]
-    pages = re.findall(r"pcmklog explain ([\w-]*)", write_postmortem(sample))
-    assert [page for page in pages if not any(describe_recovery(page))] == []  # guides and runbooks, but no rule
+    assert "pcmklog" not in write_postmortem(sample)
     (notes := tmp_path / "notes.md").write_text("Cause: The second node was stopped too early.\nNow: Start prd7a.\n")
     assert remark not in render_bytes(analyze([SAMPLES / sample], notes=notes), "postmortem").decode()
 

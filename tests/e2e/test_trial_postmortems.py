@@ -277,7 +277,7 @@ def test_a_rule_for_the_port_of_corosync_cuts_no_clients_off(read):
 
 
 def test_a_start_by_hand_that_failed_is_told(read):
-    assert "systemctl start --no-block pacemaker (20:49:07)" in read("four9130", 7)
+    assert re.search(r"\| 20:49:07 \|.*systemctl start --no-block pacemaker", read("four9130", 7))
 
 
 def test_login_rules_are_loosened_only_where_they_were_tightened(read):

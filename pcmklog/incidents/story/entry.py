@@ -19,8 +19,8 @@ if TYPE_CHECKING:
     from pcmklog.store import Row
 
 LinkedKind = Literal[
-    "good", "trigger", "exposure", "left", "cause", "worse", "fault", "consequence", "down", "repair", "start",
-    "booted", "up",
+    "good", "trigger", "exposure", "work", "left", "cause", "worse", "fault", "consequence", "down", "repair",
+    "start", "booted", "up",
 ]  # fmt: skip
 """The kinds of entries that belong to the incident."""
 ContextKind = Literal["clue", "command", "change", "job", "unit", "host", "line"]

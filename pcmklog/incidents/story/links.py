@@ -10,6 +10,8 @@ from pcmklog.incidents.assessment import is_refuted_loss
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import (
+    MISSTEP,
+    Concluded,
     EffectStands,
     NotRuledOut,
     RecoveryWaited,
@@ -17,8 +19,8 @@ from pcmklog.incidents.claims.concluded import (
     UnitStoppedFirst,
     WrongNodeFenced,
 )
-from pcmklog.incidents.claims.observed import CommandRun, Found, NodeReturned
-from pcmklog.incidents.diagnosis.citations import cite_change, read_typed_commands
+from pcmklog.incidents.claims.observed import CommandRun, Found, HostRecorded, NodeReturned
+from pcmklog.incidents.diagnosis.citations import cite_activity, cite_change, read_typed_commands
 from pcmklog.incidents.downtime import merge_outages
 from pcmklog.incidents.end_states import is_without_pacemaker
 from pcmklog.incidents.first_failure import is_restated
@@ -38,6 +40,7 @@ from pcmklog.incidents.story.entry import (
     WentDown,
     load_story_table,
 )
+from pcmklog.incidents.work_sentences import describe_step
 from pcmklog.model import Finding
 from pcmklog.rules.engine.causes import is_coincidence
 from pcmklog.state.config.changes import read_changes
@@ -46,6 +49,7 @@ from pcmklog.state.host.commands.kinds import is_command_of_kind
 from pcmklog.state.nodes.absences import Absence
 from pcmklog.state.nodes.away import find_last_run
 from pcmklog.state.nodes.returns import read_returns
+from pcmklog.state.procedures.work import list_work
 from pcmklog.state.resources.tables import NO_WRITES, list_outages
 from pcmklog.state.sequences.daemon_run import MCP
 from pcmklog.store import Row, Store
@@ -54,7 +58,7 @@ from pcmklog.store import Row, Store
 CHAIN, OUTAGE, CLUE, RETURN, CONSEQUENCES, LAST_START = 120, 100, 90, 80, 75, 70
 BY_SEVERITY = {"critical": 90, "error": 80, "warning": 65}
 EVENTS = (*ACTS, NodeReturned, RecoveryWaited, UnitStartedLate, UnitStoppedFirst, WrongNodeFenced)
-MAX_STARTS = 2
+MAX_STARTS, MAX_WORK_STEPS = 2, 5
 SAME_ROW_S = 30.0  # within which consequences share an entry
 LAST_RUN = """
 select since, since_event from resource_run where resource = ? and role = ? and node = ? and since <= ?
@@ -70,10 +74,11 @@ order by s.began desc, p.n limit 1
 def list_links(store: Store, report: IncidentReport) -> list[StoryEntry]:
     """Return what the report of an incident says, as entries; each finding is in one of them."""
     chains = _merge_commands([*_drop_repeated(_list_chains(report))])
+    chains = [_show_command(store, entry, report.incident.began) for entry in chains]
     told = {name for entry in chains for name in entry.findings}
     outages = sorted((claim.outage for claim in report.outages), key=lambda row: row.began)
     causes = [one.at for one in chains if one.at and one.kind in ("trigger", "exposure", "cause")]
-    return [
+    links = [
         *_find_last_start(store, outages),
         *chains,
         *_list_findings([claim for claim in report.related if claim.finding.id not in told], report.main_facts),
@@ -82,6 +87,31 @@ def list_links(store: Store, report: IncidentReport) -> list[StoryEntry]:
         *_list_node_events(store, report, {entry.proof for entry in chains}),
         *_list_moves_back(store, report, outages),
     ]
+    return [*links, *sorted(_list_work_steps(store, report, links), key=lambda step: step.at or 0.0)[-MAX_WORK_STEPS:]]
+
+
+def _show_command(store: Store, entry: StoryEntry, began: float | None) -> StoryEntry:
+    """Replace a conclusion that has the line of an earlier command by that command, which is what happened then."""
+    if entry.kind == "cause" and entry.is_detail and entry.at and began and entry.at < began - REJOINED_S:
+        for typed in read_typed_commands(store, entry.at - 1, entry.at + 1, None):
+            if typed.proof == entry.proof:
+                return _cite(cite_activity(typed, "cause", "inferred"), "cause", CHAIN)._replace(at=entry.at)
+    return entry
+
+
+def _list_work_steps(store: Store, report: IncidentReport, links: Sequence[StoryEntry]) -> Iterator[StoryEntry]:
+    """Yield the steps before the incident of the work whose deviation is the cause, unless `links` have them."""
+    blamed = {claim.evidence for claim in report.cause if isinstance(claim, Concluded) and claim.kind == MISSTEP}
+    cited, left = {link.proof for link in links if link.at}, {link.node for link in links if link.kind == "left"}
+    for work in list_work(store) if blamed else ():
+        for step in work.steps if any((misstep.proof,) in blamed for misstep in work.missteps) else ():
+            proof = step.command.proof if step.command else step.proof
+            is_told = proof in cited or (step.kind in ("stop", "reboot") and step.node in left)
+            if not is_told and step.began <= (report.incident.began or inf):
+                cited.add(proof)
+                text = f"{describe_step(step)}; {step.command.text}" if step.command else describe_step(step)
+                node = step.command.node if step.command else step.node or None
+                yield _cite(HostRecorded(text=text, **cite("logged", proof, step.began, node)), "work", RETURN)
 
 
 def _list_moves_back(store: Store, report: IncidentReport, outages: Sequence[Row]) -> Iterator[StoryEntry]:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable
+from itertools import groupby
 from textwrap import indent
 
 from pcmklog.report import wording
@@ -49,7 +50,7 @@ def format_table(heads: Iterable[str], rows: Iterable[Iterable[object]]) -> str:
 
 
 def format_prose(text: object) -> str:
-    """Convert paragraphs and steps to Markdown; a command alone on its line becomes a code block.
+    """Convert paragraphs and steps to Markdown; commands on consecutive lines of their own become one code block.
 
     The rest is escaped, for log text may stand in it.
     """
@@ -59,11 +60,16 @@ def format_prose(text: object) -> str:
 
 
 def _format_lines(text: str) -> str:
-    shown, inside = [], ""
-    for line in text.strip().split("\n"):
-        inside = "   " if STEP.match(line) else inside if line.startswith(" ") else ""
-        alone = COMMAND.fullmatch(line)
-        shown.append(indent(f"\n{format_code_block([alone[1]], 'sh')}\n", inside) if alone else f"{_prose_line(line)}")
+    shown: list[str] = []
+    inside = ""
+    for are_commands, group in groupby(text.strip().split("\n"), lambda line: bool(COMMAND.fullmatch(line))):
+        lines = [*group]
+        for line in lines:
+            inside = "   " if STEP.match(line) else inside if line.startswith(" ") else ""
+        if are_commands:
+            shown.append(indent(f"\n{format_code_block((line.strip()[1:-1] for line in lines), 'sh')}\n", inside))
+        else:
+            shown += map(_prose_line, lines)
     return re.sub(r"\n{3,}", "\n\n", "\n".join(shown)).strip()
 
 

@@ -6,13 +6,14 @@ It quotes messages without their timestamps, which may be of another time zone.
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
-from itertools import islice
+from itertools import islice, pairwise
 from operator import itemgetter
 from pathlib import PurePosixPath
 
 from pcmklog.report import facts, wording
 from pcmklog.report.facts import Report, Row
 from pcmklog.report.markdown.account import LONGEST, write_blocks, write_list, write_steps, write_text, write_unread
+from pcmklog.report.markdown.customer_steps import adapt_report
 from pcmklog.report.markdown.markup import (
     escape_markdown,
     format_code_block,
@@ -34,11 +35,11 @@ from pcmklog.report.postmortem.types import (
     make_entry,
     select_entries,
 )
-from pcmklog.report.quotations import describe_command_zone, format_quote
+from pcmklog.report.quotations import describe_command_zone, format_message, format_quote
 from pcmklog.words import COMMAND, full_stop, listing
 
-MAX_ROWS = 12
-MAX_OPEN, MAX_RESPONSES, MAX_FAILURES, MAX_STOPS = 3, 2, 4, 3
+MAX_ROWS = 14
+MAX_OPEN, MAX_RESPONSES, MAX_FAILURES, MAX_QUOTES = 3, 2, 4, 2
 CHOICES = ("incident", "service", "around")  # keys of `window` that ask for one story
 KINDS = (
     "noted",
@@ -50,8 +51,9 @@ KINDS = (
     "exposure",
     "left",
     "fault",
-    "booted",
+    "work",
     "start",
+    "booted",
     "worse",
     "command",
     "consequence",
@@ -61,6 +63,7 @@ KINDS = (
 
 def render(report: Report) -> str:
     """Render the incidents that have notes, or else the first; a paste, or logs without any, get a review."""
+    report = adapt_report(report)
     postmortem: Postmortem = report["postmortem"]
     told = [one for one in postmortem["incidents"] if "attribution" in one] or postmortem["incidents"][:1]
     if not (told or postmortem.get("statements")) or facts.is_excerpt(report):
@@ -86,14 +89,13 @@ def _write_story(report: Report, incident: Incident) -> Iterator[str]:
     yield write_unread(report["postmortem"])
     yield from _write_entries(report["postmortem"]["summary"])
     if len(facts.get_rows(report, "incidents")) > 1 and not _is_one_story(report) and "attribution" not in incident:
-        yield _point_to_others(report["postmortem"], incident)
+        yield _point_to_others(report, incident)
     yield escape_markdown(f"All times are {wording.get_zone_name()}. {report['postmortem']['assumed']}")
     yield from _write_part("Impact", _write_entries(entry | {"lines": []} for entry in incident["impact"]))
     yield from _write_part("Cause", [*_write_cause(incident), *_write_suspects(incident)])
     yield from _write_part("Timeline", _write_timeline(incident))
     yield from _write_part("State at the end of the logs", [write_text(" ".join(map(_get_text, incident["state"])))])
-    steps = _list_steps(incident)
-    steps += list_closing_checks(incident) if steps else ()
+    steps = [*incident["actions"], *list_closing_checks(incident)]
     yield from write_steps("## What to do", steps)
     yield _write_steps_remark(incident)
     yield describe_command_zone(report, COMMAND.findall("".join(steps)))
@@ -102,13 +104,15 @@ def _write_story(report: Report, incident: Incident) -> Iterator[str]:
     yield from _write_part("Remarks", _write_entries(incident.get("remarks", ())))
 
 
-def _point_to_others(postmortem: Postmortem, incident: Incident) -> str:
-    """Return that there are other incidents; a single one is named."""
+def _point_to_others(report: Report, incident: Incident) -> str:
+    """Return that there are other incidents; a single one is named if a service was down in it, or it is open."""
+    postmortem: Postmortem = report["postmortem"]
+    grave = {row["id"] for row in facts.get_rows(report, "incidents") if row.get("open") or row.get("services")}
     others = [one for one in (*postmortem["incidents"], *postmortem.get("other_incidents", ())) if one is not incident]
-    if len(others) == 1:
+    if len(others) == 1 and others[0]["id"] in grave:
         title = escape_markdown(full_stop(_get_text(others[0]["title"])))
         return f"There was a second incident: **{title}** Its details and steps are under *Other incidents* below."
-    return f"This part is about incident {incident['id']} only; see also *Other incidents* below."
+    return "The logs show more than this incident; see *Other incidents* below."
 
 
 def _is_one_story(report: Report) -> bool:
@@ -134,15 +138,13 @@ def _write_cause(incident: Incident, label: str = "") -> Iterator[str]:
         yield from _write_entries([*causes, *cited])
         yield reactions if incident.get("automatic", {}).get("not_established") else ""  # else they rest on our cause
         return
-    yield _write_paragraph(
-        label, [*(one for one in causes if one not in effects), *select_entries(incident, "grounds")]
-    )
+    causes = _limit_quotes([one for one in causes if one not in effects], MAX_QUOTES) or _prove_headline(incident)
+    yield _write_paragraph(label, [*causes, *select_entries(incident, "grounds")])
     yield from _write_entries(cited)
     failures = [one for one in (*effects, *incident.get("failure", ())) if one.get("brief") != ""]
     yield _write_paragraph("Trigger", select_entries(incident, "trigger"))
-    yield "" if incident["trigger"] else _write_stop_before(incident)
-    failures = _sort_by_time((*failures, *_recall_failure(incident)))[:MAX_FAILURES]
-    yield _write_paragraph("What failed", failures)
+    failures = _sort_by_time((*_limit_quotes(failures, 1), *_recall_failure(incident)))[:MAX_FAILURES]
+    yield _write_paragraph("What happened" if causes else label, failures)
     yield reactions
     yield _write_paragraph(LABELS["exposure"], select_entries(incident, "exposure"))
     yield _write_paragraph(LABELS["worse"], incident["worse"])
@@ -167,13 +169,23 @@ def _recall_failure(incident: Incident) -> list[Entry]:
     return [make_entry(row["text"], at=row["at"]) for row in islice(rows, 1)]
 
 
-def _write_stop_before(incident: Incident) -> str:
-    """Return the stop or reboot of a node in or after which the fault showed."""
-    at = incident["title"]["at"] or ""
-    rows = [row for row in incident["timeline"] if row["kind"] in ("left", "start") and row["at"] and row["at"] <= at]
-    own = [row for row in rows if row["node"] == rows[-1]["node"]][-MAX_STOPS:]
-    stops = (f"{one.text.removesuffix('.')} ({one.time})." for one in format_timeline(own, incident["date"]))
-    return f"**Before the failure:** {escape_markdown(' '.join(stops))}" if own else ""
+def _prove_headline(incident: Incident) -> list[Entry]:
+    """Return the line of a headline that is the cause itself."""
+    lines = [line for entry in incident["evidence"] if entry["basis"] != NOTES for line in entry["lines"]]
+    return [make_entry("The log states the fault:", [line], quote=format_message(line["text"])) for line in lines[:1]]
+
+
+def _limit_quotes(entries: Iterable[Entry], most: int) -> list[Entry]:
+    """Return the entries with so many messages of programs at most, and none that repeats another; commands stay."""
+    kept: list[Entry] = []
+    quotes: list[str] = []
+    for entry in entries:
+        if (quote := entry["quote"]) and "for_customer" not in entry:
+            if len(quotes) == most or any(quote in earlier or earlier in quote for earlier in quotes):
+                continue
+            quotes.append(quote)
+        kept.append(entry)
+    return kept
 
 
 def _write_suspects(incident: Incident) -> Iterator[str]:
@@ -201,7 +213,12 @@ def _is_effect(entry: Entry, acted: str | None) -> bool:
 
 
 def _write_paragraph(label: str, entries: Iterable[Entry]) -> str:
-    text = " ".join(filter(None, _write_entries(entries)))
+    """Return entries as one paragraph; a line that two in a row rest on is cited behind the second."""
+    entries = [*entries]
+    for place, (entry, following) in enumerate(pairwise(entries)):
+        if entry["lines"] == following["lines"] and not entry["quote"]:
+            entries[place] = entry | {"lines": []}
+    text = " ".join(dict.fromkeys(filter(None, _write_entries(entries))))
     return f"**{label}:** {text}" if label and text else text
 
 
@@ -223,7 +240,10 @@ def _write_entries(entries: Iterable[Entry]) -> Iterator[str]:
 def _name_source(line: Row, *, is_quoted: bool) -> str:
     """Return the place of a line as its reader finds it on the node; the page has the path in the bundle."""
     name = PurePosixPath(line["file"] or "").name
-    is_whole_file = line["line"] == 1 and not is_quoted
+    is_binary = name.endswith((".journal", ".journal~"))
+    if is_binary or name.startswith("journalctl"):
+        name = "journal"
+    is_whole_file = is_binary or (line["line"] == 1 and not is_quoted)
     number = "" if is_whole_file else f", line {line['line']}"
     return escape_markdown(f"{name}{f' of {node}' if (node := line.get('node')) else ''}{number}")
 
@@ -246,10 +266,19 @@ def _select_rows(incident: Incident) -> list[TimelineEntry]:
     has_repair = any(row["kind"] == "repair" for row in own)
     responses = [row for row in own if row.get("is_response") and not has_repair][-MAX_RESPONSES:]
     own = [row for row in own if (row["linked"] and not row.get("is_detail")) or row in responses]
+    if len(own) == 1:
+        own = _add_effects(own[0], incident)
     kept = sorted(own, key=lambda row: KINDS.index(row["kind"]))[
         : MAX_ROWS + sum(row["kind"] == "noted" for row in own)
     ]
-    return [row for row in own if row in kept]
+    return [row | {"text": row.get("for_customer", row["text"])} for row in own if row in kept]
+
+
+def _add_effects(fault: TimelineEntry, incident: Incident) -> list[TimelineEntry]:
+    """Return the only row of a story, and the minor findings that followed on its node."""
+    later = (row for row in incident["timeline"] if row["at"] and row["number"] > fault["number"])
+    effects = (row for row in later if row["findings"] and row["node"] == fault["node"] and row["kind"] in KINDS)
+    return [fault, *(row for row in effects if incident["title"]["finding"] not in row["findings"])]
 
 
 def _write_closing(report: Report, told: Sequence[Incident]) -> Iterator[str]:
@@ -299,18 +328,14 @@ def _write_others(report: Report, rows: Sequence[Row]) -> Iterator[str]:
         yield _write_paragraph("Impact", one["impact"])
         yield from _write_cause(one, "Cause")
         yield _write_paragraph("State at the end of the logs", one["state"])
-        yield from write_steps("**What to do:**", _list_steps(one))
+        yield from write_steps("**What to do:**", one["actions"])
         yield _write_steps_remark(one)
-        yield describe_command_zone(report, COMMAND.findall("".join(_list_steps(one))))
+        yield describe_command_zone(report, COMMAND.findall("".join(one["actions"])))
         yield from write_steps("**How to prevent it:**", one["prevention"])
 
 
-def _list_steps(incident: Incident) -> list[str]:
-    return [step for step in incident["actions"] if step not in incident.get("for_engineer", ())]
-
-
 def _write_steps_remark(incident: Incident) -> str:
-    is_due = _list_steps(incident) and not has_own_steps(incident)
+    is_due = incident["actions"] and not has_own_steps(incident)
     return write_text(incident.get("steps_remark", "")) if is_due else ""
 
 

@@ -5,13 +5,23 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Final
 
+from pcmklog.incidents.claims.base import Claim
+from pcmklog.incidents.claims.concluded import ParameterChanged
+from pcmklog.incidents.claims.observed import ProgramLogged
+from pcmklog.incidents.grades import ACTS
+from pcmklog.incidents.headline import name_cause
+from pcmklog.incidents.sentences import capitalize_clause
 from pcmklog.incidents.story.choose import Story
-from pcmklog.incidents.story.entry import WentDown
+from pcmklog.incidents.story.entry import StoryEntry, WentDown
 from pcmklog.incidents.story.wording import describe_entry
 from pcmklog.report import facts
 from pcmklog.report.leads import write_lead_rows
 from pcmklog.report.postmortem.types import Entry, Incident, TimelineEntry
-from pcmklog.words import NOBODY, format_iso
+from pcmklog.report.quotations import format_quote
+from pcmklog.words import NOBODY, format_iso, full_stop
+
+SAME_EVENT_S = 1.0
+RESULTS = ("good", "down", "up", "booted")  # kinds of entries that never stand for a cause
 
 
 def write_timeline(story: Story) -> list[TimelineEntry]:
@@ -41,6 +51,45 @@ def add_timeline(incident: Incident, story: Story) -> None:
     incident["timeline"], incident["timeline_left_out"] = write_timeline(story), story.left_out
     for statement in list_marked(incident):
         statement["mark"] = _find_number(statement, incident["timeline"])
+    _show_events_of_cause(incident, story.entries)
+
+
+def _show_events_of_cause(incident: Incident, entries: Sequence[StoryEntry]) -> None:
+    """Let the customer see each dated statement on the cause and the trigger, unless another row has that event."""
+    shown = [entry for entry in entries if entry.is_linked and not entry.is_detail and entry.at is not None]
+    statements = sorted((*incident["cause"], *incident["trigger"]), key=lambda told: told.get("grade") == "failure")
+    for number in filter(None, (statement["mark"] for statement in statements)):
+        entry, row = entries[number - 1], incident["timeline"][number - 1]
+        if entry.is_linked and entry.is_detail and not entry.findings and is_new_event(entry, shown):
+            shown.append(entry)
+            row["is_detail"], row["for_customer"] = False, _describe_event(entry)
+
+
+def is_new_event(entry: StoryEntry, shown: Sequence[StoryEntry]) -> bool:
+    """Return whether a conclusion or a quoted line tells of something that happened, and that is not `shown` yet."""
+    at, claim = entry.at, entry.subject
+    if at is None or all(at > (other.at or 0.0) + SAME_EVENT_S for other in shown):
+        return False  # a state, or what was seen only afterwards
+    others = [other for other in shown if other.kind not in RESULTS]
+    causes = [other for other in others if other.kind == "cause"]
+    if isinstance(claim, ProgramLogged):
+        is_quoted = any(
+            isinstance(other.subject, ProgramLogged) or claim.quote in describe_entry(other) for other in others
+        )
+        return not is_quoted and not any(entry.kind == "fault" or cause.proof == entry.proof for cause in causes)
+    if isinstance(claim, ParameterChanged) and any(isinstance(cause.subject, ACTS) for cause in causes):
+        return False
+    near = (other for other in others if abs(at - (other.at or 0.0)) <= SAME_EVENT_S)
+    return not any(entry.node is None or other.node in (None, entry.node) for other in near)
+
+
+def _describe_event(entry: StoryEntry) -> str:
+    """Return an event without the reasoning, which stands under the cause."""
+    claim = entry.subject
+    if isinstance(claim, ProgramLogged):
+        return f"{claim.program or 'A program'} logged: {format_quote(claim.quote)}"
+    clause = name_cause(claim) if isinstance(claim, Claim) and claim.role == "cause" else ""
+    return full_stop(capitalize_clause(clause) if clause else describe_entry(entry))
 
 
 def add_leads(incident: Incident, story: Story) -> None:

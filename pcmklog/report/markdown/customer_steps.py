@@ -1,0 +1,78 @@
+"""Steps for a reader who does not have pcmklog.
+
+A step that runs one of our commands is left out.  A reference to one is resolved like a link: the name of a page
+gives its title, and the sentence with its conditions stays whole.  Notes are never changed.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable
+from functools import cache
+from typing import Any, Final
+
+from pcmklog import packaged
+from pcmklog.report import facts
+from pcmklog.report.facts import Report, Row
+from pcmklog.report.postmortem.types import Incident, Postmortem
+from pcmklog.words import full_stop
+
+OWN_COMMAND = re.compile(r"(?m)^ *`pcmklog (?!explain )[^`\n]+`$")
+REFERENCE = re.compile(r"`pcmklog explain (?P<page>[\w-]+)`|(`?)pcmklog (?P<command>check|explain|why)\b\2")
+STEP_KEYS: Final = "now", "fix", "prevention"
+
+
+@cache
+def _load_words() -> dict[str, Any]:
+    words = packaged.table(__package__, "customer_steps.toml")
+    guides = packaged.table("pcmklog.rules.advice", "guides.toml")
+    return words | {"titles": words["titles"] | {name: guide["title"] for name, guide in guides.items()}}
+
+
+def adapt_steps(steps: Iterable[str]) -> list[str]:
+    """Return the steps that a customer can take, with titles in the place of references to our commands."""
+    return [REFERENCE.sub(_resolve_reference, step) for step in steps if not OWN_COMMAND.search(step)]
+
+
+def _resolve_reference(reference: re.Match[str]) -> str:
+    words = _load_words()
+    if page := reference["page"]:
+        return str(words["guide"].format(title=words["titles"].get(page, page)))
+    return str(words["commands"][reference["command"]])
+
+
+def adapt_report(report: Report) -> Report:
+    """Return a copy of the report whose post-mortem has the steps for a customer."""
+    postmortem: Postmortem = report["postmortem"]
+    failed = {full_stop(row["text"]) for row in facts.get_rows(facts.get_section(report, "checks"), "failed")}
+    adapted = {
+        "actions": adapt_steps(postmortem["actions"]),
+        "traps": [trap for trap in postmortem["traps"] if trap in failed],
+        "incidents": [*map(_adapt_incident, postmortem["incidents"])],
+        "other_incidents": [*map(_adapt_incident, postmortem.get("other_incidents", ()))],
+        "planned_work": [
+            work | {"actions": adapt_steps(work["actions"])} for work in postmortem.get("planned_work", ())
+        ],
+    }
+    rest = set(postmortem["traps"]) - failed  # the count of those that only a command lists
+    summary = [entry for entry in postmortem["summary"] if entry["text"] not in rest]
+    return {**report, "postmortem": {**postmortem, **adapted, "summary": summary}}
+
+
+def _adapt_incident(incident: Incident) -> Incident:
+    adapted = incident.copy()
+    automatic: Row = incident.get("automatic", incident)
+    ours = {step for key in STEP_KEYS for step in automatic[key]}
+
+    def adapt_ours(steps: Iterable[str]) -> list[str]:
+        return [new for step in steps for new in (adapt_steps([step]) if step in ours else [step])]
+
+    adapted["actions"] = adapt_ours(incident["actions"])
+    for key in STEP_KEYS:
+        adapted[key] = adapt_ours(incident[key])
+    if "automatic" in incident:
+        adapted["automatic"] = incident["automatic"] | {key: adapt_steps(automatic[key]) for key in STEP_KEYS}
+    adapted["suspects"] = [
+        suspect | {"test": "".join(adapt_steps([suspect.get("test", "")]))} for suspect in incident["suspects"]
+    ]
+    return adapted

@@ -1,0 +1,62 @@
+"""A post-mortem can be sent as it is: it has the events of its cause, and needs no pcmklog."""
+
+import re
+
+import pytest
+
+from pcmklog.incidents.claims.base import cite
+from pcmklog.incidents.claims.observed import HostRecorded, PacemakerStarted, ProgramLogged
+from pcmklog.incidents.story.entry import StoryEntry
+from pcmklog.query.explain_recoveries import load_guides
+from pcmklog.report import render
+from pcmklog.report.markdown.customer_steps import adapt_steps
+from pcmklog.report.markdown.markup import format_prose
+from pcmklog.report.postmortem.timeline import is_new_event
+from pcmklog.rules.advice.runbook import load_runbooks
+from tests.support.paths import SAMPLES
+from tests.support.reports import sample_report
+
+
+def make_row(claim_type, at, kind="cause", **fields):
+    return StoryEntry(at, "n1", kind, claim_type(**fields, **cite("logged", 1, at, "n1")), None, 0)
+
+
+@pytest.mark.parametrize(("at", "is_new"), [(50.0, True), (99.5, False), (200.0, False), (None, False)])
+def test_a_statement_is_an_event_if_it_has_a_time_of_its_own_within_the_story(at, is_new):
+    shown = [make_row(HostRecorded, 100.0, "fault", text="db failed")]
+    assert is_new_event(make_row(PacemakerStarted, at, nodes=("n1",)), shown) == is_new
+
+
+@pytest.mark.parametrize(("failure", "is_new"), [("db failed", True), ("db failed: disk full", False)])
+def test_a_message_is_quoted_once(failure, is_new):
+    shown = [make_row(HostRecorded, 100.0, "fault", text=failure)]
+    assert is_new_event(make_row(ProgramLogged, 99.9, program="db", quote="disk full"), shown) == is_new
+
+
+def test_consecutive_commands_are_one_block():
+    assert format_prose("Look:\n`a`\n`b`\nOn n2:\n`c`") == "Look:\n\n```sh\na\nb\n```\n\nOn n2:\n\n```sh\nc\n```"
+
+
+def test_a_reference_to_any_guide_becomes_its_title_and_keeps_its_condition():
+    for name in (*load_guides(), *load_runbooks()):
+        (step,) = adapt_steps([f"If it hangs, see `pcmklog explain {name}`."])
+        assert step.startswith("If it hangs, see ")
+        assert not re.search(f"pcmklog|{name}", step)
+
+
+def test_a_step_that_runs_pcmklog_is_left_out():
+    assert adapt_steps(["Ask why:\n   `pcmklog why a.tar db`", "Look:\n`df`"]) == ["Look:\n`df`"]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("sample", "event"),
+    [
+        ("lab/network/unsaved_firewall_rule/sessions-logs.tar.xz", "ran: nft add rule"),
+        ("lab/network/token_lowered/edge-report.tar.bz2", "| 18:01:15 |"),
+        ("procedures/renamed-while-running.tar.xz", "renamed to shop-vip"),
+    ],
+)
+def test_the_timeline_has_the_event_of_the_cause_once(sample, event):
+    lines = render(sample_report(SAMPLES / sample), "postmortem").splitlines()
+    assert sum(event in line for line in lines if line.startswith("|")) == 1
