@@ -4,6 +4,8 @@ import json
 
 import pytest
 
+from pcmklog.incidents.sentences import NO_OUTAGE
+from pcmklog.report.postmortem.types import make_entry
 from tests.support.consistency import list_contradictions
 from tests.support.paths import ROOT
 
@@ -14,7 +16,19 @@ def first_cause(report):
     return next(one for one in report["findings"] if one["id"] == report["verdict"]["root_causes"][0])
 
 
+def first_story(report):
+    return report["postmortem"]["incidents"][0]
+
+
 DAMAGES = {
+    "tells a fencing of pcmk-1": lambda report: first_story(report)["title"].update(text="pcmk-1 was fenced."),
+    "tells a fencing of pcmk-3": lambda report: report["fencing"][0].update(outcome="failed"),
+    "says that it has none": lambda report: first_story(report)["impact"][0].update(text=NO_OUTAGE),
+    "does not last": lambda report: report["impact"][0].update(up=LATE),
+    "add up to more": lambda report: report["impact"][0]["parts"].append({"seconds": 9}),
+    "which its line lacks": lambda report: first_story(report)["cause"].append(
+        make_entry("It logged:", [{"text": "all is well"}], quote="disk full") | {"grade": None}
+    ),
     "is the cause of": lambda report: first_cause(report).update(at=LATE, until=None),
     "before it went down": lambda report: report["services"][0]["outages"][0].update(up=EARLY),
     "before it was to be fenced": lambda report: report["fencing"][0].update(returned=EARLY),

@@ -11,6 +11,7 @@ from pcmklog.model import SEVERITIES
 from pcmklog.rule import REMEDY, WHAT, WHY, rules
 from tests.support.catalog import KINDS, kinds_named_in
 from tests.support.consistency import list_hidden_own_words
+from tests.support.fact_invariants import list_untrue_statements
 from tests.support.paths import ROOT, list_rule_files
 from tests.support.rule_samples import RULES, examine_sample
 
@@ -82,7 +83,7 @@ def test_finds_the_bad_sample(sample):
     assert any(found.proofs), f"nothing is found, or nothing is proved, in {sample}"
     rule = RULES[sample.partition("/")[0]]
     assert found.by_function or rule.table.declaration or rule.detect_last
-    assert [*list_hidden_own_words(found.report)] == []
+    assert [*list_hidden_own_words(found.report), *list_untrue_statements(found.report)] == []
 
 
 @pytest.mark.slow

@@ -6,6 +6,7 @@ from datetime import datetime
 
 from pcmklog.incidents.failures.reasons import classify_reason
 from tests.support.down_invariants import list_untold_outages
+from tests.support.fact_invariants import list_untrue_statements
 from tests.support.stack_invariants import list_mistold
 
 SLACK_S = 1.0
@@ -55,6 +56,7 @@ def list_muddled_answers(report):
         list_mistold,
         list_untold_outages,
         list_hidden_own_words,
+        list_untrue_statements,
     )
     return [text for check in checks for text in check(report)]
 
