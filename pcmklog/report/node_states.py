@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from bisect import bisect_right
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from itertools import pairwise
 from typing import NamedTuple, TypeVar
 
@@ -12,6 +12,7 @@ from pcmklog.report.facts import Report
 from pcmklog.state.nodes.conditions import MESSAGING_ASPECTS, ViewInterval, track_node_views
 
 ASPECTS = (*MESSAGING_ASPECTS, "members", "quorum", "dc")
+JOIN_MS = 30_000  # within which a Corosync that starts alone meets its peers
 T = TypeVar("T")
 DOWN = frozenset({"exited", "killed", "stopped", "none"})
 
@@ -67,16 +68,36 @@ def list_cluster_intervals(seen: Views) -> list[StateInterval]:
     total = _total(seen)
     ends = sorted({end for turns in seen.values() for since, until, _ in turns for end in (since, until)})
     at = {node: _lookup(turns) for node, turns in seen.items()}
+    joins = {node: _lookup(_list_joins(turns)) for node, turns in seen.items()}
     spells: list[StateInterval] = []
     for since, until in pairwise(ends):
         told = {node: view for node, find in at.items() if (view := find(since)) and view.members}
         if not told:
             continue
         spell = _together(since, until, told, total)
+        if spell.look == "split":
+            settled = {node: view for node, view in told.items() if not joins[node](since)}
+            largest = max(told.items(), key=lambda pair: len(pair[1].members))
+            spell = _together(since, until, settled or dict([largest]), total)
         if spells and spells[-1].until == since and spells[-1][2:] == spell[2:]:
             spell = spells.pop()._replace(until=until)
         spells.append(spell)
     return spells
+
+
+def _list_joins(turns: Iterable[tuple[int, int, MembershipView]]) -> Iterator[tuple[int, int, bool]]:
+    """Yield the times after a start in which a node was still meeting its peers; it was in no partition then."""
+    started: int | None = None
+    size = 0
+    for since, _, view in turns:
+        if not size:
+            started = since
+        elif len(view.members) < size:
+            started = None
+        elif len(view.members) > size and started is not None and since - started <= JOIN_MS:
+            yield started, since, True
+            started = since
+        size = len(view.members)
 
 
 def _choose_looks(intervals: Iterable[ViewInterval[int]]) -> list[tuple[int, int, MembershipView]]:

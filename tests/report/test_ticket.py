@@ -100,7 +100,7 @@ def test_ticket_tells_the_root_causes_first_and_what_repeats_once() -> None:
     heads = re.findall(r"^###? (.*)$", said.partition("# Details")[2], re.MULTILINE)
     assert heads[:4] == [
         "Timeline of 2026-11-22",
-        "Root causes",
+        "First faults",
         "f1 ORD101: Corosync was stopped while Pacemaker still ran",
         "f6 FRK201: fork failed three times on pcmk-3 at 06:40:20.",
     ]

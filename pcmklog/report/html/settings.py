@@ -49,13 +49,16 @@ def list_settings_tables(report: Report) -> list[SettingsTable]:
 def summarize_differences(found: Sequence[SettingsTable]) -> str:
     """Return a sentence on how many settings differ between the nodes."""
     differing = sum(sheet.differing for sheet in found)
-    if any(len(sheet.nodes) > 1 for sheet in found):
-        return (
-            f"{wording.format_count(differing, 'value')} not the same on all nodes."
-            if differing
-            else "No value differs."
-        )
-    return "The bundle has these files of one node only: nothing can be compared."
+    compared = [sheet.file for sheet in found if len(sheet.nodes) > 1]
+    if not compared:
+        return "The bundle has these files of one node only: nothing can be compared."
+    if differing:
+        text = f"{wording.format_count(differing, 'value')} not the same on all nodes."
+    else:
+        text = f"No value differs in: {', '.join(compared)}."
+    if single := [sheet.file for sheet in found if len(sheet.nodes) == 1]:
+        text += f" Not compared, because the bundle has only one copy: {', '.join(single)}."
+    return text
 
 
 def _sheet(file: str, rows: Sequence[Row]) -> SettingsTable:

@@ -124,13 +124,13 @@ def _one_day(told: list[key_events.KeyEvent]) -> bool:
 
 
 def _findings(report: Report) -> Iterator[str]:
-    """Tell the root causes, then what is grave or a warning by code, then what is worth a line."""
+    """Tell the first faults, then what is grave or a warning by code, then what is worth a line."""
     told = [(story.rank, entry) for story in order.list_causal_chains(report) for entry in story.entries]
     roots = [pair for pair in told if pair[0] and not pair[1].depth]
     others = [pair for pair in told if pair not in roots]
     noted = _by_code([pair for pair in others if facts.get_severity(pair[1].finding) == "info"])
     grave = [pair for pair in others if facts.get_severity(pair[1].finding) != "info"]
-    for head, pairs in (("Root causes", roots), ("Consequences and other findings" if roots else "Findings", grave)):
+    for head, pairs in (("First faults", roots), ("Consequences and other findings" if roots else "Findings", grave)):
         for number, group in enumerate(_by_code(pairs)):
             yield (f"## {head}\n\n" if number == 0 else "") + _group(group, whole=pairs is roots)
     if noted:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import sys
 from collections.abc import Iterable, Iterator, Sequence
 from datetime import timedelta
 from itertools import pairwise
@@ -10,9 +11,11 @@ from pcmklog.report import facts, node_states, wording
 from pcmklog.report.facts import Report, Row
 from pcmklog.report.postmortem.timeline import list_marked
 from pcmklog.report.postmortem.types import Bar, Incident, Lane, Mark, Picture
+from pcmklog.report.sequences.faults import map_faults
 from pcmklog.words import natural
 
 MAX_NODES, MAX_SERVICES, MAX_MARKS = 5, 4, 8
+JOINED = "joined"  # the step of a startup
 MARGIN = 0.15  # of the incident's length, before and after it
 MIN_MARGIN_MS = 3000
 FAR_MS = 120_000  # a statement that lies further from the incident than this, and than its length, is not drawn
@@ -31,6 +34,7 @@ class PictureBuilder:
         for row in facts.get_rows(report, "state"):
             if row.get("aspect") == "daemon.controller" and row.get("value") in node_states.DOWN:
                 self.no_pacemaker.setdefault(row["node"], []).append((_ms(row["since"]), _ms(row["until"])))
+        self.not_joined = _find_failed_joins(report)
 
     def draw(self, row: Row, incident: Incident) -> Picture | None:
         """Return the picture; None where it would show nothing out of order."""
@@ -87,18 +91,37 @@ class PictureBuilder:
         peers = {member for turns in self.views.values() for *_, view in turns if name in view.members
                  for member in view.members}  # fmt: skip
         without = self.no_pacemaker.get(name, [])
-        edges = {end for turns in near.values() for turn in turns for end in turn[:2]}.union(*without)
+        unjoined = self.not_joined.get(name, [])
+        edges = {end for turns in near.values() for turn in turns for end in turn[:2]}.union(*without, *unjoined)
         for begin, end in pairwise(sorted({since, until, *(edge for edge in edges if since < edge < until)})):
             seen = {node: view for node, turns in near.items() for a, b, view in turns if a <= begin < b}
             others = [view.members for node, view in seen.items() if node in peers and node != name and view.members]
             if name in seen:
-                yield begin, end, *_describe(seen[name].look, has_pacemaker=not any(a <= begin < b for a, b in without))
+                state, text = _describe(seen[name].look, has_pacemaker=not any(a <= begin < b for a, b in without))
+                if state == "well" and any(a <= begin < b for a, b in unjoined):
+                    state, text = "degraded", "Pacemaker not joined"
+                yield begin, end, state, text
             elif any(name in members for members in others):
                 yield begin, end, *(("unknown", "no log lines") if self.views.get(name) else ("well", "member"))
             elif others:
                 yield begin, end, "down", "out of the cluster"
             elif name in self.views and not peers:
                 yield begin, end, "unknown", "not known"
+
+
+def _find_failed_joins(report: Report) -> dict[str, list[tuple[int, int]]]:
+    """Return for each node the times from a startup that did not join until it joined, or started again."""
+    faults = map_faults(report)
+    startups = [row for row in facts.get_rows(report, "sequences") if row.get("kind") == "startup"]
+    following: dict[str, int] = {}
+    found: dict[str, list[tuple[int, int]]] = {}
+    for row in sorted(startups, key=lambda row: -_ms(row["began"])):
+        if any(fault["step"] == JOINED for fault in faults.get(row["id"], ())):
+            joined = (_ms(step["at"]) for step in row["steps"] if step["step"] == JOINED)
+            until = next(joined, following.get(row["node"], sys.maxsize))
+            found.setdefault(row["node"], []).append((_ms(row["began"]), until))
+        following[row["node"]] = _ms(row["began"])
+    return found
 
 
 def _describe(look: str, *, has_pacemaker: bool) -> tuple[str, str]:

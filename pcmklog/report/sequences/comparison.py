@@ -74,6 +74,7 @@ class ComparisonTable(NamedTuple):
 
 NOT_LOGGED = StepCell("?", "not in the logs", "", "quiet")
 EXPECTED = StepCell("?", "expected, not logged", "", "slow")
+OTHER_STACK = StepCell("≠", "no such step on this stack", "", "slow")
 NO_STEP = StepCell("", "", "", "quiet")
 NO_LOG = StepCell("▨", "no log of this time", "", "quiet")
 
@@ -131,13 +132,23 @@ def compare_sequences(
     steps, holes = _order_steps(walks, orders), _find_holes(report)
     failures = _list_failure_steps(walks)
     columns = []
-    for walk, own in zip(walks, orders, strict=True):
-        cells = zip(steps, _column(walk, steps, holes.get(str(walk.sequence.get("node")), ())), strict=True)
+    for walk, own, foreign in zip(walks, orders, _list_foreign_steps(walks, report), strict=True):
+        logged = zip(steps, _column(walk, steps, holes.get(str(walk.sequence.get("node")), ())), strict=True)
+        cells = ((step, OTHER_STACK if step in foreign and cell.row is None else cell) for step, cell in logged)
         plain = ((step, NO_STEP if step in failures and cell.row is None else cell) for step, cell in cells)
         columns.append([_mark_fault(step, cell, walk.sequence, own) for step, cell in plain])
     rows = tuple(zip(steps, zip(*columns, strict=True), strict=True))
     named = frozenset(step for order in orders[0] for step in (order["then"], order["first"]))
     return ComparisonTable("", tuple(walks), rows, named)
+
+
+def _list_foreign_steps(walks: Sequence[TimedSequence], report: Report) -> list[set[str]]:
+    """Return for each sequence the steps that only the stacks of the others have; none if its stack is not known."""
+    rows = {row.get("id"): row for row in facts.get_rows(report, "sequences")}
+    sequences = [rows.get(walk.sequence.get("id"), walk.sequence) for walk in walks]
+    steps = [{model.step for model in list_step_models(sequence)} for sequence in sequences]
+    every = {step for own in steps for step in own}
+    return [every - own if row.get("stack") else set() for row, own in zip(sequences, steps, strict=True)]
 
 
 def _list_failure_steps(walks: Sequence[TimedSequence]) -> set[str]:

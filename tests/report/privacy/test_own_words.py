@@ -20,6 +20,8 @@ HEADLINE = "billing is down because the parameter password of fence-pdu was chan
         f"{HEADLINE}. It runs again.",
         "The setting db-secret was changed (node1, 10:00:00).",
         "the parameter passwd of ilo was removed (it had a value) at 10:00:00",
+        "token_retransmits_before_loss_const: Sets how often the token is sent again within one token timeout.",
+        "If yes, the token is never held while messages wait to be sent again.",
         "Rename passwd to password; that restarts ilo, if it runs.",
     ],
 )

@@ -318,7 +318,7 @@
       const [symbol, size] = SYMBOLS[severity];
       yield marks(severity, some.map(({ one, place, row }) => ({
         x: one.at, y: y(one.lane, row), data: ["finding", place],
-        text: told(`f${one.n} ${one.severity} ${one.code}${one.rank ? `, root cause ${one.rank}` : ""}`, `${one.where}, ${stamp(one.at)}${one.until > one.at ? ` to ${stamp(one.until)}` : ""}`, one.title, one.said, one.place, "Click to read it"),
+        text: told(`f${one.n} ${one.severity} ${one.code}${one.rank ? `, first fault ${one.rank}` : ""}`, `${one.where}, ${stamp(one.at)}${one.until > one.at ? ` to ${stamp(one.until)}` : ""}`, one.title, one.said, one.place, "Click to read it"),
       })), {
         symbol, size, color: own(severity), opacity: 1, line: { width: some.map(({ one }) => (one.rank ? 2.5 : 1)), color: some.map(({ one }) => colour(one.rank ? "--ink" : "--sheet")) },
       }, {
@@ -334,7 +334,7 @@
       yield { ...marks("event", spots, { symbol: "square", size: 20, color: colour("--soft"), line: { width: 1, color: colour("--quiet") } }), name: "", mode: "markers+text", text: spots.map(({ label }) => label), textposition: "middle center", textfont: { size: 9, color: colour("--ink") } };
     }
     stack.found.filter(({ one, row, x }) => one.rank && x > 96 && [40, 62, 84].every((left) => stack.free(one.lane, row, x - left))).forEach(({ one, row }) => {
-      notes.push({ x: one.at, y: y(one.lane, row), xanchor: "right", xshift: -13, text: `root cause ${one.rank}`, showarrow: false, bgcolor: colour("--sheet"), borderpad: 1, font: { size: 11, color: colour("--ink") } });
+      notes.push({ x: one.at, y: y(one.lane, row), xanchor: "right", xshift: -13, text: `first fault ${one.rank}`, showarrow: false, bgcolor: colour("--sheet"), borderpad: 1, font: { size: 11, color: colour("--ink") } });
     });
   }
 

@@ -39,9 +39,12 @@ def is_own_word(text: str, span: tuple[int, int], list_resources: Callable[[], C
 
 
 def list_wordings() -> Iterator[str]:
-    """Yield the sentences of the catalogue of causes, with their placeholders and without the commands."""
+    """Yield the sentences on causes and on options, with their placeholders and without the commands."""
     from pcmklog.incidents.diagnosis.catalogue import load_catalogue  # noqa: PLC0415 - few secrets are plain words
+    from pcmklog.parsers.options import SCOPES, load_options  # noqa: PLC0415 - likewise
 
+    for option in (option for scope in SCOPES for option in load_options(scope).values()):
+        yield from (option.what, *option.values.values())
     for entry in load_catalogue().values():
         texts = (entry[key] for key in WORDED_KEYS if isinstance(entry.get(key), str))
         yield from (line for text in texts for line in text.splitlines() if not line.startswith("@"))
