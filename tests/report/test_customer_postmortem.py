@@ -33,6 +33,11 @@ def test_a_message_is_quoted_once(failure, is_new):
     assert is_new_event(make_row(ProgramLogged, 99.9, program="db", quote="disk full"), shown) == is_new
 
 
+def test_a_trigger_is_told_although_its_effect_follows_at_once():
+    shown = [make_row(ProgramLogged, 100.0, program="db", quote="disk full")]
+    assert is_new_event(make_row(PacemakerStarted, 99.9, "trigger", nodes=("n1",)), shown)
+
+
 def test_consecutive_commands_are_one_block():
     assert format_prose("Look:\n`a`\n`b`\nOn n2:\n`c`") == "Look:\n\n```sh\na\nb\n```\n\nOn n2:\n\n```sh\nc\n```"
 
@@ -52,7 +57,7 @@ def test_a_step_that_runs_pcmklog_is_left_out():
 @pytest.mark.parametrize(
     ("sample", "event"),
     [
-        ("lab/network/unsaved_firewall_rule/sessions-logs.tar.xz", "ran: nft add rule"),
+        ("lab/network/unsaved_firewall_rule/sessions-logs.tar.xz", "nft add rule"),
         ("lab/network/token_lowered/edge-report.tar.bz2", "| 18:01:15 |"),
         ("procedures/renamed-while-running.tar.xz", "renamed to shop-vip"),
     ],

@@ -56,6 +56,7 @@ class Story(NamedTuple):
     is_redundant: bool = True
     leads: Mapping[str, Sequence[Lead]] = MappingProxyType({})
     lead_lines: Mapping[int | Line, Evidence] = MappingProxyType({})
+    reasons: Sequence[Claim] = ()  # on the cause and the trigger, the best first
 
 
 def build_story(
@@ -92,6 +93,7 @@ def build_story(
     adds_nothing = all(entry.is_linked or entry.kind == "clue" for entry in chosen)
     is_redundant = adds_nothing and (len(chosen) < 3 or is_excerpt(store))
     story = Story((*chosen,), (*map(read_line, chosen),), len(links) + len(context) - len(chosen), is_redundant)
+    story = story._replace(reasons=(*report.cause, *report.trigger))
     return _add_leads(store, story, leads, is_private) if leads and not is_excerpt(store) else story
 
 

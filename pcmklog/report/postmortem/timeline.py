@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from typing import Final
 
 from pcmklog.incidents.claims.base import Claim
@@ -26,7 +26,7 @@ RESULTS = ("good", "down", "up", "booted")  # kinds of entries that never stand 
 
 def write_timeline(story: Story) -> list[TimelineEntry]:
     """Return the entries in words, numbered from 1."""
-    return [
+    rows: list[TimelineEntry] = [
         {
             "number": number,
             "at": format_iso(entry.at),
@@ -42,6 +42,9 @@ def write_timeline(story: Story) -> list[TimelineEntry]:
         }
         for number, (entry, line) in enumerate(zip(story.entries, story.lines, strict=True), 1)
     ]
+    for place in _find_events_of_cause(story):
+        rows[place]["is_detail"], rows[place]["for_customer"] = False, _describe_event(story.entries[place])
+    return rows
 
 
 def add_timeline(incident: Incident, story: Story) -> None:
@@ -51,18 +54,17 @@ def add_timeline(incident: Incident, story: Story) -> None:
     incident["timeline"], incident["timeline_left_out"] = write_timeline(story), story.left_out
     for statement in list_marked(incident):
         statement["mark"] = _find_number(statement, incident["timeline"])
-    _show_events_of_cause(incident, story.entries)
 
 
-def _show_events_of_cause(incident: Incident, entries: Sequence[StoryEntry]) -> None:
-    """Let the customer see each dated statement on the cause and the trigger, unless another row has that event."""
-    shown = [entry for entry in entries if entry.is_linked and not entry.is_detail and entry.at is not None]
-    statements = sorted((*incident["cause"], *incident["trigger"]), key=lambda told: told.get("grade") == "failure")
-    for number in filter(None, (statement["mark"] for statement in statements)):
-        entry, row = entries[number - 1], incident["timeline"][number - 1]
-        if entry.is_linked and entry.is_detail and not entry.findings and is_new_event(entry, shown):
+def _find_events_of_cause(story: Story) -> Iterator[int]:
+    """Yield the places of the details that a customer has to see: the events of the cause that no other row has."""
+    linked = {place: entry for place, entry in enumerate(story.entries) if entry.is_linked and entry.at is not None}
+    shown = [entry for entry in linked.values() if not entry.is_detail]
+    details = [(place, entry) for claim in story.reasons for place, entry in linked.items() if entry.subject is claim]
+    for place, entry in sorted(details, key=lambda pair: pair[1].kind == "fault"):
+        if entry.is_detail and not entry.findings and is_new_event(entry, shown):
             shown.append(entry)
-            row["is_detail"], row["for_customer"] = False, _describe_event(entry)
+            yield place
 
 
 def is_new_event(entry: StoryEntry, shown: Sequence[StoryEntry]) -> bool:
@@ -79,6 +81,8 @@ def is_new_event(entry: StoryEntry, shown: Sequence[StoryEntry]) -> bool:
         return not is_quoted and not any(entry.kind == "fault" or cause.proof == entry.proof for cause in causes)
     if isinstance(claim, ParameterChanged) and any(isinstance(cause.subject, ACTS) for cause in causes):
         return False
+    if entry.kind in ("trigger", "exposure"):  # its effects may follow at once, and only an act stands for it
+        others = [other for other in others if other.kind in (entry.kind, "left") or isinstance(other.subject, ACTS)]
     near = (other for other in others if abs(at - (other.at or 0.0)) <= SAME_EVENT_S)
     return not any(entry.node is None or other.node in (None, entry.node) for other in near)
 
