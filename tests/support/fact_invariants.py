@@ -80,7 +80,7 @@ def _wrong_totals(report):
         if not total["is_down"] and (total["downtime_s"] or 0) > most + SLACK_S:
             yield f"the overview has more downtime for {total['ids'][0]} than its outages, {most} s"
     if span := postmortem.get("span"):
-        in_table = sum(row[kind]["downtime_s"] or 0 for row in span["downtime"] for kind in ("planned", "other"))
+        in_table = sum(row["planned"]["downtime_s"] or 0 for row in span["downtime"])
         in_work = sum(work["downtime_s"] for work in postmortem.get("planned_work", ()))
         if not report["window"] and in_work > in_table + SLACK_S:
             yield f"planned work has {in_work:.0f} s of downtime, but the services only {in_table:.0f} s"

@@ -24,7 +24,6 @@ from pcmklog.incidents.leads.lead import (
 from pcmklog.model import Finding
 from pcmklog.rules.checks.setup import Trap
 from pcmklog.rules.engine.suppress import explain_harmless
-from pcmklog.rules.known.lines import find_harmless_problem
 from pcmklog.state.config.changes import Change
 from pcmklog.state.host.actions.activity import Activity
 from pcmklog.state.host.changes import HostChange
@@ -72,7 +71,7 @@ def _drop_echoes(store: Store, lead: Lead, report: IncidentReport) -> Lead | Non
     for proof in (first.proof, *lead.lines):
         if (line := report.read_line(proof)) and not load_lead_pattern("echoes").search(line.text):
             event = next((store.event(row.id) for row in rows if row.text in line.text), None)  # of whichever log
-            if event is None or not (explain_harmless(store, event) or find_harmless_problem(store, event)):
+            if event is None or not explain_harmless(store, event):
                 left.append(proof)
     return lead._replace(proof=left[0], lines=tuple(left[1:])) if left else None
 
