@@ -12,14 +12,15 @@ from typing import NamedTuple
 from pcmklog.bundle import open_bundle
 from pcmklog.database.atomic_write import make_temporary_folder
 from pcmklog.ingest.catalog import Catalog, Template
-from pcmklog.ingest.catalog.meanings import describe_kind
+from pcmklog.ingest.catalog.meanings import describe_line, name_subject
 from pcmklog.ingest.files.read import read_bundle
 from pcmklog.ingest.origins import find_function
 from pcmklog.model import Event, Line, PcmklogError
 from pcmklog.parsers.result_codes import DecodedNumber, decode_numbers
 from pcmklog.query.explain_options import describe_options
 from pcmklog.query.explain_recoveries import describe_recovery
-from pcmklog.query.explain_services import TAG, describe_agent_line, describe_service
+from pcmklog.query.explain_services import describe_agent_line, describe_service
+from pcmklog.report.agent_lines import TAG
 from pcmklog.report.upstream import find_documentation
 from pcmklog.report.wording import flatten_text
 from pcmklog.rule import Rule
@@ -60,7 +61,7 @@ class LineExplanation(NamedTuple):
     @property
     def is_known(self) -> bool:
         """Whether the catalogue, a known problem or the file of a service has its wording."""
-        return bool(self.template or self.matches or self.of_service)
+        return bool(self.template or self.matches or self.of_service or describe_line("", self.line))
 
 
 def explain_lines(text: str, catalog: Catalog, rules: Sequence[Rule]) -> Iterator[LineExplanation]:
@@ -152,8 +153,10 @@ def format_problem(problem: Problem) -> str:
 def format_explanation(found: LineExplanation) -> str:
     """Format the explanation of a log line for the terminal."""
     template, numbers = found.template, found.numbers
+    meaning = describe_line(template.kind if template else "", found.line)
     rows = [
-        ("meaning", describe_kind(template.kind) if template else ""),
+        ("meaning", meaning),
+        ("about", name_subject(template.kind, template.text) if template and not meaning else ""),
         *(("number", f"{one.number}: {one.meaning} ({one.family}{one.name and f' {one.name}'})") for one in numbers),
         ("harmless", _judge_harm(found)),
         *found.of_service,

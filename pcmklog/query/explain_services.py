@@ -2,57 +2,36 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator
 
 from pcmklog.incidents.diagnosis.configuration import list_service_logs
-from pcmklog.incidents.diagnosis.meaning_steps import SIGNS, fill_cause, write_step
-from pcmklog.incidents.failures.agent_lines import (
-    find_agent_name,
-    guess_software,
-    is_of_agent,
-    name_parameter,
-    read_meaning,
-)
+from pcmklog.incidents.diagnosis.meaning_steps import fill_cause
 from pcmklog.parsers.software.declarations import Declaration, find_declaration
 from pcmklog.parsers.software.facts import UNKNOWN, Software, find_software, read_reasons
-from pcmklog.parsers.software.meanings import SORTS, LineMeaning
-from pcmklog.rules.advice.environment import Environment
-from pcmklog.rules.advice.render import render_steps, state_goals
+from pcmklog.parsers.software.meanings import SORTS
+from pcmklog.report.agent_lines import AgentLine, read_agent_line
 from pcmklog.rules.known.table import list_problems
 from pcmklog.words import full_stop, listing
 
 Row = tuple[str, str]
-TAG = re.compile(r"(?P<agent>[\w.-]+)\((?P<resource>[^()\s]+)\)(?:\[\d+\])?:\s+(?:.*?\b(?=(?:ERROR|WARNING|INFO): ))?")
-EXIT_REASON = re.compile(r"(?:exitreason='|ocf-exit-reason:)(?P<text>.*?)(?:',|'$|\\n| \]$|$)")
 
 
 def describe_agent_line(line: str, program: str, message: str) -> list[Row]:
     """Return the class, the cause and the step of a line, whose `message` a `program` wrote; nothing if unknown."""
-    tag, reason, file = TAG.search(line), EXIT_REASON.search(line), find_agent_name([line])
-    text = reason["text"] if reason else line[tag.end() :] if tag else message
-    agent = tag["agent"] if tag else file or ("" if reason else program)
-    software = find_software(agent) if agent else guess_software(text)
-    is_agent = bool(tag or reason or file or not program or is_of_agent(program))
-    if (meaning := read_meaning(software, text, is_of_agent=is_agent)) is None:
-        return []
-    values = {**meaning.values, "name": name_parameter(meaning, text, {}, agent)}
-    values |= {"resource": tag["resource"], "agent": agent, "provider": software.provider} if tag else {}
-    return [("service", software.name), *_describe_meaning(meaning, software, values)]
+    found = read_agent_line(line, program, message)
+    return [*_describe_meaning(found)] if found else []
 
 
-def _describe_meaning(meaning: LineMeaning, software: Software, values: dict[str, str]) -> Iterator[Row]:
-    values = {key: value for key, value in values.items() if value}
+def _describe_meaning(found: AgentLine) -> Iterator[Row]:
+    meaning, software, values = found
+    yield "service", software.name
     yield "means", full_stop(SORTS[meaning.means].capitalize())
     yield "parameter", values.get("name", "")
     yield "likely" if meaning.entry.get("is_likely") else "cause", fill_cause(meaning, values)
     if meaning.means == "symptom" and software.has_own_log:
         log = " or ".join(list_service_logs(software, None)) or "the service's own log"
         yield "look in", f"{log}, just before this line"
-    step = write_step(meaning, software, values)
-    steps = render_steps(f"1. {step}", Environment(), values.get, lambda: SIGNS.get(meaning.means, ())) if step else ()
-    lines = (line for one in steps for line in state_goals(one).text.splitlines())
-    yield from (("" if at else "step", line.strip()) for at, line in enumerate(lines))
+    yield from (("" if at else "step", line) for at, line in enumerate(found.write_step_lines()))
     yield "prevent", meaning.entry.get("prevent", "")
 
 

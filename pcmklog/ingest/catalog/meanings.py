@@ -1,15 +1,31 @@
-"""What the kinds of events mean, in words."""
+"""What log lines mean, in words."""
 
 from __future__ import annotations
 
+import re
+
 from pcmklog import packaged
+
+HOLE = re.compile(r"<[^<>]*>")
+MIN_OWN_WORDS = 2  # a template with fewer fits lines on any subject
+MAX_CHARS = 1000  # of a line that are searched
 
 
 def describe_kind(kind: str) -> str:
-    """Return in a sentence or two what events of a kind mean; empty for a kind of the user's own subjects."""
-    table = packaged.table(__package__, "meanings.toml")
+    """Return in a sentence or two what events of a kind mean; empty if that is not written down."""
     subject, _, event = kind.partition(".")
-    if meaning := table["kinds"].get(subject, {}).get(event):
-        return str(meaning)
-    about = table["subjects"].get(subject)
-    return f"{event.replace('_', ' ').capitalize()}. The line is about {about}." if about else ""
+    return str(packaged.table(__package__, "meanings.toml")["kinds"].get(subject, {}).get(event, ""))
+
+
+def describe_line(kind: str, line: str) -> str:
+    """Return what a line means: by its wording, or else by its kind, which may be empty."""
+    wordings = packaged.table(__package__, "meanings.toml")["wordings"]
+    fitting = (str(text) for pattern, text in wordings.items() if re.search(pattern, line[:MAX_CHARS]))
+    return next(fitting, "") or describe_kind(kind)
+
+
+def name_subject(kind: str, template: str) -> str:
+    """Return what the lines of a template are about; empty for a catch-all, and for the user's own subjects."""
+    if kind == "log.unexplained" or len(re.findall(r"\w+", HOLE.sub(" ", template))) < MIN_OWN_WORDS:
+        return ""
+    return str(packaged.table(__package__, "meanings.toml")["subjects"].get(kind.partition(".")[0], ""))

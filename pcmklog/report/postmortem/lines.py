@@ -38,7 +38,7 @@ def write_line_entries(
         quoted = [] if first.owner else [line._asdict() for line in _select_quoted(lines, first)]
         is_open = first.verdict in ("unknown", "recognised")
         decoded = describe_numbers(line["text"] for line in quoted) if is_open else ""
-        entry = make_entry(f"{_name_lines(lines)}: {_describe(first, owner)} {decoded}".rstrip(), quoted)
+        entry = make_entry(f"{_name_lines(lines)}: {describe_answer(first, owner)} {decoded}".rstrip(), quoted)
         yield {**entry, "verdict": first.verdict, "problems": [one.problem.id for one in first.matches]}
 
 
@@ -57,7 +57,8 @@ def _name_lines(lines: Sequence[Evidence]) -> str:
     return list_first(places, MAX_PLACES)
 
 
-def _describe(answer: LineAnswer, owner: str) -> str:
+def describe_answer(answer: LineAnswer, owner: str = "the incident") -> str:
+    """Return an answer in the words that follow the place of its line."""
     problems = [one.problem for one in answer.matches]
     match answer.verdict:
         case "incident" | "finding":

@@ -1,0 +1,99 @@
+"""Explain single lines in the summary: all telling ones of a paste, or the errors of other input."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Sequence
+
+from pcmklog.report import facts, wording
+from pcmklog.report.postmortem.types import LINES_HEADING, Entry, Paste, PasteLine
+from pcmklog.report.quotations import format_message
+from pcmklog.report.text.blocks import ALWAYS, FOURTH, Line, LineBlock, StyledText, write_heading
+from pcmklog.report.text.paragraphs import ParagraphWriter
+from pcmklog.words import duration
+
+MARK, MARGIN = "! ", "    "
+UNSET_ARGUMENTS = re.compile(r"(?: \w+=None\b)+")  # Ansible logs dozens, which would push the others out of a quotation
+DETAIL = re.compile(r" \| (?:[\w-]+=|graph action ).*")  # what Pacemaker's detail log has for developers
+CIB_PATH = re.compile(r"(?<=/cib/configuration/)(?:[^/\s]+/){2,}")  # the id of the last element is enough
+REQUEST = "all nodes' system and cluster logs from an hour earlier, with the status and the configuration."
+
+
+def write_lines(writer: ParagraphWriter, rank: int) -> Iterator[LineBlock]:
+    """Yield the explained lines; those of a paste are never cut, whatever the `rank`."""
+    if paste := _get_paste(writer):
+        yield LineBlock(ALWAYS, [*_write_quotes(writer, paste), *_write_limits(writer, paste)])
+        return
+    entries, before = writer.report["postmortem"].get("lines", []), None
+    for entry in entries if any(entry["lines"] for entry in entries) else ():
+        lines = writer.wrap(entry["text"], StyledText("- "), indent="  ")
+        yield (before := LineBlock(rank, [*(() if before else write_heading(LINES_HEADING)), *lines], before))
+        for at, line in enumerate(entry["lines"]):
+            quote = writer.wrap(format_message(line["text"]), StyledText("  "), indent="  ", style="quiet")
+            yield LineBlock(FOURTH if at else rank + 1, quote, before)
+
+
+def measure_paste(writer: ParagraphWriter) -> int:
+    """Return the lines that a paste adds to the screen; 0 for other input."""
+    return sum(len(block.lines) for block in write_lines(writer, ALWAYS)) if _get_paste(writer) else 0
+
+
+def drop_explained(writer: ParagraphWriter, related: Sequence[Entry]) -> list[Entry]:
+    """Return the related events without those whose first line is explained as part of a paste."""
+    paste = _get_paste(writer)
+    places = {facts.format_location(row["evidence"]) for row in paste["quoted"] if row["meaning"]} if paste else set()
+
+    def is_explained(entry: Entry) -> bool:
+        evidence = facts.get_rows(writer.by_id.get(entry["finding"], {}), "evidence")
+        return bool(evidence) and facts.format_location(evidence[0]) in places
+
+    return [entry for entry in related if not is_explained(entry)]
+
+
+def _get_paste(writer: ParagraphWriter) -> Paste | None:
+    paste: Paste | None = writer.report["postmortem"].get("paste")
+    return paste
+
+
+def _write_quotes(writer: ParagraphWriter, paste: Paste) -> Iterator[Line]:
+    nodes = {row["node"] for row in paste["quoted"] if row["node"]}
+    title = f"The lines of {min(nodes)}" if len(nodes) == 1 else "The lines"
+    if wording.format_other_zones(writer.report):
+        title += f", in {wording.get_zone_name()}"
+    if paste["left_out"]:
+        title += f"; {wording.format_count(paste['left_out'], 'routine line')} left out"
+    if any(row["is_gravest"] for row in paste["quoted"]):
+        title += f" ({MARK}the gravest)"
+    yield ()
+    yield from writer.wrap(title, indent="", style="head")
+    explained = {""}
+    for row in paste["quoted"]:
+        if row["pause_s"]:
+            yield from writer.write_remark(f"({duration(row['pause_s'])} without a line)", "  ")
+        mark = StyledText(MARK, "critical") if row["is_gravest"] else StyledText("  ")
+        yield from writer.wrap(_format_quote(writer, row, names_node=len(nodes) > 1), mark, indent=MARGIN)
+        if row["meaning"] not in explained:
+            explained.add(row["meaning"])
+            yield from writer.wrap(row["meaning"], StyledText(f"{MARGIN}= "), indent=f"{MARGIN}  ", style="info")
+
+
+def _format_quote(writer: ParagraphWriter, row: PasteLine, *, names_node: bool) -> str:
+    at, until = (wording.format_short_time(writer.report, one) if one else "" for one in (row["at"], row["until"]))
+    text = row["evidence"]["text"]
+    if "ansible" in text:
+        text = UNSET_ARGUMENTS.sub(" …", text)
+    elif " pacemaker-" in text:
+        text = CIB_PATH.sub("…/", DETAIL.sub("", text))
+    parts = [at, row["node"] if names_node else "", format_message(text)]
+    if row["count"] > 1:
+        parts.append(f"({row['count']} times)" if until in (at, "") else f"({row['count']} times, until {until})")
+    return " ".join(filter(None, parts))
+
+
+def _write_limits(writer: ParagraphWriter, paste: Paste) -> Iterator[Line]:
+    yield ()
+    if paste["step"]:
+        yield from writer.wrap(paste["step"], StyledText("Next: ", "head"))
+    yield from writer.wrap(f"These lines cannot show {'; '.join(paste['cannot_show'])}.")
+    if not writer.report["postmortem"]["needed"]:  # that request is more exact
+        yield from writer.wrap(REQUEST, StyledText("Ask for: ", "head"))
