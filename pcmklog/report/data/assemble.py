@@ -16,7 +16,7 @@ from pcmklog.incidents.findings import evidence
 from pcmklog.incidents.findings.clusters import Cluster
 from pcmklog.incidents.findings.evidence import build_evidence_row
 from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.incidents.line_answers import answer_lines
+from pcmklog.incidents.line_answers import LineAnswer, answer_lines
 from pcmklog.incidents.open_lines import MAX_LISTED_TEXTS, OpenLine, find_open_lines
 from pcmklog.incidents.verdict import write_verdict
 from pcmklog.incidents.window import Window
@@ -52,7 +52,7 @@ from pcmklog.report.postmortem.build import BuildStory, add_planned_work, build_
 from pcmklog.report.postmortem.lines import list_known_problems, write_line_entries
 from pcmklog.report.postmortem.scope import list_log_limits
 from pcmklog.report.postmortem.span import build_span
-from pcmklog.report.postmortem.types import Entry, Waterfall, make_entry
+from pcmklog.report.postmortem.types import Entry, Postmortem, Waterfall, make_entry
 from pcmklog.rule import Rule
 from pcmklog.rules.advice.final_state import read_final_state
 from pcmklog.rules.engine.dropped import report_dropped
@@ -177,7 +177,7 @@ def build_report_data(  # noqa: PLR0913 - all that was found
         )
         down = [service for own in stores for service in list_down_services(own)]
         postmortem["summary"][:0] = describe_down_services(down, incidents)
-        postmortem["known_problems"] = list_known_problems(meanings, incidents)
+        _add_meanings(store, postmortem, meanings, incidents, is_whole=not (parts or window))
         _add_omissions(store, readable, postmortem["not_covered"])
         postmortem["incomplete"] = summarize_omissions(store)
         postmortem["other_stops"] = [entry for own in stops for entry in describe_others(own)]
@@ -190,6 +190,24 @@ def build_report_data(  # noqa: PLR0913 - all that was found
             ]
         postmortem["span"] = build_span(stops, incidents, window)
         return result | {"postmortem": postmortem}
+
+
+def _add_meanings(
+    store: Store,
+    postmortem: Postmortem,
+    answers: Sequence[LineAnswer],
+    incidents: Sequence[IncidentReport],
+    *,
+    is_whole: bool,
+) -> None:
+    """Add the known problems and, if the report `is_whole`, the explanation of a paste."""
+    postmortem["known_problems"] = list_known_problems(answers, incidents)
+    with contain_errors(store, "the explanation of the paste"):
+        if is_whole and is_excerpt(store):
+            from pcmklog.report.postmortem.paste import explain_paste  # noqa: PLC0415 - only for excerpts
+
+            if paste := explain_paste(store, answers, incidents):
+                postmortem["paste"] = paste
 
 
 def _add_omissions(store: Store, report: Report, not_covered: list[Entry]) -> None:

@@ -99,6 +99,28 @@ class LineEntry(Entry):
     problems: list[str]  # the ids of the known problems that fit
 
 
+class PasteLine(TypedDict):
+    """A telling line of a paste, which came `count` times from `at` to `until`."""
+
+    evidence: dict[str, Any]
+    node: str | None
+    at: str | None
+    until: str | None
+    count: int
+    pause_s: int  # without any line, before it; 0 below a minute
+    meaning: str  # empty if nothing is known
+    is_gravest: bool
+
+
+class Paste(TypedDict):
+    """A short paste, explained; `left_out` counts its routine lines."""
+
+    quoted: list[PasteLine]
+    left_out: int
+    cannot_show: list[str]
+    step: str  # for the gravest line, where there is no incident
+
+
 class KnownProblemRow(TypedDict):
     """A known problem that fits a line; it is `confirmed` if a second piece of evidence shows it."""
 
@@ -446,6 +468,7 @@ class Postmortem(TypedDict):
     other_stops: list[Entry]  # in no incident, and not planned: not back, without a request, or followed by a fault
     reactions: NotRequired[list[Entry]]  # in no incident, and decided by a setting that may surprise
     lines: list[LineEntry]
+    paste: NotRequired[Paste]
     known_problems: list[KnownProblemRow]
     notes: list[Note]
     configuration: str  # the traps in a few words

@@ -9,9 +9,9 @@ from collections.abc import Iterator, Sequence
 
 from pcmklog.report import facts, wording
 from pcmklog.report.facts import Report, Row
+from pcmklog.report.postmortem.build import suggest_reading
 from pcmklog.report.postmortem.scope import list_log_limits, list_usual_limits
 from pcmklog.report.postmortem.types import (
-    LINES_HEADING,
     REACTIONS_HEADING,
     Entry,
     Incident,
@@ -23,7 +23,7 @@ from pcmklog.report.postmortem.types import (
     make_entry,
     select_entries,
 )
-from pcmklog.report.quotations import describe_command_zone, format_message
+from pcmklog.report.quotations import describe_command_zone
 from pcmklog.report.text.blocks import (
     ALWAYS,
     FIRST,
@@ -43,6 +43,7 @@ from pcmklog.report.text.cells import measure_width, pad_to_width
 from pcmklog.report.text.incident import IncidentWriter, Position
 from pcmklog.report.text.overview import write_overview
 from pcmklog.report.text.paragraphs import INDENT, ParagraphWriter
+from pcmklog.report.text.paste import drop_explained, measure_paste, write_lines
 from pcmklog.words import full_stop, join_first
 
 ACCOUNT, LONG_PLAN = 16, 18  # lines; beside a plan that overflows the screen anyway, the account keeps so many
@@ -155,12 +156,12 @@ class _Screen(ParagraphWriter):
         self.details = details
         self.first_request: LineBlock | None = None
         self.told = _select_told(report)
-        is_first_look = not (details or "case_notes" in report)  # else the reader is past `evidence` and `ask`
+        is_first_look = not (details or "case_notes" in report or "paste" in self.postmortem)  # for `evidence`
         self.lacks_cause = is_first_look and any(incident.get("not_established") for incident in self.told[:1])
         self.overview = [*write_overview(self)]
         # Somebody chose each line of a paste, so each gets its answer.
         self.related = self.told[0]["related"] if self.told and (details or facts.is_excerpt(report)) else []
-        has_more = self.overview or self.related or "statements" in self.postmortem or any(self._write_lines(FIRST))
+        has_more = self.overview or self.related or "statements" in self.postmortem or any(write_lines(self, FIRST))
         is_one_fault = self.told and not (details or has_more)
         self.height = ONE_FAULT if is_one_fault else max(HEIGHT, len(self.overview) + ONE_FAULT)
         self.is_one_fault = bool(is_one_fault)
@@ -171,6 +172,7 @@ class _Screen(ParagraphWriter):
             required = self.told[0]["actions"][: self.told[0].get("required_steps", 1)]
             lines = sum(len(self.write_step(StyledText(INDENT * 2), step, INDENT * 2)) for step in required)
             self.height = max(self.height, lines + ACCOUNT) if lines > LONG_PLAN else self.height
+        self.height += measure_paste(self)
 
     def write_blocks(self) -> Iterator[LineBlock]:
         """Yield all that may be said."""
@@ -183,8 +185,8 @@ class _Screen(ParagraphWriter):
         yield LineBlock(ALWAYS, self.overview)
         yield from self._write_incidents()
         yield from () if self.details else self._write_reactions(SECOND)
-        yield from self._write_lines(SECOND)
-        yield from self._write_related(self.related)
+        yield from write_lines(self, SECOND)
+        yield from self._write_related(drop_explained(self, self.related))
         if self.details:
             yield from self._write_needed()
             yield from self._write_planned(LAST)
@@ -192,7 +194,11 @@ class _Screen(ParagraphWriter):
             yield from self._write_not_covered(FOURTH)
             return
         is_open = any(one.get("grade") != "cause" for one in self.told)
-        if is_open or any(row["kind"] == "logs" for row in facts.get_rows(self.report, "lacks")):
+        if (
+            is_open
+            or "paste" in self.postmortem
+            or any(row["kind"] == "logs" for row in facts.get_rows(self.report, "lacks"))
+        ):
             yield from self._write_needed(SECOND if is_open else FOURTH)
         gaps = {name for name, row in self.by_id.items() if facts.is_log_gap(row)}
         warnings = (note for note in self.postmortem["notes"] if note["severity"] != "info" or note["finding"] in gaps)
@@ -206,8 +212,16 @@ class _Screen(ParagraphWriter):
         notes = self.postmortem["notes"]
         findings = [note for note in notes if note["severity"] != "info"]
         yield from chain_blocks(FIRST, map(self._write_note, findings), write_heading("Findings"))
-        yield from self._write_lines(FIRST)
+        yield from write_lines(self, FIRST)
         yield from self._write_planned(SECOND)
+        if "paste" in self.postmortem and not self.details:  # it has its own limits, and no more lines to read
+            yield from self._write_not_covered(FIRST, without=list_usual_limits(self.report))
+            yield from self._write_actions(
+                [one for one in self.postmortem["actions"] if one != suggest_reading(self.report)]
+            )
+            yield from self._write_needed()
+            yield from self._write_background(notes[len(findings) :])
+            return
         checked = (self.wrap(text, StyledText("- "), indent="  ") for text in self.postmortem["checked"])
         yield from chain_blocks(THIRD, checked, write_heading("What was checked"))
         yield from self._write_not_covered(FIRST)
@@ -351,16 +365,6 @@ class _Screen(ParagraphWriter):
             else:
                 is_critical = self.by_id.get(entry["finding"], {}).get("severity") == "critical"
                 yield LineBlock(THIRD if is_critical else FOURTH, lines, first)
-
-    def _write_lines(self, rank: int) -> Iterator[LineBlock]:
-        """Yield what the warnings and errors mean, unless all are part of what was told; quotations come last."""
-        entries, before = self.postmortem.get("lines", []), None
-        for entry in entries if any(entry["lines"] for entry in entries) else ():
-            lines = self.wrap(entry["text"], StyledText("- "), indent="  ")
-            yield (before := LineBlock(rank, [*(() if before else write_heading(LINES_HEADING)), *lines], before))
-            for at, line in enumerate(entry["lines"]):
-                quote = self.wrap(format_message(line["text"]), StyledText("  "), indent="  ", style="quiet")
-                yield LineBlock(FOURTH if at else rank + 1, quote, before)
 
     def _write_work_briefly(self) -> Iterator[LineBlock]:
         """Yield the work that bears on the incidents."""
