@@ -148,7 +148,7 @@ def group_findings(findings: Sequence[Finding], history: History | None = None) 
     periods = causes.find_periods(findings, history.disruptions)
     confined = [causes.confine_to_period(one, periods, history.disruptions) for one in findings]
     merged = _merged(_trees(confined, periods), periods, history.disruptions)
-    groups = [group for group in _join_undated(_with_undated_states(merged)) if not _is_remark(group)]
+    groups = [group for group in _join_undated(_with_undated_states(_join_listed(merged))) if not _is_remark(group)]
     undated = [_build_incident(group, history) for group in groups if _begin(group) is None]
     groups = sorted((group for group in groups if _begin(group) is not None), key=lambda group: _begin(group) or 0.0)
     if len(groups) > 1 and any(all(map(_only_halts, group)) for group in groups):
@@ -459,6 +459,23 @@ def _with_undated_states(groups: list[list[Finding]]) -> list[list[Finding]]:
             home.append(first)
         else:
             kept.append(group)
+    return kept
+
+
+def _join_listed(groups: list[list[Finding]]) -> list[list[Finding]]:
+    """Join the nodes for which status output lists the same failure at about the same time."""
+    latest: dict[object, list[Finding]] = {}
+    kept = []
+    for group in groups:
+        first = group[0]
+        key = first.operation, first.resources, first.quote
+        if first.operation and first.quote and all(isinstance(proof, Line) for proof in first.evidence):
+            home = latest.get(key)
+            if home and first.node not in _nodes(home) and abs((first.at or 0.0) - (home[0].at or 0.0)) <= FAR:
+                home += group
+                continue
+            latest[key] = group
+        kept.append(group)
     return kept
 
 

@@ -5,7 +5,7 @@ import re
 import pytest
 
 from pcmklog.cli import normalize_arguments
-from pcmklog.ingest.catalog.meanings import describe_kind
+from pcmklog.ingest.catalog.meanings import describe_kind, name_subject
 from pcmklog.packaged import table
 from pcmklog.query.explain import explain_lines, format_explanation
 from pcmklog.report.html import page as html
@@ -76,11 +76,17 @@ def test_a_message_is_known_behind_its_level_alone():
     assert found.template
 
 
-def test_every_kind_has_a_meaning_and_every_meaning_a_kind():
+def test_every_kind_has_a_subject_and_every_meaning_a_kind():
     kinds = {template.kind for template in CATALOG.templates}
-    assert [kind for kind in kinds if not describe_kind(kind)] == []
+    assert [kind for kind in kinds if not name_subject(kind, "its own words")] == ["log.unexplained"]
     written = table("pcmklog.ingest.catalog", "meanings.toml")["kinds"]
     assert {f"{subject}.{event}" for subject in written for event in written[subject]} <= kinds
+
+
+def test_a_name_is_no_meaning_and_a_catch_all_has_no_subject():
+    assert describe_kind("cib.digest_reported") == ""
+    assert name_subject("heartbeat.script_run", "Running <script>") == ""
+    assert name_subject("log.unexplained", "Could not <what>") == ""
 
 
 def test_a_code_gets_the_page_of_its_rule(run):

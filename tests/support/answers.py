@@ -137,7 +137,7 @@ ANSWERS = [
      ("failures", "vip", "too many")),
     ("omping elder", "elder : multicast, xmt/rcv/%loss = 600/0/100%", ("peer", "elder", "no multicast")),
     ("omping elder", "elder :   unicast, xmt/rcv/%loss = 600/0/100%", ("peer", "elder", "unreachable")),
-    ("ping elder", "4 packets transmitted, 0 received, 100% packet loss, time 3053ms", ("peer", "", "unreachable")),
+    ("ping elder", "4 packets transmitted, 0 received, 100% packet loss, time 3053ms", ("peer", "", "silent")),
     ("lvs", "  Skipping clustered volume group shop", ("unit", "clvmd", "no locks")),
     ("lvs", "  Global lock failed: check that lvmlockd is running.", ("unit", "lvmlockd", "no locks")),
     ("pvecm add elder", "500 Can't connect to elder:8006 (Connection refused)", ("peer", "elder", "unreachable")),

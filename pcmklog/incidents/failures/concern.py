@@ -59,7 +59,7 @@ class Objection(Enum):
     NOISE = auto()  # its agent is known to log it when all is well
     RECOVERY = auto()  # it comes from the stop or the restart that followed
     CONCLUSION = auto()  # the agent could not run a command, and took that for a failed test
-    CLIENT = auto()  # it is about the request of another machine
+    CLIENT = auto()  # it is about the request of a client
     OTHER_RESOURCE = auto()  # the agent of another resource wrote it
     OTHER_RUN = auto()  # the agent wrote it in an earlier operation that went well, such as a probe
     SURVIVED = auto()  # its process went on
@@ -240,11 +240,17 @@ class Concern:
 
     def _is_about_client(self, line: LogLine) -> bool:
         """Return whether a server complains of one client, at a time at which the agent complains of nothing."""
-        client = None if is_of_agent(line.program) else load_vocabulary("client").search(line.message)
-        if client is None or client["address"] in self.subject.names or self._harms_service(line):
+        client = load_vocabulary("client").search(line.message)
+        is_of_client = client["address"] not in self.subject.names if client else self._is_refused_login(line)
+        if is_of_agent(line.program) or not is_of_client or self._harms_service(line):
             return False
         is_near = abs(line.ts - self._failed) <= LAGGING_S * 2  # the agent may connect to the address of its node
         return not (is_near or any(abs(line.ts - ts) <= LAGGING_S for ts in self._agent_errors))
+
+    def _is_refused_login(self, line: LogLine) -> bool:
+        """Return whether a running database refused a login; it need not say from where."""
+        is_serving = self._finding.operation == "monitor" and self.subject.software.is_database
+        return is_serving and (reason := classify_reason(line.message)) is not None and reason.name == "login refused"
 
     @cached_property
     def _agent_errors(self) -> list[float]:

@@ -32,6 +32,7 @@ def _snapshot(row: Row, facts: list[Row]) -> Section:
         "cluster": row.cluster,
         "dc": row.dc,
         "version": row.version,
+        "stack": row.stack,
         "quorum": quorum,
         "file": row.path,
         "line": row.line + row.first_line - 1,

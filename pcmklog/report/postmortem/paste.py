@@ -91,7 +91,8 @@ def explain_paste(store: Store, answers: Sequence[LineAnswer], reports: Sequence
     rows = [_build_row(store, group, gravest) for group in groups.values()]
     times = sorted(one.record.ts for one in lines if one.record.ts is not None)
     for row, (before, group) in zip(rows[1:], pairwise(groups.values()), strict=True):
-        row["pause_s"] = _measure_pause(times, before[0].record.ts, group[0].record.ts)
+        if group[0].kind != "clock.stepped":
+            row["pause_s"] = _measure_pause(times, before[0].record.ts, group[0].record.ts)
     step = gravest.of_agent.write_step_lines() if gravest and gravest.of_agent and not reports else []
     return {
         "quoted": rows,
@@ -114,8 +115,9 @@ def _read_paste(store: Store, answers: Sequence[LineAnswer]) -> Iterator[_Pasted
     logged = dict[Proof, str](
         (one.proof, one.message) for one in read_lines(store, None, -inf, inf) if not one.continues
     )
-    if not (events or logged):
+    if not (events or logged or any(describe_line("", one.text) for one in records)):
         return
+    further = set() if store.table("snapshot") else {*_find_further_lines(records, {*events, *logged})}
     answered = {record.proof: answer for answer in answers for record in answer.records}
     if len({one.node for one in records}) > 1 and all(one.ts is not None for one in records if one.proof in events):
         records = sorted(records, key=lambda one: inf if one.ts is None else one.ts)
@@ -125,8 +127,17 @@ def _read_paste(store: Store, answers: Sequence[LineAnswer]) -> Iterator[_Pasted
             yield _Pasted(record, event.text, event.kind, answer, _name_subject(event))
         elif record.proof in logged:
             yield _Pasted(record, logged[record.proof], "", answer)
-        elif answer or (reports_trouble(record.text) and not store.table("snapshot")):
+        elif answer or record.proof in further or describe_line("", record.text):
             yield _Pasted(record, record.text, "", answer)
+
+
+def _find_further_lines(records: Sequence[Record], logged: set[Proof]) -> Iterator[Proof]:
+    """Yield the lines that report trouble, or are indented below a log line; the rest may be somebody's mail."""
+    is_in_record = False
+    for record in records:
+        is_in_record = record.proof in logged or (is_in_record and record.text[:1].isspace())
+        if (is_in_record and record.text.strip()) or reports_trouble(record.text):
+            yield record.proof
 
 
 def _name_subject(event: Event) -> str:

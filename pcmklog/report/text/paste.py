@@ -63,7 +63,7 @@ def _write_quotes(writer: ParagraphWriter, paste: Paste) -> Iterator[Line]:
     if paste["left_out"]:
         title += f"; {wording.format_count(paste['left_out'], 'routine line')} left out"
     if any(row["is_gravest"] for row in paste["quoted"]):
-        title += f" ({MARK}the gravest)"
+        title += f" ({MARK}marks the gravest)"
     yield ()
     yield from writer.wrap(title, indent="", style="head")
     explained = {""}

@@ -24,9 +24,11 @@ from collections.abc import Iterator
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Event, Finding, Line
 from pcmklog.rule import rule
+from pcmklog.rules.engine.tables import get_advice
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, duration
 
+TIME_SERVICES = ("chrony", "ntp", "systemd-timesync")
 LEAST = 2.0
 SECONDS = 1.0
 ROUND = 30.0  # seconds that a round of Proxmox VE's HA daemons may take by itself
@@ -177,6 +179,7 @@ def _said(store: Store, told: set[str]) -> Iterator[Finding]:
             f"The clock of {event.node} was set {_by(seconds)} at {clock(event.ts)} ({event.daemon}).",
             at=event.ts,
             evidence=(event.id, *felt),
+            advice=get_advice("CLK902", "corrected") if event.daemon.startswith(TIME_SERVICES) else "",
         )
 
 

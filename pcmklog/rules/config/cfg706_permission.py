@@ -26,6 +26,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from pcmklog.database.near import TimeIndex
+from pcmklog.database.rows import group_rows
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
 from pcmklog.store import Store
@@ -57,6 +59,8 @@ WORDS = (
     "context and rights",
     "directory not present",
 )
+REFUSAL_S = 5.0  # within which a daemon reports that it was refused
+FIRST_USER_ID = 1000  # packages create their accounts below it
 EPISODE = 300.0  # seconds
 
 
@@ -70,8 +74,20 @@ def permission(store: Store) -> Iterator[Finding]:
     """Report daemons that were denied access, in one finding for each node and episode."""
     groups: list[list[Event]] = []
     last: dict[str | None, list[Event]] = {}
+    bystanders = _list_bystanders(store)
+    for node, events in group_rows(bystanders, "node").items():
+        yield Finding(
+            node,
+            f"Corosync on {node} denied a client with the uid {events[0].fields['uid']} at {clock(events[0].ts)}; "
+            "no daemon of the cluster reports that it was refused.",
+            at=events[0].ts,
+            evidence=tuple(event.id for event in events[:12]),
+            severity="info",
+            variant="other-client",
+        )
+    excused = {event.id for event in bystanders}
     for event in store.events(*ALWAYS, *WITH_REASON):
-        if not _denied(event):
+        if event.id in excused or not _denied(event):
             continue
         group = last.get(event.node)
         if group is None or (event.ts or 0.0) - (group[-1].ts or 0.0) > EPISODE:
@@ -81,13 +97,33 @@ def permission(store: Store) -> Iterator[Finding]:
     for group in groups:
         first, until = group[0], group[-1].ts
         again = f" ({times(len(group))})" if len(group) > 1 else ""
+        what = "denied a client access" if first.kind == "corosync.client_denied" else "was denied access"
         yield Finding(
             first.node,
-            f"{first.daemon} was denied access on {first.node} at {clock(first.ts)}: {first.text.rstrip('. ')}{again}.",
+            f"{first.daemon} {what} on {first.node} at {clock(first.ts)}: {first.text.rstrip('. ')}{again}.",
             at=first.ts,
             until=until if until != first.ts else None,
             evidence=tuple(event.id for event in group[:12]),
         )
+
+
+def _list_bystanders(store: Store) -> list[Event]:
+    """Return Corosync's denials of clients that are no cluster daemons: by their uid, or as Pacemaker worked on."""
+    denials = [one for one in store.events("corosync.client_denied") if "uid" in one.fields]
+    if not denials:
+        return []
+    failures = TimeIndex(store.events("messaging.connect_failed", "pacemakerd.cfg_failed", "child.fatal"))
+    work = TimeIndex(store.events("resource.ok", "transition.ended", "dc.set"))
+
+    accounts, harmed = set(), set()
+    for event in denials:
+        account, at = (event.node, event.fields["uid"]), event.ts
+        if at is None or failures.first(event.node, at - REFUSAL_S, at + REFUSAL_S):
+            harmed.add(account)
+        elif int(event.fields["uid"]) >= FIRST_USER_ID or work.first(event.node, at, at + EPISODE):
+            accounts.add(account)
+    accounts -= harmed
+    return [one for one in denials if (one.node, one.fields["uid"]) in accounts]
 
 
 def _denied(event: Event) -> bool:

@@ -31,7 +31,7 @@ from pcmklog.state.fencing.agents import is_fence_device
 from pcmklog.state.resources.failures import DECLARED, SIMULATED
 from pcmklog.state.resources.mounts import can_be_busy
 from pcmklog.state.status.status_facts import Stated
-from pcmklog.store import Store
+from pcmklog.store import Store, once
 from pcmklog.words import clock, listing
 
 COULD_NOT = {
@@ -129,11 +129,35 @@ def _build_finding(store: Store, node: str, episode: Sequence[Stated]) -> Findin
         quote=reason,
         lead=f"{lead}." if reason else "",
     )
+    if first.action == "probe" and "invalid parameter" in results and _has_failed_everywhere(store, first):
+        return replace(finding, variant="rejected-everywhere")
+    if first.action == "start" and all(_runs_again(store, fact) for fact in episode):
+        title = f"{finding.title} It runs again there, according to {first.tool}."
+        return replace(finding, title=title, lead="", advice=get_advice("RSC802", "runs-again"))
     return mark_declared(finding, f"{when}{count}") if is_declared(first) else finding
+
+
+def _has_failed_everywhere(store: Store, failure: Stated) -> bool:
+    """Return whether the output that lists a failure has one of that resource for each node that is online."""
+    online = {one.name for one in facts_about(store, "node", "online") if one.snapshot == failure.snapshot}
+    listed = (one for one in facts_about(store, "operation") if one.snapshot == failure.snapshot)
+    return bool(online) and online <= {one.node for one in listed if one.name == failure.name}
+
+
+def _runs_again(store: Store, failure: Stated) -> bool:
+    """Return whether the output that lists a failure shows its resource as started on that node."""
+    return (failure.snapshot, failure.name, failure.node) in _index_started(store)
+
+
+@once
+def _index_started(store: Store) -> set[tuple[int, str, str | None]]:
+    return {(one.snapshot, one.name, one.node) for one in facts_about(store, "resource", "started")}
 
 
 def _reason(fact: Stated) -> str:
     """Return why an operation failed; that it failed is no reason."""
+    if timed_out(fact) and not fact.reason and fact.said.lower() == "timed out":
+        return ""
     if fact.reason or (fact.said.lower() not in NO_REASON and fact.name not in fact.said):
         return (fact.reason or fact.said).rstrip(".! ")
     return "timed out" if fact.state == "timed out" and not timed_out(fact) else ""

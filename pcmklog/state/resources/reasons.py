@@ -23,6 +23,7 @@ NO_REASON = compile_lazily(
 UNEXPLAINED = compile_lazily(r"\bfailed: \d+\W*$")
 SUMMARY = compile_lazily(
     r"^command failed, rc: \d+|did not (?:stop|start|activate) correctly"
+    r"|^Failed (?:second attempt )?to st\w+ [\w-]+/[\w-]+$"
 )  # that it failed, not why
 ERROR_WORDS = compile_lazily(r"(?i)error|fail|denied|cannot|unable")
 ERROR = compile_lazily(r"(?i)error: ")

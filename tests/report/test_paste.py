@@ -1,0 +1,136 @@
+"""A short paste comes back explained, and each part of it is judged with the rest."""
+
+import pytest
+
+from pcmklog.report import render
+from tests.support.reports import analyze_briefly
+
+pytestmark = pytest.mark.slow
+STATUS = """[root@oak ~]# crm_mon -1r
+Last updated: Mon Jun  2 12:03:00 2014
+Stack: classic openais (with plugin)
+Current DC: oak - partition with quorum
+2 Nodes configured
+
+Online: [ oak elm ]
+
+ shop (ocf::heartbeat:apache): {}
+
+"""
+FAILED = "    {} on {} '{}' ({}): call=9, status=complete, last-rc-change='Mon Jun  2 12:0{}:00 2014'\n"
+RESULT = "pacemaker-controld[7]: notice: Result of {} operation for db on oak: {}"
+
+
+def log(*lines):
+    return "".join(f"2026-06-02T12:{at // 60:02}:{at % 60:02}+00:00 oak {text}\n" for at, text in lines)
+
+
+@pytest.fixture
+def paste(tmp_path):
+    def analyze_text(text):
+        (tmp_path / "paste.txt").write_text(text)
+        return analyze_briefly([tmp_path], jobs=1)
+
+    return analyze_text
+
+
+def test_only_routine_is_left_out_and_noise_is_not_the_gravest(paste):
+    delayed = "pacemaker-controld[7]: warning: Delaying join-4 finalization while transition in progress"
+    report = paste(
+        log(
+            (0, "sudo[5]: ann : PWD=/ ; USER=root ; COMMAND=/usr/sbin/pcs stonith update pdu password=Tr0ub4dor"),
+            (0, "sudo[5]: pam_unix(sudo:session): session closed for user root"),
+            (1, "systemd[1]: Failed to start census.service - Count the disks."),
+            (2, delayed),
+            (3, delayed),
+            (123, "seatd[8]: seat 7 goes to elm"),
+        )
+    )
+    explained = report["postmortem"]["paste"]
+    rows = [(one["evidence"]["line"], one["count"], one["pause_s"], one["is_gravest"]) for one in explained["quoted"]]
+    assert rows == [(1, 1, 0, False), (3, 1, 0, False), (4, 2, 0, True), (6, 1, 120, False)]
+    assert [bool(one["meaning"]) for one in explained["quoted"]] == [True, False, True, False]
+    assert "join" in explained["cannot_show"][0]
+    assert "Tr0ub4dor" not in str(report)
+
+
+def test_no_unknown_line_is_cut_from_the_screen(paste):
+    lines = [(at, f"seatd[8]: seat {at} moves") for at in range(45)]
+    screen = render(paste(log(*lines, (50, RESULT.format("start", "error")))), "text")
+    assert [at for at in range(45) if f"seat {at} moves" not in screen] == []
+
+
+def test_a_known_line_without_a_header_is_quoted_beside_status_output(paste):
+    denial = 'type=AVC msg=audit(1401710000.100:7): avc: denied { read } for pid=5 comm="httpd" tclass=file\n'
+    (row,) = paste(STATUS.format("Stopped") + denial)["postmortem"]["paste"]["quoted"]
+    assert "SELinux" in row["meaning"]
+
+
+def test_a_fence_device_that_is_banned_from_this_node_is_no_error(paste):
+    line = "pacemaker-fenced[4]: info: Ignoring fencing device pdu because local node has preference -INFINITY for it"
+    assert [one["code"] for one in paste(log((0, line)))["findings"] if one["severity"] != "info"] == []
+
+
+def test_later_output_refutes_a_lost_ping_and_the_state_of_a_replica(paste):
+    ping = "[root@oak ~]# ping 10.1.1.9\n2 packets transmitted, 0 received, 100% packet loss, time 999ms\n"
+    drbd = "[root@oak ~]# cat /proc/drbd\nversion: 8.4.11 (api:1/proto:86-101)\n"
+    drbd += " 1: cs:{} ro:Primary/{} ds:UpToDate/{} C r-----\n"
+    states = drbd.format("StandAlone", "Unknown", "DUnknown") + drbd.format("Connected", "Secondary", "UpToDate")
+    report = paste(ping + states + STATUS.format("Started oak"))
+    assert report["incidents"] == []
+    assert "classic openais" in render(report, "text")
+
+
+def test_a_resource_that_all_nodes_reject_is_one_incident(paste):
+    failed = (
+        FAILED.format("gate_monitor_0", node, "invalid parameter", 2, at) for at, node in enumerate(["oak", "elm"])
+    )
+    report = paste(STATUS.format("Stopped") + "Failed actions:\n" + "".join(failed))
+    (incident,) = report["incidents"]
+    assert [one["code"] for one in report["findings"] if one["id"] == incident["root"]] == ["RSC803"]
+
+
+def test_a_failed_start_of_what_runs_again_is_cleaned_up(paste):
+    report = paste(
+        STATUS.format("Started oak") + "Failed actions:\n" + FAILED.format("shop_start_0", "oak", "unknown error", 1, 0)
+    )
+    assert "runs again" in report["findings"][0]["title"]
+    assert "cleanup" in str(report["postmortem"]["incidents"][0]["actions"])
+
+
+@pytest.mark.parametrize(("uid", "later", "severity"), [(1200, 0, "info"), (115, 1, "info"), (115, 0, "error")])
+def test_a_client_that_corosync_denies_is_a_fault_only_if_it_may_be_a_daemon(paste, uid, later, severity):
+    lines = (0, f"corosync[3]: [MAIN  ] Denied connection attempt from {uid}:{uid}"), (9, RESULT.format("start", "ok"))
+    findings = paste(log(*lines[: 1 + later]))["findings"]
+    assert [one["severity"] for one in findings if one["code"] == "CFG706"] == [severity]
+
+
+def test_the_wrong_password_of_a_client_is_no_cause(paste, tmp_path):
+    resource = '<primitive id="db" class="ocf" provider="heartbeat" type="pgsql"/>'
+    (tmp_path / "cib.xml").write_text(
+        f'<cib epoch="1"><configuration><resources>{resource}</resources></configuration></cib>'
+    )
+    refused = 'postgres[9]: FATAL:  password authentication failed for user "ann"'
+    report = paste(
+        log((0, RESULT.format("start", "ok")), (96, refused), (100, RESULT.format("monitor", "not running")))
+    )
+    assert report["postmortem"]["incidents"][0]["grade"] != "cause"
+
+
+def test_the_reason_of_a_volume_is_not_the_last_line_of_its_agent(paste):
+    said = (
+        "[lvm] Unable to deactivate shop/db",
+        "[lvm] Failed to stop shop/db",
+        'stop on lvm "db" returned 1 (generic error)',
+    )
+    assert (
+        "Unable to deactivate" in paste(log(*((0, f"rgmanager[4]: {text}") for text in said)))["findings"][0]["title"]
+    )
+
+
+def test_nobody_searches_for_the_time_service_that_logged_its_step(paste):
+    lines = (
+        (0, "chronyd[4]: System clock was stepped by 900.5 seconds"),
+        (1, "pve-ha-lrm[6]: loop take too long (903 seconds)"),
+    )
+    assert "hardware clock" in paste(log(*lines))["findings"][0]["advice"]
