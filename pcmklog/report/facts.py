@@ -313,7 +313,10 @@ def format_cluster_stack(report: Report) -> str:
         return "CMAN"
     option = OPTIONS.get(cluster.get("option") or 0)
     several = sorted({str(node["stack"]) for node in get_rows(report, "nodes") if node.get("stack")})
-    mixed = f"mixed stacks: {' and '.join(several)}" if len(several) > 1 else "stack not known"
+    shown = (row.get("stack") for row in reversed(get_rows(report, "snapshots")))  # the plugin, whose mode they omit
+    mixed = (
+        f"mixed stacks: {' and '.join(several)}" if len(several) > 1 else next(filter(None, shown), "stack not known")
+    )
     return option or OTHERS.get(named, named or mixed)
 
 

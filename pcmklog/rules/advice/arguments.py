@@ -223,7 +223,8 @@ def _find_agent(known: Arguments) -> Iterator[str]:
 def _find_provider(known: Arguments) -> Iterator[str]:
     agent = known.get("agent") or ""
     yield from (row.value for row in known.store.rows(PROVIDER, known.get("resource"), agent))
-    yield find_software(agent).provider
+    if agent:
+        yield find_software(agent).provider
 
 
 def _find_mount_point(known: Arguments) -> Iterable[str]:

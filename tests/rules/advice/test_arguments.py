@@ -80,7 +80,7 @@ def test_commands_have_the_names_that_the_log_and_the_configuration_have(tmp_pat
             "RSC802",
             "crm_resource --show-metadata ocf:acme:Filesystem",
         ),
-        ({"messages": UNFIT.format("r0")}, "RSC802", "crm_resource --show-metadata ocf:heartbeat:<agent>"),
+        ({"messages": UNFIT.format("r0")}, "RSC802", "crm_resource --show-metadata ocf:<provider>:<agent>"),
     ],
 )
 def test_a_placeholder_stays_only_where_its_name_is_not_known(tmp_path, files, code, command):
