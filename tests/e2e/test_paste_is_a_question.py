@@ -89,7 +89,7 @@ PASTES = {
             " >  stderr: RTNETLINK answers: Cannot assign requested address\n"
             " >  stderr: May 04 08:00:01 WARNING: command failed, rc 2"
         ),
-        ["Harmless: aws-vpc-move-ip warns"],
+        ["harmless: aws-vpc-move-ip warns"],
     ),
 }
 

@@ -27,9 +27,9 @@ def log(*lines):
 
 @pytest.fixture
 def paste(tmp_path):
-    def analyze_text(text):
+    def analyze_text(text, **options):
         (tmp_path / "paste.txt").write_text(text)
-        return analyze_briefly([tmp_path], jobs=1)
+        return analyze_briefly([tmp_path], jobs=1, **options)
 
     return analyze_text
 
@@ -52,6 +52,11 @@ def test_only_routine_is_left_out_and_noise_is_not_the_gravest(paste):
     assert [bool(one["meaning"]) for one in explained["quoted"]] == [True, False, True, False]
     assert "join" in explained["cannot_show"][0]
     assert "Tr0ub4dor" not in str(report)
+
+
+def test_the_lines_of_applications_can_be_left_out(paste):
+    text = log((0, "shopd[8]: order of Erika"), (50, RESULT.format("start", "ok")))
+    assert "Erika" not in str(paste(text, application_lines=False))
 
 
 def test_no_unknown_line_is_cut_from_the_screen(paste):

@@ -44,8 +44,11 @@ def drop_explained(writer: ParagraphWriter, related: Sequence[Entry]) -> list[En
     places = {facts.format_location(row["evidence"]) for row in paste["quoted"] if row["meaning"]} if paste else set()
 
     def is_explained(entry: Entry) -> bool:
-        evidence = facts.get_rows(writer.by_id.get(entry["finding"], {}), "evidence")
-        return bool(evidence) and facts.format_location(evidence[0]) in places
+        finding = writer.by_id.get(entry["finding"], {})
+        evidence = facts.get_rows(finding, "evidence")
+        if finding.get("resources") or not evidence:  # that of a resource adds its reason or its true time
+            return False
+        return facts.format_location(evidence[0]) in places
 
     return [entry for entry in related if not is_explained(entry)]
 

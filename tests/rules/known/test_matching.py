@@ -135,7 +135,7 @@ def test_each_warning_and_error_of_an_excerpt_is_answered(tmp_path):
     report = run_on(tmp_path / "site", SYMPTOM, failed.replace("notice", "error"), f"{HEADER}warning: Quux is odd")
     answers = {entry["verdict"]: entry["text"].partition(": ")[0] for entry in report["postmortem"]["lines"]}
     assert answers == {"harmless": "paste.txt:1", "incident": "paste.txt:2", "unknown": "paste.txt:3"}
-    assert "paste.txt:1: harmless: the ledger is fine. So it is said." in " ".join(render(report).split())
+    assert "= Harmless: the ledger is fine." in " ".join(render(report).split())
 
 
 @pytest.mark.slow

@@ -70,7 +70,16 @@ def mask_quoted_lines(store: Store, report: Section) -> Section:
     def is_allowed(line: Section) -> bool:
         return (line["file"], line["line"]) in cited or name_application(store, line) is None
 
+    def mask(row: Section) -> Section:
+        return (
+            row
+            if is_allowed(row["evidence"])
+            else row | {"evidence": row["evidence"] | {"text": LEFT_OUT}, "meaning": ""}
+        )
+
     postmortem: Section = report["postmortem"]
+    if paste := postmortem.get("paste"):
+        postmortem = postmortem | {"paste": paste | {"quoted": [*map(mask, paste["quoted"])], "step": ""}}
     return postmortem | {
         key: [entry | {"lines": [*filter(is_allowed, entry["lines"])]} for entry in postmortem[key]]
         for key in ("lines", "not_covered")
