@@ -74,16 +74,19 @@ def mask_quoted_lines(store: Store, report: Section) -> Section:
         allowed = [entry for entry in incident["key_lines"] if all(map(is_allowed, entry["lines"]))]
         return incident | {"key_lines": allowed}
 
-    postmortem: Section = report["postmortem"]
-    incidents = {key: [*map(mask_incident, postmortem[key])] for key in ("incidents", "other_incidents")}
-    return (
-        postmortem
-        | incidents
-        | {
-            key: [entry | {"lines": [*filter(is_allowed, entry["lines"])]} for entry in postmortem[key]]
-            for key in ("lines", "not_covered")
-        }
-    )
+    def mask_pasted(row: Section) -> Section:
+        if is_allowed(row["evidence"]):
+            return row
+        return row | {"evidence": row["evidence"] | {"text": LEFT_OUT}, "meaning": ""}
+
+    masked: Section = {**report["postmortem"]}
+    if paste := masked.get("paste"):
+        masked["paste"] = paste | {"quoted": [*map(mask_pasted, paste["quoted"])], "step": ""}
+    for key in ("incidents", "other_incidents"):
+        masked[key] = [*map(mask_incident, masked[key])]
+    for key in ("lines", "not_covered"):
+        masked[key] = [entry | {"lines": [*filter(is_allowed, entry["lines"])]} for entry in masked[key]]
+    return masked
 
 
 def list_quoted_lines(part: object) -> Iterator[Section]:
