@@ -180,7 +180,7 @@ def order_claims(claims: Sequence[AnyClaim]) -> tuple[AnyClaim, ...]:
     """Return the claims in the order of their roles; each claim, and each line, only in its most important one."""
     kept: list[AnyClaim] = []
     for claim in sorted(_put_meanings_first(claims), key=lambda claim: ORDER.index(claim.role)):
-        triggers = (one.evidence for one in kept if one.role == "trigger" and type(one) is type(claim))
+        triggers = (one.evidence for one in kept if one.role == "trigger" and one.family == claim.family)
         proofs = (one.evidence for one in kept if one.role == "cause" and claim.role == "clue")
         is_told = bool(claim.evidence) and claim.evidence in (*triggers, *proofs)
         if not (is_told or any(claim.says_the_same(one) or _repeats_line(claim, one) for one in kept)):
@@ -392,7 +392,7 @@ def grade_claims(claims: Sequence[AnyClaim]) -> list[Grade | None]:
     """
     has_root = any(map(is_root_cause, claims))
     has_cause = has_root or any(map(gives_reason, claims))
-    proofs = {claim.evidence for claim in claims if isinstance(claim, Concluded)}
+    proofs = {claim.evidence for claim in claims if isinstance(claim, Concluded) and not claim.is_derived}
 
     doubted = {claim.evidence for claim in claims if claim.role == "candidate"} - {()}
 

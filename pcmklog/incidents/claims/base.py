@@ -85,6 +85,11 @@ class Claim(_Value):
         if not self.evidence and self.searched is None:
             raise ValueError(f"{type(self).__name__} has no evidence, and names no logs that were searched")
 
+    @property
+    def family(self) -> str:
+        """The name that claims of one sort share."""
+        return type(self).__name__
+
     def says_the_same(self, other: Claim) -> bool:
         """Return whether two claims differ only in their role and in what they rest on."""
         own = {name: getattr(self, name) for name in ("basis", "evidence", "searched", "role", "grounds", "repair")}

@@ -1,10 +1,13 @@
-"""Claims that the moves of a diagnosis conclude."""
+"""Claims that the moves of a diagnosis conclude.  One has a class only if other code reads its fields."""
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from typing import TYPE_CHECKING, Literal
 
-from pcmklog.incidents.claims.base import Claim
+from pcmklog.incidents.claims.base import Claim, Role, Support
+from pcmklog.incidents.diagnosis.catalogue import get_entry, load_derived
+from pcmklog.words import listing
 
 if TYPE_CHECKING:
     from pcmklog.rules.known.matching import Match
@@ -22,10 +25,51 @@ MISSTEP = "misstep"  # the entry of the catalogue for a deviation from a procedu
 
 
 class Concluded(Claim):
-    """A cause that the catalogue words: the name of its entry, and the values of its placeholders."""
+    """A cause that the catalogue words: the name of its entry, and the values of its placeholders.
+
+    `seconds` and `booted` are no values: a time is worded in the zone of the view, and repeats may differ in both.
+    """
 
     kind: str
     values: tuple[tuple[str, str], ...]
+    seconds: float | None = None
+    booted: float | None = None
+
+    @property
+    def is_derived(self) -> bool:
+        """Whether its evidence only supports it; else it says what that line means."""
+        return self.kind in load_derived()
+
+    @property
+    def family(self) -> str:
+        """The name of its entry if it is derived; all others are one family."""
+        return self.kind if self.is_derived else super().family
+
+    def get_value(self, name: str) -> str:
+        """Return the value of a placeholder; empty if there is none."""
+        return dict(self.values).get(name, "")
+
+
+def conclude(
+    entry: str,
+    support: Support,
+    role: Role | None = None,
+    *,
+    seconds: float | None = None,
+    booted: float | None = None,
+    **values: str | float | Sequence[str] | None,
+) -> Concluded:
+    """Return the claim of an entry of the catalogue.  Names are enumerated; None and False are empty."""
+    texts = tuple((name, _format_value(value)) for name, value in values.items())
+    return Concluded(kind=entry, values=texts, role=role, seconds=seconds, booted=booted, **support)
+
+
+def _format_value(value: str | float | Sequence[str] | None) -> str:
+    if value is None or value is False:
+        return ""
+    if isinstance(value, str | int):
+        return str(value)
+    return listing(value) if isinstance(value, Sequence) else f"{value:g}"
 
 
 class NodeUnavailable(Claim):
@@ -33,55 +77,6 @@ class NodeUnavailable(Claim):
 
     away: Away
     is_voter: bool = False
-
-
-class VoteOfRetiredNode(Claim):
-    """corosync.conf lists the claim's node beside the `remaining` ones; the CIB lacks it, or a command removed it."""
-
-    remaining: tuple[str, ...]
-    is_by_command: bool
-
-
-class BothVotesNeeded(Claim):
-    """corosync.conf lists two `nodes`, and has nothing that lets one of them keep the quorum."""
-
-    nodes: tuple[str, ...]
-
-
-class DeviceVoteMissing(Claim):
-    """A node lacked the vote of its quorum device since `at`: the client did not run, or did not reach its server."""
-
-    why: Literal["stopped", "not started", "no server"]
-
-
-class VotesFellShort(Claim):
-    """The nodes that stayed had `votes` of the `expected`, and no quorum because of a `setting` of corosync.conf.
-
-    `favored` is the node that left, and that the setting lets decide.
-    """
-
-    votes: int
-    expected: int
-    setting: Literal["auto_tie_breaker", "expected_votes", "quorum_votes"]
-    favored: str = ""
-
-
-class TokenLowered(Claim):
-    """`token` went from `old_ms` to `new_ms`, and so the timeout in effect from `former_ms` to `effective_ms`."""
-
-    old_ms: int
-    new_ms: int
-    former_ms: int
-    effective_ms: int
-
-
-class StoppedUnderUser(Claim):
-    """The stop of a `resource` failed before its `user` had stopped; a `constraint` ties them, but not their stops."""
-
-    resource: str
-    user: str
-    gap: OrderGap
-    constraint: str
 
 
 class RestartedBehind(Claim):
@@ -105,36 +100,10 @@ class CutOff(Claim):
     peers: tuple[str, ...]
 
 
-class ChangeLost(Claim):
-    """A boot undid a `command` of a `kind` of `runtime_changes.toml`; `path` lacks it, unlike that of a `peer`."""
-
-    kind: str
-    command: str
-    booted: float
-    path: str = ""
-    peer: str = ""
-
-
-class LoadedAtBoot(Claim):
-    """A file that a boot loads was changed at the claim's time, and what failed has not worked since that boot."""
-
-    path: str
-    booted: float
-
-
 class WaitsForAll(Claim):
     """Since its start, the claim's node has not seen the `missing` nodes, and `wait_for_all` withholds its quorum."""
 
     missing: tuple[str, ...]
-
-
-class TargetsSilent(Claim):
-    """The hosts that a ping resource tests stopped answering these nodes."""
-
-    resource: str
-    attribute: str
-    targets: tuple[str, ...]
-    nodes: tuple[str, ...]
 
 
 class RecoveryWaited(Claim):
@@ -148,26 +117,6 @@ class RecoveryWaited(Claim):
     quote: str
     seconds: float | None
     failing_since: float | None = None
-
-
-class FencingLimited(Claim):
-    """The setting whose time a fencing used up; `default_s` is None if it is not set.  The agent waits `delay_s`."""
-
-    device: str
-    name: str
-    is_property: bool
-    seconds: float
-    default_s: float | None
-    delay_s: float = 0.0
-
-
-class AttributeLacking(Claim):
-    """Why a node lacks an attribute; `other` is the peer that has it, or the name that the node has instead."""
-
-    name: str
-    how: Literal["wiped", "misspelt", "on peer", "transient on peer"]
-    value: str
-    other: str = ""
 
 
 class UnitStoppedFirst(Claim):
@@ -200,92 +149,6 @@ class FailedInShutdown(Claim):
     is_host_known: bool
 
 
-class OwnerNotReady(Claim):
-    """The address or path that the error of a resource names belongs to another one, which did not run there."""
-
-    thing: str
-    owner: str
-    resource: str
-    state: OwnerState
-    is_reversed: bool = False  # an order lets the owner wait for the resource
-
-
-class FileLeftBehind(Claim):
-    """A file on the shared storage `owner` is from a run of a resource that ended with its node, `source`."""
-
-    path: str
-    owner: str
-    resource: str
-    source: str
-
-
-class ValueNotOnNode(Claim):
-    """A parameter names an interface that is not among those `present` on the claim's node."""
-
-    resource: str
-    name: str
-    value: str
-    present: tuple[str, ...]
-
-
-class PortHeld(Claim):
-    """Another program listened on a port when the bundle was collected."""
-
-    port: int
-    program: str
-
-
-class ValueRejected(Claim):
-    """Each of the `attempts` of a fence device failed with an error that names the value of one of its parameters."""
-
-    device: str
-    kind: DeviceValue
-    name: str
-    value: str
-    attempts: int
-
-
-class AddressWasMoving(Claim):
-    """The cluster had just begun to move the resource `owner` when a fence agent could not reach its address."""
-
-    address: str
-    owner: str
-    agent: str
-
-
-class PackageDiffers(Claim):
-    """The claim's node has another version of a package than a `peer` on which the resource has worked."""
-
-    package: str
-    version: str
-    peer: str
-    peer_version: str
-    resource: str
-
-
-class AddressChanged(Claim):
-    """Corosync took another address than in its last good run, or a loopback address."""
-
-    new: str
-    old: str | None
-    is_loopback: bool
-
-
-class RingAddressGone(Claim):
-    """A node lacks the `address` that corosync.conf has for it; `new` is the one in its place, if that is known."""
-
-    address: str
-    new: str
-
-
-class ValueDiffers(Claim):
-    """A program logged another value than in its last good run."""
-
-    program: str
-    old: str
-    new: str
-
-
 class FileDiffers(Claim):
     """A file of the claim's node has a line, or lacks it, unlike that of a `peer`; `at` is when it was modified.
 
@@ -299,54 +162,16 @@ class FileDiffers(Claim):
     peer_quote: str = ""
 
 
-class AccountDiffers(Claim):
-    """A user or group has another id on the claim's node than on a `peer`, or none; `storage` has its files."""
-
-    kind: Literal["user", "group"]
-    name: str
-    number: int | None
-    peer: str
-    peer_number: int
-    storage: str = ""
-
-
-class LoginRefused(Claim):
-    """The user whose login was refused is a parameter of the resource, and so is its password."""
-
-    resource: str
-    user: str
-    user_parameter: str
-    password_parameter: str
-
-
 class ParameterChanged(Claim):
     """A value of the CIB was changed after the last success."""
 
     value: ValueChange
 
 
-class OldValueUsed(Claim):
-    """The error of a resource names the value that a parameter of another one, `owner`, had until it was changed."""
-
-    resource: str
-    owner: str
-    name: str
-    old: str
-    new: str
-
-
 class RuledOut(Claim):
     """An `act` near a harm did not lead to it, on the claim's grounds."""
 
     act: str
-
-
-class AgentMisreported(Claim):
-    """The agent in the file `path` gave a result for an `operation` that the OCF standard does not allow."""
-
-    resource: str
-    path: str
-    operation: str
 
 
 class EffectStands(Claim):
@@ -370,44 +195,6 @@ class EffectStands(Claim):
     spares_clients: bool = False  # it cut only Corosync off
 
 
-class NotInstalled(Claim):
-    """The claim's node lacks a `part` of a resource: its unit, agent or program.  The resource has run on `peer`."""
-
-    resource: str
-    part: str
-    name: str
-    peer: str = ""
-
-
-class AgentNotRun(Claim):
-    """The executor could not run the file of a resource's agent; `error` is the system's text."""
-
-    resource: str
-    path: str
-    error: str
-
-
-class LinkWasDown(Claim):
-    """A link from the node `end` to its `peers` was down already when `last_link` fell."""
-
-    link: str
-    end: str
-    peers: tuple[str, ...]
-    last_link: str
-    was_never_up: bool = False
-
-
-class JobCoincided(Claim):
-    """A job ran at each of the `failures` of an operation; `seconds` is the length of one run, if known."""
-
-    job: str
-    resource: str
-    operation: str
-    failures: int
-    seconds: float | None = None
-    unjudged: int = 0  # further failures, too far away
-
-
 class OperationWasSlow(Claim):
     """A service made progress until its operation was killed after so many seconds; `quote` is its last step."""
 
@@ -416,29 +203,6 @@ class OperationWasSlow(Claim):
     seconds: float
     program: str
     quote: str
-
-
-class SlowOrStuck(Claim):
-    """An operation was killed after so many seconds, without a line of progress or trouble from the service."""
-
-    resource: str
-    operation: str
-    seconds: float
-    has_logged: bool = False
-
-
-class WentDownTogether(Claim):
-    """Several nodes went down uncleanly at once, before any fencing of them."""
-
-    nodes: tuple[str, ...]
-
-
-class FenceRace(Claim):
-    """Two nodes fenced each other, with requests so many seconds apart; the CIB may show that neither has a delay."""
-
-    nodes: tuple[str, ...]
-    seconds: float
-    is_undelayed: bool
 
 
 class WrongNodeFenced(Claim):
@@ -458,14 +222,6 @@ class ReleasesDiffer(Claim):
     is_refused: bool = False
 
 
-class ReleaseTooOld(Claim):
-    """The claim's node lacks a feature set, schema or request `name`, which Pacemaker has `since` a release."""
-
-    kind: Literal["feature_set", "schema", "request"]
-    name: str
-    since: str | None
-
-
 class NotRuledOut(Claim):
     """A usual reason for a symptom, which the bundle neither shows nor excludes."""
 
@@ -478,68 +234,22 @@ class KnownProblem(Claim):
     match: Match
 
 
-class DeathUnnoticed(Claim):
-    """The monitor of a resource did not bring it back; `gap` is the kind of a `MonitorGap`, if the CIB shows one."""
-
-    resource: str
-    gap: str | None = None
-    interval_ms: int = 0  # of a monitor that is too slow
-    wrapped_unit: str = ""
-
-
-class NoDeviceCouldFence(Claim):
-    """The CIB left `target` without a fence device; `cause` and `reason` are those of the check of fencing."""
-
-    target: str
-    cause: str
-    reason: str
-
-
-class StartedOutside(Claim):
-    """A second copy of a resource was started on `host` since its boot; a command may show that it was by hand."""
-
-    resource: str
-    host: str
-    is_by_command: bool
-
-
-class StartedAtBoot(Claim):
-    """The boot of `host` brings up the `thing` of a resource of a `kind` of `starters.toml`, perhaps through `path`."""
-
-    kind: str
-    resource: str
-    host: str
-    thing: str
-    path: str
-    is_proven: bool
-
-
 class TookOverUnfenced(Claim):
     """With fencing disabled, the cluster started what still ran on a lost node."""
 
 
-Circumstance = KnownProblem | DeathUnnoticed | NoDeviceCouldFence | StartedOutside | StartedAtBoot | TookOverUnfenced
-"""Conclusions that are told beside the findings and quotations of an incident; others may take their place."""
 Conclusion = (
-    WaitsForAll | SlowOrStuck | TargetsSilent | RecoveryWaited | FencingLimited | AttributeLacking
-    | NodeUnavailable | UnitStoppedFirst | OwnerNotReady | FileLeftBehind | ValueNotOnNode | PortHeld | AddressChanged
-    | ValueDiffers | FileDiffers | ParameterChanged | JobCoincided | OperationWasSlow | FenceRace
-    | WentDownTogether | Concluded
-    | EffectStands | AgentNotRun | NotInstalled
-    | OldValueUsed | RuledOut | AgentMisreported
-    | UnitStartedLate | FailedInShutdown
-    | VoteOfRetiredNode | BothVotesNeeded | CutOff | ChangeLost | LoadedAtBoot
-    | ValueRejected | AddressWasMoving | PackageDiffers | AccountDiffers | LoginRefused
-    | VotesFellShort | TokenLowered | StartHeldUp | StoppedUnderUser | RestartedBehind
-    | ReleasesDiffer | ReleaseTooOld | NotRuledOut
-    | DeviceVoteMissing | RingAddressGone
-    | LinkWasDown | WrongNodeFenced | Circumstance
+    Concluded | NodeUnavailable | RestartedBehind | StartHeldUp | CutOff | WaitsForAll | RecoveryWaited
+    | UnitStoppedFirst | UnitStartedLate | FailedInShutdown | FileDiffers | ParameterChanged | RuledOut | EffectStands
+    | OperationWasSlow | WrongNodeFenced | ReleasesDiffer | NotRuledOut | KnownProblem | TookOverUnfenced
 )  # fmt: skip
 
 
 def goes_deeper(claim: Claim) -> bool:
     """Return whether a claim is a conclusion that says more than the finding or quotation that it rests on."""
-    return isinstance(claim, Conclusion) and not isinstance(claim, Circumstance)
+    if isinstance(claim, Concluded):
+        return not get_entry(claim.kind).get("is_circumstance")
+    return isinstance(claim, Conclusion) and not isinstance(claim, KnownProblem | TookOverUnfenced)
 
 
 def is_misstep(claim: Claim) -> bool:

@@ -6,6 +6,10 @@ failures/reasons.toml), an error with the pattern `error`, or a finding with one
 entry gives the values of its placeholders.  With `restores = false`, what is down can come back without the step.
 With `is_check`, the step only tells suspects apart.  With `in_headline`, the cause is named there even if no outage is.
 With `is_link`, a deeper cause takes its place in the headline.  An entry has all keys of the one that it `extends`.
+With `is_circumstance`, the cause is told beside the findings and quotations of an incident, and replaces none.
+
+`<if peer>` stands for the entry's `if.peer` if that value is not empty, and `<case how>` for `case.how.VALUE`.
+Otherwise they stand for `else.peer` and `else.how`, or for nothing.
 """
 
 from __future__ import annotations
@@ -87,7 +91,18 @@ def get_step(entry: str) -> str:
 
 def fill_entry(entry: str, key: str, values: Mapping[str, str]) -> str:
     """Return a text of an entry with its values; empty if it has none."""
-    return PLACEHOLDER.sub(lambda found: values.get(found[1], found[0]), get_entry(entry).get(key, ""))
+    table = get_entry(entry)
+
+    def fill(found: re.Match[str]) -> str:
+        keyword, _, name = found[1].partition(" ")
+        if keyword not in ("if", "case") or not name:
+            return values.get(found[1], found[0])
+        wording = table.get("else", {}).get(name, "")
+        if value := values.get(name):
+            wording = table["if"][name] if keyword == "if" else table["case"][name].get(value, wording)
+        return PLACEHOLDER.sub(fill, wording)
+
+    return PLACEHOLDER.sub(fill, table.get(key, ""))
 
 
 def explains(entry: Mapping[str, Any], error: str) -> bool:
@@ -115,6 +130,12 @@ def list_patterned() -> dict[str, Mapping[str, Any]]:
     """Return the entries that recognise their suspects themselves, the user's first."""
     own = {name: entry for name, entry in load_catalogue().items() if entry.keys() & {"pattern", "check"}}
     return USER_CAUSES | {name: entry for name, entry in own.items() if name not in USER_CAUSES}
+
+
+@cache
+def load_derived() -> frozenset[str]:
+    """Return the names of the causes that are derived from the state, and not read from their line."""
+    return frozenset(packaged.table(__name__, "derived.toml"))
 
 
 @cache

@@ -7,7 +7,7 @@ from difflib import get_close_matches
 from typing import TYPE_CHECKING
 
 from pcmklog.incidents.claims.base import Basis, Role, cite
-from pcmklog.incidents.claims.concluded import AttributeLacking
+from pcmklog.incidents.claims.concluded import conclude
 from pcmklog.incidents.claims.observed import AttributeChanged
 from pcmklog.incidents.diagnosis.catalogue import make_remedy
 from pcmklog.incidents.diagnosis.citations import cite_activity, read_typed_commands
@@ -61,7 +61,7 @@ def trace_lacking_attribute(store: Store, cib: Cib, blockage: Blockage, reasons:
         if wiped := find_wiped_value(store, cib, reason, blockage.at):
             row, restarted = wiped
             support = cite("inferred", row.proof, restarted, node.name)
-            claim = AttributeLacking(role="cause", name=name, how="wiped", value=row.value, **support)
+            claim = conclude("AttributeLacking", support, "cause", name=name, how="wiped", value=row.value)
             typed = read_typed_commands(store, get_time(row) - REACTION_S, get_time(row) + SLACK_S, None)
             words = ((one, {*WORD.findall(one.subject)}) for one in typed)
             own = [one for one, said in words if name in said and node.name in (said & {*cib.nodes} or {one.node})]
@@ -76,13 +76,14 @@ def trace_lacking_attribute(store: Store, cib: Cib, blockage: Blockage, reasons:
             found, other = holders[0].attributes[name], holders[0].name
         else:
             continue
-        claim = AttributeLacking(
-            role="cause",
+        claim = conclude(
+            "AttributeLacking",
+            cite("inferred", Line(blockage.input.source, found.line or 1), node=node.name),
+            "cause",
             name=name,
             how="misspelt" if alike else "transient on peer" if found.owner == "status" else "on peer",
             value=found.value,
             other=other,
-            **cite("inferred", Line(blockage.input.source, found.line or 1), node=node.name),
         )
         return Link((claim,), remedies=(make_remedy("keep-attributes", name),))
     return Link()

@@ -9,7 +9,7 @@ from math import inf
 from typing import TYPE_CHECKING
 
 from pcmklog.incidents.claims.base import cite
-from pcmklog.incidents.claims.concluded import TargetsSilent
+from pcmklog.incidents.claims.concluded import conclude
 from pcmklog.incidents.claims.observed import NoPlace
 from pcmklog.incidents.diagnosis.catalogue import make_remedy
 from pcmklog.incidents.diagnosis.harms import DEFAULT_TIMEOUT_S, describe_lost_connection
@@ -23,8 +23,9 @@ from pcmklog.state.attributes.history import get_time, has_fallen, read_history
 from pcmklog.state.attributes.setters import find_setter, name_measurement
 from pcmklog.state.config.origins import find_origin
 from pcmklog.state.resources.evictions import find_eviction
-from pcmklog.words import listing
+from pcmklog.words import list_first, listing
 
+MAX_TARGETS = 4
 if TYPE_CHECKING:
     from pcmklog.parsers.cib.model import Cib, Resource
     from pcmklog.state.placement.explain import Reason
@@ -54,13 +55,16 @@ def find_silent_targets(case: Case, cib: Cib, source: int, reasons: Sequence[Rea
         if silent and targets:
             if at is not None and (own := explain_complaint(case.store, resource, silent, at)):
                 return own
-            claim = TargetsSilent(
-                role="cause",
+            claim = conclude(
+                "TargetsSilent",
+                cite("inferred", Line(source, resource.line or 1)),
+                "cause",
                 resource=resource.id,
                 attribute=name,
-                targets=tuple(targets),
-                nodes=tuple(silent),
-                **cite("inferred", Line(source, resource.line or 1)),
+                targets=targets,
+                nodes=silent,
+                count=len(targets),
+                first_targets=list_first(targets, MAX_TARGETS),
             )
             values = {"resource": resource.id, "targets": listing(targets)}
             check = make_remedy("check-ping-target", resource.id, values)

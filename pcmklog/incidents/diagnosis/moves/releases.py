@@ -15,7 +15,7 @@ from typing import Any, NamedTuple
 from pcmklog import packaged
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Role, Support, cite
-from pcmklog.incidents.claims.concluded import Concluded, NotRuledOut, ReleasesDiffer, ReleaseTooOld, UsualReason
+from pcmklog.incidents.claims.concluded import Concluded, NotRuledOut, ReleasesDiffer, UsualReason, conclude
 from pcmklog.incidents.diagnosis.catalogue import Remedy, make_remedy
 from pcmklog.incidents.diagnosis.questions import SLACK_S, Case, Link, WhyFound
 from pcmklog.incidents.diagnosis.rulings import POSSIBLE, Suspect, link_suspect
@@ -62,9 +62,10 @@ def judge_symptom(case: Case, question: WhyFound) -> Link | None:
 def _judge_releases(case: Case, finding: Finding, symptom: Symptom) -> Link | None:
     store = case.store
     if request := compatibility.find_request(finding.extra.get("request", "")):
-        return Link(
-            (ReleaseTooOld(role="cause", kind="request", name=request.name, since=request.since, **_cite(finding)),)
+        claim = conclude(
+            "ReleaseTooOld", _cite(finding), "cause", kind="request", name=request.name, since=request.since
         )
+        return Link((claim,))
     refusal = next((one for one in (finding, *case.findings) if one.extra.get("feature_set")), None)
     at = (refusal or finding).at
     releases = {one: list_releases(store, one, None if at is None else at + SLACK_S) for one in symptom.products}
@@ -157,7 +158,7 @@ def _explain_refusal(store: Store, refusal: Finding, mismatch: Mismatch | None) 
             return Link((claim,), remedies=(make_remedy("upgrade-finished", ABOUT),))
     else:
         since = compatibility.find_first_release("feature_set", feature_set)
-        claim = ReleaseTooOld(role="cause", kind="feature_set", name=feature_set, since=since, **_cite(refusal))
+        claim = conclude("ReleaseTooOld", _cite(refusal), "cause", kind="feature_set", name=feature_set, since=since)
         target = "the release of the other nodes"
     return Link((claim,), remedies=(make_remedy("upgrade-old-node", ABOUT, {"node": node, "target": target}),))
 
@@ -173,7 +174,7 @@ def _explain_schema(store: Store, finding: Finding) -> Link | None:
     if not is_too_old:
         return None
     support = cite("inferred", finding.evidence[0], finding.at, node)
-    claim = ReleaseTooOld(role="cause", kind="schema", name=schema, since=since, **support)
+    claim = conclude("ReleaseTooOld", support, "cause", kind="schema", name=schema, since=since)
     values = {"node": node or "that node", "target": f"{since} or later" if since else "the release of the other nodes"}
     last = (one.release for one in list_releases(store, "pacemaker") if one.node == node)
     is_done = own and since and any(version_key(one) >= version_key(since) for one in last)

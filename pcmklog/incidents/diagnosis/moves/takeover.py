@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Role, cite
-from pcmklog.incidents.claims.concluded import Concluded, NodeUnavailable
+from pcmklog.incidents.claims.concluded import Concluded, NodeUnavailable, conclude
 from pcmklog.incidents.claims.observed import AttributeChanged, Found, NoPlace, ProgramLogged
 from pcmklog.incidents.diagnosis.catalogue import Remedy, get_step, make_remedy
 from pcmklog.incidents.diagnosis.citations import cite_activity
@@ -492,9 +492,7 @@ def _blame_mask(away: Away, mask: Change) -> Iterator[Concluded]:
     """Yield a mask as the cause if the node or its Corosync started under it."""
     if mask.ts < (away.restarted or -inf):
         support = cite("inferred", mask.activity.proof, mask.ts, away.node)
-        yield Concluded(
-            role="cause", kind="unmask-and-start", values=(("node", away.node), ("unit", mask.target)), **support
-        )
+        yield conclude("unmask-and-start", support, "cause", node=away.node, unit=mask.target)
 
 
 def _blame_nodes(

@@ -4,18 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from collections.abc import Set as AbstractSet
-from functools import partial
 from math import inf
 
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import cite
-from pcmklog.incidents.claims.concluded import (
-    BothVotesNeeded,
-    DeviceVoteMissing,
-    VoteOfRetiredNode,
-    VotesFellShort,
-    WaitsForAll,
-)
+from pcmklog.incidents.claims.concluded import Concluded, WaitsForAll, conclude
 from pcmklog.incidents.diagnosis.catalogue import make_remedy
 from pcmklog.incidents.diagnosis.citations import cite_activity
 from pcmklog.incidents.diagnosis.moves.vote_remedies import advise_pair, advise_removal, advise_setting
@@ -72,14 +65,8 @@ def blame_retired_nodes(case: Case, retired: Sequence[RetiredNode], absent: Sequ
     """Return that removed nodes still count; the real ones that are `absent` bring the quorum back."""
     claims: list[AnyClaim] = []
     for one in retired:
-        claims.append(
-            VoteOfRetiredNode(
-                role="cause",
-                remaining=one.remaining,
-                is_by_command=one.removal is not None,
-                **cite("inferred", one.line, None, one.name),
-            )
-        )
+        support, is_removed = cite("inferred", one.line, None, one.name), one.removal is not None
+        claims += [conclude("VoteOfRetiredNode", support, "cause", remaining=one.remaining, is_by_command=is_removed)]
         claims += [cite_activity(one.removal, "before", "inferred")] if one.removal else []
     starts = (make_remedy("start-real-node", node, {"node": node}) for node in absent)
     return Link(tuple(claims), remedies=(*starts, *advise_removal(case.store, retired)))
@@ -97,7 +84,7 @@ def blame_pair(case: Case, left: Sequence[Away]) -> Link | None:
     support = cite("inferred", configs[0].locate_option("provider"))
     starts = (make_remedy("start-real-node", one.node, {"node": one.node}) for one in stopped if one.is_lasting)
     remedy = advise_pair(case.store, nodes, "allow-one-of-two")
-    return Link((BothVotesNeeded(role="cause", nodes=nodes, **support),), remedies=(*starts, remedy))
+    return Link((conclude("BothVotesNeeded", support, "cause", nodes=nodes),), remedies=(*starts, remedy))
 
 
 def _needs_both_votes(config: CorosyncConfig) -> bool:
@@ -122,7 +109,7 @@ def blame_vote_setting(case: Case, left: Sequence[Away]) -> Link | None:
     if (claim := explain_votes(config, gone)) is None or not _may_change_votes(case):
         return None
     starts = (make_remedy("start-real-node", one.node, {"node": one.node}) for one in left if one.is_lasting)
-    remedy = advise_setting(case.store, config, claim.setting)
+    remedy = advise_setting(case.store, config, claim.get_value("setting"))
     return Link((claim,), remedies=(*starts, remedy))
 
 
@@ -147,18 +134,18 @@ def blame_quorum_device(case: Case, left: Sequence[Away], at: float) -> Link | N
         signs = [one for one in store.events(*DEVICE_SIGNS, node=node) if one.ts is not None and one.ts <= at]
         if claim := explain_missing_vote([one for one in changes if one.ts <= at], signs, at):
             is_back = any(one.ts > at and one.action == "started" and _is_device(one) for one in changes)
-            entry = "reach-qnetd" if claim.why == "no server" else "keep-qdevice" if is_back else "start-qdevice"
-            stops = (WhoStopped(node, claim.at or at, "before"),) if claim.why == "stopped" else ()
+            why = claim.get_value("why")
+            entry = "reach-qnetd" if why == "no server" else "keep-qdevice" if is_back else "start-qdevice"
+            stops = (WhoStopped(node, claim.at or at, "before"),) if why == "stopped" else ()
             return Link((claim,), stops, (make_remedy(entry, "quorum device", {"node": node}),))
     return None
 
 
-def explain_missing_vote(changes: Sequence[UnitChange], signs: Sequence[Event], at: float) -> DeviceVoteMissing | None:
+def explain_missing_vote(changes: Sequence[UnitChange], signs: Sequence[Event], at: float) -> Concluded | None:
     """Return why a node had no vote of the device, by its units and the `signs` of a running client up to a time.
 
     The unit of the client requires that of Corosync: it stops with it, but does not start with it.
     """
-    missing = partial(DeviceVoteMissing, role="cause")
     own = next((one for one in reversed(changes) if _is_device(one)), None)
     starts = (one for one in reversed(changes) if one.action == "starting" and one.name in COROSYNC_UNIT)
     last = own or next(starts, None)
@@ -166,17 +153,19 @@ def explain_missing_vote(changes: Sequence[UnitChange], signs: Sequence[Event], 
         sign, ages = signs[-1], [at - (one.ts or 0.0) for one in signs if one.kind == CONNECT_FAILED]
         is_older = any(REACTION_S < age <= 3 * REACTION_S for age in ages)  # else one fault may have cut off both
         is_failing = sign.kind == CONNECT_FAILED and ages[-1] <= REACTION_S and is_older
-        return missing(why="no server", **cite("inferred", sign.id, sign.ts, sign.node)) if is_failing else None
+        support = cite("inferred", sign.id, sign.ts, sign.node)
+        return conclude("DeviceVoteMissing", support, "cause", why="no server") if is_failing else None
     if last is None or last.ts > at - MIN_DOWN_S or (own and own.action not in ("stopped", "deactivated", "failed")):
         return None
-    return missing(why="stopped" if own else "not started", **cite("inferred", last.proof, last.ts, last.node))
+    support = cite("inferred", last.proof, last.ts, last.node)
+    return conclude("DeviceVoteMissing", support, "cause", why="stopped" if own else "not started")
 
 
 def _is_device(change: UnitChange) -> bool:
     return change.name.lower().replace(" ", "-").startswith(QDEVICE)
 
 
-def explain_votes(config: CorosyncConfig, gone: AbstractSet[str]) -> VotesFellShort | None:
+def explain_votes(config: CorosyncConfig, gone: AbstractSet[str]) -> Concluded | None:
     """Return the setting of a file by which the votes do not suffice without some nodes."""
     names = {node.name for node in config.nodes}
     if not _has_fixed_votes(config) or not gone or len(names) != len(config.nodes) or not gone < names:
@@ -186,13 +175,14 @@ def explain_votes(config: CorosyncConfig, gone: AbstractSet[str]) -> VotesFellSh
         return None
     if count.setting == "auto_tie_breaker" and not count.favored:
         return None
-    return VotesFellShort(
-        role="cause",
+    return conclude(
+        "VotesFellShort",
+        cite("inferred", count.line),
+        "cause",
         votes=count.votes,
         expected=count.expected,
         setting=count.setting,
         favored=count.favored,
-        **cite("inferred", count.line),
     )
 
 

@@ -8,7 +8,7 @@ from itertools import pairwise
 from math import inf
 
 from pcmklog.incidents.claims.base import cite
-from pcmklog.incidents.claims.concluded import AgentMisreported
+from pcmklog.incidents.claims.concluded import conclude
 from pcmklog.incidents.diagnosis.catalogue import make_remedy
 from pcmklog.incidents.diagnosis.failure import Failure
 from pcmklog.incidents.diagnosis.questions import REACTION_S, SLACK_S, Case
@@ -39,7 +39,7 @@ def list_wrong_results(failure: Failure) -> Iterator[Suspect]:
     wrong = wrong or _find_failed_probe(failure.case, rows, at)
     if row := wrong or (select_early_start(rows) if not said and failure.operation == "monitor" else None):
         support = cite("inferred", row.event, row.ts, row.node)
-        claim = AgentMisreported(resource=failure.name, path=path, operation=row.task, **support)
+        claim = conclude("AgentMisreported", support, resource=failure.name, path=path, operation=row.task)
         remedy = make_remedy(f"agent-{row.task}", failure.finding, {"path": path})
         if has_reason and row.task == "stop":  # why the service had ended has a step of its own
             remedy = replace(remedy, about=path, restores=False)

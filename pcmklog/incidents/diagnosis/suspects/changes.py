@@ -9,7 +9,7 @@ from math import inf
 
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Ground, Role, Support, cite
-from pcmklog.incidents.claims.concluded import Concluded, EffectStands, OldValueUsed, ParameterChanged, RuledOut
+from pcmklog.incidents.claims.concluded import Concluded, EffectStands, ParameterChanged, RuledOut, conclude
 from pcmklog.incidents.claims.observed import FilterDrops
 from pcmklog.incidents.diagnosis.catalogue import FENCE_DEVICE, fill_entry, get_entry, get_step
 from pcmklog.incidents.diagnosis.citations import cite_activity, cite_change
@@ -123,8 +123,14 @@ def _state_change(store: Store, harm: Harm, change: Change, hit: Hit, nodes: Seq
 
     support, value = _cite(change), change.value
     if value and hit.need.part == "old value":
-        return OldValueUsed(
-            resource=harm.name, owner=value.owner, name=value.name, old=change.old, new=change.new, **support
+        return conclude(
+            "OldValueUsed",
+            support,
+            resource=harm.name,
+            owner=value.owner,
+            name=value.name,
+            old=change.old,
+            new=change.new,
         )
     if value:
         return ParameterChanged(value=value, **support)

@@ -9,7 +9,7 @@ from math import inf
 from typing import NamedTuple
 
 from pcmklog.incidents.claims.base import cite
-from pcmklog.incidents.claims.concluded import AddressChanged, FileDiffers, PackageDiffers, ValueDiffers
+from pcmklog.incidents.claims.concluded import FileDiffers, conclude
 from pcmklog.incidents.diagnosis.catalogue import make_remedy
 from pcmklog.incidents.diagnosis.failure import Failure
 from pcmklog.incidents.diagnosis.harms import describe_lone_start
@@ -78,11 +78,9 @@ def compare_startup(case: Case, question: WhyNotJoined) -> Suspect | None:
         return None
     strength = Strength.FITS if entry or new.is_loopback else Strength.MAY_BREAK
     ruling = judge_condition(Condition(strength, [node], new.ts), describe_lone_start(store, node, new.ts))
-    claim = AddressChanged(
-        new=new.address,
-        old=old.address if old else None,
-        is_loopback=new.is_loopback,
-        **cite("inferred", new.proof, new.ts, node),
+    support = cite("inferred", new.proof, new.ts, node)
+    claim = conclude(
+        "AddressChanged", support, new=new.address, old=old.address if old else None, is_loopback=new.is_loopback
     )
     values = {"node": node, "new": new.address, "old": old.address if old else "", "path": HOSTS}
     if (own := find_own_entry(store, node)) and new.address in own.addresses:  # no name was resolved
@@ -229,7 +227,7 @@ def _compare_run(failure: Failure) -> Iterator[Suspect]:
         line, old, new = changed
         support = cite("inferred", line.proof, line.ts, line.node)
         ruling = judge_condition(Condition(Strength.TOUCHES, [failure.node], line.ts), failure.outline)
-        yield Suspect(ruling, [ValueDiffers(program=line.program, old=old, new=new, **support)])
+        yield Suspect(ruling, [conclude("ValueDiffers", support, program=line.program, old=old, new=new)])
 
 
 def _compare_files(failure: Failure) -> Iterator[Suspect]:
@@ -320,7 +318,9 @@ def _compare_packages(failure: Failure) -> Iterator[Suspect]:
     if name := select_package(here, there, subject.programs | others, agent):
         old, new = there[name].text, here[name].text
         support = cite("inferred", here[name].proof, None, failure.node)
-        claim = PackageDiffers(package=name, version=new, peer=peer, peer_version=old, resource=failure.name, **support)
+        claim = conclude(
+            "PackageDiffers", support, package=name, version=new, peer=peer, peer_version=old, resource=failure.name
+        )
         remedy = make_remedy("check-package", failure.finding, {"package": name, "old": old, "new": new, "peer": peer})
         condition = Condition(Strength.TOUCHES if failure.has_spoken else Strength.MAY_BREAK, [failure.node])
         yield Suspect(judge_condition(condition, failure.outline), [claim], [remedy])

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from typing import TYPE_CHECKING, NamedTuple
 
 from pcmklog.incidents.claims.base import cite
-from pcmklog.incidents.claims.concluded import AgentNotRun, NotInstalled
+from pcmklog.incidents.claims.concluded import conclude
 from pcmklog.incidents.diagnosis.catalogue import Remedy, make_remedy
 from pcmklog.incidents.diagnosis.failure import Failure
 from pcmklog.incidents.diagnosis.rulings import PROVEN, Suspect
@@ -64,7 +64,9 @@ def list_missing_software(failure: Failure) -> Iterator[Suspect]:
         if missing and not (missing.part == "unit" and failure.has_spoken and not NO_UNIT.search(said)):
             peer = _find_peer(failure.store, failure.name, failure.node)
             support = cite("logged", result.id, result.ts, failure.node)
-            claim = NotInstalled(resource=failure.name, part=missing.part, name=missing.name, peer=peer, **support)
+            claim = conclude(
+                "NotInstalled", support, resource=failure.name, part=missing.part, name=missing.name, peer=peer
+            )
             remedy = _advise(missing, failure.finding, failure.node, peer)
             yield Suspect(PROVEN, [claim], [remedy], gives_way=True)
     if (event := find_execution_error(failure)) and failure.resource and (path := find_agent_file(failure.resource)):
@@ -85,7 +87,8 @@ def list_execution_errors(store: Store, name: str) -> Iterator[Event]:
 
 def _suspect_agent_file(failure: Failure, event: Event, path: str) -> Suspect:
     error = event.fields.get("reason", "")
-    claim = AgentNotRun(resource=failure.name, path=path, error=error, **cite("logged", event.id, event.ts, event.node))
+    support = cite("logged", event.id, event.ts, event.node)
+    claim = conclude("AgentNotRun", support, resource=failure.name, path=path, error=error)
     undo = Undo("not-executable", "invert-not-executable") if "denied" in error else Undo("restore-agent")
     nodes = (
         one.node for one in list_execution_errors(failure.store, failure.name) if one.fields.get("reason") == error

@@ -13,7 +13,7 @@ from typing import NamedTuple
 
 from pcmklog.database.rows import group_rows
 from pcmklog.incidents.claims.base import cite
-from pcmklog.incidents.claims.concluded import JobCoincided
+from pcmklog.incidents.claims.concluded import conclude
 from pcmklog.incidents.claims.observed import UnreadJobBegan
 from pcmklog.incidents.diagnosis.catalogue import make_remedy
 from pcmklog.incidents.diagnosis.failure import Failure
@@ -133,14 +133,16 @@ def _list_coinciding(failure: Failure) -> Iterator[Suspect]:
     for one in found:
         run = min(one.runs, key=lambda run: abs(run.began - (finding.at or 0.0)))
         claims.append(
-            JobCoincided(
+            conclude(
+                "JobCoincided",
+                cite("inferred" if is_proven else "same time", run.proof, run.began, node),
                 job=run.name,
                 resource=resource,
                 operation=finding.operation,
                 failures=len(failures),
                 unjudged=len(all_failures) - len(failures),
                 seconds=None if run.ended is None or not run.is_end_certain else run.ended - run.began,
-                **cite("inferred" if is_proven else "same time", run.proof, run.began, node),
+                total=len(all_failures),
             )
         )
     names = " or ".join(one.runs[0].name for one in found)

@@ -105,7 +105,7 @@ class OpenCase:
         names = {getattr(lead.subject, key, None) for key in ("path", "name")} - {None}
         return any(
             not {lead.proof, *lead.lines}.isdisjoint(claim.evidence)
-            or not names.isdisjoint(getattr(claim, key, "") for key in ("path", "package"))
+            or not names.isdisjoint(_list_paths_and_packages(claim))
             or (is_of_cib and claim.role == "trigger" and abs((claim.at or 0.0) - (lead.at or inf)) <= TYPING_S)
             for claim in claims
         )
@@ -130,6 +130,11 @@ def list_lead_suspects(case: OpenCase) -> list[Suspect]:
         for place, (lead, suspect) in reversed([*enumerate(ranked)])
     }
     return [*known, *(suspect for _, suspect in ranked if suspect in bursts.values())][:MAX_SUSPECTS]
+
+
+def _list_paths_and_packages(claim: AnyClaim) -> list[str]:
+    fields = dict(claim.values) if isinstance(claim, Concluded) and claim.is_derived else vars(claim)
+    return [fields.get(key, "") for key in ("path", "package")]
 
 
 def _only_quotes(claim: AnyClaim) -> bool:

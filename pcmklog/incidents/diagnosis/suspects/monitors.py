@@ -7,7 +7,7 @@ from dataclasses import replace
 
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import cite
-from pcmklog.incidents.claims.concluded import DeathUnnoticed
+from pcmklog.incidents.claims.concluded import conclude
 from pcmklog.incidents.claims.observed import ProgramLogged
 from pcmklog.incidents.diagnosis.catalogue import Remedy, make_remedy
 from pcmklog.incidents.diagnosis.questions import Case, Question, WhoRanUnit, WhoSet
@@ -50,7 +50,7 @@ def _explain_death(case: Case, finding: Finding, death: UnnoticedDeath) -> Suspe
     )
     who = WhoRanUnit(finding.extra["unit"], death.failed.node, death.failed.ts, has_ended=True)
     if death.gap is None:
-        claim = DeathUnnoticed(resource=death.resource, **cite("inferred", death.definition))
+        claim = conclude("DeathUnnoticed", cite("inferred", death.definition), resource=death.resource)
         return Suspect(POSSIBLE, [ending, claim], questions=[who])
     suspect = _suspect_gap(case, finding, death.gap, death.definition)
     return replace(suspect, claims=[ending, *suspect.claims], questions=[who, *suspect.questions])
@@ -63,12 +63,13 @@ def _suspect_gap(case: Case, finding: Finding, gap: MonitorGap, definition: Line
     if monitor and definition and (cib := case.load_cib(finding.at)):
         definition = Line(definition.source, cib.line_of(monitor.id) or definition.line)
         questions = (WhoSet((monitor.id,), finding.at, None),)
-    claim = DeathUnnoticed(
+    claim = conclude(
+        "DeathUnnoticed",
+        cite("inferred", definition),
         resource=name,
         gap=gap.kind,
-        interval_ms=monitor.interval_ms if monitor and gap.kind == "slow" else 0,
-        wrapped_unit=unit,
-        **cite("inferred", definition),
+        interval_s=monitor.interval_ms // 1000 if monitor and gap.kind == "slow" else 0,
+        unit=unit,
     )
     if gap.kind == "wrapper":
         values = {"resource": name, "unit": unit}

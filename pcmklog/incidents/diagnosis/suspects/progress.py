@@ -6,7 +6,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from itertools import pairwise
 
 from pcmklog.incidents.claims.base import cite
-from pcmklog.incidents.claims.concluded import Concluded, OperationWasSlow, SlowOrStuck
+from pcmklog.incidents.claims.concluded import Concluded, OperationWasSlow, conclude
 from pcmklog.incidents.diagnosis.catalogue import make_remedy
 from pcmklog.incidents.diagnosis.failure import Failure
 from pcmklog.incidents.diagnosis.questions import SLACK_S
@@ -76,8 +76,13 @@ def list_slow_operations(failed: Failure) -> Iterator[Suspect]:
             yield _blame_last_work(failed, announced[0], timeout.seconds)
         elif not any(reports_trouble(line) or WAITING.search(line.message) for line in own[-1:]):
             support = cite("inferred", None, failure.ts, failure.node)
-            doubt = SlowOrStuck(
-                resource=failed.name, operation=failure.task, seconds=timeout.seconds, has_logged=bool(own), **support
+            doubt = conclude(
+                "SlowOrStuck",
+                support,
+                resource=failed.name,
+                operation=failure.task,
+                seconds=timeout.seconds,
+                has_logged=bool(own),
             )
             remedy = make_remedy("time-operation" if own else "check-progress", finding, {"task": failure.task})
             yield Suspect(POSSIBLE, [doubt], [remedy])

@@ -11,13 +11,7 @@ from math import inf
 
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import cite
-from pcmklog.incidents.claims.concluded import (
-    ChangeLost,
-    CutOff,
-    FileDiffers,
-    LoadedAtBoot,
-    RingAddressGone,
-)
+from pcmklog.incidents.claims.concluded import CutOff, FileDiffers, conclude
 from pcmklog.incidents.diagnosis.catalogue import make_remedy
 from pcmklog.incidents.diagnosis.citations import read_typed_commands
 from pcmklog.incidents.diagnosis.failure import Failure
@@ -118,7 +112,8 @@ def _list_lost_address(store: Store, harm: Harm, isolation: Isolation) -> Iterat
     named = _find_renamed_address(store, node, inventory.hosts or ())
     if not (listed or edit or named):
         return
-    claim = RingAddressGone(address=ring.address, new=new or named, **cite("inferred", ring.proof, ring.ts, node))
+    support = cite("inferred", ring.proof, ring.ts, node)
+    claim = conclude("RingAddressGone", support, address=ring.address, new=new or named)
     files = _list_network_files(edit.subject) if edit else []
     values = {"node": node, "old": ring.address, "new": new or named or "its present address"}
     values |= {"key": f"ring{ring.link or 0}_addr", "place": listing(files) or "its network configuration"}
@@ -192,7 +187,9 @@ def _list_files(
             harm, reboot, fits=bool(edits or is_loaded) if shuts_out else bool(edits) and is_loaded
         )
         claims: list[AnyClaim] = [
-            LoadedAtBoot(path=edit.target, booted=reboot.at, **cite("inferred", edit.activity.proof, edit.ts, node))
+            conclude(
+                "LoadedAtBoot", cite("inferred", edit.activity.proof, edit.ts, node), path=edit.target, booted=reboot.at
+            )
             for edit in edits
             if reboot
         ]
@@ -283,13 +280,14 @@ def _suspect_change(
     line = next(
         (line for _, line in lines if names_value(line.text, change.target) and not DROPS.search(line.text)), None
     )
-    claim = ChangeLost(
+    claim = conclude(
+        "ChangeLost",
+        cite("inferred", change.activity.proof, change.activity.ts, reboot.node),
         kind=change.setting.kind,
         command=change.command,
         booted=reboot.at,
         path=change.file,
         peer=line.node if line else "",
-        **cite("inferred", change.activity.proof, change.activity.ts, reboot.node),
     )
     if change.setting.kind == "firewall-off":
         return Suspect(ruling, [claim], [make_remedy("open-ports", about, values)])

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any
 from pcmklog import packaged
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import cite
-from pcmklog.incidents.claims.concluded import StartedAtBoot, StartedOutside, TookOverUnfenced
+from pcmklog.incidents.claims.concluded import TookOverUnfenced, conclude
 from pcmklog.incidents.claims.observed import NodeBooted
 from pcmklog.incidents.diagnosis.catalogue import FENCE_DEVICE, Remedy, make_remedy
 from pcmklog.incidents.diagnosis.citations import cite_activity, read_typed_commands
@@ -57,7 +57,7 @@ def _suspect_starter(case: Case, copy: SecondCopy, cib: Cib | None) -> Suspect:
     kind, thing = _choose_starter(case, copy, cib.resources.get(copy.resource) if cib else None)
     starter = _load_starters()[kind]
     values = {"resource": copy.resource, "node": copy.node, "thing": thing, "unit": thing}
-    outside = partial(StartedOutside, resource=copy.resource, host=copy.node, **cite("inferred", copy.event))
+    outside = partial(conclude, "StartedOutside", cite("inferred", copy.event), resource=copy.resource, host=copy.node)
     for command in read_typed_commands(store, copy.since, copy.ts, {copy.node}):
         text = FOLDER.sub("", command.subject)
         if compile_lazily(starter["command"]).match(text) and names_any(command.subject, [thing, f"{thing}.service"]):
@@ -71,14 +71,15 @@ def _suspect_starter(case: Case, copy: SecondCopy, cib: Cib | None) -> Suspect:
     proofs = [*_list_boot_settings(case, copy, starter, thing), *(("", one.proof) for one in typed)]
     path = next((path for path, _ in proofs if path), "")
     values["file"] = path or starter.get("file", "")
-    at_boot = StartedAtBoot(
+    at_boot = conclude(
+        "StartedAtBoot",
+        cite("inferred", proofs[0][1] if proofs else copy.event),
         kind=kind,
         resource=copy.resource,
         host=copy.node,
         thing=thing,
         path=path,
-        is_proven=bool(proofs),
-        **cite("inferred", proofs[0][1] if proofs else copy.event),
+        sentence=starter["cause" if proofs else "candidate"].format_map(values),
     )
     remedy = Remedy(copy.resource, starter["step"], values, starter["prevent"], restores=False, is_proven=bool(proofs))
     return Suspect(PROVEN if proofs else POSSIBLE, [_cite_boot(case, copy), at_boot], [remedy], commands=typed)

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from math import inf
 
 from pcmklog.incidents.claims.base import cite
-from pcmklog.incidents.claims.concluded import Concluded, WentDownTogether
+from pcmklog.incidents.claims.concluded import Concluded, conclude
 from pcmklog.incidents.diagnosis.catalogue import make_remedy
 from pcmklog.incidents.diagnosis.failure import Failure
 from pcmklog.incidents.diagnosis.questions import Case
@@ -52,7 +52,7 @@ def list_shared_fate(case: Case) -> Iterator[Suspect]:
     begins = (row.wanted or row.tried or row.ended or inf for row in fencings)
     if any((root.at or 0.0) - MAX_SILENCE_S <= at < until for at in begins):
         return
-    claim = WentDownTogether(nodes=nodes, **cite("same time", root.evidence[0], root.at))
+    claim = conclude("WentDownTogether", cite("same time", root.evidence[0], root.at), nodes=nodes)
     yield Suspect(NOTED, [claim], [make_remedy("find-shared-fault", root.node or "", {"nodes": " ".join(nodes)})])
 
 

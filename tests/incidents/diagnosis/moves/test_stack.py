@@ -35,7 +35,7 @@ def test_why_the_quorum_device_did_not_vote(units, signs, why):
     claim = explain_missing_vote(
         changes, [SimpleNamespace(id=1, node="n1", ts=ts, kind=kind) for ts, kind in signs], 100
     )
-    assert (claim and claim.why) == why
+    assert (claim and claim.get_value("why")) == why
 
 
 @pytest.mark.parametrize(

@@ -57,4 +57,4 @@ def test_the_setting_that_cost_the_votes(count, settings, gone, blamed):
         values |= {f"nodelist.node[{place}].name": f"n{place + 1}", f"nodelist.node[{place}].nodeid": str(place + 1)}
     file = ConfigFile(None, 1, {path: SimpleNamespace(value=value, line=1) for path, value in values.items()})
     claim = explain_votes(CorosyncConfig(file), gone)
-    assert (claim and claim.setting) == blamed
+    assert (claim and claim.get_value("setting")) == blamed

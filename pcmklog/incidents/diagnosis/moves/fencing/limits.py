@@ -13,7 +13,7 @@ from math import ceil
 from typing import NamedTuple
 
 from pcmklog.incidents.claims.base import cite
-from pcmklog.incidents.claims.concluded import FencingLimited, RecoveryWaited
+from pcmklog.incidents.claims.concluded import RecoveryWaited, conclude
 from pcmklog.incidents.diagnosis.catalogue import FENCE_DEVICE, make_remedy
 from pcmklog.incidents.diagnosis.questions import SLACK_S, Case, Link, WhoSet
 from pcmklog.model import Line
@@ -82,19 +82,20 @@ def blame_time_limit(case: Case, wait: RecoveryWaited, attempt: FencingRow, devi
     if (limit := next((one for one in limits if is_used_up(one, error, ended - began)), None)) is None:
         return None
     proof = Line(chosen.source, limit.setting.line or cib.resources[limit.device].line or 1)
-    claim = FencingLimited(
-        role="cause" if limit.is_short else "clue",
+    claim = conclude(
+        "FencingLimited",
+        cite("inferred", proof),
+        "cause" if limit.is_short else "clue",
         device=limit.device,
         name=limit.name,
         is_property=limit.name == PROPERTY,
-        seconds=limit.seconds,
         default_s=None if limit.setting == UNSET else limit.default_s,
         delay_s=limit.delay_s,
-        **cite("inferred", proof),
+        limit_s=limit.seconds,
     )
     newest = case.load_cib() or cib
     is_standing = limit.device in newest.resources and read_limit(newest, limit.device, action, error)[:3] == limit[:3]
-    entry = "raise-fencing-timeout" if claim.is_property else "raise-device-timeout"
+    entry = "raise-fencing-timeout" if limit.name == PROPERTY else "raise-device-timeout"
     seconds = str(ceil(max(DEFAULT_S + limit.delay_s, 2 * limit.seconds)))
     values = {"fence device": limit.device, "resource": limit.device, "node": wait.target, "name": limit.name}
     values |= {"seconds": seconds, "value": seconds if limit.name == POWER_TIMEOUT else f"{seconds}s"}

@@ -7,7 +7,7 @@ from itertools import combinations
 from typing import NamedTuple
 
 from pcmklog.incidents.claims.base import cite
-from pcmklog.incidents.claims.concluded import FenceRace
+from pcmklog.incidents.claims.concluded import conclude
 from pcmklog.incidents.claims.observed import FencingRequested
 from pcmklog.incidents.diagnosis.catalogue import make_remedy
 from pcmklog.incidents.diagnosis.questions import Case, Link, WhyFenced, WhyFound
@@ -15,6 +15,7 @@ from pcmklog.state.fencing.episodes import ON_REQUEST, list_fencing_episodes
 from pcmklog.state.fencing.requests import read_fencings
 from pcmklog.store import Store
 
+MOMENT_S = 1.0  # requests that are nearer came at once
 RACE_S = 5.0  # between two requests that cross; any useful delay is longer
 CUT_S = 15.0  # from a request to the last line of its target
 
@@ -56,12 +57,14 @@ def compare_sides(case: Case, _question: WhyFenced) -> Link | None:
         return None
     first, second = race
     is_undelayed, device, is_shared = _read_delays(case.store)
-    claim = FenceRace(
-        role="cause",
+    apart = abs(first.asked - second.asked)
+    claim = conclude(
+        "FenceRace",
+        cite("inferred", second.event, second.asked),
+        "cause",
         nodes=tuple(sorted((first.target, second.target))),
-        seconds=abs(first.asked - second.asked),
+        seconds=apart if apart >= MOMENT_S else 0.0,
         is_undelayed=is_undelayed,
-        **cite("inferred", second.event, second.asked),
     )
     entry = "check-delay" if not is_undelayed else "delay-shared-device" if is_shared else "delay-own-device"
     return Link((claim,), remedies=(make_remedy(entry, "fencing", {"fence device": device}),))

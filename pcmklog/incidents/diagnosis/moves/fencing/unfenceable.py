@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from pcmklog import packaged
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import cite
-from pcmklog.incidents.claims.concluded import NoDeviceCouldFence
+from pcmklog.incidents.claims.concluded import conclude
 from pcmklog.incidents.diagnosis.catalogue import FENCE_DEVICE, Remedy, make_remedy
 from pcmklog.incidents.diagnosis.citations import cite_change
 from pcmklog.incidents.diagnosis.questions import Case, Link, WhoSet
@@ -38,9 +38,8 @@ def explain_missing_device(case: Case, target: str, at: float, tried: str) -> Li
     if not is_dated and find_origin(store, ids) != find_origin(store, ids, at):  # it was set so only afterwards
         return None
     proof = next(iter(setup.locate(*ids, *answer.ids)), None)
-    claim = NoDeviceCouldFence(
-        role="cause", target=target, cause=answer.cause, reason=answer.text, **cite("inferred", proof)
-    )
+    support = cite("inferred", proof)
+    claim = conclude("NoDeviceCouldFence", support, "cause", target=target, cause=answer.cause, reason=answer.text)
     claims = (claim, *_cite_removal(setup, answer, at))
     newest = Setup(store)
     if standing := _judge(newest, target, at):

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from math import inf
 
 from pcmklog.incidents.claims.base import Ground, cite
-from pcmklog.incidents.claims.concluded import AgentNotRun, Concluded, NotInstalled, RecoveryWaited
+from pcmklog.incidents.claims.concluded import Concluded, RecoveryWaited, conclude
 from pcmklog.incidents.claims.observed import ProgramLogged
 from pcmklog.incidents.diagnosis.catalogue import FENCE_DEVICE, make_remedy
 from pcmklog.incidents.diagnosis.citations import cite_activity
@@ -118,7 +118,7 @@ def _find_missing_agent(case: Case, wait: RecoveryWaited, attempt: FencingRow) -
     if not own or any(one.node == own[-1].node and one.agent == agent for one in list_agent_errors(case.store)):
         return None
     support = cite("inferred", own[-1].id, own[-1].ts, own[-1].node)
-    claim = NotInstalled(role="cause", resource=wait.device, part="fence agent", name=agent, **support)
+    claim = conclude("NotInstalled", support, "cause", resource=wait.device, part="fence agent", name=agent)
     values = {"fence device": wait.device, "node": wait.target, "peer": claim.node or "", "name": agent}
     return Link((wait, claim), remedies=(make_remedy("install-fence-agent", FENCE_DEVICE, values),))
 
@@ -130,7 +130,8 @@ def _find_broken_agent(case: Case, wait: RecoveryWaited, attempt: FencingRow) ->
     if not agent or (event := next((one for one in own if _is_earlier(one.node, one.ts, attempt)), None)) is None:
         return None
     path, support = f"/usr/sbin/{agent}", cite("logged", event.id, event.ts, event.node)
-    claim = AgentNotRun(role="cause", resource=wait.device, path=path, error=event.fields.get("reason", ""), **support)
+    error = event.fields.get("reason", "")
+    claim = conclude("AgentNotRun", support, "cause", resource=wait.device, path=path, error=error)
     history = read_change_history(case.store)
     undated = (one for one in history.undated if one.target == path and history.is_among_last(one))
     changes = *undated, *history.list_between(since - DAY_S, since)

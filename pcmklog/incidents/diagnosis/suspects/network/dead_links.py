@@ -7,7 +7,7 @@ from dataclasses import replace
 from itertools import islice
 
 from pcmklog.incidents.claims.base import cite
-from pcmklog.incidents.claims.concluded import LinkWasDown
+from pcmklog.incidents.claims.concluded import conclude
 from pcmklog.incidents.diagnosis.catalogue import Remedy, make_remedy
 from pcmklog.incidents.diagnosis.citations import cite_activity
 from pcmklog.incidents.diagnosis.questions import REACTION_S, Case
@@ -44,21 +44,23 @@ def _suspect_link(case: Case, fall: Event, outages: Sequence[DeadLink]) -> Suspe
     outages = [one for one in outages if node in one.nodes]
     loss = None if first.was_never_up else find_link_loss(case.store, [first.event])
     changes = list_network_changes(case.store, loss) if loss else []
-    claim = LinkWasDown(
+    claim = conclude(
+        "LinkWasDown",
+        cite("inferred", first.event, first.since),
         link=first.link,
         end=node,
         peers=tuple(sorted({name for one in outages for name in one.nodes} - {node})),
         last_link=fall.fields.get("link", ""),
         was_never_up=first.was_never_up,
-        finding=next((one for one in case.findings if first.event in one.evidence and not first.was_never_up), None),
-        **cite("inferred", first.event, first.since),
     )
+    finding = next((one for one in case.findings if first.event in one.evidence and not first.was_never_up), None)
     earlier = (cite_activity(one.activity, "before", "inferred") for one in changes[:1])
-    return Suspect(PROVEN, [claim, *earlier], [_choose_remedy(claim, outages, changes)])
+    remedy = _choose_remedy(first.link, node, outages, changes)
+    return Suspect(PROVEN, [replace(claim, finding=finding), *earlier], [remedy])
 
 
-def _choose_remedy(claim: LinkWasDown, outages: Sequence[DeadLink], effects: Sequence[Change]) -> Remedy:
-    values = {"link": claim.link, "node": claim.end}
+def _choose_remedy(link: str, end: str, outages: Sequence[DeadLink], effects: Sequence[Change]) -> Remedy:
+    values = {"link": link, "node": end}
     if all(one.back is not None for one in outages):
         return make_remedy("check-links-first", "link", values)
     if [effect.kind for effect in effects] == ["link-down"] and (node := effects[0].node):

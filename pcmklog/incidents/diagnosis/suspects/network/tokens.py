@@ -8,7 +8,7 @@ from math import inf
 from typing import NamedTuple
 
 from pcmklog.incidents.claims.base import cite
-from pcmklog.incidents.claims.concluded import TokenLowered
+from pcmklog.incidents.claims.concluded import conclude
 from pcmklog.incidents.diagnosis.catalogue import make_remedy
 from pcmklog.incidents.diagnosis.questions import Case
 from pcmklog.incidents.diagnosis.rulings import POSSIBLE, PROVEN, Suspect
@@ -63,12 +63,9 @@ def list_lowered_token(case: Case) -> Iterator[Suspect]:
     if not (is_back or is_fenced or has_stalled):
         return
     is_recent = lowering.at is not None and began - lowering.at <= RECENT_S
-    claim = TokenLowered(
-        old_ms=lowering.old_ms,
-        new_ms=token_ms,
-        effective_ms=effective_ms,
-        former_ms=former_ms,
-        **cite("inferred", lowering.proof, lowering.at),
+    support = cite("inferred", lowering.proof, lowering.at)
+    claim = conclude(
+        "TokenLowered", support, old_ms=lowering.old_ms, new_ms=token_ms, effective_ms=effective_ms, former_ms=former_ms
     )
     values = {"old": str(lowering.old_ms), "new": str(token_ms)}
     ruling = PROVEN if is_back or has_stalled or is_recent else POSSIBLE

@@ -8,7 +8,7 @@ from math import inf
 from typing import TYPE_CHECKING, NamedTuple
 
 from pcmklog.incidents.claims.base import cite
-from pcmklog.incidents.claims.concluded import OrderGap, StoppedUnderUser
+from pcmklog.incidents.claims.concluded import OrderGap, conclude
 from pcmklog.incidents.diagnosis.catalogue import make_remedy
 from pcmklog.incidents.diagnosis.configuration import has_configuration
 from pcmklog.incidents.diagnosis.failure import Failure
@@ -70,13 +70,8 @@ def list_early_stops(failure: Failure) -> Iterator[Suspect]:
         return
     is_used = is_storage and (tie.gap != "missing" or _names_path_of(cib.resources[tie.user], failed))
     used = find_input(case.store, at) or find_input(case.store)
-    claim = StoppedUnderUser(
-        resource=name,
-        user=tie.user,
-        gap=tie.gap,
-        constraint=tie.constraint,
-        **cite("inferred", Line(used.source, tie.line) if used else None, None, finding.node),
-    )
+    support = cite("inferred", Line(used.source, tie.line) if used else None, None, finding.node)
+    claim = conclude("StoppedUnderUser", support, resource=name, user=tie.user, gap=tie.gap, constraint=tie.constraint)
     values = {"first": name_in_constraint(cib, name), "then": name_in_constraint(cib, tie.user)}
     order = choose_promotion_order(cib, tie.user, name) if tie.gap == "missing" else None
     fix = make_remedy(order or STOP_REMEDIES[tie.gap], finding, values | {"constraint": tie.constraint})

@@ -6,7 +6,7 @@ from collections.abc import Collection, Mapping
 from typing import TYPE_CHECKING
 
 from pcmklog.incidents.claims.base import cite
-from pcmklog.incidents.claims.concluded import AccountDiffers
+from pcmklog.incidents.claims.concluded import conclude
 from pcmklog.incidents.diagnosis.catalogue import make_remedy
 from pcmklog.incidents.diagnosis.failure import Failure
 from pcmklog.incidents.diagnosis.judge import Condition, judge_condition
@@ -60,14 +60,16 @@ def find_other_account(case: Case, error: Error) -> Suspect | None:
         ruling = judge_condition(
             Condition(strength, [finding.node]), Failure(case, WhyFailed(error.subject, ())).outline
         )
-        claim = AccountDiffers(
+        claim = conclude(
+            "AccountDiffers",
+            cite("inferred", None, None, finding.node),
             kind=kind,
             name=name,
             number=here.get(name),
             peer=peer,
             peer_number=there[name],
             storage=storage,
-            **cite("inferred", None, None, finding.node),
+            file=FILES[kind],
         )
         values = {"name": name, "old": str(here.get(name, "")), "new": str(there[name]), "peer": peer, "kind": kind}
         remedy = make_remedy(f"align-{kind}" if name in here else "create-account", finding, values)

@@ -8,7 +8,7 @@ from math import inf
 from typing import TYPE_CHECKING, NamedTuple
 
 from pcmklog.incidents.claims.base import cite
-from pcmklog.incidents.claims.concluded import AddressWasMoving, Concluded, DeviceValue, ValueRejected
+from pcmklog.incidents.claims.concluded import Concluded, DeviceValue, conclude
 from pcmklog.incidents.diagnosis.catalogue import make_remedy
 from pcmklog.incidents.diagnosis.failure import Failure
 from pcmklog.incidents.diagnosis.questions import SLACK_S, Case
@@ -89,7 +89,7 @@ def find_moving_address(case: Case, attempts: Sequence[Attempt]) -> Suspect | No
         arrivals = [run.since for run in list_runs(store) if run.resource in owners and run.since]
         if failures and (move := select_move(moves, failures, arrivals)):
             owner, support = move.fields["rsc"], cite("inferred", move.id, move.ts)
-            claim = AddressWasMoving(address=thing.value, owner=owner, agent=first.agent, **support)
+            claim = conclude("AddressWasMoving", support, address=thing.value, owner=owner, agent=first.agent)
             is_sticky = cib is not None and cib.resources[owner].meta.text("resource-stickiness", "0") != "0"
             remedy = make_remedy("keep-in-place", owner, {"first": owner})
             return Suspect(PROVEN, [claim], [] if is_sticky else [remedy])
@@ -153,14 +153,8 @@ def find_rejected_value(case: Case, attempts: Sequence[Attempt]) -> Suspect | No
     if (found := select_rejected_value(devices, [[one.text for one in own] for own in attempts])) is None:
         return None
     quoted = next(one for one in attempts[0] if _objects_to(one.text, found))
-    claim = ValueRejected(
-        device=found.device,
-        kind=found.kind,
-        name=found.name,
-        value=found.value,
-        attempts=len(attempts),
-        **cite("inferred", quoted.event, quoted.ts, quoted.node),
-    )
+    support = cite("inferred", quoted.event, quoted.ts, quoted.node)
+    claim = conclude("ValueRejected", support, attempts=len(attempts), **found._asdict())
     values = {"fence device": found.device, "fence agent": first.agent, "name": found.name, "old": found.value}
     ruling = PROVEN if found.kind != "address" else POSSIBLE
     return Suspect(ruling, [claim], [make_remedy(f"device-{found.kind}", found.device, values)])

@@ -7,7 +7,7 @@ from math import inf
 from typing import TYPE_CHECKING
 
 from pcmklog.incidents.claims.base import cite
-from pcmklog.incidents.claims.concluded import PortHeld, ValueNotOnNode
+from pcmklog.incidents.claims.concluded import conclude
 from pcmklog.incidents.diagnosis.catalogue import make_remedy
 from pcmklog.incidents.diagnosis.questions import Case
 from pcmklog.incidents.diagnosis.rulings import PROVEN, Suspect
@@ -17,7 +17,9 @@ from pcmklog.parsers.software.facts import list_other_names
 from pcmklog.state.host.collected.inventory import Inventory, Listener, find_inventory
 from pcmklog.state.host.logs.programs import is_kind
 from pcmklog.state.resources.tables import list_runs
+from pcmklog.words import list_first
 
+MAX_INTERFACES = 4
 if TYPE_CHECKING:
     from pcmklog.parsers.cib.model import Resource
 
@@ -42,12 +44,13 @@ def find_missing_interface(case: Case, error: Error) -> Suspect | None:
     if (name := select_missing_interface(resource, error, inventory)) is None:
         return None
     interfaces = [one for one in inventory.interfaces or () if one.name != "lo"]
-    claim = ValueNotOnNode(
+    claim = conclude(
+        "ValueNotOnNode",
+        cite("inferred", interfaces[0].proof if interfaces else None, None, finding.node),
         resource=resource.id,
         name=name,
         value=resource.parameters.text(name),
-        present=tuple(one.name for one in interfaces),
-        **cite("inferred", interfaces[0].proof if interfaces else None, None, finding.node),
+        present=list_first([one.name for one in interfaces], MAX_INTERFACES),
     )
     return Suspect(PROVEN, [claim], [make_remedy("correct-parameter", finding, {"name": name})])
 
@@ -82,5 +85,5 @@ def find_port_holder(case: Case, error: Error) -> Suspect | None:
         return None
     support = cite("inferred", one.proof, None, finding.node)
     values = {"program": one.program, "port": str(one.port), "node": finding.node or ""}
-    claim = PortHeld(port=one.port, program=one.program, **support)
+    claim = conclude("PortHeld", support, port=one.port, program=one.program)
     return Suspect(PROVEN, [claim], [make_remedy("free-port", finding, values)])

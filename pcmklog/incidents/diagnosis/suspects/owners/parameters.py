@@ -8,7 +8,7 @@ from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from pcmklog.incidents.claims.base import cite
-from pcmklog.incidents.claims.concluded import LoginRefused
+from pcmklog.incidents.claims.concluded import conclude
 from pcmklog.incidents.diagnosis.catalogue import make_remedy
 from pcmklog.incidents.diagnosis.questions import Case, WhoSet
 from pcmklog.incidents.diagnosis.rulings import PROVEN, Suspect
@@ -65,20 +65,18 @@ def find_refused_login(case: Case, error: Error) -> Suspect | None:
     if resource is None or (found := select_login(resource.parameters, refusals)) is None:
         return None
     user, password = found
-    if stated := _find_stated_reason(case, error, resource.parameters.text(user)):
+    login = resource.parameters.text(user)
+    if stated := _find_stated_reason(case, error, login):
         return stated
-    claim = LoginRefused(
-        resource=resource.id,
-        user=resource.parameters.text(user),
-        user_parameter=user,
-        password_parameter=password,
-        **cite("inferred", None, None, finding.node),
+    support = cite("inferred", None, None, finding.node)
+    claim = conclude(
+        "LoginRefused", support, resource=resource.id, user=login, user_parameter=user, password_parameter=password
     )
     ids = resource.parameters.ids(user, password)
     change = find_origin(case.store, ids, finding.at)
     worked = [ended for _, _, ended in error.subject.good_runs if ended <= error.at]
     is_new = change is not None and bool(worked) and change.ts > max(worked)
-    values = {"name": password, "user": claim.user, "fence device": resource.id}
+    values = {"name": password, "user": login, "fence device": resource.id}
     remedy = make_remedy("set-device-password" if resource.is_fence_device else "set-password", finding, values)
     origins = [WhoSet(ids, finding.at, error.subject.began)] if is_new else []
     return Suspect(PROVEN, [claim], [remedy], questions=origins)

@@ -9,7 +9,7 @@ from math import inf
 from typing import TYPE_CHECKING, NamedTuple
 
 from pcmklog.incidents.claims.base import cite
-from pcmklog.incidents.claims.concluded import FileLeftBehind, OwnerNotReady, OwnerState
+from pcmklog.incidents.claims.concluded import OwnerState, conclude
 from pcmklog.incidents.diagnosis.catalogue import Remedy, make_remedy
 from pcmklog.incidents.diagnosis.questions import SLACK_S, Case
 from pcmklog.incidents.diagnosis.rulings import POSSIBLE, PROVEN, Suspect
@@ -92,13 +92,14 @@ def find_provider(case: Case, error: Error) -> Suspect | None:
         usable = (run for run in runs if is_remote or run.node == node)
         is_doubtful = any(run.covers(error.at - SETTLED_S) and run.covers(at) for run in usable)
         proof = next((run.since_event or run.until_event for run in runs if (run.until or inf) >= subject.since), None)
-        claim = OwnerNotReady(
+        claim = conclude(
+            "OwnerNotReady",
+            cite("inferred", proof, None, node),
             thing=provider.thing,
             owner=provider.resource,
             resource=error.resource,
             state=state,
             is_reversed=finding.operation == "start" and is_ordered_after(cib, provider.resource, error.resource),
-            **cite("inferred", proof, None, node),
         )
         remedy = _choose_order(cib, error, provider.resource, is_remote=is_remote)
         if is_of_primary:
@@ -145,8 +146,8 @@ def find_stale_file(case: Case, error: Error) -> Suspect | None:
     if shared is None or last is None or not _was_fenced(case, last):
         return None
     support = cite("inferred", last.until_event)
-    claim = FileLeftBehind(
-        path=shared.thing, owner=shared.resource, resource=error.resource, source=last.node, **support
+    claim = conclude(
+        "FileLeftBehind", support, path=shared.thing, owner=shared.resource, resource=error.resource, source=last.node
     )
     remedy = make_remedy("stale-file", finding, {"path": shared.thing, "first": shared.resource})
     return Suspect(PROVEN, [claim], [remedy])
