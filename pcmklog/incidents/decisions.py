@@ -212,7 +212,7 @@ def _collect_named(claims: Iterable[AnyClaim]) -> set[object]:
         named.update(proof for proof in claim.evidence if isinstance(proof, Line))
         if isinstance(claim, NoPlace):
             named.update(claim.reason.ids)
-        elif isinstance(claim, Concluded):
+        elif isinstance(claim, Concluded) and not claim.is_derived:
             named.update(("whole", proof) for proof in claim.evidence)
         elif isinstance(claim, RestartedBehind):
             named.add(("group", "ordered", "true", claim.group))

@@ -8,6 +8,7 @@ from dataclasses import replace
 from pcmklog.database.rows import group_rows
 from pcmklog.incidents.claims import AnyClaim, concluded
 from pcmklog.incidents.claims.observed import Found, NodeEndState, NoPlace, ProgramLogged, RuleStates
+from pcmklog.incidents.conclusions import name_concluded
 from pcmklog.incidents.diagnosis.catalogue import fill_entry, get_entry
 from pcmklog.incidents.downtime import REACTION_S
 from pcmklog.incidents.failures.reasons import classify_reason, extract_arguments
@@ -26,7 +27,7 @@ from pcmklog.rules.engine.causes import is_late_start, is_mismatch, is_setting, 
 from pcmklog.state.placement.reasons import Reason
 from pcmklog.words import NOBODY, clock, listing, natural
 
-LISTS = ("nodes", "missing", "targets")  # the fields that a headline enumerates
+LISTS = ("nodes", "missing")  # the fields that a headline enumerates
 CHANGES = (concluded.EffectStands, concluded.ParameterChanged)
 GENERAL = (concluded.NodeUnavailable, RuleStates, NoPlace, Found)
 """The claims that say less than any other on the same cause, the least telling last."""
@@ -221,7 +222,7 @@ def name_cause(claim: AnyClaim) -> str:
 
 def _name_conclusion(claim: AnyClaim) -> str:
     if isinstance(claim, concluded.Concluded):
-        return fill_entry(claim.kind, "because", dict(claim.values))
+        return name_concluded(claim)
     if isinstance(claim, concluded.FileDiffers) and claim.node:
         return f"{claim.path} on {claim.node} {'lacks a' if claim.is_missing else 'has a wrong'} line"
     if isinstance(claim, concluded.NodeUnavailable):

@@ -68,7 +68,7 @@ def identify(item: Item) -> Hashable:
         return item.step.text
     if isinstance(item, Remedy):
         return item.about, item.step
-    return type(item).__name__, item.evidence, item.node, item.at
+    return item.family, item.evidence, item.node, item.at
 
 
 def start_trace(store: Store, incidents: Sequence[str]) -> None:

@@ -10,6 +10,7 @@ from typing import Any
 from pcmklog.analyze import build_report
 from pcmklog.cli.fleet.cited_lines import make_patterns
 from pcmklog.cli.fleet.rows import Tables, extract_rows
+from pcmklog.incidents.claims.concluded import Concluded
 from pcmklog.incidents.claims.observed import CommandRun, Found, ProgramLogged, RuleStates
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.pipeline import explain
@@ -29,7 +30,7 @@ def build_tables_and_report(done: Examined) -> tuple[Tables, Report]:
     done = explain(done)
     report = build_report(done, page=False, stories=False)
     tables = extract_rows(report)
-    causes = {own.incident.id: _list_cause_kinds(own) for own in done.reports or ()}
+    causes = {own.incident.id: list_cause_kinds(own) for own in done.reports or ()}
     for row in tables["incidents"]:
         row["causes"] = causes.get(row["id"])
     if "case_notes" in report:
@@ -42,15 +43,17 @@ def describe_internal_errors(report: Mapping[str, Any]) -> str:
     return facts.describe_incompleteness(report) if facts.list_internal_errors(report) else ""
 
 
-def _list_cause_kinds(report: IncidentReport) -> list[str]:
+def list_cause_kinds(report: IncidentReport) -> list[str]:
     """Return the kinds of the claims on the cause, but for those that any line or command would have."""
     kinds = set()
     for claim in report.select_graded("cause"):
         if isinstance(claim, Found | RuleStates):
             kinds.add(claim.finding.code if claim.finding else "")
         elif not isinstance(claim, ProgramLogged | CommandRun):
-            name = re.sub(r"\B(?=[A-Z])", " ", type(claim).__name__).lower()
+            name = re.sub(r"\B(?=[A-Z])", " ", claim.family).lower()
             kind = getattr(claim, "kind", None) or getattr(claim, "effect", None)
+            if isinstance(claim, Concluded) and claim.is_derived:
+                kind = claim.get_value("kind")
             kinds.add(f"{name} ({kind})" if kind else name)
     return sorted(kinds - {""})
 
