@@ -140,9 +140,22 @@ def find_lines(case: Case, subject: Subject) -> Sequence[Telling]:
     quoted = {event.text for event in store.known(numbers).values() if event.text}
     troubled = [one.at or 0.0 for one in dated if one.severity != "info"]
     own = find_telling_lines(store, subject, quoted, troubled) or find_systemd_stop(store, subject)
+    own = [telling for telling in own if telling.is_cause or not _has_ended(case, telling.line, at)]
     if own and own[0].is_cause and classify_reason(own[0].line.message):
         return own
     return _find_fatal_error(case, subject.finding) or own or _read_exit_reason(case, subject.finding)
+
+
+def _has_ended(case: Case, line: LogLine, at: float) -> bool:
+    """Return whether a line is about an input of the scheduler, whose last run before a time did not repeat it."""
+    if not line.program.endswith(("schedulerd", "pengine")):
+        return False
+    events = case.store.events("transition.calculated", node=line.node)
+    runs = [event.ts for event in events if event.ts and line.ts <= event.ts < at]
+    if len(runs) < 2 or runs[-1] == line.ts:
+        return False
+    later = read_lines(case.store, line.node, runs[-2], at)
+    return not any(other.ts > line.ts and other.message == line.message for other in later)
 
 
 def _find_fatal_error(case: Case, finding: Finding) -> list[Telling]:
