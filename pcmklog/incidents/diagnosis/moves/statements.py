@@ -51,9 +51,11 @@ from pcmklog.incidents.lessons import find_reason_lesson
 from pcmklog.incidents.stuck_nodes import is_given_up
 from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance
+from pcmklog.parsers.software.facts import list_software
 from pcmklog.rules.advice.arguments import is_valid
 from pcmklog.rules.engine import causes
 from pcmklog.rules.engine.causes import is_service_end
+from pcmklog.state.history.change import is_within
 from pcmklog.state.host.collected.collection import has_original_lines
 from pcmklog.state.host.logs.lines import LogLine, read_lines
 from pcmklog.state.host.measurements.space import measure_space
@@ -119,6 +121,7 @@ def quote_program(case: Case, question: WhyFound) -> Link | None:
     if further.has_cause and finding.operation == "start" and is_fatal(lines[0].line):
         claims = (replace(claims[0], is_fatal=True), *claims[1:])
     is_symptom = further.has_cause and lines[0].is_symptom and not names_obstacle(lines[0].line.message)
+    is_symptom |= further.has_cause and is_about_rival(lines[0].line.message, subject)
     remedies = (advise_on_line(case, subject, lines),) if further.has_cause and not is_symptom else ()
     return Link(claims, (further,), remedies)
 
@@ -141,9 +144,25 @@ def find_lines(case: Case, subject: Subject) -> Sequence[Telling]:
     troubled = [one.at or 0.0 for one in dated if one.severity != "info"]
     own = find_telling_lines(store, subject, quoted, troubled) or find_systemd_stop(store, subject)
     own = [telling for telling in own if telling.is_cause or not _has_ended(case, telling.line, at)]
+    if own and own[0].is_cause and is_about_rival(own[0].line.message, subject):
+        return [own[0]._replace(is_symptom=True)]
     if own and own[0].is_cause and classify_reason(own[0].line.message):
         return own
     return _find_fatal_error(case, subject.finding) or own or _read_exit_reason(case, subject.finding)
+
+
+def is_about_rival(error: str, subject: Subject) -> bool:
+    """Return whether the wrong program ran: an error names the configuration of another server of its ports."""
+    own = subject.software
+    path = extract_arguments(error).get("path") if own.configuration else None
+    if not path or any(is_within(path, place) for place in own.configuration):
+        return False
+    rivals = (other for other in list_software() if other.ports.keys() & own.ports.keys())
+    places = [place for rival in rivals for place in rival.configuration if is_within(path, place)]
+    if not places or any(is_within(name, place) for name in subject.names for place in places):
+        return False
+    reason = classify_reason(error)
+    return reason is not None and reason.name == "syntax"  # a certificate may well be shared
 
 
 def _has_ended(case: Case, line: LogLine, at: float) -> bool:
