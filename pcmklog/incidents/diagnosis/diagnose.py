@@ -34,6 +34,7 @@ from pcmklog.incidents.diagnosis.questions import (
     WhyFenced,
     WhyFound,
     WhyNoTakeover,
+    WhyNotJoined,
     WhyPlanned,
     WhyRedundancyFailed,
 )
@@ -278,6 +279,11 @@ def _ask_why_down(case: Case) -> list[Answer]:
     answers = [Answer(asked, (misstep,))] if misstep else [*follow_chain(case, asked)]
     if root not in path and not _has_role(answers, "cause", "candidate", "clue"):
         answers += follow_chain(case, WhyFound(headline))
+    is_between_nodes = root.node is None and is_symptom(root) and root in path and not headline.resources
+    if is_between_nodes and headline.node and headline.at and not _has_role(answers, "cause"):
+        alone = [*follow_chain(case, WhyNotJoined(headline.node, headline.at))]  # its effect shows which is at fault
+        if _has_role(alone, "cause"):
+            answers = [*_drop_candidates(answers), *alone]
     stopped = [row for row in case.incident.outages if row.cause == "stopped"]
     if stopped and len(stopped) == len(case.incident.outages) and not _has_role(answers, "trigger"):
         row = stopped[0]
