@@ -49,6 +49,7 @@ FOLLOWED_S = 10.0  # from a lead to the first symptom
 TYPING_S = 15.0  # between a command of the trigger and its change of the CIB
 LEAST_SCORE = 4.0  # of a lead in general words
 UNIT_COMMAND = compile_lazily(r"\bsystemctl(?: -\S+)* [a-z-]+(?: -\S+)* ([\w@.-]+)")
+FIREWALL = compile_lazily(r"\b(?:firewalld?|nftables|ip6?tables|netfilter|ufw)\b")
 UNIT_STEPS = ("Starting ", "Started ", "Stopping ", "Stopped ")  # the list "changed" has those that count
 DIFFERENCES = (kinds.LinesDiffer, kinds.ContentDiffers)
 TESTS = {"network": "test-network", "storage": "test-storage"}  # by the topic of a lead
@@ -129,7 +130,21 @@ def list_lead_suspects(case: OpenCase) -> list[Suspect]:
         (lead.node, lead.sort, round(lead.at or place)): suspect
         for place, (lead, suspect) in reversed([*enumerate(ranked)])
     }
-    return [*known, *(suspect for _, suspect in ranked if suspect in bursts.values())][:MAX_SUSPECTS]
+    named = [(_get_text(lead), suspect) for lead, suspect in ranked if suspect in bursts.values()]
+    return [*known, *join_firewall_signs(named)][:MAX_SUSPECTS]
+
+
+def join_firewall_signs(named: Sequence[tuple[str, Suspect]]) -> Iterator[Suspect]:
+    """Yield the suspects; the unit, the file and the rules of a firewall show one change, so they become one."""
+    claims = (suspect.claims[0] for name, suspect in named if FIREWALL.search(name))
+    signs = [claim for claim in claims if isinstance(claim, HostRecorded)]
+    signs[1:] = [sign for sign in signs[1:] if sign.at is None][: MAX_SUSPECTS - 1]  # a second act is a rival
+    for _, suspect in named:
+        if suspect.claims[0] not in signs:
+            yield suspect
+        elif suspect.claims[0] is signs[0]:
+            text, proofs = "; ".join(sign.text for sign in signs), [line for sign in signs for line in sign.evidence]
+            yield replace(suspect, claims=[replace(signs[0], text=text, evidence=tuple(proofs))])
 
 
 def _list_paths_and_packages(claim: AnyClaim) -> list[str]:
