@@ -36,9 +36,11 @@ from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.state.config import config_files
 from pcmklog.state.config.shared_settings import SharedSettings, get_shared_value, read_shared_settings
+from pcmklog.state.history.changes import read_change_history
 from pcmklog.state.host.network.bound_addresses import find_own_entry
 from pcmklog.state.membership.isolation import find_isolation, find_last_membership
 from pcmklog.state.membership.tenures import date_removals
+from pcmklog.state.nodes.away import find_last_run
 from pcmklog.state.nodes.failed_starts import find_failed_start, find_last_words
 from pcmklog.state.nodes.stacks import PLUGIN
 from pcmklog.state.sequences.daemon_run import MESSAGING, read_runs
@@ -104,6 +106,7 @@ def config_differs(store: Store) -> Iterator[Finding]:
             if kind == "corosync.conf":
                 finding = _tie_to_exit(store, finding, own, different)
                 finding = finding if finding.at else _tie_to_isolation(store, finding, own, different)
+                finding = finding if finding.at else replace(finding, at=_date_later_edit(store, own))
                 finding = _keep_own_settings(finding, files)
             yield finding
             return
@@ -226,6 +229,22 @@ def _tie_to_isolation(store: Store, finding: Finding, own: dict[str, SharedSetti
                 extra={"working node": peer, "name": entry.name if entry else ""},
             )
     return finding
+
+
+def _date_later_edit(store: Store, own: dict[str, SharedSettings]) -> float | None:
+    """Return the first logged edit, if a token was lost before: without a time, the difference would explain that.
+
+    Where nodes had not joined, or reject each other's packets, an edit may be an attempt at a repair.
+    """
+    lost = min((event.ts for event in store.events("totem.token_lost") if event.ts), default=None)
+    if lost is None or store.rows(SYMPTOMS):
+        return None
+    writes = (change for change in read_change_history(store).dated if change.kind == "written")
+    edited = next((change.ts for change in writes if change.target.endswith("/corosync.conf")), -inf)
+    runs = filter(None, (find_last_run(store, node, MESSAGING, edited) for node in own))
+    if edited <= lost or any(run.began and find_last_membership(store, run.node, edited) < run.began for run in runs):
+        return None
+    return edited
 
 
 def _keep_own_settings(finding: Finding, files: list[config_files.ConfigFile]) -> Finding:
