@@ -339,6 +339,8 @@ def _find_untried_parameter(case: Case, subject: Subject, cause: LogLine) -> str
 def _name_program(cause: LogLine, finding: Finding) -> str:
     """Return what to call the writer of a line: an agent logs under the name of its resource or operation."""
     resource = finding.resources[0] if finding.resources else ""
+    if cause.program == "kernel":  # it reports on others
+        return resource or finding.daemon or "the service"
     if resource and cause.program == "systemd" and TERMINATED.search(cause.message):
         return resource
     if resource and resource in cause.program and cause.program != resource:
