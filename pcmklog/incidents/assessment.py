@@ -119,12 +119,19 @@ class Chains(NamedTuple):
 
     def _split_recovery(self) -> tuple[list[AnyClaim], list[AnyClaim]]:
         """Return the claims on the recovery that may have the cause, and those on what keeps the failed node out."""
+        barriers = [claim for claim in self.takeover if claim.role == "cause" and not isinstance(claim, ACTS)]
+        if self.fault.daemon and not self.start and barriers and all(map(_is_maintenance, barriers)):
+            return [], [*self.takeover]  # it holds up the recovery, but ends no daemon
         if not self.is_aftermath:  # a standby may lead to a start elsewhere, but does not make that fail
             standby = [one for one in self.takeover if self.fault.operation in BLOCKING and _is_standby(one)]
             return [*self.restart, *(one for one in self.takeover if one not in standby)], standby
         own = [one for one in self.takeover if one.role == "cause" and one.node == self.fault.node]
         shown = (claim for claim in self.restart if claim.role == "cause" or isinstance(claim, ProgramLogged))
         return [claim for claim in self.takeover if claim not in own], [*shown, *own]
+
+
+def _is_maintenance(claim: AnyClaim) -> bool:
+    return isinstance(claim, NoPlace) and claim.reason.kind in ("maintenance", "unmanaged")
 
 
 def _is_standby(claim: AnyClaim) -> bool:
