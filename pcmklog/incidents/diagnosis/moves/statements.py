@@ -82,6 +82,7 @@ DEMANDED_OWNER = re.compile(
     r"\bbe owned (?:and \w+ )?by (?:either )?(?:the )?(?:user \W?|(?=root\b))(?!that|who)([a-z_][\w-]*)"
 )
 SAME_ERROR_S = 5.0  # between what a program prints and what it writes to the system log
+SAME_RUN_S = 1.0  # by which two logs of one run of the scheduler differ; one may have whole seconds
 NOT_JOINED = "not-joined"  # the variant of findings that say that a node stayed out, but not why
 UNPLANNED = ("monitor", "probe")  # operations that no decision of the scheduler explains
 
@@ -170,11 +171,11 @@ def _has_ended(case: Case, line: LogLine, at: float) -> bool:
     if not line.program.endswith(("schedulerd", "pengine")):
         return False
     events = case.store.events("transition.calculated", node=line.node)
-    runs = [event.ts for event in events if event.ts and line.ts <= event.ts < at]
-    if len(runs) < 2 or runs[-1] == line.ts:
+    runs = [event.ts for event in events if event.ts and line.ts - SAME_RUN_S <= event.ts < at]
+    if len(runs) < 2 or runs[-1] <= line.ts + SAME_RUN_S:
         return False
     later = read_lines(case.store, line.node, runs[-2], at)
-    return not any(other.ts > line.ts and other.message == line.message for other in later)
+    return not any(other.ts > line.ts + SAME_RUN_S and other.message == line.message for other in later)
 
 
 def _find_fatal_error(case: Case, finding: Finding) -> list[Telling]:
