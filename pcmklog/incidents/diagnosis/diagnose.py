@@ -279,9 +279,9 @@ def _ask_why_down(case: Case) -> list[Answer]:
     answers = [Answer(asked, (misstep,))] if misstep else [*follow_chain(case, asked)]
     if root not in path and not _has_role(answers, "cause", "candidate", "clue"):
         answers += follow_chain(case, WhyFound(headline))
-    is_between_nodes = root.node is None and is_symptom(root) and root in path and not headline.resources
-    if is_between_nodes and headline.node and headline.at and not _has_role(answers, "cause"):
-        alone = [*follow_chain(case, WhyNotJoined(headline.node, headline.at))]  # its effect shows which is at fault
+    effect = next((one for one in case.findings if root.id in one.caused_by and not one.resources), root)
+    if root.node is None and is_symptom(root) and effect.node and effect.at and not _has_role(answers, "cause"):
+        alone = [*follow_chain(case, WhyNotJoined(effect.node, effect.at))]  # only the effect names a node
         if _has_role(alone, "cause"):
             answers = [*_drop_candidates(answers), *alone]
     stopped = [row for row in case.incident.outages if row.cause == "stopped"]
