@@ -27,6 +27,11 @@ def is_symptom(finding: Finding) -> bool:
     return finding.code in graph.symptoms and finding.variant not in (*graph.deliberate, *graph.self_explaining)
 
 
+def is_dated_by_edit(finding: Finding) -> bool:
+    """Return whether the time of a finding is when its file was written, and not when that did harm."""
+    return finding.extra.get("dated by") == "edit"
+
+
 def is_root_cause(claim: AnyClaim) -> bool:
     """Return whether a claim is proven, and a state that can be changed: more than what a failed program said."""
     if claim.role != "cause":

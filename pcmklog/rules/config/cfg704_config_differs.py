@@ -106,7 +106,8 @@ def config_differs(store: Store) -> Iterator[Finding]:
             if kind == "corosync.conf":
                 finding = _tie_to_exit(store, finding, own, different)
                 finding = finding if finding.at else _tie_to_isolation(store, finding, own, different)
-                finding = finding if finding.at else replace(finding, at=_date_later_edit(store, own))
+                if finding.at is None and (edited := _date_later_edit(store, own)):
+                    finding = replace(finding, at=edited, extra={"dated by": "edit"})
                 finding = _keep_own_settings(finding, files)
             yield finding
             return
