@@ -27,7 +27,7 @@ from pcmklog.incidents.failures.footprints import list_absolute_paths
 from pcmklog.incidents.failures.harm import Harm, Success
 from pcmklog.incidents.failures.line_ties import is_of_cluster
 from pcmklog.incidents.failures.subjects import AFTER_S
-from pcmklog.incidents.grades import is_meaning_of_line
+from pcmklog.incidents.grades import is_dated_by_edit, is_meaning_of_line
 from pcmklog.incidents.leads import lead as kinds
 from pcmklog.incidents.leads.collect import Leads
 from pcmklog.incidents.leads.lead import Lead
@@ -64,6 +64,8 @@ class OpenCase:
         self.errors = [*filter(None, failure.errors if failure else (self.finding.quote,))]
         self.at = failure.at if failure and failure.name else leads.focus.onset if leads else self.finding.at
         self.nodes = {failure.node} if failure and failure.name else {*case.incident.nodes, None}
+        edits = filter(is_dated_by_edit, case.by_id.values())
+        self._later_lines = {line for edit in edits if (edit.at or -inf) > (self.at or inf) for line in edit.evidence}
 
     def fits(self, entry: Mapping[str, Any]) -> bool:
         """Return whether an error or a finding is of a kind that the cause of an entry leads to."""
@@ -95,6 +97,8 @@ class OpenCase:
 
     def may_have_led(self, lead: Lead, *, may_be_quoted: bool = False) -> bool:
         """Return whether a lead is rare, of the node of the failure, and not told yet; it `may_be_quoted`, though."""
+        if not self._later_lines.isdisjoint((lead.proof, *lead.lines)):
+            return False
         is_of_cib = isinstance(lead.subject, Change) or changes_cluster(_get_text(lead))
         is_there = is_of_cib or lead.node is None or not self.nodes.isdisjoint((lead.node, *lead.other_nodes))
         claims = (one for one in self._claims if not (may_be_quoted and _only_quotes(one)))

@@ -12,6 +12,7 @@ from pcmklog.incidents.claims.observed import HostRecorded
 from pcmklog.incidents.diagnosis.catalogue import get_entry
 from pcmklog.incidents.diagnosis.citations import cite_activity
 from pcmklog.incidents.diagnosis.questions import Case, Link
+from pcmklog.incidents.grades import is_dated_by_edit
 from pcmklog.incidents.work_sentences import advise_on_misstep, describe_misstep, describe_step, name_work
 from pcmklog.model import Finding, Line
 from pcmklog.rules.engine.causes import is_fault
@@ -24,6 +25,7 @@ WITHIN_S = 180.0  # from a deviation to its harm: the token timeout, or the next
 def blame_misstep(case: Case) -> Link | None:
     """Return the deviation of the latest work that explains the incident, with the step that set it off."""
     dated = (fault for fault in case.findings if is_fault(fault) and fault.at is not None)
+    dated = (fault for fault in dated if not is_dated_by_edit(fault))  # it is the deviation, and no harm of it
     root = case.by_id[case.incident.root]
     faults = root, min(dated, key=attrgetter("at"), default=root)
     all_work = list_work(case.store)
@@ -57,6 +59,8 @@ def leads_to(misstep: Misstep, fault: Finding, ended: float, began: float | None
 
     The work `ended`, and the incident of the fault `began`, at the given times.
     """
+    if misstep.kind == "not-reloaded" and is_dated_by_edit(fault):  # the files differed before a reload was due
+        return False
     entry, at = get_entry(misstep.kind), fault.at or began
     latest = max(misstep.at, ended) + entry.get("within_s", WITHIN_S)
     is_in_time = misstep.is_open if at is None else misstep.at - SLACK_S <= at <= latest
