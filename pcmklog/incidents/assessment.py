@@ -119,12 +119,19 @@ class Chains(NamedTuple):
 
     def _split_recovery(self) -> tuple[list[AnyClaim], list[AnyClaim]]:
         """Return the claims on the recovery that may have the cause, and those on what keeps the failed node out."""
+        barriers = [claim for claim in self.takeover if claim.role == "cause" and not isinstance(claim, ACTS)]
+        if self.fault.daemon and not self.start and barriers and all(map(_is_maintenance, barriers)):
+            return [], [*self.takeover]  # it holds up the recovery, but ends no daemon
         if not self.is_aftermath:  # a standby may lead to a start elsewhere, but does not make that fail
             standby = [one for one in self.takeover if self.fault.operation in BLOCKING and _is_standby(one)]
             return [*self.restart, *(one for one in self.takeover if one not in standby)], standby
         own = [one for one in self.takeover if one.role == "cause" and one.node == self.fault.node]
         shown = (claim for claim in self.restart if claim.role == "cause" or isinstance(claim, ProgramLogged))
         return [claim for claim in self.takeover if claim not in own], [*shown, *own]
+
+
+def _is_maintenance(claim: AnyClaim) -> bool:
+    return isinstance(claim, NoPlace) and claim.reason.kind in ("maintenance", "unmanaged")
 
 
 def _is_standby(claim: AnyClaim) -> bool:
@@ -180,7 +187,7 @@ def order_claims(claims: Sequence[AnyClaim]) -> tuple[AnyClaim, ...]:
     """Return the claims in the order of their roles; each claim, and each line, only in its most important one."""
     kept: list[AnyClaim] = []
     for claim in sorted(_put_meanings_first(claims), key=lambda claim: ORDER.index(claim.role)):
-        triggers = (one.evidence for one in kept if one.role == "trigger" and type(one) is type(claim))
+        triggers = (one.evidence for one in kept if one.role == "trigger" and one.family == claim.family)
         proofs = (one.evidence for one in kept if one.role == "cause" and claim.role == "clue")
         is_told = bool(claim.evidence) and claim.evidence in (*triggers, *proofs)
         if not (is_told or any(claim.says_the_same(one) or _repeats_line(claim, one) for one in kept)):
@@ -392,7 +399,7 @@ def grade_claims(claims: Sequence[AnyClaim]) -> list[Grade | None]:
     """
     has_root = any(map(is_root_cause, claims))
     has_cause = has_root or any(map(gives_reason, claims))
-    proofs = {claim.evidence for claim in claims if isinstance(claim, Concluded)}
+    proofs = {claim.evidence for claim in claims if isinstance(claim, Concluded) and not claim.is_derived}
 
     doubted = {claim.evidence for claim in claims if claim.role == "candidate"} - {()}
 

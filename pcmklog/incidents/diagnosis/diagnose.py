@@ -34,6 +34,7 @@ from pcmklog.incidents.diagnosis.questions import (
     WhyFenced,
     WhyFound,
     WhyNoTakeover,
+    WhyNotJoined,
     WhyPlanned,
     WhyRedundancyFailed,
 )
@@ -278,6 +279,11 @@ def _ask_why_down(case: Case) -> list[Answer]:
     answers = [Answer(asked, (misstep,))] if misstep else [*follow_chain(case, asked)]
     if root not in path and not _has_role(answers, "cause", "candidate", "clue"):
         answers += follow_chain(case, WhyFound(headline))
+    effect = next((one for one in case.findings if root.id in one.caused_by and not one.resources), root)
+    if root.node is None and is_symptom(root) and effect.node and effect.at and not _has_role(answers, "cause"):
+        alone = [*follow_chain(case, WhyNotJoined(effect.node, effect.at))]  # only the effect names a node
+        if _has_role(alone, "cause"):
+            answers = [*_drop_candidates(answers), *alone]
     stopped = [row for row in case.incident.outages if row.cause == "stopped"]
     if stopped and len(stopped) == len(case.incident.outages) and not _has_role(answers, "trigger"):
         row = stopped[0]

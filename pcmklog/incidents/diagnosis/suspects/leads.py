@@ -27,7 +27,7 @@ from pcmklog.incidents.failures.footprints import list_absolute_paths
 from pcmklog.incidents.failures.harm import Harm, Success
 from pcmklog.incidents.failures.line_ties import is_of_cluster
 from pcmklog.incidents.failures.subjects import AFTER_S
-from pcmklog.incidents.grades import is_meaning_of_line
+from pcmklog.incidents.grades import is_dated_by_edit, is_meaning_of_line
 from pcmklog.incidents.leads import lead as kinds
 from pcmklog.incidents.leads.collect import Leads
 from pcmklog.incidents.leads.lead import Lead
@@ -49,6 +49,7 @@ FOLLOWED_S = 10.0  # from a lead to the first symptom
 TYPING_S = 15.0  # between a command of the trigger and its change of the CIB
 LEAST_SCORE = 4.0  # of a lead in general words
 UNIT_COMMAND = compile_lazily(r"\bsystemctl(?: -\S+)* [a-z-]+(?: -\S+)* ([\w@.-]+)")
+FIREWALL = compile_lazily(r"\b(?:firewalld?|nftables|ip6?tables|netfilter|ufw)\b")
 UNIT_STEPS = ("Starting ", "Started ", "Stopping ", "Stopped ")  # the list "changed" has those that count
 DIFFERENCES = (kinds.LinesDiffer, kinds.ContentDiffers)
 TESTS = {"network": "test-network", "storage": "test-storage"}  # by the topic of a lead
@@ -63,6 +64,8 @@ class OpenCase:
         self.errors = [*filter(None, failure.errors if failure else (self.finding.quote,))]
         self.at = failure.at if failure and failure.name else leads.focus.onset if leads else self.finding.at
         self.nodes = {failure.node} if failure and failure.name else {*case.incident.nodes, None}
+        edits = filter(is_dated_by_edit, case.by_id.values())
+        self._later_lines = {line for edit in edits if (edit.at or -inf) > (self.at or inf) for line in edit.evidence}
 
     def fits(self, entry: Mapping[str, Any]) -> bool:
         """Return whether an error or a finding is of a kind that the cause of an entry leads to."""
@@ -94,6 +97,8 @@ class OpenCase:
 
     def may_have_led(self, lead: Lead, *, may_be_quoted: bool = False) -> bool:
         """Return whether a lead is rare, of the node of the failure, and not told yet; it `may_be_quoted`, though."""
+        if not self._later_lines.isdisjoint((lead.proof, *lead.lines)):
+            return False
         is_of_cib = isinstance(lead.subject, Change) or changes_cluster(_get_text(lead))
         is_there = is_of_cib or lead.node is None or not self.nodes.isdisjoint((lead.node, *lead.other_nodes))
         claims = (one for one in self._claims if not (may_be_quoted and _only_quotes(one)))
@@ -105,7 +110,7 @@ class OpenCase:
         names = {getattr(lead.subject, key, None) for key in ("path", "name")} - {None}
         return any(
             not {lead.proof, *lead.lines}.isdisjoint(claim.evidence)
-            or not names.isdisjoint(getattr(claim, key, "") for key in ("path", "package"))
+            or not names.isdisjoint(_list_paths_and_packages(claim))
             or (is_of_cib and claim.role == "trigger" and abs((claim.at or 0.0) - (lead.at or inf)) <= TYPING_S)
             for claim in claims
         )
@@ -129,7 +134,26 @@ def list_lead_suspects(case: OpenCase) -> list[Suspect]:
         (lead.node, lead.sort, round(lead.at or place)): suspect
         for place, (lead, suspect) in reversed([*enumerate(ranked)])
     }
-    return [*known, *(suspect for _, suspect in ranked if suspect in bursts.values())][:MAX_SUSPECTS]
+    named = [(_get_text(lead), suspect) for lead, suspect in ranked if suspect in bursts.values()]
+    return [*known, *join_firewall_signs(named)][:MAX_SUSPECTS]
+
+
+def join_firewall_signs(named: Sequence[tuple[str, Suspect]]) -> Iterator[Suspect]:
+    """Yield the suspects; the unit, the file and the rules of a firewall show one change, so they become one."""
+    claims = (suspect.claims[0] for name, suspect in named if FIREWALL.search(name))
+    signs = [claim for claim in claims if isinstance(claim, HostRecorded)]
+    signs[1:] = [sign for sign in signs[1:] if sign.at is None][: MAX_SUSPECTS - 1]  # a second act is a rival
+    for _, suspect in named:
+        if suspect.claims[0] not in signs:
+            yield suspect
+        elif suspect.claims[0] is signs[0]:
+            text, proofs = "; ".join(sign.text for sign in signs), [line for sign in signs for line in sign.evidence]
+            yield replace(suspect, claims=[replace(signs[0], text=text, evidence=tuple(proofs))])
+
+
+def _list_paths_and_packages(claim: AnyClaim) -> list[str]:
+    fields = dict(claim.values) if isinstance(claim, Concluded) and claim.is_derived else vars(claim)
+    return [fields.get(key, "") for key in ("path", "package")]
 
 
 def _only_quotes(claim: AnyClaim) -> bool:
