@@ -17,8 +17,8 @@ from pcmklog.incidents.end_states import find_end_states, is_without_pacemaker, 
 from pcmklog.incidents.findings.clusters import Cluster
 from pcmklog.incidents.first_failure import list_series
 from pcmklog.incidents.grouping import Incident
-from pcmklog.incidents.headline import choose_main_cause
 from pcmklog.incidents.incident_report import IncidentReport, arrange_claims
+from pcmklog.incidents.main_cause import choose_main_cause
 from pcmklog.incidents.next_step import add_actions
 from pcmklog.incidents.planned_work import list_absences_at_begin, list_orderly_moves, was_started_by_hand
 from pcmklog.incidents.takeover_claims import list_database_claims

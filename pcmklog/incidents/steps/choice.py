@@ -11,10 +11,10 @@ from pcmklog.incidents.diagnosis.catalogue import FENCE_DEVICE
 from pcmklog.incidents.diagnosis.result import Diagnosis
 from pcmklog.incidents.failures.subjects import describe_subject
 from pcmklog.incidents.grades import is_symptom, quotes_program
-from pcmklog.incidents.headline import has_several_harms
 from pcmklog.incidents.impact import get_impact
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.lessons import find_lesson
+from pcmklog.incidents.main_cause import has_several_harms
 from pcmklog.incidents.steps.action import (
     has_goal,
     is_plain_start,

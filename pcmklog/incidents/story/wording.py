@@ -14,10 +14,10 @@ from pcmklog.incidents.claims.concluded import KnownProblem
 from pcmklog.incidents.claims.observed import Found
 from pcmklog.incidents.downtime import measure_downtime
 from pcmklog.incidents.grades import is_symptom, states_reason
-from pcmklog.incidents.headline import is_caused_by_change, name_main_cause
 from pcmklog.incidents.impact import describe_effect, get_impact
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.leads.wording import describe_subject
+from pcmklog.incidents.main_cause import is_caused_by_change, name_main_cause
 from pcmklog.incidents.outage_sentences import describe_harm, format_downtime, format_outage_length
 from pcmklog.incidents.sentences import capitalize_clause, describe_claim
 from pcmklog.incidents.story.entry import (

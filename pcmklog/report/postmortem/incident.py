@@ -16,14 +16,15 @@ from pcmklog.incidents.claims.observed import (
     RuleStates,
 )
 from pcmklog.incidents.conclusions import describe_grounds, describe_mechanism, describe_reactions
-from pcmklog.incidents.customer_headline import describe_for_customer, name_open_failures
 from pcmklog.incidents.grades import ACTS, is_meaning_of_line
 from pcmklog.incidents.headline import (
     describe_events_and_harm,
+    describe_for_customer,
     describe_harm_and_cause,
-    list_separate_changes,
+    name_open_failures,
 )
 from pcmklog.incidents.incident_report import IncidentReport
+from pcmklog.incidents.main_cause import list_separate_changes
 from pcmklog.incidents.sentences import (
     Sentence,
     describe_claim,
