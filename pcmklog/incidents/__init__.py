@@ -8,7 +8,8 @@ assessment.py        decides what is told as trigger, cause, suspect or worse; `
 incident_report.py   all claims (`claims/`) on an incident, each in one part
 end_states.py        the state of services and nodes when the logs end; `stuck_nodes.py` says why a node is out
 next_step.py         what to do, from the sources in `steps/`
-sentences.py         claims -> words, with `conclusions.py`, `outage_sentences.py` and `headline.py`
+sentences.py         claims -> words, with `conclusions.py` and `outage_sentences.py`
+headline.py          the headline of every view, with the claim that `main_cause.py` chooses
 story/               the timeline of an incident
 verdict.py           the paragraph on a whole cluster
 """

@@ -7,80 +7,28 @@ from dataclasses import replace
 
 from pcmklog.database.rows import group_rows
 from pcmklog.incidents.claims import AnyClaim, concluded
-from pcmklog.incidents.claims.observed import Found, NodeEndState, NoPlace, ProgramLogged, RuleStates
-from pcmklog.incidents.diagnosis.catalogue import fill_entry, get_entry
-from pcmklog.incidents.downtime import REACTION_S
-from pcmklog.incidents.failures.reasons import classify_reason, extract_arguments
+from pcmklog.incidents.claims.observed import Found, NodeEndState, NoOutage, NoPlace, RuleStates
+from pcmklog.incidents.diagnosis.catalogue import get_entry
+from pcmklog.incidents.downtime import MOMENT_S, REACTION_S, is_lasting
+from pcmklog.incidents.end_states import has_left_service
 from pcmklog.incidents.first_failure import is_restated
-from pcmklog.incidents.grades import is_meaning_of_line
 from pcmklog.incidents.impact import describe_effect, get_impact
 from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.incidents.lessons import find_reason_lesson
-from pcmklog.incidents.open_failures import OF_ONE_RESOURCE
+from pcmklog.incidents.main_cause import (
+    CHANGES,
+    is_caused_by_change,
+    list_node_barriers,
+    list_separate_changes,
+    name_cause,
+    name_main_cause,
+)
 from pcmklog.incidents.outage_sentences import describe_harm
-from pcmklog.incidents.sentences import introduce_claim
+from pcmklog.incidents.sentences import capitalize_clause, introduce_claim
 from pcmklog.model import Finding
-from pcmklog.parsers.cib.values import STARTED
-from pcmklog.rules.advice.render import PLACEHOLDER
-from pcmklog.rules.engine.causes import is_late_start, is_mismatch, is_setting, load_graph
-from pcmklog.state.placement.reasons import Reason
-from pcmklog.words import NOBODY, clock, listing, natural
+from pcmklog.rules.engine.causes import is_late_start, is_mismatch, is_service_end, is_setting, load_graph
+from pcmklog.words import clock, full_stop, listing, natural
 
-LISTS = ("nodes", "missing", "targets")  # the fields that a headline enumerates
-CHANGES = (concluded.EffectStands, concluded.ParameterChanged)
-GENERAL = (concluded.NodeUnavailable, RuleStates, NoPlace, Found)
-"""The claims that say less than any other on the same cause, the least telling last."""
-
-
-def choose_main_cause(report: IncidentReport) -> AnyClaim | None:
-    """Return the one claim that a headline can give as the cause of an incident, if there is one."""
-    causes = [claim for claim in report.select_graded("cause") if claim.role == "cause"]
-    if sum(isinstance(claim, NoPlace) for claim in causes) > 1:  # none of them is the cause alone
-        causes = [claim for claim in causes if not isinstance(claim, NoPlace)]
-    if has_several_harms(report):
-        return None
-    if any(isinstance(claim, concluded.ParameterChanged) for claim in causes):  # it led to what the agent said
-        causes = [claim for claim in causes if not is_meaning_of_line(claim)]
-    causes.sort(key=_rank_generality)
-    mismatches = [one for one in report.findings if is_mismatch(one) and report.root.id in one.caused_by]
-    if mismatches and causes and isinstance(causes[0], Found):  # it says what matters of a difference in a file
-        return replace(causes[0], finding=mismatches[0])
-    return next(filter(name_cause, causes), None)
-
-
-def name_main_cause(report: IncidentReport, subject: str = "") -> str:
-    """Return the cause of an incident as a clause to follow "because"; empty if there is none.
-
-    The `subject` of its sentence is not named again.
-    """
-    if (cause := report.main_cause) is None:
-        return "" if has_several_harms(report) else _name_common_barrier(list_node_barriers(report))
-    if isinstance(cause, concluded.EffectStands) and cause.user == subject:
-        cause = replace(cause, user="it")
-    return name_cause(cause)
-
-
-def list_node_barriers(report: IncidentReport) -> list[Reason]:
-    """Return what kept a service from several nodes, if there is one reason for each."""
-    reasons = [one.reason for one in report.select_graded("cause") if isinstance(one, NoPlace) and not one.reason.after]
-    return reasons if len({one.node for one in reasons if one.node}) >= max(2, len(reasons)) else []
-
-
-def _name_common_barrier(reasons: Sequence[Reason]) -> str:
-    kinds, nodes = {one.kind for one in reasons}, listing(sorted((one.node or "" for one in reasons), key=natural))
-    if kinds == {"health"}:
-        return f"node-health-strategy treats {nodes} as unhealthy"
-    if kinds == {"standby"} and not any(one.subject for one in reasons):
-        return f"{nodes} are in standby"
-    if kinds == {"ban"} and all(one.role == STARTED for one in reasons):
-        return f"location constraints forbid a start on {nodes}"
-    return ""
-
-
-def _rank_generality(claim: AnyClaim) -> int:
-    if isinstance(claim, concluded.Concluded) and get_entry(claim.kind).get("is_link"):
-        return 0
-    return GENERAL.index(type(claim)) + 1 if isinstance(claim, GENERAL) else -1
+UNMANAGED_ENDS = {"died-unmanaged": "ended", "stopped-unmanaged": "was stopped"}
 
 
 def describe_harm_and_cause(report: IncidentReport) -> str:
@@ -159,18 +107,6 @@ def _has_stayed_out(node: NodeEndState, report: IncidentReport) -> bool:
     return is_own and not (node.is_well or node.is_premature)
 
 
-def list_separate_changes(report: IncidentReport) -> list[AnyClaim]:
-    """Return the changes among the causes, if no one cause explains all."""
-    causes = report.select_graded("cause") if has_several_harms(report) else ()
-    return [one for one in causes if isinstance(one, CHANGES) and one.role == "cause"]
-
-
-def is_caused_by_change(report: IncidentReport) -> bool:
-    """Return whether a change is the cause, and says more than its effect; that a process was killed does not."""
-    causes = report.select_graded("cause")
-    return any(isinstance(claim, concluded.EffectStands) and claim.effect != "killed" for claim in causes)
-
-
 def _belongs_in_headline(report: IncidentReport) -> bool:
     """Return whether the cause is named even without an outage: a change, or one that the catalogue marks."""
     finding = report.headline.finding
@@ -178,20 +114,6 @@ def _belongs_in_headline(report: IncidentReport) -> bool:
         return True
     kinds = (claim.kind for claim in report.select_graded("cause") if isinstance(claim, concluded.Concluded))
     return report.root.id == report.headline.finding.id and any(get_entry(kind).get("in_headline") for kind in kinds)
-
-
-def has_several_harms(report: IncidentReport) -> bool:
-    """Return whether no one cause explains all: changes hit several things, or one service beside a lost node."""
-    if report.open_failures or (report.diagnosis and report.diagnosis.explained_apart):
-        return True
-    causes = [claim for claim in report.select_graded("cause") if claim.role == "cause"]
-    users = {claim.user.lower() for claim in causes if isinstance(claim, concluded.EffectStands)}
-    if users:
-        users |= {claim.value.owner.lower() for claim in causes if isinstance(claim, concluded.ParameterChanged)}
-    failed = {name.lower() for one in report.outages if one.outage.cause == "failed" for name in one.outage.resources}
-    if any(isinstance(claim, concluded.EffectStands) and claim.part in OF_ONE_RESOURCE for claim in causes):
-        users |= {name.lower() for name in report.root.resources if report.root.operation == "monitor"}
-    return len(users) > 1 or bool(users & failed and any(one.outage.cause == "node lost" for one in report.outages))
 
 
 def _is_fault_in_move(report: IncidentReport) -> bool:
@@ -202,47 +124,140 @@ def _is_fault_in_move(report: IncidentReport) -> bool:
     return all(row.cause == "stopped" and row.began <= fault.at <= (row.stopped or 0.0) for row in rows)
 
 
-def name_cause(claim: AnyClaim) -> str:
-    """Return a cause as a short clause to follow "because"; empty if there is none for its kind."""
-    match claim:
-        case ProgramLogged():
-            return _name_reason(claim)
-        case RuleStates():
-            return claim.because
-        case concluded.KnownProblem() if claim.match.problem.packages:
-            return claim.match.problem.title
-        case NoPlace():
-            return claim.reason.text
-        case Found():
-            return get_impact(claim.finding.code).text and describe_effect([claim.finding])
-        case _:
-            return _name_conclusion(claim)
+def describe_for_customer(report: IncidentReport, title: str) -> str:
+    """Return a headline with what a reader of nothing else would miss: an unexplained trigger, or the causes."""
+    if report.locked_out or report.open_failures:
+        return f"{_describe_each_fault(report)} {_describe_fencings(report)}".strip()
+    if whole := _describe_fencing_first(report) or _describe_absence(report):
+        return f"{whole} {_describe_open_failures(report)}".strip()
+    if describe_harm_and_cause(report):
+        is_told = not describe_harm(report.main_outages, report.state) and not report.incident.is_open
+        fencings = "" if is_told else _describe_fencings(report)
+        return " ".join(filter(None, (_describe_occasion(report), title, fencings, _describe_open_failures(report))))
+    clauses = [
+        *dict.fromkeys(_describe_change(report, one) for one in list_separate_changes(report) if name_cause(one))
+    ]
+    harm = describe_harm(report.outages, report.state)
+    if len(clauses) > 1:
+        return f"{harm or title} There were separate causes. {' '.join(clauses)}"
+    if harm and (barriers := list_node_barriers(report)) and not name_main_cause(report):
+        closed = f"no node was left to run on: {'; '.join(one.text for one in barriers)}"
+        return f"{_describe_occasion(report)} {describe_harm(report.outages, report.state, closed)}".lstrip()
+    is_deeper = any(
+        isinstance(one, RuleStates | concluded.Conclusion) and not isinstance(one, CHANGES)
+        for one in report.select_graded("cause")
+    )
+    is_deeper |= any(isinstance(one, NodeEndState) and one.has_failed for one in report.state) and not harm
+    because = (is_deeper or is_caused_by_change(report)) and name_main_cause(report)
+    return _add_cause(report, title, because) if because else _describe_late_notice(report, harm) or title
 
 
-def _name_conclusion(claim: AnyClaim) -> str:
-    if isinstance(claim, concluded.Concluded):
-        return fill_entry(claim.kind, "because", dict(claim.values))
-    if isinstance(claim, concluded.FileDiffers) and claim.node:
-        return f"{claim.path} on {claim.node} {'lacks a' if claim.is_missing else 'has a wrong'} line"
-    if isinstance(claim, concluded.NodeUnavailable):
-        return f"the cluster was not running on {claim.node}"
-    if isinstance(claim, concluded.ParameterChanged):
-        name = f"{claim.value.operation} {claim.value.name}".strip()
-        return fill_entry(claim.value.kind, "because", {"target": claim.value.owner, "detail": name})
-    fields = {name: listing(value) if name in LISTS else str(value) for name, value in vars(claim).items() if value}
-    if isinstance(claim, concluded.EffectStands) and claim.nodes[1:]:
-        fields["node"] = fields["nodes"]
-    entry = claim.effect if isinstance(claim, concluded.EffectStands) else type(claim).__name__
-    if isinstance(claim, concluded.EffectStands) and "because" in get_entry(special := f"{entry}-{claim.user.lower()}"):
-        entry = special
-    needed = PLACEHOLDER.findall(get_entry(entry).get("because", ""))
-    return fill_entry(entry, "because", fields) if fields.keys() >= {*needed} and NOBODY not in fields.values() else ""
+def _describe_fencing_first(report: IncidentReport) -> str:
+    """Return a fault in the shutdown of a node: it explains the fencing, while the services had to move anyway."""
+    fencing, because = report.headline.finding, name_main_cause(report)
+    is_of_stop = report.root.code in load_graph().of_stops and fencing.code in load_graph().fencings
+    if not (is_of_stop and because and fencing.caused_by and _describe_fencings(report)):
+        return ""
+    return f"{fencing.node} was fenced because {because}. {describe_harm(report.main_outages, report.state)}".strip()
 
 
-def _name_reason(claim: ProgramLogged) -> str:
-    """Return the class of an error in words, with the path that it is about."""
-    reason = found.name if (found := classify_reason(claim.quote)) else None
-    path = extract_arguments(claim.quote).get("path")
-    of_path = find_reason_lesson(reason, "of_path").replace("<path>", path) if path else ""
-    clause = of_path or find_reason_lesson(reason, "cause")
-    return clause and clause + f" on {claim.node}" * (claim.node not in (None, NOBODY))
+def _describe_absence(report: IncidentReport) -> str:
+    """Return that a node stayed out after a planned stop, until somebody started it."""
+    idle = (one for one in report.impact if isinstance(one, NoOutage))
+    own = [away for one in idle for away in one.absences if away.is_planned and away.node in one.started_by_hand]
+    if len(own) != 1 or report.incident.is_open or not (because := name_main_cause(report)):
+        return ""
+    return f"{own[0].node} stayed out of the cluster until it was started by hand, because {because}."
+
+
+def _describe_late_notice(report: IncidentReport, harm: str) -> str:
+    """Return an outage with the later time at which a monitor found it."""
+    found = report.headline.finding
+    is_late = all((found.at or 0.0) - one.outage.latest > MOMENT_S for one in report.outages)
+    if not (harm and is_late and found.quote and is_service_end(found)):
+        return ""
+    return full_stop(f"{harm} The cluster noticed the failure on {found.node} at {clock(found.at)}: {found.quote}")
+
+
+def _add_cause(report: IncidentReport, title: str, because: str) -> str:
+    """Return a headline with its cause; one that is only a finding stands behind what matters more."""
+    if not describe_harm(report.outages, report.state):
+        if lasting := [one.outage.resource for one in report.outages if is_lasting(one.outage)]:
+            return f"{listing(lasting)} went down, and the logs show no recovery. {title} The cause: {because}."
+        if report.root.code in load_graph().pauses and report.root is not report.headline.finding:
+            paused = listing(one.outage.resource for one in report.outages if one.outage.cause == "paused")
+            is_brief = (
+                paused and not report.incident.absences and all(one.outage.cause == "paused" for one in report.outages)
+            )
+            effect = (
+                f"{paused} may have been unreachable in that time. No node left the cluster." if is_brief else title
+            )
+            return f"{capitalize_clause(because)}. {effect}"
+        out = [one.name for one in report.state if isinstance(one, NodeEndState) and one.has_failed]
+        if out == [report.headline.node] and report.incident.is_open:
+            return f"{out[0]} is out of the cluster because {because}."
+    return f"{title} The cause: {because}."
+
+
+def _describe_fencings(report: IncidentReport) -> str:
+    nodes = sorted({one.node for one in report.incident.absences if one.fenced}, key=natural)
+    return f"{listing(nodes)} {'were' if nodes[1:] else 'was'} fenced." if nodes else ""
+
+
+def _describe_occasion(report: IncidentReport) -> str:
+    """Return what took a service down that the cause then kept from coming back."""
+    if (trigger := report.open_trigger) and get_impact(trigger.finding.code).text:
+        return f"{describe_effect([trigger.finding], is_opening=True)}."
+    if verb := UNMANAGED_ENDS.get(report.root.variant):
+        return f"{listing(report.root.resources)} {verb} on {report.root.node}, and the cluster did not restart it."
+    nodes = (one for one in report.state if isinstance(one, NodeEndState) and not one.has_failed)
+    stopped = [one.name for one in nodes if has_left_service(one.state, report.incident)]
+    is_barred = any(isinstance(one, NoPlace) for one in report.select_graded("cause"))
+    return (
+        f"{listing(stopped)} {'were' if stopped[1:] else 'was'} taken out of service." if stopped and is_barred else ""
+    )
+
+
+def _describe_each_fault(report: IncidentReport) -> str:
+    """Return what each change did to its resource, and which failures are left without a cause."""
+    changes = (
+        one
+        for one in (*report.cause, *report.nearby)
+        if isinstance(one, concluded.EffectStands) and one.role == "cause"
+    )
+    sentences = [_describe_change(report, one) for one in changes]
+    harm = "" if report.locked_out else describe_harm(report.outages, report.state)
+    if get_impact(report.headline.finding.code).blocks_recovery:
+        sentences.insert(0, f"{describe_effect([report.headline.finding], is_opening=True)}.")
+    return " ".join((harm, *sentences, _describe_open_failures(report))).strip()
+
+
+def _describe_open_failures(report: IncidentReport) -> str:
+    failures = name_open_failures(report)
+    return failures and f"Also, {failures}; that may be a separate fault."
+
+
+def _describe_change(report: IncidentReport, change: AnyClaim) -> str:
+    """Return what one of several changes did, with the fencing if it is the one that led there."""
+    if isinstance(change, concluded.ParameterChanged):
+        value, because = change.value, name_cause(change)
+        what = f"The {value.operation} of {value.owner}" if value.operation else value.owner
+        is_of_node = value.operation == "stop"
+    elif isinstance(change, concluded.EffectStands):
+        what, because = change.user, name_cause(replace(change, user="it"))
+        is_of_node = what.lower() == "corosync"
+    else:
+        return ""
+    if what == report.locked_out:
+        return f"The cluster could not log in to {what}, and treated it as failed, because {because}."
+    fault = report.headline.finding
+    is_fenced = is_of_node and fault.code in load_graph().fencings and bool(fault.caused_by)
+    return f"{what} failed because {because}{f'; then {describe_effect([fault])}' if is_fenced else ''}."
+
+
+def name_open_failures(report: IncidentReport) -> str:
+    """Return the failures that the cause does not explain, as a clause."""
+    return listing(
+        f"{one.resources[0]} failed on {one.node} at {clock(one.at)}" if one.resources else describe_effect([one])
+        for one in (*report.open_failures, *report.relapses)
+    )

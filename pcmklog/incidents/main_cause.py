@@ -1,0 +1,149 @@
+"""Choose the main cause of an incident, and name it in a clause."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+
+from pcmklog.incidents.claims import AnyClaim, concluded
+from pcmklog.incidents.claims.observed import Found, NoPlace, ProgramLogged, RuleStates
+from pcmklog.incidents.diagnosis.catalogue import fill_entry, get_entry
+from pcmklog.incidents.failures.reasons import classify_reason, extract_arguments
+from pcmklog.incidents.grades import is_meaning_of_line
+from pcmklog.incidents.impact import describe_effect, get_impact
+from pcmklog.incidents.incident_report import IncidentReport
+from pcmklog.incidents.lessons import find_reason_lesson
+from pcmklog.incidents.open_failures import OF_ONE_RESOURCE
+from pcmklog.parsers.cib.values import STARTED
+from pcmklog.rules.advice.render import PLACEHOLDER
+from pcmklog.rules.engine.causes import is_mismatch
+from pcmklog.state.placement.reasons import Reason
+from pcmklog.words import NOBODY, listing, natural
+
+LISTS = ("nodes", "missing", "targets")  # the fields that a headline enumerates
+CHANGES = (concluded.EffectStands, concluded.ParameterChanged)
+GENERAL = (concluded.NodeUnavailable, RuleStates, NoPlace, Found)
+"""The claims that say less than any other on the same cause, the least telling last."""
+
+
+def choose_main_cause(report: IncidentReport) -> AnyClaim | None:
+    """Return the one claim that a headline can give as the cause of an incident, if there is one."""
+    causes = [claim for claim in report.select_graded("cause") if claim.role == "cause"]
+    if sum(isinstance(claim, NoPlace) for claim in causes) > 1:  # none of them is the cause alone
+        causes = [claim for claim in causes if not isinstance(claim, NoPlace)]
+    if has_several_harms(report):
+        return None
+    if any(isinstance(claim, concluded.ParameterChanged) for claim in causes):  # it led to what the agent said
+        causes = [claim for claim in causes if not is_meaning_of_line(claim)]
+    causes.sort(key=_rank_generality)
+    mismatches = [one for one in report.findings if is_mismatch(one) and report.root.id in one.caused_by]
+    if mismatches and causes and isinstance(causes[0], Found):  # it says what matters of a difference in a file
+        return replace(causes[0], finding=mismatches[0])
+    return next(filter(name_cause, causes), None)
+
+
+def name_main_cause(report: IncidentReport, subject: str = "") -> str:
+    """Return the cause of an incident as a clause to follow "because"; empty if there is none.
+
+    The `subject` of its sentence is not named again.
+    """
+    if (cause := report.main_cause) is None:
+        return "" if has_several_harms(report) else _name_common_barrier(list_node_barriers(report))
+    if isinstance(cause, concluded.EffectStands) and cause.user == subject:
+        cause = replace(cause, user="it")
+    return name_cause(cause)
+
+
+def list_node_barriers(report: IncidentReport) -> list[Reason]:
+    """Return what kept a service from several nodes, if there is one reason for each."""
+    reasons = [one.reason for one in report.select_graded("cause") if isinstance(one, NoPlace) and not one.reason.after]
+    return reasons if len({one.node for one in reasons if one.node}) >= max(2, len(reasons)) else []
+
+
+def _name_common_barrier(reasons: Sequence[Reason]) -> str:
+    kinds, nodes = {one.kind for one in reasons}, listing(sorted((one.node or "" for one in reasons), key=natural))
+    if kinds == {"health"}:
+        return f"node-health-strategy treats {nodes} as unhealthy"
+    if kinds == {"standby"} and not any(one.subject for one in reasons):
+        return f"{nodes} are in standby"
+    if kinds == {"ban"} and all(one.role == STARTED for one in reasons):
+        return f"location constraints forbid a start on {nodes}"
+    return ""
+
+
+def _rank_generality(claim: AnyClaim) -> int:
+    if isinstance(claim, concluded.Concluded) and get_entry(claim.kind).get("is_link"):
+        return 0
+    return GENERAL.index(type(claim)) + 1 if isinstance(claim, GENERAL) else -1
+
+
+def list_separate_changes(report: IncidentReport) -> list[AnyClaim]:
+    """Return the changes among the causes, if no one cause explains all."""
+    causes = report.select_graded("cause") if has_several_harms(report) else ()
+    return [one for one in causes if isinstance(one, CHANGES) and one.role == "cause"]
+
+
+def is_caused_by_change(report: IncidentReport) -> bool:
+    """Return whether a change is the cause, and says more than its effect; that a process was killed does not."""
+    causes = report.select_graded("cause")
+    return any(isinstance(claim, concluded.EffectStands) and claim.effect != "killed" for claim in causes)
+
+
+def has_several_harms(report: IncidentReport) -> bool:
+    """Return whether no one cause explains all: changes hit several things, or one service beside a lost node."""
+    if report.open_failures or (report.diagnosis and report.diagnosis.explained_apart):
+        return True
+    causes = [claim for claim in report.select_graded("cause") if claim.role == "cause"]
+    users = {claim.user.lower() for claim in causes if isinstance(claim, concluded.EffectStands)}
+    if users:
+        users |= {claim.value.owner.lower() for claim in causes if isinstance(claim, concluded.ParameterChanged)}
+    failed = {name.lower() for one in report.outages if one.outage.cause == "failed" for name in one.outage.resources}
+    if any(isinstance(claim, concluded.EffectStands) and claim.part in OF_ONE_RESOURCE for claim in causes):
+        users |= {name.lower() for name in report.root.resources if report.root.operation == "monitor"}
+    return len(users) > 1 or bool(users & failed and any(one.outage.cause == "node lost" for one in report.outages))
+
+
+def name_cause(claim: AnyClaim) -> str:
+    """Return a cause as a short clause to follow "because"; empty if there is none for its kind."""
+    match claim:
+        case ProgramLogged():
+            return _name_reason(claim)
+        case RuleStates():
+            return claim.because
+        case concluded.KnownProblem() if claim.match.problem.packages:
+            return claim.match.problem.title
+        case NoPlace():
+            return claim.reason.text
+        case Found():
+            return get_impact(claim.finding.code).text and describe_effect([claim.finding])
+        case _:
+            return _name_conclusion(claim)
+
+
+def _name_conclusion(claim: AnyClaim) -> str:
+    if isinstance(claim, concluded.Concluded):
+        return fill_entry(claim.kind, "because", dict(claim.values))
+    if isinstance(claim, concluded.FileDiffers) and claim.node:
+        return f"{claim.path} on {claim.node} {'lacks a' if claim.is_missing else 'has a wrong'} line"
+    if isinstance(claim, concluded.NodeUnavailable):
+        return f"the cluster was not running on {claim.node}"
+    if isinstance(claim, concluded.ParameterChanged):
+        name = f"{claim.value.operation} {claim.value.name}".strip()
+        return fill_entry(claim.value.kind, "because", {"target": claim.value.owner, "detail": name})
+    fields = {name: listing(value) if name in LISTS else str(value) for name, value in vars(claim).items() if value}
+    if isinstance(claim, concluded.EffectStands) and claim.nodes[1:]:
+        fields["node"] = fields["nodes"]
+    entry = claim.effect if isinstance(claim, concluded.EffectStands) else type(claim).__name__
+    if isinstance(claim, concluded.EffectStands) and "because" in get_entry(special := f"{entry}-{claim.user.lower()}"):
+        entry = special
+    needed = PLACEHOLDER.findall(get_entry(entry).get("because", ""))
+    return fill_entry(entry, "because", fields) if fields.keys() >= {*needed} and NOBODY not in fields.values() else ""
+
+
+def _name_reason(claim: ProgramLogged) -> str:
+    """Return the class of an error in words, with the path that it is about."""
+    reason = found.name if (found := classify_reason(claim.quote)) else None
+    path = extract_arguments(claim.quote).get("path")
+    of_path = find_reason_lesson(reason, "of_path").replace("<path>", path) if path else ""
+    clause = of_path or find_reason_lesson(reason, "cause")
+    return clause and clause + f" on {claim.node}" * (claim.node not in (None, NOBODY))
