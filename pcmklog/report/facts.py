@@ -185,9 +185,10 @@ def is_bare_excerpt(report: Report) -> bool:
     return has_text and is_excerpt(report) and has_no_logs(report)
 
 
-def is_excerpt(report: Report) -> bool:
-    """Return whether the input is a few lines that somebody chose."""
-    return (get_section(report, "bundle").get("lines") or 0) <= MAX_EXCERPT_LINES
+def is_excerpt(report: Row) -> bool:
+    """Return whether the input is a few lines that somebody chose.  Reports up to 0.7.0 have only their number."""
+    bundle = get_section(report, "bundle")
+    return bool(bundle.get("is_excerpt", (bundle.get("lines") or 0) <= MAX_EXCERPT_LINES))
 
 
 def has_no_logs(report: Row) -> bool:

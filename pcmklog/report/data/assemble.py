@@ -279,6 +279,7 @@ def _bundle(store: Store, bundle: Bundle) -> Section:
         "lines": total.lines or 0,
         "parsed": total.parsed or 0,
         "classified": total.classified or 0,
+        "is_excerpt": is_excerpt(store),
         "span": [format_iso(min(known, default=None)), format_iso(max(known, default=None))],
     }
 

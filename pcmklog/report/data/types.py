@@ -324,6 +324,7 @@ class BundleRow(TypedDict):
     lines: int
     parsed: int
     classified: int
+    is_excerpt: NotRequired[bool]
     span: list[str | None]
 
 
