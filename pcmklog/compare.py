@@ -124,7 +124,7 @@ def _head(report: Report) -> dict[str, Any]:
         "name": bundle.get("name"),
         "span": bundle.get("span"),
         "nodes": sorted(_names(report)),
-        "verdict": facts.format_headline(report),
+        "verdict": facts.get_section(report, "postmortem").get("result", ""),
         "unread": facts.describe_incompleteness(report),
         "findings": facts.count_by_severity(report),
     }

@@ -11,7 +11,6 @@ from pcmklog.incidents.claims.observed import Found
 from pcmklog.incidents.grouping import list_root_causes
 from pcmklog.incidents.impact import describe_effect, get_impact, get_time_of_effect
 from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.incidents.open_lines import OpenLine
 from pcmklog.incidents.outage_sentences import describe_outages
 from pcmklog.incidents.sentences import describe_claim, describe_returns, state_claim
 from pcmklog.model import UNREAD_CIB, Finding
@@ -19,88 +18,53 @@ from pcmklog.rules.advice.final_state import FinalState
 from pcmklog.rules.advice.next_step import find_first_safe_step, join_steps
 from pcmklog.rules.advice.plan import Action, Stage, plan_actions
 from pcmklog.rules.engine import causes
-from pcmklog.words import clock, count_failed_checks, day, full_stop, join_first, list_first, listing
+from pcmklog.words import day, full_stop, join_first, listing
 
 Section = Mapping[str, Any]
 UNKNOWN_END = FinalState()
 MAX_EFFECTS = 4  # consequences that are named; the rest is counted
 MAX_OTHER_INCIDENTS = 2
 MAX_UNKNOWNS = 4
-MAX_REMARKS = 2
 MAX_CASES = 2  # of one open question that are named
 
 
 @dataclass(frozen=True)
 class Verdict:
-    """What happened in words, the ids of the root causes, the most likely first, and what the last sentences say."""
+    """What happened, the ids of the root causes (the most likely first), what to do next, and what is not known."""
 
-    summary: str
-    root_causes: tuple[str, ...] = ()
-    next_step: str = ""
-    unknown: tuple[str, ...] = ()
-    sentences: tuple[str, ...] = ()  # of the summary: what happened, without the next step and what is not known
+    sentences: tuple[str, ...]
+    root_causes: tuple[str, ...]
+    next_step: str
+    unknown: tuple[str, ...]
+
+    @property
+    def summary(self) -> str:
+        """All of it as one paragraph."""
+        parts = [*self.sentences]
+        if self.next_step:
+            parts.append(f"Next: {' '.join(self.next_step.split())}")
+        if self.unknown:
+            parts.append(f"Not known: {join_first(self.unknown, MAX_UNKNOWNS, '; ')}.")
+        return " ".join(parts)
 
 
-def write_verdict(  # noqa: PLR0913 - what is known beside the findings
-    findings: Sequence[Finding],
-    reports: Sequence[IncidentReport],
-    sections: Section,
-    unexplained: Sequence[OpenLine] = (),
-    *,
-    has_nodes: bool = True,
-    has_logs: bool = True,
-    state: FinalState = UNKNOWN_END,
+def write_verdict(
+    findings: Sequence[Finding], reports: Sequence[IncidentReport], sections: Section, state: FinalState = UNKNOWN_END
 ) -> Verdict:
-    """Return the verdict on a cluster; `sections` has `invariants`, `questions`, `unread`, `checks` and `left_down`.
+    """Return the verdict on the faults of a cluster; `sections` has `questions` and `unread`.
 
-    Its `unread_logs` says what could not be read or analysed; the verdict begins with that.  Beside `failed_parts` it
-    does not say that nothing was found.
-    `unexplained` are errors that no finding has: beside them nobody is told that there are no faults.
-    `has_logs` is whether there are log lines beside status output and configuration.
+    Without a fault it has no sentences: what that means is decided in `report/data/result.py`.
     """
     roots = list_root_causes(findings, [report.incident for report in reports])
-    unknown = tuple(_list_unknown(findings, sections))
-    unread = [*filter(None, [sections.get("unread_logs")])]
-    if not roots and sections.get("failed_parts"):
-        return Verdict(" ".join([*unread, *_describe_unknown(unknown)]), (), "", unknown, tuple(unread))
-    if not roots:
-        nothing = "No faults found." if has_nodes or not has_logs else "There are no cluster logs in it."
-        if unread:
-            nothing = "What was read shows no fault."
-        if not has_logs and (checks := sections.get("checks")) and checks["failed"]:
-            nothing = f"{count_failed_checks(row['name'] for row in checks['failed'])}: {checks['summary']}."
-        if left := sections.get("left_down"):
-            nothing = f"No fault is logged, but {list_first(left, MAX_EFFECTS)} stopped, and no later start is seen."
-        remarks = [] if has_logs else [finding.title for finding in findings[:MAX_REMARKS]]  # what a command answered
-        words = (
-            [*_describe_open_lines(unexplained, left or ())] or remarks or [nothing, *_describe_invariants(sections)]
-        )
-        words = [*unread, *words]
-        return Verdict(" ".join([*words, *_describe_unknown(unknown)]), (), "", unknown, tuple(words))
     if reports:
         words, step = [*narrate_incident(reports[0]), *_name_other_incidents(reports[1:])], reports[0].next_step
     else:
-        words = [f"{_format_date(roots[0])}{full_stop(roots[0].title)}"]
+        words = [f"{_format_date(root)}{full_stop(root.title)}" for root in roots[:1]]
         firsts = ((root, find_first_safe_step(root.steps)) for root in roots)
         plans = (plan_actions([Action(first, (root.node,), fault=root)], state) for root, first in firsts if first)
         step = next((join_steps(plan.select(*Stage)) for plan in plans if plan.actions), None)
-    words = [*unread, *words]
-    advice = [f"Next: {' '.join(step.text.split())}"] if step else []
-    summary = " ".join([*words, *advice, *_describe_unknown(unknown)])
-    return Verdict(summary, tuple(root.id for root in roots), step.text if step else "", unknown, tuple(words))
-
-
-def _describe_open_lines(lines: Sequence[OpenLine], left_down: Sequence[str]) -> Iterator[str]:
-    """Errors without a finding, the gravest in its own words."""
-    if lines:
-        count, first = sum(line.often for line in lines), lines[0]
-        errors = "1 error in the logs was" if count == 1 else f"{count:,} errors in the logs were"
-        where = f" on {listing(first.nodes)}" if first.nodes else ""
-        if left_down:
-            yield f"{list_first(left_down, MAX_EFFECTS)} stopped, and no later start is seen; {errors} not recognised."
-        else:
-            yield f"No known fault was found, but {errors} not recognised."
-        yield f"{first.daemon}{where} at {clock(first.at)}: {full_stop(first.text)}"
+    unknown = tuple(_list_unknown(findings, sections))
+    return Verdict(tuple(words), tuple(root.id for root in roots), step.text if step else "", unknown)
 
 
 def narrate_incident(report: IncidentReport, *, with_effects: bool = True) -> list[str]:
@@ -138,13 +102,6 @@ def _is_unlinked(claim: AnyClaim) -> bool:
 def _format_date(finding: Finding) -> str:
     """The date, for titles have the time of day only."""
     return f"{day(finding.at)}: " if finding.at is not None else ""
-
-
-def _describe_invariants(sections: Section) -> Iterator[str]:
-    found = [row["status"] for row in sections.get("invariants") or ()]
-    if found.count("holds"):
-        checks = f"{found.count('holds')} of {len(found)} consistency checks"
-        yield f"{checks} across all nodes (membership, DC, fencing, quorum, resources) were possible, and all passed."
 
 
 def _describe_effects(below: Sequence[Finding]) -> Iterator[str]:
@@ -198,8 +155,3 @@ def _list_unknown(findings: Sequence[Finding], sections: Section) -> Iterator[st
             cases.setdefault(listing(lacking), []).append(case["title"])
     for asked, titles in cases.items():
         yield f"{asked} ({join_first(titles, MAX_CASES, '; ')})"
-
-
-def _describe_unknown(unknown: Sequence[str]) -> Iterator[str]:
-    if unknown:
-        yield f"Not known: {join_first(unknown, MAX_UNKNOWNS, '; ')}."

@@ -1,4 +1,4 @@
-"""What every view tells in the same words: the verdict, the nodes, what was checked and what was not."""
+"""What every view tells in the same words: the nodes, what was checked and what was not."""
 
 from __future__ import annotations
 
@@ -9,17 +9,15 @@ from typing import Any, NamedTuple
 
 from pcmklog.bundle.unread import summarize_incompleteness
 from pcmklog.ingest.files.excerpts import MAX_EXCERPT_LINES
-from pcmklog.model import INTERNAL_ERROR, ONLY_QUOTED, SEVERITIES, UNREAD_CIB
+from pcmklog.model import INTERNAL_ERROR, ONLY_QUOTED, SEVERITIES
 from pcmklog.report import wording
 from pcmklog.report.data.types import Report as Report  # noqa: PLC0414 - the views import it from here
-from pcmklog.words import count_failed_checks, join_first
+from pcmklog.words import join_first
 
 Row = Mapping[str, Any]
 
 ESTIMATED = ", estimated from its messages"
 BAD_OUTCOMES = frozenset({"incomplete", "failed", "refused", "killed", "crashed"})
-
-CLUSTER_FILES = ("corosync.conf", "cluster.conf", "cib.xml", "ha.cf")
 
 NAMED = 8
 """A list of nodes longer than this is cut."""
@@ -47,10 +45,7 @@ class StartStopSummary(NamedTuple):
     is_complete: bool
 
 
-BAD_STARTS = ("skipped-at-boot", "isolated-start")  # variants that are over, but may come again with the next boot
 RETRY_S = 120.0  # from an attempt to start that failed to the next
-NOT_SERIOUS = "No serious fault found"
-NO_NODE = "no node was recognised in this bundle"
 
 
 def get_rows(report: Row, key: str) -> list[Row]:
@@ -81,7 +76,7 @@ def count_by_severity(report: Row) -> dict[str, int]:
     return {name: found[name] for name in reversed(SEVERITIES) if found[name]}
 
 
-def format_severity_counts(report: Report) -> str:
+def format_severity_counts(report: Row) -> str:
     """Format the numbers of findings: `2 critical, 1 error, 3 warnings`."""
     return ", ".join(_tallied(name, number) for name, number in count_by_severity(report).items())
 
@@ -89,19 +84,6 @@ def format_severity_counts(report: Report) -> str:
 def is_only_quoted(finding: Row) -> bool:
     """Return whether a finding quotes a line and claims nothing, so that no text of its rule applies."""
     return finding.get("variant") == ONLY_QUOTED
-
-
-def classify_health(report: Row) -> str:
-    """Return the overall status of a report: `faulty`, `warned` or `healthy`; the last only if nothing is in doubt."""
-    health = _rate_findings(report)
-    is_doubtful = describe_incompleteness(report) or get_section(report, "present").get("left_down")
-    return "warned" if health == "healthy" and (is_doubtful or list_leading_traps(report)) else health
-
-
-def list_leading_traps(report: Row) -> list[Row]:
-    """Return the traps in the configuration where they are the result, since there are no logs and no faults."""
-    failed = get_rows(get_section(report, "checks"), "failed")
-    return failed if failed and has_no_logs(report) and _rate_findings(report) == "healthy" else []
 
 
 def describe_incompleteness(report: Row) -> str:
@@ -114,75 +96,6 @@ def describe_incompleteness(report: Row) -> str:
 def list_internal_errors(report: Row) -> list[Row]:
     """Return the notes on the parts of the analysis that raised an exception."""
     return [row for row in get_rows(report, "unread") if row.get("code") == INTERNAL_ERROR]
-
-
-def _rate_findings(report: Row) -> str:
-    found = count_by_severity(report)
-    if "critical" in found or "error" in found:
-        return "faulty"
-    return "warned" if "warning" in found or get_rows(report, "open_lines") else "healthy"
-
-
-def format_headline(report: Report, *, counts_info: bool = True) -> str:
-    """Return the overall result of a report as one short sentence."""
-    if not list_internal_errors(report):
-        return _format_complete_result(report, counts_info=counts_info)
-    found = f"found so far: {format_severity_counts(report)}" if get_rows(report, "findings") else "no result"
-    return f"Analysis incomplete; {found}"
-
-
-def _format_complete_result(report: Report, *, counts_info: bool) -> str:
-    number, health = len(get_rows(report, "findings")), _rate_findings(report)
-    is_configured = any(row.get("file") in CLUSTER_FILES for row in get_rows(report, "settings"))
-    lacks_cib = any(row.get("code") == UNREAD_CIB for row in get_rows(report, "unread"))
-    if lacks_cib and health == "healthy" and has_no_logs(report):
-        return "No result: a CIB could not be read"
-    if not (get_rows(report, "nodes") or number or get_rows(report, "snapshots") or is_configured):
-        return f"No result: {'no fault was recognised in these lines' if is_bare_excerpt(report) else NO_NODE}"
-    is_unread = all(row.get("classified") == 0 for row in get_rows(report, "sources")) and is_excerpt(report)
-    is_unread &= not any(row.get("unexplained") for row in get_rows(report, "sources"))  # these have been judged
-    if is_unread and health == "healthy" and not (get_rows(report, "snapshots") or is_configured):
-        return "No result: none of these lines was recognised"
-    clear = count_failed_checks(row["name"] for row in list_leading_traps(report)) or "No faults found"
-    told = {"faulty": "Faults found", "warned": NOT_SERIOUS, "healthy": clear}[health]
-    found = [format_severity_counts(report)] if number and (counts_info or health != "healthy") else []
-    errors = sum(int(row.get("count") or 0) for row in get_rows(report, "open_lines"))
-    is_unwatched = any(not row["until"] for row in get_rows(report, "not_observed"))
-    if health == "warned" and (is_unwatched or any(map(is_only_quoted, get_rows(report, "findings")))):
-        told = "Warnings found" if "warning" in count_by_severity(report) else told  # how serious is not known
-    if errors and health == "warned":
-        told = "Warnings found" if "warning" in count_by_severity(report) else "No known fault found"
-        found.append(f"{wording.format_count(errors, 'error')} not recognised")
-    services = get_rows(get_section(report, "present"), "services")
-    if health != "faulty" and get_section(report, "present").get("left_down"):
-        told = "A service stopped and is not seen running again"
-    if health != "faulty" and any(row.get("state") in ("down", "unpromoted") for row in services):
-        told = "A service is down"
-    if told == NOT_SERIOUS:
-        told = _describe_warnings(report)
-    if health != "faulty":
-        told = _qualify_result(report, told, lacks_cib=lacks_cib)
-    return f"{told}: {', '.join(found)}" if found else told
-
-
-def _describe_warnings(report: Report) -> str:
-    if is_excerpt(report):
-        return "Found in this excerpt"  # a few lines do not show how serious it is
-    has_bad_start = any(row.get("variant") in BAD_STARTS for row in get_rows(report, "findings"))
-    return "A startup went wrong" if has_bad_start else NOT_SERIOUS
-
-
-def _qualify_result(report: Report, result: str, *, lacks_cib: bool) -> str:
-    """Add to a result without faults what could not be read."""
-    if describe_incompleteness(report):
-        result = f"Not all logs could be read; in the rest, {result[0].lower()}{result[1:]}"
-    return f"{result}, but a CIB could not be read" if lacks_cib else result
-
-
-def is_bare_excerpt(report: Report) -> bool:
-    """Return whether the input is a few lines of text, of which none is a log line."""
-    has_text = any(row.get("role") == "text" for row in get_rows(report, "sources"))
-    return has_text and is_excerpt(report) and has_no_logs(report)
 
 
 def is_excerpt(report: Row) -> bool:

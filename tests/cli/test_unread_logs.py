@@ -23,7 +23,8 @@ from pcmklog.query.cache.folder import list_entries
 from pcmklog.query.cache.session import CacheSession
 from pcmklog.query.evidence.text import render_evidence
 from pcmklog.query.why.text import render_text
-from pcmklog.report import facts, render_bytes
+from pcmklog.report import render_bytes
+from pcmklog.report.data.result import TOO_FEW_LINES, decide_result
 from tests.support.shop import FAILED, write_shop
 
 ORDERS = [(400 + n / 10, "n1", f"shopd[7]: order {n} paid") for n in range(MAX_PASTE_LINES)]
@@ -60,9 +61,9 @@ def test_an_analysis_with_an_error_of_the_system_is_not_cached(healthy, tmp_path
 
 
 def test_there_is_no_all_clear(report):
-    assert report["postmortem"]["result"] == "Not all logs could be read; in the rest, no faults found"
+    assert report["postmortem"]["result"] == f"Not all logs could be read; in the rest, {TOO_FEW_LINES.lower()}"
     assert report["postmortem"]["mood"] == "warned"
-    assert report["verdict"]["summary"].startswith(f"{SENTENCE} What was read shows no fault.")
+    assert report["verdict"]["summary"].startswith(f"{SENTENCE} {report['postmortem']['result']}.")
 
 
 @pytest.mark.parametrize("lines", [[], FAILED], ids=["healthy", "incident"])
@@ -113,7 +114,7 @@ def test_a_redacted_copy_warns_of_it(run, healthy, tmp_path):
 )
 def test_only_what_may_hold_a_log_withholds_the_all_clear(report, code, path, text, is_told):
     changed = report | {"unread": [{"code": code, "path": path, "text": text}]}
-    assert (facts.format_headline(changed, counts_info=False) != "No faults found") == is_told
+    assert (decide_result(changed).mood != "healthy") == is_told
 
 
 def test_a_failed_listing_is_noted_beyond_the_limit_of_notes(tmp_path):

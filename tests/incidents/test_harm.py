@@ -316,7 +316,7 @@ def test_a_node_that_cannot_be_fenced_when_the_logs_end_is_a_fault(analyze, line
 def test_a_stop_that_goes_on_is_no_all_clear(analyze):
     report = analyze(sudo(299.5, "n1", "pcs resource disable shop"), *stop_shop(301))
     assert report["postmortem"]["result"] == "A service stopped and is not seen running again"
-    assert report["verdict"]["summary"].startswith("No fault is logged, but shop stopped")
+    assert report["verdict"]["sentences"][1].startswith("shop stopped")
 
 
 def test_the_lines_of_a_boot_that_no_line_announces_do_not_date_the_loss_before_it(analyze):

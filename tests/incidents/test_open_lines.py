@@ -3,6 +3,7 @@
 import pytest
 
 from pcmklog.analyze import analyze
+from pcmklog.report.data.result import TOO_FEW_LINES
 from pcmklog.report.text import summary
 from pcmklog.rule import rules
 from pcmklog.rules.engine.causes import load_graph
@@ -32,7 +33,7 @@ def test_an_error_that_no_rule_knows_is_told_instead_of_no_faults(report):
     )
     assert [(row["daemon"], row["count"], row["nodes"]) for row in found["open_lines"]] == [("corosync", 2, ["node1"])]
     said = " ".join(summary.render(found).split())
-    assert "No faults found" not in said
+    assert TOO_FEW_LINES not in said
     assert "2 errors not recognised" in said
     assert "the frobnicator is out of sorts" in said
 
@@ -48,7 +49,7 @@ def test_what_could_not_be_done_is_an_error_of_corosync_behind_its_name_only(sai
 def test_a_log_without_errors_has_no_faults(report):
     found = report()
     assert found["open_lines"] == []
-    assert "No faults found" in summary.render(found)
+    assert TOO_FEW_LINES in summary.render(found)
 
 
 def test_a_transition_whose_actions_could_not_all_be_run_is_told(report):
@@ -61,7 +62,7 @@ def test_a_transition_whose_actions_could_not_all_be_run_is_told(report):
         f"Nov 22 07:00:09 node1 crmd[50]:   notice: Transition 4 {ended}: Stopped",
     )
     assert [row["text"].rpartition(" ")[2] for row in found["open_lines"]] == ["Terminated", "terminated"]
-    assert "No faults found" not in summary.render(found)
+    assert TOO_FEW_LINES not in summary.render(found)
 
 
 def test_a_finding_explains_all_equal_errors_of_its_node(report):

@@ -18,19 +18,9 @@ def judged(*findings, told=None):
     return write_verdict(linked, [add_actions(None, report, FinalState()) for report in claims], told or {})
 
 
-def test_a_bundle_without_faults_has_no_root_and_says_what_was_checked():
+def test_a_bundle_without_faults_has_no_root():
     found = judged(finding("SYS956", severity="info"))
-    assert (found.root_causes, found.summary) == ((), "No faults found.")
-    told = {"invariants": [{"status": "holds"}, {"status": "not checkable"}]}
-    assert judged(told=told).summary == (
-        "No faults found. 1 of 2 consistency checks across all nodes (membership, DC, fencing, quorum, resources) were "
-        "possible, and all passed."
-    )
-
-
-def test_what_a_command_answered_is_told_where_there_are_no_logs():
-    remark = finding("MEM414", severity="info", title="node1 was offline, according to pcs.")
-    assert write_verdict(causes.number_findings((remark,)), (), {}, has_logs=False).summary == remark.title
+    assert (found.root_causes, found.sentences) == ((), ())
 
 
 def test_it_begins_with_what_matters_most_and_its_day_then_tells_what_began_it():

@@ -91,4 +91,4 @@ def test_unknown_entries_are_quoted_and_block_the_all_clear(tmp_path):
         one["code"]: (one["severity"], one["node"], one["title"].rpartition(": ")[2]) for one in report["findings"]
     }
     assert found == {"RSC803": ("error", None, "web went wrong."), "FEN602": ("error", None, "db1 stayed on.")}
-    assert "No faults" not in report["verdict"]["summary"]
+    assert report["postmortem"]["mood"] != "healthy"

@@ -9,7 +9,6 @@ from dataclasses import dataclass, field
 
 import pytest
 
-from pcmklog.report.facts import classify_health
 from tests.rules.checks.cibs import cib, online, pairs, primitive
 from tests.support.reports import analyze_briefly
 from tests.support.scheduler import adapt_cib, print_status
@@ -241,7 +240,7 @@ def test_the_forms_of_a_state_give_the_same_findings(tmp_path, change):
     codes = compare_forms(reports)
     assert FAULTS[change] in codes if change in FAULTS else not codes
     if change in NEVER_HEALTHY:
-        assert all(classify_health(report) != "healthy" for report in reports.values())
+        assert all(report["postmortem"]["mood"] != "healthy" for report in reports.values())
 
 
 @pytest.mark.parametrize("number", range(30 if WANTS_ALL else 3))

@@ -36,7 +36,7 @@ def test_another_incident_does_not_hide_it(tmp_path):
 def test_an_unknown_error_does_not_bring_the_all_clear_back(tmp_path):
     report = analyze_shop(tmp_path, *CACHE, (50, "n1", "pacemaker-based[60]:  error: The gizmo is askew"))
     assert report["postmortem"]["result"].startswith("A service stopped")
-    assert report["verdict"]["summary"].startswith("cache stopped")
+    assert report["verdict"]["sentences"][1].startswith("cache stopped")
 
 
 @pytest.mark.parametrize(("lines", "is_found"), [([], True), ([result(426, "n2", "probe", "cache", 7)], False)])

@@ -9,6 +9,7 @@ from pcmklog.analyze import analyze
 from pcmklog.report import facts
 from pcmklog.report.data.collecting import expand_requests
 from pcmklog.report.data.missing_files import list_missing_inputs
+from pcmklog.report.data.result import WITHOUT_LOGS
 from pcmklog.state.questions.answers import LogRequest, request_logs
 from tests.support.cluster_logs import CONF
 from tests.support.logs import COROSYNC_START, corosync, loaded, text
@@ -194,4 +195,4 @@ def test_a_configuration_without_logs_is_no_incomplete_bundle(tmp_path):
 def test_a_status_without_faults_that_names_no_node_is_a_result(tmp_path):
     (tmp_path / "status.txt").write_text("Quorum information\n------------------\nQuorate:          Yes\n")
     report = analyze([tmp_path / "status.txt"])
-    assert (report["verdict"]["summary"], facts.format_headline(report)) == ("No faults found.", "No faults found")
+    assert (report["verdict"]["summary"], report["postmortem"]["result"]) == (f"{WITHOUT_LOGS}.", WITHOUT_LOGS)

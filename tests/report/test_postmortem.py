@@ -14,6 +14,7 @@ from pcmklog.incidents.diagnosis.result import Diagnosis
 from pcmklog.incidents.lessons import load_lessons
 from pcmklog.model import Evidence
 from pcmklog.report import facts
+from pcmklog.report.data.result import decide_result
 from pcmklog.report.html.layout import lay_out_picture
 from pcmklog.report.postmortem.types import LABELS, select_entries
 from pcmklog.report.text import summary as text
@@ -156,13 +157,13 @@ def test_a_healthy_bundle_says_what_the_logs_do_not_cover_and_promises_nothing(f
 
 def test_a_warning_beside_unexplained_errors_is_not_headed_no_known_fault():
     report = healthy() | {"open_lines": [{"count": 8}]}
-    assert facts.format_headline(report) == "No known fault found: 8 errors not recognised"
+    assert decide_result(report).text == "No known fault found: 8 errors not recognised"
     report["findings"] = [finding(1, "ORD102", "warning", "pcmk-1", "06:10:00.000", "It refused to stop.")]
-    assert facts.format_headline(report) == "Warnings found: 1 warning, 8 errors not recognised"
+    assert decide_result(report).text == "Warnings found: 1 warning, 8 errors not recognised"
 
 
 def test_a_bundle_in_which_nothing_could_be_checked_gets_no_all_clear():
-    assert facts.format_headline({"sources": [{"role": "config"}], "settings": [{"file": "packages"}]}).startswith(
+    assert decide_result({"sources": [{"role": "config"}], "settings": [{"file": "packages"}]}).text.startswith(
         "No result"
     )
 

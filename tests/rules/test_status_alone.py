@@ -4,7 +4,6 @@ import pytest
 
 from pcmklog.parsers.status import find_snapshots
 from pcmklog.report import render_bytes, use_report_zone
-from pcmklog.report.facts import classify_health
 from pcmklog.report.text import summary
 from tests.rules.checks.cibs import cib, primitive
 from tests.support.reports import analyze_briefly
@@ -70,7 +69,7 @@ def test_a_standing_fault_of_any_stack_is_no_all_clear(report_on, case):
     text, code = FAULTY[case]
     report = report_on(text)
     assert code in {one["code"] for one in report["findings"]}
-    assert classify_health(report) != "healthy"
+    assert report["postmortem"]["mood"] != "healthy"
 
 
 @pytest.mark.parametrize(
@@ -78,7 +77,7 @@ def test_a_standing_fault_of_any_stack_is_no_all_clear(report_on, case):
     [CLUSTAT.format(quorum="Quorate", state="started"), HA_MANAGER.format(quorum="OK", node="active", state="started")],
 )
 def test_a_sound_status_stays_healthy(report_on, text):
-    assert classify_health(report_on(text)) == "healthy"
+    assert report_on(text)["postmortem"]["mood"] == "healthy"
 
 
 @pytest.mark.parametrize(

@@ -7,6 +7,7 @@ from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.incident_report import arrange_claims
 from pcmklog.incidents.next_step import add_actions
 from pcmklog.model import Evidence, Finding
+from pcmklog.report.data.result import decide_result
 from pcmklog.report.postmortem.build import build_postmortem
 from pcmklog.rules.advice.environment import Environment
 from pcmklog.rules.advice.final_state import FinalState
@@ -57,7 +58,7 @@ def finish(report, diagnoses=None):
         incident, diagnosis = Incident(row["id"], row["severity"], *times, *names), (diagnoses or {}).get(row["id"])
         claims = arrange_claims(incident, by_id, diagnosis, _same, are_services_logged=bool(whole.get("services")))
         reports.append(replace(add_actions(None, replace(claims, diagnosis=None), FinalState()), diagnosis=diagnosis))
-    return whole | {"postmortem": build_postmortem(whole, reports)}
+    return whole | {"postmortem": build_postmortem(whole, decide_result(whole), reports)}
 
 
 def _same(line):

@@ -9,7 +9,7 @@ from pathlib import PurePosixPath
 from typing import cast
 
 from pcmklog import __version__
-from pcmklog.database.internal_errors import contain_errors, list_failed_parts
+from pcmklog.database.internal_errors import contain_errors
 from pcmklog.database.rows import group_rows
 from pcmklog.database.stamps import load_event_times
 from pcmklog.incidents.findings import evidence
@@ -30,7 +30,7 @@ from pcmklog.report import use_report_zone
 from pcmklog.report.data.changes import list_config_changes
 from pcmklog.report.data.chart import build_chart_keys
 from pcmklog.report.data.checks import summarize_checks
-from pcmklog.report.data.clusters import merge_cluster_sections, serialize_verdict
+from pcmklog.report.data.clusters import judge_clusters, merge_cluster_sections
 from pcmklog.report.data.collecting import expand_requests
 from pcmklog.report.data.coverage import build_coverage_keys, describe_releases
 from pcmklog.report.data.file_list import list_sources
@@ -42,22 +42,23 @@ from pcmklog.report.data.missing_host_data import list_missing_host_data
 from pcmklog.report.data.planned import describe_others, describe_planned, describe_work, find_stops
 from pcmklog.report.data.processes import list_processes
 from pcmklog.report.data.reactions import describe_other_reactions
+from pcmklog.report.data.result import decide_result
 from pcmklog.report.data.sections import build_activity_keys
 from pcmklog.report.data.sequences import build_sequence_rows
 from pcmklog.report.data.services import list_services, list_unobserved
 from pcmklog.report.data.settings_matrix import list_settings
 from pcmklog.report.data.snapshots import list_hana_secondaries, list_snapshots
 from pcmklog.report.data.types import Report
+from pcmklog.report.data.verdict import complete_verdict, serialize_verdict
 from pcmklog.report.postmortem.build import BuildStory, add_planned_work, build_postmortem
 from pcmklog.report.postmortem.lines import list_known_problems, write_line_entries
 from pcmklog.report.postmortem.scope import list_log_limits
 from pcmklog.report.postmortem.span import build_span
-from pcmklog.report.postmortem.types import Entry, Waterfall, make_entry
+from pcmklog.report.postmortem.types import Entry, Waterfall, WorkEntry, make_entry
 from pcmklog.rule import Rule
 from pcmklog.rules.advice.final_state import read_final_state
 from pcmklog.rules.engine.dropped import report_dropped
 from pcmklog.state.host.collected.collection import describe_omissions, map_omissions, summarize_omissions
-from pcmklog.state.host.collected.unread import describe_incompleteness
 from pcmklog.state.membership.tenures import date_additions, date_removals
 from pcmklog.state.renames import list_node_renames
 from pcmklog.state.resources.left_down import list_down_services
@@ -94,30 +95,14 @@ def build_report_data(  # noqa: PLR0913 - all that was found
     unexplained = find_open_lines(store, [*findings, *accepted, *(window.outside if window else ())], window)
     told = evidence.build_finding_rows(store, findings, missed)
     covered = build_coverage_keys(store)
-    unread_logs = describe_incompleteness(store)
     stores, until = [part.store for part in parts] or [store], window.until if window else inf
     left_down = [name for own in stores for name in list_left_down(own, until)]
     checks = summarize_checks(stores)
-    if parts:
-        doings, several, judged = merge_cluster_sections(parts, incidents, unread_logs)
-        nodes = sorted((node for part in parts for node in _nodes(part.store)), key=lambda node: natural(node["name"]))
-        doings["settings"] = [row for part in parts for row in list_settings(part.store)]
-        doings["services"] = [row for part in parts for row in list_services(part.store)]
-    else:
-        nodes, several = _nodes(store), []
-        doings = build_activity_keys(store, findings)
-        caveats = {"left_down": left_down, "unread_logs": unread_logs, "failed_parts": list_failed_parts(store)}
-        judged = write_verdict(
-            findings,
-            incidents,
-            doings | covered | caveats | {"checks": checks},
-            unexplained,
-            has_nodes=bool(nodes),
-            has_logs=_has_logs(store),
-            state=read_final_state(store),
-        )
-        doings["settings"] = list_settings(store)
-        doings["services"] = list_services(store)
+    activities = [build_activity_keys(part.store, part.findings) for part in parts]
+    doings = merge_cluster_sections(parts, activities) if parts else build_activity_keys(store, findings)
+    doings["settings"] = [row for own in stores for row in list_settings(own)]
+    doings["services"] = [row for own in stores for row in list_services(own)]
+    nodes = sorted((node for own in stores for node in _nodes(own)), key=lambda node: natural(node["name"]))
     is_answered = bool(incidents) and all(one.is_answered for one in incidents)
     of_hosts = () if parts else list_missing_host_data(store, incidents)
     lacking = list_missing_inputs(
@@ -136,7 +121,7 @@ def build_report_data(  # noqa: PLR0913 - all that was found
         "window": _window(window, findings) if window else None,
         "bundle": _bundle(store, bundle),
         "cluster": _cluster(store, nodes) | ({"name": listing(part.name for part in parts)} if parts else {}),
-        "clusters": several,
+        "clusters": [],
         "nodes": nodes,
         "sequences": build_sequence_rows(store),
         "incidents": [*map(build_incident_row, incidents)],
@@ -145,7 +130,7 @@ def build_report_data(  # noqa: PLR0913 - all that was found
         "open_lines": _open_lines(store, unexplained[:MAX_LISTED_TEXTS]),
         "open_lines_left_out": len(unexplained[MAX_LISTED_TEXTS:]),
         "dropped": [row for own in stores for row in report_dropped(own)],
-        "verdict": serialize_verdict(judged),
+        "verdict": {},  # it is drawn from the other keys, as are the clusters
         **build_chart_keys(store, findings),
         **doings,
         "context": evidence.build_context(store, told),
@@ -172,18 +157,27 @@ def build_report_data(  # noqa: PLR0913 - all that was found
             with contain_errors(store, "the explanation of single lines"):
                 meanings = answer_lines(store, findings, incidents, unexplained[:MAX_LISTED_TEXTS])
         lines = [*write_line_entries(store, meanings, incidents)]
+        works: list[Sequence[WorkEntry]] = [[] for _ in stops]
+        with contain_errors(store, "the list of planned work"):
+            works = [[*describe_work(own)] for own in stops]
+        work = [entry for own in works for entry in own]
+        outcome = decide_result(result, work)
+        if parts:
+            result["clusters"], verdict = judge_clusters(result, parts, incidents, activities, works)
+        else:
+            verdict = write_verdict(findings, incidents, result, read_final_state(store))
+        result["verdict"] = serialize_verdict(verdict if parts else complete_verdict(verdict, result, outcome, work))
         postmortem = build_postmortem(
-            readable, incidents, planned, build_story, build_waterfall, lines=lines, noted=noted
+            readable, outcome, incidents, planned, build_story, build_waterfall, lines=lines, noted=noted
         )
+        add_planned_work(readable, postmortem, work, verdict.next_step)
         down = [service for own in stores for service in list_down_services(own)]
         postmortem["summary"][:0] = describe_down_services(down, incidents)
         postmortem["known_problems"] = list_known_problems(meanings, incidents)
         _add_omissions(store, readable, postmortem["not_covered"])
         postmortem["incomplete"] = summarize_omissions(store)
         postmortem["other_stops"] = [entry for own in stops for entry in describe_others(own)]
-        postmortem["planned_work"], postmortem["reactions"] = [], []
-        with contain_errors(store, "the list of planned work"):
-            add_planned_work(readable, postmortem, [entry for own in stops for entry in describe_work(own)])
+        postmortem["reactions"] = []
         with contain_errors(store, "the list of settings"):
             postmortem["reactions"] = [
                 entry for own in stores for entry in describe_other_reactions(own, incidents, window)
@@ -218,11 +212,6 @@ def map_origins(store: Store, findings: Sequence[Section]) -> dict[str, list[str
         finding["id"]: [known.get((line["file"], line["line"]), "") for line in finding["evidence"]]
         for finding in findings
     }
-
-
-def _has_logs(store: Store) -> bool:
-    """Whether there is a log line beside configuration and status output."""
-    return store.has("event")
 
 
 def _window(window: Window, findings: Sequence[Finding]) -> Section:

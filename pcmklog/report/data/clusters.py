@@ -4,48 +4,45 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from pcmklog.database.internal_errors import list_failed_parts
 from pcmklog.incidents.findings.clusters import Cluster
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.verdict import Verdict, write_verdict
 from pcmklog.model import SEVERITIES, Section
 from pcmklog.report.data.chart import list_memberships
-from pcmklog.report.data.sections import build_activity_keys
+from pcmklog.report.data.checks import summarize_checks
+from pcmklog.report.data.result import decide_result, list_leading_traps
+from pcmklog.report.data.verdict import complete_verdict, serialize_verdict
+from pcmklog.report.facts import Row
 from pcmklog.rules.advice.final_state import read_final_state
 from pcmklog.state.unexplained import list_left_down
 from pcmklog.words import listing
 
 
-def serialize_verdict(judged: Verdict) -> Section:
-    """Convert a verdict to its dictionary in the report."""
-    return {
-        "summary": judged.summary,
-        "root_causes": list(judged.root_causes),
-        "sentences": list(judged.sentences),
-        "next": judged.next_step or None,
-        "unknown": list(judged.unknown),
-    }
-
-
-def merge_cluster_sections(
-    clusters: Sequence[Cluster], reports: Sequence[IncidentReport], unread_logs: str = ""
-) -> tuple[Section, list[Section], Verdict]:
-    """Return the merged sections of several clusters, the key `clusters`, and the overall verdict."""
+def merge_cluster_sections(clusters: Sequence[Cluster], activities: Sequence[Section]) -> Section:
+    """Return the sections of several clusters as those of one report."""
     whole: Section = {"memberships": []}
-    rows: list[tuple[tuple[int, int], Section, Verdict]] = []
-    for cluster in clusters:
-        doings = build_activity_keys(cluster.store, cluster.findings)
-        ids = {one.id for one in cluster.findings}
-        own = [report for report in reports if report.root.id in ids]
-        caveats = {
-            "left_down": list_left_down(cluster.store),
-            "unread_logs": unread_logs,
-            "failed_parts": list_failed_parts(cluster.store),
-        }
-        judged = write_verdict(cluster.findings, own, doings | caveats, state=read_final_state(cluster.store))
-        doings["services"] = [row | {"cluster": cluster.name} for row in doings.get("services", ())]
+    for cluster, doings in zip(clusters, activities, strict=True):
         _add(whole, _renumbered(doings, whole))
         whole["memberships"] += list_memberships(cluster.store)
+    whole["memberships"].sort(key=lambda row: row["at"] or "")
+    return whole
+
+
+def judge_clusters(
+    whole: Section,
+    clusters: Sequence[Cluster],
+    reports: Sequence[IncidentReport],
+    activities: Sequence[Section],
+    works: Sequence[Sequence[Row]],
+) -> tuple[list[Section], Verdict]:
+    """Return the key `clusters` and the overall verdict; each cluster has its sections and its planned work."""
+    rows: list[tuple[tuple[int, int], Section, Verdict]] = []
+    for cluster, doings, work in zip(clusters, activities, works, strict=True):
+        ids = {one.id for one in cluster.findings}
+        own = [report for report in reports if report.root.id in ids]
+        part = whole | doings | _select_rows(whole, cluster, ids)
+        judged = write_verdict(cluster.findings, own, doings, read_final_state(cluster.store))
+        judged = complete_verdict(judged, part, decide_result(part, work), work)
         first = next((at for at, report in enumerate(reports) if report.root.id in ids), len(reports))
         severities = [SEVERITIES.index(one.severity or "info") for one in cluster.findings]
         row = {
@@ -57,8 +54,18 @@ def merge_cluster_sections(
         }
         rows.append(((first, -max(severities, default=-1)), row, judged))
     rows.sort(key=lambda each: each[0])
-    whole["memberships"].sort(key=lambda row: row["at"] or "")
-    return whole, [row for _, row, _ in rows], _of_all([(row["name"], judged) for _, row, judged in rows])
+    return [row for _, row, _ in rows], _of_all([(row["name"], judged) for _, row, judged in rows])
+
+
+def _select_rows(whole: Section, cluster: Cluster, findings: set[str]) -> Section:
+    """Return one cluster's share of the keys that decide the result."""
+    return {
+        "findings": [row for row in whole["findings"] if row["id"] in findings],
+        "incidents": [row for row in whole["incidents"] if row["root"] in findings],
+        "open_lines": [row for row in whole["open_lines"] if {*row["nodes"]} & {*cluster.nodes}],
+        "present": {"left_down": list_left_down(cluster.store)},
+        "checks": summarize_checks([cluster.store]) if list_leading_traps(whole) else None,
+    }
 
 
 def _of_all(judged: Sequence[tuple[str, Verdict]]) -> Verdict:
@@ -67,11 +74,10 @@ def _of_all(judged: Sequence[tuple[str, Verdict]]) -> Verdict:
     sentences += [f"Cluster {name}: {' '.join(one.sentences)}" for name, one in judged]
     step = next((one.next_step for _, one in judged if one.next_step), "")
     return Verdict(
-        " ".join([*sentences, *([f"Next: {step}"] if step else [])]),
+        tuple(sentences),
         tuple(root for _, one in judged for root in one.root_causes),
         step,
         tuple(text for _, one in judged for text in one.unknown),
-        tuple(sentences),
     )
 
 

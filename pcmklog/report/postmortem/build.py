@@ -12,6 +12,7 @@ from pcmklog.incidents.sentences import describe_claim
 from pcmklog.incidents.story.choose import Story
 from pcmklog.model import GRAVE
 from pcmklog.report import facts, order, wording
+from pcmklog.report.data.result import Result, list_leading_traps
 from pcmklog.report.facts import Report, Row
 from pcmklog.report.postmortem.anchors import resolve_heading
 from pcmklog.report.postmortem.effects import MAX_STATES, select_known_states
@@ -47,8 +48,9 @@ BuildStory = Callable[[IncidentReport], Story]
 BuildWaterfall = Callable[[IncidentReport], Waterfall | None]
 
 
-def build_postmortem(  # noqa: PLR0913 - all but two have a default
+def build_postmortem(  # noqa: PLR0913 - all but three have a default
     report: Report,
+    result: Result,
     reports: Sequence[IncidentReport],
     planned: Sequence[Entry] = (),
     build_story: BuildStory | None = None,
@@ -77,8 +79,8 @@ def build_postmortem(  # noqa: PLR0913 - all but two have a default
     checks = facts.get_section(report, "checks")
     return {
         "title": _write_title(report, incidents),
-        "result": facts.format_headline(report, counts_info=False),
-        "mood": facts.classify_health(report),
+        "result": result.text,
+        "mood": result.mood,
         "assumed": describe_assumed_year(report),
         "incomplete": "",
         "unread": facts.describe_incompleteness(report),
@@ -109,7 +111,7 @@ def build_postmortem(  # noqa: PLR0913 - all but two have a default
     }
 
 
-def add_planned_work(report: Report, postmortem: Postmortem, work: Sequence[WorkEntry]) -> None:
+def add_planned_work(report: Report, postmortem: Postmortem, work: Sequence[WorkEntry], next_step: str) -> None:
     """Add the planned work.  Without an incident, the post-mortem is the record of that, and asks for what is left."""
     postmortem["planned_work"] = sorted(work, key=lambda entry: entry["began"])
     if postmortem["incidents"] or not work:
@@ -117,12 +119,7 @@ def add_planned_work(report: Report, postmortem: Postmortem, work: Sequence[Work
     if any(entry["outcome"] != "unfinished" or entry["actions"] for entry in work):  # more than the last shutdown
         postmortem["title"] = f"Change record: {facts.format_cluster_name(report)}"
     if left := [*dict.fromkeys(step for entry in work for step in entry["actions"])]:
-        postmortem["actions"] = [*left, *filter(None, [report["verdict"]["next"]])]
-    if any(entry["deviations"] for entry in work):
-        verdict = f"Planned work {'is unfinished' if left else 'departed from its procedure'}"
-        is_clear = postmortem["mood"] == "healthy" and not postmortem["summary"]
-        postmortem["result"] = verdict if is_clear else f"{postmortem['result']}. {verdict}"
-        postmortem["mood"] = "warned" if is_clear else postmortem["mood"]
+        postmortem["actions"] = [*dict.fromkeys(filter(None, (*left, next_step)))]
 
 
 def _write_incidents(
@@ -174,7 +171,7 @@ def _summarize(report: Report) -> list[Entry]:
         texts = ("There is no incident in this time range. The nearest:", *named)
         return [make_entry(text) for text in texts]
     if facts.has_no_logs(report):
-        traps = _list_traps(facts.list_leading_traps(report))
+        traps = _list_traps(list_leading_traps(report))
         return [*map(make_entry, (*traps, "The bundle has no logs, only configuration or the output of commands."))]
     if facts.get_rows(report, "nodes") or facts.get_rows(report, "findings"):
         return []
@@ -182,7 +179,7 @@ def _summarize(report: Report) -> list[Entry]:
 
 
 def _suggest_step(report: Report) -> str:
-    if facts.list_leading_traps(report):
+    if list_leading_traps(report):
         return f"See the lines and the correction for each failed check:\n`pcmklog check {facts.quote_inputs(report)}`"
     return suggest_reading(report)
 

@@ -106,4 +106,4 @@ def test_analyze_gives_no_all_clear_on_a_configuration_that_fails_a_check(tmp_pa
     assert told["summary"][0]["text"] == "elm cannot be fenced: cluster.conf does not define ilo."
     assert (told["configuration"], told["traps"]) == ("a node that cannot be fenced", [told["summary"][0]["text"]])
     assert "pcmklog check " in told["actions"][0]
-    assert report["verdict"]["summary"].startswith("The configuration fails 1 check: a node that cannot be fenced.")
+    assert report["verdict"]["sentences"][:2] == [f"{told['result']}.", "Configuration: a node that cannot be fenced."]

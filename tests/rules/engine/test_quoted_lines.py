@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from pcmklog.model import ONLY_QUOTED, Finding
+from pcmklog.report.data.result import TOO_FEW_LINES
 from pcmklog.rules.engine.causes import link_findings
 from pcmklog.state.fencing.agents import GIVING_UP
 from tests.support.reports import analyze_briefly
@@ -38,7 +39,7 @@ def test_a_keyword_gives_the_code_of_a_rule_and_nothing_else(tmp_path):
     assert "Remote" not in finding["explanation"] + finding["advice"]
     assert "what pacemaker-controld logged on n0" in report["verdict"]["next"]
     assert report["incidents"] == []
-    assert "No faults found" not in report["verdict"]["summary"]
+    assert TOO_FEW_LINES not in report["verdict"]["summary"]
 
 
 def test_a_line_about_something_else_does_not_get_the_code_and_is_no_all_clear(tmp_path):
@@ -49,7 +50,7 @@ def test_a_line_about_something_else_does_not_get_the_code_and_is_no_all_clear(t
         "pacemakerd[22]: error: Could not connect to the frobbed DBus",
     )
     assert map_claims(report) == {}
-    assert "3 errors in the logs were not recognised" in report["verdict"]["summary"]
+    assert "3 errors not recognised" in report["verdict"]["summary"]
 
 
 def test_output_on_stderr_is_a_failure_only_if_something_says_so(tmp_path):

@@ -7,6 +7,7 @@ import pytest
 
 from pcmklog.analyze import analyze, check
 from pcmklog.model import PcmklogError
+from pcmklog.report.data.result import TOO_FEW_LINES
 from pcmklog.report.text.summary import render
 from pcmklog.rules.known.table import Releases
 from pcmklog.rules.known.wording import search_wording
@@ -141,7 +142,7 @@ def test_each_warning_and_error_of_an_excerpt_is_answered(tmp_path):
 @pytest.mark.slow
 def test_a_harmless_error_is_no_fault_unless_it_has_another_cause_too(tmp_path):
     write_problem(tmp_path / "site", "fine", "harmless")
-    assert run_on(tmp_path / "site", SYMPTOM)["postmortem"]["result"] == "No faults found"
+    assert run_on(tmp_path / "site", SYMPTOM)["postmortem"]["result"] == TOO_FEW_LINES
     write_problem(tmp_path / "site", "sealed")
     assert run_on(tmp_path / "site", SYMPTOM)["postmortem"]["result"].startswith("Faults found")
 

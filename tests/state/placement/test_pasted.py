@@ -12,7 +12,6 @@ from pcmklog.model import PcmklogError
 from pcmklog.parsers.cib.tree import parse_tree
 from pcmklog.parsers.config import cib_xml
 from pcmklog.parsers.pasted import cib as cib_text
-from pcmklog.report.facts import format_headline
 from pcmklog.rules.advice.environment import detect_environment
 from pcmklog.rules.advice.render import render_advice
 from tests.state.placement.cibs import DOWN, QUORATE, ban, cib, history, node, pairs, primitive
@@ -173,7 +172,7 @@ def test_a_cib_that_is_not_whole_never_passes(tmp_path, form):
 @pytest.mark.parametrize("beside", ["", LOG], ids=["alone", "beside a log"])
 def test_the_report_says_first_that_the_cib_was_not_read(tmp_path, beside):
     report = analyze(write(tmp_path, CUT + beside), page=False)
-    assert "a CIB could not be read" in format_headline(report)
+    assert "a CIB could not be read" in report["postmortem"]["result"]
     assert "could not be read" in report["verdict"]["summary"]
     assert "cut in line" in report["unread"][0]["text"]
 

@@ -1,0 +1,113 @@
+"""Decide the result of an analysis, which the verdict and every view then repeat."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import NamedTuple
+
+from pcmklog.model import UNREAD_CIB
+from pcmklog.report import facts, wording
+from pcmklog.report.facts import Row, get_rows, get_section
+from pcmklog.words import count_failed_checks
+
+CLUSTER_FILES = ("corosync.conf", "cluster.conf", "cib.xml", "ha.cf")
+BAD_STARTS = ("skipped-at-boot", "isolated-start")  # variants that are over, but may come again with the next boot
+ALL_CLEAR = "No faults found"
+TOO_FEW_LINES = "These few lines show no known fault, and cannot rule one out"
+WITHOUT_LOGS = "This input shows no known fault, and cannot rule one out"
+
+
+class Result(NamedTuple):
+    """The result in a sentence without its full stop.  The `mood` is `faulty`, `warned` or `healthy`."""
+
+    text: str
+    mood: str
+
+
+def decide_result(report: Row, work: Sequence[Row] = ()) -> Result:
+    """Return the result of a report that has no verdict or post-mortem yet; `work` is its planned work."""
+    mood, counts = _rate_findings(report), facts.format_severity_counts(report)
+    if facts.list_internal_errors(report):
+        found = f"found so far: {counts}" if counts else "no result"
+        return Result(f"Analysis incomplete; {found}", "warned" if mood == "healthy" else mood)
+    if mood == "faulty":
+        return Result(f"Faults found: {counts}", mood)
+    concern = _name_concern(report, work)
+    text = concern or _name_absence(report)
+    if is_incomplete := bool(facts.describe_incompleteness(report)):
+        text = f"Not all logs could be read; in the rest, {text[0].lower()}{text[1:]}"
+    if _lacks_cib(report):
+        text += ", but a CIB could not be read"
+    if mood == "warned":
+        errors = sum(int(row.get("count") or 0) for row in get_rows(report, "open_lines"))
+        unknown = f"{wording.format_count(errors, 'error')} not recognised" if errors else ""
+        text += f": {', '.join(filter(None, (counts, unknown)))}"
+    if obstacle := _name_obstacle(report):
+        text = f"No result: {obstacle}"
+    return Result(text, "warned" if concern or is_incomplete else mood)
+
+
+def list_leading_traps(report: Row) -> list[Row]:
+    """Return the traps in the configuration where they are the result, since there are no logs and no faults."""
+    failed = get_rows(get_section(report, "checks"), "failed")
+    return failed if failed and facts.has_no_logs(report) and _rate_findings(report) == "healthy" else []
+
+
+def _rate_findings(report: Row) -> str:
+    found = facts.count_by_severity(report)
+    if "critical" in found or "error" in found:
+        return "faulty"
+    return "warned" if "warning" in found or get_rows(report, "open_lines") else "healthy"
+
+
+def _lacks_cib(report: Row) -> bool:
+    return any(row.get("code") == UNREAD_CIB for row in get_rows(report, "unread"))
+
+
+def _name_obstacle(report: Row) -> str:
+    """Return why nothing could be judged, if so."""
+    sources, is_quiet = get_rows(report, "sources"), _rate_findings(report) == "healthy"
+    if _lacks_cib(report) and is_quiet and facts.has_no_logs(report):
+        return "a CIB could not be read"
+    if get_rows(report, "snapshots") or any(row.get("file") in CLUSTER_FILES for row in get_rows(report, "settings")):
+        return ""
+    if not (get_rows(report, "nodes") or get_rows(report, "findings")):
+        if facts.is_excerpt(report) and facts.has_no_logs(report) and any(row["role"] == "text" for row in sources):
+            return "no fault was recognised in these lines"
+        return "no node was recognised in this bundle"
+    is_unread = all(row.get("classified") == 0 and not row.get("unexplained") for row in sources)
+    return "none of these lines was recognised" if is_unread and is_quiet and facts.is_excerpt(report) else ""
+
+
+def _name_concern(report: Row, work: Sequence[Row]) -> str:
+    """Return the weightiest thing that speaks against an all-clear, where no finding is an error."""
+    present = get_section(report, "present")
+    concerns = {
+        "A service is down": any(row.get("state") in ("down", "unpromoted") for row in get_rows(present, "services")),
+        "A service stopped and is not seen running again": present.get("left_down"),
+        "Planned work is unfinished": any(entry["actions"] for entry in work),
+        "A service was interrupted": any(row.get("services") for row in get_rows(report, "incidents")),
+        "Planned work departed from its procedure": any(entry["deviations"] for entry in work),
+    }
+    traps = count_failed_checks(row["name"] for row in list_leading_traps(report))
+    return next(filter(concerns.get, concerns), "") or _name_warnings(report) or traps
+
+
+def _name_warnings(report: Row) -> str:
+    findings = get_rows(report, "findings")
+    if "warning" not in facts.count_by_severity(report):
+        return "No known fault found" if get_rows(report, "open_lines") else ""
+    is_unwatched = any(not row["until"] for row in get_rows(report, "not_observed"))
+    if is_unwatched or get_rows(report, "open_lines") or any(map(facts.is_only_quoted, findings)):
+        return "Warnings found"  # how serious is not known
+    if facts.is_excerpt(report):
+        return "Found in this excerpt"  # nor do a few lines show that
+    has_bad_start = any(row.get("variant") in BAD_STARTS for row in findings)
+    return "A startup went wrong" if has_bad_start else "No serious fault found"
+
+
+def _name_absence(report: Row) -> str:
+    """Return that nothing was found; only whole logs earn an all-clear."""
+    if facts.has_no_logs(report):
+        return WITHOUT_LOGS
+    return TOO_FEW_LINES if facts.is_excerpt(report) else ALL_CLEAR
