@@ -8,7 +8,6 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
-from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Claim
 from pcmklog.incidents.claims.concluded import KnownProblem
 from pcmklog.incidents.claims.observed import Found
@@ -30,7 +29,6 @@ from pcmklog.incidents.story.entry import (
     StoryEntry,
     WentDown,
 )
-from pcmklog.incidents.story.links import cite_finding
 from pcmklog.model import Finding
 from pcmklog.rules.engine.causes import load_graph
 from pcmklog.state.resources.tables import NO_WRITES
@@ -176,17 +174,19 @@ def _summarize_finding(finding: Finding) -> str:
 
 def summarize_cause(report: IncidentReport) -> str:  # noqa: PLR0911 - one case for each answer
     """Return the cause of an incident in a few words, for a table; a view shortens a long quote."""
-    match cause := find_main_cause(report):
+    match cause := report.main_cause:
         case None if report.root.variant in load_graph().deliberate:
             return "requested by hand"
-        case None if report.diagnosis is None:
+        case None if report.diagnosis is None and report.grade != "cause":
             return "not examined"
         case None if stated := next(filter(states_reason, (report.root, report.headline.finding)), None):
             return stated.quote
-        case None if not is_symptom(report.root) and report.root is report.headline.finding:
+        case None if not is_symptom(report.root) and (
+            report.grade == "cause" or report.root is report.headline.finding
+        ):
             return _summarize_finding(report.root)
         case None:
-            return "not in the logs" if _was_sought_in_vain(report) else "not determined"
+            return "not in the logs" if report.diagnosis and report.diagnosis.nothing_found else "not determined"
         case Found():
             return _summarize_finding(cause.finding)
         case _:
@@ -195,22 +195,10 @@ def summarize_cause(report: IncidentReport) -> str:  # noqa: PLR0911 - one case 
 
 def name_cause_briefly(report: IncidentReport) -> str:
     """Return the cause in the fewest words; where it is open, with the fault that took the services down."""
-    cause = find_main_cause(report)
+    cause = report.main_cause
     if cause is None and report.outages and report.grade != "cause" and not _find_first_symptom(report).resources:
         return f"{_summarize_finding(_find_first_symptom(report))}; cause unknown"
     if cause is None and report.grade != "cause":
         return "cause unknown" if report.diagnosis else "cause not examined"
     is_finding = isinstance(cause, Found) and not is_caused_by_change(report)
     return ("" if is_finding else name_main_cause(report)) or summarize_cause(report)
-
-
-def find_main_cause(report: IncidentReport) -> AnyClaim | None:
-    """Return the first claim on the cause, else the first fault, unless that is known to be only a symptom."""
-    causes = (claim for claim in report.select_graded("cause") if claim.role == "cause" and claim.basis != "same time")
-    is_open = _was_sought_in_vain(report) or report.root.code in load_graph().seldom or is_symptom(report.root)
-    is_open |= report.diagnosis is not None and report.grade != "cause"
-    return next(causes, None if is_open else cite_finding(report.root))
-
-
-def _was_sought_in_vain(report: IncidentReport) -> bool:
-    return report.diagnosis is not None and report.diagnosis.nothing_found is not None
