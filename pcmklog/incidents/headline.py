@@ -69,7 +69,12 @@ def describe_events_and_harm(report: IncidentReport) -> str:
 def _name_outer_cause(report: IncidentReport) -> str:
     """Return the cause of a failure of the stack as a sentence, unless the events of the headline are that cause."""
     events, cause = [claim.finding for claim in list_headline_events(report)], report.main_cause
-    if cause is None or cause.finding in events or not events[0].code.startswith(load_graph().of_stack):
+    if (
+        cause is None
+        or not name_main_cause(report)
+        or cause.finding in events
+        or not events[0].code.startswith(load_graph().of_stack)
+    ):
         return ""
     if isinstance(cause, concluded.TookOverUnfenced) or (report.diagnosis and report.diagnosis.is_trigger):
         return ""  # it explains the harm, and not the failure

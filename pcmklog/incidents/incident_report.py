@@ -90,7 +90,7 @@ class IncidentReport:
     second_fault: Found | None = None  # that the first failure brought to light
     main_facts: tuple[Finding, ...] = ()  # further failures of the stack
     series: tuple[Finding, ...] = ()  # the kills of which its root is one
-    main_cause: AnyClaim | None = None  # that a headline names
+    main_cause: AnyClaim | None = None  # that the headline and the overview name
     decisions: tuple[ToldDecision, ...] = ()  # the settings behind the cluster's reactions
     cluster: str | None = None
     repairs: tuple[AnyClaim, ...] = ()  # the acts that have removed a cause

@@ -27,28 +27,32 @@ GENERAL = (concluded.NodeUnavailable, RuleStates, NoPlace, Found)
 
 
 def choose_main_cause(report: IncidentReport) -> AnyClaim | None:
-    """Return the one claim that a headline can give as the cause of an incident, if there is one."""
+    """Return the most telling claim on the cause of an incident; one that can be named in a clause comes first."""
     causes = [claim for claim in report.select_graded("cause") if claim.role == "cause"]
-    if sum(isinstance(claim, NoPlace) for claim in causes) > 1:  # none of them is the cause alone
-        causes = [claim for claim in causes if not isinstance(claim, NoPlace)]
-    if has_several_harms(report):
-        return None
     if any(isinstance(claim, concluded.ParameterChanged) for claim in causes):  # it led to what the agent said
         causes = [claim for claim in causes if not is_meaning_of_line(claim)]
-    causes.sort(key=_rank_generality)
+    causes.sort(key=lambda claim: (_is_one_barrier(report, claim), _rank_generality(claim)))
     mismatches = [one for one in report.findings if is_mismatch(one) and report.root.id in one.caused_by]
     if mismatches and causes and isinstance(causes[0], Found):  # it says what matters of a difference in a file
         return replace(causes[0], finding=mismatches[0])
-    return next(filter(name_cause, causes), None)
+    return next(filter(name_cause, causes), causes[0] if causes else None)
+
+
+def _is_one_barrier(report: IncidentReport, claim: AnyClaim) -> bool:
+    """Return whether a claim is one of several that keep a service from running, so that it is no cause alone."""
+    others = (one for one in report.cause if one.role == "cause" and one != claim)
+    return isinstance(claim, NoPlace) and any(isinstance(one, NoPlace) for one in others)
 
 
 def name_main_cause(report: IncidentReport, subject: str = "") -> str:
-    """Return the cause of an incident as a clause to follow "because"; empty if there is none.
+    """Return the main cause as a clause to follow "because"; empty unless it explains all the harm.
 
     The `subject` of its sentence is not named again.
     """
-    if (cause := report.main_cause) is None:
-        return "" if has_several_harms(report) else _name_common_barrier(list_node_barriers(report))
+    if (cause := report.main_cause) is None or has_several_harms(report):
+        return ""
+    if _is_one_barrier(report, cause):
+        return _name_barriers(list_node_barriers(report))
     if isinstance(cause, concluded.EffectStands) and cause.user == subject:
         cause = replace(cause, user="it")
     return name_cause(cause)
@@ -60,7 +64,7 @@ def list_node_barriers(report: IncidentReport) -> list[Reason]:
     return reasons if len({one.node for one in reasons if one.node}) >= max(2, len(reasons)) else []
 
 
-def _name_common_barrier(reasons: Sequence[Reason]) -> str:
+def _name_barriers(reasons: Sequence[Reason]) -> str:
     kinds, nodes = {one.kind for one in reasons}, listing(sorted((one.node or "" for one in reasons), key=natural))
     if kinds == {"health"}:
         return f"node-health-strategy treats {nodes} as unhealthy"

@@ -181,13 +181,16 @@ def test_the_table_does_not_give_the_name_of_a_rule_as_a_cause():
     done = pipeline.explain(examine_once(ROOT / "sample_logs/outages/three-silent-outages.tar.xz"))
     finding = next(finding for finding in done.findings if finding.variant == "in-maintenance")
     cause = Found(role="cause", finding=finding, **cite("logged", None))
-    assert "maintenance mode" in summarize_cause(replace(done.reports[0], cause=(cause,)))
+    assert "maintenance mode" in summarize_cause(replace(done.reports[0], main_cause=cause))
 
 
 def test_only_a_cause_that_was_sought_in_vain_is_said_not_to_be_in_the_logs(done):
     failed = next(one for one in done.reports if one.root.operation == "monitor")
     searched = Diagnosis(nothing_found=NothingStandsOut(**cite("not in the logs", None)))
-    words = [summarize_cause(replace(failed, cause=(), diagnosis=one)) for one in (searched, Diagnosis(), None)]
+    words = [
+        summarize_cause(replace(failed, main_cause=None, grade="failure", diagnosis=one))
+        for one in (searched, Diagnosis(), None)
+    ]
     assert words == ["not in the logs", "not determined", "not examined"]
 
 

@@ -94,10 +94,8 @@ def build_report_data(  # noqa: PLR0913 - all that was found
     missed = _not_checked(store, rules)
     unexplained = find_open_lines(store, [*findings, *accepted, *(window.outside if window else ())], window)
     told = evidence.build_finding_rows(store, findings, missed)
-    covered = build_coverage_keys(store)
     stores, until = [part.store for part in parts] or [store], window.until if window else inf
     left_down = [name for own in stores for name in list_left_down(own, until)]
-    checks = summarize_checks(stores)
     activities = [build_activity_keys(part.store, part.findings) for part in parts]
     doings = merge_cluster_sections(parts, activities) if parts else build_activity_keys(store, findings)
     doings["settings"] = [row for own in stores for row in list_settings(own)]
@@ -136,10 +134,10 @@ def build_report_data(  # noqa: PLR0913 - all that was found
         "context": evidence.build_context(store, told),
         "rules": {r.code: {"name": r.name, "what": r.what, "why": r.why, "remedy": r.remedy} for r in rules},
         "not_checked": missed,
-        "checks": checks,
+        "checks": summarize_checks(stores),
         "changes": list_config_changes(store),
         "sources": list_sources(store, bundle.links, every_file=every_file),
-        **covered,
+        **build_coverage_keys(store),
         "lacks": lacking,
         **asked,
         "processes": list_processes(store),

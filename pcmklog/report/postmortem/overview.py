@@ -12,7 +12,6 @@ from pcmklog.incidents.claims.base import Claim
 from pcmklog.incidents.downtime import MOMENT_S, is_lasting, measure_downtime
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.story.wording import (
-    find_main_cause,
     name_cause_briefly,
     name_harm,
     name_harm_and_length,
@@ -81,7 +80,7 @@ def _write_row(repeats: Sequence[Numbered]) -> OverviewRow:
 def _identify(report: IncidentReport) -> object:
     """Return what is equal in repeats: the same cause led to the same fault."""
     faults = (one for one in report.findings if one.id in (report.incident.root, report.incident.headline))
-    return report.cluster, (*map(_identify_finding, faults),), _identify_claim(find_main_cause(report))
+    return report.cluster, (*map(_identify_finding, faults),), _identify_claim(report.main_cause)
 
 
 def _identify_finding(finding: Finding) -> object:
