@@ -18,9 +18,7 @@ from pcmklog.incidents.claims.observed import (
 from pcmklog.incidents.conclusions import describe_grounds, describe_mechanism, describe_reactions
 from pcmklog.incidents.grades import ACTS, is_meaning_of_line
 from pcmklog.incidents.headline import (
-    describe_events_and_harm,
-    describe_for_customer,
-    describe_harm_and_cause,
+    Headline,
     name_open_failures,
 )
 from pcmklog.incidents.incident_report import IncidentReport
@@ -54,18 +52,21 @@ OPEN_TRIGGER = "The reason for that is not known."
 OPEN_FAILURE = "It is not established why {failures}; that may be a separate fault."
 
 
-def write_incident(report: IncidentReport, number: int, local_time: str | None, *, is_alone: bool) -> Incident:
+def write_incident(
+    report: IncidentReport, title: Headline, number: int, local_time: str | None, *, is_alone: bool
+) -> Incident:
     """Return the post-mortem without its picture; `local_time` is that of the headline on its node."""
     with report.bind_day():
-        return _write_parts(report, number, local_time, is_alone=is_alone)
+        return _write_parts(report, title, number, local_time, is_alone=is_alone)
 
 
-def _write_parts(report: IncidentReport, number: int, local_time: str | None, *, is_alone: bool) -> Incident:
+def _write_parts(
+    report: IncidentReport, title: Headline, number: int, local_time: str | None, *, is_alone: bool
+) -> Incident:
     headline = report.headline
     event = introduce_claim(headline).text
-    explained = describe_harm_and_cause(report)
-    title = explained or describe_events_and_harm(report)
-    cause = [*_write_causes(report, report.cause, is_nearby=False)]
+    explained = not title.events
+    cause = [*_write_causes(report, report.cause, is_nearby=False, is_named=explained)]
     _merge_barriers(report.cause, cause)
     is_diagnosed = report.diagnosis is not None and report.diagnosis.select("cause")
     has_lines = any(entry["lines"] for entry in cause if entry["finding"]) or (cause and is_diagnosed)
@@ -84,9 +85,9 @@ def _write_parts(report: IncidentReport, number: int, local_time: str | None, *,
     if report.second_fault and not explained:
         for entry in (entry for entry in (*facts, *worse) if entry["finding"] == report.second_fault.finding.id):
             entry["brief"] = ""
-    heading = _make_entry(report, headline, Sentence(title))
-    if (whole := describe_for_customer(report, title)) != title:
-        heading["for_customer"] = whole
+    heading = _make_entry(report, headline, Sentence(title.text))
+    if title.before or title.after:
+        heading["for_customer"] = title.paragraph
     if (
         failure
         and headline.finding.variant in REPORTING_VARIANTS
@@ -272,11 +273,13 @@ def _write_claim(report: IncidentReport, claim: AnyClaim, *, has_line: bool = Fa
     return _make_entry(report, claim, sentence, has_line=has_line)
 
 
-def _write_causes(report: IncidentReport, claims: Sequence[AnyClaim], *, is_nearby: bool) -> Iterator[Entry]:
+def _write_causes(
+    report: IncidentReport, claims: Sequence[AnyClaim], *, is_nearby: bool, is_named: bool = False
+) -> Iterator[Entry]:
     diagnosis = report.diagnosis
     shows_root = report.prolonging is not None or not (diagnosis and diagnosis.select("cause"))
     lines = ((claim, report.find_line(claim)) for claim in claims)
-    named = report.main_cause if not is_nearby and describe_harm_and_cause(report) else None
+    named = report.main_cause if is_named else None
     reason = diagnosis.reason if diagnosis else None
     sentences = introduce_causes(lines, reason, is_nearby=is_nearby)
     commands = {claim.evidence for claim in claims if isinstance(claim, ACTS)}
