@@ -52,13 +52,13 @@ def name_main_cause(report: IncidentReport, subject: str = "") -> str:
     if (cause := report.main_cause) is None or has_several_harms(report):
         return ""
     if _is_one_barrier(report, cause):
-        return _name_barriers(list_node_barriers(report))
+        return _name_barriers(_list_node_barriers(report))
     if isinstance(cause, concluded.EffectStands) and cause.user == subject:
         cause = replace(cause, user="it")
     return name_cause(cause)
 
 
-def list_node_barriers(report: IncidentReport) -> list[Reason]:
+def _list_node_barriers(report: IncidentReport) -> list[Reason]:
     """Return what kept a service from several nodes, if there is one reason for each."""
     reasons = [one.reason for one in report.select_graded("cause") if isinstance(one, NoPlace) and not one.reason.after]
     return reasons if len({one.node for one in reasons if one.node}) >= max(2, len(reasons)) else []
@@ -72,7 +72,7 @@ def _name_barriers(reasons: Sequence[Reason]) -> str:
         return f"{nodes} are in standby"
     if kinds == {"ban"} and all(one.role == STARTED for one in reasons):
         return f"location constraints forbid a start on {nodes}"
-    return ""
+    return f"no node was left to run on: {'; '.join(one.text for one in reasons)}" if reasons else ""
 
 
 def _rank_generality(claim: AnyClaim) -> int:

@@ -7,7 +7,9 @@ from dataclasses import replace
 
 from pcmklog.incidents.claims.observed import NoPlace
 from pcmklog.incidents.explain import MAX_DIAGNOSED
+from pcmklog.incidents.headline import write_headline
 from pcmklog.incidents.incident_report import IncidentReport
+from pcmklog.incidents.outage_sentences import describe_harm
 from pcmklog.incidents.sentences import describe_claim
 from pcmklog.incidents.story.choose import Story
 from pcmklog.model import GRAVE
@@ -140,7 +142,9 @@ def _write_incidents(
             prevention=tuple(lesson for lesson in whole.prevention if lesson not in said),
         )
         said.update(() if repeats else (*select_known_states(new.state)[:MAX_STATES], *new.actions, *new.prevention))
-        incident = write_incident(new, number, local_times[whole.headline.finding.id], is_alone=is_alone)
+        incident = write_incident(
+            new, write_headline(whole), number, local_times[whole.headline.finding.id], is_alone=is_alone
+        )
         if build_story:
             story = build_story(whole)
             with whole.bind_day():
@@ -155,7 +159,7 @@ def _write_others(reports: Sequence[IncidentReport], in_full: Sequence[IncidentR
     told = {one.incident.id for one in in_full}
     for number, one in enumerate(reports[:MAX_DIAGNOSED], 1):
         if one.incident.id not in told:
-            yield write_incident(one, number, None, is_alone=True)
+            yield write_incident(one, write_headline(one), number, None, is_alone=True)
 
 
 def _write_title(report: Report, incidents: Sequence[Incident]) -> str:
@@ -217,9 +221,10 @@ def _list_further(report: Report, reports: Sequence[IncidentReport], in_full: Co
     for (number, one), *alike in groups.values():
         headline = one.headline.finding
         date = "" if headline.at is None or wording.find_single_date(report) else f"{day(headline.at)}: "
-        title = _count_alike(f"{date}{describe_claim(one.headline)}", len(alike))
-        with one.bind_day():
-            text = " ".join((title, *map(describe_claim, one.outages[:1])))
+        text = _count_alike(f"{date}{write_headline(one).text}", len(alike))
+        if not describe_harm(one.outages, one.state):  # else the headline has it
+            with one.bind_day():
+                text = " ".join((text, *map(describe_claim, one.outages[:1])))
         notes.append({"severity": one.incident.severity, "text": text, "finding": headline.id, "incident": number})
     return _limit(notes, MAX_FURTHER, "incident")
 
