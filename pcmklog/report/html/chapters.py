@@ -63,7 +63,9 @@ def format_title(report: Report, part: IncidentSection) -> str:
 
 def name_incident(report: Report, incident: Row) -> str:
     """Return the headline of an incident, behind its date if the logs are of several days."""
-    return wording.flatten_text(incident["sentence"] if wording.find_single_date(report) else incident["title"])
+    return wording.flatten_text(
+        facts.get_incident_title(report, incident, has_date=not wording.find_single_date(report))
+    )
 
 
 def describe_repeats(fold: RepeatedFinding) -> str:

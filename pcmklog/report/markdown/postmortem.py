@@ -265,7 +265,7 @@ def _write_closing(report: Report, told: Sequence[Incident]) -> Iterator[str]:
     ids = [one["id"] for one in told]
     others = [row for row in facts.get_rows(report, "incidents") if row["id"] not in ids]
     if _is_one_story(report):
-        lasting, left_out = [row["title"] for row in others if row.get("open")], len(others)
+        lasting, left_out = [facts.get_incident_title(report, row) for row in others if row.get("open")], len(others)
         yield from _write_part("Other incidents that are still open", [write_list(lasting[:MAX_OPEN])])
     else:
         left_out = 0
@@ -293,7 +293,7 @@ def _write_others(report: Report, rows: Sequence[Row]) -> Iterator[str]:
         began = row["began"] and wording.format_timestamp(row["began"]).partition(".")[0]
         yield f"### Incident {', '.join(filter(None, (row['id'], began, row.get('open') and 'still open')))}"
         if (one := written.get(row["id"])) is None:
-            yield write_text(row["title"])
+            yield write_text(facts.get_incident_title(report, row))
             continue
         yield f"**{escape_markdown(full_stop(_get_text(one['title'])))}**"
         yield _write_paragraph("Impact", one["impact"])

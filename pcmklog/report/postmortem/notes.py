@@ -38,7 +38,7 @@ def lead_with_notes(report: Report, notes: CaseNotes) -> None:
     """Change the post-mortem of a report; a conclusion on no incident that is told in full stands before them."""
     postmortem: Postmortem = report["postmortem"]
     told = {incident["id"]: incident for incident in postmortem["incidents"]}
-    events = {row["id"]: row["sentence"] for row in report["incidents"]}
+    events = {row["id"]: row.get("event", row["sentence"]) for row in report["incidents"]}
     source = f"the notes of {notes['author']}" if notes["author"] else "the case notes"
     postmortem["statements"] = []
     for conclusion in notes["conclusions"]:
