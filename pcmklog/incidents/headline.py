@@ -41,10 +41,6 @@ class Headline(NamedTuple):
     before: str = ""
     after: str = ""
 
-    def states(self, finding: Finding) -> bool:
-        """Return whether it has the sentence of a finding, or that of another on the same event."""
-        return any(one.finding.id == finding.id or is_restated(one.finding, finding) for one in self.events)
-
     @property
     def paragraph(self) -> str:
         """All of it, for a reader of nothing else."""

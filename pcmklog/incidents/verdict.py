@@ -9,6 +9,7 @@ from typing import Any
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.observed import Found
 from pcmklog.incidents.grouping import list_root_causes
+from pcmklog.incidents.headline import Headline, write_headline
 from pcmklog.incidents.impact import describe_effect, get_impact, get_time_of_effect
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.outage_sentences import describe_outages
@@ -57,7 +58,9 @@ def write_verdict(
     """
     roots = list_root_causes(findings, [report.incident for report in reports])
     if reports:
-        words, step = [*narrate_incident(reports[0]), *_name_other_incidents(reports[1:])], reports[0].next_step
+        title, step = write_headline(reports[0]), reports[0].next_step
+        words = [date_headline(reports[0], title), *narrate_incident(reports[0], title)]
+        words += _name_other_incidents(reports[1:])
     else:
         words = [f"{_format_date(root)}{full_stop(root.title)}" for root in roots[:1]]
         firsts = ((root, find_first_safe_step(root.steps)) for root in roots)
@@ -67,16 +70,22 @@ def write_verdict(
     return Verdict(tuple(words), tuple(root.id for root in roots), step.text if step else "", unknown)
 
 
-def narrate_incident(report: IncidentReport, *, with_effects: bool = True) -> list[str]:
-    """Return the headline with its date, what was down, trigger and cause, what else happened, and who came back."""
+def date_headline(report: IncidentReport, title: Headline) -> str:
+    """Return a headline behind its date."""
+    return f"{_format_date(report.headline.finding)}{title.text}"
+
+
+def narrate_incident(report: IncidentReport, title: Headline, *, with_effects: bool = True) -> list[str]:
+    """Return what follows a headline: what was down, trigger and cause, what else happened, and who came back."""
     with report.bind_day():
-        return [*_list_sentences(report, with_effects=with_effects)]
+        return [*_list_sentences(report, title, with_effects=with_effects)]
 
 
-def _list_sentences(report: IncidentReport, *, with_effects: bool) -> Iterator[str]:
+def _list_sentences(report: IncidentReport, title: Headline, *, with_effects: bool) -> Iterator[str]:
     headline = report.headline
-    yield f"{_format_date(headline.finding)}{describe_claim(headline)}"
     yield from describe_outages(report.outages)
+    if headline not in title.events:
+        yield describe_claim(headline)
     yield from filter(None, map(describe_claim, report.takeovers))
     causes_, nearby = ([claim for claim in part if claim.role == "cause"] for part in (report.cause, report.nearby))
     nearby += (claim for claim in causes_ if _is_unlinked(claim))

@@ -390,6 +390,14 @@ def quote_inputs(report: Report) -> str:
     return shlex.quote(name) if is_usable else "<bundle>"
 
 
+def get_incident_title(report: Report, incident: Row, *, has_date: bool = True) -> str:
+    """Return the headline of a row of `incidents`; beside notes, which may reject its cause, only the event."""
+    if "case_notes" in report and "event" in incident:
+        date = f"{wording.format_timestamp(incident['began'])[:10]}: " if has_date and incident["began"] else ""
+        return f"{date}{incident['event']}"
+    return str(incident["title" if has_date else "sentence"])
+
+
 def has_plan(report: Report, incident: str) -> bool:
     """Return whether the post-mortem has steps for an incident."""
     return any(told["id"] == incident and told["actions"] for told in report.get("postmortem", {}).get("incidents", ()))

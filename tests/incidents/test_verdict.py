@@ -23,14 +23,14 @@ def test_a_bundle_without_faults_has_no_root():
     assert (found.root_causes, found.sentences) == ((), ())
 
 
-def test_it_begins_with_what_matters_most_and_its_day_then_tells_what_began_it():
+def test_it_begins_with_the_headline_and_its_day_then_tells_what_began_it():
     found = judged(
         finding("FRK203", title="corosync on node1 crashed at 12:00:00."),
         finding("ORD101", 0.5, title="Pacemaker on node1 lost Corosync at 12:00:00."),
         finding("FEN601", at=5.0, until=NOON + 8.0, title="node1 was fenced at 12:00:08."),
     )
     assert found.sentences[:2] == (
-        "2026-11-22: node1 was fenced at 12:00:08.",
+        "2026-11-22: corosync on node1 crashed at 12:00:00. node1 was fenced at 12:00:08.",
         "Failure: corosync on node1 crashed at 12:00:00.",
     )
     assert found.root_causes == ("f1",)
@@ -40,7 +40,7 @@ def test_what_befell_several_nodes_at_once_is_one_sentence():
     split = finding("MEM402", title="Network partition at 12:00:00.")
     lost = [finding("QRM501", node=node, title=f"{node} lost quorum at 12:00:00.") for node in ("node2", "node10")]
     found = judged(split, *lost)
-    assert found.sentences[0] == "2026-11-22: node2 and node10 lost quorum at 12:00:00."
+    assert found.sentences[0] == "2026-11-22: Network partition at 12:00:00. node2 and node10 lost quorum at 12:00:00."
     assert " ".join(found.sentences).count("lost quorum") == 1
 
 

@@ -6,9 +6,10 @@ from typing import cast
 
 from pcmklog.incidents.claims.observed import PrimaryLost
 from pcmklog.incidents.findings.evidence import build_evidence_row
+from pcmklog.incidents.headline import write_headline
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.sentences import describe_claim
-from pcmklog.incidents.verdict import narrate_incident
+from pcmklog.incidents.verdict import date_headline, narrate_incident
 from pcmklog.report.data.services import list_outages
 from pcmklog.report.data.types import DiagnosisRow, EvidenceRow, IncidentRow, OutageRow, TakeoverRow
 from pcmklog.words import format_iso, natural
@@ -17,8 +18,7 @@ from pcmklog.words import format_iso, natural
 def build_incident_row(report: IncidentReport) -> IncidentRow:
     """Convert the report of one incident to an element of the key `incidents`."""
     incident = report.incident
-    title, *sentences = narrate_incident(report)
-    _, *brief = narrate_incident(report, with_effects=False)
+    title = write_headline(report)
     with report.bind_day():
         diagnosis = _describe_diagnosis(report)
     return {
@@ -29,10 +29,11 @@ def build_incident_row(report: IncidentReport) -> IncidentRow:
         "recovered": format_iso(incident.recovered),
         "open": incident.is_open,
         "nodes": sorted(incident.nodes, key=natural),
-        "title": title,
-        "sentence": describe_claim(report.headline),
-        "sentences": sentences,
-        "brief": brief,
+        "title": date_headline(report, title),
+        "sentence": title.text,
+        "event": describe_claim(report.headline),
+        "sentences": narrate_incident(report, title),
+        "brief": narrate_incident(report, title, with_effects=False),
         "headline": incident.headline,
         "root": incident.root,
         "findings": list(incident.findings),

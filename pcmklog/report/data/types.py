@@ -220,6 +220,7 @@ class IncidentRow(TypedDict):
     nodes: list[str]
     title: str
     sentence: str  # the title without its date
+    event: NotRequired[str]  # the finding that matters most, without harm or cause
     sentences: list[str]
     brief: list[str]
     headline: str
