@@ -24,10 +24,12 @@ from pcmklog import analyze, pipeline
 from pcmklog.analyze import Examined, Options
 from pcmklog.bundle.entries import Entry
 from pcmklog.bundle.machine import read_hostname, read_machine_config
-from pcmklog.cli.watch.losses import SHIFT_S, LossStage, NodeLoss, find_losses
+from pcmklog.cli.watch.losses import SHIFT_S, STAGES, LossStage, NodeLoss, find_losses
 from pcmklog.incidents.findings.evidence import build_evidence_row
 from pcmklog.incidents.grouping import Incident
+from pcmklog.incidents.headline import write_headline
 from pcmklog.incidents.incident_report import IncidentReport
+from pcmklog.incidents.verdict import narrate_incident
 from pcmklog.ingest.files.workers import can_fork, count_threads
 from pcmklog.model import SEVERITIES, Finding, Line, PcmklogError
 from pcmklog.report.data.incidents import build_incident_row
@@ -194,14 +196,20 @@ def _collect_incidents(done: Examined, *, secrets: bool) -> list[DetectedInciden
 def describe_incident(report: IncidentReport) -> Details:
     """Return what an event says about an incident."""
     row, headline = build_incident_row(report), report.headline.finding
+    title, brief = row["sentence"], row["brief"]
+    if (headline.code in STAGES or headline.code in IMPLY_LOSS) and report.headline not in (
+        own := write_headline(report)
+    ).events:
+        title = f"{title} {row['event']}"  # a title names each fencing and lost node
+        brief = narrate_incident(report, own._replace(events=[report.headline]), with_effects=False)
     return {
         "severity": row["severity"],
         "began": row["began"],
         "ended": row["ended"],
         "nodes": row["nodes"],
-        "title": headline.title,
+        "title": title,
         "sentences": row["sentences"],
-        "brief": row["brief"],
+        "brief": brief,
         "diagnosis": row["diagnosis"],
         "grade": report.grade,
         "next": report.next_step.text if report.next_step else "",

@@ -13,6 +13,7 @@ from pcmklog.analyze import Examined, Options
 from pcmklog.bundle.machine import select_machine_files
 from pcmklog.cli.watch.analysis import Details, LogExcerpt, describe_incident, examine_files, mark_finding
 from pcmklog.cli.watch.history import UPDATE, IncidentEvent, is_near
+from pcmklog.cli.watch.losses import STAGES
 from pcmklog.incidents.explain import explain_incident
 from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.incident_report import IncidentReport
@@ -72,7 +73,13 @@ def _explain(incident: Incident, done: Examined) -> IncidentReport:
 
 
 def _select_details(event: IncidentEvent, report: IncidentReport) -> Details:
-    """Return the report's diagnosis, and its headline unless the event is about a loss or another moment."""
+    """Return the report's diagnosis, and its headline unless the event is about another loss or moment."""
     details, headline = describe_incident(report), mark_finding(report.headline.finding)
-    has_headline = event.what != UPDATE and not event.losses and any(is_near(headline, own) for own in event.marks)
+    is_own = all(
+        STAGES.get(headline.code) == loss.stage
+        and is_near(headline, headline._replace(at=loss.at))
+        and loss.node in ("", *headline.nodes[:1])
+        for loss in event.losses
+    )
+    has_headline = event.what != UPDATE and is_own and any(is_near(headline, own) for own in event.marks)
     return {key: details[key] for key in (*DIAGNOSIS_KEYS, *(HEADLINE_KEYS if has_headline else ()))}

@@ -92,7 +92,9 @@ def test_watch_gives_the_diagnosis_of_analyze(
         for diagnosis in (event.details["diagnosis"], row["diagnosis"])
     )
     assert watched == analysed
-    assert (event.details["brief"], event.details["next"]) == (row["brief"], row["diagnosis"]["fix"])
+    assert event.details["title"].startswith(row["sentence"])
+    assert all(sentence in (*event.details["brief"], row["event"]) for sentence in row["brief"])
+    assert (event.details["sentences"], event.details["next"]) == (row["sentences"], row["diagnosis"]["fix"])
     assert (event.details["grade"], event.details["read"]) == (report.grade, "all files")
     assert named in text
     assert ("Cause:" in text) == (report.grade == "cause") != ("The cause is not established." in text)
