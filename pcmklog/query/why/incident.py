@@ -8,6 +8,7 @@ from math import inf
 from pcmklog.incidents.explain import explain_incident
 from pcmklog.incidents.findings.saved import FINDINGS, INCIDENTS
 from pcmklog.incidents.grouping import Incident, find_incidents
+from pcmklog.incidents.headline import write_headline
 from pcmklog.ingest.identity.cluster_stores import list_clusters
 from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance
@@ -38,7 +39,7 @@ def describe_last_incident(
         return None
     with shown_in(store.zone):
         report = explain_incident(store, max(own, key=lambda one: one.began or inf), incidents, findings)
-        written = write_incident(report, 1, None, is_alone=True)
+        written = write_incident(report, write_headline(report), 1, None, is_alone=True)
     if not (written["trigger"] or written["cause"]):
         return None
     head = {"id": written["id"], "finding": report.headline.finding.id, "title": written["title"]["text"]}
