@@ -137,7 +137,9 @@ def _state_events(report: IncidentReport, because: str) -> Headline:
     harm, series = describe_harm(report.outages, report.state), _describe_series(report.series)
     text = _join(first, series, *later, harm) if report.first_failure else _join(harm, first, series)
     cause = f"The cause: {because}." if because and _says_more(report, events) else ""
-    return Headline(_join(text, cause), events, _describe_lasting_harm(report) if because and not harm else "")
+    if harm or not because:
+        return Headline(_join(text, cause), events)
+    return Headline(_join(text, cause), events, _describe_lasting_harm(report), _describe_pause(report))
 
 
 def _says_more(report: IncidentReport, events: Sequence[Found]) -> bool:
@@ -162,6 +164,13 @@ def _describe_lasting_harm(report: IncidentReport) -> str:
         return f"{listing(lasting)} went down, and the logs show no recovery."
     out = [one.name for one in report.state if isinstance(one, NodeEndState) and one.has_failed]
     return f"{out[0]} is out of the cluster." if out == [report.headline.node] and report.incident.is_open else ""
+
+
+def _describe_pause(report: IncidentReport) -> str:
+    if report.incident.absences or {one.outage.cause for one in report.outages} != {"paused"}:
+        return ""
+    paused = listing(one.outage.resource for one in report.outages)
+    return f"{paused} may have been unreachable in that time. No node left the cluster."
 
 
 def _list_events(report: IncidentReport) -> list[Found]:

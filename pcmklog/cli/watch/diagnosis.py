@@ -6,6 +6,7 @@ The recent lines show that something has failed.  Its cause may be in any other 
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
+from math import inf
 from pathlib import Path
 
 from pcmklog import analyze, pipeline
@@ -13,7 +14,7 @@ from pcmklog.analyze import Examined, Options
 from pcmklog.bundle.machine import select_machine_files
 from pcmklog.cli.watch.analysis import Details, LogExcerpt, describe_incident, examine_files, mark_finding
 from pcmklog.cli.watch.history import UPDATE, IncidentEvent, is_near
-from pcmklog.cli.watch.losses import STAGES
+from pcmklog.cli.watch.losses import SHIFT_S, STAGES
 from pcmklog.incidents.explain import explain_incident
 from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.incident_report import IncidentReport
@@ -75,10 +76,9 @@ def _explain(incident: Incident, done: Examined) -> IncidentReport:
 def _select_details(event: IncidentEvent, report: IncidentReport) -> Details:
     """Return the report's diagnosis, and its headline unless the event is about another loss or moment."""
     details, headline = describe_incident(report), mark_finding(report.headline.finding)
+    finding = report.headline.finding
     is_own = all(
-        STAGES.get(headline.code) == loss.stage
-        and is_near(headline, headline._replace(at=loss.at))
-        and loss.node in ("", *headline.nodes[:1])
+        finding.code in STAGES and loss.node == (finding.node or "") and abs(loss.at - (finding.at or inf)) <= SHIFT_S
         for loss in event.losses
     )
     has_headline = event.what != UPDATE and is_own and any(is_near(headline, own) for own in event.marks)

@@ -1,0 +1,87 @@
+"""Headline, main cause, result and "is it a paste" are decided once, so all views tell the same."""
+
+import html
+import re
+
+import pytest
+
+from pcmklog import pipeline
+from pcmklog.analyze import analyze
+from pcmklog.cli.fleet.causes import build_tables_and_report
+from pcmklog.cli.watch.analysis import describe_incident
+from pcmklog.incidents.verdict import write_verdict
+from pcmklog.report import facts, render, use_report_zone
+from pcmklog.report.data.result import ALL_CLEAR, TOO_FEW_LINES, WITHOUT_LOGS, decide_result
+from pcmklog.report.data.verdict import complete_verdict
+from pcmklog.report.postmortem.overview import build_overview
+from tests.support.paths import SAMPLES
+from tests.support.reports import examine_once, sample_report
+
+WHOLE = {"bundle": {"is_excerpt": False}, "nodes": [{"name": "n1"}], "sources": [{"role": "log", "classified": 9}]}
+WARNED = WHOLE | {"findings": [{"id": "f1", "severity": "warning"}]}
+UNFINISHED = [{"actions": ["End the standby."], "deviations": ["n1 is in standby"]}]
+
+
+def read_views(report):
+    texts = {view: render(report, view).replace("\\", "") for view in ("text", "md", "postmortem")}
+    section = render(report, "html").partition('<section id="verdict"')[2].partition("</section>")[0]
+    texts |= {"html": html.unescape(re.sub(r"<[^>]*>", "", section)), "verdict": report["verdict"]["summary"]}
+    return {view: " ".join(text.split()) for view, text in texts.items()}
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("name", ["corosync3-missing-certificate", "corosync3-killed-and-fenced", "cman-leave-refused"])
+def test_all_views_have_one_headline_and_cause(name):
+    done = pipeline.explain(examine_once(next((SAMPLES / "bundles").glob(f"{name}.*"))))
+    tables, report = build_tables_and_report(done)
+    headline = report["postmortem"]["incidents"][0]["title"]["text"]
+    views = read_views(report) | {"json": report["incidents"][0]["title"], "fleet": tables["incidents"][0]["title"]}
+    with use_report_zone(report):
+        views["watch"] = describe_incident(done.reports[0])["title"]
+        (row,) = build_overview([done.reports[0]] * 2)
+    assert [view for view, text in views.items() if headline not in text] == []
+    if name == "corosync3-missing-certificate":
+        assert headline.endswith(f"because {row['brief_cause']}.")
+
+
+@pytest.mark.slow
+def test_unfinished_work_is_the_result_of_all_views_and_has_their_step():
+    report = sample_report(SAMPLES / "settings/promoted-node-max.tar.xz")
+    for view, text in read_views(report).items():
+        assert (report["postmortem"]["result"] in text, ALL_CLEAR in text) == (True, False), view
+    assert report["verdict"]["next"] == report["postmortem"]["actions"][0]
+
+
+@pytest.mark.slow
+def test_a_paste_gets_no_all_clear_however_long_its_configuration_is(tmp_path):
+    line = "Nov  2 10:00:00 n1 corosync[60]:   [MAIN  ] Completed service synchronization, ready to provide service.\n"
+    (tmp_path / "messages").write_text(line)
+    (tmp_path / "corosync.conf").write_text("totem {\n  version: 2\n}\n" + "# a comment\n" * 70)
+    report = analyze([tmp_path], jobs=1)
+    assert facts.is_excerpt(report)
+    for view, text in read_views(report).items():
+        assert (TOO_FEW_LINES in text, ALL_CLEAR in text) == (True, False), view
+
+
+@pytest.mark.parametrize(
+    ("report", "work", "text", "mood"),
+    [
+        (WHOLE, [], ALL_CLEAR, "healthy"),
+        (WHOLE | {"bundle": {"lines": 3}}, [], TOO_FEW_LINES, "healthy"),  # as 0.7.0 wrote it
+        (WHOLE | {"sources": [{"role": "status"}]}, [], WITHOUT_LOGS, "healthy"),
+        (WHOLE, UNFINISHED, "Planned work is unfinished", "warned"),
+        (WARNED, [], "No serious fault found: 1 warning", "warned"),
+        (WARNED, UNFINISHED, "Planned work is unfinished: 1 warning", "warned"),
+        (WARNED | {"incidents": [{"services": [{}]}]}, [], "A service was interrupted: 1 warning", "warned"),
+    ],
+)
+def test_only_whole_logs_without_an_outage_or_open_work_get_an_all_clear(report, work, text, mood):
+    assert decide_result(report, work) == (text, mood)
+
+
+def test_the_verdict_has_what_was_checked_or_what_a_command_answered():
+    checked = WHOLE | {"invariants": [{"status": "holds"}, {"status": "not checkable"}]}
+    status = WHOLE | {"sources": [{"role": "status"}], "findings": [{"severity": "info", "title": "n1 was offline."}]}
+    for report, opening in ((checked, "1 of 2 consistency checks"), (status, "n1 was offline.")):
+        verdict = complete_verdict(write_verdict((), (), report), report, decide_result(report))
+        assert verdict.sentences[1].startswith(opening)
