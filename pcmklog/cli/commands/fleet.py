@@ -241,7 +241,9 @@ def like(
                 _warn(errors)
             given = add_bundle_id(number, tables)
             lines = find_similar_lines(known, done, incident)
-        found = find_similar_incidents(known, given, number, incident, most, lines=lines)
+        gravest = {one.headline for one in done.incidents if one.id == incident}
+        quote = next((finding.quote for finding in done.findings if finding.id in gravest), "")
+        found = find_similar_incidents(known, given, number, incident, most, lines=lines, error=quote)
         write_stdout(format_similar_incidents(given, incident, found, get_terminal_width(100)))
         return FINE
 

@@ -18,6 +18,8 @@ from pcmklog.report import facts
 from pcmklog.report.data.types import Report
 from pcmklog.report.postmortem.types import CaseNotes
 
+UNMANAGED = (("MEM414", "in-maintenance"), ("MEM414", "unmanaged"))  # states that are their own cause, without a claim
+
 
 def build_tables(done: Examined) -> Tables:
     """Return the masked rows of a bundle; it has `case_notes` if the analysis has notes."""
@@ -44,7 +46,7 @@ def describe_internal_errors(report: Mapping[str, Any]) -> str:
 
 def _list_cause_kinds(report: IncidentReport) -> list[str]:
     """Return the kinds of the claims on the cause, but for those that any line or command would have."""
-    kinds = set()
+    kinds = {"unmanaged"} if (report.root.code, report.root.variant) in UNMANAGED else set()
     for claim in report.select_graded("cause"):
         if isinstance(claim, Found | RuleStates):
             kinds.add(claim.finding.code if claim.finding else "")

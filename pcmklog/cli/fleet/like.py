@@ -18,6 +18,7 @@ from pcmklog.model import PcmklogError
 from pcmklog.report.postmortem.types import CaseNotes
 from pcmklog.report.wording import flatten_text
 
+MIN_ERROR_WORDS = 4  # fewer are a result that any fault has, such as "not running"
 SAID = 6  # traits that are told of each kind
 # The given bundle takes the rejections from its own notes, if the archive has those.  Older parts lack the columns.
 MARK_REJECTED = """
@@ -51,7 +52,7 @@ class SimilarIncident(NamedTuple):
     has_causes: bool = True  # earlier releases kept none
 
 
-def find_similar_incidents(
+def find_similar_incidents(  # noqa: PLR0913 - all but three have a default
     archive: Archive,
     given: Tables,
     bundle: str,
@@ -59,8 +60,12 @@ def find_similar_incidents(
     most: int = 10,
     *,
     lines: SimilarLines | None = None,
+    error: str = "",
 ) -> list[SimilarIncident]:
-    """Return the incidents of other bundles that resemble one of the given bundle, the most similar first."""
+    """Return the incidents of other bundles that resemble one of the given bundle, the most similar first.
+
+    `error` is what its gravest finding quotes from a log.
+    """
     known = {row["id"] for row in given["incidents"]}
     if incident not in known:
         said = f"It has {', '.join(sorted(known))}." if known else "It has none."
@@ -68,22 +73,24 @@ def find_similar_incidents(
     with archive.reading(given, ["bundles", "incidents", "findings"]) as database:
         if archive.parts:
             database.execute(MARK_REJECTED.format(archive.read_parts("incidents")))
-        return rank_incidents(database, bundle, incident, most, lines or {})
+        return rank_incidents(database, bundle, incident, most, lines or {}, error)
 
 
 def rank_incidents(
-    database: DuckDBPyConnection, bundle: str, incident: str, most: int, lines: SimilarLines
+    database: DuckDBPyConnection, bundle: str, incident: str, most: int, lines: SimilarLines, error: str = ""
 ) -> list[SimilarIncident]:
     """Return the incidents of an open archive that are most like one of its own."""
     question = files("pcmklog.cli.fleet").joinpath("like.sql").read_text("utf-8")
     recurring = [{"bundle": key[0], "incident": key[1], "lines": len(found)} for key, found in lines.items() if found]
     database.execute(RECURRING_LINES, [json.dumps(recurring)])
-    for name, value in {"bundle": bundle, "incident": incident, "most": most}.items():
+    error = error if len(error.split()) >= MIN_ERROR_WORDS else ""
+    for name, value in {"bundle": bundle, "incident": incident, "most": most, "error": error}.items():
         database.execute(f"set variable {name} = ?", [value])
     return [_alike(row, lines) for row in fetch_rows(database, question)]
 
 
 def _alike(row: Mapping[str, Any], lines: SimilarLines) -> SimilarIncident:
+    common = tuple(row["common"] or ())
     return SimilarIncident(
         likeness=row["likeness"],
         bundle=row["name"],
@@ -92,7 +99,7 @@ def _alike(row: Mapping[str, Any], lines: SimilarLines) -> SimilarIncident:
         cluster=row["cluster"],
         releases=", ".join(f"{name} {row[name.lower()]}" for name in ("Pacemaker", "Corosync") if row[name.lower()]),
         title=row["title"],
-        common=tuple(row["common"] or ()),
+        common=("the error text", *common) if row["has_error"] else common,
         only_there=tuple(row["only_there"] or ()),
         incident=row["incident"],
         notes=json.loads(row["case_notes"]) if row["case_notes"] else None,

@@ -1,3 +1,9 @@
+-- Some causes are found in several ways, and so have several kinds.  Their class makes them one.
+create or replace temp macro class_of(reason, causes) as coalesce(reason, case
+  when list_has_any(causes, ['concluded (storage-full)', 'effect stands (filled)', 'effect stands (shrunk)']) then 'no space'
+  when list_has_any(causes, ['unmanaged', 'no place (no recovery)']) then 'recovery switched off'
+end);
+
 -- Each incident as the set of what it had, each trait with its weight; rare traits count more than those of many incidents.
 -- An archive has too many traits to hold them, so each statement streams them from the view.
 create or replace temp view trait as (
@@ -11,7 +17,7 @@ create or replace temp view trait as (
   select bundle, i.id, unnest([
     ('began with ' || i.root, 3.0),
     ('above all ' || i.headline, 2.0),
-    (case when i.cause_rejected is not true then 'cause: ' || i.reason end, 6.0),
+    (case when i.cause_rejected is not true then 'cause: ' || class_of(i.reason, i.causes) end, 6.0),
     ('stack ' || b.stack, 0.5),
     ('Pacemaker ' || regexp_extract(b.pacemaker, '^\d+\.\d+'), 0.5)
   ]::struct(trait text, weight double)[], recursive := true)
@@ -40,6 +46,17 @@ select bundle, incident, sum(shared) / ((select sum(worth) from wanted) + sum(wo
 from trait join priced using (trait, weight) where bundle <> getvariable('bundle')
 group by bundle, incident having sum(shared) is not null;
 
+-- The same fault with the same error text halves the distance, unless the causes are known to differ.
+create or replace temp table same_error as
+select distinct f.bundle, f.incident, 0.5 as share
+from findings f join incidents i on i.bundle = f.bundle and i.id = f.incident
+join incidents given on given.bundle = getvariable('bundle') and given.id = getvariable('incident') and given.headline = f.code
+where getvariable('error') <> '' and contains(f.title, getvariable('error')) and coalesce(
+  class_of(i.reason, i.causes) = class_of(given.reason, given.causes),
+  len(i.causes) = 0 or len(given.causes) = 0 or list_has_any(i.causes, given.causes),
+  true
+);
+
 create or replace temp table most_alike as
 -- `recurring_lines` has how many cited lines of an incident the bundle has too; all of them halve the distance.
 with recurring as (
@@ -47,8 +64,9 @@ with recurring as (
   from recurring_lines r join incidents i using (bundle) where i.id = r.incident and bundle <> getvariable('bundle')
 ),
 likeness as (
-  select bundle, incident, 1 - (1 - coalesce(o.likeness, 0)) * (1 - coalesce(r.share, 0) / 2) as likeness
-  from overlap o full join recurring r using (bundle, incident)
+  select bundle, incident, e.share is not null as has_error,
+    1 - (1 - coalesce(o.likeness, 0)) * (1 - coalesce(r.share, 0) / 2) * (1 - coalesce(e.share, 0)) as likeness
+  from overlap o full join recurring r using (bundle, incident) left join same_error e using (bundle, incident)
 ),
 -- Of equally like incidents, one with notes comes first.  Equal sums may differ in their last digits.
 ranked as (
@@ -68,7 +86,7 @@ with compared as materialized (
   from shown join most_alike using (bundle, incident) join weighed using (trait, weight)
 )
 select b.name, b.path, b.customer, b.cluster, b.stack, b.corosync, b.pacemaker, m.incident, i.began, i.title, m.likeness,
-  b.bundle, b.case_notes, i.causes is not null as has_causes,
+  b.bundle, b.case_notes, i.causes is not null as has_causes, m.has_error,
   (select list(t.trait order by t.worth desc, t.trait) from wanted t
    where t.trait in (select trait from compared c where c.bundle = b.bundle)) as common,
   (select list(c.trait order by c.worth desc, c.trait) from compared c where c.bundle = b.bundle and not c.common) as only_there,
