@@ -24,7 +24,7 @@ from pcmklog.query.cache.session import CacheSession
 from pcmklog.query.evidence.text import render_evidence
 from pcmklog.query.why.text import render_text
 from pcmklog.report import render_bytes
-from pcmklog.report.data.result import TOO_FEW_LINES, decide_result
+from pcmklog.report.data.result import decide_result
 from tests.support.shop import FAILED, write_shop
 
 ORDERS = [(400 + n / 10, "n1", f"shopd[7]: order {n} paid") for n in range(MAX_PASTE_LINES)]
@@ -61,7 +61,7 @@ def test_an_analysis_with_an_error_of_the_system_is_not_cached(healthy, tmp_path
 
 
 def test_there_is_no_all_clear(report):
-    assert report["postmortem"]["result"] == f"Not all logs could be read; in the rest, {TOO_FEW_LINES.lower()}"
+    assert report["postmortem"]["result"] == "Not all logs could be read; in the rest, no faults found"
     assert report["postmortem"]["mood"] == "warned"
     assert report["verdict"]["summary"].startswith(f"{SENTENCE} {report['postmortem']['result']}.")
 

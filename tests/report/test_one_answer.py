@@ -23,7 +23,7 @@ UNFINISHED = [{"actions": ["End the standby."], "deviations": ["n1 is in standby
 
 
 def read_views(report):
-    texts = {view: render(report, view).replace("\\", "") for view in ("text", "md", "postmortem")}
+    texts = {view: render(report, view).replace("\\", "").replace("`", "") for view in ("text", "md", "postmortem")}
     section = render(report, "html").partition('<section id="verdict"')[2].partition("</section>")[0]
     texts |= {"html": html.unescape(re.sub(r"<[^>]*>", "", section)), "verdict": report["verdict"]["summary"]}
     return {view: " ".join(text.split()) for view, text in texts.items()}

@@ -159,7 +159,7 @@ def build_report_data(  # noqa: PLR0913 - all that was found
         with contain_errors(store, "the list of planned work"):
             works = [[*describe_work(own)] for own in stops]
         work = [entry for own in works for entry in own]
-        outcome = decide_result(result, work)
+        outcome = decide_result(result, work, sum(line.often for line in unexplained[MAX_LISTED_TEXTS:]))
         if parts:
             result["clusters"], verdict = judge_clusters(result, parts, incidents, activities, works)
         else:

@@ -24,8 +24,11 @@ class Result(NamedTuple):
     mood: str
 
 
-def decide_result(report: Row, work: Sequence[Row] = ()) -> Result:
-    """Return the result of a report that has no verdict or post-mortem yet; `work` is its planned work."""
+def decide_result(report: Row, work: Sequence[Row] = (), unlisted: int = 0) -> Result:
+    """Return the result of a report that has no verdict or post-mortem yet.
+
+    `work` is its planned work, and `unlisted` counts the errors for which `open_lines` has no room.
+    """
     mood, counts = _rate_findings(report), facts.format_severity_counts(report)
     if facts.list_internal_errors(report):
         found = f"found so far: {counts}" if counts else "no result"
@@ -39,7 +42,7 @@ def decide_result(report: Row, work: Sequence[Row] = ()) -> Result:
     if _lacks_cib(report):
         text += ", but a CIB could not be read"
     if mood == "warned":
-        errors = sum(int(row.get("count") or 0) for row in get_rows(report, "open_lines"))
+        errors = unlisted + sum(int(row.get("count") or 0) for row in get_rows(report, "open_lines"))
         unknown = f"{wording.format_count(errors, 'error')} not recognised" if errors else ""
         text += f": {', '.join(filter(None, (counts, unknown)))}"
     if obstacle := _name_obstacle(report):

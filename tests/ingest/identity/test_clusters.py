@@ -71,7 +71,7 @@ def test_each_cluster_has_its_own_verdict_and_findings(tmp_path):
     assert lost["id"] in wood["findings"]
     assert lost["evidence"][0]["file"] == "wood/ash/messages"
     assert iron["findings"] == []
-    assert "No faults found" in iron["verdict"]["summary"]
+    assert "show no known fault" in iron["verdict"]["summary"]
 
 
 def test_equal_ring_ids_of_two_clusters_are_no_common_moment(tmp_path):
