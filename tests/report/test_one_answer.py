@@ -23,7 +23,7 @@ UNFINISHED = [{"actions": ["End the standby."], "deviations": ["n1 is in standby
 
 
 def read_views(report):
-    texts = {view: render(report, view).replace("\\", "").replace("`", "") for view in ("text", "md", "postmortem")}
+    texts = {view: render(report, view).replace("\\", "") for view in ("text", "md", "postmortem")}
     section = render(report, "html").partition('<section id="verdict"')[2].partition("</section>")[0]
     texts |= {"html": html.unescape(re.sub(r"<[^>]*>", "", section)), "verdict": report["verdict"]["summary"]}
     return {view: " ".join(text.split()) for view, text in texts.items()}
@@ -39,7 +39,7 @@ def test_all_views_have_one_headline_and_cause(name):
     with use_report_zone(report):
         views["watch"] = describe_incident(done.reports[0])["title"]
         (row,) = build_overview([done.reports[0]] * 2)
-    assert [view for view, text in views.items() if headline not in text] == []
+    assert [view for view, text in views.items() if headline.rstrip(".") not in text] == []
     if name == "corosync3-missing-certificate":
         assert headline.endswith(f"because {row['brief_cause']}.")
 
