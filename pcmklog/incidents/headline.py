@@ -1,143 +1,121 @@
-"""Word the headline of an incident: its harm and, where it is known, its cause."""
+"""Write the headline of an incident for every view: its harm and cause, or else its first failure and harm."""
 
 from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import replace
+from typing import NamedTuple
 
 from pcmklog.database.rows import group_rows
 from pcmklog.incidents.claims import AnyClaim, concluded
-from pcmklog.incidents.claims.observed import Found, NodeEndState, NoPlace, ProgramLogged, RuleStates
-from pcmklog.incidents.conclusions import name_concluded
-from pcmklog.incidents.diagnosis.catalogue import fill_entry, get_entry
-from pcmklog.incidents.downtime import REACTION_S
-from pcmklog.incidents.failures.reasons import classify_reason, extract_arguments
+from pcmklog.incidents.claims.observed import Found, NodeEndState, NoOutage, NoPlace, RuleStates
+from pcmklog.incidents.diagnosis.catalogue import get_entry
+from pcmklog.incidents.downtime import REACTION_S, is_lasting
+from pcmklog.incidents.end_states import has_left_service
 from pcmklog.incidents.first_failure import is_restated
-from pcmklog.incidents.grades import is_meaning_of_line
 from pcmklog.incidents.impact import describe_effect, get_impact
 from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.incidents.lessons import find_reason_lesson
-from pcmklog.incidents.open_failures import OF_ONE_RESOURCE
+from pcmklog.incidents.main_cause import (
+    is_caused_by_change,
+    list_separate_changes,
+    name_cause,
+    name_main_cause,
+)
 from pcmklog.incidents.outage_sentences import describe_harm
 from pcmklog.incidents.sentences import introduce_claim
 from pcmklog.model import Finding
-from pcmklog.parsers.cib.values import STARTED
-from pcmklog.rules.advice.render import PLACEHOLDER
 from pcmklog.rules.engine.causes import is_late_start, is_mismatch, is_setting, load_graph
-from pcmklog.state.placement.reasons import Reason
-from pcmklog.words import NOBODY, clock, listing, natural
+from pcmklog.words import clock, listing, natural
 
-LISTS = ("nodes", "missing")  # the fields that a headline enumerates
-CHANGES = (concluded.EffectStands, concluded.ParameterChanged)
-GENERAL = (concluded.NodeUnavailable, RuleStates, NoPlace, Found)
-"""The claims that say less than any other on the same cause, the least telling last."""
+UNMANAGED_ENDS = {"died-unmanaged": "ended", "stopped-unmanaged": "was stopped"}
 
 
-def choose_main_cause(report: IncidentReport) -> AnyClaim | None:
-    """Return the one claim that a headline can give as the cause of an incident, if there is one."""
-    causes = [claim for claim in report.select_graded("cause") if claim.role == "cause"]
-    if sum(isinstance(claim, NoPlace) for claim in causes) > 1:  # none of them is the cause alone
-        causes = [claim for claim in causes if not isinstance(claim, NoPlace)]
-    if has_several_harms(report):
-        return None
-    if any(isinstance(claim, concluded.ParameterChanged) for claim in causes):  # it led to what the agent said
-        causes = [claim for claim in causes if not is_meaning_of_line(claim)]
-    causes.sort(key=_rank_generality)
-    mismatches = [one for one in report.findings if is_mismatch(one) and report.root.id in one.caused_by]
-    if mismatches and causes and isinstance(causes[0], Found):  # it says what matters of a difference in a file
-        return replace(causes[0], finding=mismatches[0])
-    return next(filter(name_cause, causes), None)
+class Headline(NamedTuple):
+    """A headline, and the findings that it states in their own words: none if it is made from the cause.
 
-
-def name_main_cause(report: IncidentReport, subject: str = "") -> str:
-    """Return the cause of an incident as a clause to follow "because"; empty if there is none.
-
-    The `subject` of its sentence is not named again.
+    A post-mortem puts sentences `before` and `after` it, on what other views have in the rows below.
     """
-    if (cause := report.main_cause) is None:
-        return "" if has_several_harms(report) else _name_common_barrier(list_node_barriers(report))
-    if isinstance(cause, concluded.EffectStands) and cause.user == subject:
-        cause = replace(cause, user="it")
-    return name_cause(cause)
+
+    text: str
+    events: Sequence[Found] = ()
+    before: str = ""
+    after: str = ""
+
+    @property
+    def paragraph(self) -> str:
+        """All of it, for a reader of nothing else."""
+        return _join(self.before, self.text, self.after)
 
 
-def list_node_barriers(report: IncidentReport) -> list[Reason]:
-    """Return what kept a service from several nodes, if there is one reason for each."""
-    reasons = [one.reason for one in report.select_graded("cause") if isinstance(one, NoPlace) and not one.reason.after]
-    return reasons if len({one.node for one in reasons if one.node}) >= max(2, len(reasons)) else []
-
-
-def _name_common_barrier(reasons: Sequence[Reason]) -> str:
-    kinds, nodes = {one.kind for one in reasons}, listing(sorted((one.node or "" for one in reasons), key=natural))
-    if kinds == {"health"}:
-        return f"node-health-strategy treats {nodes} as unhealthy"
-    if kinds == {"standby"} and not any(one.subject for one in reasons):
-        return f"{nodes} are in standby"
-    if kinds == {"ban"} and all(one.role == STARTED for one in reasons):
-        return f"location constraints forbid a start on {nodes}"
-    return ""
-
-
-def _rank_generality(claim: AnyClaim) -> int:
-    if isinstance(claim, concluded.Concluded) and get_entry(claim.kind).get("is_link"):
-        return 0
-    return GENERAL.index(type(claim)) + 1 if isinstance(claim, GENERAL) else -1
-
-
-def describe_harm_and_cause(report: IncidentReport) -> str:
-    """Return `web is down because ...`; empty unless both are known.  A lack of quorum is a harm by itself."""
-    if report.headline.finding.code in load_graph().of_data:  # its cause is not that of the downtime
+def write_headline(report: IncidentReport) -> Headline:
+    """Return the headline in the first form that fits."""
+    with report.bind_day():
         because = name_main_cause(report)
-        return because and f"{describe_effect([report.headline.finding], is_opening=True)}, because {because}."
-    down = {one.outage.resource for one in report.outages}
-    if not (because := name_main_cause(report, down.pop() if len(down) == 1 else "")):
-        return ""
+        headline = _explain_changes(report) or _explain_harm(report, because) or _state_events(report, because)
+        if failures := name_open_failures(report):
+            return headline._replace(after=_join(headline.after, f"Also, {failures}; that may be a separate fault."))
+        return headline
+
+
+def _join(*sentences: str) -> str:
+    return " ".join(filter(None, sentences))
+
+
+def _explain_changes(report: IncidentReport) -> Headline | None:
+    """Return what each change did to its resource, where no one cause explains an outage."""
+    harm, changes = describe_harm(report.outages, report.state), list_separate_changes(report)
+    if is_partial := bool(report.locked_out or report.open_failures):
+        changes = [one for one in (*report.cause, *report.nearby) if isinstance(one, concluded.EffectStands)]
+    sentences = dict.fromkeys(
+        _describe_change(report, one) for one in changes if one.role == "cause" and name_cause(one)
+    )
+    if len(sentences) > 1 and not is_partial:
+        opening = Headline(harm) if harm else _state_events(report, "")
+        return opening._replace(text=_join(opening.text, "There were separate causes.", *sentences))
+    if not (sentences and is_partial):
+        return None
+    fault = report.headline.finding
+    blockage = f"{describe_effect([fault], is_opening=True)}." if get_impact(fault.code).blocks_recovery else ""
+    return Headline(_join("" if report.locked_out else harm, blockage, *sentences), after=_describe_fencings(report))
+
+
+def _explain_harm(report: IncidentReport, because: str) -> Headline | None:
+    """Return `web is down because ...`, if both are known."""
+    if not because:
+        return None
+    fault, fencings = report.headline.finding, _describe_fencings(report)
+    harm = describe_harm(report.main_outages, report.state)
+    if (
+        report.root.code in load_graph().of_stops
+        and fault.code in load_graph().fencings
+        and fault.caused_by
+        and fencings
+    ):
+        return Headline(_join(f"{fault.node} was fenced because {because}.", harm))  # the services had to move anyway
+    idle = (one for one in report.impact if isinstance(one, NoOutage))
+    late = [away for one in idle for away in one.absences if away.is_planned and away.node in one.started_by_hand]
+    if len(late) == 1 and not report.incident.is_open:
+        return Headline(f"{late[0].node} stayed out of the cluster until it was started by hand, because {because}.")
+    if text := _explain_outage(report, because) or _explain_fault(report, because):
+        return Headline(text, (), _describe_occasion(report), fencings if harm or report.incident.is_open else "")
+    return None
+
+
+def _explain_outage(report: IncidentReport, because: str) -> str:
+    """Return what was down, and why.  A risk to data and a lack of quorum are harms by themselves."""
     finding, is_trigger = report.headline.finding, report.diagnosis and report.diagnosis.is_trigger
+    if finding.code in load_graph().of_data:  # its cause is not that of the downtime
+        return f"{describe_effect([finding], is_opening=True)}, because {because}."
     if finding.code in load_graph().halting and not (report.outages or is_trigger or finding.names_end):
         return f"{describe_effect([finding, *report.headline.also_on])} because {because}."
     if _is_fault_in_move(report) and (harm := describe_harm(report.outages, report.state)):
         return f"{harm} During the stop, {describe_effect([finding])} because {because}."
-    return describe_harm(report.main_outages, report.state, because) or _describe_fault_and_cause(report, because)
+    if len(down := {one.outage.resource for one in report.outages}) == 1:
+        because = name_main_cause(report, down.pop())
+    return describe_harm(report.main_outages, report.state, because)
 
 
-def list_headline_events(report: IncidentReport) -> list[Found]:
-    """Return the findings that make a headline without "because": the first failure, and then the gravest."""
-    first = report.first_failure
-    if first and report.second_fault:
-        is_told = report.headline.finding.code in load_graph().fencings  # a failed one says when it succeeded
-        return [first, report.second_fault, *[report.headline] * (not is_told)]
-    if first and is_restated(first.finding, report.headline.finding):
-        return [first if first.finding.code in load_graph().daemon_ends else report.headline]
-    return [first, report.headline] if first else [report.headline]
-
-
-def describe_events_and_harm(report: IncidentReport) -> str:
-    """Return a headline that opens with the first failure if one led to the gravest finding, and else with the harm."""
-    events = [introduce_claim(claim).text for claim in list_headline_events(report)]
-    harm, series = describe_harm(report.outages, report.state), _describe_series(report.series)
-    sentences = (events[0], series, *events[1:], harm) if report.first_failure else (harm, *events, series)
-    return " ".join(filter(None, (*sentences, _name_outer_cause(report))))
-
-
-def _name_outer_cause(report: IncidentReport) -> str:
-    """Return the cause of a failure of the stack as a sentence, unless the events of the headline are that cause."""
-    events, cause = [claim.finding for claim in list_headline_events(report)], report.main_cause
-    if cause is None or cause.finding in events or not events[0].code.startswith(load_graph().of_stack):
-        return ""
-    if isinstance(cause, concluded.TookOverUnfenced) or (report.diagnosis and report.diagnosis.is_trigger):
-        return ""  # it explains the harm, and not the failure
-    is_repeat = isinstance(cause, concluded.EffectStands) or {*cause.evidence} & {*events[0].evidence[:1]}
-    return "" if is_repeat else f"The cause: {name_cause(cause)}."
-
-
-def _describe_series(kills: Sequence[Finding]) -> str:
-    if not kills:
-        return ""
-    by_node = (f"{listing(kill.daemon for kill in own)} on {node}" for node, own in group_rows(kills, "node").items())
-    return f"Killed from {clock(kills[0].at)} to {clock(kills[-1].at)}: {'; '.join(by_node)}."
-
-
-def _describe_fault_and_cause(report: IncidentReport, because: str) -> str:
+def _explain_fault(report: IncidentReport, because: str) -> str:
     """Return the headline of an incident without a known downtime; empty if its finding says enough."""
     finding = report.headline.finding
     out = [one.name for one in report.state if isinstance(one, NodeEndState) and _has_stayed_out(one, report)]
@@ -152,24 +130,73 @@ def _describe_fault_and_cause(report: IncidentReport, because: str) -> str:
     return ""
 
 
+def _state_events(report: IncidentReport, because: str) -> Headline:
+    """Return the first failure, the gravest and the harm, and then the cause if that says more."""
+    events = _list_events(report)
+    first, *later = (introduce_claim(claim).text for claim in events)
+    harm, series = describe_harm(report.outages, report.state), _describe_series(report.series)
+    text = _join(first, series, *later, harm) if report.first_failure else _join(harm, first, series)
+    cause = f"The cause: {because}." if because and _says_more(report, events) else ""
+    if harm or not because:
+        return Headline(_join(text, cause), events)
+    return Headline(_join(text, cause), events, _describe_lasting_harm(report), _describe_pause(report))
+
+
+def _says_more(report: IncidentReport, events: Sequence[Found]) -> bool:
+    """Return whether the main cause explains the events of a headline, and does not just repeat them."""
+    cause, first = report.main_cause, events[0].finding
+    if (
+        cause is None
+        or any(cause.finding == one.finding for one in events)
+        or {*cause.evidence} & {*first.evidence[:1]}
+    ):
+        return False
+    if isinstance(cause, concluded.TookOverUnfenced) or (report.diagnosis and report.diagnosis.is_trigger):
+        return False  # it explains the harm, and not the failure
+    if isinstance(cause, concluded.EffectStands):
+        return is_caused_by_change(report)
+    return isinstance(cause, RuleStates | concluded.Conclusion) or first.code.startswith(load_graph().of_stack)
+
+
+def _describe_lasting_harm(report: IncidentReport) -> str:
+    """Return what the logs leave down or out, where they show no downtime."""
+    if lasting := [one.outage.resource for one in report.outages if is_lasting(one.outage)]:
+        return f"{listing(lasting)} went down, and the logs show no recovery."
+    out = [one.name for one in report.state if isinstance(one, NodeEndState) and one.has_failed]
+    return f"{out[0]} is out of the cluster." if out == [report.headline.node] and report.incident.is_open else ""
+
+
+def _describe_pause(report: IncidentReport) -> str:
+    if report.incident.absences or {one.outage.cause for one in report.outages} != {"paused"}:
+        return ""
+    paused = listing(one.outage.resource for one in report.outages)
+    return f"{paused} may have been unreachable in that time. No node left the cluster."
+
+
+def _list_events(report: IncidentReport) -> list[Found]:
+    """Return the findings that make a headline without "because": the first failure, and then the gravest."""
+    first = report.first_failure
+    if first and report.second_fault:
+        is_told = report.headline.finding.code in load_graph().fencings  # a failed one says when it succeeded
+        return [first, report.second_fault] if is_told else [first, report.second_fault, report.headline]
+    if first and is_restated(first.finding, report.headline.finding):
+        return [first if first.finding.code in load_graph().daemon_ends else report.headline]
+    return [first, report.headline] if first else [report.headline]
+
+
+def _describe_series(kills: Sequence[Finding]) -> str:
+    if not kills:
+        return ""
+    by_node = (f"{listing(kill.daemon for kill in own)} on {node}" for node, own in group_rows(kills, "node").items())
+    return f"Killed from {clock(kills[0].at)} to {clock(kills[-1].at)}: {'; '.join(by_node)}."
+
+
 def _has_stayed_out(node: NodeEndState, report: IncidentReport) -> bool:
     """Return whether a node has been out ever since an incident, and not since a later one."""
     left = node.state.since or (node.state.absence and node.state.absence.left)
     is_own = bool(left and left <= (report.incident.ended or 0.0) + REACTION_S)
     is_own = report.incident.is_open if node.state.state == "broken pacemaker" else is_own
     return is_own and not (node.is_well or node.is_premature)
-
-
-def list_separate_changes(report: IncidentReport) -> list[AnyClaim]:
-    """Return the changes among the causes, if no one cause explains all."""
-    causes = report.select_graded("cause") if has_several_harms(report) else ()
-    return [one for one in causes if isinstance(one, CHANGES) and one.role == "cause"]
-
-
-def is_caused_by_change(report: IncidentReport) -> bool:
-    """Return whether a change is the cause, and says more than its effect; that a process was killed does not."""
-    causes = report.select_graded("cause")
-    return any(isinstance(claim, concluded.EffectStands) and claim.effect != "killed" for claim in causes)
 
 
 def _belongs_in_headline(report: IncidentReport) -> bool:
@@ -181,20 +208,6 @@ def _belongs_in_headline(report: IncidentReport) -> bool:
     return report.root.id == report.headline.finding.id and any(get_entry(kind).get("in_headline") for kind in kinds)
 
 
-def has_several_harms(report: IncidentReport) -> bool:
-    """Return whether no one cause explains all: changes hit several things, or one service beside a lost node."""
-    if report.open_failures or (report.diagnosis and report.diagnosis.explained_apart):
-        return True
-    causes = [claim for claim in report.select_graded("cause") if claim.role == "cause"]
-    users = {claim.user.lower() for claim in causes if isinstance(claim, concluded.EffectStands)}
-    if users:
-        users |= {claim.value.owner.lower() for claim in causes if isinstance(claim, concluded.ParameterChanged)}
-    failed = {name.lower() for one in report.outages if one.outage.cause == "failed" for name in one.outage.resources}
-    if any(isinstance(claim, concluded.EffectStands) and claim.part in OF_ONE_RESOURCE for claim in causes):
-        users |= {name.lower() for name in report.root.resources if report.root.operation == "monitor"}
-    return len(users) > 1 or bool(users & failed and any(one.outage.cause == "node lost" for one in report.outages))
-
-
 def _is_fault_in_move(report: IncidentReport) -> bool:
     """Return whether a machine failed while its services were being stopped anyway: it did not take them down."""
     fault, rows = report.headline.finding, [claim.outage for claim in report.outages]
@@ -203,47 +216,46 @@ def _is_fault_in_move(report: IncidentReport) -> bool:
     return all(row.cause == "stopped" and row.began <= fault.at <= (row.stopped or 0.0) for row in rows)
 
 
-def name_cause(claim: AnyClaim) -> str:
-    """Return a cause as a short clause to follow "because"; empty if there is none for its kind."""
-    match claim:
-        case ProgramLogged():
-            return _name_reason(claim)
-        case RuleStates():
-            return claim.because
-        case concluded.KnownProblem() if claim.match.problem.packages:
-            return claim.match.problem.title
-        case NoPlace():
-            return claim.reason.text
-        case Found():
-            return get_impact(claim.finding.code).text and describe_effect([claim.finding])
-        case _:
-            return _name_conclusion(claim)
+def _describe_fencings(report: IncidentReport) -> str:
+    nodes = sorted({one.node for one in report.incident.absences if one.fenced}, key=natural)
+    return f"{listing(nodes)} {'were' if nodes[1:] else 'was'} fenced." if nodes else ""
 
 
-def _name_conclusion(claim: AnyClaim) -> str:
-    if isinstance(claim, concluded.Concluded):
-        return name_concluded(claim)
-    if isinstance(claim, concluded.FileDiffers) and claim.node:
-        return f"{claim.path} on {claim.node} {'lacks a' if claim.is_missing else 'has a wrong'} line"
-    if isinstance(claim, concluded.NodeUnavailable):
-        return f"the cluster was not running on {claim.node}"
-    if isinstance(claim, concluded.ParameterChanged):
-        name = f"{claim.value.operation} {claim.value.name}".strip()
-        return fill_entry(claim.value.kind, "because", {"target": claim.value.owner, "detail": name})
-    fields = {name: listing(value) if name in LISTS else str(value) for name, value in vars(claim).items() if value}
-    if isinstance(claim, concluded.EffectStands) and claim.nodes[1:]:
-        fields["node"] = fields["nodes"]
-    entry = claim.effect if isinstance(claim, concluded.EffectStands) else type(claim).__name__
-    if isinstance(claim, concluded.EffectStands) and "because" in get_entry(special := f"{entry}-{claim.user.lower()}"):
-        entry = special
-    needed = PLACEHOLDER.findall(get_entry(entry).get("because", ""))
-    return fill_entry(entry, "because", fields) if fields.keys() >= {*needed} and NOBODY not in fields.values() else ""
+def _describe_occasion(report: IncidentReport) -> str:
+    """Return what took a service down that the cause then kept from coming back."""
+    if (trigger := report.open_trigger) and get_impact(trigger.finding.code).text:
+        return f"{describe_effect([trigger.finding], is_opening=True)}."
+    if verb := UNMANAGED_ENDS.get(report.root.variant):
+        return f"{listing(report.root.resources)} {verb} on {report.root.node}, and the cluster did not restart it."
+    nodes = (one for one in report.state if isinstance(one, NodeEndState) and not one.has_failed)
+    stopped = [one.name for one in nodes if has_left_service(one.state, report.incident)]
+    is_barred = any(isinstance(one, NoPlace) for one in report.select_graded("cause"))
+    return (
+        f"{listing(stopped)} {'were' if stopped[1:] else 'was'} taken out of service." if stopped and is_barred else ""
+    )
 
 
-def _name_reason(claim: ProgramLogged) -> str:
-    """Return the class of an error in words, with the path that it is about."""
-    reason = found.name if (found := classify_reason(claim.quote)) else None
-    path = extract_arguments(claim.quote).get("path")
-    of_path = find_reason_lesson(reason, "of_path").replace("<path>", path) if path else ""
-    clause = of_path or find_reason_lesson(reason, "cause")
-    return clause and clause + f" on {claim.node}" * (claim.node not in (None, NOBODY))
+def _describe_change(report: IncidentReport, change: AnyClaim) -> str:
+    """Return what one of several changes did, with the fencing if it is the one that led there."""
+    if isinstance(change, concluded.ParameterChanged):
+        value, because = change.value, name_cause(change)
+        what = f"The {value.operation} of {value.owner}" if value.operation else value.owner
+        is_of_node = value.operation == "stop"
+    elif isinstance(change, concluded.EffectStands):
+        what, because = change.user, name_cause(replace(change, user="it"))
+        is_of_node = what.lower() == "corosync"
+    else:
+        return ""
+    if what == report.locked_out:
+        return f"The cluster could not log in to {what}, and treated it as failed, because {because}."
+    fault = report.headline.finding
+    is_fenced = is_of_node and fault.code in load_graph().fencings and bool(fault.caused_by)
+    return f"{what} failed because {because}{f'; then {describe_effect([fault])}' if is_fenced else ''}."
+
+
+def name_open_failures(report: IncidentReport) -> str:
+    """Return the failures that the cause does not explain, as a clause."""
+    return listing(
+        f"{one.resources[0]} failed on {one.node} at {clock(one.at)}" if one.resources else describe_effect([one])
+        for one in (*report.open_failures, *report.relapses)
+    )

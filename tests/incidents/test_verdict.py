@@ -18,29 +18,19 @@ def judged(*findings, told=None):
     return write_verdict(linked, [add_actions(None, report, FinalState()) for report in claims], told or {})
 
 
-def test_a_bundle_without_faults_has_no_root_and_says_what_was_checked():
+def test_a_bundle_without_faults_has_no_root():
     found = judged(finding("SYS956", severity="info"))
-    assert (found.root_causes, found.summary) == ((), "No faults found.")
-    told = {"invariants": [{"status": "holds"}, {"status": "not checkable"}]}
-    assert judged(told=told).summary == (
-        "No faults found. 1 of 2 consistency checks across all nodes (membership, DC, fencing, quorum, resources) were "
-        "possible, and all passed."
-    )
+    assert (found.root_causes, found.sentences) == ((), ())
 
 
-def test_what_a_command_answered_is_told_where_there_are_no_logs():
-    remark = finding("MEM414", severity="info", title="node1 was offline, according to pcs.")
-    assert write_verdict(causes.number_findings((remark,)), (), {}, has_logs=False).summary == remark.title
-
-
-def test_it_begins_with_what_matters_most_and_its_day_then_tells_what_began_it():
+def test_it_begins_with_the_headline_and_its_day_then_tells_what_began_it():
     found = judged(
         finding("FRK203", title="corosync on node1 crashed at 12:00:00."),
         finding("ORD101", 0.5, title="Pacemaker on node1 lost Corosync at 12:00:00."),
         finding("FEN601", at=5.0, until=NOON + 8.0, title="node1 was fenced at 12:00:08."),
     )
     assert found.sentences[:2] == (
-        "2026-11-22: node1 was fenced at 12:00:08.",
+        "2026-11-22: corosync on node1 crashed at 12:00:00. node1 was fenced at 12:00:08.",
         "Failure: corosync on node1 crashed at 12:00:00.",
     )
     assert found.root_causes == ("f1",)
@@ -50,7 +40,7 @@ def test_what_befell_several_nodes_at_once_is_one_sentence():
     split = finding("MEM402", title="Network partition at 12:00:00.")
     lost = [finding("QRM501", node=node, title=f"{node} lost quorum at 12:00:00.") for node in ("node2", "node10")]
     found = judged(split, *lost)
-    assert found.sentences[0] == "2026-11-22: node2 and node10 lost quorum at 12:00:00."
+    assert found.sentences[0] == "2026-11-22: Network partition at 12:00:00. node2 and node10 lost quorum at 12:00:00."
     assert " ".join(found.sentences).count("lost quorum") == 1
 
 

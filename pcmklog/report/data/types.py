@@ -232,6 +232,7 @@ class IncidentRow(TypedDict):
     nodes: list[str]
     title: str
     sentence: str  # the title without its date
+    event: NotRequired[str]  # the finding that matters most, without harm or cause
     sentences: list[str]
     brief: list[str]
     headline: str
@@ -336,6 +337,7 @@ class BundleRow(TypedDict):
     lines: int
     parsed: int
     classified: int
+    is_excerpt: NotRequired[bool]
     span: list[str | None]
 
 

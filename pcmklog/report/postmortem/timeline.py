@@ -9,7 +9,7 @@ from pcmklog.incidents.claims.base import Claim
 from pcmklog.incidents.claims.concluded import ParameterChanged
 from pcmklog.incidents.claims.observed import ProgramLogged
 from pcmklog.incidents.grades import ACTS
-from pcmklog.incidents.headline import name_cause
+from pcmklog.incidents.main_cause import name_cause
 from pcmklog.incidents.sentences import capitalize_clause
 from pcmklog.incidents.story.choose import Story
 from pcmklog.incidents.story.entry import StoryEntry, WentDown
