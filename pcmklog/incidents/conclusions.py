@@ -166,7 +166,7 @@ def describe_mechanism(claim: Claim) -> str:
     return next(filter(None, (fill_entry("mechanisms", key, names) for key in keys)), "")
 
 
-def describe_reactions(findings: Sequence[Finding], *, has_outage: bool) -> list[str]:
+def describe_reactions(findings: Sequence[Finding], decisions: set[str], *, has_outage: bool) -> list[str]:
     """Return why the cluster answers these faults as it did, for a reader who does not know Pacemaker."""
     codes = {one.id: one.code for one in findings}
     links = {f"{codes.get(cause)} {one.code}" for one in findings for cause in one.caused_by}
@@ -174,7 +174,7 @@ def describe_reactions(findings: Sequence[Finding], *, has_outage: bool) -> list
     reactions = packaged.table("pcmklog.incidents.story", "story.toml")["reactions"]
     fitting = (one for one in reactions.values() if links.intersection(one["links"]))
     fitting = (one for one in fitting if has_outage or not one.get("needs_outage"))
-    return [one["text"] for one in fitting if links.isdisjoint(one.get("unless", ()))]
+    return [one["text"] for one in fitting if (links | decisions).isdisjoint(one.get("unless", ()))]
 
 
 def describe_grounds(claim: Claim) -> str:

@@ -5,7 +5,7 @@ import re
 import pytest
 
 from benchmarks.reactions import Case, judge_case, simulate
-from pcmklog.incidents.decision_sentences import describe_decision
+from pcmklog.incidents.decision_sentences import describe_decision, describe_settings
 from pcmklog.parsers.options import load_options
 from pcmklog.state.placement.explain import explain
 from pcmklog.state.reactions.loose_ties import LooseTies
@@ -209,4 +209,5 @@ def test_an_entry_names_only_options_tests_and_events_that_exist(name):
     assert entry.get("test", "") in TESTS
     assert {kind.split()[0] for kind in entry.get("on", ()) if "." in kind} <= KINDS
     setting = OptionValue("cluster", "stonith-action", "off", "reboot", is_set=True)
-    assert "stonith-action is off (default: reboot)" in describe_decision(Decision(Reaction("stop"), name, (setting,)))
+    describe = describe_settings if entry.get("is_fallback") else describe_decision
+    assert "stonith-action is off (default: reboot)" in describe(Decision(Reaction("stop"), name, (setting,)))

@@ -56,7 +56,7 @@ def adapt_report(report: Report) -> Report:
     }
     rest = set(postmortem["traps"]) - failed  # the count of those that only a command lists
     summary = [entry for entry in postmortem["summary"] if entry["text"] not in rest]
-    return {**report, "postmortem": {**postmortem, **adapted, "summary": summary}}
+    return {**report, "postmortem": {**report["postmortem"], **adapted, "summary": summary}}
 
 
 def _adapt_incident(incident: Incident) -> Incident:

@@ -130,7 +130,7 @@ def _write_part(heading: str, blocks: Iterable[str]) -> list[str]:
 def _write_cause(incident: Incident, label: str = "") -> Iterator[str]:
     """Yield the cause with its grounds, or what is known without one.  A headline may be the cause itself."""
     causes = [_add_proof(one, incident) for one in select_entries(incident, "cause")]
-    acted = min((one["at"] or "" for one in causes if "for_customer" in one), default=None)  # an act comes first
+    acted = min((one["at"] or "" for one in causes if one.get("is_origin")), default=None)  # an act comes first
     effects = [one for one in causes if _is_effect(one, acted)]
     cited = [one for one in incident["evidence"] if one["basis"] == NOTES]
     reactions = _write_paragraph(LABELS["reactions"], [one | {"lines": []} for one in incident.get("reactions", ())])
@@ -141,9 +141,9 @@ def _write_cause(incident: Incident, label: str = "") -> Iterator[str]:
     causes = _limit_quotes([one for one in causes if one not in effects], MAX_QUOTES) or _prove_headline(incident)
     yield _write_paragraph(label, [*causes, *select_entries(incident, "grounds")])
     yield from _write_entries(cited)
-    failures = [one for one in (*effects, *incident.get("failure", ())) if one.get("brief") != ""]
+    failures = [one for one in (*effects, *incident.get("failure", ())) if not one.get("is_omitted")]
     yield _write_paragraph("Trigger", select_entries(incident, "trigger"))
-    failures = _sort_by_time((*_limit_quotes(failures, 1), *_recall_failure(incident)))[:MAX_FAILURES]
+    failures = _sort_by_time(_limit_quotes(failures, 1))[:MAX_FAILURES]
     yield _write_paragraph("What happened" if causes else label, failures)
     yield reactions
     yield _write_paragraph(LABELS["exposure"], select_entries(incident, "exposure"))
@@ -159,16 +159,6 @@ def _add_proof(cause: Entry, incident: Incident) -> Entry:
     return {**cause, "lines": [line for line in lines if facts.format_location(line) in sources]}
 
 
-def _recall_failure(incident: Incident) -> list[Entry]:
-    """Return the fault of a headline that names only its harm and cause to the customer."""
-    title = incident["title"]
-    told = (one["finding"] for one in (*incident["cause"], *incident.get("failure", ())))
-    if "for_customer" not in title or incident.get("not_established") or title["finding"] in told:
-        return []
-    rows = (row for row in incident["timeline"] if title["finding"] in row["findings"])
-    return [make_entry(row["text"], at=row["at"]) for row in islice(rows, 1)]
-
-
 def _prove_headline(incident: Incident) -> list[Entry]:
     """Return the line of a headline that is the cause itself."""
     lines = [line for entry in incident["evidence"] if entry["basis"] != NOTES for line in entry["lines"]]
@@ -180,7 +170,7 @@ def _limit_quotes(entries: Iterable[Entry], most: int) -> list[Entry]:
     kept: list[Entry] = []
     quotes: list[str] = []
     for entry in entries:
-        if (quote := entry["quote"]) and "for_customer" not in entry:
+        if (quote := entry["quote"]) and not entry.get("is_origin"):
             if len(quotes) == most or any(quote in earlier or earlier in quote for earlier in quotes):
                 continue
             quotes.append(quote)
@@ -208,7 +198,7 @@ def _sort_by_time(entries: Iterable[Entry]) -> list[Entry]:
 
 
 def _is_effect(entry: Entry, acted: str | None) -> bool:
-    is_finding = entry["finding"] and "for_customer" not in entry
+    is_finding = entry["finding"] and not entry.get("is_origin")
     return bool(is_finding and acted is not None and (entry["at"] is None or acted < entry["at"]))
 
 

@@ -31,7 +31,7 @@ from pcmklog.incidents.sentences import (
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.report import wording
 from pcmklog.report.data.waits import describe_main_wait, describe_parts
-from pcmklog.report.postmortem.types import Entry, make_entry
+from pcmklog.report.postmortem.types import Entry, make_entry, omit_from_summary
 from pcmklog.rules.advice.table import load_commands
 from pcmklog.rules.engine.causes import load_graph
 from pcmklog.state.resources.tables import Outage
@@ -80,7 +80,7 @@ def write_impact(report: IncidentReport) -> list[Entry]:
         if not isinstance(one, ServiceDown | PrimaryLost) and (text := describe_claim(one)):
             entry = make_entry(text, basis=one.basis)
             if isinstance(one, NoOutage) and _adds_nothing(one):
-                entry["brief"] = ""
+                omit_from_summary(entry)
             entries.append(entry | {"is_minor": True} if outages and isinstance(one, ServicesMoved) else entry)
     if outages and report.locked_out:
         view, first = CLUSTERS_VIEW.format(resource=report.locked_out), entries[0]
@@ -172,7 +172,9 @@ def write_states(report: IncidentReport, *, is_alone: bool) -> list[Entry]:
     texts = describe_end_states(report.state) if is_whole else map(describe_claim, known)
     news = " ".join(describe_end_states([one for one in known if not _is_in_impact(one, report)][:MAX_STATES]))
     entries = _limit([*map(make_entry, texts)], MAX_STATES, "entry")
-    entries = [entry | {"brief": "" if at else news} for at, entry in enumerate(entries)]
+    entries = [
+        omit_from_summary(entry) if at or not news else entry | {"brief": news} for at, entry in enumerate(entries)
+    ]
     incident = report.incident
     if not (report.state or report.outages) and incident.recovery.fact.is_yes and incident.recovered:
         entries = [make_entry(f"The cluster had recovered from this incident by {clock(incident.recovered)}.")]

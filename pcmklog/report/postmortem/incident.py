@@ -36,7 +36,7 @@ from pcmklog.model import SEVERITIES
 from pcmklog.report import wording
 from pcmklog.report.postmortem.effects import count_rest, write_impact, write_states, write_steps_remark
 from pcmklog.report.postmortem.numbers import describe_numbers
-from pcmklog.report.postmortem.types import Entry, Incident, Steps, make_entry
+from pcmklog.report.postmortem.types import Entry, Incident, Steps, make_entry, omit_from_summary
 from pcmklog.rules.advice.plan import Plan, Stage
 from pcmklog.rules.engine.causes import load_graph
 from pcmklog.state.resources.blocked import REPORTING_VARIANTS
@@ -78,13 +78,13 @@ def _write_parts(
     trigger = _write_triggers(report)
     if report.first_failure and not explained:
         _leave_to_headline(report, report.first_failure, [*cause, *trigger], evidence)
-        if report.open_trigger and trigger[1:] and trigger[0].get("brief") == "":
-            trigger[-1]["brief"] = ""  # it would refer to nothing
+        if report.open_trigger and trigger[1:] and trigger[0].get("is_omitted"):
+            omit_from_summary(trigger[-1])  # it would refer to nothing
     facts = [_write_claim(report, cite_finding(finding)) | {"is_main_fact": True} for finding in report.main_facts]
     worse = [_write_aggravation(report, claim) for claim in report.worse]
     if report.second_fault and not explained:
         for entry in (entry for entry in (*facts, *worse) if entry["finding"] == report.second_fault.finding.id):
-            entry["brief"] = ""
+            omit_from_summary(entry)
     heading = _make_entry(report, headline, Sentence(title.text))
     if title.before or title.after:
         heading["for_customer"] = title.paragraph
@@ -93,7 +93,7 @@ def _write_parts(
         and headline.finding.variant in REPORTING_VARIANTS
         and any(isinstance(one, NoPlace) for one in report.cause)
     ):
-        failure[0]["brief"] = ""  # it only lists the causes
+        omit_from_summary(failure[0])  # it only lists the causes
     if there := _format_local_time(headline.at, local_time):
         (failure[0] if failure else heading)["local_time"] = there
     quoted = (line["text"] for entry in (*evidence, *cause) for line in entry["lines"])
@@ -147,7 +147,7 @@ def _write_parts(
 def _leave_to_headline(report: IncidentReport, first: Found, entries: Sequence[Entry], evidence: list[Entry]) -> None:
     """Keep a screen from repeating the failure that opens the headline, and make its line the proof."""
     for entry in (entry for entry in entries if entry["finding"] == first.finding.id):
-        entry["brief"] = ""
+        omit_from_summary(entry)
         if entry.get("grade") != "failure":  # no view shows that one
             entry["lines"] = []
     others = [entry for entry in entries if entry["finding"] != first.finding.id]
@@ -170,8 +170,9 @@ def write_plan(plan: Plan) -> Steps:
 
 def _write_reactions(report: IncidentReport) -> Iterator[Entry]:
     """Yield how the cluster answers such faults in general, and then the settings that decided here."""
-    for text in describe_reactions(report.findings, has_outage=bool(report.outages)):
-        yield make_entry(text, basis="inferred") | {"brief": ""}
+    shown = {told.decision.entry for told in report.decisions if told.is_shown}
+    for text in describe_reactions(report.findings, shown, has_outage=bool(report.outages)):
+        yield omit_from_summary(make_entry(text, basis="inferred"))
     if report.decisions:
         from pcmklog.report.postmortem.reactions import write_decisions  # noqa: PLC0415 - few bundles have any
 
@@ -218,7 +219,7 @@ def _write_grounds(report: IncidentReport) -> list[Entry]:
     mechanism = "" if is_followed else describe_mechanism(first)  # it would seem to be of the last
     doubts = describe_grounds(replace(first, grounds=tuple(one for one in first.grounds if one.kind in DOUBTS)))
     text, brief = (f"{mechanism} {tests}".strip() for tests in (describe_grounds(first), doubts))
-    return [make_entry(text) | {"for_customer": brief, "brief": brief}] if text else []
+    return [make_entry(text) | {"for_customer": brief, "brief": brief, "is_omitted": not brief}] if text else []
 
 
 def _write_open_failures(report: IncidentReport) -> list[Entry]:
@@ -278,7 +279,9 @@ def _make_entry(report: IncidentReport, claim: AnyClaim, sentence: Sentence, *, 
         entry["for_customer"] = f"A known problem: {describe_claim(claim)}."
     elif isinstance(claim, RuleStates) and claim.role == "cause":
         entry["for_customer"] = entry["brief"] = state_claim(replace(claim, at=None))
-    return entry
+    else:
+        return entry
+    return entry | {"is_origin": True}
 
 
 def _write_claim(report: IncidentReport, claim: AnyClaim, *, has_line: bool = False) -> Entry:
@@ -305,7 +308,10 @@ def _write_causes(
         has_line = not is_quoted and (shows_root or not isinstance(claim, Found))
         entry = _make_entry(report, claim, sentence, has_line=has_line)
         lead = "Another cause: " if claim in changes and claim.evidence != changes[0].evidence else ""
-        if isinstance(claim, ACTS) and claim.role in ("cause", "before"):
+        is_act = isinstance(claim, ACTS) and claim.role in ("cause", "before")
+        if is_act or lead or (isinstance(claim, EffectStands) and claim.role == "cause"):
+            entry["is_origin"] = True
+        if is_act:
             act, line = replace(claim, role="before"), report.find_line(claim)
             dated, bare = (introduce_claim(one, line).text for one in (act, replace(act, at=None, node=None)))
             bare = f"According to the log, {bare}"
@@ -323,7 +329,7 @@ def _write_causes(
         if claim.finding and claim.finding.code.startswith((*load_graph().of_stack, *load_graph().of_setup)):
             entry["needs_proof"] = True
         if claim in repeated:
-            entry["brief"] = ""
+            omit_from_summary(entry)
         yield entry if sentence.text else entry | {"at": None}
 
 
@@ -337,11 +343,12 @@ def _merge_barriers(claims: Sequence[AnyClaim], entries: Sequence[Entry]) -> Non
         one.reason.kind in SET_BY_NODE for one in claims if isinstance(one, NoPlace) and one.reason.of_nodes
     )
     for words, shared in (one for one in alike.items() if len(one[1]) > 1):
-        for at, (_, entry) in enumerate(shared):
-            entry["brief"] = "" if at else f"{listing(node for node, _ in shared).join(words)}."
+        shared[0][1].update({"brief": f"{listing(node for node, _ in shared).join(words)}.", "is_omitted": False})
+        for _, entry in shared[1:]:
+            omit_from_summary(entry)
         acts = [own for one, own in zip(claims, entries, strict=True) if isinstance(one, ACTS) and one.role == "before"]
         for entry in acts[1:] if is_by_node and len(acts) == len(shared) else ():
-            entry["brief"] = ""
+            omit_from_summary(entry)
 
 
 def _repeats_headline(claim: AnyClaim, commands: Collection[object]) -> bool:

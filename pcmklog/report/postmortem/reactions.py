@@ -36,6 +36,7 @@ def write_decisions(
         is_minor |= has_cause and not is_rare(decision)
         yield entry | {
             "brief": short,
+            "is_omitted": not told.is_shown,
             "for_customer": short,
             "is_minor": is_minor,
             "settings": write_settings(decision),

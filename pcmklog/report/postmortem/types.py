@@ -63,7 +63,9 @@ class Entry(TypedDict):
     grade: NotRequired[str | None]  # under `cause`: cause, failure or suspect
     test: NotRequired[str]  # of a suspect: the step that would decide
     for_customer: NotRequired[str]  # its words in `--format postmortem`, where they differ
-    brief: NotRequired[str]  # its words on the first screen, where they differ; empty if that has said it
+    brief: NotRequired[str]  # its words on the first screen, where they differ; empty if it `is_omitted`
+    is_omitted: NotRequired[bool]  # from short views, to which it adds no fact
+    is_origin: NotRequired[bool]  # an act or a standing condition, and no event that came of one
     is_exposure: NotRequired[bool]  # under `trigger`: it came after the first failure, and only brought it to light
     needs_proof: NotRequired[bool]  # no summary shows this cause without its line
     is_main_fact: NotRequired[bool]  # no summary leaves it out
@@ -496,6 +498,12 @@ def list_stop_sections(postmortem: Postmortem) -> list[tuple[str, list[Entry]]]:
     sections = ("Planned interruptions", postmortem["planned"]), ("Other stops", postmortem.get("other_stops", []))
     left = ((heading, [entry for entry in own if not entry.get("is_of_work")]) for heading, own in sections)
     return [(heading, entries) for heading, entries in left if entries]
+
+
+def omit_from_summary(entry: Entry) -> Entry:
+    """Mark an entry as one that only the long views show, and return it."""
+    entry["is_omitted"], entry["brief"] = True, ""
+    return entry
 
 
 def select_entries(incident: Incident, part: Part) -> list[Entry]:

@@ -145,7 +145,7 @@ class IncidentWriter:
         if not self.details or part == "reactions":
             if part == "ruled_out" and self.has_cause:
                 return []
-            entries = [one | {"text": one.get("brief", one["text"])} for one in entries if one.get("brief") != ""]
+            entries = [one | {"text": one.get("brief") or one["text"]} for one in entries if not one.get("is_omitted")]
         if part in ("evidence", "suspects"):
             entries = [entry for entry in entries if entry.get("test") or not self._is_quoted(entry)]
         if part == "grounds" and not self.details:

@@ -118,7 +118,7 @@ def _list_bystanders(store: Store) -> list[Event]:
     accounts, harmed = set(), set()
     for event in denials:
         account, at = (event.node, event.fields["uid"]), event.ts
-        if at is None or failures.first(event.node, at - REFUSAL_S, at + REFUSAL_S):
+        if at is None or event.node is None or failures.first(event.node, at - REFUSAL_S, at + REFUSAL_S):
             harmed.add(account)
         elif int(event.fields["uid"]) >= FIRST_USER_ID or work.first(event.node, at, at + EPISODE):
             accounts.add(account)
