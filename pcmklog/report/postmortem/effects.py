@@ -70,6 +70,8 @@ def write_impact(report: IncidentReport) -> list[Entry]:
             "for_customer": whole,
             "brief": shared.get(id(claim), brief),
         }
+        if not shared.get(id(claim), brief):  # an earlier sentence has it too
+            omit_from_summary(words)
         if not outages and (wait := _describe_main_wait(report, claim.outage)):
             words["brief"] += f" {wait}"
             words["for_customer"] += f" {wait}"
