@@ -197,9 +197,8 @@ def describe_incident(report: IncidentReport) -> Details:
     """Return what an event says about an incident."""
     row, headline = build_incident_row(report), report.headline.finding
     title, brief = row["sentence"], row["brief"]
-    if (headline.code in STAGES or headline.code in IMPLY_LOSS) and report.headline not in (
-        own := write_headline(report)
-    ).events:
+    own, is_loss = write_headline(report), headline.code in STAGES or headline.code in IMPLY_LOSS
+    if is_loss and report.headline not in own.events:
         title = f"{title} {row['event']}"  # a title names each fencing and lost node
         brief = narrate_incident(report, own._replace(events=[report.headline]), with_effects=False)
     return {
