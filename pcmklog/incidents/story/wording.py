@@ -174,16 +174,15 @@ def _summarize_finding(finding: Finding) -> str:
 
 def summarize_cause(report: IncidentReport) -> str:  # noqa: PLR0911 - one case for each answer
     """Return the cause of an incident in a few words, for a table; a view shortens a long quote."""
+    is_root_cause = report.grade == "cause" and report.root.code not in load_graph().seldom
     match cause := report.main_cause:
         case None if report.root.variant in load_graph().deliberate:
             return "requested by hand"
-        case None if report.diagnosis is None and report.grade != "cause":
+        case None if report.diagnosis is None and (is_symptom(report.root) or not is_root_cause):
             return "not examined"
         case None if stated := next(filter(states_reason, (report.root, report.headline.finding)), None):
             return stated.quote
-        case None if not is_symptom(report.root) and (
-            report.grade == "cause" or report.root is report.headline.finding
-        ):
+        case None if not is_symptom(report.root) and (is_root_cause or report.root is report.headline.finding):
             return _summarize_finding(report.root)
         case None:
             return "not in the logs" if report.diagnosis and report.diagnosis.nothing_found else "not determined"
