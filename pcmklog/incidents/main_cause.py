@@ -28,7 +28,7 @@ GENERAL = (concluded.NodeUnavailable, RuleStates, NoPlace, Found)
 
 def choose_main_cause(report: IncidentReport) -> AnyClaim | None:
     """Return the most telling claim on the cause of an incident; one that can be named in a clause comes first."""
-    causes = [claim for claim in report.select_graded("cause") if claim.role == "cause"]
+    causes = [claim for claim in report.select_graded("cause") if claim.role == "cause" and claim.basis != "same time"]
     if any(isinstance(claim, concluded.ParameterChanged) for claim in causes):  # it led to what the agent said
         causes = [claim for claim in causes if not is_meaning_of_line(claim)]
     causes.sort(key=lambda claim: (_is_one_barrier(report, claim), _rank_generality(claim)))
