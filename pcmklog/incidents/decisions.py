@@ -47,7 +47,7 @@ def list_incident_decisions(store: Store, incident: Incident, findings: Sequence
     if (span := _find_span(incident)) is None:
         return []
     resources = _collect_resources(incident, findings)
-    failed = {strip_instance(name) for own in findings if own.severity != "info" for name in own.resources}
+    failed = {strip_instance(name) for own in findings if own.operation for name in own.resources}
     harm = _collect_harm(store, span, incident.outages, failed)
     is_of_stack = bool(incident.absences) or not all(finding.resources for finding in findings)
     found = (each for each in list_decisions(store, *span) if _is_about(each, resources) and _has_decided(each, harm))
@@ -76,6 +76,8 @@ def _has_decided(decision: Decision, harm: _Harm) -> bool:
     if need and subjects.isdisjoint(harm.subjects[need]):
         return False
     if is_fallback(decision) or (entry.get("is_wait") and reaction.seconds < MIN_WAIT_SHARE * harm.downtime_s):
+        return False
+    if entry.get("unless_failed") and harm.subjects["failure"]:
         return False
     is_by_group = all(setting.scope == "group" for setting in decision.settings)
     if entry.get("is_surprise") and not is_by_group:

@@ -362,13 +362,12 @@ def _sequences(report: Report) -> str:
     found = get_rows(report, "sequences")
     if not found:
         return "no startup or shutdown in these logs"
-    outcomes = [
-        sequence.get("outcome") for sequence in found if not (_bad(sequence) or has_open_error(report, sequence))
-    ]
+    outcomes = [sequence.get("outcome") for sequence in found if not _bad(sequence)]
+    verdict = "completed" if any(has_open_error(report, sequence) for sequence in found) else "without problems"
     cut = outcomes.count("cut off")
     unfinished = f", {cut:,} not finished when the log ends" if cut else ""
     total = wording.format_count(len(found), "startup or shutdown sequence")
-    return f"{total}, {len(outcomes) - cut:,} without problems{unfinished}"
+    return f"{total}, {len(outcomes) - cut:,} {verdict}{unfinished}"
 
 
 def _bad(sequence: Row) -> bool:

@@ -138,7 +138,7 @@ def test_every_view_has_the_backup_and_the_guide_but_no_cleanup(run, tmp_path):
     assert advice
     answers = run("why", LOCKED, "ledger-db").stdout, run("check", LOCKED).stdout
     for text in (*views.values(), *single, *advice, *answers):
-        assert_in_order(text, "pg_dumpall", "rebuild-replica")
+        assert_in_order(text, "pg_dumpall", "the guide" if text is views["postmortem"] else "rebuild-replica")
         assert not CLEANUP.search(text)
 
 

@@ -138,7 +138,7 @@ def test_the_invariants_notice_their_breach():
         ("remounted-noexec", "because /opt/lb was remounted with noexec .* remount,exec /opt/lb", "namei"),
         ("older-program-restored", "was overwritten .* ops ran: rsync .* reinstall its package", "whether the change"),
         ("agent-package-upgraded", "site-agents was changed .* spool_dir .* from 1.4 to 2.0", "Reinstall"),
-        ("fenced-by-unseen-peer", "Cause Not established. Made worse by: pcmk-1 gets no quorum", "Cause pcmk-1"),
+        ("fenced-by-unseen-peer", "Cause Not established.*Made worse by: pcmk-1 gets no quorum", "Cause pcmk-1"),
     ],
 )
 def test_the_screen_says_what_the_logs_show_and_no_more(name, said, unsaid):

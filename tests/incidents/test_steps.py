@@ -54,7 +54,7 @@ def list_actions(report):
 def describe(report):
     said = [f"{one['severity']} {one['code']} {one['title']}" for one in report["findings"]]
     for incident in report["incidents"]:
-        said.append(f"headline: {incident['sentence']}")
+        said.append(f"headline: {incident['event']}")
         said += (f"{one['role']}: {one['text']}" for one in (incident["diagnosis"] or {}).get("statements", ()))
     return "\n".join([*said, *(f"step {n}: {step}" for n, step in enumerate(list_actions(report), 1))])
 

@@ -86,8 +86,8 @@ def test_why_names_the_settings_of_a_move_that_scores_decided(run):
 
 @pytest.mark.parametrize("name", LEADS)
 def test_a_setting_without_a_tie_is_only_a_lead(run, name):
-    report, _ = read(name)
-    assert report["postmortem"]["reactions"] == []
+    report, screen = read(name)
+    assert LEADS[name] not in screen
     done = run("evidence", SAMPLES / f"settings/{name}.tar.xz", "--around", report["bundle"]["span"][1][:19])
     assert LEADS[name] in " ".join(done.stdout.split())
 

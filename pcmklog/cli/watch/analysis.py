@@ -15,6 +15,7 @@ import tarfile
 import tempfile
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import suppress
+from dataclasses import replace
 from multiprocessing.connection import Connection
 from pathlib import Path
 from time import time
@@ -198,6 +199,8 @@ def describe_incident(report: IncidentReport) -> Details:
     row, headline = build_incident_row(report), report.headline.finding
     title, brief = row["sentence"], row["brief"]
     own, is_loss = write_headline(report), headline.code in STAGES or headline.code in IMPLY_LOSS
+    if report.headline.omits_quote and report.headline in own.events:  # no row below a title has that
+        title = write_headline(replace(report, headline=replace(report.headline, omits_quote=False))).text
     if is_loss and report.headline not in own.events:
         title = f"{title} {row['event']}"  # a title names each fencing and lost node
         brief = narrate_incident(report, own._replace(events=[report.headline]), with_effects=False)

@@ -151,6 +151,7 @@ class Lead(NamedTuple):
     other_nodes: tuple[str, ...] = ()
     is_routine: bool = False
     repeats: tuple[Lead, ...] = ()
+    burst: tuple[Lead, ...] = ()  # the lesser leads whose lines are among its own
 
 
 class Limit(NamedTuple):

@@ -142,7 +142,8 @@ def _join_bursts(leads: Sequence[Lead]) -> list[Lead]:
             continue
         same = (place for place in sorted(places) if _is_same_burst(joined[place], line))
         if (place := next(same, None)) is not None:
-            joined[place] = joined[place]._replace(lines=(*joined[place].lines, line.proof, *lead.lines))
+            best = joined[place]
+            joined[place] = best._replace(lines=(*best.lines, line.proof, *lead.lines), burst=(*best.burst, lead))
         else:
             by_second.setdefault((lead.node, second), []).append(len(joined))
             joined.append(lead)

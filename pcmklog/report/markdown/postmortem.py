@@ -160,7 +160,9 @@ def _add_proof(cause: Entry, incident: Incident) -> Entry:
 
 
 def _prove_headline(incident: Incident) -> list[Entry]:
-    """Return the line of a headline that is the cause itself."""
+    """Return the line of a headline that is the cause itself, unless a setting explains it."""
+    if any(not entry.get("is_omitted") for entry in incident.get("reactions", ())):
+        return []
     lines = [line for entry in incident["evidence"] if entry["basis"] != NOTES for line in entry["lines"]]
     return [make_entry("The log states the fault:", [line], quote=format_message(line["text"])) for line in lines[:1]]
 

@@ -178,6 +178,8 @@ class IncidentWriter:
             is_core = (part == "cause" and at < (main if quoted else 1)) or (part == "impact" and not at)
             if self.is_first and not self.details:
                 own = ALWAYS if is_core else self._raise_rank(part, entry, at, own)
+                if part == "failure" and not at:  # it has the label of those that stay
+                    own = min(self._rank_failure(other, place, own) for place, other in enumerate(entries))
             leader = self.title if is_core and part == "cause" and self.position == "later" else None
             lines = self._write_entry("" if at else label, entry)
             is_proof = part == "cause" or not self.has_cause or self.details
@@ -209,11 +211,15 @@ class IncidentWriter:
             return ESSENTIAL if is_long or entry.get("is_minor") else ALWAYS
         if (part in TRIGGERING and not at and entry["finding"]) or (part == "grounds" and entry["basis"] == UNKNOWN):
             return ESSENTIAL  # a fault that the cause does not explain
-        is_all_known = self.guards_failure and not at
-        main = ALWAYS if self._select("reactions") else FIRST  # a setting is no reason to leave out a main failure
-        if part == "failure" and not at and self.is_failure_proof:
-            return ALWAYS if entry["quote"] else main
-        return main if part == "failure" and (is_all_known or self._is_leading_fencing(entry)) else rank
+        return self._rank_failure(entry, at, rank) if part == "failure" else rank
+
+    def _rank_failure(self, entry: Entry, at: int, rank: int) -> int:
+        """Return the rank of a failure: a fencing always stays, and so does the message that is the only proof."""
+        quoted = next((own for own in self._select("failure") if own["quote"]), None)
+        is_proof = entry == quoted and (self.is_failure_proof or not self.has_cause)
+        if is_proof or facts.is_fencing(self.out.by_id.get(entry["finding"], {})):
+            return ALWAYS
+        return min(rank, FIRST) if not at and (self.guards_failure or self.is_failure_proof) else rank
 
     def _write_suspects(self, entries: Sequence[Entry], rank: int) -> Iterator[LineBlock]:
         before = self.title

@@ -23,7 +23,9 @@ def write_key_lines(out: ParagraphWriter, entries: Sequence[Entry]) -> list[Line
     for entry in entries:
         at = wording.parse_display_time(entry["at"])
         words = [f"on {at:%Y-%m-%d}:"] if at and last and at.date() != last.date() else []
-        words.append(wording.shorten(entry["text"] or format_message(entry["lines"][0]["text"]), MAX_CHARS))
+        is_quoted = entry.get("needs_proof") or not entry["text"]
+        quote = format_message(entry["lines"][0]["text"]) if is_quoted else ""
+        words.append(wording.shorten(f"{entry['text']} {quote}".strip(), MAX_CHARS))
         for line in entry["lines"]:
             place, node = out.cite(line), line["node"] or ""
             words.append(f"({place})" if node in place else f"({node}, {place})")

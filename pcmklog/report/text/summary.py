@@ -354,7 +354,8 @@ class _Screen(ParagraphWriter):
         work = [entry for entry in self.postmortem.get("planned_work", ()) if not entry["is_minor"]]
         for entry in work[-MAX_BRIEF_WORK:]:
             text = wording.date_work(self.report, entry, "brief")
-            yield LineBlock(FIRST, self.wrap(text, StyledText("Planned work: ", "head"), indent="  "))
+            rank = ALWAYS if entry["deviations"] else FIRST
+            yield LineBlock(rank, self.wrap(text, StyledText("Planned work: ", "head"), indent="  "))
 
     def _write_other_downtime(self) -> Iterator[LineBlock]:
         """Yield the work with the longest downtime apart from the incidents: the customer may mean that one."""

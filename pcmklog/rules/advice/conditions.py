@@ -109,6 +109,17 @@ def _do_all_nodes_run(goal: Goal, state: FinalState) -> bool:
     return not (is_leaving or _list_out(goal._replace(nodes=()), state))
 
 
+def _list_unseen(goal: Goal, state: FinalState) -> Collection[str]:
+    """Return the absent nodes that the cluster fences once it has quorum; not those that it has seen leave."""
+    if not (state.select("no-quorum") and state.environment.may_fence):
+        return ()
+    placement = state.placement
+    is_current = placement and state.running and placement.cib.has_status and not placement.cib.has_quorum
+    shown = placement.nodes.values() if placement and is_current else ()
+    clean = {node.name for node in shown if not (node.is_online or node.unclean_because)}
+    return {*_list_out(goal, state)} - {*_list_lost(state)} - clean
+
+
 def _list_late(goal: Goal, state: FinalState) -> Collection[str]:
     """Return the nodes that can be fenced while they start, because the first of them bring the quorum."""
     has_device = QDEVICE in state.environment.companions
@@ -163,11 +174,7 @@ ANNOUNCEMENTS: Mapping[str, Callable[[Goal, FinalState], Iterable[str]]] = {
     "first-start": lambda goal, state: {goal.get("resource")}.intersection(state.untried),
     "checks": lambda goal, _: [goal.get("resource") or "the services"],
     "lone-start": lambda goal, state: goal.nodes if _can_act_alone(goal, state) else (),
-    "startup-fencing": lambda goal, state: (
-        {*_list_out(goal, state)} - {*_list_lost(state)}
-        if state.select("no-quorum") and state.environment.may_fence
-        else ()
-    ),
+    "startup-fencing": _list_unseen,
     "late-fencing": _list_late,
     "unclean-stop": lambda goal, state: goal.nodes if state.environment.may_fence else (),
     "second-copies": lambda _, state: () if state.environment.may_fence else _list_lost(state),

@@ -30,6 +30,7 @@ TESTS: Mapping[str, Callable[[OptionValue, Reaction], bool]] = {
     "lowered": lambda setting, _: 0 < parse_int(setting.value) < parse_int(setting.default or ""),
     "omits": lambda setting, reaction: reaction.node.lower() not in WORD.findall(setting.value.lower()),
     "fits": lambda setting, wait: MIN_SHARE * wait.seconds <= setting.seconds <= wait.seconds + SLACK_S,
+    "dominates": lambda setting, wait: wait.seconds / 2 < setting.seconds <= wait.seconds + SLACK_S,
     "reached": lambda setting, wait: not wait.seconds or abs(setting.seconds - wait.seconds) <= SLACK_S,
     "exceeded": lambda setting, reaction: 0 < parse_int(setting.value) < reaction.number,
 }
