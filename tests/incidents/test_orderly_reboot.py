@@ -71,7 +71,7 @@ def test_a_clone_that_settles_in_the_first_start_is_no_stop(tmp_path, served, st
 def test_drbd_may_see_the_socket_close_before_its_peer_says_why(tmp_path, state, is_routine):
     closed = (104, "n2", "kernel: error: drbd r0: meta connection shut down by peer.")
     left = (104.1, "n2", f"kernel: drbd r0: peer( Secondary -> Unknown ) conn( Connected -> {state} )")
-    assert (analyze_shop(tmp_path, closed, left)["postmortem"]["result"] == "No faults found") == is_routine
+    assert (analyze_shop(tmp_path, closed, left)["postmortem"]["mood"] == "healthy") == is_routine
 
 
 @pytest.mark.parametrize(("nodes", "stops"), [(["n1"], 0), (["n1", "n2"], 1)])

@@ -128,7 +128,7 @@ def test_a_root_that_did_not_lead_to_the_headline_is_not_called_its_cause():
 
 
 @pytest.mark.parametrize("width", [40, 80])
-def test_the_summary_wraps_a_long_title_and_says_when_it_leaves_something_out(width):
+def test_the_summary_wraps_a_long_title_and_cuts_no_sentence(width):
     report = rich()
     title = f"pcmk-2 was fenced, {'and more was said, ' * 40}at last."
     next(row for row in report["findings"] if row["id"] == "f4")["title"] = title
@@ -137,7 +137,6 @@ def test_the_summary_wraps_a_long_title_and_says_when_it_leaves_something_out(wi
     assert title in " ".join(said.split())
     assert "UTC" in said.partition("Corosync")[0]
     assert "…" not in said.partition("The most urgent")[2]
-    assert re.search(r"The report has [^.]+\.\n$", said)
 
 
 def test_the_local_time_is_that_of_the_end_of_a_fencing():

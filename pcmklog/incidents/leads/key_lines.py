@@ -177,6 +177,8 @@ class _Sieve:
             return line.program == "kernel"
         if line.ts < self._worked and any(relation.kind in ("failed", "needed") for relation in lead.relations):
             return False  # it has started since
+        if lead.other_nodes and lead.times > 1 and self._focus.was_well((lead.first or inf) + SET_UP_S):
+            return False  # all nodes had it before
         if is_of_agent(line.program) and line.ts > self._focus.moments[-1].at:
             return False  # of the recovery
         if is_of_cluster(line):  # what it only notes after the failure is its reaction

@@ -48,7 +48,7 @@ def _paper(report: Report, nodes: Sequence[str], span: tuple[int, int] | None, m
 def format_title(report: Report) -> str:
     """Return the title of the drawing: the bundle's name and the report's result."""
     name = str(facts.get_section(report, "bundle").get("name") or "cluster")
-    return wording.flatten_text(f"{name}: {report['postmortem']['result']}")
+    return wording.flatten_text(f"{name}: {facts.get_section(report, 'postmortem').get('result', 'No result')}")
 
 
 def draw(drawn: Scene) -> str:

@@ -77,5 +77,5 @@ def test_a_circumstance_replaces_no_finding():
 
 def test_a_fleet_gets_the_names_that_earlier_releases_stored():
     claims = conclude("ChangeLost", SUPPORT, kind="mtu"), conclude("PortHeld", SUPPORT), conclude("misstep", SUPPORT)
-    report = SimpleNamespace(select_graded=lambda _: claims)
+    report = SimpleNamespace(select_graded=lambda _: claims, root=SimpleNamespace(code="RSC802", variant=""))
     assert list_cause_kinds(report) == ["change lost (mtu)", "concluded (misstep)", "port held"]
