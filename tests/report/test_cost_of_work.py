@@ -61,3 +61,11 @@ def test_a_file_from_before_the_start_needs_no_reload(tmp_path, written, misstep
     for name in files:
         os.utime(folder / name, (at, at))
     assert [misstep.kind for work in list_work(examine([folder]).store) for misstep in work.missteps] == missteps
+
+
+@pytest.mark.slow
+def test_work_has_the_whole_stop_of_a_group():
+    told = sample_report(SAMPLES / "lab/quorum/alone_after_power_work/files-report.tar.bz2")["postmortem"]
+    (work,), (total,) = told["planned_work"], told["span"]["downtime"]
+    assert total["other"]["outages"] == 0
+    assert total["planned"]["downtime_s"] == work["downtime_s"] == pytest.approx(7.2, abs=0.1)

@@ -24,11 +24,12 @@ from pcmklog.state.planned import list_interrupted
 from pcmklog.state.procedures.model import SETTLING_S, SLACK_S, Work
 from pcmklog.state.procedures.recognition import NEAR_S
 from pcmklog.state.procedures.work import list_work
-from pcmklog.state.resources.tables import Outage
+from pcmklog.state.resources.tables import Outage, group_by_service
 from pcmklog.store import Row, Store
 from pcmklog.words import clock, duration, format_iso, list_first, listing, natural, times, told_on
 
 NO_CHOICE = ("maintenance", "standby", "reboot", "set-up", "restored")  # beside these, no maintenance mode was missing
+NO_WORK = -1
 MAX_SERVICES = 3  # that are named in an entry
 
 
@@ -50,7 +51,7 @@ class ToldWork(NamedTuple):
 
     def list_summed(self) -> list[Outage]:
         """Return the outages whose length its entry gives: those of the services that came back in the end."""
-        left = {row.resource for row in self.outages if row.ended is None}
+        left = {name for row in merge_outages(self.outages) if row.ended is None for name in row.resources}
         return [row for row in self.outages if row.resource not in left]
 
 
@@ -65,10 +66,11 @@ def select_work(
     planned = [work for work in list_work(store) if not any(_is_repair(work, incident) for incident in incidents)]
     told = {row for incident in incidents for row in incident.outages}
     costs: dict[int, list[Outage]] = {}
-    for row in (row for row in list_interrupted(store) if row not in told) if planned else ():
-        dates = (work.date_step_for(row, ordered.get(row, -inf)) for work in planned)
-        steps = ((at, number) for number, at in enumerate(dates) if at is not None)
-        costs.setdefault(max(steps, default=(0.0, -1))[1], []).append(row)
+    for stop in group_by_service(row for row in list_interrupted(store) if row not in told) if planned else ():
+        numbers = [_find_owner(planned, row, ordered.get(row, -inf)) for row in stop]
+        of_stop = max(numbers) if all(row.ended for row in stop) else NO_WORK  # the rest of a group goes with a member
+        for row, number in zip(stop, numbers, strict=True):
+            costs.setdefault(of_stop if number == NO_WORK else number, []).append(row)
     causes = ((claim, report.incident) for report in reports for claim in report.cause if is_misstep(claim))
     blamed = {claim.evidence[0]: incident for claim, incident in causes}
     found = []
@@ -80,6 +82,12 @@ def select_work(
             is_minor = work.procedure.is_routine or (all(caused) if work.missteps else not is_near)
             found.append(ToldWork(work, (*costs.get(number, ()),), hit, is_minor))
     return [told for told in found if window.is_about(row.resource for row in told.outages)]
+
+
+def _find_owner(planned: Sequence[Work], outage: Outage, ordered: float) -> int:
+    """Return the place of the work with the latest step that can have made an outage."""
+    dates = (work.date_step_for(outage, ordered) for work in planned)
+    return max(((at, number) for number, at in enumerate(dates) if at is not None), default=(0.0, NO_WORK))[1]
 
 
 def _is_repair(work: Work, incident: Incident) -> bool:
@@ -118,7 +126,7 @@ def write_work_entry(store: Store, told: ToldWork) -> WorkEntry:
         "nodes": sorted({step.node for step in work.steps} - {""}, key=natural),
         "outcome": told.outcome,
         "is_minor": told.is_minor,
-        "downtime_s": length.seconds if (length := measure_downtime(told.outages)) else 0.0,
+        "downtime_s": length.seconds if (length := measure_downtime(told.list_summed())) else 0.0,
         "incidents": [incident.id for incident in told.incidents],
         "steps": steps,
         "deviations": [*map(describe_misstep, work.missteps)],

@@ -72,11 +72,13 @@ def _list_outages(stops: Stops, reports: Sequence[IncidentReport]) -> Iterator[_
             lane = "service", (member and member.parent) or row.resource
             yield _Item(lane, kind, row.began, coalesce(row.ended, row.began if row.is_removed else inf), incident, row)
 
-    for stop in stops.planned:
-        yield from list_items(merge_outages(stop.outages), "planned")
-    of_work = {row for told in stops.work for row in told.list_summed()}
+    of_work = [row for told in stops.work for row in told.list_summed()]
+    asked = [row for stop in stops.planned for row in stop.outages]
+    planned = dict.fromkeys((*of_work, *asked))
+    for is_over in (True, False):  # an outage that lasts would swallow the later ones of its group
+        yield from list_items(merge_outages(row for row in planned if bool(row.ended) == is_over), "planned")
     for rows in (*stops.older, *(stop.outages for stop in stops.others)):
-        yield from list_items(merge_outages(rows), "planned" if of_work.issuperset(rows) else "stop")
+        yield from list_items(merge_outages(row for row in rows if row not in planned), "stop")
     for report in reports:
         yield from list_items([one.outage for one in report.outages], "outage", report.incident.id)
 
