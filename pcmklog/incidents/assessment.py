@@ -336,7 +336,7 @@ class Assessment:
             return [*claims, *[replace(self.cite_finding(self.root, "same time"), role="clue")] * is_open], []
         if self.root is self.headline or self.diagnosis.is_trigger or self.is_root_restated:
             return claims, []
-        root = replace(self.cite_finding(self.root, self._find_basis()), role="cause")
+        root = replace(self.cite_finding(self.root, self._find_basis()), role="cause", earlier=self._list_lost_votes())
         if self.is_linked or self.root.at is None:
             return [root, *claims], []
         if any(isinstance(claim, NodeUnavailable) for claim in claims):
@@ -344,6 +344,15 @@ class Assessment:
         at = next((claim.at for claim in claims if hasattr(claim, "quote")), None)
         is_nearer = at is not None and abs(at - (self.headline.at or at)) < abs(at - self.root.at)
         return (claims, [root]) if is_nearer or self.prolonging else ([], [root, *claims])
+
+    def _list_lost_votes(self) -> tuple[Finding, ...]:
+        """Return the earlier ends of Corosync on nodes that were still out when that of the root cost the quorum."""
+        root, graph = self.root, causes.load_graph()
+        if root.at is None or root.code not in graph.lost_messaging or self.headline.code not in graph.halting:
+            return ()
+        out = {away.node for away in self.incident.absences if (away.rejoined or inf) > root.at} - {root.node}
+        alike = (fault for fault in self.findings if (fault.code, fault.variant) == (root.code, root.variant))
+        return tuple(fault for fault in alike if fault.node in out and (fault.at or inf) <= root.at)
 
     def _cite_restart(self, role: Role) -> list[AnyClaim]:
         """Return the start that failed after the first failure, unless a line of it is quoted in that role."""

@@ -23,6 +23,11 @@ def get_time_of_effect(finding: Finding) -> float | None:
     return finding.until if get_impact(finding.code).at_end and finding.until is not None else finding.at
 
 
+def locate_findings(findings: Sequence[Finding]) -> str:
+    """Return the node and time of each finding."""
+    return listing(f"on {finding.node} at {clock(finding.at)}" for finding in findings)
+
+
 def describe_effect(group: Sequence[Finding], names: str = "", *, is_opening: bool = False) -> str:
     """Return one phrase for findings of one code, with `names` in place of their nodes.
 

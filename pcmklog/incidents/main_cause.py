@@ -11,7 +11,7 @@ from pcmklog.incidents.conclusions import name_concluded
 from pcmklog.incidents.diagnosis.catalogue import fill_entry, get_entry
 from pcmklog.incidents.failures.reasons import classify_reason, extract_arguments
 from pcmklog.incidents.grades import is_meaning_of_line
-from pcmklog.incidents.impact import describe_effect, get_impact
+from pcmklog.incidents.impact import describe_effect, get_impact, locate_findings
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.lessons import find_reason_lesson
 from pcmklog.incidents.open_failures import OF_ONE_RESOURCE
@@ -120,7 +120,8 @@ def name_cause(claim: AnyClaim) -> str:
         case NoPlace():
             return claim.reason.text
         case Found():
-            return get_impact(claim.finding.code).text and describe_effect([claim.finding])
+            earlier = f", as it had {locate_findings(claim.earlier)}" if claim.earlier else ""
+            return get_impact(claim.finding.code).text and describe_effect([claim.finding]) + earlier
         case _:
             return _name_conclusion(claim)
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from bisect import bisect_left, bisect_right
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from math import inf
 from operator import attrgetter
 from typing import NamedTuple
@@ -47,7 +47,11 @@ Claims = Iterator[tuple[Outage, int]]
 
 
 def assign_outages(
-    outages: Sequence[Outage], owners: Sequence[Owner], shut_down: Sequence[Outage] = (), barred: Sequence[Outage] = ()
+    outages: Sequence[Outage],
+    owners: Sequence[Owner],
+    shut_down: Sequence[Outage] = (),
+    barred: Sequence[Outage] = (),
+    date_by_request: Callable[[Outage], Outage] = lambda outage: outage,
 ) -> list[tuple[Outage, ...]]:
     """Return the outages of each owner.  All are in order of time; see `select_shut_down` and `list_barred`.
 
@@ -58,7 +62,7 @@ def assign_outages(
     book = _Assignment([row for row in outages if row.cause != "removed" or row.resource in deleted], owners)
     book.grant(book.claim_by_time("node lost", "no quorum", "paused"))
     book.grant(book.claim_failed())
-    book.grant(book.claim_named())
+    book.grant(book.claim_named(date_by_request))
     book.grant(book.claim_groups())
     book.grant(book.claim_by_time("failed", "recovery", NO_WRITES))
     book.grant(book.claim_disturbed())
@@ -115,7 +119,7 @@ class _Assignment:
                 if self._owners[place].began <= until and row.began <= self._owners[place].ended + AFTER_S:
                     yield row, place
 
-    def claim_named(self) -> Claims:
+    def claim_named(self, date_by_request: Callable[[Outage], Outage]) -> Claims:
         """Claim the outages of the resources that a fault names, also those that began with a clean stop."""
         members = {group: {row.resource for row in rows} for group, rows in self._by_group.items()}
         for fault, place in self._faults:
@@ -124,11 +128,12 @@ class _Assignment:
             for name in sorted(names):
                 under_way = _select(self._by_resource[name], since, until, earlier=ROLES)
                 yield from ((row, place) for row in under_way if _is_about(fault, row))
-                # What needs a resource is stopped first, so the turn of the named one may come later.
+                # What needs a resource is stopped first, and a stop may be slow to take effect.
                 for row in _select(self._by_resource[name], until, until + AFTER_S)[:1]:
                     near = _select(self._outages, since, until)
                     sooner = (one for one in near if one.resource in names or (row.parent and one.parent == row.parent))
-                    if any(other.cause in CLEAN and _overlap(row, other) for other in sooner):
+                    is_asked_for = since - MOMENT_S <= date_by_request(row).began <= until
+                    if is_asked_for or any(other.cause in CLEAN and _overlap(row, other) for other in sooner):
                         yield row, place
 
     def claim_groups(self) -> Claims:

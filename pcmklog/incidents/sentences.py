@@ -11,7 +11,7 @@ from pcmklog.database.rows import group_rows
 from pcmklog.incidents.claims import AnyClaim, concluded, observed
 from pcmklog.incidents.claims.observed import EndState
 from pcmklog.incidents.conclusions import describe_conclusion
-from pcmklog.incidents.impact import describe_effect
+from pcmklog.incidents.impact import describe_effect, locate_findings
 from pcmklog.incidents.lessons import find_lesson, find_reason_lesson
 from pcmklog.incidents.outage_sentences import (
     MAX_MEMBERS,
@@ -164,7 +164,8 @@ def _describe_finding(claim: observed.Found) -> str:
     if claim.also_on:
         group = [finding, *claim.also_on]
         return full_stop(describe_effect(group, f"{len(group)} nodes" if len(group) > MAX_NODES else ""))
-    return _date_title(claim, finding.title)
+    likewise = f" Likewise {locate_findings(claim.earlier)}." if claim.earlier else ""
+    return _date_title(claim, finding.title) + likewise
 
 
 def _date_title(claim: observed.Found, title: str) -> str:
@@ -405,7 +406,7 @@ def _identify_state(claim: EndState) -> object:
         return claim.place if claim.place.nodes else (claim.place.state, claim.may_run_on)
     state, absence = claim.state, claim.state.absence
     if state.state in ("member", "separated", "down") and absence:
-        return "node", state.state, state.is_pacemaker_unseen
+        return "node", state.state, state.is_pacemaker_unseen, state.is_waiting
     times = (absence.booted, absence.rejoined) if state.state == "booted" and absence else (state.since,)
     return "node", state.state, *_in_seconds(*times)
 
@@ -437,6 +438,8 @@ def _describe_node_state(state: NodeState, *, is_plural: bool) -> str:
     if state.state in ("no pacemaker", "no corosync") or state.absence is None:
         layer = "Corosync" if state.state == "no corosync" else "Pacemaker"
         return f"{has} had no {layer} running since {clock(state.since)}"
+    if state.is_waiting:
+        return f"{is_} running alone, without quorum; the logs of the other nodes end before {its} boot"
     doubt = f", but these logs do not show {its} Pacemaker working" if state.is_pacemaker_unseen else ""
     return {
         "member": ("are members again" if is_plural else "is a member again") + doubt,

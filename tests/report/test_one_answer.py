@@ -19,6 +19,7 @@ from tests.support.reports import examine_once, sample_report
 
 WHOLE = {"bundle": {"is_excerpt": False}, "nodes": [{"name": "n1"}], "sources": [{"role": "log", "classified": 9}]}
 WARNED = WHOLE | {"findings": [{"id": "f1", "severity": "warning"}]}
+LINK_DOWN = WARNED | {"findings": [row | {"variant": "left-down"} for row in WARNED["findings"]]}
 UNFINISHED = [{"actions": ["End the standby."], "deviations": ["n1 is in standby"]}]
 
 
@@ -71,6 +72,7 @@ def test_a_paste_gets_no_all_clear_however_long_its_configuration_is(tmp_path):
         (WHOLE | {"sources": [{"role": "status"}]}, [], WITHOUT_LOGS, "healthy"),
         (WHOLE, UNFINISHED, "Planned work is unfinished", "warned"),
         (WARNED, [], "No serious fault found: 1 warning", "warned"),
+        (LINK_DOWN, [], "A cluster link is down: 1 warning", "warned"),
         (WARNED, UNFINISHED, "Planned work is unfinished: 1 warning", "warned"),
         (WARNED | {"incidents": [{"services": [{}]}]}, [], "A service was interrupted: 1 warning", "warned"),
     ],

@@ -27,6 +27,7 @@ class Found(Claim):
     finding: Finding
     omits_quote: bool = False
     also_on: tuple[Finding, ...] = ()
+    earlier: tuple[Finding, ...] = ()  # the same fault of other nodes, without which this one had done no harm
 
 
 class RuleStates(Claim):

@@ -105,6 +105,8 @@ def _name_warnings(report: Row) -> str:
         return "Warnings found"  # how serious is not known
     if facts.is_excerpt(report):
         return "Found in this excerpt"  # nor do a few lines show that
+    if any(row.get("variant") == "left-down" for row in findings):
+        return "A cluster link is down"
     has_bad_start = any(row.get("variant") in BAD_STARTS for row in findings)
     return "A startup went wrong" if has_bad_start else "No serious fault found"
 

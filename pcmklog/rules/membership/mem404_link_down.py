@@ -47,7 +47,7 @@ from pcmklog.rules.engine.titles import add_recovery
 from pcmklog.rules.membership._heartbeat_links import find_dead_links, find_isolated_nodes
 from pcmklog.state.disruptions import find_disruptions
 from pcmklog.state.fencing.episodes import list_fencing_episodes
-from pcmklog.state.membership.links import OF_GUESTS, list_dead_links, list_links_left_down
+from pcmklog.state.membership.links import OF_GUESTS, count_links_left, list_dead_links, list_links_left_down
 from pcmklog.state.membership.member_losses import PlannedStops
 from pcmklog.state.membership.members import map_member_names
 from pcmklog.state.sequences.coverage import find_coverage
@@ -167,6 +167,7 @@ def link_down(store: Store) -> Iterator[Finding]:
         events, is_repeated = [event for group in moments for event in group], _count_falls(moments) > 1
         late = _late_network(store, moments)
         finding = late or add_recovery(store, _finding(store, moments, known, logged), events, is_repeated=is_repeated)
+        finding = _mark_left_down(store, finding, events)
         until = max((exposed[event.id] for event in events if event.id in exposed), default=None)
         yield replace(finding, until=max(until, finding.until or until)) if until else finding
     fallen = [(event.ts or 0.0, {event.node, _peer(event, known)}) for group in groups for event in group]
@@ -174,6 +175,17 @@ def link_down(store: Store) -> Iterator[Finding]:
     yield from _unusable(store, known)
     yield from find_dead_links(store)
     yield from find_isolated_nodes(store)
+
+
+def _mark_left_down(store: Store, finding: Finding, falls: list[Event]) -> Finding:
+    """Return the finding with those of its links that stay down while another one carries the cluster."""
+    numbers = {event.id for event in falls}
+    if not (dead := [link for link in list_links_left_down(store) if link.event in numbers]):
+        return finding
+    state = f"link {listing(sorted({link.link for link in dead}))} is still down when the logs end"
+    if any(count_links_left(store, link.nodes) == 1 for link in dead):
+        state += ", so the redundancy is lost"
+    return replace(finding, title=f"{finding.title.removesuffix('.')}; {state}.", variant="left-down")
 
 
 def _find_exposures(store: Store, groups: list[list[Event]]) -> dict[int, float]:

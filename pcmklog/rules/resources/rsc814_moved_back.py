@@ -16,7 +16,9 @@ Each reboot or failure of the preferred node causes two outages, and the second 
 
 from __future__ import annotations
 
+from bisect import bisect_right
 from collections.abc import Iterator
+from itertools import accumulate
 from typing import TYPE_CHECKING
 
 from pcmklog.model import Finding, Line
@@ -24,7 +26,7 @@ from pcmklog.rule import rule
 from pcmklog.state.placement.history import find_input, load_cib
 from pcmklog.state.resources.failbacks import find_failbacks
 from pcmklog.store import Store
-from pcmklog.words import clock
+from pcmklog.words import clock, listing
 
 if TYPE_CHECKING:
     from pcmklog.parsers.cib.model import Cib, Location
@@ -54,8 +56,10 @@ def moved_back(store: Store) -> Iterator[Finding]:
 
 def _explain_move(cib: Cib, name: str, node: str) -> tuple[str, int] | None:
     """Return why a resource did not stay where it ran, and the line of the CIB that shows it."""
-    if preference := _find_preference(cib, name, node):
-        return f"no stickiness outweighed the constraint {preference.id}", preference.line
+    if preferences := _list_deciding_preferences(cib, name, node):
+        names = listing(location.id for location in preferences)
+        what = f"constraints {names} together" if preferences[1:] else f"constraint {names}"
+        return f"no stickiness outweighed the {what}", preferences[0].line
     resource = cib.resources.get(name)
     if resource is None or any(one.meta.number("resource-stickiness") for one in cib.resources.values()):
         return None
@@ -66,7 +70,16 @@ def _explain_move(cib: Cib, name: str, node: str) -> tuple[str, int] | None:
     return "it has no stickiness, so the cluster was free to balance the load", resource.line
 
 
-def _find_preference(cib: Cib, resource: str, node: str) -> Location | None:
-    """Return the constraint by which a resource prefers a node, if a stickiness could outweigh it."""
-    own = (one for one in cib.locations if resource in cib.units(one.resource))
-    return next((one for one in own if 0 < one.scores.get(node, 0) < STICKINESS), None)
+def _list_deciding_preferences(cib: Cib, resource: str, node: str) -> list[Location]:
+    """Return the strongest preferences for a node, as many as it takes to outweigh the stickiness.
+
+    There are none if the advised stickiness would not outweigh the first.  That of a group is the sum of its members'.
+    """
+    preferences = [row for row in cib.locations if resource in cib.units(row.resource) and row.scores.get(node, 0) > 0]
+    preferences.sort(key=lambda location: -location.scores[node])
+    if not preferences or preferences[0].scores[node] >= STICKINESS:
+        return []
+    members = {name for location in preferences for name in cib.units(location.resource)} & cib.resources.keys()
+    stickiness = sum(cib.resources[name].meta.number("resource-stickiness") or 0 for name in members)
+    totals = [*accumulate(location.scores[node] for location in preferences)]
+    return preferences[: bisect_right(totals, stickiness) + 1]

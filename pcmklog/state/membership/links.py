@@ -63,6 +63,15 @@ def list_links_left_down(store: Store) -> list[DeadLink]:
     return found
 
 
+def count_links_left(store: Store, pair: Pair) -> int:
+    """Return how many links between two nodes are not known to be down when the logs end."""
+    histories = _read_histories(store).get(pair, {})
+    configured = {event.fields["link"] for node in pair for event in _read_configured(store).get(node, ())}
+    return sum(
+        find_outage(link, pair, histories.get(link, ()), None, inf) is None for link in {*histories, *configured}
+    )
+
+
 def find_return(store: Store, fall: Event) -> float | None:
     """Return when a fallen link came up again, by what either end logged."""
     pair, link = _name_ends(store, fall), fall.fields.get("link", "")

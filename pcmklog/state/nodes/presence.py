@@ -40,6 +40,7 @@ class NodeState(NamedTuple):
     since: float | None = None  # when its Pacemaker or Corosync ended
     is_pacemaker_unseen: bool = False  # of a member: only Corosync is known to be back
     lacks: str = ""  # the one daemon without which a broken Pacemaker runs on
+    is_waiting: bool = False  # for its peers since its boot, without quorum; none of them has logged since
 
 
 @once
@@ -156,6 +157,15 @@ def _has_lost_corosync(store: Store, node: str, corosync: DaemonRunRow) -> bool:
     return any(coalesce(loss.ts, -inf) >= coalesce(corosync.stopping, corosync.ended, inf) - SLACK_S for loss in losses)
 
 
+def _waits_for_silent_peers(store: Store, absence: Absence, booted: float) -> bool:
+    """Return whether a node has waited for all members since its boot, and their logs end before that."""
+    ends = (find_coverage(store).find_end(peer.name) for peer in store.table("node") if peer.name != absence.node)
+    if absence.observers or max((coalesce(end, inf) for end in ends), default=inf) >= booted:
+        return False
+    events = store.events("quorum.waiting_for_all", "quorum.gained", node=absence.node)
+    return {event.kind for event in events if coalesce(event.ts, -inf) > absence.left} == {"quorum.waiting_for_all"}
+
+
 def _describe_absent(
     store: Store, absence: Absence, corosync: DaemonRunRow | None, pacemaker: DaemonRunRow | None
 ) -> NodeState:
@@ -167,7 +177,8 @@ def _describe_absent(
         runs = (run and run.how == "running" and coalesce(run.began, -inf) >= since for run in (corosync, pacemaker))
         views = (view for view in group_intervals(store, "members").get(node, ()) if view.since >= since)
         is_alone = all(runs) and any(view.value not in NO_VALUE and ", " not in view.value for view in views)
-        return NodeState(node, "separated" if is_alone else "booted", absence)
+        is_waiting = is_alone and _waits_for_silent_peers(store, absence, absence.booted)
+        return NodeState(node, "separated" if is_alone else "booted", absence, is_waiting=is_waiting)
     if absence.fenced is None and corosync is not None:
         if corosync.how == "running" and coalesce(corosync.last, -inf) >= absence.left - SLACK_S:
             is_restarted = coalesce(corosync.began, -inf) > absence.left and node not in group_intervals(

@@ -16,13 +16,11 @@ from pcmklog.incidents.diagnosis.questions import REACTION_S, Case, Link, WhoSto
 from pcmklog.model import Event
 from pcmklog.state.config.corosync import CorosyncConfig, read_corosync_configs
 from pcmklog.state.host.boots.units import UnitChange, read_unit_changes
-from pcmklog.state.membership.retired import RetiredNode, find_retired_nodes
-from pcmklog.state.nodes.absences import find_absence
+from pcmklog.state.membership.awaited import map_awaited_nodes
+from pcmklog.state.membership.retired import RetiredNode
 from pcmklog.state.nodes.away import Away, find_last_run
 from pcmklog.state.nodes.intervals import group_intervals
-from pcmklog.state.releases.installed import find_remote_nodes
-from pcmklog.state.sequences.coverage import find_coverage
-from pcmklog.state.sequences.daemon_run import MESSAGING, read_runs
+from pcmklog.state.sequences.daemon_run import MESSAGING
 from pcmklog.words import listing
 
 MOVING_VOTES = ("last_man_standing", "allow_downscale")
@@ -42,16 +40,11 @@ def find_awaited_nodes(case: Case, _question: WhyNoTakeover) -> Link | None:
     if not waits:
         return None
     first, node = waits[0], waits[0].node or ""
-    states = [row for row in group_intervals(store, "quorum")[node] if row.since >= (first.ts or 0.0)]
-    views = [row for row in group_intervals(store, "members")[node] if row.value not in ("none", "unknown")]
-    running = {run.node for run in read_runs(store) if run.role == MESSAGING and run.how == "running"}
-    seen = views[-1].value.replace(",", " ").split() if views else [node]
-    without_vote = {*find_remote_nodes(store), *find_retired_nodes(store)}
-    missing = [row.name for row in store.table("node") if row.name not in seen and row.name not in without_vote]
-    if not missing or node not in running or running.intersection(missing) or any(row.value == "yes" for row in states):
+    if not (awaited := map_awaited_nodes(store, node, first.ts or 0.0)):
         return None
+    missing = [*awaited]
     values = {"node": missing[0], "missing": listing(missing), "waiting": node}
-    is_seen = find_coverage(store).find_end(missing[0]) is not None or find_absence(store, missing[0], first.ts or 0.0)
+    is_seen = awaited[missing[0]]
     # After a split, a peer without logs may have fenced this node and run the services: the wait is then an effect.
     splits = (event for event in store.events("totem.token_lost", node=node) if event.id in evidence)
     is_effect = not is_seen and any((event.ts or inf) < (first.ts or 0.0) for event in splits)
