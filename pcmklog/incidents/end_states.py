@@ -25,6 +25,7 @@ from pcmklog.state.resources.places import Place, find_places, find_requested_st
 from pcmklog.state.resources.tables import NO_SERVICES
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.state.sequences.daemon_run import MCP, read_runs
+from pcmklog.state.status.pasted import map_pasted_states
 from pcmklog.store import Store
 from pcmklog.words import natural
 
@@ -67,7 +68,7 @@ def _list_services(
     requested = {name for name, row in find_requested_stops(store).items() if (name, row.began) not in faults}
     places = find_places(store) | {name: Place("stopped") for name in requested}
     alike: dict[tuple[str, Place], list[str]] = {}
-    for name in affected:
+    for name in (one for one in affected if places[one].tool or one not in map_pasted_states(store)):
         alike.setdefault((services[name].parent or name, places[name]), []).append(name)
     members = group_rows(services.values(), "parent")
     for (parent, place), names in alike.items():

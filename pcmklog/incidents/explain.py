@@ -35,6 +35,7 @@ from pcmklog.state.resources.places import find_places
 from pcmklog.state.resources.tables import NO_SERVICES, Outage, list_outages, list_runs
 from pcmklog.state.resources.waits import split_outages
 from pcmklog.state.resources.witnesses import read_witnesses
+from pcmklog.state.status.pasted import map_pasted_states
 from pcmklog.store import Store
 from pcmklog.words import clock, listing
 
@@ -116,8 +117,9 @@ def _explain_cluster(
         stops = [row for row in others if _is_left_stopped(store, row, incident)] if is_orderly else []
         is_known = are_services_logged and not incident.outages and _would_show_outage(store, incident)
         report = arrange_claims(
-            incident, by_id, diagnosis, read_line, are_services_logged=is_known, down_meanwhile=down
-        )
+            incident, by_id, diagnosis, read_line, are_services_logged=is_known, down_meanwhile=down,
+            pasted=map_pasted_states(store),
+        )  # fmt: skip
         failed = {strip_instance(name) for one in report.findings if one.severity != "info" for name in one.resources}
         of_databases = []
         with contain_errors(store, "the check for lost data"):

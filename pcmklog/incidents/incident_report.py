@@ -214,7 +214,7 @@ class IncidentReport:
         return self.read_line(claim.evidence[0]) if claim.evidence else None
 
 
-def arrange_claims(
+def arrange_claims(  # noqa: PLR0913 - the last three qualify the impact
     incident: Incident,
     by_id: Mapping[str, Finding],
     diagnosis: Diagnosis | None,
@@ -222,6 +222,7 @@ def arrange_claims(
     *,
     are_services_logged: bool,
     down_meanwhile: tuple[str, ...] = (),
+    pasted: Mapping[str, str] | None = None,
 ) -> IncidentReport:
     """Put each fact of an incident into one part.  The state at the end and the actions are added later."""
     told = Assessment(incident, by_id, diagnosis or Diagnosis(), read_line)
@@ -241,7 +242,7 @@ def arrange_claims(
         prolonging=told.prolonging,
         diagnosis=diagnosis,
         headline=replace(told.cite_finding(told.headline), also_on=parts.find_alike()),
-        impact=(*parts.list_impact(down_meanwhile, are_services_logged=are_services_logged),),
+        impact=(*parts.list_impact(down_meanwhile, pasted or {}, are_services_logged=are_services_logged),),
         trigger=told.trigger,
         cause=told.cause,
         grade=told.grade,
@@ -275,7 +276,9 @@ class _Parts:
         others = (one for one in self.findings if one.node and one.node != headline.node)
         return tuple(one for one in others if _identify(one) == _identify(headline))
 
-    def list_impact(self, down_meanwhile: tuple[str, ...], *, are_services_logged: bool) -> Iterator[AnyClaim]:
+    def list_impact(
+        self, down_meanwhile: tuple[str, ...], pasted: Mapping[str, str], *, are_services_logged: bool
+    ) -> Iterator[AnyClaim]:
         """Yield the outages, those that were over before the fault last, and then the risks that rules name."""
         doubted = {name for one in self.findings if find_lesson(one, "blind") for name in one.resources}
         outages = [
@@ -283,6 +286,7 @@ class _Parts:
                 outage=row,
                 may_have_run=self._may_have_run(row),
                 is_only_started=not doubted.isdisjoint(row.resources),
+                status=", ".join(sorted({pasted[name] for name in row.resources if name in pasted and not row.ended})),
                 is_earlier=self._is_before_fault(row.ended, is_clean=row.cause == "stopped"),
                 **cite("logged" if row.basis == "seen" else "inferred", row.began_event, row.began, row.source),
             )

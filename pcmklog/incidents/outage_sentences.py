@@ -94,7 +94,7 @@ def _identify_course(claim: observed.ServiceDown) -> tuple[object, ...]:
         tuple(None if at is None else clock(at) for at in bounds),
         is_exact and row.basis == "seen",
         (row.source, row.sign) if is_local else None,
-        end,
+        (end, claim.status),
     )
 
 
@@ -105,8 +105,8 @@ def describe_outage_briefly(claim: observed.ServiceDown, *alike: observed.Servic
         return describe_unstopped(*rows)
     is_doubtful = row.sign == "no response" and row.fenced is None and row.latest == row.noticed
     is_unseen = bool(row.unseen_on) if row.ended is None else is_doubtful or not row.is_end_seen
-    if is_unseen or row.cause in IN_PLACE or row.is_removed or row.is_partial or claim.is_only_started:
-        return describe_outage(*rows, is_only_started=claim.is_only_started)
+    if is_unseen or claim.status or row.cause in IN_PLACE or row.is_removed or row.is_partial or claim.is_only_started:
+        return describe_outage(*rows, is_only_started=claim.is_only_started, status=claim.status)
     is_role = row.role == "promoted"
     is_exact = row.earliest is not None and row.latest - row.earliest <= MOMENT_S
     if row.earliest is None:
@@ -168,12 +168,13 @@ def describe_outages(outages: Iterable[observed.ServiceDown]) -> Iterator[str]:
         alike.setdefault(_identify_course(claim), []).append(claim)
     groups = [*alike.values()]
     for group in groups[:MAX_OUTAGE_SENTENCES]:
-        yield describe_outage(*(claim.outage for claim in group), is_only_started=group[0].is_only_started)
+        rows = (claim.outage for claim in group)
+        yield describe_outage(*rows, is_only_started=group[0].is_only_started, status=group[0].status)
     if more := sum(map(len, groups[MAX_OUTAGE_SENTENCES:])):
         yield f"There {'was 1 more outage' if more == 1 else f'were {more} more outages'} of services."
 
 
-def describe_outage(*rows: Row, is_only_started: bool = False) -> str:
+def describe_outage(*rows: Row, is_only_started: bool = False, status: str = "") -> str:
     """Return the sentence for a row of `merge_outages`, or for several that differ only in their names."""
     row, is_one = rows[0], len(rows) == 1
     names = listing(map(_name_service, rows))
@@ -181,8 +182,8 @@ def describe_outage(*rows: Row, is_only_started: bool = False) -> str:
         return f"{names} {_describe_pause(row, is_one=is_one)}."
     if row.cause == NO_WRITES:
         return f"{names} {_describe_write_gap(row, is_one=is_one)}."
-    if row.unseen_on and row.ended is None and not (row.is_removed or row.is_partial):
-        return f"{names} {_describe_unseen(row)}."
+    if (row.unseen_on or status) and row.ended is None and not (row.is_removed or row.is_partial):
+        return f"{names} {_describe_unseen(row, status)}."
     verb = (
         ("was" if is_one else "were")
         if row.ended is not None or row.is_removed
@@ -219,11 +220,12 @@ def _describe_write_gap(outage: Row, *, is_one: bool) -> str:
     return f"{verb} complete writes {describe_length(outage)}: the primary on {outage.source} {why}{end}"
 
 
-def _describe_unseen(outage: Row) -> str:
+def _describe_unseen(outage: Row, status: str) -> str:
     what = "lost the promoted instance" if outage.role == "promoted" else "went down"
     nodes = outage.unseen_on.split()
     who = " or ".join(nodes) if len(nodes) <= MAX_NODES else "another node"
-    return f"{what} at {_describe_begin(outage)}; whether {who} took over is not in these logs"
+    end = f'the pasted status says "{status}"' if status else f"whether {who} took over is not in these logs"
+    return f"{what} at {_describe_begin(outage)}; {end}"
 
 
 def _name_service(outage: Row) -> str:

@@ -115,7 +115,7 @@ def describe_claim(claim: AnyClaim) -> str:  # noqa: C901, PLR0911, PLR0912 - on
         case observed.ServiceDown() if claim.may_have_run:
             return describe_unstopped(claim.outage)
         case observed.ServiceDown():
-            return describe_outage(claim.outage, is_only_started=claim.is_only_started)
+            return describe_outage(claim.outage, is_only_started=claim.is_only_started, status=claim.status)
         case observed.NoOutage():
             told = _describe_open_stops(claim.open_stops) if claim.open_stops else _describe_no_outage(claim)
             return " ".join(filter(None, (claim.effect, told)))

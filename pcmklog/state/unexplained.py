@@ -11,7 +11,7 @@ from typing import NamedTuple
 
 from pcmklog.database.near import has_time_between
 from pcmklog.database.rows import group_rows, sort_rows
-from pcmklog.ingest.files.excerpts import is_excerpt
+from pcmklog.ingest.files.excerpts import is_excerpt, is_paste
 from pcmklog.state.config.changes import WORD, read_changes
 from pcmklog.state.host.actions.activities import Activity, read_activities
 from pcmklog.state.host.actions.automatisms import Automatism, find_changing_job, find_stack_stopper
@@ -95,8 +95,10 @@ def find_other_stops(store: Store, services: Iterable[list[Outage]], absences: I
 def list_left_down(store: Store, until: float = inf) -> list[str]:
     """Return the services that went down by a time, and are not seen running again.
 
-    The orderly shutdown of the whole cluster is no outage.
+    The orderly shutdown of the whole cluster is no outage, and a paste may just be cut before the start.
     """
+    if is_paste(store):
+        return []
     rows = [row for row in list_interrupted(store) if row.ended is None and not row.is_removed and row.began <= until]
     last = {row.node: (row.kind, row.outcome) for row in sort_rows(store.table("sequence"), "began", "id")}
     if not rows or all(last.get(node.name) == ("shutdown", "complete") for node in store.table("node")):

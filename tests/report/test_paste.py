@@ -139,3 +139,48 @@ def test_nobody_searches_for_the_time_service_that_logged_its_step(paste):
         (1, "pve-ha-lrm[6]: loop take too long (903 seconds)"),
     )
     assert "hardware clock" in paste(log(*lines))["findings"][0]["advice"]
+
+
+def test_status_output_is_told_and_not_contradicted(paste):
+    status = "\nNode List:\n  * Online: [ oak ]\n  * OFFLINE: [ elm ]\nFull List of Resources:\n"
+    report = paste(log((0, RESULT.format("start", "error"))) + status + "  * db\t(systemd:shopd):\t Stopped\n")
+    assert report["postmortem"]["paste"]["status"] == ["Nodes: oak online; elm offline", "Stopped: db"]
+    assert "took over" not in render(report, "text")
+    assert report["present"]["services"] == []
+
+
+def test_the_reason_is_marked_echoes_fold_and_other_programs_stand_apart(paste):
+    scheduler = "pacemaker-schedulerd[6]: warning:"
+    lines = (
+        "census[3]: upload failed: Permission denied",
+        "(shopd)[9]: shopd.service: Failed at step USER spawning /bin/shopd: No such process",
+        "systemd[1]: Failed to start shopd.service - Cluster Controlled shopd.",
+        RESULT.format("start", "error"),
+        f"{scheduler} Unexpected result (error) was recorded for start of db on oak at Jun  2 12:00:03 2026",
+        f"{scheduler} Unexpected result (error) was recorded for start of db on elm at Jun  2 12:00:03 2026",
+        f"{scheduler} Calculated transition 2 (with warnings), saving inputs in /var/lib/pacemaker/pe-warn-1.bz2",
+    )
+    rows = {one["evidence"]["line"]: one for one in paste(log(*enumerate(lines)))["postmortem"]["paste"]["quoted"]}
+    assert [*rows] == [1, 2, 3, 4, 6]
+    assert [at for at in rows if rows[at]["is_apart"]] == [1]
+    assert rows[2]["is_gravest"]
+    assert "User=" in rows[2]["meaning"]
+
+
+def test_a_paste_that_is_cut_after_a_stop_shows_only_that_stop(paste):
+    report = paste(log((0, RESULT.format("start", "ok")), (90, RESULT.format("stop", "ok"))))
+    assert report["postmortem"]["paste"]["shows"] == [f"Pacemaker {did} db on oak" for did in ("started", "stopped")]
+    assert [text for text in ("later start", "not seen", "No logged") if text in render(report, "text")] == []
+
+
+def test_fencing_that_only_lacks_quorum_is_not_missing(paste):
+    said = "Fencing and resource management disabled due to lack of quorum", "Node elm is unclean but cannot be fenced"
+    report = paste(log(*((0, f"pacemaker-schedulerd[6]: warning: {text}") for text in said)))
+    assert "FEN603" not in [one["code"] for one in report["findings"]]
+
+
+def test_status_output_does_not_continue_the_last_log_line(paste):
+    lines = log((0, RESULT.format("monitor", "not running")), (0, "systemd[1]: Reloading..."))
+    status = "\nNode List:\n  * Online: [ oak ]\nMigration Summary:\n  * Node: oak:\n"
+    status += "    * db: migration-threshold=3 fail-count=1 last-failure='Tue Jun  2 12:00:00 2026'\n"
+    assert "systemd" not in render(paste(lines + status), "text")

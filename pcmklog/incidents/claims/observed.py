@@ -202,6 +202,7 @@ class ServiceDown(Claim):
     may_have_run: bool = False
     is_earlier: bool = False
     is_only_started: bool = False
+    status: str = ""  # what undated status output in a paste says of it
 
 
 class NoOutage(Claim):

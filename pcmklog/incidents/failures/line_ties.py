@@ -30,7 +30,7 @@ AGENT = compile_lazily(
     r"(?P<agent>[\w.-]+)\((?P<resource>[^()]+)\)|(?P<owner>.+)_(?:start|stop|monitor|[a-z]+mote)_\d+"
 )
 """The name under which an agent logs, or under which its output is passed on."""
-CONTROLLED_UNIT = compile_lazily(r"Start(?:ing|ed) .{0,200}?Cluster Controlled ([\w@:.-]*\w)")
+CONTROLLED_UNIT = compile_lazily(r"(?:Start(?:ing|ed)|Failed to start) .{0,200}?Cluster Controlled ([\w@:.-]*\w)")
 """Pacemaker gives this description to the units that it starts (lib/services/systemd.c)."""
 FILE_SYSTEM_DRIVER = compile_lazily(r"(?i)(?:\[[ \d.]+\] )?(?:gfs2:|ocfs2:|XFS \(|EXT[34]-fs )")
 PROCESS_EXITED = compile_lazily(r"(?i)\b(?:main|control) process exited")
@@ -154,7 +154,7 @@ class TieFinder:
         """Return whether a line names the resource or a parameter; a supervisor's may name the program instead."""
         if self._names.search(line.message):
             return True
-        if not is_kind(line.program, "supervisors"):
+        if not (is_kind(line.program, "supervisors") or line.program.startswith("(")):  # systemd's child before exec
             return False
         words = re.findall(r"[\w-]+", line.message.lower())
         return not self._programs.isdisjoint(words) or not self._stems.isdisjoint(find_stems(line.message))

@@ -30,6 +30,7 @@ from pcmklog.parsers.long_messages import COMPLAINT, USAGE_BEGINS
 from pcmklog.parsers.software.facts import clear_with_user_software
 from pcmklog.state.host.logs.lines import LogLine, read_lines
 from pcmklog.state.resources.agent_output import find_first_error, is_noise
+from pcmklog.state.status.pasted import drop_status_lines
 from pcmklog.store import Store
 
 MAX_UNSPLIT = 3  # records in one line of an agent
@@ -163,7 +164,7 @@ def _read_range(store: Store, subject: Subject) -> list[LogLine]:
     """Return the lines of the subject's time range; somebody chose every line of an excerpt, so there all count."""
     if is_excerpt(store):
         lines = [line for line in read_lines(store, None, -inf, inf) if line.ts <= subject.until]
-        return [unwrap(line) for line in lines if not is_filler(store, *line.proof)]
+        return [unwrap(line) for line in drop_status_lines(store, lines) if not is_filler(store, *line.proof)]
     node = subject.finding.node
     everywhere = not subject.is_operation and not subject.finding.daemon  # a fence agent runs on another node
     lines = read_tied_range(store, subject, None if everywhere else node, subject.since, subject.until)

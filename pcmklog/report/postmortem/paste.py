@@ -21,20 +21,22 @@ from pcmklog.incidents.line_answers import ALARMING, LineAnswer
 from pcmklog.incidents.open_lines import NEEDED_UNIT
 from pcmklog.ingest.catalog.meanings import describe_line
 from pcmklog.ingest.files.cluster_talk import reports_trouble
+from pcmklog.ingest.files.excerpts import is_paste
 from pcmklog.ingest.files.records import is_filler, list_records
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Event, Line
-from pcmklog.parsers.resource_names import parse_operation_key
 from pcmklog.parsers.software.facts import UNKNOWN, find_software
 from pcmklog.report.agent_lines import AgentLine, read_agent_line
 from pcmklog.report.postmortem.lines import describe_answer
 from pcmklog.report.postmortem.numbers import describe_numbers
+from pcmklog.report.postmortem.paste_facts import name_operation, name_subject, summarize_events, summarize_status
 from pcmklog.report.postmortem.types import Paste, PasteLine
 from pcmklog.rules.engine.patterns import ERROR_LEVELS
 from pcmklog.rules.known.lines import read_short_input, resolve_proof
 from pcmklog.rules.known.matching import Proof, Record
 from pcmklog.state.host.commands.logged import SUDO
 from pcmklog.state.host.logs.lines import read_lines
+from pcmklog.state.status.status_facts import list_status_facts
 from pcmklog.store import Store
 from pcmklog.words import NOBODY, format_iso, full_stop
 
@@ -43,6 +45,10 @@ SERIAL = compile_lazily(
     r"0x[0-9a-f]+|\b[0-9a-f]{12,}\b|\(\d+-\d+-\d+\)|\b(?:pid|duration\w*)[= ]\d+|(?:_\dof\d)?\[\d{3,}\]"
 )
 """What differs between the repetitions of a line; other numbers may be nodes, results or settings."""
+UNIT = compile_lazily(r"[\w@.-]+(?=\.service\b)")
+RESULTS = ("resource.failed", "resource.not_running", "resource.timed_out")
+ECHOES = ("resource.unexpected_result", "resource.failure_recorded")
+UNIT_ECHOES = ("unit.starting", "unit.failed", "unit.start_failed")
 DETAIL_LEVELS = ("debug", "trace")
 IMPLIED_S = 5.0  # a longer wait for a result is worth seeing
 MIN_PAUSE_S = 60.0
@@ -56,7 +62,18 @@ class _Pasted:
     message: str
     kind: str
     answer: LineAnswer | None
-    subject: str = ""  # its unit or resource
+    event: Event | None = None
+    is_apart: bool = False  # no tie to the cluster or a service is known
+
+    @property
+    def subject(self) -> str:
+        return name_subject(self.event) if self.event else ""
+
+    @property
+    def owner(self) -> str:
+        """The service that systemd speaks of, or else the program."""
+        unit = UNIT.search(self.message) if self.record.program.startswith(("systemd", "(")) else None
+        return unit[0] if unit else self.record.program
 
     @property
     def verdict(self) -> str:
@@ -79,10 +96,12 @@ class _Pasted:
 
 def explain_paste(store: Store, answers: Sequence[LineAnswer], reports: Sequence[IncidentReport]) -> Paste | None:
     """Return the explanation of an excerpt; None if it was not pasted, or has no log line."""
-    if not _is_pasted(store) or not (lines := [*_read_paste(store, answers)]):
+    if not is_paste(store) or not (lines := [*_read_paste(store, answers)]):
         return None
-    gravest = _choose_gravest(store, lines, reports)
-    filler = {*_find_filler(store), *_find_implied(lines)}
+    _set_apart(store, lines, reports)
+    echoes = {*_find_echoes(lines)}
+    gravest = _choose_gravest(store, [one for one in lines if one.record.proof not in echoes], reports)
+    filler = {*_find_filler(store), *_find_implied(lines), *echoes}
     telling = [one for one in lines if one is gravest or not (one.record.proof in filler or _is_routine(one))] or lines
     groups: dict[object, list[_Pasted]] = {}
     for line in telling:
@@ -94,18 +113,15 @@ def explain_paste(store: Store, answers: Sequence[LineAnswer], reports: Sequence
         if group[0].kind != "clock.stepped":
             row["pause_s"] = _measure_pause(times, before[0].record.ts, group[0].record.ts)
     step = gravest.of_agent.write_step_lines() if gravest and gravest.of_agent and not reports else []
+    status = [*summarize_status(store)]
     return {
         "quoted": rows,
         "left_out": len(lines) - len(telling),
-        "cannot_show": [*_list_open_questions(lines)],
+        "shows": summarize_events([one.event for one in lines if one.event and not one.is_apart]),
+        "status": status,
+        "cannot_show": [*_list_open_questions(lines, has_status=bool(status))],
         "step": step[0] if len(step) == 1 else "",  # commands need the precautions of an incident's plan
     }
-
-
-def _is_pasted(store: Store) -> bool:
-    """Return whether the input is loose files; folders with several files were collected."""
-    paths = {row.path for row in store.sources}
-    return len(paths) == 1 or not any("/" in path for path in paths)
 
 
 def _read_paste(store: Store, answers: Sequence[LineAnswer]) -> Iterator[_Pasted]:
@@ -118,15 +134,18 @@ def _read_paste(store: Store, answers: Sequence[LineAnswer]) -> Iterator[_Pasted
     if not (events or logged or any(describe_line("", one.text) for one in records)):
         return
     further = set() if store.table("snapshot") else {*_find_further_lines(records, {*events, *logged})}
+    stated = {fact.proof for fact in list_status_facts(store)}
     answered = {record.proof: answer for answer in answers for record in answer.records}
     if len({one.node for one in records}) > 1 and all(one.ts is not None for one in records if one.proof in events):
         records = sorted(records, key=lambda one: inf if one.ts is None else one.ts)
     for record in records:
         answer = answered.get(record.proof)
         if event := events.get(record.proof):
-            yield _Pasted(record, event.text, event.kind, answer, _name_subject(event))
+            yield _Pasted(record, event.text, event.kind, answer, event)
         elif record.proof in logged:
             yield _Pasted(record, logged[record.proof], "", answer)
+        elif record.proof in stated and not (answer and answer.verdict == "known"):
+            continue
         elif answer or record.proof in further or describe_line("", record.text):
             yield _Pasted(record, record.text, "", answer)
 
@@ -140,9 +159,50 @@ def _find_further_lines(records: Sequence[Record], logged: set[Proof]) -> Iterat
             yield record.proof
 
 
-def _name_subject(event: Event) -> str:
-    names = (event.fields.get(key) for key in ("rsc", "unit", "description"))
-    return next(filter(None, names), "").partition(" - ")[0] or parse_operation_key(event.fields.get("op_key", ""))[0]
+def _set_apart(store: Store, lines: Sequence[_Pasted], reports: Sequence[IncidentReport]) -> None:
+    """Mark the lines of programs and units of which no line has a tie, unless nothing else would be left."""
+    cited = {
+        resolve_proof(store, proof) for one in reports for part in (one.root, *one.cause) for proof in part.evidence
+    }
+    resources = {one.subject for one in lines if one.kind.startswith("resource.")}
+    resources |= {fact.name for fact in list_status_facts(store) if fact.subject == "resource"}
+    words = {word for name in resources for word in (name, *re.split("[-_]", name))}
+    tied = {one.owner for one in lines if one.record.proof in cited or one.owner in words or _has_tie(one)}
+    if any(one.owner in tied and not _is_routine(one) for one in lines):
+        for line in lines:
+            line.is_apart = line.owner not in tied
+
+
+def _has_tie(line: _Pasted) -> bool:
+    """Return whether a line is of the cluster, of a service, of what they need, or of a change."""
+    owner = line.owner
+    if not owner or PACEMAKER.fullmatch(owner) or is_of_agent(owner) or find_software(owner) is not UNKNOWN:
+        return True
+    if line.verdict == "harmless" or _is_routine(line):
+        return False
+    if line.verdict in ("incident", "known") or _compile_patterns("tied_lines").search(f"{owner}: {line.message}"):
+        return True
+    if line.kind.startswith("unit."):
+        return bool(NEEDED_UNIT.search(line.message) or describe_line("", line.record.text))
+    return bool(line.kind or NEEDED_UNIT.search(owner) or describe_line("", line.record.text))
+
+
+def _find_echoes(lines: Sequence[_Pasted]) -> Iterator[Proof]:
+    """Yield the lines in which Pacemaker repeats a failure, and its calculations; also systemd's on another unit."""
+    results, reasons = set(), set()
+    failed = {(one.record.node, one.owner) for one in lines if one.is_apart and one.kind == "unit.main_exited"}
+    for line in lines:
+        is_of_failed = line.kind in UNIT_ECHOES and (line.record.node, line.owner) in failed
+        if is_of_failed or line.kind == "transition.calculated":
+            yield line.record.proof
+        elif line.event and line.kind in (*RESULTS, *ECHOES):
+            operation, reason = name_operation(line.event), line.event.fields.get("reason")
+            is_repeated = (operation, reason) in reasons and line.kind == "resource.failure_recorded"
+            if is_repeated or (line.kind in ECHOES and operation in results and not reason):
+                yield line.record.proof
+            reasons.add((operation, reason))
+            if line.kind in RESULTS:
+                results.add(operation)
 
 
 def _find_implied(lines: Sequence[_Pasted]) -> Iterator[Proof]:
@@ -150,11 +210,17 @@ def _find_implied(lines: Sequence[_Pasted]) -> Iterator[Proof]:
     implied_by = packaged.table(__package__, "paste.toml")["implied_by"]
     for at, line in enumerate(lines):
         if line.subject and line.kind in implied_by and line.record.ts is not None:
-            ends = (
-                one.record for one in lines[at:] if one.kind in implied_by[line.kind] and one.subject == line.subject
-            )
+            later = (one for one in lines[at:] if one.kind in implied_by[line.kind])
+            ends = (one.record for one in later if _is_same_work(one, line))
             if any(end.node == line.record.node and (end.ts or inf) <= line.record.ts + IMPLIED_S for end in ends):
                 yield line.record.proof
+
+
+def _is_same_work(first: _Pasted, second: _Pasted) -> bool:
+    if not (first.event and second.event):
+        return False
+    keys = [name_operation(event) for event in (first.event, second.event)]
+    return len({(name, task.replace("probe", "monitor"), node) for name, task, node in keys}) == 1
 
 
 def _find_filler(store: Store) -> set[Proof]:
@@ -186,25 +252,33 @@ def _choose_gravest(store: Store, lines: Sequence[_Pasted], reports: Sequence[In
     """Return the first of the lines that weigh most; never the error of a program without a tie to the cluster."""
     causes = {resolve_proof(store, proof) for one in reports[:1] for claim in one.cause for proof in claim.evidence}
     roots = {proof for one in reports[:1] for proof in one.root.evidence}
+    failed_units = {one.owner for one in lines if one.kind.startswith("unit.") and one.verdict == "incident"}
+    has_failed_fencing = any(one.kind == "fencing.failed" for one in lines)
 
     def weigh(line: _Pasted) -> tuple[bool, ...]:
         record = line.record
         is_agent = is_of_agent(record.program)
-        is_service = is_agent or find_software(record.program) is not UNKNOWN
-        is_other_unit = line.kind.startswith("unit.") and not NEEDED_UNIT.search(line.message)
+        is_service = is_agent or find_software(line.owner) is not UNKNOWN or line.owner in failed_units
+        is_other_unit = line.kind.startswith("unit.") and not (is_service or NEEDED_UNIT.search(line.message))
         is_tied = (bool(line.kind) and not is_other_unit) or is_agent or line.verdict == "incident"
+        is_death = bool(_compile_patterns("deaths").search(line.message))
         is_reason = is_service and record.may_report_trouble and classify_reason(line.message) is not None
         return (
             record.proof in causes and line.is_trouble,
             line.of_agent is not None and line.of_agent.meaning.is_deciding,
+            is_reason and line.is_trouble and line.owner in failed_units,
+            is_death and (is_service or record.proof in roots),
+            has_failed_fencing and bool(_compile_patterns("fence_agent_errors").search(record.text)),
             record.proof in roots and line.is_trouble,
             record.proof in roots,
             is_reason and line.is_trouble,
+            is_tied and is_death,
+            line.verdict == "known",
             is_tied and record.level in ERROR_LEVELS,
-            is_tied and record.level in ALARMING,
+            is_tied and record.level in ALARMING and not _compile_patterns("usual_warnings").search(line.message),
         )
 
-    candidates = (one for one in lines if one.verdict != "harmless" and not _is_routine(one))
+    candidates = (one for one in lines if one.verdict != "harmless" and not (one.is_apart or _is_routine(one)))
     gravest = max(candidates, key=weigh, default=None)
     return gravest if gravest and any(weigh(gravest)) else None
 
@@ -220,6 +294,7 @@ def _build_row(store: Store, group: Sequence[_Pasted], gravest: _Pasted | None) 
         "pause_s": 0,
         "meaning": _describe(group[0], is_aside=gravest is not None),
         "is_gravest": gravest in group,
+        "is_apart": group[0].is_apart,
     }
 
 
@@ -248,8 +323,8 @@ def _describe(line: _Pasted, *, is_aside: bool) -> str:
     return f"{describe_line(kind, line.record.text)} {numbers}".strip()
 
 
-def _list_open_questions(lines: Sequence[_Pasted]) -> Iterator[str]:
-    for entry in packaged.table(__package__, "paste.toml")["open"]:
+def _list_open_questions(lines: Sequence[_Pasted], *, has_status: bool) -> Iterator[str]:
+    for entry in () if has_status else packaged.table(__package__, "paste.toml")["open"]:  # a status may answer them
         kinds = [one.kind for one in lines if re.fullmatch(f"{entry['begins']}|{entry['ends']}", one.kind)]
         if kinds and re.fullmatch(entry["begins"], kinds[-1]):
             yield entry["text"]
@@ -257,5 +332,5 @@ def _list_open_questions(lines: Sequence[_Pasted]) -> Iterator[str]:
     if programs and all(PACEMAKER.fullmatch(one) or is_of_agent(one) for one in programs):
         yield "what the system and the services logged"
     if len({one.record.node for one in lines} - {None, NOBODY}) == 1:
-        yield "what other nodes saw"
-    yield "what happened before and after them"
+        yield "what other nodes logged"
+    yield "what happened before them" if has_status else "what happened before and after them"

@@ -113,6 +113,7 @@ class PasteLine(TypedDict):
     pause_s: int  # without any line, before it; 0 below a minute
     meaning: str  # empty if nothing is known
     is_gravest: bool
+    is_apart: bool  # of a program without a known tie to the cluster or a service
 
 
 class Paste(TypedDict):
@@ -120,6 +121,8 @@ class Paste(TypedDict):
 
     quoted: list[PasteLine]
     left_out: int
+    shows: list[str]  # its last events, as clauses
+    status: list[str]  # what its status output says
     cannot_show: list[str]
     step: str  # for the gravest line, where there is no incident
 

@@ -16,13 +16,14 @@ MARK, MARGIN = "! ", "    "
 UNSET_ARGUMENTS = re.compile(r"(?: \w+=None\b)+")  # Ansible logs dozens, which would push the others out of a quotation
 DETAIL = re.compile(r" \| (?:[\w-]+=|graph action ).*")  # what Pacemaker's detail log has for developers
 CIB_PATH = re.compile(r"(?<=/cib/configuration/)(?:[^/\s]+/){2,}")  # the id of the last element is enough
-REQUEST = "all nodes' system and cluster logs from an hour earlier, with the status and the configuration."
+REQUEST = "all nodes' system and cluster logs from an hour earlier"
 
 
 def write_lines(writer: ParagraphWriter, rank: int) -> Iterator[LineBlock]:
     """Yield the explained lines; those of a paste are never cut, whatever the `rank`."""
     if paste := _get_paste(writer):
-        yield LineBlock(ALWAYS, [*_write_quotes(writer, paste), *_write_limits(writer, paste)])
+        parts = _write_quotes, _write_status, _write_others, _write_limits
+        yield LineBlock(ALWAYS, [line for write in parts for line in write(writer, paste)])
         return
     entries, before = writer.report["postmortem"].get("lines", []), None
     for entry in entries if any(entry["lines"] for entry in entries) else ():
@@ -31,6 +32,14 @@ def write_lines(writer: ParagraphWriter, rank: int) -> Iterator[LineBlock]:
         for at, line in enumerate(entry["lines"]):
             quote = writer.wrap(format_message(line["text"]), StyledText("  "), indent="  ", style="quiet")
             yield LineBlock(FOURTH if at else rank + 1, quote, before)
+
+
+def write_opening(writer: ParagraphWriter) -> list[Line]:
+    """Return the sentence on what the events of a paste show, unless it has an incident."""
+    paste = _get_paste(writer)
+    if not (paste and paste["shows"]) or writer.report["postmortem"]["incidents"]:
+        return []
+    return writer.wrap(f"{'; then '.join(paste['shows'])}.", StyledText("In these lines, ", "head"), indent="")
 
 
 def measure_paste(writer: ParagraphWriter) -> int:
@@ -73,11 +82,30 @@ def _write_quotes(writer: ParagraphWriter, paste: Paste) -> Iterator[Line]:
     for row in paste["quoted"]:
         if row["pause_s"]:
             yield from writer.write_remark(f"({duration(row['pause_s'])} without a line)", "  ")
+        if row["is_apart"]:
+            continue
         mark = StyledText(MARK, "critical") if row["is_gravest"] else StyledText("  ")
         yield from writer.wrap(_format_quote(writer, row, names_node=len(nodes) > 1), mark, indent=MARGIN)
         if row["meaning"] not in explained:
             explained.add(row["meaning"])
             yield from writer.wrap(row["meaning"], StyledText(f"{MARGIN}= "), indent=f"{MARGIN}  ", style="info")
+
+
+def _write_status(writer: ParagraphWriter, paste: Paste) -> Iterator[Line]:
+    if paste["status"]:
+        yield from write_heading("The pasted status")
+    for text in paste["status"]:
+        yield from writer.wrap(text, StyledText("  "), indent=MARGIN)
+
+
+def _write_others(writer: ParagraphWriter, paste: Paste) -> Iterator[Line]:
+    rows = [row for row in paste["quoted"] if row["is_apart"]]
+    names_node = len({row["node"] for row in paste["quoted"] if row["node"]}) > 1
+    if rows:
+        yield from write_heading("Other programs, with no known tie to the cluster")
+    for row in rows:
+        text = _format_quote(writer, row, names_node=names_node)
+        yield from writer.wrap(text, StyledText("  "), indent=MARGIN, style="quiet")
 
 
 def _format_quote(writer: ParagraphWriter, row: PasteLine, *, names_node: bool) -> str:
@@ -99,4 +127,5 @@ def _write_limits(writer: ParagraphWriter, paste: Paste) -> Iterator[Line]:
         yield from writer.wrap(paste["step"], StyledText("Next: ", "head"))
     yield from writer.wrap(f"These lines cannot show {'; '.join(paste['cannot_show'])}.")
     if not writer.report["postmortem"]["needed"]:  # that request is more exact
-        yield from writer.wrap(REQUEST, StyledText("Ask for: ", "head"))
+        more = "the configuration" if paste["status"] else "the status and the configuration"
+        yield from writer.wrap(f"{REQUEST}, with {more}.", StyledText("Ask for: ", "head"))

@@ -44,7 +44,7 @@ from pcmklog.report.text.cells import measure_width, pad_to_width
 from pcmklog.report.text.incident import IncidentWriter, Position
 from pcmklog.report.text.overview import write_overview
 from pcmklog.report.text.paragraphs import INDENT, ParagraphWriter
-from pcmklog.report.text.paste import drop_explained, measure_paste, write_lines
+from pcmklog.report.text.paste import drop_explained, measure_paste, write_lines, write_opening
 from pcmklog.words import full_stop, join_first
 
 ACCOUNT, LONG_PLAN = 16, 18  # lines; beside a plan that overflows the screen anyway, the account keeps so many
@@ -286,6 +286,7 @@ class _Screen(ParagraphWriter):
             yield from self.wrap(incomplete, style="warning")
         if window := facts.describe_time_range(self.report, is_brief=True):
             yield from self.wrap(window, style="head")
+        yield from write_opening(self)
         if self.details or not self.told or self.postmortem["mood"] != "faulty":  # else the incidents say it
             yield from self.wrap(self.postmortem["result"], style=self.postmortem["mood"])
         for entry in self.postmortem["summary"]:
@@ -375,6 +376,8 @@ class _Screen(ParagraphWriter):
     def _write_planned(self, rank: int) -> Iterator[LineBlock]:
         yield from self._write_work(rank, self.postmortem.get("planned_work", []))
         for title, own in list_stop_sections(self.postmortem):
+            if "paste" in self.postmortem and own[0] not in self.postmortem["planned"]:
+                continue  # the command for a stop, and the next start, may just not have been copied
             entries = (self.wrap(entry["text"], StyledText("- "), indent="  ") for entry in own)
             yield from chain_blocks(rank, entries, write_heading(title))
         yield from self._write_reactions(rank)

@@ -5,8 +5,10 @@ from __future__ import annotations
 from typing import Literal, NamedTuple
 
 from pcmklog.database.rows import group_rows
+from pcmklog.ingest.files.excerpts import is_paste
 from pcmklog.state.resources.places import find_places, read_service_history
 from pcmklog.state.resources.tables import IN_PLACE, NO_SERVICES, Outage, index_services, list_outages
+from pcmklog.state.status.pasted import map_pasted_states
 from pcmklog.store import Store
 
 Fate = Literal["down", "unpromoted", "stopped", "removed", "unseen"]
@@ -29,6 +31,10 @@ def list_down_services(store: Store) -> list[DownService]:
             continue
         if not read_service_history(store).is_running(row.resource, role=row.role).is_yes:
             fates[row.resource] = _judge_fate(store, row)
+    if is_paste(store):  # the next start may just not have been copied, and a status knows better
+        fates = {
+            name: fate for name, fate in fates.items() if fate != "unseen" and name not in map_pasted_states(store)
+        }
     services = index_services(store)
     members = group_rows((row for row in services.values() if row.form == "primitive"), "parent")
     found: dict[str, DownService] = {}

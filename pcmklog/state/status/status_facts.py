@@ -48,6 +48,11 @@ class Stated(NamedTuple):
         """Whether a node was online, as an unclean one is whose resource could not be stopped."""
         return re.search(r"\bonline\b", self.said) is not None
 
+    def describe_state(self) -> str:
+        """Return the state in the words of the output, with its node."""
+        said = " ".join((self.said or self.state).split())
+        return f"{said} on {self.node}" if self.node and self.node not in said.split() else said
+
 
 def are_simultaneous(one: Stated, other: Stated) -> bool:
     """Return whether two facts come from different nodes at about the same time, as far as that is known."""
