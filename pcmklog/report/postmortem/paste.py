@@ -264,11 +264,11 @@ def _choose_gravest(store: Store, lines: Sequence[_Pasted], reports: Sequence[In
         is_death = bool(_compile_patterns("deaths").search(line.message))
         is_reason = is_service and record.may_report_trouble and classify_reason(line.message) is not None
         return (
+            has_failed_fencing and bool(_compile_patterns("fence_agent_errors").search(record.text)),
             record.proof in causes and line.is_trouble,
             line.of_agent is not None and line.of_agent.meaning.is_deciding,
             is_reason and line.is_trouble and line.owner in failed_units,
             is_death and (is_service or record.proof in roots),
-            has_failed_fencing and bool(_compile_patterns("fence_agent_errors").search(record.text)),
             record.proof in roots and line.is_trouble,
             record.proof in roots,
             is_reason and line.is_trouble,
