@@ -10,12 +10,14 @@ from pcmklog.database.internal_errors import contain_errors
 from pcmklog.database.rows import coalesce, group_rows
 from pcmklog.incidents.assessment import ReadLine
 from pcmklog.incidents.claims.base import cite
+from pcmklog.incidents.claims.concluded import Concluded
 from pcmklog.incidents.claims.observed import EndState, NoOutage, RuleStates, ServiceEndState, ServicesMoved
 from pcmklog.incidents.diagnosis.kept import Diagnoses
 from pcmklog.incidents.downtime import list_down_meanwhile, merge_outages
 from pcmklog.incidents.end_states import find_end_states, is_without_pacemaker, list_also_out
 from pcmklog.incidents.findings.clusters import Cluster
 from pcmklog.incidents.first_failure import list_series
+from pcmklog.incidents.grades import ACTS
 from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.incident_report import IncidentReport, arrange_claims
 from pcmklog.incidents.main_cause import choose_main_cause
@@ -173,7 +175,10 @@ def _add_key_lines(
     store: Store, report: IncidentReport, findings: Sequence[Finding], incidents: Sequence[Incident]
 ) -> IncidentReport:
     """Return the report with the lines around its first failure, unless the diagnosis explains that."""
-    if report.grade == "cause" and (report.select_graded("cause") or report.first_triggers) and not report.open_trigger:
+    is_explained = report.grade == "cause" and (report.select_graded("cause") or report.first_triggers)
+    is_circumstance = isinstance(report.main_cause, Concluded) and not report.is_answered
+    lacks_act = is_circumstance and not any(isinstance(claim, ACTS) for claim in report.list_reasons())
+    if is_explained and not (report.open_trigger or lacks_act):
         return report
     from pcmklog.incidents.leads.key_lines import choose_key_lines  # noqa: PLC0415 - a paste has no leads
 
