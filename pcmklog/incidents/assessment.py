@@ -113,6 +113,8 @@ class Chains(NamedTuple):
         down = _make_triggers(self.down) if self.is_trigger else _drop_bystanders(self.down)
         second, aftermath = self._split_recovery()
         apart = [*self.apart]
+        if any(map(is_root_cause, (*down, *second))):
+            down, second = _subordinate_errors(down), _subordinate_errors(second)
         if self.has_other_service:
             down, apart = _keep_reasons(down), _keep_reasons(apart)
         return [*down, *second, *apart, *_make_worse([*aftermath, *self.worsening])]
@@ -148,6 +150,14 @@ def _keep_reasons(claims: Sequence[AnyClaim]) -> list[AnyClaim]:
         return [*claims]
     return [
         replace(claim, stands_alone=True) if isinstance(claim, ProgramLogged) and gives_reason(claim) else claim
+        for claim in claims
+    ]
+
+
+def _subordinate_errors(claims: Sequence[AnyClaim]) -> list[AnyClaim]:
+    """Return the claims on a service whose root cause is known: no error of it stands alone."""
+    return [
+        replace(claim, stands_alone=False) if isinstance(claim, ProgramLogged) and claim.stands_alone else claim
         for claim in claims
     ]
 

@@ -56,6 +56,9 @@ def name_main_cause(report: IncidentReport, subject: str = "") -> str:
         return _name_barriers(_list_node_barriers(report))
     if isinstance(cause, concluded.EffectStands) and cause.user == subject:
         cause = replace(cause, user="it")
+    if concluded.is_misstep(cause) and any(fault.operation == "start" for fault in report.findings):
+        changes = (claim for claim in report.select_graded("cause") if isinstance(claim, CHANGES))
+        return ", and ".join(filter(None, map(name_cause, (cause, *changes))))
     return name_cause(cause)
 
 

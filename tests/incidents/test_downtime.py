@@ -130,7 +130,7 @@ def test_whole_seconds_give_no_tenths(analyze):
 
 
 @pytest.mark.slow
-def test_a_failed_stop_counts_from_the_first_stop_of_the_group_and_a_rejected_node_has_not_rejoined(analyze):
+def test_a_failed_stop_counts_from_the_first_stop_of_the_group_and_a_rejected_node_stays_out(analyze):
     stops = [*stop(280, "n1", "vip"), *stop(281, "n1", "db", 20, rc=1)]
     rejected = [
         corosync(320.5, "n1", "[MAIN  ] Corosync Cluster Engine exiting normally"),
@@ -139,7 +139,9 @@ def test_a_failed_stop_counts_from_the_first_stop_of_the_group_and_a_rejected_no
     report = analyze(*stops, *fence(302, 18), *boot(310), *join(319, "d"), *rejected, *start_shop(322, "n2"))
     assert texts(report) == ["shop (vip, db) was unavailable for 44 s, from 10:04:40 to 10:05:24; recovered on n2."]
     assert report["impact"][0]["parts_text"] == "Stop 21 s, fencing 19 s, restart 4.0 s."
-    assert report["present"]["sentences"][1] == "n1 booted at 10:05:10 and has not rejoined the cluster in these logs."
+    assert report["present"]["sentences"][1] == (
+        "n1 booted at 10:05:10, before the fencing was confirmed, and is out of the cluster when these logs end."
+    )
     (whole,) = (row for row in report["incidents"][0]["services"] if row["resource"] == "shop")
     assert whole["members"] == ["vip", "db"]
 

@@ -457,13 +457,21 @@ def _has_role(answers: Iterable[Answer], *roles: Role) -> bool:
 
 
 def _choose_remedies(chains: Iterable[Sequence[Answer]]) -> tuple[Remedy, ...]:
-    """Return for each resource or node the remedy of the deepest link, from the first chain that has a proven one."""
+    """Return for each resource or node the remedy of the deepest link, from the first chain that has a proven one.
+
+    What mends a misstep does not repair a start that then failed for a cause of its own, so both stay.
+    """
     chosen: dict[str, Remedy] = {}
+    of_missteps: list[Remedy] = []
     for chain in chains:
         settled = {about for about, remedy in chosen.items() if remedy.is_proven}
-        for remedy in (remedy for answer in chain for link in answer.links for remedy in link.remedies):
+        links = [link for answer in chain for link in answer.links]
+        of_missteps += (remedy for link in links if any(map(is_misstep, link.claims)) for remedy in link.remedies)
+        for remedy in (remedy for link in links for remedy in link.remedies):
             if remedy.about not in (settled if remedy.is_proven else chosen):
                 chosen[remedy.about] = remedy
+            elif chosen[remedy.about] in of_missteps and _repairs_start(remedy):
+                chosen[f"start of {remedy.about}"] = remedy
     if needless := {name for remedy in chosen.values() for name in remedy.instead_of}:
         chosen = {about: remedy for about, remedy in chosen.items() if needless.isdisjoint(remedy.commands)}
     if (device := chosen.get(FENCE_DEVICE)) and (path := device.values.get("path")):  # one step for the agent's file
@@ -474,6 +482,10 @@ def _choose_remedies(chains: Iterable[Sequence[Answer]]) -> tuple[Remedy, ...]:
     for about in [about for about, remedy in chosen.items() if remedy.follows and remedy.follows in chosen]:
         chosen[about] = chosen.pop(about)
     return tuple(chosen.values())
+
+
+def _repairs_start(remedy: Remedy) -> bool:
+    return remedy.is_proven and remedy.is_specific and bool(remedy.failure and remedy.failure.operation in BLOCKING)
 
 
 def _is_repair_told(fencing: Remedy, device: Remedy | None) -> bool:

@@ -182,8 +182,17 @@ def write_states(report: IncidentReport, *, is_alone: bool) -> list[Entry]:
         entries = [make_entry(f"The cluster had recovered from this incident by {clock(incident.recovered)}.")]
     if entries and (remarks := [*_explain_states(report)]):
         entries[-1]["for_customer"] = " ".join((entries[-1]["text"], *remarks))
-    also_out = "{state}" if any(map(is_misstep, report.cause)) else ALSO_OUT  # the same work has left them out
-    return [*entries, *(make_entry(also_out.format(state=text)) for text in describe_end_states(report.also_out))]
+    return [*entries, *map(make_entry, _describe_also_out(report))]
+
+
+def _describe_also_out(report: IncidentReport) -> Iterator[str]:
+    """Yield the states of nodes that run without the cluster: first those of this incident or its work, then others."""
+    is_of_work = any(map(is_misstep, report.cause))
+    subjects = {finding.node for finding in report.findings if not finding.resources}
+    own = [state for state in report.also_out if is_of_work or state.name in subjects]
+    yield from describe_end_states(own)
+    for text in describe_end_states(state for state in report.also_out if state not in own):
+        yield ALSO_OUT.format(state=text)
 
 
 def _explain_states(report: IncidentReport) -> Iterator[str]:
@@ -196,8 +205,6 @@ def _explain_states(report: IncidentReport) -> Iterator[str]:
         yield f"In this state, {listing(out)} cannot take over services."
     if failed := [one.name for one in nodes if one.has_failed and one.state.state == "stopped"]:
         yield f"Pacemaker has not worked on {listing(failed)} since its fatal error."
-    if report.locked_out and not all(one.is_well for one in known):
-        yield f"That is the cluster's view: {report.locked_out} may be up, in a start that the cluster cannot confirm."
     if unknown := [one.name for one in report.state if one not in known]:
         yield f"The logs do not show whether {listing(unknown)} came back."
     if report.is_unrepaired and all(one.is_well for one in report.state):

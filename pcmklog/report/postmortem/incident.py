@@ -32,7 +32,7 @@ from pcmklog.incidents.sentences import (
     state_claim,
 )
 from pcmklog.incidents.story.links import cite_finding
-from pcmklog.model import SEVERITIES
+from pcmklog.model import SEVERITIES, Line
 from pcmklog.report import wording
 from pcmklog.report.postmortem.effects import count_rest, write_impact, write_states, write_steps_remark
 from pcmklog.report.postmortem.numbers import describe_numbers
@@ -82,6 +82,9 @@ def _write_parts(
             omit_from_summary(trigger[-1])  # it would refer to nothing
     facts = [_write_claim(report, cite_finding(finding)) | {"is_main_fact": True} for finding in report.main_facts]
     worse = [_write_aggravation(report, claim) for claim in report.worse]
+    for claim in (claim for claim in report.worse if _keeps_node_out(report, claim)):
+        line = _make_entry(report, claim, Sentence(""), has_line=True)
+        evidence = [line | {"at": None, "finding": None, "is_main_fact": True}]
     if report.second_fault and not explained:
         for entry in (entry for entry in (*facts, *worse) if entry["finding"] == report.second_fault.finding.id):
             omit_from_summary(entry)
@@ -180,8 +183,9 @@ def _write_reactions(report: IncidentReport) -> Iterator[Entry]:
 
 
 def _write_key_lines(report: IncidentReport) -> list[Entry]:
-    """Return the lines, unless there is only that of the failure."""
-    if not report.key_lines:
+    """Return the lines, unless there is only that of the failure, or the proof is the command that left a node out."""
+    is_commanded = report.root.variant == "left-out" and isinstance(report.root.evidence[0], Line)
+    if is_commanded or not report.key_lines:
         return []
     from pcmklog.report.postmortem.key_lines import write_key_lines  # noqa: PLC0415 - a paste has no leads
 
@@ -201,9 +205,18 @@ def _write_triggers(report: IncidentReport) -> list[Entry]:
 
 
 def _write_aggravation(report: IncidentReport, claim: AnyClaim) -> Entry:
-    """Return what made it worse; no summary leaves out a wait for all nodes, since the steps are about that."""
+    """Return what made it worse; no summary leaves out a wait for all nodes, or what keeps one out."""
     entry = _write_claim(report, claim)
-    return entry | {"is_main_fact": True} if isinstance(claim, WaitsForAll) else entry
+    if isinstance(claim, WaitsForAll) or _keeps_node_out(report, claim):
+        entry["is_main_fact"] = True
+    return entry
+
+
+def _keeps_node_out(report: IncidentReport, claim: AnyClaim) -> bool:
+    """Return whether a claim says why a node is stuck, and that node is still out in the end."""
+    if not (isinstance(claim, RuleStates) and claim.finding and claim.finding.variant in load_graph().stuck):
+        return False
+    return any(state.name == claim.node and not state.is_well for state in report.state)
 
 
 def _write_grounds(report: IncidentReport) -> list[Entry]:

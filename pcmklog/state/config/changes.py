@@ -16,7 +16,7 @@ from pcmklog.state.config.updates import list_updates
 from pcmklog.state.config.updates.edit import Edit, list_ids
 from pcmklog.state.config.updates.history import ElementHistory
 from pcmklog.state.config.updates.logged import CibUpdate
-from pcmklog.state.config.values import ValueChange, list_owners, list_value_changes
+from pcmklog.state.config.values import ValueChange, list_created, list_owners, list_value_changes
 from pcmklog.store import Query, Row, Store
 
 __all__ = ["SLACK_S", "WORD", "Change", "Difference", "ValueChange", "read_changes"]
@@ -74,6 +74,7 @@ class Change(NamedTuple):
     owners: tuple[str, ...] = ()
     typed: Command | None = None  # `command` with its time, session and proof
     proofs_by_id: tuple[tuple[str, Line], ...] = ()
+    created: tuple[str, ...] = ()  # the primitives that are new
 
     @property
     def edits(self) -> tuple[str, ...]:
@@ -138,6 +139,7 @@ def _make_change(update: CibUpdate, edits: Sequence[Edit], by: Row | None, nodes
         ids=tuple(name for edit in edits for name in list_ids(edit)),
         values=tuple(list_value_changes(edits, nodes)),
         owners=tuple(list_owners(edits, nodes)),
+        created=tuple(list_created(edits)),
     )
 
 

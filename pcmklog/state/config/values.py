@@ -141,6 +141,13 @@ def find_owner(edit: Edit, nodes: Mapping[str, str]) -> str:
     return ""
 
 
+def list_created(edits: Sequence[Edit]) -> list[str]:
+    """Return the primitives that edits created; one that only moved, such as into a group, has a past."""
+    own = [edit for outer in edits for edit in (outer, *outer.inside) if edit.tag == "primitive"]
+    removed = {edit.id for edit in own if edit.how == "removed"}
+    return [edit.id for edit in own if edit.how == "added" and not edit.old and edit.id not in removed]
+
+
 def list_owners(edits: Sequence[Edit], nodes: Mapping[str, str]) -> list[str]:
     """Return the resources and nodes that edits touch, with those that their constraints name."""
     found = []

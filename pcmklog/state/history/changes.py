@@ -185,8 +185,11 @@ def _list_other_commands(store: Store) -> Iterator[Change]:
 
 
 def _list_values(store: Store) -> Iterator[Change]:
+    """Yield the changed values of resources; those with which one was created have no earlier state to go back to."""
     for update in read_changes(store):
-        for value in (one for one in update.values if one.kind in ("parameter", "meta", "operation")):
+        created = set(update.created)
+        changed = (value for value in update.values if value.owner not in created)
+        for value in (one for one in changed if one.kind in ("parameter", "meta", "operation")):
             act = Activity(update.ts, update.node, "cib", "", update.version, update.get_proof(value.element_id))
             name = f"{value.operation} {value.name}".strip()
             yield Change(

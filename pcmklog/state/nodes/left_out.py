@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from math import inf
 from typing import Literal, NamedTuple
 
+from pcmklog.model import Line
 from pcmklog.state.nodes.absences import read_absences
 from pcmklog.state.nodes.intervals import group_intervals, select_intervals
 from pcmklog.state.nodes.presence import NodeState, find_node_states
@@ -21,12 +22,12 @@ Reason = Literal["not started", "disabled", "stopped", "standby"]
 
 
 class LeftOut(NamedTuple):
-    """A node that cannot take over, with the event since which that is so."""
+    """A node that cannot take over, with the event since which that is so, or the command that disabled it."""
 
     node: str
     reason: Reason
     since: float
-    event: int
+    event: int | Line
 
 
 def find_left_out(store: Store) -> list[LeftOut]:
@@ -46,14 +47,15 @@ def _examine_absent(store: Store, state: NodeState) -> Iterator[LeftOut]:
         return  # it could not start, which is a fault of its own
     if state.state == "booted" and absence and absence.is_planned and (booted := absence.booted) is not None:
         offs = (off for off in list_switch_offs(store, "disabled") if off.change.node == node)
-        is_off = any(
-            off.change.target == "pacemaker" and off.change.ts < booted < min(off.undone, off.started) for off in offs
-        )
-        if (is_off or coverage.covers(booted, STARTUP_S)) and not any(
-            (run.began or -inf) > absence.left for run in runs
-        ):
+        standing = (off.change for off in offs if off.change.ts < booted < min(off.undone, off.started))
+        commands = [change.activity for change in standing if change.target == "pacemaker"]
+        if any((run.began or -inf) > absence.left for run in runs):
+            return
+        if commands:
+            yield LeftOut(node, "disabled", booted, commands[-1].proof)
+        elif coverage.covers(booted, STARTUP_S):
             boots = [event.id for event in store.events(*BOOTS, node=node) if event.ts == booted]
-            yield from (LeftOut(node, "disabled" if is_off else "not started", booted, event) for event in boots[:1])
+            yield from (LeftOut(node, "not started", booted, event) for event in boots[:1])
         return
     last = next((run for run in reversed(runs) if run.role == MCP), None)
     if last is None or last.how != "stopped" or last.ended is None or last.ended_event is None:

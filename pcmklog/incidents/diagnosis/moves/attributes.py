@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from difflib import get_close_matches
+from math import inf
 from typing import TYPE_CHECKING
 
 from pcmklog.incidents.claims.base import Basis, Role, cite
@@ -18,9 +19,11 @@ from pcmklog.state.attributes.setters import is_maintained
 from pcmklog.state.attributes.witnesses import Assignment
 from pcmklog.state.config.changes import WORD
 from pcmklog.state.nodes.away import find_last_run
+from pcmklog.state.placement.history import find_input, load_cib
 from pcmklog.state.resources.blocked import Blockage
 from pcmklog.state.sequences.daemon_run import MCP
 from pcmklog.store import Store
+from pcmklog.words import listing
 
 if TYPE_CHECKING:
     from pcmklog.parsers.cib.model import Cib
@@ -54,6 +57,15 @@ def find_wiped_value(store: Store, cib: Cib, reason: Reason, at: float | None) -
     return (last, run.began) if last and get_time(last) < run.began and last.value else None
 
 
+def map_later_losses(store: Store, blockage: Blockage, reasons: Sequence[Reason]) -> dict[Reason, str]:
+    """Return the later bans by the rules of these reasons, each with the value that a restart of its node wiped."""
+    alike = [later for later in blockage.later if later.attributes and any(later.ids == own.ids for own in reasons)]
+    newest = find_input(store) if alike else None
+    if newest is None or (cib := load_cib(store, newest.source)) is None:
+        return {}
+    return {later: wiped[0].value for later in alike if (wiped := find_wiped_value(store, cib, later, inf))}
+
+
 def trace_lacking_attribute(store: Store, cib: Cib, blockage: Blockage, reasons: Sequence[Reason]) -> Link:
     """Return why the first node that is barred for the lack of an attribute does not have it."""
     for reason in (one for one in reasons if list_lacking(cib, one)):
@@ -62,6 +74,10 @@ def trace_lacking_attribute(store: Store, cib: Cib, blockage: Blockage, reasons:
             row, restarted = wiped
             support = cite("inferred", row.proof, restarted, node.name)
             claim = conclude("AttributeLacking", support, "cause", name=name, how="wiped", value=row.value)
+            if peers := listing(later.node or "" for later in map_later_losses(store, blockage, [reason])):
+                claim = conclude(
+                    "AttributeLostInTurn", support, "cause", name=name, how="wiped", value=row.value, peers=peers
+                )
             typed = read_typed_commands(store, get_time(row) - REACTION_S, get_time(row) + SLACK_S, None)
             words = ((one, {*WORD.findall(one.subject)}) for one in typed)
             own = [one for one, said in words if name in said and node.name in (said & {*cib.nodes} or {one.node})]

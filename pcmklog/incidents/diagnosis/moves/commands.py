@@ -35,6 +35,7 @@ from pcmklog.state.host.actions.activities import Activity, read_activities, rea
 from pcmklog.state.host.boots.shutdowns import find_host_shutdown
 from pcmklog.state.host.commands.kinds import is_command_of_kind
 from pcmklog.state.nodes.shutdowns import find_shutdown
+from pcmklog.state.resources.creation import is_setup
 from pcmklog.state.resources.tables import list_runs
 
 DAY_S = 86400.0  # how long before a failure an activity that touched its cause is still named
@@ -58,6 +59,10 @@ def find_change(case: Case, question: WhoSet) -> Link | None:
     change = narrow_change(change, question.ids)
     claim = cite_change(case.store, change, "trigger" if is_trigger else "before", "inferred")
     undo = find_next_change(case.store, question.ids, max(change.ts, question.seen)) if question.seen else None
+    if not (is_trigger or undo) and is_setup(
+        case.store, change
+    ):  # it made all elements, and says nothing about this one
+        return None
     return Link((replace(claim, repair=cite_change(case.store, undo, "clue", "inferred") if undo else None),))
 
 

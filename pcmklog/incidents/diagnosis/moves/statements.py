@@ -31,6 +31,7 @@ from pcmklog.incidents.diagnosis.questions import (
     WhyNotJoined,
     WhyPlanned,
 )
+from pcmklog.incidents.diagnosis.reach import is_in_any
 from pcmklog.incidents.diagnosis.ruled_out import lacks_logs
 from pcmklog.incidents.diagnosis.stated import list_stated
 from pcmklog.incidents.diagnosis.suspects.owners.parameters import select_parameter
@@ -60,6 +61,7 @@ from pcmklog.state.host.collected.collection import has_original_lines
 from pcmklog.state.host.logs.lines import LogLine, read_lines
 from pcmklog.state.host.measurements.space import measure_space
 from pcmklog.state.resources.blocked import find_blockage
+from pcmklog.state.resources.creation import list_untried_values
 from pcmklog.state.resources.failures import find_failures
 from pcmklog.state.resources.tables import list_runs
 
@@ -121,6 +123,10 @@ def quote_program(case: Case, question: WhyFound) -> Link | None:
     further = WhyFailed(subject, tuple(lines))
     if further.has_cause and finding.operation == "start" and is_fatal(lines[0].line):
         claims = (replace(claims[0], is_fatal=True), *claims[1:])
+    if further.has_cause and finding.operation == "start" and subject.is_operation:
+        untried = list_untried_values(store, finding.resources[0])
+        if any(is_in_any(value, [claims[0].quote]) for value in untried):  # it never worked, so nothing broke it
+            claims = (replace(claims[0], stands_alone=True), *claims[1:])
     is_symptom = further.has_cause and lines[0].is_symptom and not names_obstacle(lines[0].line.message)
     is_symptom |= further.has_cause and is_about_rival(lines[0].line.message, subject)
     remedies = (advise_on_line(case, subject, lines),) if further.has_cause and not is_symptom else ()

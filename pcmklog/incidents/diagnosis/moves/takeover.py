@@ -17,7 +17,12 @@ from pcmklog.incidents.claims.concluded import Concluded, NodeUnavailable, concl
 from pcmklog.incidents.claims.observed import AttributeChanged, Found, NoPlace, ProgramLogged
 from pcmklog.incidents.diagnosis.catalogue import Remedy, get_step, make_remedy
 from pcmklog.incidents.diagnosis.citations import cite_activity
-from pcmklog.incidents.diagnosis.moves.attributes import cite_assignment, find_wiped_value, trace_lacking_attribute
+from pcmklog.incidents.diagnosis.moves.attributes import (
+    cite_assignment,
+    find_wiped_value,
+    map_later_losses,
+    trace_lacking_attribute,
+)
 from pcmklog.incidents.diagnosis.moves.commands import PROPERTY_SET
 from pcmklog.incidents.diagnosis.moves.pings import find_silent_targets
 from pcmklog.incidents.diagnosis.moves.votes import (
@@ -235,12 +240,16 @@ def _lift_reasons(
         causes, triggers = [one for one in causes if _is_still_configured(case, cib, one)], ()
     reasons = [*causes, *(one for one in triggers if not causes or one.kind in REVERSIBLE)]
     former = {one: found[0].value for one in reasons if (found := find_wiped_value(case.store, cib, one, blockage.at))}
+    later = map_later_losses(case.store, blockage, reasons)
+    reasons, former = [*reasons, *later], former | later
     steps = {step: one for one in reversed(reasons) if (step := lift_step(one, cib, former.get(one, "")))}
     liftable = sorted(steps.items(), key=lambda pair: reasons.index(pair[1]))
     if len(liftable) > 1 and all(reason.subject.startswith("cli-ban-") for _, reason in liftable):
         commands = (found for step, _ in liftable for found in REFERENCE.findall(step))
         liftable = [("\n".join((get_step("clear-bans"), *commands)), liftable[0][1])]
-    elif len({step.partition("\n")[0] for step, _ in liftable}) == 1 and liftable[0][1].kind in OF_ALL_NODES:
+    elif len({step.partition("\n")[0] for step, _ in liftable}) == 1 and (
+        former or liftable[0][1].kind in OF_ALL_NODES
+    ):
         further = (found for step, _ in liftable[1:] for found in REFERENCE.findall(step))
         liftable = [("\n".join((liftable[0][0], *further)), liftable[0][1])]
     can_undo = any(reason in triggers for _, reason in liftable)
