@@ -2,14 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
 
-from pcmklog import packaged
 from pcmklog.parsers.software.facts import list_software
 from pcmklog.rules.advice.environment import Environment
 from pcmklog.rules.advice.hazard_steps import load_words
 from pcmklog.rules.advice.render import render_steps, state_goals
-from pcmklog.rules.advice.runbook import WITH_STOPS, Runbook, load_runbooks
+from pcmklog.rules.advice.runbook import WITH_STOPS, Runbook, load_guides, load_runbooks
 
 Row = tuple[str, str]
 NOT_PLAYED = "We have not played this guide on a cluster, and nothing here is checked against yours."
@@ -23,11 +22,6 @@ REPLICA_CASES = {
     "promote": "To go on with a secondary, the new <primary>:",
     "adopt": "After a promotion by hand:",
 }
-
-
-def load_guides() -> Mapping[str, Mapping[str, str]]:
-    """Return the guides by name."""
-    return packaged.table("pcmklog.rules.advice", "guides.toml")
 
 
 def describe_recovery(name: str) -> Iterator[tuple[str, list[Row]]]:

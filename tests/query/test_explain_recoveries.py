@@ -5,9 +5,9 @@ import re
 import pytest
 
 from pcmklog.query.explain import describe_name
-from pcmklog.query.explain_recoveries import NOT_PLAYED, describe_recovery, load_guides
+from pcmklog.query.explain_recoveries import NOT_PLAYED, describe_recovery
 from pcmklog.rules.advice.hazard_steps import load_words
-from pcmklog.rules.advice.runbook import load_runbooks
+from pcmklog.rules.advice.runbook import load_guides, load_runbooks
 from tests.support.advice import PACKAGE
 
 POINTER = re.compile(r'(?:\[goal:\s+|`pcmklog\s+explain\s+|\bguide = ")([a-z][a-z0-9-]+)[]`"]')

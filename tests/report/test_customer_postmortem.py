@@ -7,12 +7,12 @@ import pytest
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.observed import HostRecorded, PacemakerStarted, ProgramLogged
 from pcmklog.incidents.story.entry import StoryEntry
-from pcmklog.query.explain_recoveries import load_guides
 from pcmklog.report import render
 from pcmklog.report.markdown.customer_steps import adapt_steps
 from pcmklog.report.markdown.markup import format_prose
 from pcmklog.report.postmortem.timeline import is_new_event
-from pcmklog.rules.advice.runbook import load_runbooks
+from pcmklog.report.postmortem.types import make_entry
+from pcmklog.rules.advice.runbook import load_guides, load_runbooks
 from tests.support.paths import SAMPLES
 from tests.support.reports import sample_report
 
@@ -65,3 +65,48 @@ def test_a_step_that_runs_pcmklog_is_left_out():
 def test_the_timeline_has_the_event_of_the_cause_once(sample, event):
     lines = render(sample_report(SAMPLES / sample), "postmortem").splitlines()
     assert sum(event in line for line in lines if line.startswith("|")) == 1
+
+
+@pytest.fixture
+def killed():
+    return sample_report(SAMPLES / "lab/nodes/sudden_reset/cache-report.tar.gz")
+
+
+def change_incident(report, **fields):
+    report["postmortem"]["incidents"][0] |= fields
+    return render(report, "postmortem")
+
+
+@pytest.mark.slow
+def test_an_open_cause_follows_what_is_established_and_has_the_lines(killed):
+    line = {"node": "n1", "file": "n1/syslog", "line": 7, "text": "licence expired"}
+    cause = change_incident(killed, key_lines=[make_entry("", [line])]).partition("## Cause")[2].partition("##")[0]
+    assert cause.index("was fenced") < cause.index("Not established") < cause.index("`licence expired`")
+
+
+@pytest.mark.slow
+def test_a_guide_is_appended_unless_data_or_a_hazard_is_at_stake(killed):
+    def has_appendix(*names, precautions=()):
+        steps = [f"See `pcmklog explain {name}`." for name in names]
+        text = change_incident(killed, actions=steps, now=steps, precautions=precautions)
+        assert "pcmklog" not in text
+        return "## Appendix" in text
+
+    assert has_appendix("hung-shutdown")
+    assert not has_appendix("hung-shutdown", precautions=["Back up both copies."])
+    assert not has_appendix("hung-shutdown", "rebuild-replica")
+    risky = [name for name, guide in load_guides().items() if "[loses-data" in guide["steps"]]
+    assert not any(map(has_appendix, (*risky, "connect-drbd", *load_runbooks())))
+
+
+@pytest.mark.slow
+def test_the_row_of_a_fencing_has_its_time_once(killed):
+    (row,) = re.findall(r"(?m)^\|.*was fenced \(.*", render(killed, "postmortem"))
+    assert len(re.findall(r"\d\d:\d\d:\d\d", row)) == 1
+
+
+@pytest.mark.slow
+def test_our_backticks_are_code_and_those_of_a_log_stay_text(killed):
+    line = {"file": "syslog", "line": 2, "text": "echo `date`"}
+    text = change_incident(killed, worse=[make_entry("By `a < 1`."), make_entry("ops ran: echo `date`", [line])])
+    assert "By `a < 1`. ops ran: echo \\`date\\`" in text

@@ -5,6 +5,7 @@ It quotes messages without their timestamps, which may be of another time zone.
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import islice, pairwise
 from operator import itemgetter
@@ -13,7 +14,7 @@ from pathlib import PurePosixPath
 from pcmklog.report import facts, wording
 from pcmklog.report.facts import Report, Row
 from pcmklog.report.markdown.account import LONGEST, write_blocks, write_list, write_steps, write_text, write_unread
-from pcmklog.report.markdown.customer_steps import adapt_report
+from pcmklog.report.markdown.customer_steps import adapt_report, choose_guides, write_guides
 from pcmklog.report.markdown.markup import (
     escape_markdown,
     format_code_block,
@@ -21,7 +22,8 @@ from pcmklog.report.markdown.markup import (
     format_prose,
     format_table,
 )
-from pcmklog.report.postmortem.tables import format_timeline
+from pcmklog.report.markdown.open_cause import find_first_failure, list_effects, quote_key_lines, restate_headline
+from pcmklog.report.postmortem.tables import TimelineCells, format_timeline
 from pcmklog.report.postmortem.types import (
     LABELS,
     NOTES,
@@ -35,11 +37,12 @@ from pcmklog.report.postmortem.types import (
     make_entry,
     select_entries,
 )
-from pcmklog.report.quotations import describe_command_zone, format_message, format_quote
+from pcmklog.report.quotations import describe_command_zone, format_quote
 from pcmklog.words import COMMAND, full_stop, listing
 
 MAX_ROWS = 14
 MAX_OPEN, MAX_RESPONSES, MAX_FAILURES, MAX_QUOTES = 3, 2, 4, 2
+CODE = re.compile(r"(?<= )`([^`]+)`(?=[ .,;:]|$)")
 CHOICES = ("incident", "service", "around")  # keys of `window` that ask for one story
 KINDS = (
     "noted",
@@ -63,9 +66,10 @@ KINDS = (
 
 def render(report: Report) -> str:
     """Render the incidents that have notes, or else the first; a paste, or logs without any, get a review."""
-    report = adapt_report(report)
+    guides = _choose_guides(report)
+    report = adapt_report(report, guides)
     postmortem: Postmortem = report["postmortem"]
-    told = [one for one in postmortem["incidents"] if "attribution" in one] or postmortem["incidents"][:1]
+    told = _select_incidents(postmortem)
     if not (told or postmortem.get("statements")) or facts.is_excerpt(report):
         return "\n\n".join(write_blocks(report, LONGEST)) + "\n"
     if not told:
@@ -79,7 +83,22 @@ def render(report: Report) -> str:
         return "\n\n".join(filter(None, blocks)) + "\n"
     told.sort(key=lambda one: one["title"]["at"] or "")
     blocks = [*(block for one in told for block in _write_story(report, one)), *_write_closing(report, told)]
+    blocks += write_guides(guides)
     return "\n\n".join(filter(None, blocks)) + "\n"
+
+
+def _select_incidents(postmortem: Postmortem) -> list[Incident]:
+    return [one for one in postmortem["incidents"] if "attribution" in one] or postmortem["incidents"][:1]
+
+
+def _choose_guides(report: Report) -> list[str]:
+    """Return the guides to append; none under a hazard, which an excerpt cannot rule out."""
+    postmortem: Postmortem = report["postmortem"]
+    incidents = [*postmortem["incidents"], *postmortem.get("other_incidents", ())]
+    if facts.is_excerpt(report) or any(incident.get("precautions") for incident in incidents):
+        return []
+    shown = _select_incidents(postmortem) if _is_one_story(report) else incidents
+    return choose_guides(step for incident in shown if not has_own_steps(incident) for step in incident["actions"])
 
 
 def _write_story(report: Report, incident: Incident) -> Iterator[str]:
@@ -92,7 +111,9 @@ def _write_story(report: Report, incident: Incident) -> Iterator[str]:
         yield _point_to_others(report, incident)
     yield escape_markdown(f"All times are {wording.get_zone_name()}. {report['postmortem']['assumed']}")
     yield from _write_part("Impact", _write_entries(entry | {"lines": []} for entry in incident["impact"]))
-    yield from _write_part("Cause", [*_write_cause(incident), *_write_suspects(incident)])
+    yield from _write_part(
+        "Cause", [*_write_cause(report, incident), *_write_suspects(incident), *_write_key_lines(incident)]
+    )
     yield from _write_part("Timeline", _write_timeline(incident))
     yield from _write_part("State at the end of the logs", [write_text(" ".join(map(_get_text, incident["state"])))])
     steps = [*incident["actions"], *list_closing_checks(incident)]
@@ -127,7 +148,7 @@ def _write_part(heading: str, blocks: Iterable[str]) -> list[str]:
     return [f"## {heading}", *own] if (own := [*filter(None, blocks)]) else []
 
 
-def _write_cause(incident: Incident, label: str = "") -> Iterator[str]:
+def _write_cause(report: Report, incident: Incident, label: str = "") -> Iterator[str]:
     """Yield the cause with its grounds, or what is known without one.  A headline may be the cause itself."""
     causes = [_add_proof(one, incident) for one in select_entries(incident, "cause")]
     acted = min((one["at"] or "" for one in causes if one.get("is_origin")), default=None)  # an act comes first
@@ -138,13 +159,18 @@ def _write_cause(incident: Incident, label: str = "") -> Iterator[str]:
         yield from _write_entries([*causes, *cited])
         yield reactions if incident.get("automatic", {}).get("not_established") else ""  # else they rest on our cause
         return
-    causes = _limit_quotes([one for one in causes if one not in effects], MAX_QUOTES) or _prove_headline(incident)
-    yield _write_paragraph(label, [*causes, *select_entries(incident, "grounds")])
-    yield from _write_entries(cited)
-    failures = [one for one in (*effects, *incident.get("failure", ())) if not one.get("is_omitted")]
-    yield _write_paragraph("Trigger", select_entries(incident, "trigger"))
-    failures = _sort_by_time(_limit_quotes(failures, 1))[:MAX_FAILURES]
-    yield _write_paragraph("What happened" if causes else label, failures)
+    failures = _select_failures(incident, effects)
+    if incident.get("not_established") and not label:
+        yield from _write_open_cause(report, incident, failures)
+        yield from _write_entries(cited)
+    else:
+        causes = _limit_quotes([one for one in causes if one not in effects], MAX_QUOTES)
+        if not causes and all(entry.get("is_omitted") for entry in incident.get("reactions", ())):
+            causes = [entry for entry in restate_headline(report, incident) if entry["lines"]]
+        yield _write_paragraph(label, [*causes, *select_entries(incident, "grounds")])
+        yield from _write_entries(cited)
+        yield _write_paragraph("Trigger", select_entries(incident, "trigger"))
+        yield _write_paragraph("What happened" if causes else label, failures)
     yield reactions
     yield _write_paragraph(LABELS["exposure"], select_entries(incident, "exposure"))
     yield _write_paragraph(LABELS["worse"], incident["worse"])
@@ -159,12 +185,32 @@ def _add_proof(cause: Entry, incident: Incident) -> Entry:
     return {**cause, "lines": [line for line in lines if facts.format_location(line) in sources]}
 
 
-def _prove_headline(incident: Incident) -> list[Entry]:
-    """Return the line of a headline that is the cause itself, unless a setting explains it."""
-    if any(not entry.get("is_omitted") for entry in incident.get("reactions", ())):
-        return []
-    lines = [line for entry in incident["evidence"] if entry["basis"] != NOTES for line in entry["lines"]]
-    return [make_entry("The log states the fault:", [line], quote=format_message(line["text"])) for line in lines[:1]]
+def _select_failures(incident: Incident, effects: Iterable[Entry] = ()) -> list[Entry]:
+    failures = [one for one in (*effects, *incident.get("failure", ())) if not one.get("is_omitted")]
+    return _sort_by_time(_limit_quotes(failures, 1))[:MAX_FAILURES]
+
+
+def _write_open_cause(report: Report, incident: Incident, failures: Sequence[Entry]) -> Iterator[str]:
+    """Yield the first failure and what it led to, and only then that its own cause is open."""
+    known, question = [*failures], "The underlying reason"
+    if first := find_first_failure(report, incident):
+        known = [first, *(entry for entry in failures if entry["finding"] != first["finding"])]
+        if effects := list_effects(report, incident, first):
+            known.insert(1, make_entry(f"As a result: {' '.join(effects)}", finding=first["finding"]))
+            question = "Why that first failure happened"
+    yield _write_paragraph("Trigger", select_entries(incident, "trigger"))
+    yield _write_paragraph("What is established", known)
+    yield _write_paragraph(question, [*select_entries(incident, "cause"), *select_entries(incident, "grounds")])
+
+
+def _write_key_lines(incident: Incident) -> Iterator[str]:
+    entries = quote_key_lines(incident, [*_select_failures(incident), *incident["trigger"], *incident["suspects"]])
+    if entries and incident.get("not_established"):
+        yield "**Log lines of that time** (not all need be related):"
+        yield "\n".join(
+            f"- {format_code_span(entry['quote'])} ({_name_source(entry['lines'][0], is_quoted=True)})"
+            for entry in entries
+        )
 
 
 def _limit_quotes(entries: Iterable[Entry], most: int) -> list[Entry]:
@@ -216,7 +262,7 @@ def _write_paragraph(label: str, entries: Iterable[Entry]) -> str:
 
 def _write_entries(entries: Iterable[Entry]) -> Iterator[str]:
     for entry in entries:
-        text = format_prose(entry["text"]) if entry.get("basis") == NOTES else write_text(_get_text(entry))
+        text = format_prose(entry["text"]) if entry.get("basis") == NOTES else _write_sentence(entry)
         message = format_quote(entry["quote"] or entry.get("message", ""))
         source = f"({_name_source(entry['lines'][0], is_quoted=bool(message))})" if entry["lines"] else ""
         if entry.get("basis") == NOTES and message:
@@ -227,6 +273,19 @@ def _write_entries(entries: Iterable[Entry]) -> Iterator[str]:
         else:
             yield " ".join(filter(None, (text, format_code_span(message))))
         yield format_prose(entry.get("test"))
+
+
+def _write_sentence(entry: Entry) -> str:
+    """Return the words of an entry; backticks mark code, unless they may come from a log."""
+    text = _get_text(entry)
+    if entry["finding"] or not CODE.search(text) or any("`" in (line["text"] or "") for line in entry["lines"]):
+        return write_text(text)
+    opening, *pieces = CODE.split(text)
+    written = write_text(opening)
+    for code, words in zip(pieces[::2], pieces[1::2], strict=True):
+        gap = " " if words.startswith(" ") else ""
+        written += f" {format_code_span(code)}{gap}{escape_markdown(words)}"
+    return written
 
 
 def _name_source(line: Row, *, is_quoted: bool) -> str:
@@ -243,14 +302,21 @@ def _name_source(line: Row, *, is_quoted: bool) -> str:
 def _write_timeline(incident: Incident) -> Iterator[str]:
     if len(rows := _select_rows(incident)) > 1:
         cells = (
-            (
-                one.time,
-                one.entry["node"] or "",
-                f"{one.kind}: {one.text}" if one.entry["kind"] == "repair" else one.text,
-            )
-            for one in format_timeline(rows, incident["date"])
+            (one.time, one.entry["node"] or "", _describe_row(one)) for one in format_timeline(rows, incident["date"])
         )
         yield format_table(("Time", "Node", "What happened"), (map(escape_markdown, row) for row in cells))
+
+
+def _describe_row(row: TimelineCells) -> str:
+    """Return what happened; the title of a finding loses the time that the first column has."""
+    if row.entry["kind"] == "repair":
+        return f"{row.kind}: {row.text}"
+    if not row.entry["findings"]:
+        return row.text
+    time = re.escape(row.time.rpartition(" ")[2])
+    # Only before any colon, so not in a quotation or behind another time.
+    own_time = rf"^([^:]*)(?<!found)(?<!ing)(?<!first)(?<!last) at {time}(?=[.,:;](?: |$)| \(| because | for |$)"
+    return re.sub(own_time, r"\1", row.text)
 
 
 def _select_rows(incident: Incident) -> list[TimelineEntry]:
@@ -318,7 +384,7 @@ def _write_others(report: Report, rows: Sequence[Row]) -> Iterator[str]:
             continue
         yield f"**{escape_markdown(full_stop(_get_text(one['title'])))}**"
         yield _write_paragraph("Impact", one["impact"])
-        yield from _write_cause(one, "Cause")
+        yield from _write_cause(report, one, "Cause")
         yield _write_paragraph("State at the end of the logs", one["state"])
         yield from write_steps("**What to do:**", one["actions"])
         yield _write_steps_remark(one)

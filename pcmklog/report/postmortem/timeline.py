@@ -6,8 +6,8 @@ from collections.abc import Iterator, Sequence
 from typing import Final
 
 from pcmklog.incidents.claims.base import Claim
-from pcmklog.incidents.claims.concluded import ParameterChanged
-from pcmklog.incidents.claims.observed import ProgramLogged
+from pcmklog.incidents.claims.concluded import Concluded, ParameterChanged
+from pcmklog.incidents.claims.observed import NoPlace, ProgramLogged
 from pcmklog.incidents.grades import ACTS
 from pcmklog.incidents.main_cause import name_cause
 from pcmklog.incidents.sentences import capitalize_clause
@@ -93,6 +93,8 @@ def _describe_event(entry: StoryEntry) -> str:
     if isinstance(claim, ProgramLogged):
         return f"{claim.program or 'A program'} logged: {format_quote(claim.quote)}"
     clause = name_cause(claim) if isinstance(claim, Claim) and claim.role == "cause" else ""
+    if clause and isinstance(claim, Concluded | NoPlace):  # it may be a condition, which is older than its line
+        return full_stop(f"The cause showed in the logs: {clause}")
     return full_stop(capitalize_clause(clause) if clause else describe_entry(entry))
 
 

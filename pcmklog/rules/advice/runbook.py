@@ -47,6 +47,11 @@ class Runbook:
     power: str = ""
 
 
+def load_guides() -> Mapping[str, Mapping[str, str]]:
+    """Return the guides by name."""
+    return packaged.table("pcmklog.rules.advice", "guides.toml")
+
+
 @cache
 def load_runbooks() -> Mapping[str, Runbook]:
     """Return the runbooks by their goals."""
