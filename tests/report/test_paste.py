@@ -3,6 +3,7 @@
 import pytest
 
 from pcmklog.report import render
+from pcmklog.report.postmortem.paste_implications import list_implications
 from tests.support.reports import analyze_briefly
 
 pytestmark = pytest.mark.slow
@@ -184,3 +185,37 @@ def test_status_output_does_not_continue_the_last_log_line(paste):
     status = "\nNode List:\n  * Online: [ oak ]\nMigration Summary:\n  * Node: oak:\n"
     status += "    * db: migration-threshold=3 fail-count=1 last-failure='Tue Jun  2 12:00:00 2026'\n"
     assert "systemd" not in render(paste(lines + status), "text")
+
+
+def test_a_chain_of_restarts_is_traced_to_its_origin(paste):
+    plan = "pacemaker-schedulerd[6]: notice: Actions: Restart {} ( oak ) due to required {} start"
+    explained = paste(log((0, plan.format("web", "db")), (0, plan.format("db", "disk"))))["postmortem"]["paste"]
+    assert ["disk" in text for text in (*explained["implies"], *explained["ask_for"])] == [True, True]
+
+
+def test_lines_without_an_event_keep_their_zone_and_are_explained(paste):
+    command = "sudo[5]: ann : PWD=/ ; USER=root ; COMMAND=/usr/bin/umount -l /srv"
+    report = paste(log((0, command), (40, "sshd[8]: Server listening on :: port 22.")).replace("+00:00", "+02:00"))
+    assert "10:00:40 UTC" in render(report, "text")
+    assert all(one["meaning"] for one in report["postmortem"]["paste"]["quoted"])
+    assert "No result" not in report["postmortem"]["result"]
+
+
+def test_lost_attributes_are_quoted_and_errors_that_stand_apart_are_not_counted(paste):
+    removed = "pacemaker-attrd[5]: notice: Removing all elm attributes for node loss"
+    report = paste(log((0, "nrpe[4]: Error: Could not complete SSL handshake"), (1, removed)))
+    assert report["postmortem"]["paste"]["left_out"] == 0
+    assert "not recognised" not in report["postmortem"]["result"]
+
+
+@pytest.mark.parametrize(
+    ("statement", "objection"),
+    [
+        ("corosync.stopped_by_admin|corosync: Node 1 was shut down by sysadmin", "child.fatal|pacemakerd: "),
+        ("resource.ok|crmd: Result of stop operation for db on oak: ok", "resource.failed|crmd: "),
+        ("quorum.waiting_for_all|corosync: ", "quorum.gained|corosync: "),
+    ],
+)
+def test_nothing_is_implied_that_another_line_refutes(statement, objection):
+    assert list_implications([statement])
+    assert list_implications([statement, objection]) == []

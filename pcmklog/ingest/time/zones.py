@@ -91,6 +91,12 @@ from raw_event r join source s on s.id = r.source left join node_alias a on a.ho
 where r.zone is not null and coalesce(a.node, s.node) is not null
 group by all order by n, zone
 """
+# Without any event, only the ends of the logs have been read.
+LAST_TIMESTAMPS = """
+select node, last_zone as zone, count(*) as n from source
+where role = 'log' and node is not null and last_zone is not null and not exists (select 1 from raw_event)
+group by all order by n, zone
+"""
 SPANS = """
 select coalesce(a.node, s.node) as node, min(r.year + case when r.year < 1000 then s.base_year else 0 end) as first,
   max(r.year + case when r.year < 1000 then s.base_year else 0 end) as last
@@ -239,7 +245,7 @@ def _load_zone(name: str) -> tzinfo | None:
 
 def _prove_by_timestamps(store: Store) -> dict[str, ProvedZone]:
     found = {}
-    for row in store.rows(TIMESTAMPS):
+    for row in store.rows(TIMESTAMPS) or store.rows(LAST_TIMESTAMPS):
         found[row.node] = ProvedZone(fixed(timedelta(seconds=row.zone)), None, "stamps", row.n)
     return found
 

@@ -54,7 +54,7 @@ from pcmklog.report.postmortem.build import BuildStory, add_planned_work, build_
 from pcmklog.report.postmortem.lines import list_known_problems, write_line_entries
 from pcmklog.report.postmortem.scope import list_log_limits
 from pcmklog.report.postmortem.span import build_span
-from pcmklog.report.postmortem.types import Entry, Postmortem, Waterfall, WorkEntry, make_entry
+from pcmklog.report.postmortem.types import Entry, Paste, Postmortem, Waterfall, WorkEntry, make_entry
 from pcmklog.rule import Rule
 from pcmklog.rules.advice.final_state import read_final_state
 from pcmklog.rules.engine.dropped import report_dropped
@@ -159,7 +159,8 @@ def build_report_data(  # noqa: PLR0913 - all that was found
         with contain_errors(store, "the list of planned work"):
             works = [[*describe_work(own)] for own in stops]
         work = [entry for own in works for entry in own]
-        outcome = decide_result(result, work, sum(line.often for line in unexplained[MAX_LISTED_TEXTS:]))
+        paste = None if parts or window else _explain_excerpt(store, meanings, incidents)
+        outcome = decide_result(result, work, sum(line.often for line in unexplained[MAX_LISTED_TEXTS:]), paste)
         if parts:
             result["clusters"], verdict = judge_clusters(result, parts, incidents, activities, works)
         else:
@@ -171,7 +172,7 @@ def build_report_data(  # noqa: PLR0913 - all that was found
         add_planned_work(readable, postmortem, work, verdict.next_step)
         down = [service for own in stores for service in list_down_services(own)]
         postmortem["summary"][:0] = describe_down_services(down, incidents)
-        _add_meanings(store, postmortem, meanings, incidents, is_whole=not (parts or window))
+        _add_meanings(postmortem, meanings, incidents, paste)
         _add_omissions(store, readable, postmortem["not_covered"])
         postmortem["incomplete"] = summarize_omissions(store)
         postmortem["other_stops"] = [entry for own in stops for entry in describe_others(own)]
@@ -185,21 +186,21 @@ def build_report_data(  # noqa: PLR0913 - all that was found
 
 
 def _add_meanings(
-    store: Store,
-    postmortem: Postmortem,
-    answers: Sequence[LineAnswer],
-    incidents: Sequence[IncidentReport],
-    *,
-    is_whole: bool,
+    postmortem: Postmortem, answers: Sequence[LineAnswer], incidents: Sequence[IncidentReport], paste: Paste | None
 ) -> None:
-    """Add the known problems and, if the report `is_whole`, the explanation of a paste."""
     postmortem["known_problems"] = list_known_problems(answers, incidents)
+    if paste:
+        postmortem["paste"] = paste
+
+
+def _explain_excerpt(store: Store, answers: Sequence[LineAnswer], incidents: Sequence[IncidentReport]) -> Paste | None:
+    """Return the explanation of a paste; None for other input."""
     with contain_errors(store, "the explanation of the paste"):
-        if is_whole and is_excerpt(store):
+        if is_excerpt(store):
             from pcmklog.report.postmortem.paste import explain_paste  # noqa: PLC0415 - only for excerpts
 
-            if paste := explain_paste(store, answers, incidents):
-                postmortem["paste"] = paste
+            return explain_paste(store, answers, incidents)
+    return None
 
 
 def _add_omissions(store: Store, report: Report, not_covered: list[Entry]) -> None:

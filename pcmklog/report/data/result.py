@@ -13,6 +13,7 @@ from pcmklog.words import count_failed_checks
 CLUSTER_FILES = ("corosync.conf", "cluster.conf", "cib.xml", "ha.cf")
 BAD_STARTS = ("skipped-at-boot", "isolated-start")  # variants that are over, but may come again with the next boot
 ALL_CLEAR = "No faults found"
+NO_KNOWN_FAULT = "No known fault found"
 TOO_FEW_LINES = "These few lines show no known fault, and cannot rule one out"
 WITHOUT_LOGS = "This input shows no known fault, and cannot rule one out"
 
@@ -24,10 +25,11 @@ class Result(NamedTuple):
     mood: str
 
 
-def decide_result(report: Row, work: Sequence[Row] = (), unlisted: int = 0) -> Result:
+def decide_result(report: Row, work: Sequence[Row] = (), unlisted: int = 0, paste: Row | None = None) -> Result:
     """Return the result of a report that has no verdict or post-mortem yet.
 
     `work` is its planned work, and `unlisted` counts the errors for which `open_lines` has no room.
+    `paste` is the explanation of a short paste.
     """
     mood, counts = _rate_findings(report), facts.format_severity_counts(report)
     if facts.list_internal_errors(report):
@@ -37,15 +39,19 @@ def decide_result(report: Row, work: Sequence[Row] = (), unlisted: int = 0) -> R
         return Result(f"Faults found: {counts}", mood)
     concern = _name_concern(report, work)
     text = concern or _name_absence(report)
+    pasted = get_rows(paste or {}, "quoted")
+    is_explained = not (counts or unlisted) and _are_errors_explained(report, pasted)
+    if is_explained and concern == NO_KNOWN_FAULT:
+        text = TOO_FEW_LINES
     if is_incomplete := bool(facts.describe_incompleteness(report)):
         text = f"Not all logs could be read; in the rest, {text[0].lower()}{text[1:]}"
     if _lacks_cib(report):
         text += ", but a CIB could not be read"
-    if mood == "warned":
+    if mood == "warned" and not is_explained:
         errors = unlisted + sum(int(row.get("count") or 0) for row in get_rows(report, "open_lines"))
         unknown = f"{wording.format_count(errors, 'error')} not recognised" if errors else ""
         text += f": {', '.join(filter(None, (counts, unknown)))}"
-    if obstacle := _name_obstacle(report):
+    if (obstacle := _name_obstacle(report)) and not any(row["meaning"] for row in pasted):
         text = f"No result: {obstacle}"
     return Result(text, "warned" if concern or is_incomplete else mood)
 
@@ -61,6 +67,13 @@ def _rate_findings(report: Row) -> str:
     if "critical" in found or "error" in found:
         return "faulty"
     return "warned" if "warning" in found or get_rows(report, "open_lines") else "healthy"
+
+
+def _are_errors_explained(report: Row, pasted: Sequence[Row]) -> bool:
+    """Return whether a paste has other programs, and all its unrecognised errors are theirs or routine."""
+    tied = {facts.format_location(row["evidence"]) for row in pasted if not row["is_apart"]}
+    errors = (get_section(row, "evidence") for row in get_rows(report, "open_lines"))
+    return any(row["is_apart"] for row in pasted) and tied.isdisjoint(map(facts.format_location, errors))
 
 
 def _lacks_cib(report: Row) -> bool:
@@ -99,7 +112,7 @@ def _name_concern(report: Row, work: Sequence[Row]) -> str:
 def _name_warnings(report: Row) -> str:
     findings = get_rows(report, "findings")
     if "warning" not in facts.count_by_severity(report):
-        return "No known fault found" if get_rows(report, "open_lines") else ""
+        return NO_KNOWN_FAULT if get_rows(report, "open_lines") else ""
     is_unwatched = any(not row["until"] for row in get_rows(report, "not_observed"))
     if is_unwatched or get_rows(report, "open_lines") or any(map(facts.is_only_quoted, findings)):
         return "Warnings found"  # how serious is not known

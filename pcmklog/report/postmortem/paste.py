@@ -29,7 +29,14 @@ from pcmklog.parsers.software.facts import UNKNOWN, find_software
 from pcmklog.report.agent_lines import AgentLine, read_agent_line
 from pcmklog.report.postmortem.lines import describe_answer
 from pcmklog.report.postmortem.numbers import describe_numbers
-from pcmklog.report.postmortem.paste_facts import name_operation, name_subject, summarize_events, summarize_status
+from pcmklog.report.postmortem.paste_facts import (
+    list_status_statements,
+    name_operation,
+    name_subject,
+    summarize_events,
+    summarize_status,
+)
+from pcmklog.report.postmortem.paste_implications import describe_effect, find_effect, list_implications
 from pcmklog.report.postmortem.types import Paste, PasteLine
 from pcmklog.rules.engine.patterns import ERROR_LEVELS
 from pcmklog.rules.known.lines import read_short_input, resolve_proof
@@ -84,6 +91,16 @@ class _Pasted:
         return self.record.level in ALARMING or reports_trouble(self.message)
 
     @cached_property
+    def effect(self) -> str:
+        return find_effect(self.message)
+
+    @property
+    def statement(self) -> str:
+        """The line in the form that the table of implications matches."""
+        kind = f"command.{self.effect}" if self.effect else self.kind
+        return f"{kind}|{self.record.program}: {self.message}"
+
+    @cached_property
     def of_agent(self) -> AgentLine | None:
         """What the file of its service says; the forms of all agents are only for errors."""
         if not self.is_trouble:
@@ -106,7 +123,9 @@ def explain_paste(store: Store, answers: Sequence[LineAnswer], reports: Sequence
     groups: dict[object, list[_Pasted]] = {}
     for line in telling:
         program = "" if PACEMAKER.fullmatch(line.record.program) else line.record.program
-        groups.setdefault((line.record.node, program, SERIAL.sub("", line.message)), []).append(line)
+        is_start = _compile_patterns("starts").search(line.message)
+        key = (line.record.ts or 0) // IMPLIED_S if is_start else SERIAL.sub("", line.message)
+        groups.setdefault((line.record.node, program, key), []).append(line)
     rows = [_build_row(store, group, gravest) for group in groups.values()]
     times = sorted(one.record.ts for one in lines if one.record.ts is not None)
     for row, (before, group) in zip(rows[1:], pairwise(groups.values()), strict=True):
@@ -114,11 +133,14 @@ def explain_paste(store: Store, answers: Sequence[LineAnswer], reports: Sequence
             row["pause_s"] = _measure_pause(times, before[0].record.ts, group[0].record.ts)
     step = gravest.of_agent.write_step_lines() if gravest and gravest.of_agent and not reports else []
     status = [*summarize_status(store)]
+    implied = list_implications([*(one.statement for one in lines if not one.is_apart), *list_status_statements(store)])
     return {
         "quoted": rows,
         "left_out": len(lines) - len(telling),
         "shows": summarize_events([one.event for one in lines if one.event and not one.is_apart]),
         "status": status,
+        "implies": [one.text for one in implied],
+        "ask_for": [one.request for one in implied if one.request],
         "cannot_show": [*_list_open_questions(lines, has_status=bool(status))],
         "step": step[0] if len(step) == 1 else "",  # commands need the precautions of an incident's plan
     }
@@ -320,7 +342,7 @@ def _describe(line: _Pasted, *, is_aside: bool) -> str:
             return "Only a symptom: the reason is elsewhere."
     numbers = describe_numbers([line.message]) if line.is_trouble else ""
     kind = "" if _compile_patterns("plain_kinds").fullmatch(line.kind) else line.kind
-    return f"{describe_line(kind, line.record.text)} {numbers}".strip()
+    return f"{describe_line(kind, line.record.text) or describe_effect(line.effect)} {numbers}".strip()
 
 
 def _list_open_questions(lines: Sequence[_Pasted], *, has_status: bool) -> Iterator[str]:

@@ -64,12 +64,25 @@ def _list_forms(events: Sequence[Event]) -> Iterator[tuple[str, str | None, str]
 def summarize_status(store: Store) -> Iterator[str]:
     """Yield what the last output of each command says on each host; all but nodes and resources is quoted."""
     texts = {one.proof: " ".join(one.text.split()).removeprefix("* ") for one in read_short_input(store)}
-    outputs = ([*facts] for _, facts in groupby(list_status_facts(store), lambda fact: fact.snapshot))
-    latest = {(facts[0].tool, facts[0].host): facts for facts in outputs if facts[0].proof in texts}
+    latest = _find_latest_outputs(store)
     for (tool, host), facts in latest.items():
         origin = f"{tool} on {host}: " if sum(other == tool for other, _ in latest) > 1 and host else ""
         for text in (*_summarize_states(facts), *dict.fromkeys(_quote_others(facts, texts))):
             yield origin + text
+
+
+def list_status_statements(store: Store) -> Iterator[str]:
+    """Yield the facts of the last outputs in the form that the table of implications matches."""
+    for facts in _find_latest_outputs(store).values():
+        for one in facts:
+            state = one.describe_state() if one.subject == "resource" else f"{one.said or one.state} {one.action}"
+            yield f"status|{one.subject} {one.name} {state}"
+
+
+def _find_latest_outputs(store: Store) -> dict[tuple[str, str | None], list[Stated]]:
+    pasted = {one.proof for one in read_short_input(store)}
+    outputs = ([*facts] for _, facts in groupby(list_status_facts(store), lambda fact: fact.snapshot))
+    return {(facts[0].tool, facts[0].host): facts for facts in outputs if facts[0].proof in pasted}
 
 
 def _quote_others(facts: Sequence[Stated], texts: Mapping[Proof, str]) -> Iterator[str]:

@@ -123,6 +123,8 @@ class Paste(TypedDict):
     left_out: int
     shows: list[str]  # its last events, as clauses
     status: list[str]  # what its status output says
+    implies: list[str]  # what follows from its lines and its status together
+    ask_for: list[str]  # what would settle that
     cannot_show: list[str]
     step: str  # for the gravest line, where there is no incident
 
@@ -498,7 +500,9 @@ class Postmortem(TypedDict):
 
 def list_stop_sections(postmortem: Postmortem) -> list[tuple[str, list[Entry]]]:
     """Return the headings and entries of the stops that no planned work tells."""
-    sections = ("Planned interruptions", postmortem["planned"]), ("Other stops", postmortem.get("other_stops", []))
+    sections = [("Planned interruptions", postmortem["planned"])]
+    if "paste" not in postmortem:  # there the command for a stop, and the next start, may just not have been copied
+        sections.append(("Other stops", postmortem.get("other_stops", [])))
     left = ((heading, [entry for entry in own if not entry.get("is_of_work")]) for heading, own in sections)
     return [(heading, entries) for heading, entries in left if entries]
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator, Sequence
 from itertools import chain
 from string import ascii_lowercase
@@ -58,6 +59,7 @@ PARTS: tuple[tuple[Part, str, int, int | None], ...] = (
 
 TRIGGERING: tuple[Part, ...] = ("trigger", "exposure")
 QUOTING: tuple[Part, ...] = ("failure", "cause", "nearby")  # the parts that cite a line
+BOOKKEEPING = re.compile(r'(?: (?:transition-key|transition-magic|call-id|queue-time|op-digest)="[^"]*")+')  # of a CIB
 MAX_STATE_CHARS = 200  # a longer state needs room
 UNKNOWN = "not in the logs"  # a basis
 READ_EVIDENCE = "Look for the cause among the changes and unusual log lines of that time:"
@@ -76,6 +78,8 @@ class IncidentWriter:
         self.position, self.is_first = position, position == "first"
         self.details = details or "attribution" in incident
         self.has_cause = incident.get("grade") == "cause"
+        # A paste seldom favours one of its suspects, so none of them is cut, nor its step.
+        self.shows_all_suspects = "paste" in out.report["postmortem"] and not self.has_cause
         self.is_failure_proof = self.has_cause and not any(one["quote"] for one in select_entries(incident, "cause"))
         # Without a cause the failure and its proof are all that is known: they come before later incidents.
         self.guards_failure = not self.has_cause and len(out.report.get("incidents", ())) > 1
@@ -229,7 +233,10 @@ class IncidentWriter:
             if entry["lines"]:
                 lines += self._write_source(entry["lines"][0])
             is_needed = self.is_first and not (self.has_cause or self.details)  # the steps refer to them
-            yield (before := LineBlock(ESSENTIAL if is_needed else max(rank, SECOND) if at else rank, lines, before))
+            own = max(rank, SECOND) if at else rank
+            if is_needed:
+                own = ALWAYS if self.shows_all_suspects else ESSENTIAL
+            yield (before := LineBlock(own, lines, before))
 
     def _list_tests(self) -> list[str]:
         """Return the steps that would decide about the suspects; where no step is known, where to look."""
@@ -271,6 +278,8 @@ class IncidentWriter:
             rank = FIRST if place < min(len(now), 2) or (fix and place <= len(now)) else SECOND
             if place == 1 and now[1:] and self.has_cause and not self.details:  # often the repair
                 rank = ESSENTIAL
+            elif self.shows_all_suspects and select_entries(self.incident, "suspects"):
+                rank = ALWAYS
             yield (before := LineBlock(rank if self.is_first else FOURTH, paragraphs[place], before, steps=1))
 
     def _write_prevention(self) -> Iterator[LineBlock]:
@@ -298,7 +307,8 @@ class IncidentWriter:
         return self.out.wrap(text, self._make_label(label), indent=self.indent)
 
     def _write_proof(self, line: Row, label: str) -> list[Line]:
-        message = self.out.wrap(format_message(line["text"]), self._make_label(label), indent=self.indent)
+        text = format_message(BOOKKEEPING.sub(" …", line["text"] or ""))
+        message = self.out.wrap(text, self._make_label(label), indent=self.indent)
         return [*message, *self._write_source(line)]
 
     def _write_source(self, line: Row, *, is_inferred: bool = False) -> list[Line]:

@@ -22,7 +22,7 @@ REQUEST = "all nodes' system and cluster logs from an hour earlier"
 def write_lines(writer: ParagraphWriter, rank: int) -> Iterator[LineBlock]:
     """Yield the explained lines; those of a paste are never cut, whatever the `rank`."""
     if paste := _get_paste(writer):
-        parts = _write_quotes, _write_status, _write_others, _write_limits
+        parts = _write_implications, _write_quotes, _write_status, _write_others, _write_limits
         yield LineBlock(ALWAYS, [line for write in parts for line in write(writer, paste)])
         return
     entries, before = writer.report["postmortem"].get("lines", []), None
@@ -65,6 +65,13 @@ def drop_explained(writer: ParagraphWriter, related: Sequence[Entry]) -> list[En
 def _get_paste(writer: ParagraphWriter) -> Paste | None:
     paste: Paste | None = writer.report["postmortem"].get("paste")
     return paste
+
+
+def _write_implications(writer: ParagraphWriter, paste: Paste) -> Iterator[Line]:
+    if paste["implies"]:
+        yield from write_heading("What the lines imply")
+    for text in paste["implies"]:
+        yield from writer.wrap(text, StyledText("- "), indent="  ")
 
 
 def _write_quotes(writer: ParagraphWriter, paste: Paste) -> Iterator[Line]:
@@ -126,6 +133,11 @@ def _write_limits(writer: ParagraphWriter, paste: Paste) -> Iterator[Line]:
     if paste["step"]:
         yield from writer.wrap(paste["step"], StyledText("Next: ", "head"))
     yield from writer.wrap(f"These lines cannot show {'; '.join(paste['cannot_show'])}.")
+    requests = [*paste["ask_for"]]
     if not writer.report["postmortem"]["needed"]:  # that request is more exact
         more = "the configuration" if paste["status"] else "the status and the configuration"
-        yield from writer.wrap(f"{REQUEST}, with {more}.", StyledText("Ask for: ", "head"))
+        requests.append(f"{REQUEST}, with {more}")
+    if requests:
+        yield from writer.wrap("Ask for:", style="head")
+    for request in requests:
+        yield from writer.wrap(request, StyledText("- "), indent="  ")

@@ -377,8 +377,6 @@ class _Screen(ParagraphWriter):
     def _write_planned(self, rank: int) -> Iterator[LineBlock]:
         yield from self._write_work(rank, self.postmortem.get("planned_work", []))
         for title, own in list_stop_sections(self.postmortem):
-            if "paste" in self.postmortem and own[0] not in self.postmortem["planned"]:
-                continue  # the command for a stop, and the next start, may just not have been copied
             entries = (self.wrap(entry["text"], StyledText("- "), indent="  ") for entry in own)
             yield from chain_blocks(rank, entries, write_heading(title))
         yield from self._write_reactions(rank)

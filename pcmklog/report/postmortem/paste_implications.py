@@ -1,0 +1,63 @@
+"""Say what the lines of a paste imply together, and what to ask for."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Mapping, Sequence
+from typing import NamedTuple
+
+from pcmklog import packaged
+from pcmklog.ingest.catalog.meanings import MAX_CHARS
+from pcmklog.model import Line
+from pcmklog.state.host.actions.activity import Activity
+from pcmklog.state.host.commands.effects import list_effects
+from pcmklog.words import list_first
+
+TABLE = "paste_implications.toml"
+COMMAND = re.compile(r" ; COMMAND=(.+)|^\(\S+\) CMD \((.+)\)")
+MAX_IMPLICATIONS, MAX_NAMES = 4, 4
+
+
+class Implication(NamedTuple):
+    """What follows from some lines, and the `request` that would settle it; that may be empty."""
+
+    text: str
+    request: str
+
+
+def list_implications(statements: Sequence[str]) -> list[Implication]:
+    """Return the first entries of the table that apply; it describes the form of the `statements`."""
+    statements = [one[:MAX_CHARS] for one in statements]
+    by_topic: dict[str, Implication] = {}
+    for entry in packaged.table(__package__, TABLE)["implication"]:
+        if entry["topic"] not in by_topic and (names := [*dict.fromkeys(_match_entry(entry, statements))]):
+            text, request = (entry.get(key, "").format(name=list_first(names, MAX_NAMES)) for key in ("text", "ask"))
+            by_topic[entry["topic"]] = Implication(text, request)
+    return [*by_topic.values()][:MAX_IMPLICATIONS]
+
+
+def _match_entry(entry: Mapping[str, str], statements: Sequence[str]) -> Iterator[str]:
+    """Yield the name, or an empty one, of each statement for which the conditions of an entry hold."""
+    for at, statement in enumerate(statements):
+        if found := re.search(entry["when"], statement):
+            name, later = found.groupdict().get("name") or "", statements[at + 1 :]
+            conditions = ("then", later, True), ("unless", statements, False), ("unless_later", later, False)
+            if all(_has_match(entry[key], name, own) == wanted for key, own, wanted in conditions if key in entry):
+                yield name
+
+
+def _has_match(pattern: str, name: str, statements: Sequence[str]) -> bool:
+    return any(re.search(pattern.replace("{name}", re.escape(name)), one) for one in statements)
+
+
+def find_effect(message: str) -> str:
+    """Return the kind of change that a command in a line of sudo or cron asks for; empty if none is known."""
+    if not (found := COMMAND.search(message)):
+        return ""
+    effects = list_effects(Activity(0.0, None, "command", "", found[1] or found[2], Line(0, 0)))
+    return effects[0].kind if effects else ""
+
+
+def describe_effect(kind: str) -> str:
+    """Return what a kind of change means for a cluster; empty if that is not written down."""
+    return str(packaged.table(__package__, TABLE)["effects"].get(kind, ""))
