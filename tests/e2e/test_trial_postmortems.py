@@ -300,7 +300,7 @@ def test_what_may_move_a_running_service_is_a_step_of_its_own(read):
     screen = read("trio9102", 16, view="text")
     assert "resource cleanup shop-web" in screen
     assert len(screen.splitlines()) <= 25
-    later = read("trio9102", 16).partition("2. Before any cleanup, remove the constraint")[2]
+    later = read("trio9102", 16).partition("2. Remove the constraint")[2]
     assert later.index("resource clear shop") < later.index("resource cleanup shop-web")
 
 

@@ -55,7 +55,7 @@ def choose_key_lines(
         return []
     first = report.first_failure.finding if report.first_failure else report.root
     failure = [
-        Lead(first, 0.0, store.event(proof).ts if isinstance(proof, int) else first.at, first.node, proof)
+        Lead(first, 0.0, store.event(proof).ts if isinstance(proof, int) else None, first.node, proof)
         for proof in first.evidence[:1]
     ]
     told = (claim for claim in report.list_reasons() if claim.role not in ("before", "clue"))
@@ -139,11 +139,8 @@ class _Sieve:
         self._commands = [lead for lead in leads.changed if isinstance(lead.subject, Activity)]
 
     def is_telling(self, lead: Lead) -> bool:
-        if (
-            (lead.score < LEAST and not self._is_of_operation(lead))
-            or lead.is_routine
-            or (lead.at or -inf) > self._focus.last_symptom
-        ):
+        is_own = self._is_of_operation(lead) or (_is_of_cluster(lead) and not self._focus.resources)
+        if (lead.score < LEAST and not is_own) or lead.is_routine or (lead.at or -inf) > self._focus.last_symptom:
             return False
         if self._is_of_next_boot(lead) and not any(relation.kind == "failed" for relation in lead.relations):
             return False

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from math import inf
 
 from pcmklog.incidents.claims.concluded import is_misstep
@@ -88,10 +89,17 @@ def write_impact(report: IncidentReport) -> list[Entry]:
         view, first = CLUSTERS_VIEW.format(resource=report.locked_out), entries[0]
         first["for_customer"], first["brief"] = f"{view} {first['for_customer']}", f"{view} {first['brief']}"
     elif entries and not outages and (lack := _describe_lost_redundancy(report)):
-        entries[0]["for_customer"] = f"{lack} {entries[0]['text']}"
+        entries[0]["for_customer"] = f"{lack} {_describe_beside_absence(report, entries[0])}".strip()
     elif outages and (lack := _describe_absences(report)):
         entries[-1]["for_customer"] = f"{entries[-1].get('for_customer', entries[-1]['text'])} {lack}"
     return entries
+
+
+def _describe_beside_absence(report: IncidentReport, first: Entry) -> str:
+    """Return the first impact without the general effect of a fencing, which the absence of the node tells."""
+    if isinstance(claim := report.impact[0], NoOutage) and report.headline.finding.code == "FEN601":
+        return describe_claim(replace(claim, effect=""))
+    return first["text"]
 
 
 def _fit_headline(report: IncidentReport) -> bool:

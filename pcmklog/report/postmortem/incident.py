@@ -49,6 +49,7 @@ LINKING_PARTS = ("agent", "parameter", "folder", "runtime", "configured", "stora
 """Parts that say why a changed thing matters, which its name does not show."""
 SET_BY_NODE = ("standby", "health")  # reasons that take one command for each node
 OPEN_TRIGGER = "The reason for that is not known."
+ONLY_THE_HARM = "The setting explains why {resource} stayed down. Why it failed in the first place is not established."
 OPEN_FAILURE = "It is not established why {failures}; that may be a separate fault."
 
 
@@ -120,7 +121,7 @@ def _write_parts(
         "failure": [*failure, *(entry.copy() for entry in symptoms), *facts],
         "cause": cause,
         "not_established": _describe_lack(report),
-        "grounds": [*_write_grounds(report), *_write_open_failures(report)],
+        "grounds": [*_write_grounds(report), *_write_open_failures(report), *_write_limit_of_policy(report)],
         "reactions": [*_write_reactions(report)],
         "suspects": [*_write_suspects(report, proof)],
         "evidence": evidence,
@@ -238,6 +239,18 @@ def _write_grounds(report: IncidentReport) -> list[Entry]:
 def _write_open_failures(report: IncidentReport) -> list[Entry]:
     failures = name_open_failures(report)
     return [make_entry(OPEN_FAILURE.format(failures=failures), basis="not in the logs")] if failures else []
+
+
+def _write_limit_of_policy(report: IncidentReport) -> list[Entry]:
+    """Return that the failure is unexplained, if the only cause is the on-fail that prevented its recovery."""
+    causes = [claim for claim in report.select_graded("cause") if claim.role == "cause"]
+    if report.trigger or len(causes) != 1 or not isinstance(cause := causes[0], NoPlace):
+        return []
+    from pcmklog.state.placement.holds import POLICY  # noqa: PLC0415 - few incidents have such a cause
+
+    if cause.reason.kind != POLICY or report.root.operation != "monitor":
+        return []
+    return [omit_from_summary(make_entry(ONLY_THE_HARM.format(resource=cause.reason.resource)))]
 
 
 def _describe_lack(report: IncidentReport) -> str:
