@@ -85,27 +85,6 @@ def test_an_open_cause_follows_what_is_established_and_has_the_lines(killed):
 
 
 @pytest.mark.slow
-def test_a_guide_is_appended_unless_data_or_a_hazard_is_at_stake(killed):
-    def has_appendix(*names, precautions=()):
-        steps = [f"See `pcmklog explain {name}`." for name in names]
-        text = change_incident(killed, actions=steps, now=steps, precautions=precautions)
-        assert "pcmklog" not in text
-        return "## Appendix" in text
-
-    assert has_appendix("hung-shutdown")
-    assert not has_appendix("hung-shutdown", precautions=["Back up both copies."])
-    assert not has_appendix("hung-shutdown", "rebuild-replica")
-    risky = [name for name, guide in load_guides().items() if "[loses-data" in guide["steps"]]
-    assert not any(map(has_appendix, (*risky, "connect-drbd", *load_runbooks())))
-
-
-@pytest.mark.slow
-def test_the_row_of_a_fencing_has_its_time_once(killed):
-    (row,) = re.findall(r"(?m)^\|.*was fenced \(.*", render(killed, "postmortem"))
-    assert len(re.findall(r"\d\d:\d\d:\d\d", row)) == 1
-
-
-@pytest.mark.slow
 def test_our_backticks_are_code_and_those_of_a_log_stay_text(killed):
     line = {"file": "syslog", "line": 2, "text": "echo `date`"}
     text = change_incident(killed, worse=[make_entry("By `a < 1`."), make_entry("ops ran: echo `date`", [line])])

@@ -44,7 +44,7 @@ class ProgramLogged(Claim):
     """A line of any program.  `operation` and `resource` name what failed, if that is not the incident's subject.
 
     One that `is_symptom` is known to say only that something failed.  One that `is_fatal` ended a start.  One that
-    `stands_alone` is all that is known of its failure, beside the cause of another service.
+    `stands_alone` is all that is known of its failure: beside the cause of another service, or of a new resource.
     """
 
     program: str

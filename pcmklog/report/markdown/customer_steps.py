@@ -1,25 +1,20 @@
 """Steps for a reader who does not have pcmklog.
 
 A step that runs one of our commands is left out.  A reference to one is resolved like a link: the name of a page
-gives its title, and the sentence with its conditions stays whole.  Guides that risk no data are appended.
-Notes are never changed.
+gives its title, and the sentence with its conditions stays whole.  Notes are never changed.
 """
 
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Iterable, Iterator
-from functools import cache, partial
+from collections.abc import Iterable
+from functools import cache
 from typing import Any, Final
 
 from pcmklog import packaged
 from pcmklog.report import facts
 from pcmklog.report.facts import Report, Row
-from pcmklog.report.markdown.account import write_steps
-from pcmklog.report.markdown.markup import format_prose
 from pcmklog.report.postmortem.types import Incident, Postmortem
-from pcmklog.rules.advice.environment import Environment
-from pcmklog.rules.advice.render import render_steps, state_goals
 from pcmklog.rules.advice.runbook import load_guides
 from pcmklog.words import full_stop
 
@@ -36,51 +31,30 @@ def _load_words() -> dict[str, Any]:
     return words | {"titles": words["titles"] | {name: guide["title"] for name, guide in guides.items()}}
 
 
-def choose_guides(steps: Iterable[str]) -> list[str]:
-    """Return the guides that some steps name; none if one of them needs support, whose word comes first."""
-    pages = dict.fromkeys(reference["page"] for step in steps for reference in REFERENCE.finditer(step))
-    names = [page for page in pages if page in load_guides()]
-    return names if set(names) <= set(_load_words()["appendable"]) else []
-
-
-def write_guides(names: Collection[str]) -> Iterator[str]:
-    """Yield an appendix for each guide, with its conditions."""
-    for name in names:
-        guide = load_guides()[name]
-        steps = (state_goals(step).text for step in render_steps(guide["steps"], Environment()))
-        steps = ("\n".join(map(str.strip, step.splitlines())) for step in steps)
-        (conditions,) = adapt_steps([guide["safe_if"]], names)
-        yield f"## Appendix: {guide['title']}"
-        yield _load_words()["untested"]
-        yield from write_steps(
-            f"**Use it only if all of this holds:** {format_prose(conditions)}", adapt_steps(steps, names)
-        )
-
-
-def adapt_steps(steps: Iterable[str], appended: Collection[str] = ()) -> list[str]:
+def adapt_steps(steps: Iterable[str]) -> list[str]:
     """Return the steps that a customer can take, with titles in the place of references to our commands."""
     kept = (GOAL_LABEL.sub(rf"\1{_load_words()['goal']} ", step) for step in steps if not OWN_COMMAND.search(step))
-    return [REFERENCE.sub(partial(_resolve_reference, appended), step) for step in kept]
+    return [REFERENCE.sub(_resolve_reference, step) for step in kept]
 
 
-def _resolve_reference(appended: Collection[str], reference: re.Match[str]) -> str:
+def _resolve_reference(reference: re.Match[str]) -> str:
     words = _load_words()
     if page := reference["page"]:
-        return str(words["appended" if page in appended else "guide"].format(title=words["titles"].get(page, page)))
+        return str(words["guide"].format(title=words["titles"].get(page, page)))
     return str(words["commands"][reference["command"]])
 
 
-def adapt_report(report: Report, appended: Collection[str]) -> Report:
+def adapt_report(report: Report) -> Report:
     """Return a copy of the report whose post-mortem has the steps for a customer."""
     postmortem: Postmortem = report["postmortem"]
     failed = {full_stop(row["text"]) for row in facts.get_rows(facts.get_section(report, "checks"), "failed")}
     adapted = {
         "actions": adapt_steps(postmortem["actions"]),
         "traps": [trap for trap in postmortem["traps"] if trap in failed],
-        "incidents": [_adapt_incident(incident, appended) for incident in postmortem["incidents"]],
-        "other_incidents": [_adapt_incident(incident, appended) for incident in postmortem.get("other_incidents", ())],
+        "incidents": [*map(_adapt_incident, postmortem["incidents"])],
+        "other_incidents": [*map(_adapt_incident, postmortem.get("other_incidents", ()))],
         "planned_work": [
-            work | {"actions": adapt_steps(work["actions"], appended)} for work in postmortem.get("planned_work", ())
+            work | {"actions": adapt_steps(work["actions"])} for work in postmortem.get("planned_work", ())
         ],
     }
     rest = set(postmortem["traps"]) - failed  # the count of those that only a command lists
@@ -88,19 +62,19 @@ def adapt_report(report: Report, appended: Collection[str]) -> Report:
     return {**report, "postmortem": {**report["postmortem"], **adapted, "summary": summary}}
 
 
-def _adapt_incident(incident: Incident, appended: Collection[str]) -> Incident:
+def _adapt_incident(incident: Incident) -> Incident:
     adapted = incident.copy()
     automatic: Row = incident.get("automatic", incident)
     ours = {step for key in STEP_KEYS for step in automatic[key]}
 
     def adapt_ours(steps: Iterable[str]) -> list[str]:
-        return [new for step in steps for new in (adapt_steps([step], appended) if step in ours else [step])]
+        return [new for step in steps for new in (adapt_steps([step]) if step in ours else [step])]
 
     adapted["actions"] = adapt_ours(incident["actions"])
     for key in STEP_KEYS:
         adapted[key] = adapt_ours(incident[key])
     if "automatic" in incident:
-        adapted["automatic"] = incident["automatic"] | {key: adapt_steps(automatic[key], appended) for key in STEP_KEYS}
+        adapted["automatic"] = incident["automatic"] | {key: adapt_steps(automatic[key]) for key in STEP_KEYS}
     adapted["suspects"] = [
         suspect | {"test": "".join(adapt_steps([suspect.get("test", "")]))} for suspect in incident["suspects"]
     ]

@@ -14,7 +14,7 @@ from pathlib import PurePosixPath
 from pcmklog.report import facts, wording
 from pcmklog.report.facts import Report, Row
 from pcmklog.report.markdown.account import LONGEST, write_blocks, write_list, write_steps, write_text, write_unread
-from pcmklog.report.markdown.customer_steps import adapt_report, choose_guides, write_guides
+from pcmklog.report.markdown.customer_steps import adapt_report
 from pcmklog.report.markdown.markup import (
     escape_markdown,
     format_code_block,
@@ -66,8 +66,7 @@ KINDS = (
 
 def render(report: Report) -> str:
     """Render the incidents that have notes, or else the first; a paste, or logs without any, get a review."""
-    guides = _choose_guides(report)
-    report = adapt_report(report, guides)
+    report = adapt_report(report)
     postmortem: Postmortem = report["postmortem"]
     told = _select_incidents(postmortem)
     if not (told or postmortem.get("statements")) or facts.is_excerpt(report):
@@ -83,22 +82,11 @@ def render(report: Report) -> str:
         return "\n\n".join(filter(None, blocks)) + "\n"
     told.sort(key=lambda one: one["title"]["at"] or "")
     blocks = [*(block for one in told for block in _write_story(report, one)), *_write_closing(report, told)]
-    blocks += write_guides(guides)
     return "\n\n".join(filter(None, blocks)) + "\n"
 
 
 def _select_incidents(postmortem: Postmortem) -> list[Incident]:
     return [one for one in postmortem["incidents"] if "attribution" in one] or postmortem["incidents"][:1]
-
-
-def _choose_guides(report: Report) -> list[str]:
-    """Return the guides to append; none under a hazard, which an excerpt cannot rule out."""
-    postmortem: Postmortem = report["postmortem"]
-    incidents = [*postmortem["incidents"], *postmortem.get("other_incidents", ())]
-    if facts.is_excerpt(report) or any(incident.get("precautions") for incident in incidents):
-        return []
-    shown = _select_incidents(postmortem) if _is_one_story(report) else incidents
-    return choose_guides(step for incident in shown if not has_own_steps(incident) for step in incident["actions"])
 
 
 def _write_story(report: Report, incident: Incident) -> Iterator[str]:
@@ -308,15 +296,7 @@ def _write_timeline(incident: Incident) -> Iterator[str]:
 
 
 def _describe_row(row: TimelineCells) -> str:
-    """Return what happened; the title of a finding loses the time that the first column has."""
-    if row.entry["kind"] == "repair":
-        return f"{row.kind}: {row.text}"
-    if not row.entry["findings"]:
-        return row.text
-    time = re.escape(row.time.rpartition(" ")[2])
-    # Only before any colon, so not in a quotation or behind another time.
-    own_time = rf"^([^:]*)(?<!found)(?<!ing)(?<!first)(?<!last) at {time}(?=[.,:;](?: |$)| \(| because | for |$)"
-    return re.sub(own_time, r"\1", row.text)
+    return f"{row.kind}: {row.text}" if row.entry["kind"] == "repair" else row.text
 
 
 def _select_rows(incident: Incident) -> list[TimelineEntry]:
