@@ -176,8 +176,12 @@ def _add_key_lines(
 ) -> IncidentReport:
     """Return the report with the lines around its first failure, unless the diagnosis explains that."""
     is_explained = report.grade == "cause" and (report.select_graded("cause") or report.first_triggers)
-    is_circumstance = isinstance(report.main_cause, Concluded) and not report.is_answered
-    lacks_act = is_circumstance and not any(isinstance(claim, ACTS) for claim in report.list_reasons())
+    is_circumstance = isinstance(report.main_cause, Concluded | RuleStates) and not report.is_answered
+    lacks_act = (
+        is_circumstance
+        and report.root.operation
+        and not any(isinstance(claim, ACTS) for claim in report.list_reasons())
+    )
     if is_explained and not (report.open_trigger or lacks_act):
         return report
     from pcmklog.incidents.leads.key_lines import choose_key_lines  # noqa: PLC0415 - a paste has no leads
