@@ -51,6 +51,8 @@ def list_incident_decisions(store: Store, incident: Incident, findings: Sequence
     harm = _collect_harm(store, span, incident.outages, failed)
     is_of_stack = bool(incident.absences) or not all(finding.resources for finding in findings)
     found = (each for each in list_decisions(store, *span) if _is_about(each, resources) and _has_decided(each, harm))
+    if failed or any(finding.severity == "critical" for finding in findings):
+        found = (each for each in found if not load_entries()[each.entry].get("unless_failed"))
     return [each for each in found if each.reaction.resource or is_of_stack]
 
 
@@ -76,8 +78,6 @@ def _has_decided(decision: Decision, harm: _Harm) -> bool:
     if need and subjects.isdisjoint(harm.subjects[need]):
         return False
     if is_fallback(decision) or (entry.get("is_wait") and reaction.seconds < MIN_WAIT_SHARE * harm.downtime_s):
-        return False
-    if entry.get("unless_failed") and harm.subjects["failure"]:
         return False
     is_by_group = all(setting.scope == "group" for setting in decision.settings)
     if entry.get("is_surprise") and not is_by_group:

@@ -185,6 +185,8 @@ class _Sieve:
     def _is_telling_change(self, lead: Lead) -> bool:
         at = lead.at or inf
         match subject := lead.subject:
+            case Change() if not self._focus.resources:  # few changes of the CIB bear on the stack
+                return self._is_tied(lead) and at > self._set_up and len(subject.edits) <= MAX_OWNERS
             case Change():
                 is_small = max(len(subject.owners), len(subject.edits)) <= MAX_OWNERS
                 return is_small or (at > max(self._worked, self._focus.onset - SET_UP_S) and self._is_tied(lead))

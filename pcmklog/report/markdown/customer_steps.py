@@ -9,7 +9,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable
 from functools import cache
-from typing import Any, Final
+from typing import Any, Final, cast
 
 from pcmklog import packaged
 from pcmklog.report import facts
@@ -48,7 +48,7 @@ def adapt_report(report: Report) -> Report:
     """Return a copy of the report whose post-mortem has the steps for a customer."""
     postmortem: Postmortem = report["postmortem"]
     failed = {full_stop(row["text"]) for row in facts.get_rows(facts.get_section(report, "checks"), "failed")}
-    adapted = {
+    adapted: dict[str, Any] = {
         "actions": adapt_steps(postmortem["actions"]),
         "traps": [trap for trap in postmortem["traps"] if trap in failed],
         "incidents": [*map(_adapt_incident, postmortem["incidents"])],
@@ -59,7 +59,7 @@ def adapt_report(report: Report) -> Report:
     }
     rest = set(postmortem["traps"]) - failed  # the count of those that only a command lists
     summary = [entry for entry in postmortem["summary"] if entry["text"] not in rest]
-    return {**report, "postmortem": {**report["postmortem"], **adapted, "summary": summary}}
+    return {**report, "postmortem": cast("Postmortem", {**postmortem, **adapted, "summary": summary})}
 
 
 def _adapt_incident(incident: Incident) -> Incident:
