@@ -177,7 +177,7 @@ def _describe_downtime(rows: Sequence[Row]) -> str:
 def _describe_outcome(told: ToldWork) -> Iterator[str]:
     if told.work.procedure.name == "edit":
         now = f"; the file has a token timeout of {token} ms" if (token := told.work.marks[-1].new) else ""
-        yield f"The bundle does not show which setting changed{now}."
+        yield f"Which setting changed was not determined{now}."
     if (
         told.outages
         and any(step.until != inf for step in told.work.select("all-stopped"))

@@ -29,6 +29,7 @@ from pcmklog.incidents.sentences import (
     describe_claim,
     describe_end_states,
 )
+from pcmklog.model import GRAVE
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.report import wording
 from pcmklog.report.data.waits import describe_main_wait, describe_parts
@@ -186,7 +187,8 @@ def write_states(report: IncidentReport, *, is_alone: bool) -> list[Entry]:
         omit_from_summary(entry) if at or not news else entry | {"brief": news} for at, entry in enumerate(entries)
     ]
     incident = report.incident
-    if not (report.state or report.outages) and incident.recovery.fact.is_yes and incident.recovered:
+    is_of_service = any(finding.resources and finding.severity in GRAVE for finding in report.findings)
+    if not (report.state or report.outages or is_of_service) and incident.recovery.fact.is_yes and incident.recovered:
         entries = [make_entry(f"The cluster had recovered from this incident by {clock(incident.recovered)}.")]
     if entries and (remarks := [*_explain_states(report)]):
         entries[-1]["for_customer"] = " ".join((entries[-1]["text"], *remarks))

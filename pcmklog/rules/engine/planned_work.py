@@ -11,11 +11,14 @@ from math import inf
 
 from pcmklog.model import Finding
 from pcmklog.rules.engine.causes import STAMP_SLACK, is_fault, is_remark, load_graph
+from pcmklog.state.nodes.run_index import find_running_pacemaker
 from pcmklog.state.planned import has_lost_service
 from pcmklog.state.procedures.model import SETTLING_S, Procedure, Work
 from pcmklog.state.procedures.work import list_work
+from pcmklog.state.resources.tables import NO_SERVICES, list_outages
 from pcmklog.store import Store
 
+REACTION_S = 10.0  # from a loss of quorum to the stops
 PLANNED = "That was planned: it is part of the work at that time."
 
 
@@ -25,9 +28,18 @@ def demote_planned_work(store: Store, findings: Sequence[Finding]) -> list[Findi
     for work in list_work(store) if faults else ():
         near = [fault for fault in faults if _is_during(fault, work)]
         normal = {id(fault): _lower(store, fault, work) for fault in near if _is_normal(fault, work)}
-        if all(id(fault) in normal or is_remark(fault) for fault in near):
+        if all((id(fault) in normal and not _still_halts(store, fault)) or is_remark(fault) for fault in near):
             planned |= normal
     return [planned.get(id(finding), finding) for finding in findings]
+
+
+def _still_halts(store: Store, fault: Finding) -> bool:
+    """Return whether a node lost its quorum, runs on, and the services that it stopped then are still down."""
+    if fault.code not in load_graph().halting or fault.at is None or fault.names_end:
+        return False
+    down = (row for row in list_outages(store) if row.ended is None and row.form not in NO_SERVICES)
+    has_stopped = any(row.source == fault.node and -STAMP_SLACK <= row.began - fault.at <= REACTION_S for row in down)
+    return has_stopped and find_running_pacemaker(store, fault.node, "mcp") is not None
 
 
 def _lower(store: Store, fault: Finding, work: Work) -> Finding:

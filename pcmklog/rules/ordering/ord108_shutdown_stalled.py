@@ -259,7 +259,7 @@ def _reason(signs: list[Row]) -> str:
         "child.forced": "{child} did not react, and was sent a signal to end it",
         "child.killed_unresponsive": "{child} did not answer and was killed",
         "child.waiting": "it had to wait for {child}",
-        "controller.stop_escalated": "the controller's escalation timer expired",
+        "controller.stop_escalated": "the controller forced it, on a second stop signal or by its timer",
     }
     for kind, text in words.items():
         for sign in signs:

@@ -75,7 +75,11 @@ def _list_sides(case: Case) -> Iterator[Side]:
         if (asked := episode.began) is not None and case.incident.covers(asked):
             boots = (row for row in case.store.table("boot") if row.node == episode.target and row.ts > asked)
             boot = min(boots, key=lambda row: row.ts, default=None)
-            yield Side(episode.target, episode.askers, asked, boot.last if boot else None, episode.rows[0].id)
+            ends = (row.ended for row in read_fencings(case.store) if row.target == episode.target and row.is_done)
+            is_cut = boot and not any(at and asked + 2 * CUT_S < at < boot.ts for at in ends)  # else it was only quiet
+            yield Side(
+                episode.target, episode.askers, asked, boot.last if boot and is_cut else None, episode.rows[0].id
+            )
 
 
 def _read_delays(store: Store) -> tuple[bool, str, bool]:
