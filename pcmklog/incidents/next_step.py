@@ -9,7 +9,6 @@ from math import inf
 
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.observed import NodeEndState
-from pcmklog.incidents.diagnosis.catalogue import get_step
 from pcmklog.incidents.diagnosis.citations import cite_activity
 from pcmklog.incidents.failures.subjects import BLOCKING, is_operation
 from pcmklog.incidents.grades import ACTS
@@ -26,9 +25,7 @@ from pcmklog.incidents.steps.completion import (
     complete_actions,
 )
 from pcmklog.incidents.steps.done import find_step_done
-from pcmklog.incidents.steps.remedies import (
-    advise_recovery,
-)
+from pcmklog.incidents.steps.remedies import CLEANUP, CLEANUP_OF_NODE, advise_recovery
 from pcmklog.incidents.trace import Recorder
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import GRAVE, AdviceStep
@@ -144,14 +141,14 @@ def _advise_way_back(store: Store, report: IncidentReport) -> Iterator[Action]:
     blocked = [one for one in report.findings if is_operation(one) and one.operation in BLOCKING and one.node]
     blocked = [one for one in blocked if one.severity in GRAVE and one.resources[0] == blocked[0].resources[0]]
     if any(advise_recovery(store, blocked)):
-        steps = [render_step(store, blocked[0], get_step("clean-up-to-retry"), {})]
+        steps = [render_step(store, blocked[0], CLEANUP, {})]
     else:
         counts = (
             one for one in report.findings if one.code in causes.load_graph().fail_counts and one.severity != "info"
         )
         barred = {(strip_instance(name), one.node): one for one in counts for name in one.resources}
         steps = [
-            render_step(store, ban, get_step("clean-up-to-allow"), {"resource": name})
+            render_step(store, ban, CLEANUP_OF_NODE, {"resource": name})
             for (name, _), ban in barred.items()
             if any(advise_recovery(store, [replace(ban, resources=(name,), operation="start")]))
         ]

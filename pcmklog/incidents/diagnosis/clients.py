@@ -2,12 +2,11 @@
 
 from __future__ import annotations
 
-from ipaddress import ip_address, ip_network
 from itertools import product
 
 from pcmklog.incidents.failures.harm import Harm
 from pcmklog.state.history.change import Change
-from pcmklog.state.host.filters.rules import ADDITIONS, ANY_ADDRESS, CLIENT_PORT, IN, Packet
+from pcmklog.state.host.filters.rules import ADDITIONS, ANY_ADDRESS, CLIENT_PORT, IN, Packet, is_in_network
 from pcmklog.state.placement.history import find_input, load_cib
 from pcmklog.store import Store
 
@@ -38,13 +37,8 @@ def list_cut_off_addresses(store: Store, harm: Harm, change: Change) -> list[str
     found = []
     for resource in cib.list_providing("address"):
         name, prefix = resource.parameters.text("nic"), resource.parameters.text("cidr_netmask")
-        if name == change.target or (not name and len(own) == 1 and _is_in(own[0], f"{resource.provided}/{prefix}")):
+        if name == change.target or (
+            not name and len(own) == 1 and is_in_network(own[0], f"{resource.provided}/{prefix}")
+        ):
             found.append(resource.id)
     return found
-
-
-def _is_in(address: str, network: str) -> bool:
-    try:
-        return ip_address(address) in ip_network(network, strict=False)
-    except ValueError:
-        return False

@@ -88,7 +88,7 @@ def _advise_starts(store: Store, report: IncidentReport, started: Collection[str
         is_returning = node.is_premature or (node.may_be_joining and is_executor_started(store, node.name))
         if is_missed if node.is_well else not is_returning:
             is_meant = node.is_well or (node.state.state == "no pacemaker" and not node.has_failed)
-            template = get_step("start-after-work") if is_meant else f"@goal {NODE_RUNS}"
+            template = f"@goal {NODE_RUNS} when='When the work is done'" if is_meant else f"@goal {NODE_RUNS}"
             if step := render_step(store, Finding(node.name, ""), template, {}):
                 yield Action(step, (node.name,), restores=not node.is_well)
 

@@ -45,6 +45,7 @@ from pcmklog.words import NOBODY, listing
 if TYPE_CHECKING:
     from pcmklog.parsers.cib.model import Location
 
+CLEANUP, CLEANUP_OF_NODE = "@goal failure-cleared", "@goal failure-cleared form=node"
 FENCED = "Before the next stop or move,"
 COROSYNC_FILES = "/etc/corosync/"
 MOVE_S = 600.0  # from a move to the operation that fails
@@ -59,7 +60,7 @@ def apply_remedy(store: Store, report: IncidentReport, remedy: Remedy) -> Iterat
     restores = remedy.restores and not is_restored(store, report)
     left = _find_leftover(store, finding) if remedy.failure else None
     clears_first = False
-    sequels: list[str] = []  # entries of the catalogue
+    sequels: list[str] = []  # goals
     if remedy.failure is not None:
         if not remedy.is_specific and not only_runs(find_first_safe_step(finding.steps), SYSTEM_LOG):
             return  # the rule's advice says more
@@ -75,20 +76,20 @@ def apply_remedy(store: Store, report: IncidentReport, remedy: Remedy) -> Iterat
         elif is_operation(finding):
             sequels += advise_recovery(store, blocked) if remedy.is_proven else ()
             restores |= bool(sequels)
-            is_up = "clean-up-to-allow" in sequels or not any(map(is_lasting, report.incident.outages))
+            is_up = CLEANUP_OF_NODE in sequels or not any(map(is_lasting, report.incident.outages))
             clears_first = bool(sequels) and is_up  # else the cleanup would move the service
         elif finding.node and _needs_start(report, finding) and not _starts_node(repair):
             sequels.append(_choose_start(store, finding, values.get("path", "")))
     if remedy.about == FENCE_DEVICE and restores and "fence device" in values and not GOAL.search(repair):
-        sequels.append("retry-fencing")
+        sequels.append("@goal fencing-retried")
     if remedy.look and is_being_reset(report, values.get("place")):
         repair = f"{get_step('look-after-reset').format(look=remedy.look)}\n{continue_sentence('Otherwise,', repair)}"
     signs = *remedy.signs, *_list_error_signs(report, finding)
-    if step := render_step(store, finding, "\n".join((repair, *map(get_step, sequels))), values, signs):
+    if step := render_step(store, finding, "\n".join((repair, *sequels)), values, signs):
         nodes = remedy.values.get("node") or finding.node, *finding.nodes * bool(remedy.failure)
         guards_data = DATA_GUARD in signs and finding.operation == "start"
         offer = get_recorder(store, report.incident.id).find_offer(remedy)
-        origin = *([offer.source] if offer else ()), *remedy.entries, *sequels
+        origin = *([offer.source] if offer else ()), *remedy.entries
         yield Action(
             step,
             nodes,
@@ -111,12 +112,12 @@ def _advise_clearing(store: Store, failure: Finding, left: Location, *, is_first
 
 
 def _choose_start(store: Store, failure: Finding, path: str) -> str:
-    """Return the entry that brings the node of a failure back after the repair of a file."""
+    """Return the goal that brings the node of a failure back after the repair of a file."""
     if path.startswith(COROSYNC_FILES) and has_pacemaker_started(store, failure.node or "", failure.at):
-        return "restart-for-file"
+        return "@goal node-restarted"
     is_outdated = "/pacemaker.service" in path and failure.variant in ("file-limit", "task-limit")
     is_outdated = is_outdated and not has_pacemaker_started(store, failure.node or "", failure.until or failure.at)
-    return "restart-pacemaker" if is_outdated else "start-stopped-node"
+    return "@goal pacemaker-restarted" if is_outdated else "@goal node-runs"
 
 
 def _list_error_signs(report: IncidentReport, finding: Finding) -> Iterator[str]:
@@ -155,7 +156,7 @@ def _was_ended_by_fencing(store: Store, finding: Finding) -> bool:
 
 
 def advise_recovery(store: Store, blocked: Sequence[Finding]) -> Iterator[str]:
-    """Yield the entry that brings a resource back after failed starts, unless it has run on their nodes since."""
+    """Yield the goal that brings a resource back after failed starts, unless it has run on their nodes since."""
     if not blocked:
         return
     resource = strip_instance(blocked[0].resources[0])
@@ -171,8 +172,4 @@ def advise_recovery(store: Store, blocked: Sequence[Finding]) -> Iterator[str]:
         return any(clears_failure(one.subject, {*names, failure.node or ""}) for one in later)
 
     if left := [one for one in blocked if not (has_run(one, one.node) or (has_run(one, None) and is_cleared(one)))]:
-        yield (
-            "clean-up-to-allow"
-            if len({one.node for one in blocked}) == 1 and has_run(left[-1], None)
-            else "clean-up-to-retry"
-        )
+        yield CLEANUP_OF_NODE if len({one.node for one in blocked}) == 1 and has_run(left[-1], None) else CLEANUP

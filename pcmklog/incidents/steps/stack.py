@@ -35,7 +35,8 @@ def advise_on_stack(store: Store, report: IncidentReport, chosen: Sequence[Actio
     elif report.root.code in graph.daemon_ends:
         unsaved = (f for f in report.findings if f.code in graph.unsaved and _is_running_since(store, f))
         yield from _make_action(store, next(unsaved, None), "resume-writes")
-    if not any(has_goal(action.step, FAILURE_CLEARED) for action in chosen):
+    lacks_fencing = any(finding.code in graph.without_fencing for finding in report.findings)
+    if lacks_fencing and not any(has_goal(action.step, FAILURE_CLEARED) for action in chosen):
         yield from _make_action(store, _find_blocking_stop(store, report), "unfenced-stop")
     yield from _advise_on_leftovers(store, report)
     yield from _advise_on_hung_shutdown(store, report)
@@ -101,10 +102,6 @@ def _find_blocking_stop(store: Store, report: IncidentReport) -> Finding | None:
         state = find_node_states(store).get(finding.node or "")
         has_left = state is not None and (state.state != "member" or state.absence in report.incident.absences)
         is_down = (strip_instance(finding.resources[0]), finding.node) in down
-        if is_down and finding.severity in GRAVE and not has_left and _lacks_fencing(report):
+        if is_down and finding.severity in GRAVE and not has_left:
             return finding
     return None
-
-
-def _lacks_fencing(report: IncidentReport) -> bool:
-    return any(finding.code in load_graph().without_fencing for finding in report.findings)

@@ -262,7 +262,7 @@ def advise_on_line(case: Case, subject: Subject, lines: Sequence[Telling]) -> Re
         steps, values = [*steps, *further], values | arguments
     steps += [get_step("end-leftover")] * (name not in OF_EXITS and _is_timed_out_start(case, finding))
     is_stuck = is_given_up(case.store, finding)
-    steps += [get_step("restart-pacemaker")] * is_stuck
+    steps += ["@goal pacemaker-restarted"] if is_stuck else []
     is_specific = bool(known) or is_stuck or (lines[0].is_fatal and grades.is_symptom(finding))
     prevention = find_reason_lesson(name, "prevent")
     return Remedy(name_subject(finding), "\n".join(steps), values, prevention, finding, is_specific=is_specific)
