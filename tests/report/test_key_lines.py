@@ -6,8 +6,11 @@ from types import SimpleNamespace
 import pytest
 
 from pcmklog.analyze import analyze
+from pcmklog.incidents.leads.lead import FileWritten, Lead
+from pcmklog.model import Evidence, Line
 from pcmklog.report import render
 from pcmklog.report.paths import list_short_paths, match_paths, split_path
+from pcmklog.report.postmortem.key_lines import write_key_lines
 from tests.support.paths import SAMPLES
 from tests.support.reports import sample_report
 
@@ -67,3 +70,9 @@ def test_a_short_path_means_one_file_even_where_each_sosreport_has_a_copy():
     for file, row in zip(files, list_short_paths(files, [file.path for file in files]), strict=True):
         assert len(row["short"]) < 40
         assert match_paths(files, split_path(row["short"]), lambda file: (file.path, file.node)) == [file]
+
+
+def test_a_file_that_was_only_written_is_not_quoted():
+    written = Lead(FileWritten("/etc/shop/secret"), 5.0, 100.0, "n1", Line(1, 1))
+    report = SimpleNamespace(key_lines=[written], read_line=lambda _: Evidence("n1", "n1/etc/shop/secret", 1, "tulip"))
+    assert "tulip" not in str([*write_key_lines(report)])

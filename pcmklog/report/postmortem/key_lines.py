@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.incidents.leads.lead import LinesDiffer, NewLine
+from pcmklog.incidents.leads.lead import ContentDiffers, FileWritten, LinesDiffer, NewLine
 from pcmklog.incidents.leads.wording import describe_subject
 from pcmklog.model import Finding
 from pcmklog.report.postmortem.types import Entry, make_entry
@@ -19,6 +19,9 @@ def write_key_lines(report: IncidentReport) -> Iterator[Entry]:
     for lead in report.key_lines:
         lines = [line for proof in (lead.proof, *lead.lines) if proof is not None and (line := report.read_line(proof))]
         at = format_iso(lead.at)
+        if isinstance(lead.subject, FileWritten | ContentDiffers):  # its first line proves nothing, and may be a key
+            yield make_entry(describe_subject(lead.subject) + (f" on {lead.node}" if lead.node else ""), at=at)
+            continue
         if isinstance(lead.subject, LinesDiffer):
             yield from (make_entry("not on all nodes:", [line._asdict()]) | {"needs_proof": True} for line in lines)
             continue
