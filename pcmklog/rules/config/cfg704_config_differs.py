@@ -240,8 +240,7 @@ def _date_later_edit(store: Store, own: dict[str, SharedSettings]) -> float | No
     lost = min((event.ts for event in store.events("totem.token_lost") if event.ts), default=None)
     if lost is None or store.rows(SYMPTOMS):
         return None
-    writes = (change for change in read_change_history(store).dated if change.kind == "written")
-    edited = next((change.ts for change in writes if change.target.endswith("/corosync.conf")), -inf)
+    edited = next((change.ts for change in read_change_history(store).list_writes("corosync.conf")), -inf)
     runs = filter(None, (find_last_run(store, node, MESSAGING, edited) for node in own))
     if edited <= lost or any(run.began and find_last_membership(store, run.node, edited) < run.began for run in runs):
         return None

@@ -58,6 +58,10 @@ class ChangeHistory:
         added = [*changes]
         return replace(self, dated=sorted((*self.dated, *added), key=get_time)) if added else self
 
+    def list_writes(self, name: str) -> list[Change]:
+        """Return the dated edits of the files with a name."""
+        return [change for change in self.dated if change.kind == "written" and change.target.endswith(f"/{name}")]
+
     def list_between(self, since: float, until: float) -> Sequence[Change]:
         """Return the dated changes of a time range."""
         return self.dated[bisect_left(self.dated, since, key=get_time) : bisect_right(self.dated, until, key=get_time)]
