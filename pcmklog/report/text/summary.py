@@ -113,7 +113,8 @@ def _choose_full(screen: _Screen) -> list[LineBlock]:
     chosen = choose_blocks(blocks, room)
     if request and request not in chosen and request.continues in chosen:
         other = choose_blocks(blocks, room, steps_first=True)
-        chosen = other if request in other else chosen
+        keeps_settings = all(block in other for block in screen.settings if block in chosen)
+        chosen = other if request in other and keeps_settings else chosen
     return [*chosen, LineBlock(ALWAYS, screen.write_remark(_write_footer(screen, blocks, chosen), ""))]
 
 
@@ -141,6 +142,7 @@ class _Screen(ParagraphWriter):
         self.told = _select_told(report)
         is_first_look = not (details or "case_notes" in report or "paste" in self.postmortem)  # for `evidence`
         self.lacks_cause = is_first_look and any(incident.get("not_established") for incident in self.told[:1])
+        self.settings = [*self._write_reactions(SECOND)] if self.told and not details else []
         self.overview = [*write_overview(self)]
         # Somebody chose each line of a paste, so each gets its answer.
         self.related = self.told[0]["related"] if self.told and (details or facts.is_excerpt(report)) else []
@@ -167,7 +169,7 @@ class _Screen(ParagraphWriter):
         yield from self._write_work_briefly() if not self.details else ()
         yield LineBlock(ALWAYS, self.overview)
         yield from self._write_incidents()
-        yield from () if self.details else self._write_reactions(SECOND)
+        yield from self.settings
         yield from write_lines(self, SECOND)
         yield from self._write_related(drop_explained(self, self.related))
         if self.details:
