@@ -140,12 +140,12 @@ class Episode(NamedTuple):
     @property
     def _advice(self) -> str:
         if not any(f.is_task_read for f in self.failures):
-            return _get_advice("agent-complained")
+            return get_shared_advice("agent-complained")
         reasons, tasks = [f.reason or "" for f in self.failures], [f.task for f in self.failures]
         refused = all(f.timed_out and f.quoted and f.task == "start" for f in self.failures)
         if advice := choose_advice(reasons, tasks, fences=self.fences, busy=self.busy):
             return advice
-        return _get_advice("agent-waited") if refused else ""
+        return get_shared_advice("agent-waited") if refused else ""
 
     def sentence(self) -> str:
         """For example: vip could not be stopped on beta at 12:01:02 (3 times): target is busy."""
@@ -210,7 +210,7 @@ def quote_bare_output(store: Store, tasks: Collection[str]) -> Iterator[Finding]
             at=row.ts,
             evidence=tuple(event for event in (row.id, row.sent) if event is not None),
             explanation=ONLY_OUTPUT,
-            advice=_get_advice("agent-complained"),
+            advice=get_shared_advice("agent-complained"),
             severity="warning",
             confidence=UNPROVED,
             extra={"resource": row.rsc},
@@ -251,19 +251,20 @@ def describe_repeats(names: Iterable[str]) -> str:
 def choose_advice(reasons: Sequence[str], tasks: Sequence[str], *, fences: bool, busy: bool) -> str:
     """Return the advice for fencing devices, single operations, and failures with the same simple reason."""
     if fences:
-        return _get_advice("of-fence-device")
+        return get_shared_advice("of-fence-device")
     if all(reason.startswith("not installed") for reason in reasons):
-        return _get_advice("not-installed")
+        return get_shared_advice("not-installed")
     if all(reason.startswith(("invalid parameter", "not configured")) for reason in reasons):
-        return _get_advice("refused-parameters")
+        return get_shared_advice("refused-parameters")
     if all(task.startswith("migrate") for task in tasks):
-        return _get_advice("live-migration")
+        return get_shared_advice("live-migration")
     if tasks[0] in ("promote", "demote") and len({*tasks}) == 1:
-        return _get_advice("role-change")
-    return _get_advice("kept-busy") if busy else ""
+        return get_shared_advice("role-change")
+    return get_shared_advice("kept-busy") if busy else ""
 
 
-def _get_advice(name: str) -> str:
+def get_shared_advice(name: str) -> str:
+    """Return an advice that all rules on operations may give."""
     return str(packaged.table("pcmklog.rules.advice", "operations.toml")[name])
 
 

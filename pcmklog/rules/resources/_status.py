@@ -25,6 +25,7 @@ from pcmklog.rules.resources._operations import (
     choose_advice,
     describe_other_role,
     describe_repeats,
+    get_shared_advice,
     mark_declared,
 )
 from pcmklog.state.fencing.agents import is_fence_device
@@ -133,7 +134,7 @@ def _build_finding(store: Store, node: str, episode: Sequence[Stated]) -> Findin
         return replace(finding, variant="rejected-everywhere")
     if first.action == "start" and all(_runs_again(store, fact) for fact in episode):
         title = f"{finding.title} It runs again there, according to {first.tool}."
-        return replace(finding, title=title, lead="", advice=get_advice("RSC802", "runs-again"))
+        return replace(finding, title=title, lead="", advice=get_shared_advice("runs-again"))
     return mark_declared(finding, f"{when}{count}") if is_declared(first) else finding
 
 
