@@ -154,6 +154,7 @@ def test_twins_give_the_hits_and_the_shapes_of_a_look_at_every_line(reader):
     chance = random.Random(106)
     words = [word.decode().strip("\n") for word in (*EXACT, *CASELESS) if word != b"db2 "]  # that is just a number
     messages = [*words, *(one.sample for one in catalog().templates[::20]), "sda: gone", "sdb: gone"]
+    messages = [text for text in messages if not re.search(r"db\d ", text)]  # likewise: sdb2 is no command of Db2
     lines = [
         f"Nov  2 10:00:0{digit} {host} {program}[{digit}]: {text} {chance.getrandbits(8):02x}\n"
         for message in messages
