@@ -48,7 +48,7 @@ from pcmklog.rules.membership._heartbeat_links import find_dead_links, find_isol
 from pcmklog.state.disruptions import find_disruptions
 from pcmklog.state.fencing.episodes import list_fencing_episodes
 from pcmklog.state.membership.links import OF_GUESTS, count_links_left, list_dead_links, list_links_left_down
-from pcmklog.state.membership.member_losses import PlannedStops
+from pcmklog.state.membership.member_losses import PlannedStops, is_completed_shutdown
 from pcmklog.state.membership.members import map_member_names
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.state.virtual_time import fill_in_times, get_real_time
@@ -349,6 +349,8 @@ def _failed(store: Store, story: _Story, event: Event, peer: str, stops: Planned
     if story.never_up(event) or stops.was_stopping(peer, ts) or story.paused((node, peer), ts):
         return False
     if peer not in logged or find_coverage(store).list_gaps(peer, ts, ts):
+        if _follows_shutdown(store, node, peer, ts):
+            return False
         return not _was_fenced(store, peer, ts) and not any(
             host in row.hosts and (row.told or not _lost(store).between([node], row.ts - 10, row.ts + 1))
             for row in _left(store).between([node], ts - FALLS, ts + LEAVES)
@@ -360,6 +362,21 @@ def _failed(store: Store, story: _Story, event: Event, peer: str, stops: Planned
         for one in list_links_left_down(store)
     )
     return is_left_down or story.went_on(peer, ts)
+
+
+def _follows_shutdown(store: Store, node: str, peer: str, ts: float) -> bool:
+    """Return whether a node had just seen the peer complete its shutdown; any peer, if the link's end has no name."""
+    if _lost(store).between([node], ts - FALLS, ts + LEAVES):
+        return False
+    return any(peer in ("", row.peer) for row in _index_shutdowns(store).between([node], ts - FALLS, ts))
+
+
+@once
+def _index_shutdowns(store: Store) -> TimeIndex:
+    events = filter(is_completed_shutdown, store.events("controller.peer_stopped"))
+    return TimeIndex(
+        make_row(id=event.id, node=event.node, ts=event.ts, peer=event.fields.get("node")) for event in events
+    )
 
 
 def _was_fenced(store: Store, peer: str, ts: float) -> bool:

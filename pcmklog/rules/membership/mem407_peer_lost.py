@@ -41,6 +41,7 @@ from pcmklog.state.membership.member_losses import (
     MemberLoss,
     PlannedStops,
     find_partitions,
+    is_completed_shutdown,
     list_member_losses,
 )
 from pcmklog.state.membership.members import map_member_names
@@ -205,6 +206,8 @@ def _as_in_shutdown(store: Store, peer: str, proofs: list[int], ts: float) -> bo
 def _stops(event: Event) -> bool:
     if event.kind == "attrd.set":  # the time of the request
         return event.fields.get("name") == "shutdown" and event.fields.get("new", "").lstrip("0").isdigit()
+    if event.kind == "controller.peer_stopped":
+        return is_completed_shutdown(event)
     return event.kind != "cpg.left" or "cpg_leave" in event.text
 
 

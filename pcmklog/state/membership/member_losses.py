@@ -275,6 +275,11 @@ def _list_stops(store: Store) -> list[Row]:
     return store.rows(STOPS)
 
 
+def is_completed_shutdown(event: Event) -> bool:
+    """Return whether the DC saw a peer leave as planned; the other lines of this kind say that it had no such plan."""
+    return event.kind == "controller.peer_stopped" and "do_shutdown of " in event.text
+
+
 class PlannedStops:
     """When nodes were stopped on purpose, by their own logs and those of their peers."""
 
