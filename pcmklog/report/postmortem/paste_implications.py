@@ -19,7 +19,7 @@ MAX_IMPLICATIONS, MAX_NAMES = 4, 4
 
 
 class Implication(NamedTuple):
-    """What follows from some lines, and the `request` that would settle it; that may be empty."""
+    """What follows from some lines, and the `request` that would settle it; either may be empty."""
 
     text: str
     request: str
@@ -33,7 +33,7 @@ def list_implications(statements: Sequence[str]) -> list[Implication]:
         if entry["topic"] not in by_topic and (names := [*dict.fromkeys(_match_entry(entry, statements))]):
             text, request = (entry.get(key, "").format(name=list_first(names, MAX_NAMES)) for key in ("text", "ask"))
             by_topic[entry["topic"]] = Implication(text, request)
-    return [*by_topic.values()][:MAX_IMPLICATIONS]
+    return sorted(by_topic.values(), key=lambda implied: not implied.text)[:MAX_IMPLICATIONS]
 
 
 def _match_entry(entry: Mapping[str, str], statements: Sequence[str]) -> Iterator[str]:
