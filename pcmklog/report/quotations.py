@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 import time
 from collections.abc import Iterable
+from html import unescape
 
 from pcmklog.ingest.shapes.records import match_header
 from pcmklog.parsers.timestamps.finder import find_timestamp
@@ -12,6 +13,7 @@ from pcmklog.report import wording
 from pcmklog.report.facts import Report
 
 TIME_ARGUMENT = re.compile(r"\d{4}-\d\d-\d\d \d\d:\d\d")
+XML_ATTRIBUTE = re.compile(r' ([\w-]+)="([^"]*)"')
 PID_AND_ROLE = re.compile(r"\[?|\d+:[A-Z] ")  # all that may stand before the timestamp of a message
 
 
@@ -40,6 +42,27 @@ def format_quote(message: str) -> str:
     if own and PID_AND_ROLE.fullmatch(message[: own.start]):
         message = message[own.end :].lstrip("]: ") or message
     return wording.format_log_line(message)
+
+
+def describe_recorded_operation(line: str) -> str:
+    """Return in words what a line of the CIB records of one operation; empty for any other line.
+
+    >>> describe_recorded_operation('<lrm_rsc_op operation_key="db_stop_0" rc-code="1" op-status="2" exec-time="20"/>')
+    'The CIB records db_stop_0 with execution status 2 and OCF status 1, after 20 ms.'
+    >>> describe_recorded_operation('<lrm_rsc_op id="db_last_0"')
+    ''
+    """
+    if not line.lstrip().startswith("<lrm_rsc_op ") or line.count("<lrm_rsc_op ") > 1:
+        return ""
+    values = {name: unescape(value) for name, value in XML_ATTRIBUTE.findall(line)}
+    name = values.get("operation_key") or values.get("id")
+    if not (name and values.keys() >= {"op-status", "rc-code"}):
+        return ""
+    text = f"The CIB records {name} with execution status {values['op-status']} and OCF status {values['rc-code']}"
+    if values.get("exec-time", "0") != "0":
+        text += f", after {values['exec-time']} ms"
+    reason = values.get("exit-reason")
+    return wording.format_log_line(f"{text}: {reason}" if reason else f"{text}.")
 
 
 def describe_command_zone(report: Report, commands: Iterable[str]) -> str:

@@ -2,7 +2,9 @@
 
 import pytest
 
+from pcmklog.model import PcmklogError
 from pcmklog.report import render
+from pcmklog.report.markdown.account import LONGEST
 from pcmklog.report.postmortem.paste_implications import list_implications
 from tests.support.reports import analyze_briefly
 
@@ -20,6 +22,10 @@ Online: [ oak elm ]
 """
 FAILED = "    {} on {} '{}' ({}): call=9, status=complete, last-rc-change='Mon Jun  2 12:0{}:00 2014'\n"
 RESULT = "pacemaker-controld[7]: notice: Result of {} operation for db on oak: {}"
+REDIS = """71:M 02 Jun 2026 12:00:00.100 * Server initialized
+71:M 02 Jun 2026 12:00:00.200 # Wrong signature trying to load DB from file
+71:M 02 Jun 2026 12:00:00.300 # Fatal error loading the DB, check server logs. Exiting.
+"""
 
 
 def log(*lines):
@@ -219,3 +225,112 @@ def test_lost_attributes_are_quoted_and_errors_that_stand_apart_are_not_counted(
 def test_nothing_is_implied_that_another_line_refutes(statement, objection):
     assert list_implications([statement])
     assert list_implications([statement, objection]) == []
+
+
+@pytest.mark.parametrize("rest", ["", STATUS.format("Stopped")], ids=["alone", "with status"])
+def test_the_own_log_of_a_service_is_explained(paste, rest):
+    postmortem = paste(REDIS + rest)["postmortem"]
+    explained = postmortem["paste"]
+    assert [row["is_gravest"] for row in explained["quoted"]] == [False, True, False]
+    assert "dump file" in explained["quoted"][1]["meaning"]
+    assert (explained["service"], explained["has_known_error"]) == ("redis", True)
+    assert explained["ask_for"]
+    assert "no known fault" not in postmortem["result"].lower()
+
+
+@pytest.mark.parametrize(
+    ("service", "line"),
+    [
+        ("apache", "[Tue Jun 02 12:00:00.123456 2026] [ssl:emerg] [pid 7] AH02565: Certificate and key do not match"),
+        ("mysql", "2026-06-02T12:00:00.123456Z 0 [ERROR] [MY-012574] [InnoDB] Unable to lock ./ibdata1 error: 11"),
+        ("nginx", "2026/06/02 12:00:00 [emerg] 7#7: bind() to 0.0.0.0:80 failed (98: Address already in use)"),
+        ("postgresql", "2026-06-02 12:00:00.141 UTC [7] PANIC:  could not locate a valid checkpoint record"),
+    ],
+)
+def test_an_error_in_the_own_log_of_a_service_is_a_finding(paste, service, line):
+    report = paste(line + "\n")
+    assert report["postmortem"]["paste"]["service"] == service
+    assert [row["severity"] for row in report["findings"]] == ["error"]
+
+
+def test_the_own_log_of_a_service_can_be_left_out(paste):
+    assert "Server initialized" not in str(paste(REDIS, application_lines=False))
+
+
+@pytest.mark.parametrize(
+    "text", ["Redis may say: Wrong signature trying to load DB from file", "2026/06/02 12:00:00 the order failed"]
+)
+def test_prose_and_the_log_of_an_unknown_program_are_refused(paste, text):
+    with pytest.raises(PcmklogError, match="no cluster log"):
+        paste(text + "\n")
+
+
+@pytest.mark.parametrize(
+    ("states", "rows"),
+    [
+        ("up down up", [(1, 1), (2, 1), (3, 1)]),
+        ("down down up down up", [(1, 3), (3, 2)]),
+        ("down up down up down", [(1, 2), (2, 2), (5, 1)]),
+    ],
+)
+def test_counting_repeats_keeps_the_order_true(paste, states, rows):
+    lines = (f"corosync[3]: [KNET  ] link: host: 2 link: 1 is {state}" for state in states.split())
+    quoted = paste(log(*enumerate(lines)))["postmortem"]["paste"]["quoted"]
+    assert [(row["evidence"]["line"], row["count"]) for row in quoted] == rows
+
+
+@pytest.mark.parametrize(("delay_s", "is_fault"), [(1, False), (300, True)])
+def test_a_link_that_falls_with_the_shutdown_of_a_peer_is_no_fault(paste, delay_s, is_fault):
+    left = "pacemaker-controld[7]: notice: do_shutdown of peer elm is complete"
+    report = paste(log((0, left), (delay_s, "corosync[3]: [KNET  ] link: host: 2 link: 0 is down")))
+    assert any(row["code"] == "MEM404" and row["severity"] != "info" for row in report["findings"]) == is_fault
+
+
+@pytest.mark.parametrize(
+    ("text", "is_clean"),
+    [
+        ("warning: No match for shutdown action on elm", False),
+        ("warning: No reason to expect node elm to be down", False),
+        ("notice: do_shutdown of peer elm is complete", True),
+    ],
+)
+def test_only_a_shutdown_that_the_dc_expected_excuses_a_loss(paste, text, is_clean):
+    report = paste(log((0, "crmd[7]: notice: Node elm state is now lost"), (0, f"crmd[7]: {text}")))
+    losses = [row["severity"] for row in report["findings"] if row["code"] == "MEM407"]
+    assert set(losses) <= {"info"} if is_clean else losses == ["warning"]
+
+
+@pytest.mark.parametrize(
+    "statement",
+    [
+        "resource.stop_planned|pengine: Stop db ( oak ) due to node availability",
+        "resource.move_planned|pengine: Move db ( oak -> elm )",
+        "resource.ok|crmd: Result of stop operation for db on oak: ok",
+        "status|resource db Stopped",
+        "knet.link_down|corosync: link: host: 2 link: 0 is down",
+    ],
+)
+def test_a_line_with_many_readings_gets_a_request_and_no_guess(statement):
+    (implied,) = list_implications([statement])
+    assert (implied.text, bool(implied.request)) == ("", True)
+
+
+def test_a_start_that_is_not_configured_bars_all_nodes():
+    (implied,) = list_implications(["resource.failed|crmd: Result of start operation for db on oak: Not configured"])
+    assert "every node" in implied.text
+
+
+@pytest.mark.parametrize("view", ["md", "postmortem"])
+def test_markdown_has_the_explained_paste_and_its_lines_stay_text(paste, view):
+    report = paste(log((0, "seatd[8]: <b>seat</b> `7` @ann"), (1, RESULT.format("monitor", "not running"))))
+    text, explained = render(report, view), report["postmortem"]["paste"]
+    assert "``seatd: <b>seat</b> `7` @ann``" in text
+    parts = explained["quoted"][1]["meaning"], *explained["implies"], *explained["ask_for"], *explained["cannot_show"]
+    assert [part for part in parts if part not in text] == []
+
+
+def test_a_paste_of_long_lines_fits_into_a_ticket_with_its_gravest_line(paste):
+    lines = [(at, f"kernel: seat {at} {'moves ' * 150}") for at in range(58)]
+    text = render(paste(log(*lines, (59, RESULT.format("start", "error")))), "md")
+    assert len(text) <= LONGEST
+    assert "**Gravest:**" in text

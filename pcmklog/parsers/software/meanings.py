@@ -9,7 +9,7 @@ from string import digits
 from typing import Literal, NamedTuple
 
 from pcmklog.lazy_regex import WordIndex, compile_lazily
-from pcmklog.parsers.software.facts import Software, Table, read_reasons
+from pcmklog.parsers.software.facts import Software, Table, list_software, read_reasons
 from pcmklog.parsers.user_patterns import compile_pattern
 
 Sort = Literal["setting", "missing", "refusal", "symptom", "noise", "error"]
@@ -64,6 +64,28 @@ def list_meanings(software: Software, line: str, *, is_of_agent: bool = True) ->
             if found and not ("unless" in entry and compile_pattern(entry["unless"], re.IGNORECASE).search(text)):
                 groups = {key.rstrip(digits): value for key, value in found.groupdict().items() if value}
                 yield LineMeaning(entry, name, groups, found[0])
+
+
+class ServiceLine(NamedTuple):
+    """A line of the log file of a service, without its header."""
+
+    software: Software
+    message: str
+
+    def find_meaning(self) -> LineMeaning | None:
+        """Return the best entry of its service that fits."""
+        return next(list_meanings(self.software, self.message, is_of_agent=False), None)
+
+
+def read_service_line(line: str) -> ServiceLine | None:
+    """Return whose log file a line is from, by the form of its header; None if no service has that form."""
+    text = line.lstrip("> \t")[:MAX_CHARS]
+    owners = (software for software in list_software() if "log_header" in software.wordings)
+    for software in sorted(owners, key=lambda owner: bool(owner.service)):  # the others may only inherit it
+        header = compile_pattern(software.wordings["log_header"]).search(text)
+        if header and header.start() == 0:
+            return ServiceLine(software, text[header.end() :])
+    return None
 
 
 def list_groups(pattern: str) -> set[str]:

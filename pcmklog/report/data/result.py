@@ -43,6 +43,9 @@ def decide_result(report: Row, work: Sequence[Row] = (), unlisted: int = 0, past
     is_explained = not (counts or unlisted) and _are_errors_explained(report, pasted)
     if is_explained and concern == NO_KNOWN_FAULT:
         text = TOO_FEW_LINES
+    of_service = _name_service_result(report, paste) if paste and concern in ("", NO_KNOWN_FAULT) else ""
+    if of_service:
+        text, concern, is_explained = of_service, of_service, True
     if is_incomplete := bool(facts.describe_incompleteness(report)):
         text = f"Not all logs could be read; in the rest, {text[0].lower()}{text[1:]}"
     if _lacks_cib(report):
@@ -51,7 +54,7 @@ def decide_result(report: Row, work: Sequence[Row] = (), unlisted: int = 0, past
         errors = unlisted + sum(int(row.get("count") or 0) for row in get_rows(report, "open_lines"))
         unknown = f"{wording.format_count(errors, 'error')} not recognised" if errors else ""
         text += f": {', '.join(filter(None, (counts, unknown)))}"
-    if (obstacle := _name_obstacle(report)) and not any(row["meaning"] for row in pasted):
+    if (obstacle := _name_obstacle(report)) and not (of_service or any(row["meaning"] for row in pasted)):
         text = f"No result: {obstacle}"
     return Result(text, "warned" if concern or is_incomplete else mood)
 
@@ -74,6 +77,15 @@ def _are_errors_explained(report: Row, pasted: Sequence[Row]) -> bool:
     tied = {facts.format_location(row["evidence"]) for row in pasted if not row["is_apart"]}
     errors = (get_section(row, "evidence") for row in get_rows(report, "open_lines"))
     return any(row["is_apart"] for row in pasted) and tied.isdisjoint(map(facts.format_location, errors))
+
+
+def _name_service_result(report: Row, paste: Row) -> str:
+    """Return the result of a paste in which the rules for the cluster found nothing, if a service gives one."""
+    if paste["has_known_error"]:
+        return f"These lines show a known error of {paste['service'] or 'a service'}"
+    if paste["service"] and facts.has_no_logs(report):
+        return f"These lines are about {paste['service']}, and do not show what the cluster did"
+    return ""
 
 
 def _lacks_cib(report: Row) -> bool:

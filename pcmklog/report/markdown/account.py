@@ -14,6 +14,7 @@ from pcmklog.report.markdown.markup import (
     format_prose,
     format_table,
 )
+from pcmklog.report.markdown.paste import write_paste
 from pcmklog.report.markdown.timeline import write_timeline_blocks
 from pcmklog.report.postmortem.tables import describe_overview, format_overview, select_urgent
 from pcmklog.report.postmortem.types import (
@@ -45,6 +46,8 @@ def write_blocks(report: Report, room: int) -> list[str]:
     """Return the post-mortem's Markdown blocks; beyond `room` characters later timelines go first, then incidents."""
     postmortem = report["postmortem"]
     opening, closing = [*_write_opening(report, postmortem)], [*_write_work(report), *_write_closing(postmortem)]
+    if paste := postmortem.get("paste"):
+        closing = [*write_paste(report, paste, room * 2 // 3), *closing]
     room -= _measure(*opening, *closing)
     sections = []
     for incident in postmortem["incidents"]:
@@ -145,7 +148,7 @@ def _write_work(report: Report) -> Iterator[str]:
 
 
 def _write_closing(postmortem: Postmortem) -> Iterator[str]:
-    if lines := postmortem.get("lines"):
+    if "paste" not in postmortem and (lines := postmortem.get("lines")):
         yield from (f"## {LINES_HEADING}", *_write_entries(lines))
     if problems := postmortem.get("known_problems"):
         yield from ("## Matching known problems", "\n".join(map(_write_problem, problems)))

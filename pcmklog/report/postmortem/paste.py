@@ -9,7 +9,7 @@ import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from functools import cache, cached_property
-from itertools import pairwise
+from itertools import chain, pairwise
 from math import inf
 
 from pcmklog import packaged
@@ -26,6 +26,7 @@ from pcmklog.ingest.files.records import is_filler, list_records
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Event, Line
 from pcmklog.parsers.software.facts import UNKNOWN, find_software
+from pcmklog.parsers.software.meanings import read_service_line
 from pcmklog.report.agent_lines import AgentLine, read_agent_line
 from pcmklog.report.postmortem.lines import describe_answer
 from pcmklog.report.postmortem.numbers import describe_numbers
@@ -71,6 +72,7 @@ class _Pasted:
     answer: LineAnswer | None
     event: Event | None = None
     is_apart: bool = False  # no tie to the cluster or a service is known
+    service: str = ""  # if the line is from the log file of one
 
     @property
     def subject(self) -> str:
@@ -80,7 +82,7 @@ class _Pasted:
     def owner(self) -> str:
         """The service that systemd speaks of, or else the program."""
         unit = UNIT.search(self.message) if self.record.program.startswith(("systemd", "(")) else None
-        return unit[0] if unit else self.record.program
+        return unit[0] if unit else self.service or self.record.program
 
     @property
     def verdict(self) -> str:
@@ -103,9 +105,10 @@ class _Pasted:
     @cached_property
     def of_agent(self) -> AgentLine | None:
         """What the file of its service says; the forms of all agents are only for errors."""
-        if not self.is_trouble:
+        is_of_server = not is_of_agent(self.record.program) and find_software(self.record.program) is not UNKNOWN
+        if not (self.is_trouble or self.service or is_of_server):
             return None
-        found = read_agent_line(self.record.text, self.record.program, self.message)
+        found = read_agent_line(self.record.text, self.service or self.record.program, self.message)
         if found is None or not (found.meaning.software or self.record.level in ERROR_LEVELS):
             return None
         return found._replace(values={"resource": "the resource", **found.values, "node": "this node"})
@@ -120,30 +123,54 @@ def explain_paste(store: Store, answers: Sequence[LineAnswer], reports: Sequence
     gravest = _choose_gravest(store, [one for one in lines if one.record.proof not in echoes], reports)
     filler = {*_find_filler(store), *_find_implied(lines), *echoes}
     telling = [one for one in lines if one is gravest or not (one.record.proof in filler or _is_routine(one))] or lines
-    groups: dict[object, list[_Pasted]] = {}
-    for line in telling:
-        program = "" if PACEMAKER.fullmatch(line.record.program) else line.record.program
-        is_start = _compile_patterns("starts").search(line.message)
-        key = (line.record.ts or 0) // IMPLIED_S if is_start else SERIAL.sub("", line.message)
-        groups.setdefault((line.record.node, program, key), []).append(line)
-    rows = [_build_row(store, group, gravest) for group in groups.values()]
-    times = sorted(one.record.ts for one in lines if one.record.ts is not None)
-    for row, (before, group) in zip(rows[1:], pairwise(groups.values()), strict=True):
-        if group[0].kind != "clock.stepped":
-            row["pause_s"] = _measure_pause(times, before[0].record.ts, group[0].record.ts)
-    step = gravest.of_agent.write_step_lines() if gravest and gravest.of_agent and not reports else []
+    service = next((line.service for line in lines if line.service), "")
+    known = gravest.of_agent.meaning if gravest and gravest.of_agent else None
     status = [*summarize_status(store)]
+    is_service_alone = bool(service) and not status and not any(line.event for line in lines)
+    needs_step = is_service_alone or not reports
+    step = gravest.of_agent.write_step_lines() if gravest and gravest.of_agent and needs_step else []
     implied = list_implications([*(one.statement for one in lines if not one.is_apart), *list_status_statements(store)])
+    requests = [one.request for one in implied if one.request]
+    if service:
+        requests.append(f"which node these lines of {service} are from, and what was last changed there")
     return {
-        "quoted": rows,
+        "quoted": [*_build_rows(store, lines, _group_repeats(telling), gravest)],
         "left_out": len(lines) - len(telling),
         "shows": summarize_events([one.event for one in lines if one.event and not one.is_apart]),
         "status": status,
-        "implies": [one.text for one in implied],
-        "ask_for": [one.request for one in implied if one.request],
+        "implies": [one.text for one in implied if one.text],
+        "ask_for": requests,
         "cannot_show": [*_list_open_questions(lines, has_status=bool(status))],
         "step": step[0] if len(step) == 1 else "",  # commands need the precautions of an incident's plan
+        "service": service,
+        "has_known_error": known is not None and bool(known.software) and known.is_deciding,
     }
+
+
+def _group_repeats(lines: Sequence[_Pasted]) -> list[list[_Pasted]]:
+    """Group a line, or a run of lines, that repeats at once; across other lines a count would falsify the order."""
+    streams: dict[str | None, list[list[int]]] = {}
+    keys = [*map(_identify_line, lines)]
+    for at, line in enumerate(lines):
+        groups = streams.setdefault(line.owner if line.is_apart else None, [])
+        groups.append([at])
+        seen = [keys[group[0]] for group in groups]
+        for size in range(1, len(groups) // 2 + 1):
+            if seen[-size:] == seen[-2 * size : -size]:
+                for earlier, later in zip(groups[-2 * size : -size], groups[-size:], strict=True):
+                    earlier.extend(later)
+                del groups[-size:]
+                break
+    return [[lines[at] for at in group] for group in sorted(chain.from_iterable(streams.values()))]
+
+
+def _identify_line(line: _Pasted) -> tuple[object, ...]:
+    """Return what the repetitions of a line share."""
+    record = line.record
+    program = "" if PACEMAKER.fullmatch(record.program) else record.program
+    if _compile_patterns("starts").search(line.message):
+        return record.node, program, (record.ts or 0) // IMPLIED_S
+    return record.node, program, SERIAL.sub("", line.message)
 
 
 def _read_paste(store: Store, answers: Sequence[LineAnswer]) -> Iterator[_Pasted]:
@@ -153,7 +180,9 @@ def _read_paste(store: Store, answers: Sequence[LineAnswer]) -> Iterator[_Pasted
     logged = dict[Proof, str](
         (one.proof, one.message) for one in read_lines(store, None, -inf, inf) if not one.continues
     )
-    if not (events or logged or any(describe_line("", one.text) for one in records)):
+    of_services = {one.proof: read_service_line(one.text) for one in records}
+    system_logs = {source.id for source in store.sources if source.role == "log"}
+    if not (events or logged or any(of_services.values()) or any(describe_line("", one.text) for one in records)):
         return
     further = set() if store.table("snapshot") else {*_find_further_lines(records, {*events, *logged})}
     stated = {fact.proof for fact in list_status_facts(store)}
@@ -164,6 +193,11 @@ def _read_paste(store: Store, answers: Sequence[LineAnswer]) -> Iterator[_Pasted
         answer = answered.get(record.proof)
         if event := events.get(record.proof):
             yield _Pasted(record, event.text, event.kind, answer, event)
+        elif found := of_services[record.proof]:
+            # Among lines of syslog, it was given the node and time of the line before.
+            is_borrowed = isinstance(record.proof, Line) and record.proof.source in system_logs
+            alone = Record(record.text, record.proof) if is_borrowed else record
+            yield _Pasted(alone, found.message, "", answer, service=found.software.name)
         elif record.proof in logged:
             yield _Pasted(record, logged[record.proof], "", answer)
         elif record.proof in stated and not (answer and answer.verdict == "known"):
@@ -305,6 +339,19 @@ def _choose_gravest(store: Store, lines: Sequence[_Pasted], reports: Sequence[In
     return gravest if gravest and any(weigh(gravest)) else None
 
 
+def _build_rows(
+    store: Store, lines: Sequence[_Pasted], groups: Sequence[Sequence[_Pasted]], gravest: _Pasted | None
+) -> Iterator[PasteLine]:
+    times = sorted(line.record.ts for line in lines if line.record.ts is not None)
+    since = None
+    for group in groups:
+        row, first = _build_row(store, group, gravest), group[0]
+        if first.kind != "clock.stepped":
+            row["pause_s"] = _measure_pause(times, since, first.record.ts)
+        since = first.record.ts if first.is_apart else group[-1].record.ts
+        yield row
+
+
 def _build_row(store: Store, group: Sequence[_Pasted], gravest: _Pasted | None) -> PasteLine:
     first, last = group[0].record, group[-1].record
     return {
@@ -338,8 +385,10 @@ def _describe(line: _Pasted, *, is_aside: bool) -> str:
     if agent := line.of_agent:
         if cause := fill_cause(agent.meaning, agent.values):
             return full_stop(f"{'Probably' if agent.meaning.entry.get('is_likely') else 'It means that'} {cause}")
-        if agent.meaning.means == "symptom" and line.record.level in ERROR_LEVELS:
+        if agent.meaning.means == "symptom" and (line.service or line.record.level in ERROR_LEVELS):
             return "Only a symptom: the reason is elsewhere."
+        if agent.meaning.means == "noise" and line.service:
+            return "This line says nothing about a failure."
     numbers = describe_numbers([line.message]) if line.is_trouble else ""
     kind = "" if _compile_patterns("plain_kinds").fullmatch(line.kind) else line.kind
     return f"{describe_line(kind, line.record.text) or describe_effect(line.effect)} {numbers}".strip()
@@ -350,7 +399,9 @@ def _list_open_questions(lines: Sequence[_Pasted], *, has_status: bool) -> Itera
         kinds = [one.kind for one in lines if re.fullmatch(f"{entry['begins']}|{entry['ends']}", one.kind)]
         if kinds and re.fullmatch(entry["begins"], kinds[-1]):
             yield entry["text"]
-    programs = {one.record.program for one in lines} - {""}
+    if any(line.service for line in lines) and not any(line.event for line in lines):
+        yield "what the cluster did"
+    programs = {one.service or one.record.program for one in lines} - {""}
     if programs and all(PACEMAKER.fullmatch(one) or is_of_agent(one) for one in programs):
         yield "what the system and the services logged"
     if len({one.record.node for one in lines} - {None, NOBODY}) == 1:

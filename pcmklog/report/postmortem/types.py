@@ -126,7 +126,9 @@ class Paste(TypedDict):
     implies: list[str]  # what follows from its lines and its status together
     ask_for: list[str]  # what would settle that
     cannot_show: list[str]
-    step: str  # for the gravest line, where there is no incident
+    step: str  # for the gravest line, where there is no incident of the cluster
+    service: str  # whose log file it quotes, such as "redis"; else empty
+    has_known_error: bool  # the gravest line says what was wrong, according to the file of its service
 
 
 class KnownProblemRow(TypedDict):

@@ -20,7 +20,7 @@ from pcmklog.report.postmortem.types import (
     name_basis,
     select_entries,
 )
-from pcmklog.report.quotations import format_message, format_quote
+from pcmklog.report.quotations import describe_recorded_operation, format_message, format_quote
 from pcmklog.report.text.blocks import (
     ALWAYS,
     ESSENTIAL,
@@ -307,7 +307,8 @@ class IncidentWriter:
         return self.out.wrap(text, self._make_label(label), indent=self.indent)
 
     def _write_proof(self, line: Row, label: str) -> list[Line]:
-        text = format_message(BOOKKEEPING.sub(" …", line["text"] or ""))
+        raw = line["text"] or ""
+        text = describe_recorded_operation(raw) or format_message(BOOKKEEPING.sub(" …", raw))
         message = self.out.wrap(text, self._make_label(label), indent=self.indent)
         return [*message, *self._write_source(line)]
 

@@ -2,10 +2,9 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator, Sequence
 
-from pcmklog.report import facts, wording
+from pcmklog.report import facts, paste_wording
 from pcmklog.report.postmortem.types import LINES_HEADING, Entry, Paste, PasteLine
 from pcmklog.report.quotations import format_message
 from pcmklog.report.text.blocks import ALWAYS, FOURTH, Line, LineBlock, StyledText, write_heading
@@ -13,10 +12,6 @@ from pcmklog.report.text.paragraphs import ParagraphWriter
 from pcmklog.words import duration
 
 MARK, MARGIN = "! ", "    "
-UNSET_ARGUMENTS = re.compile(r"(?: \w+=None\b)+")  # Ansible logs dozens, which would push the others out of a quotation
-DETAIL = re.compile(r" \| (?:[\w-]+=|graph action ).*")  # what Pacemaker's detail log has for developers
-CIB_PATH = re.compile(r"(?<=/cib/configuration/)(?:[^/\s]+/){2,}")  # the id of the last element is enough
-REQUEST = "all nodes' system and cluster logs from an hour earlier"
 
 
 def write_lines(writer: ParagraphWriter, rank: int) -> Iterator[LineBlock]:
@@ -69,18 +64,13 @@ def _get_paste(writer: ParagraphWriter) -> Paste | None:
 
 def _write_implications(writer: ParagraphWriter, paste: Paste) -> Iterator[Line]:
     if paste["implies"]:
-        yield from write_heading("What the lines imply")
+        yield from write_heading(paste_wording.IMPLIES_HEADING)
     for text in paste["implies"]:
         yield from writer.wrap(text, StyledText("- "), indent="  ")
 
 
 def _write_quotes(writer: ParagraphWriter, paste: Paste) -> Iterator[Line]:
-    nodes = {row["node"] for row in paste["quoted"] if row["node"]}
-    title = f"The lines of {min(nodes)}" if len(nodes) == 1 else "The lines"
-    if wording.format_other_zones(writer.report):
-        title += f", in {wording.get_zone_name()}"
-    if paste["left_out"]:
-        title += f"; {wording.format_count(paste['left_out'], 'routine line')} left out"
+    title = paste_wording.format_title(writer.report, paste)
     if any(row["is_gravest"] for row in paste["quoted"]):
         title += f" ({MARK}marks the gravest)"
     yield ()
@@ -92,7 +82,7 @@ def _write_quotes(writer: ParagraphWriter, paste: Paste) -> Iterator[Line]:
         if row["is_apart"]:
             continue
         mark = StyledText(MARK, "critical") if row["is_gravest"] else StyledText("  ")
-        yield from writer.wrap(_format_quote(writer, row, names_node=len(nodes) > 1), mark, indent=MARGIN)
+        yield from writer.wrap(_format_quote(writer, paste, row), mark, indent=MARGIN)
         if row["meaning"] not in explained:
             explained.add(row["meaning"])
             yield from writer.wrap(row["meaning"], StyledText(f"{MARGIN}= "), indent=f"{MARGIN}  ", style="info")
@@ -100,32 +90,22 @@ def _write_quotes(writer: ParagraphWriter, paste: Paste) -> Iterator[Line]:
 
 def _write_status(writer: ParagraphWriter, paste: Paste) -> Iterator[Line]:
     if paste["status"]:
-        yield from write_heading("The pasted status")
+        yield from write_heading(paste_wording.STATUS_HEADING)
     for text in paste["status"]:
         yield from writer.wrap(text, StyledText("  "), indent=MARGIN)
 
 
 def _write_others(writer: ParagraphWriter, paste: Paste) -> Iterator[Line]:
     rows = [row for row in paste["quoted"] if row["is_apart"]]
-    names_node = len({row["node"] for row in paste["quoted"] if row["node"]}) > 1
     if rows:
-        yield from write_heading("Other programs, with no known tie to the cluster")
+        yield from write_heading(paste_wording.OTHERS_HEADING)
     for row in rows:
-        text = _format_quote(writer, row, names_node=names_node)
+        text = _format_quote(writer, paste, row)
         yield from writer.wrap(text, StyledText("  "), indent=MARGIN, style="quiet")
 
 
-def _format_quote(writer: ParagraphWriter, row: PasteLine, *, names_node: bool) -> str:
-    at, until = (wording.format_short_time(writer.report, one) if one else "" for one in (row["at"], row["until"]))
-    text = row["evidence"]["text"]
-    if "ansible" in text:
-        text = UNSET_ARGUMENTS.sub(" …", text)
-    elif " pacemaker-" in text:
-        text = CIB_PATH.sub("…/", DETAIL.sub("", text))
-    parts = [at, row["node"] if names_node else "", format_message(text)]
-    if row["count"] > 1:
-        parts.append(f"({row['count']} times)" if until in (at, "") else f"({row['count']} times, until {until})")
-    return " ".join(filter(None, parts))
+def _format_quote(writer: ParagraphWriter, paste: Paste, row: PasteLine) -> str:
+    return " ".join(filter(None, paste_wording.format_row(writer.report, paste, row)))
 
 
 def _write_limits(writer: ParagraphWriter, paste: Paste) -> Iterator[Line]:
@@ -133,10 +113,7 @@ def _write_limits(writer: ParagraphWriter, paste: Paste) -> Iterator[Line]:
     if paste["step"]:
         yield from writer.wrap(paste["step"], StyledText("Next: ", "head"))
     yield from writer.wrap(f"These lines cannot show {'; '.join(paste['cannot_show'])}.")
-    requests = [*paste["ask_for"]]
-    if not writer.report["postmortem"]["needed"]:  # that request is more exact
-        more = "the configuration" if paste["status"] else "the status and the configuration"
-        requests.append(f"{REQUEST}, with {more}")
+    requests = paste_wording.list_requests(writer.report, paste)
     if requests:
         yield from writer.wrap("Ask for:", style="head")
     for request in requests:

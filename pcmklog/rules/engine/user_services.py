@@ -40,6 +40,7 @@ TABLES = {
         "added",
         "found_at_stop",
         "last_work",
+        "log_header",
         "no_device",
         "no_type",
         "not_activated",

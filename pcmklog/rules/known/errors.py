@@ -6,12 +6,13 @@ from collections.abc import Sequence
 
 from pcmklog.ingest.files.cluster_talk import EXCEPTION, reports_trouble
 from pcmklog.lazy_regex import compile_lazily
+from pcmklog.parsers.software.meanings import read_service_line
 from pcmklog.rules.engine.patterns import ERROR_LEVELS
 from pcmklog.rules.known.matching import Record
 from pcmklog.rules.known.speakers import PROMPT
 from pcmklog.state.resources.agent_output import SPECIFIC_WORDS
 
-MARK = compile_lazily(r"(?i)(?<![\w'(/-])(?:(warn(?:ing)?)|error|crit(?:ical)?|fatal)[:\]]")
+MARK = compile_lazily(r"(?i)(?<![\w'(/-])(?:(warn(?:ing)?)|error|crit(?:ical)?|fatal|emerg)[:\]]")
 ONLY_WARNINGS = "(with warnings)"  # how crm_verify ends for a configuration that works
 SPECIFIC = compile_lazily(f"(?i){SPECIFIC_WORDS}")
 
@@ -30,11 +31,23 @@ def find_exception(record: Record) -> str:
     return found[1] if (found := EXCEPTION.search(record.text)) else ""
 
 
+def _is_trouble(record: Record) -> bool:
+    return reports_trouble(record.text) or bool(read_service_line(record.text) and find_level(record))
+
+
 def choose_error(records: Sequence[Record]) -> Record | None:
-    """Return the last exception, else the first error that gives a reason, else the first line about any trouble."""
+    """Return the last exception, else a known error of a service, one that gives a reason, or any trouble."""
     if raised := [*filter(find_exception, records)]:
         return raised[-1]
-    troubled = (one for one in records if reports_trouble(one.text) and not PROMPT.match(one.text))
+    candidates = []
+    for record in records:
+        line = read_service_line(record.text)
+        meaning = line.find_meaning() if line else None
+        if meaning and meaning.is_deciding:
+            return record
+        if not meaning or meaning.means != "noise":
+            candidates.append(record)
+    troubled = (one for one in candidates if _is_trouble(one) and not PROMPT.match(one.text))
     troubled = (one for one in troubled if ONLY_WARNINGS not in one.text)
     ranks = {"error": 0, "": 1, "warning": 2}
     return min(troubled, key=lambda one: (ranks[find_level(one)], not SPECIFIC.search(one.text)), default=None)

@@ -6,9 +6,10 @@ from collections.abc import Iterable, Sequence
 from math import inf
 
 from pcmklog.ingest.files.cluster_talk import OF_TOOL, is_about_cluster_trouble
-from pcmklog.ingest.files.excerpts import is_excerpt
+from pcmklog.ingest.files.excerpts import is_excerpt, is_paste
 from pcmklog.model import Event, Line
 from pcmklog.parsers.explained import has_only_examples
+from pcmklog.parsers.software.meanings import read_service_line
 from pcmklog.rules.known.matching import Match, NoSetup, Proof, Record, is_harmless, match_problems
 from pcmklog.rules.known.setup import BundleSetup
 from pcmklog.rules.known.speakers import list_speakers
@@ -69,9 +70,9 @@ def has_known_line(store: Store) -> bool:
 
 
 def is_worth_answering(store: Store) -> bool:
-    """Return whether an input without a cluster log has a known problem, or is an excerpt about a cluster."""
+    """Return whether an input without a cluster log has a known problem, or is an excerpt on a cluster or service."""
     lines = [line.text for line, _ in _read_text(store)]
-    if has_known_line(store):
+    if has_known_line(store) or (is_paste(store) and any(map(read_service_line, lines))):
         return not has_only_examples("\n".join(lines))
     is_of_tool = any(line.speaker for line, _ in _read_text(store)) or any(map(OF_TOOL.search, lines))
     return is_excerpt(store) and is_about_cluster_trouble(lines, is_of_tool=is_of_tool)

@@ -21,6 +21,7 @@ from collections.abc import Container, Iterator
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import KNOWN_LINE, ONLY_QUOTED, Finding
+from pcmklog.parsers.software.meanings import read_service_line
 from pcmklog.parsers.status import debug_start
 from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate, MergeRule, Origin
@@ -75,6 +76,10 @@ def _quote_unknown(store: Store, evidence: Container[Proof]) -> Iterator[Finding
     if error and (find_level(error) == "error" or not matched) and not _is_excused(store, error):
         quote = shorten_quote(find_exception(error) or TRACE_HEADER.sub("", " ".join(error.text.split())))
         lead = "The output ends in an exception" if find_exception(error) else "The output reports"
+        advice = "send-output"
+        if line := read_service_line(error.text):
+            lead, advice = f"The log of {line.software.name} reports", "send-cluster-log"
+            quote = shorten_quote(" ".join(line.message.split()))
         yield Finding(
             error.node,
             f"{lead}: {quote}.",
@@ -84,7 +89,7 @@ def _quote_unknown(store: Store, evidence: Container[Proof]) -> Iterator[Finding
             confidence=QUOTE_CONFIDENCE,
             quote=quote,
             explanation="No known problem fits this line.",
-            advice=get_advice("SYS966", "send-output"),
+            advice=get_advice("SYS966", advice),
             variant=KNOWN_LINE,
         )
 
