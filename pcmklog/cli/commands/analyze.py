@@ -155,7 +155,7 @@ def analyze(  # noqa: PLR0913 - one parameter an option
             )
         print_warnings(report, local=local)
         if not (to_stdout or reading.quiet or CLOSED):  # first, so that it is there whatever becomes of the reports
-            write_stdout(f"{render_summary(report, color).rstrip()}\n\n")
+            write_stdout(f"{render_summary(report, color).rstrip()}\n")
         if ReportFormat.HTML in chosen:
             report = add_page_data()
             save_name_map(reading, options["redact"])
@@ -221,7 +221,7 @@ def save_reports(
     report: Report, formats: list[ReportFormat], wanted: Path, inputs: list[Path], reading: ReadOptions
 ) -> list[Path]:
     """Write the reports as `wanted` plus a suffix, or with a number if that is taken, and say where they are."""
-    from pcmklog.cli.report_files import choose_file_stem, describe_application_logs, require_writable_folder
+    from pcmklog.cli.report_files import choose_file_stem, require_writable_folder
     from pcmklog.report import SUFFIXES, write_reports
 
     folder, stem = wanted.parent, wanted.name
@@ -230,13 +230,26 @@ def save_reports(
     name = choose_file_stem(report, folder, stem, suffixes, lambda path: is_input(path, inputs))
     written = write_reports(report, formats, folder, name, choose_file_mode(reading))
     if not reading.quiet and not CLOSED:
-        if ReportFormat.HTML in formats and report["applications"]["logs"]:
-            write_stdout(f"{describe_application_logs(report)}\n")
-        is_read = any(is_input(folder / f"{stem}.{suffix}", inputs) for suffix in suffixes)
-        owner = "an input of this command" if is_read else "the report of another bundle"
-        other = f"{stem}.* there is {owner}" if name != stem else ""
-        write_stdout("".join(f"Report: {path}\n" for path in written) + (f"({other})\n" if other else ""))
+        first, *others = written
+        also = ", ".join(path.name.removeprefix(name) for path in others)
+        lines = [f"Report: {first} (also {also})" if others else f"Report: {first}"]
+        if name != stem:
+            is_read = any(is_input(folder / f"{stem}.{suffix}", inputs) for suffix in suffixes)
+            owner = "an input of this command" if is_read else "the report of another bundle"
+            lines.append(f"({stem}.* there is {owner})")
+        if ReportFormat.HTML in formats:
+            lines.append(_describe_page(report, reading))
+        write_stdout("".join(f"{line}\n" for line in lines))
     return written
+
+
+def _describe_page(report: Report, reading: ReadOptions) -> str:
+    """Return one line on what the page embeds, with the options that would hide more of it."""
+    options = [] if reading.redact else ["--redact"]
+    if report["applications"]["logs"] and not report["applications"]["only_evidence"]:
+        options.append("--no-application-lines")
+    advice = f"see {', '.join(options)}" if options else "check it before you share it"
+    return f"The HTML has the logs and configuration; {advice}."
 
 
 def render_summary(report: Report, color: ColourMode) -> str:
@@ -248,7 +261,7 @@ def render_summary(report: Report, color: ColourMode) -> str:
         told = summary.render(report, colour=should_use_colour(color), width=get_terminal_width(summary.WIDTH))
     if number := len(report["accepted"]):
         left_out = f"{number} accepted finding{'s' * (number > 1)}"
-        told = f"{told.rstrip()}\n\nLeft out: {left_out}; the JSON report lists them under `accepted`.\n"
+        told = f"{told.rstrip()}\nLeft out: {left_out}; the JSON report lists them under `accepted`.\n"
     return told
 
 

@@ -48,10 +48,12 @@ def bundle(tmp_path_factory):
     return folder
 
 
-def test_the_terminal_names_the_applications_in_one_line_and_the_page_lists_their_logs(run, bundle, tmp_path):
+def test_one_footer_says_what_the_page_embeds_and_the_page_lists_the_logs(run, bundle, tmp_path):
     done = run("analyze", bundle, "--output", tmp_path)
-    (said,) = (text for text in done.stdout.splitlines() if "--no-application-lines" in text)
-    assert said.startswith("The HTML quotes orders.log, cron and ")
+    *_, before, files, said = done.stdout.splitlines()
+    assert before
+    assert files == f"Report: {tmp_path}/logs.html (also .json)"
+    assert said == "The HTML has the logs and configuration; see --redact, --no-application-lines."
     assert len(said) <= 80
     page = (tmp_path / "logs.html").read_text()
     assert "<li>n2/var/log/shopd/orders.log</li><li>n2/var/log/messages (cron, " in page
