@@ -1,7 +1,7 @@
 """From findings to incidents: what belongs together, what was down, why, and what to do next.
 
 findings/            evidence, caveats and baselines of single findings
-grouping.py          findings -> incidents, with their outages (`downtime.py`)
+grouping.py          findings -> incidents (`joins.py`), with their outages (`downtime.py`)
 explain.py           incidents -> IncidentReport, by the next five
 diagnosis/           asks why, from the harm (`failures/`) back to trigger and cause, also of the `leads/`
 assessment.py        decides what is told as trigger, cause, suspect or worse; `grades.py` tells a cause from a symptom

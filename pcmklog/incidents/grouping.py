@@ -2,10 +2,6 @@
 
 An incident ends when the cluster has recovered, and takes nothing from after that.  Until then all that happens is part
 of it, except the failure of a service that it cannot have reached.
-
-Where the logs show neither harm nor recovery, a finding and its cause are one incident unless much time lies between
-them, and so is what befell the same nodes at the same time.  Remarks about configuration, versions and logs that led to
-nothing belong to none, nor do lines that are only quoted.
 """
 
 from __future__ import annotations
@@ -19,12 +15,14 @@ from math import inf
 from operator import attrgetter
 from typing import TYPE_CHECKING, NamedTuple
 
+from pcmklog.incidents import joins
 from pcmklog.incidents.downtime import is_lasting
 from pcmklog.incidents.impact import get_impact
-from pcmklog.incidents.outage_owners import Owner, assign_outages, list_halts, select_shut_down
+from pcmklog.incidents.joins import BEFORE, FAR, NEAR, STANDING, find_begin, find_end, list_nodes
+from pcmklog.incidents.outage_owners import Owner, assign_outages, select_shut_down
 from pcmklog.incidents.stuck_nodes import find_lasting_faults
 from pcmklog.ingest.files.excerpts import is_excerpt
-from pcmklog.model import SEVERITIES, Finding, Line
+from pcmklog.model import SEVERITIES, Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.engine import causes
 from pcmklog.rules.engine.periods import Periods
@@ -41,12 +39,8 @@ from pcmklog.store import Row, Store
 if TYPE_CHECKING:
     from pcmklog.incidents.unrelated import Ties
 
-STANDING = "standing"  # the variant of a ban by a failure from before the logs
 FATAL = "fatal"  # that of a failed start which status output still shows, and which bars all nodes
 PEER_STOPPED = ("peer-stopped", "policy-ignore")  # the variants of a loss of quorum by a clean shutdown
-FAR = 600.0  # seconds between a cause and its effect from which on they are two incidents
-NEAR = 30.0  # ... between two faults of the same nodes below which they are one
-BEFORE = 10.0  # seconds within which the same fault on several nodes is one
 
 
 @dataclass(frozen=True)
@@ -149,14 +143,12 @@ def group_findings(findings: Sequence[Finding], history: History | None = None) 
     """Group linked findings into incidents, in the order of `order_incidents`."""
     history = history or History()
     periods = causes.find_periods(findings, history.disruptions)
-    confined = [causes.confine_to_period(one, periods, history.disruptions) for one in findings]
-    merged = _merged(_trees(confined, periods), periods, history.disruptions)
-    groups = [group for group in _join_undated(_with_undated_states(_join_listed(merged))) if not _is_remark(group)]
-    undated = [_build_incident(group, history) for group in groups if _begin(group) is None]
-    groups = sorted((group for group in groups if _begin(group) is not None), key=lambda group: _begin(group) or 0.0)
-    if len(groups) > 1 and any(all(map(_only_halts, group)) for group in groups):
+    groups = joins.join_findings(findings, periods, history.disruptions)
+    undated = [_build_incident(group, history) for group in groups if find_begin(group) is None]
+    groups = joins.sort_dated(groups)
+    if len(groups) > 1 and any(all(map(joins.only_halts, group)) for group in groups):
         owners = [_Draft(group, periods, history).owner for group in groups]
-        groups = _join_halted(groups, assign_outages(history.outages, owners))
+        groups = joins.join_halted(groups, assign_outages(history.outages, owners))
     drafts = [draft for group in groups for draft in _list_drafts(group, periods, history)]
     drafts.sort(key=lambda draft: draft.owner.began)
     owners = [draft.owner for draft in drafts]
@@ -182,8 +174,8 @@ def _list_drafts(group: list[Finding], periods: Periods, history: History) -> li
         return [_Draft(group, periods, history)]
     from pcmklog.incidents.unrelated import split_unrelated  # noqa: PLC0415 - only for two faults at one time
 
-    first = bisect_left(history.outages, (_begin(group) or 0.0) - NEAR, key=attrgetter("began"))
-    last = bisect_right(history.outages, (_end(group) or 0.0) + BEFORE, key=attrgetter("began"))
+    first = bisect_left(history.outages, (find_begin(group) or 0.0) - NEAR, key=attrgetter("began"))
+    last = bisect_right(history.outages, (find_end(group) or 0.0) + BEFORE, key=attrgetter("began"))
     parts = [*split_unrelated(group, history.outages[first:last], history.load_ties)]
     beside = frozenset(name for _, confined in parts for name in confined)
     return [_Draft(findings, periods, history, confined, beside) for findings, confined in parts]
@@ -202,7 +194,7 @@ class _Draft:
     ) -> None:
         self._findings, self._history, self._confined, self._beside = findings, history, confined, beside
         faults = [one for one in findings if one.at is not None and one.severity != "info"]
-        began, ended, self._last = _begin(faults) or 0.0, _end(faults) or 0.0, max(map(_date_last_harm, faults))
+        began, ended, self._last = find_begin(faults) or 0.0, find_end(faults) or 0.0, max(map(_date_last_harm, faults))
         recovered = history.disruptions.find_recovery(self._last, self._is_own).at
         over = min(periods.find_end(ended), inf if recovered is None else max(recovered, ended))
         self.owner = Owner(faults, began, ended, over, confined)
@@ -212,7 +204,7 @@ class _Draft:
 
     def finish(self, outages: tuple[Outage, ...]) -> Incident:
         """Return the incident with these outages, its absent nodes and its recovery."""
-        owner, nodes = self.owner, () if self._confined else sorted(_nodes(self._findings))
+        owner, nodes = self.owner, () if self._confined else sorted(list_nodes(self._findings))
         began = min([owner.began, *(row.latest for row in outages)])
         ended = max([owner.ended, *(row.ended for row in outages if row.ended is not None)])
         near = self._history.list_absences(nodes, began - BEFORE, min(ended + NEAR, max(owner.over, ended)))
@@ -251,37 +243,6 @@ def _date_last_harm(fault: Finding) -> float:
 
 def _is_aside(group: Iterable[Finding]) -> bool:
     return all(causes.is_aside(finding) for finding in group if finding.severity != "info")
-
-
-def _join_halted(groups: Sequence[list[Finding]], down: Sequence[Sequence[Row]]) -> list[list[Finding]]:
-    """Put a lack of quorum or of a node into a neighbour whose outage it prolongs, or that has the same lack."""
-    joined = [[*group] for group in groups]
-    for place, group in enumerate(groups):
-        began, ended = _begin(group), _end(group)
-        if down[place] or began is None or ended is None or not all(map(_only_halts, group)):
-            continue
-        for other in (other for other in (place + 1, place - 1) if 0 <= other < len(groups) and joined[place]):
-            is_near = (_begin(groups[other]) or inf) - FAR <= ended and began <= (_end(groups[other]) or 0.0) + FAR
-            is_prolonged = any(row.began <= began and (row.ended or inf) >= ended for row in down[other])
-            if is_near and joined[other] and (is_prolonged or _only_shows_halt(group, groups[other])):
-                joined[place], joined[other] = [], sorted((*joined[place], *joined[other]), key=causes.make_sort_key)
-    return [*filter(None, joined)]
-
-
-def _only_halts(finding: Finding) -> bool:
-    return finding.severity == "info" or finding.code in causes.load_graph().halting or _is_shown_absence(finding)
-
-
-def _is_shown_absence(finding: Finding) -> bool:
-    is_only_shown = all(isinstance(proof, Line) for proof in finding.evidence)
-    return is_only_shown and finding.code in causes.load_graph().with_fencing
-
-
-def _only_shows_halt(group: Sequence[Finding], other: Sequence[Finding]) -> bool:
-    """Return whether findings only say that status output lacked a node, while the `other` had no quorum."""
-    at = _begin(group) or 0.0
-    is_halted = any(since <= at <= until + NEAR for since, until in list_halts(other))
-    return is_halted and all(map(_is_shown_absence, group))
 
 
 def order_incidents(incidents: Iterable[Incident], findings: Sequence[Finding]) -> list[Incident]:
@@ -354,218 +315,34 @@ def replace_ids(finding: Finding, names: Mapping[str, str]) -> Finding:
     return replace(finding, id=names[finding.id], caused_by=tuple(names[cause] for cause in finding.caused_by))
 
 
-def _trees(findings: Sequence[Finding], periods: Periods) -> list[list[Finding]]:
-    """Findings with what followed from them soon; information joins what it belongs to and begins nothing."""
-    by_id = {finding.id: finding for finding in findings}
-    parents = _choose_parents(by_id, periods)
-    roots: dict[str, str] = {}
-
-    def root(name: str) -> str:
-        path = []
-        while name not in roots and name in parents:
-            path.append(name)
-            name = parents[name]
-        found = roots.get(name, name)
-        roots.update(dict.fromkeys(path, found))
-        return found
-
-    groups: dict[str, list[Finding]] = defaultdict(list)
-    for finding in findings:
-        groups[root(finding.id)].append(finding)
-    return [group for group in groups.values() if any(f.severity != "info" for f in group)]
-
-
-def _choose_parents(by_id: Mapping[str, Finding], periods: Periods) -> dict[str, str]:
-    """Return the cause of each finding that is of one incident with it.
-
-    A fault that outlasts recoveries, such as a wrong setting, goes with the first harm that it did.
-    """
-    parents: dict[str, str] = {}
-    first_effects: dict[str, float | None] = {}
-    for finding in sorted(by_id.values(), key=lambda one: one.at or inf):
-        cause = by_id.get(finding.caused_by[0]) if finding.caused_by else None
-        if cause is None or _far(cause, finding):
-            continue
-        first = first_effects.get(cause.id)
-        if first is None and finding.severity != "info":
-            first_effects[cause.id] = finding.at
-        is_over = not causes.is_remark(cause) and periods.was_mended(cause.at, finding.at)
-        if not (causes.outlasts_recovery(cause) and (is_over or periods.are_apart(first, finding.at))):
-            parents[finding.id] = cause.id
-    return parents
-
-
-def _far(cause: Finding, effect: Finding) -> bool:
-    if cause.at is None or effect.at is None:
-        return False
-    return effect.at - max(cause.at, cause.until or cause.at) > FAR
-
-
-class _Group(NamedTuple):
-    """Findings that are being merged: their end, their nodes, and the periods in which any of them began."""
-
-    findings: list[Finding]
-    end: float
-    nodes: set[str]
-    periods: set[int]
-
-    def join(self, later: _Group) -> _Group:
-        return _Group(
-            [*self.findings, *later.findings],
-            max(self.end, later.end),
-            self.nodes | later.nodes,
-            self.periods | later.periods,
-        )
-
-
-def _merged(trees: list[list[Finding]], periods: Periods, disruptions: Disruptions) -> list[list[Finding]]:
-    """Merge the trees of a period that one harm spans, or that have their time and their nodes or first fault alike."""
-    apart = [tree for tree in trees if _begin(tree) is None or _is_remark(tree)]
-    dated = [tree for tree in trees if not (_begin(tree) is None or _is_remark(tree))]
-    current: list[_Group] = []
-    done: list[_Group] = []
-    for tree in sorted(dated, key=lambda tree: _begin(tree) or 0.0):
-        begin, alike = _begin(tree) or 0.0, _first_faults(tree)
-        period, own = periods.locate(begin), {periods.locate(f.at) for f in tree if f.at is not None}
-        whole = _Group(tree, _end(tree) or 0.0, _nodes(tree), own)
-        is_deliberate = any(f.variant in causes.load_graph().deliberate and not f.caused_by for f in tree)
-        still = []
-        for group in current:
-            is_held = disruptions.is_still_harmed(group.end, begin)
-            if period > max(group.periods) or not (is_held or begin <= group.end + (0 if is_deliberate else NEAR)):
-                done.append(group)
-            elif period in group.periods and (
-                is_held or _share_nodes(whole, group) or _began_alike(alike, begin, group.findings)
-            ):
-                whole = group.join(whole)
-            else:
-                still.append(group)
-        current = [*still, whole]
-    return [*(group.findings for group in (*done, *current)), *apart]
-
-
-def _share_nodes(one: _Group, other: _Group) -> bool:
-    return not one.nodes or not other.nodes or bool(one.nodes & other.nodes)
-
-
-def _with_undated_states(groups: list[list[Finding]]) -> list[list[Finding]]:
-    """Add what undated status output says of a node to its latest incident; of resources, only to one about them."""
-    dated = [group for group in groups if _begin(group) is not None and not _is_remark(group)]
-    latest = {node: group for group in sorted(dated, key=lambda one: _end(one) or 0.0) for node in _nodes(group)}
-    failed = {(one.node, name): group for group in dated for one in group if one.operation for name in one.resources}
-    kept = []
-    for group in groups:
-        first = group[0]
-        home = latest.get(first.node or "") if len(group) == 1 and _is_undated_state(first) else None
-        if len(group) == 1 and first.at is None and first.resources and first.variant == STANDING:
-            home = failed.get((first.node, first.resources[0]))  # a ban goes with the failure that it counts
-        if home is not None and {*first.resources} <= {name for one in home for name in one.resources}:
-            home.append(first)
-        else:
-            kept.append(group)
-    return kept
-
-
-def _join_listed(groups: list[list[Finding]]) -> list[list[Finding]]:
-    """Join the nodes for which status output lists the same failure at about the same time."""
-    latest: dict[object, list[Finding]] = {}
-    kept = []
-    for group in groups:
-        first = group[0]
-        key = first.operation, first.resources, first.quote
-        if first.operation and first.quote and all(isinstance(proof, Line) for proof in first.evidence):
-            home = latest.get(key)
-            if home and first.node not in _nodes(home) and abs((first.at or 0.0) - (home[0].at or 0.0)) <= FAR:
-                home += group
-                continue
-            latest[key] = group
-        kept.append(group)
-    return kept
-
-
-def _join_undated(groups: list[list[Finding]]) -> list[list[Finding]]:
-    """Join the resources that one file shows as failed or stopped, and the nodes that have the same wrong setting."""
-    joined: dict[object, list[Finding]] = {}
-    for place, group in enumerate(groups):
-        is_shown = all(_is_undated_state(one) and one.resources and not one.operation for one in group)
-        files = {proof.source for one in group for proof in one.evidence if isinstance(proof, Line)}
-        first = group[0]
-        is_shared = len(group) == 1 and first.at is None and causes.is_setting(first)
-        key = (first.code, first.variant) if is_shared and get_impact(first.code).merges_nodes else place
-        joined.setdefault((*files,) if is_shown and len(files) == 1 else key, []).extend(group)
-    return [*joined.values()]
-
-
-def _is_undated_state(finding: Finding) -> bool:
-    is_from_files = all(isinstance(proof, Line) for proof in finding.evidence)
-    is_old = finding.variant in causes.load_graph().of_any_age
-    return finding.at is None and is_from_files and not (is_old or causes.is_setting(finding))
-
-
-def _first_faults(tree: Iterable[Finding]) -> set[tuple[str, str]]:
-    first = [f for f in tree if not f.caused_by]
-    kinds = {(f.code, f.daemon) for f in first if f.daemon or not f.resources}
-    return kinds | {("resource", name) for f in first for name in f.resources}
-
-
-def _began_alike(faults: set[tuple[str, str]], begin: float, group: Iterable[Finding]) -> bool:
-    """Return whether another node had the same fault, or any of the same resource, within seconds."""
-    return bool(faults) and not faults.isdisjoint(_first_faults(f for f in group if abs((f.at or 0) - begin) <= BEFORE))
-
-
-def _begin(group: Iterable[Finding]) -> float | None:
-    return min((f.at for f in group if f.at is not None and f.severity != "info"), default=None)
-
-
-def _end(group: Iterable[Finding]) -> float | None:
-    return max((max(f.at, f.until or f.at) for f in group if f.at is not None and f.severity != "info"), default=None)
-
-
-def _nodes(group: Iterable[Finding]) -> set[str]:
-    return {name for f in group for name in (f.node, *f.nodes) if name}
-
-
-def _grave(group: Iterable[Finding]) -> int:
-    return max(SEVERITIES.index(f.severity or "info") for f in group)
-
-
-def _is_remark(group: Sequence[Finding]) -> bool:
-    """Whether all of it is only quoted, or about configuration, versions, clocks or logs, and nothing failed."""
-    return all(map(causes.is_remark, group))
-
-
 def _build_incident(group: Sequence[Finding], history: History, outages: tuple[Outage, ...] = ()) -> Incident:
     """Return an incident with its headline and root, and as yet without times."""
     by_id = {f.id: f for f in group}
-    headline = min(
-        sorted(
-            group if outages and not any(map(causes.is_mismatch, group)) else _without_last_word(group),
-            key=causes.make_sort_key,
-        ),
-        key=lambda f: (
-            -SEVERITIES.index(f.severity or "info"),
-            get_impact(f.code).rank,
-            f.at or 0.0,
-            history.is_about_devices(f),
-        ),
-    )
+    has_mismatch = any(map(causes.is_mismatch, group))
+
+    def rank(finding: Finding) -> tuple[int, int, float, bool]:
+        severity = SEVERITIES.index(finding.severity or "info")
+        return -severity, get_impact(finding.code).rank, finding.at or 0.0, history.is_about_devices(finding)
+
+    candidates = group if outages and not has_mismatch else _without_last_word(group)
+    headline = min(sorted(candidates, key=causes.make_sort_key), key=rank)
     root = _choose_root(headline, by_id)
     if root is headline and not outages and (fault := _find_fault_of_survivor(headline, group)):
         root = headline = fault
     elif causes.is_failed_restart(root, headline, ("demote", "start", "promote")):
         headline = root
-    elif any(map(causes.is_mismatch, group)) and not outages:  # what hung or failed later came of the failed join
-        joins = (f for f in group if f.code in causes.load_graph().failed_joins and f.caused_by)
-        headline = next((f for f in joins if causes.find_origin(f, by_id) is root), headline)
+    elif has_mismatch and not outages:  # what hung or failed later came of the failed join
+        failed = (f for f in group if f.code in causes.load_graph().failed_joins and f.caused_by)
+        headline = next((f for f in failed if causes.find_origin(f, by_id) is root), headline)
     return Incident(
         id="",
-        severity=SEVERITIES[_grave(group)],
+        severity=max((f.severity or "info" for f in group), key=SEVERITIES.index),
         began=None,
         ended=None,
         findings=tuple(_told(root, by_id)),
         headline=headline.id,
         root=root.id,
-        nodes=tuple(sorted(_nodes(group))),
+        nodes=tuple(sorted(list_nodes(group))),
         outages=outages,
     )
 

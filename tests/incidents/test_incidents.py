@@ -1,8 +1,11 @@
 """Findings that belong together are one incident; the gravest stands first, and numbers follow the order of telling."""
 
+from dataclasses import replace
+
 import pytest
 
 from pcmklog.incidents.grouping import group_findings, renumber_findings
+from pcmklog.model import Line
 from pcmklog.rules.engine import causes
 from pcmklog.words import laid_out, listing
 from tests.support.findings import NOON, finding
@@ -83,3 +86,14 @@ def test_a_loss_of_quorum_at_the_end_does_not_head_the_story_of_a_wrong_setting(
 def test_a_fencing_on_request_is_not_part_of_what_ended_before_it(variant, count):
     _, known = found(finding("RSC802"), finding("FEN601", 20.0, variant=variant))
     assert len(known) == count
+
+
+@pytest.mark.parametrize(
+    ("times", "source", "count"),
+    [((NOON, NOON + 300), 2, 1), ((None, None), 1, 1), ((None, None), 2, 2), ((60.0, None), 1, 2)],
+)
+def test_listed_failures_without_a_time_are_joined_only_by_their_file(times, source, count):
+    failure = replace(finding("RSC802"), operation="start", resources=("db",), quote="no disk")
+    first = replace(failure, id="f1", node="node1", at=times[0], evidence=(Line(1, 1),))
+    second = replace(failure, id="f2", node="node2", at=times[1], evidence=(Line(source, 2),))
+    assert len(group_findings([first, second])) == count

@@ -27,8 +27,8 @@ def demote_planned_work(store: Store, findings: Sequence[Finding]) -> list[Findi
     faults, planned = [*filter(is_fault, findings)], dict[int, Finding]()
     for work in list_work(store) if faults else ():
         near = [fault for fault in faults if _is_during(fault, work)]
-        normal = {id(fault): _lower(store, fault, work) for fault in near if _is_normal(fault, work)}
-        if all((id(fault) in normal and not _still_halts(store, fault)) or is_remark(fault) for fault in near):
+        normal = {id(fault): _lower(store, fault, work) for fault in near if _is_normal(store, fault, work)}
+        if all(id(fault) in normal or is_remark(fault) for fault in near):
             planned |= normal
     return [planned.get(id(finding), finding) for finding in findings]
 
@@ -54,13 +54,14 @@ def list_normal_codes(procedure: Procedure) -> list[str]:
     return [code for name in procedure.normal for code in (getattr(load_graph(), name) if name.islower() else [name])]
 
 
-def _is_normal(fault: Finding, work: Work) -> bool:
+def _is_normal(store: Store, fault: Finding, work: Work) -> bool:
     """Return whether the procedure brings a fault with it, on a node that it is for, and has ended it."""
     nodes = {mark.node for mark in work.marks}
     is_own = "" in nodes or fault.node is None or not nodes.isdisjoint((fault.node, *fault.nodes))
     is_over = (fault.until or -inf) <= work.ended + SETTLING_S and all(mark.until != inf for mark in work.marks)
     is_right = all(misstep.kind not in work.procedure.unless for misstep in work.missteps)
-    return fault.code in list_normal_codes(work.procedure) and is_own and is_over and is_right
+    is_expected = fault.code in list_normal_codes(work.procedure) and is_own and is_right
+    return is_expected and is_over and not _still_halts(store, fault)
 
 
 def _is_during(finding: Finding, work: Work) -> bool:
