@@ -9,6 +9,7 @@ from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.concluded import Conclusion, KnownProblem, goes_deeper
 from pcmklog.incidents.claims.observed import ProgramLogged, RuleStates
 from pcmklog.incidents.diagnosis.catalogue import Remedy, name_subject
+from pcmklog.incidents.diagnosis.moves.statements import has_complaint_ended
 from pcmklog.incidents.diagnosis.questions import Case, Link
 from pcmklog.incidents.failures.concern import Concern, list_failed_output
 from pcmklog.incidents.failures.reasons import classify_reason
@@ -21,6 +22,7 @@ from pcmklog.rules.known.lines import is_short_input, match_lines, match_short_i
 from pcmklog.rules.known.matching import Match, Proof, Record
 from pcmklog.rules.known.speakers import name_speaker
 from pcmklog.rules.known.words import write_checked_remedy, write_step
+from pcmklog.state.host.logs.lines import read_lines
 
 MAX_CANDIDATES = 4
 MAX_EVIDENCE = 5  # of each finding, that is searched
@@ -60,15 +62,12 @@ def find_known_problems(case: Case, claims: Sequence[AnyClaim]) -> Link:
 
 def _drop_foreign(case: Case, root: Finding, matches: Sequence[Match]) -> list[Match]:
     """Return the problems without the wrong setups whose lines do not concern the operation that failed."""
-    has_setup = is_operation(root) and any(one.problem.kind == "setup" for one in matches)
-    if (subject := describe_subject(case.store, root) if has_setup else None) is None:
+    setups = [one for one in matches if one.problem.kind == "setup"]
+    if (subject := describe_subject(case.store, root) if setups and is_operation(root) else None) is None:
         return [*matches]
     concern = Concern(case.store, subject)
-    return [
-        one
-        for one in matches
-        if one.problem.kind != "setup" or not all(concern.rejects(record.text) for record in one.records)
-    ]
+    foreign = [one for one in setups if all(concern.rejects(record.text) for record in one.records)]
+    return [one for one in matches if one not in foreign]
 
 
 def _list_agent_output(case: Case, root: Finding) -> list[int]:
@@ -112,12 +111,12 @@ def _list_loose_lines(case: Case, root: Finding) -> Iterator[Proof]:
     taken = {proof for one in case.by_id.values() for proof in one.evidence}
     since, until = (-inf, inf) if root.at is None else (root.at - BEFORE_S, (root.until or root.at) + AFTER_S)
     for record in (record for match in match_short_input(case.store) for record in match.records):
-        if (
-            (record.may_report_trouble or find_exception(record) or _is_own_output(record, root))
-            and record.proof not in taken
-            and (record.ts is None or since <= record.ts <= until)
-        ):
-            yield record.proof
+        is_trouble = record.may_report_trouble or find_exception(record) or _is_own_output(record, root)
+        if is_trouble and record.proof not in taken and (record.ts is None or since <= record.ts <= until):
+            near = read_lines(case.store, record.node, record.ts - 1, record.ts + 1) if record.ts else ()
+            own = (line for line in near if line.message in record.text and is_operation(root))
+            if not any(has_complaint_ended(case, line, root.at or -inf) for line in own):
+                yield record.proof
 
 
 def _is_own_output(record: Record, root: Finding) -> bool:

@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+from math import inf
+
 from pcmklog.model import Finding
 from pcmklog.rules.engine.tables import get_advice
-from pcmklog.state.resources.stranded import Obstacle, Stranding, Trigger
+from pcmklog.state.resources.stranded import MIN_OUTAGE_S, Obstacle, Stranding, Trigger
 from pcmklog.words import clock, list_first, listing
 
 MAX_NAMED = 4
@@ -29,13 +31,15 @@ def report_stranding(stranding: Stranding) -> Finding:
     """Return the finding, with the steps that give the services a node."""
     first = stranding.outages[0]
     resources = tuple(dict.fromkeys(row.resource for row in stranding.outages))
+    moved = {row.resource for row in stranding.outages if (row.ended or inf) - row.began < MIN_OUTAGE_S}
+    left = [name for name in resources if stranding.until or name not in moved]
     nodes = {kind: [one.node for one in stranding.spares if one.obstacle == kind] for kind in OBSTACLES}
     obstacles = [OBSTACLES[kind].format(nodes=listing(own)) for kind, own in nodes.items() if own]
     spare = min(stranding.spares, key=lambda one: [*OBSTACLES].index(one.obstacle))
     proofs = (first.began_event, stranding.event, *(one.event for one in stranding.spares))
     return Finding(
         first.source,
-        f"{list_first(resources, MAX_NAMED)} had no node left at {clock(first.began)}: "
+        f"{list_first(left, MAX_NAMED)} had no node left at {clock(first.began)}: "
         f"{TRIGGERS[stranding.trigger].format(node=first.source)}, and {'; '.join(obstacles)}.",
         at=first.began,
         until=stranding.until,

@@ -31,7 +31,7 @@ from pcmklog.rules.engine.periods import Periods
 from pcmklog.state.disruptions import find_disruptions
 from pcmklog.state.fencing.requests import FencingRow, read_fencings
 from pcmklog.state.resources.failures import Failure, find_failures
-from pcmklog.store import Row, Store
+from pcmklog.store import Row, Store, once
 from pcmklog.words import clock, listing
 
 REACTION_S = 120.0  # from a failure to the calculation that it causes
@@ -60,6 +60,8 @@ def migration_threshold(store: Store) -> Iterator[Finding]:
         elif old := _find_old_failure(row, own):
             title = f"{names} cannot run on {row.node}: migration-threshold was reached {old.when}."
             yield replace(finding, title=title, at=None, until=None, variant="standing")
+        elif _is_fatal(store, row):
+            yield replace(finding, variant="everywhere")
         else:
             yield finding
 
@@ -84,6 +86,22 @@ def _list_bans(store: Store) -> Iterator[Row]:
             resources=sorted({event.fields["rsc"] for event in events if "rsc" in event.fields}),
             events=[event.id for event in events],
         )
+
+
+def _is_fatal(store: Store, row: Row) -> bool:
+    """Return whether the scheduler kept these resources from all nodes about when it banned them from this one."""
+    if row.first is None or not row.resources:
+        return False
+    fatal = _index_fatal_failures(store)
+    return all(fatal.has(strip_instance(name), row.first - SLACK_S, row.first + REACTION_S) for name in row.resources)
+
+
+@once
+def _index_fatal_failures(store: Store) -> TimeIndex:
+    events = (event for event in store.events("resource.restart_prevented") if "starting anywhere" in event.text)
+    return TimeIndex(
+        make_row(id=event.id, node=strip_instance(event.fields.get("rsc", "")), ts=event.ts) for event in events
+    )
 
 
 def _describe_time(row: Row, failures: Sequence[Failure]) -> str:

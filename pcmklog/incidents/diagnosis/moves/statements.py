@@ -150,7 +150,7 @@ def find_lines(case: Case, subject: Subject) -> Sequence[Telling]:
     quoted = {event.text for event in store.known(numbers).values() if event.text}
     troubled = [one.at or 0.0 for one in dated if one.severity != "info"]
     own = find_telling_lines(store, subject, quoted, troubled) or find_systemd_stop(store, subject)
-    own = [telling for telling in own if telling.is_cause or not _has_ended(case, telling.line, at)]
+    own = [telling for telling in own if telling.is_cause or not has_complaint_ended(case, telling.line, at)]
     if own and own[0].is_cause and is_about_rival(own[0].line.message, subject):
         return [own[0]._replace(is_symptom=True)]
     if own and own[0].is_cause and classify_reason(own[0].line.message):
@@ -172,7 +172,7 @@ def is_about_rival(error: str, subject: Subject) -> bool:
     return reason is not None and reason.name == "syntax"  # a certificate may well be shared
 
 
-def _has_ended(case: Case, line: LogLine, at: float) -> bool:
+def has_complaint_ended(case: Case, line: LogLine, at: float) -> bool:
     """Return whether a line is about an input of the scheduler, whose last run before a time did not repeat it."""
     if not line.program.endswith(("schedulerd", "pengine")):
         return False

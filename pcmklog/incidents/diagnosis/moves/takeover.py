@@ -332,7 +332,9 @@ def _explain_closed_nodes(case: Case) -> Iterator[Link]:
     }
     for blockage in (one for one in find_blockages(case.store) if one.intent == "failure") if failed else ():
         since, until = (blockage.at or 0.0) - LOOK_BACK_S, blockage.until or inf
-        if any(name in blockage.resources and since <= (at or 0.0) <= until for name, at in failed):
+        ends = [row.ended or inf for row in case.incident.outages if row.resource in blockage.resources]
+        was_back = max(ends, default=inf) < (blockage.at or -inf)  # then another node did take over
+        if not was_back and any(name in blockage.resources and since <= (at or 0.0) <= until for name, at in failed):
             barred = {reason.node for reason in blockage.roots if reason.kind in FAILED}
             others = [one for one in rank_roots(blockage) if one.node not in barred and one.kind not in NODE_GONE]
             for reason in others[:1] if barred and None not in barred else ():
