@@ -270,6 +270,7 @@ class AdviceStep(NamedTuple):
     is_harmless: bool = False
     goals: tuple[Goal, ...] = ()
     has_guide: bool = False  # it leaves the recovery to one
+    template: str = ""  # of a step that reads a log, until it is known which logs the bundle has
 
 
 KNOWN_LINE = "known-line"

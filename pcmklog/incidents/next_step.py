@@ -13,11 +13,7 @@ from pcmklog.incidents.diagnosis.citations import cite_activity
 from pcmklog.incidents.failures.subjects import BLOCKING, is_operation
 from pcmklog.incidents.grades import ACTS
 from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.incidents.steps.action import (
-    is_needless_search,
-    is_restored,
-    render_step,
-)
+from pcmklog.incidents.steps.action import drop_searches, is_restored, render_step
 from pcmklog.incidents.steps.choice import choose_repairs
 from pcmklog.incidents.steps.completion import (
     MAX_HARMS,
@@ -70,7 +66,7 @@ def add_actions(
 
 
 def _drop_needless(store: Store, report: IncidentReport, actions: Iterable[Action]) -> Iterator[Action]:
-    """Yield the actions, but for the repair of a deleted resource, and a search of the logs that the report quotes."""
+    """Yield the actions, but for the repair of a deleted resource, and a search of logs that the diagnosis has read."""
     for action in actions:
         fault, step = action.fault or report.root, action.step
         if (
@@ -79,8 +75,8 @@ def _drop_needless(store: Store, report: IncidentReport, actions: Iterable[Actio
             and is_deleted(store, fault.resources, fault.until or fault.at)
         ):
             yield Action(AdviceStep(DELETED.format(names=listing(fault.resources)), effect="reads"), restores=False)
-        elif report.key_lines and step.effect == "reads" and is_needless_search(store, fault, step):
-            yield action._replace(step=AdviceStep("", goals=step.goals))
+        elif report.diagnosis:
+            yield action._replace(step=drop_searches(store, fault, step))
         else:
             yield action
 

@@ -170,7 +170,7 @@ def test_saved_steps_have_their_command_lines_and_load_without_them(log):
     assert load_saved_findings(done.store)[0].steps == steps
     done.store.execute("update finding set steps = ?", json.dumps([step[:4] for step in steps]))
     assert load_saved_findings(done.store)[0].steps == tuple(
-        step._replace(command_lines=(), effect="", changes=(), goals=()) for step in steps
+        step._replace(command_lines=(), effect="", changes=(), goals=(), template="") for step in steps
     )
 
 

@@ -6,7 +6,7 @@ from datetime import datetime
 
 import pytest
 
-from pcmklog.incidents.steps.action import is_needless_search, render_step
+from pcmklog.incidents.steps.action import drop_searches, render_step
 from pcmklog.report import render
 from pcmklog.state.nodes.presence import find_node_states
 from tests.support.consistency import list_contradictions
@@ -163,12 +163,12 @@ def test_a_standby_after_a_failed_startup_is_no_trigger(view):
 def test_no_step_searches_a_log_that_the_bundle_has():
     examined = examine_once(SAMPLES / "daemons/corosync-hung.tar.xz")
     store, (fencing,) = examined.store, (finding for finding in examined.findings if finding.code == "FEN601")
-    assert is_needless_search(store, fencing, fencing.steps[0])
+    assert drop_searches(store, fencing, fencing.steps[0]).text == ""
     step = render_step(
         store, fencing, "[reads] Look:\n@read-agent-output\n@read-log\n@read-kernel-log", {"node": "pop2"}
     )
     assert step.commands == ("read-kernel-log",)  # a container has none
-    assert "The bundle has that log." in step.text
+    assert render_step(store, fencing, "[reads] Look:\n@read-log", {"node": "pop2"}) is None
     assert render_step(store, fencing, "[reads] Look:\n@read-log", {"node": "pop9"}).commands == ("read-log",)
 
 

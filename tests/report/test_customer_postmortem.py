@@ -13,6 +13,7 @@ from pcmklog.report.markdown.markup import format_prose
 from pcmklog.report.postmortem.timeline import is_new_event
 from pcmklog.report.postmortem.types import make_entry
 from pcmklog.rules.advice.runbook import load_guides, load_runbooks
+from tests.support.advice import SOURCES
 from tests.support.paths import SAMPLES
 from tests.support.reports import sample_report
 
@@ -47,6 +48,16 @@ def test_a_reference_to_any_guide_becomes_its_title_and_keeps_its_condition():
         (step,) = adapt_steps([f"If it hangs, see `pcmklog explain {name}`."])
         assert step.startswith("If it hangs, see ")
         assert not re.search(f"pcmklog|{name}", step)
+
+
+def test_the_words_of_a_step_are_never_read():
+    steps = ['Goal: db runs. Its agent logged "Goal: pcmklog check".']
+    assert adapt_steps(steps) == steps
+
+
+def test_advice_names_our_commands_only_as_code():
+    tables = (path.read_text("utf-8") for path in SOURCES if path.suffix == ".toml")
+    assert [found for text in tables for found in re.findall(r" pcmklog (?:check|explain|why)\b.*", text)] == []
 
 
 def test_a_step_that_runs_pcmklog_is_left_out():

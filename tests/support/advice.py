@@ -16,12 +16,12 @@ SOURCES = [
 ]
 
 
-def _strings(value):
+def list_strings(value):
     if isinstance(value, str):
         yield value
     elif isinstance(value, (dict, list)):
         for item in value.values() if isinstance(value, dict) else value:
-            yield from _strings(item)
+            yield from list_strings(item)
 
 
 @cache
@@ -31,7 +31,7 @@ def templates():
     for path in (path for path in SOURCES if path.name != "guides.toml"):  # no report has their steps
         source = path.read_text("utf-8")
         if path.suffix == ".toml":
-            texts += _strings(tomllib.loads(source))
+            texts += list_strings(tomllib.loads(source))
         elif "1. " in source:
             texts += (n.value for n in ast.walk(ast.parse(source)) if isinstance(n, ast.Constant))
     steps = (text.rpartition("## What to do\n")[2].strip() for text in texts if isinstance(text, str))

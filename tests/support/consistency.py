@@ -20,7 +20,7 @@ ASKED_LOGS = re.compile(r"the logs of (?P<nodes>.+?)(?: from (?P<since>[\d-]+ [\
 OF_OPERATIONS = ("RSC801", "RSC802", "RSC803", "RSC804")
 POINT_ELSEWHERE = ("timeout", "missing device", "busy")  # classes of errors that leave the cause open
 ACT = re.compile(r"\bran:|changed the configuration|was asked to")
-ASKS_TO_READ = re.compile(r"Read what the (?:agent|service)|read what it logged|pcmklog lines")
+ASKS_TO_READ = re.compile(r"Read what the (?:agent|service)|Read what it logged|pcmklog lines")
 RAISES_TIMEOUT = re.compile(
     r"\b(?:[Gg]ive (?!it)\S+ a (?:longer|\w+ operation with a longer)|[Rr]aise the \w+ timeout of)"
 )

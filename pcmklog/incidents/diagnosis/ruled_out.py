@@ -9,6 +9,7 @@ from math import inf
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import LogSpan, cite
 from pcmklog.incidents.claims.observed import HostRecorded, KernelFaultsAbsent
+from pcmklog.incidents.diagnosis.log_limits import has_service_log
 from pcmklog.incidents.failures.subjects import Subject, describe_subject
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Finding
@@ -38,10 +39,12 @@ where d.role in ('messaging', 'controller')
 
 
 def has_log(store: Store, finding: Finding, log: str, node: str | None) -> bool:
-    """Return whether the bundle has a `log` of the table of commands, of a node and for the time of a finding."""
+    """Return whether the bundle has a `log` that a step reads, of a node and for the time of a finding."""
     subject = None if is_excerpt(store) else describe_subject(store, replace(finding, node=node))
     if subject is None:
         return False
+    if log == "service":
+        return subject.is_operation and has_service_log(store, subject)
     if log == "kernel":
         return has_kernel_log(store, subject)
     if log != "detail" and has_system_log(store, subject):

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+from dataclasses import fields, replace
 from typing import Any
 
 from pcmklog.model import AdviceStep, Finding, Goal, Line, Link
@@ -16,7 +17,7 @@ def load_saved_findings(store: Store) -> list[Finding] | None:
     """Return the findings of a saved database in the order of the report; None if the rules must run."""
     if "finding" not in store.relations:
         return None
-    return [_of(row) for row in store.rows("from finding order by n")]
+    return [_load_finding(row) for row in store.rows("from finding order by n")]
 
 
 def _load_step(values: list[Any]) -> AdviceStep:
@@ -29,34 +30,15 @@ def _load_step(values: list[Any]) -> AdviceStep:
     return step._replace(goals=tuple(goals))
 
 
-def _of(row: Row) -> Finding:
-    return Finding(
-        node=row.node,
-        title=row.title,
+def _load_finding(row: Row) -> Finding:
+    """Convert a row of the table `finding`; a field whose column an older database lacks keeps its default."""
+    values = {field.name: getattr(row, field.name) for field in fields(Finding) if hasattr(row, field.name)}
+    values |= {name: tuple(value) for name, value in values.items() if isinstance(value, list)}
+    return replace(
+        Finding(**values),
         at=row.ts,
-        until=row.until,
         evidence=tuple(Line(*proof) if isinstance(proof, list) else proof for proof in json.loads(row.evidence)),
-        nodes=tuple(row.nodes),
-        explanation=row.explanation,
-        advice=row.advice,
-        severity=row.severity,
-        confidence=row.confidence,
-        code=row.code,
-        name=row.name,
-        id=row.id,
-        caused_by=tuple(row.caused_by),
         extra=json.loads(row.extra),
-        # The first release saved none of these.
-        resources=tuple(getattr(row, "resources", ())),
-        operation=getattr(row, "operation", ""),
-        daemon=getattr(row, "daemon", ""),
-        pid=getattr(row, "pid", None),
-        other_pids=tuple(getattr(row, "other_pids", ())),
-        variant=getattr(row, "variant", ""),
-        quote=getattr(row, "quote", ""),
-        lead=getattr(row, "lead", ""),
-        omits_node=getattr(row, "omits_node", False),
-        names_end=getattr(row, "names_end", False),
         steps=tuple(map(_load_step, json.loads(getattr(row, "steps", "[]")))),
         link=Link(row.link_basis, row.link_by) if getattr(row, "link_basis", None) else None,
     )

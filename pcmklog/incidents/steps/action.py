@@ -13,12 +13,13 @@ from pcmklog.incidents.claims.observed import EndState, NodeEndState
 from pcmklog.incidents.diagnosis.ruled_out import has_log
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.steps.lasting_harms import has_replication_gap
+from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import AdviceStep, Finding
 from pcmklog.rules.advice.arguments import Arguments, EvidenceEvents
 from pcmklog.rules.advice.environment import detect_environment
 from pcmklog.rules.advice.next_step import find_first_safe_step
 from pcmklog.rules.advice.plan import Action, is_risky
-from pcmklog.rules.advice.render import render_steps
+from pcmklog.rules.advice.render import render_for_finding, render_steps
 from pcmklog.rules.advice.runbook import NODE_RUNS, STARTS
 from pcmklog.rules.advice.signs import list_signs
 from pcmklog.rules.advice.table import load_commands
@@ -77,20 +78,22 @@ def only_runs(step: AdviceStep | None, names: Collection[str]) -> bool:
     return step is not None and bool(step.commands) and all(name in names for name in step.commands)
 
 
-def is_needless_search(store: Store, finding: Finding, step: AdviceStep) -> bool:
-    """Return whether a step of a rule only searches logs that the bundle has; the DC logs why a node is fenced."""
-    table = load_commands()
-    logs = {table[name].default.log if name in table else "" for name in step.commands}
-    first = table.get(next(iter(step.commands), ""))
-    if step.effect == "reads" and first and first.default.log:  # the other commands only add to that search
-        logs.discard("")
-    if not logs or "" in logs:
-        return False
-    nodes = {finding.node}
-    if "detail" in logs and finding.code in load_graph().fencings:
+def drop_searches(store: Store, finding: Finding, step: AdviceStep) -> AdviceStep:
+    """Return the step of a rule without what reads a log that the bundle has; its text can become empty."""
+    if not step.template or is_excerpt(store):
+        return step
+    arguments = Arguments(EvidenceEvents(store, [finding]), finding)
+    left = render_for_finding(f"1. {step.template}", arguments, partial(_has_logs, store, finding))
+    return (find_first_safe_step(left) or AdviceStep(""))._replace(goals=step.goals)
+
+
+def _has_logs(store: Store, finding: Finding, log: str, nodes: Collection[str]) -> bool:
+    """Return whether the bundle has a log of these nodes, or else of all; the DC logs why a node is fenced."""
+    if not nodes and finding.code in load_graph().fencings:
         views = chain.from_iterable(group_intervals(store, "dc").values())
         nodes = {view.value for view in views if view.since <= (finding.at or -inf) <= view.until} - {*NO_VALUE}
-    return bool(nodes) and all(has_log(store, finding, log, node) for log in logs for node in nodes)
+    nodes = nodes or [row.name for row in store.table("node")]
+    return bool(nodes) and all(has_log(store, finding, log, node) for node in nodes)
 
 
 def render_step(
@@ -98,7 +101,7 @@ def render_step(
 ) -> AdviceStep | None:
     """Return a template as a step for the release and tools of a finding, unless it is unsafe there."""
     arguments = Arguments(EvidenceEvents(store, [finding]), finding)
-    environment = replace(detect_environment(store, finding), has_log=partial(has_log, store, finding))
+    environment = replace(detect_environment(store, finding), has_log=partial(_has_logs, store, finding))
     return find_first_safe_step(
         render_steps(
             f"1. {step}",

@@ -16,6 +16,7 @@ from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.lessons import find_lesson
 from pcmklog.incidents.main_cause import has_several_harms
 from pcmklog.incidents.steps.action import (
+    drop_searches,
     has_goal,
     is_plain_start,
     is_restored,
@@ -130,7 +131,7 @@ def _offer_searches(store: Store, report: IncidentReport) -> Iterator[RuleOffer]
         is_first = fault is report.root and not (trigger or is_restored(store, report))  # before a node is started
         step = advise_without_cause(store, fault, describe_subject(store, fault), is_over=not is_first, is_told=False)
         if step and step.effect == "reads" and not any(map(PLACEHOLDER.search, step.command_lines)):
-            yield RuleOffer(Action(step._replace(goals=()), restores=is_first))
+            yield RuleOffer(Action(drop_searches(store, fault, step)._replace(goals=()), restores=is_first))
 
 
 def _offer_others(store: Store, report: IncidentReport) -> Iterator[RuleOffer]:

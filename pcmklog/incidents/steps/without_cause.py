@@ -8,16 +8,10 @@ from dataclasses import replace
 from pcmklog.incidents.diagnosis.catalogue import get_step
 from pcmklog.incidents.diagnosis.configuration import list_service_logs
 from pcmklog.incidents.diagnosis.log_limits import SYSTEM_LOG, has_service_log
-from pcmklog.incidents.diagnosis.ruled_out import has_kernel_log, has_system_log
+from pcmklog.incidents.diagnosis.ruled_out import has_system_log
 from pcmklog.incidents.failures.errors import is_killed
 from pcmklog.incidents.failures.subjects import Subject
-from pcmklog.incidents.steps.action import (
-    is_needless_search,
-    is_plain_start,
-    list_reading_commands,
-    only_runs,
-    render_step,
-)
+from pcmklog.incidents.steps.action import drop_searches, is_plain_start, list_reading_commands, only_runs, render_step
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import AdviceStep, Finding
 from pcmklog.parsers.resource_names import strip_instance
@@ -60,21 +54,20 @@ def advise_without_cause(
     if is_told and steps and only_runs(steps[0], SYSTEM_LOG):
         return render_step(store, finding, get_step("correct-reported-error"), {})
     if subject and steps and (entry := _choose_for_daemon(store, subject, steps[0])):
-        more = "" if entry == "check-daemon" or has_kernel_log(store, subject) else get_step("check-oom-killer")
+        more = "" if entry == "check-daemon" else get_step("check-oom-killer")
         return render_step(store, finding, f"{get_step(entry)}\n{more}", {"daemon": finding.daemon or "pacemakerd"})
-    answered += (
-        name for step in steps if subject and is_needless_search(store, finding, step) for name in step.commands
-    )
-    if not subject or not steps or not only_runs(steps[0], answered):
+    left = (drop_searches(store, finding, step) for step in steps)
+    first = next(left, None) if subject else None
+    is_only_search = first is not None and steps[0].text and not first.text
+    if not subject or not (is_only_search or only_runs(first, answered)):
         return next(iter(steps), None)
     if subject.is_operation and is_killed(finding.quote):
         return render_step(store, finding, get_step("find-signal"), {})
     if subject.is_operation:
         return _advise_on_operation(store, subject)
     # Later steps that change something, or have no command, presuppose what the first one would have shown.
-    reading = (step for step in steps if step.effect == "reads" and only_runs(step, list_reading_commands()))
-    unanswered = (step for step in reading if not only_runs(step, answered))
-    return next(unanswered, None)
+    reading = (step for step in left if step.effect == "reads" and only_runs(step, list_reading_commands()))
+    return next((step for step in reading if not only_runs(step, answered)), None)
 
 
 def _choose_for_daemon(store: Store, subject: Subject, first: AdviceStep) -> str:
@@ -93,24 +86,15 @@ def _choose_for_daemon(store: Store, subject: Subject, first: AdviceStep) -> str
 
 def _advise_on_operation(store: Store, subject: Subject) -> AdviceStep | None:
     """Return the request for the log of a service; if the bundle has that, for who or what ended it."""
-    if subject.software.has_own_log and not has_service_log(store, subject):
-        return _ask_for_service_log(store, subject)
-    step = (
-        get_step("ask-about-end")
-        if has_kernel_log(store, subject)
-        else f"{get_step('ask-about-end')} {get_step('check-kernel')}"
-    )
-    is_gone = is_service_end(subject.finding) and subject.software.has_own_log
-    values = {"resource": strip_instance(subject.finding.resources[0])}  # a finding may have the lines of several
-    return render_step(store, subject.finding, step, values) if is_gone else None
-
-
-def _ask_for_service_log(store: Store, subject: Subject) -> AdviceStep | None:
+    name = strip_instance(subject.finding.resources[0])  # a finding may have the lines of several
+    finding, values = subject.finding, {"resource": name}
+    if not subject.software.has_own_log:
+        return None
+    if has_service_log(store, subject):
+        return render_step(store, finding, get_step("ask-about-end"), values) if is_service_end(finding) else None
     cib = load_cib(store, newest.source) if (newest := find_input(store)) else None
-    resource = cib.resources.get(strip_instance(subject.finding.resources[0])) if cib else None
-    logs = " or ".join(list_service_logs(subject.software, resource))
-    values = {"logs": logs, "resource": strip_instance(subject.finding.resources[0])}
-    return render_step(store, subject.finding, get_step("ask-for-named-log" if logs else "ask-for-log"), values)
+    values["logs"] = " or ".join(list_service_logs(subject.software, cib.resources.get(name) if cib else None))
+    return render_step(store, finding, get_step("ask-for-named-log" if values["logs"] else "ask-for-log"), values)
 
 
 def _list_pasted(store: Store) -> list[str]:
@@ -126,13 +110,10 @@ def _list_answered(store: Store, subject: Subject) -> Iterator[str]:
     is_quoted = subject.is_operation and bool(subject.finding.quote)
     if has_system_log(store, subject) or (is_quoted and at and has_system_log(store, replace(subject, began=at))):
         yield from SYSTEM_LOG
-        if any(
-            (event.ts or 0.0) > subject.began for event in store.events("system.booted", "kernel.booted", node=node)
-        ):
+        boots = store.events("system.booted", "kernel.booted", node=node)
+        if any(boot.ts is not None and boot.ts > subject.began for boot in boots):
             yield from BOOTS
     if any(one.kind == "power" and one.node == node for one in read_machine_history(store)):
         yield from BMC_LOG
-    if has_kernel_log(store, subject):
-        yield from KERNEL_LOG
     if any(row.target == node and row.outcome != "no result" for row in store.table("fencing")):
         yield from FENCING

@@ -1,7 +1,8 @@
 """Steps for a reader who does not have pcmklog.
 
 A step that runs one of our commands is left out.  A reference to one is resolved like a link: the name of a page
-gives its title, and the sentence with its conditions stays whole.  Notes are never changed.
+gives its title, and the sentence with its conditions stays whole.  Only code in backticks is looked at, never the
+words around it.  Notes are never changed.
 """
 
 from __future__ import annotations
@@ -19,8 +20,7 @@ from pcmklog.rules.advice.runbook import load_guides
 from pcmklog.words import full_stop
 
 OWN_COMMAND = re.compile(r"(?m)^ *`pcmklog (?!explain )[^`\n]+`$")
-REFERENCE = re.compile(r"`pcmklog explain (?P<page>[\w-]+)`|(`?)pcmklog (?P<command>check|explain|why)\b\2")
-GOAL_LABEL = re.compile(r"(?m)^([^`\n]*?)\bGoal: ")
+REFERENCE = re.compile(r"`pcmklog (?:explain (?P<page>[\w-]+)|(?P<command>check|explain|why))`")
 STEP_KEYS: Final = "now", "fix", "prevention"
 
 
@@ -33,8 +33,7 @@ def _load_words() -> dict[str, Any]:
 
 def adapt_steps(steps: Iterable[str]) -> list[str]:
     """Return the steps that a customer can take, with titles in the place of references to our commands."""
-    kept = (GOAL_LABEL.sub(rf"\1{_load_words()['goal']} ", step) for step in steps if not OWN_COMMAND.search(step))
-    return [REFERENCE.sub(_resolve_reference, step) for step in kept]
+    return [REFERENCE.sub(_resolve_reference, step) for step in steps if not OWN_COMMAND.search(step)]
 
 
 def _resolve_reference(reference: re.Match[str]) -> str:

@@ -87,7 +87,8 @@ class Environment:
     """The facts and releases of a node that decide which commands advice shows.
 
     A missing fact or release is not known. `companions` fill the placeholder of that name. `forecast` tries
-    a change on the configuration of the bundle. `has_log` tells whether the bundle has a `log` of the table for a node.
+    a change on the configuration of the bundle. `has_log` tells whether the bundle has a `log` for some nodes;
+    without any, the step names its place only in words.
     """
 
     facts: Mapping[str, str] = field(default_factory=dict)
@@ -95,7 +96,7 @@ class Environment:
     companions: tuple[str, ...] = ()
     nodes: frozenset[str] = field(default=frozenset(), compare=False)  # all that the bundle names
     forecast: Callable[[tuple[Edit, ...]], Forecast] | None = field(default=None, compare=False)
-    has_log: Callable[[str, str | None], bool] | None = field(default=None, compare=False)
+    has_log: Callable[[str, list[str]], bool] | None = field(default=None, compare=False)
     may_fence: bool = True  # unless fencing is known to be disabled in the end
 
     def satisfies(self, conditions: Conditions) -> bool | None:

@@ -5,9 +5,11 @@ A mark stands before the sentences that it is about, and is not shown:
     [changes] Raise the timeout.
     [interrupts] Upgrade the package. [loses-data: file-system] Repair the file system.
     [changes: harmless] Turn on the debug log.
+    [reads: service] Read its error log. [reads] Ask who worked there.
     [goal: rebuild-replica] <node> follows the primary again.
 
 A `goal` is one sentence on a state for which there is no runbook; it may name a guide of `pcmklog explain`.
+What only sends the reader to a log names that log, and is left out of an incident whose bundle has it.
 What can lose data names its damage, an entry of damages.toml.  It is advised only if the bundle has a sign of that
 damage, and then behind the check that confirms it.  Without a sign, the step ends with the check.
 """
@@ -22,7 +24,7 @@ from typing import Any, NamedTuple
 
 from pcmklog import packaged
 from pcmklog.model import PcmklogError
-from pcmklog.rules.advice.table import EFFECTS
+from pcmklog.rules.advice.table import EFFECTS, LOGS
 
 Signs = Callable[[], Iterable[str]]
 """Gives what the logs and listings show, in the terms of damages.toml; asked only for a step that can lose data."""
@@ -43,15 +45,30 @@ class Mark(NamedTuple):
     effect: str
     damage: str
     start: int
+    log: str = ""
 
 
 def list_marks(text: str) -> Iterator[Mark]:
-    """Yield the marks of a step; raise PcmklogError for a damage that the table does not have."""
+    """Yield the marks of a step; raise PcmklogError for an unknown damage or log."""
     for found in MARK.finditer(text) if "[" in text else ():
+        if found[1] == "reads" and found[2] and found[2] not in load_damages():
+            if found[2] not in LOGS:
+                raise PcmklogError(f"The advice names the log {found[2]}, which is none of {', '.join(LOGS)}.")
+            yield Mark(found[1], ANY_DAMAGE, found.start(), found[2])
+            continue
         if found[2] and found[2] not in load_damages() and found.groups() != ("changes", HARMLESS):
             raise PcmklogError(f"The advice names the damage {found[2]}, which is none of {', '.join(load_damages())}.")
         if found[1]:
             yield Mark(found[1], found[2] or ANY_DAMAGE, found.start())
+
+
+def split_passages(text: str) -> Iterator[tuple[Mark | None, str]]:
+    """Yield each mark with the text from there to the next; first what stands before all marks."""
+    mark, start = None, 0
+    for following in list_marks(text):
+        yield mark, text[start : following.start]
+        mark, start = following, following.start
+    yield mark, text[start:]
 
 
 def strip_marks(text: str) -> str:

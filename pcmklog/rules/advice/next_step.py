@@ -38,6 +38,8 @@ def join_steps(steps: Sequence[AdviceStep]) -> AdviceStep:
 
 def prefix_step(sentence: str, step: AdviceStep) -> AdviceStep:
     """Return a step with a sentence before it."""
+    if step.template:
+        step = step._replace(template=f"{sentence} {step.template}")
     return step._replace(text=f"{sentence} {step.text}".rstrip(), effect=step.effect if step.text else "reads")
 
 

@@ -9,6 +9,9 @@ A step is a sentence, followed by commands on lines of their own:
 place.  The result has the spelling for the node in backticks, the place above it, and a warning where the table
 has one.  A step whose commands all do not exist on the node is left out.  guard.py describes the mark in brackets.
 
+Where it is known which logs the bundle has, a command that reads one of them is left out.  If it is the first below a
+passage marked `[reads]`, that passage goes too, with its other commands, unless one of those reads a missing log.
+
 `@goal node-runs node=<peer>` leaves the recovery to that runbook (runbook.py), and adds no text.  It takes `form`, the
 placeholders of that form, `when` for a clause that opens the runbook's step, and `stack` if the repair changes that.
 
@@ -29,13 +32,23 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from copy import deepcopy
 from dataclasses import dataclass, field, replace
 from itertools import count, pairwise
-from typing import NamedTuple
+from typing import Literal, NamedTuple
 
 from pcmklog.model import AdviceStep, Goal, PcmklogError
 from pcmklog.rules.advice.arguments import SHARED_MEMORY, Arguments, is_valid, quote_argument
 from pcmklog.rules.advice.edits import SET_COROSYNC, Edit, Forecast
 from pcmklog.rules.advice.environment import Environment, detect_environment
-from pcmklog.rules.advice.guard import HARMLESS, STATED_GOAL, Signs, choose_gravest, guard_step, list_marks, strip_marks
+from pcmklog.rules.advice.guard import (
+    HARMLESS,
+    STATED_GOAL,
+    Signs,
+    choose_gravest,
+    guard_step,
+    list_marks,
+    split_passages,
+    strip_marks,
+    word_stated_goals,
+)
 from pcmklog.rules.advice.runbook import load_runbooks
 from pcmklog.rules.advice.signs import list_signs
 from pcmklog.rules.advice.table import Choice, Spelling, find_by_spelling, load_commands
@@ -59,7 +72,6 @@ PLACES = {"any": "any node", "each": "each node"}
 INDENT = "   "
 SAME_CAUTION = "Caution: the same applies here."
 NOT_YET = "That can stop services or fence a node, so go by the steps of the incident, or first read"
-IN_BUNDLE = "The bundle has that log."
 DANGER = "Danger:"
 """Begins the warning above a command that forces an operation, resets a node or discards data."""
 
@@ -162,7 +174,9 @@ def split_template(template: str) -> list[str]:
     return re.split(rf"(?m)^{STEP.pattern}", template)
 
 
-def render_for_finding(template: str, arguments: Arguments) -> tuple[AdviceStep, ...]:
+def render_for_finding(
+    template: str, arguments: Arguments, has_log: Callable[[str, list[str]], bool] | None = None
+) -> tuple[AdviceStep, ...]:
     """Return the steps for the nodes of a finding, with the names and times that are known."""
     finding = arguments.finding
     guest = arguments.get("guest")
@@ -174,7 +188,7 @@ def render_for_finding(template: str, arguments: Arguments) -> tuple[AdviceStep,
         guest=guest and ("container" if guest.startswith("ct:") else "vm"),
         fence_agent=agent and ("fence-agents" if agent.startswith("fence_") else "glue"),
     )
-    return render_steps(template, environment, arguments.get, lambda: list_signs(arguments))
+    return render_steps(template, replace(environment, has_log=has_log), arguments.get, lambda: list_signs(arguments))
 
 
 def lay_out_template(template: str) -> str:
@@ -231,7 +245,7 @@ def describe_place(on: str, node: str | None, all_nodes: frozenset[str] = frozen
     """Return the words for where a command runs, to follow the word "on"; `node` may be a listing of several."""
     if on == "node":
         return node or "the affected node"
-    if on == "other" and len(all_nodes) > 1 and all_nodes <= {*re.split(r", | and ", node or "")}:
+    if on == "other" and len(all_nodes) > 1 and all_nodes <= {*_split_nodes(node)}:
         return "a host that is set up alike, if there is one"
     if on == "other":
         return f"a node other than {node}" if node else "another node"
@@ -260,11 +274,13 @@ def _introduce(step: _Step, warning: str, place: str, releases: str) -> None:
         step.lines.append(f"{INDENT}{where}")
 
 
-def _refer_to_bundle(step: _Step) -> None:
-    """Say, in the place of a command that would search a log on the node, that the reader has that log."""
-    step.add_effect("reads", is_harmless=False)
-    if step.place is None and step.lines and not step.lines[-1].endswith(IN_BUNDLE):
-        step.lines[-1] = f"{step.lines[-1].rstrip(':.')}. {IN_BUNDLE}"
+def _reads_log(text: str, names: Sequence[str]) -> bool:
+    """Return whether a mark of a step, or one of its commands, names a log."""
+    return any(load_commands()[name].default.log for name in names) or any(mark.log for mark in list_marks(text))
+
+
+def _split_nodes(names: str | None) -> list[str]:
+    return [name for name in re.split(r", | and ", names or "") if name]
 
 
 def _render_commands(choice: Choice, lookup: Lookup) -> Iterator[str]:
@@ -320,12 +336,19 @@ class _Renderer:
         self.forecast = environment.forecast
 
     def render_step(self, text: str) -> AdviceStep | None:
-        """Return a step; None if all its commands are missing on the node."""
-        guarded = guard_step(text, self.signs)
-        goals = [*map(self._read_goal, LAID_OUT_GOAL.findall(guarded))]
+        """Return a step; None if all its commands are missing on the node, or the bundle has all that it asks for."""
         names = [parse_reference(line).name for line in LAID_OUT_REFERENCE.findall(LAID_OUT_GOAL.sub("", text))]
         if names and not any(load_commands()[name].choose(self.environment) for name in names):
             return None
+        has_guide = any(guide for guide, _ in STATED_GOAL.findall(text))
+        template = text.strip() if _reads_log(text, names) else ""
+        if template and self.environment.has_log:
+            parts = _split_parts(word_stated_goals(template).split("\n"))
+            text, template = "\n".join(line for part in parts for line in self._drop_searches(part)).strip(), ""
+            if not text:
+                return None
+        guarded = guard_step(text, self.signs)
+        goals = [*map(self._read_goal, LAID_OUT_GOAL.findall(guarded))]
         step, guarded = _Step(), LAID_OUT_GOAL.sub("", guarded).strip() if goals else guarded.removesuffix("\n")
         for goal in (goal for goal in goals if goal.get("sets")):
             self._try_edits(step, load_commands()["reload-corosync-conf"].default, goal.get)
@@ -339,8 +362,39 @@ class _Renderer:
                 break
             step.lines += step.notes  # below the commands that they are about
             step.notes.clear()
-        has_guide = any(guide for guide, _ in STATED_GOAL.findall(text))
-        return step.finish()._replace(goals=tuple(goals), has_guide=has_guide) if step.lines else None
+        if not step.lines:
+            return None
+        return step.finish()._replace(goals=tuple(goals), has_guide=has_guide, template=template)
+
+    def _drop_searches(self, part: Sequence[str]) -> list[str]:
+        """Return the lines of some sentences and their commands, without what reads a log that the bundle has."""
+        goals = [line for line in part if LAID_OUT_GOAL.fullmatch(line)]
+        commands = [line for line in part if COMMAND.fullmatch(line.strip()) and line not in goals]
+        *passages, (mark, last) = split_passages("\n".join(line for line in part if line not in (*goals, *commands)))
+        uses = [*map(self._judge_command, commands)]
+        left = [line for line, use in zip(commands, uses, strict=True) if use != "answered"]
+        if mark and mark.effect == "reads" and uses[:1] == ["answered"] and "needed" not in uses:
+            last, left = "", []
+        elif commands and not left:
+            last = re.sub(r":$", ".", last)
+        passages.append((None if left else mark, last))  # a command keeps its sentence
+        kept = "".join(text for own, text in passages if not (own and self._has_log(own.log, self.lookup("node"))))
+        return [*filter(None, (kept.rstrip(), *left, *goals))]
+
+    def _judge_command(self, line: str) -> Literal["answered", "needed", "supplement"]:
+        """Return whether a command reads a log of the bundle, must stay, or only looks at something else."""
+        if not (found := LAID_OUT_REFERENCE.fullmatch(line)):
+            return "needed"
+        name, arguments = parse_reference(found[1])
+        spelling = load_commands()[name].default
+        if not spelling.log:
+            return "supplement" if spelling.effect == "reads" else "needed"
+        nodes = self._bind(arguments)("node") if arguments.get("on", spelling.on) == "node" else None
+        return "answered" if self._has_log(spelling.log, nodes) else "needed"
+
+    def _has_log(self, log: str, nodes: str | None) -> bool:
+        has_log = self.environment.has_log
+        return bool(log and has_log and has_log(log, _split_nodes(nodes)))
 
     def _read_goal(self, line: str) -> Goal:
         """Return a goal with the values that its form needs; a placeholder for nodes may list several."""
@@ -350,7 +404,7 @@ class _Renderer:
         values = {key: value for key in sorted(wanted) if (value := lookup(key))}
         if "when" in values:
             values["when"] = self._fill_text(values["when"], self.lookup)
-        return Goal(name, tuple(filter(None, re.split(r", | and ", values.pop("node", "")))), form, (*values.items(),))
+        return Goal(name, tuple(_split_nodes(values.pop("node", ""))), form, (*values.items(),))
 
     def _add_line(self, step: _Step, line: str) -> None:
         code = line.strip()[1:-1] if COMMAND.fullmatch(line.strip()) else ""
@@ -391,14 +445,6 @@ class _Renderer:
             on = self._fill_text(on, self.lookup)
         place = describe_place(on, lookup("node"), self.environment.nodes)
         if place == step.place and set(commands) <= set(step.lines):
-            return
-        if (
-            spelling.log
-            and on == "node"
-            and (has_log := self.environment.has_log)
-            and has_log(spelling.log, lookup("node"))
-        ):
-            _refer_to_bundle(step)
             return
         forecast = self._try_edits(step, spelling, lookup)
         if forecast.caution and not spelling.precondition:

@@ -41,6 +41,7 @@ from pcmklog.rules.advice.environment import Conditions, Environment
 
 PACKAGE = "pcmklog.rules.advice.commands"
 EFFECTS = ("reads", "changes", "interrupts", "loses-data")
+LOGS = ("system", "kernel", "cluster", "detail", "service")  # the last is the failed service's own; no command reads it
 
 
 @dataclass(frozen=True)

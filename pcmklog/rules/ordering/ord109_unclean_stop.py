@@ -24,7 +24,7 @@ only after fencing.
    @show-bmc-events
    If that log shows nothing before a fencing action, the node or its Corosync hung: check your monitoring for load,
    swapping or stalled storage at that time.
-4. [reads] Look in its kernel log for errors of file systems and DRBD before the node runs resources again.
+4. [reads: kernel] Look in its kernel log for errors of file systems and DRBD before the node runs resources again.
    @goal node-runs
 """
 

@@ -14,7 +14,8 @@ If a cluster daemon was killed, the node may be fenced or its services are recov
 process was killed, monitors and the token may have timed out in the minutes before, because nothing ran in time.
 
 ## What to do
-1. [changes] Find out which process used the memory of <node>; the kernel lists the processes just before that line:
+1. [changes] Find out which process used the memory of <node>. [reads] The kernel lists the processes just before that
+   line:
    @read-oom-report
    Limit that service (`MemoryMax=`), or give the host more memory.
 2. Protect Corosync with `OOMScoreAdjust=-1000` in a drop-in. Do not set it for any service that starts the resources:

@@ -15,8 +15,8 @@ The machine is reset without stopping its resources as soon as the watchdog time
 ## What to do
 1. [reads] Find out which program used the watchdog of <node>; only one of sbd, Corosync and systemd
    (`RuntimeWatchdogSec`) may:
-   @search-log pattern=watchdog
    @list-watchdogs
+   @search-log pattern=watchdog
 2. [reads] Find out why it no longer did: killed, hung, no CPU time (SYS954, MEM405), or storage not available (latency
    warnings of sbd).
 3. [changes] Make the timeout longer than the longest pause of the machine, backups and live migration included.
