@@ -15,6 +15,11 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any, Unpack
 
 from pcmklog.model import READ_ERROR, PcmklogError
+from pcmklog.query.incident_names import (
+    means_incident,
+    mentions_incident,
+    names_incident,
+)
 from pcmklog.query.options import Options, warn_of_unknown_options
 from pcmklog.report.data.types import Report
 
@@ -109,8 +114,8 @@ def timeline(paths: Sequence[Path], wanted: Wanted, **options: Unpack[Options]) 
     """Return the events of all nodes side by side, on one clock."""
     from pcmklog.query import timeline as timelines
 
-    done = _open_or_examine(paths, options)
-    found = timelines.build_timeline(done.store, done.bundle.name, done.findings, wanted)
+    done = _open_or_examine(paths, options, wanted.list_words())
+    found = timelines.build_timeline(done.store, done.bundle.name, done.findings, wanted, done.incidents)
     clean = _redactor_for(done, options)
     return clean(found) if clean else found
 
@@ -197,11 +202,13 @@ def picture(paths: Sequence[Path], wanted: Wanted, fmt: str, **options: Unpack[O
     if wanted.daemons or wanted.min_severity or wanted.where:
         raise PcmklogError("--daemon, --min-severity and --where cannot be used with a picture (svg or png).")
     from pcmklog.query import timeline as timelines
+    from pcmklog.query.timeline.entries import take_incident_as_time
     from pcmklog.report import render_scene
     from pcmklog.report.picture import svg
 
     done = _run_pipeline(paths, **options)
-    nodes, since, until = timelines.resolve_nodes_and_range(done.store, done.findings, wanted)
+    wanted = take_incident_as_time(done.store, done.incidents, wanted)
+    nodes, since, until = timelines.resolve_nodes_and_range(done.store, done.findings, wanted, done.incidents)
     report = build_report(
         done, secrets=options.get("secrets", False), redact=options.get("redact"), page=False, stories=False
     )
@@ -213,22 +220,41 @@ def lines(paths: Sequence[Path], wanted: Wanted, **options: Unpack[Options]) -> 
     """Iterate over all log lines of a time range in order of time, whether recognised or not."""
     from pcmklog.query.timeline import rawlines
 
-    done = _open_or_examine(paths, options, shows_findings=False)
-    found = rawlines.select_lines(done.store, done.findings, wanted)
+    done = _open_or_examine(paths, options, wanted.list_words(), shows_findings=False)
+    found = rawlines.select_lines(done.store, done.findings, wanted, done.incidents)
     clean = _redactor_for(done, options)
     return rawlines.redact_lines(found, clean.texts) if clean else found
 
 
 def show(
-    paths: Sequence[Path], place: str | None = None, *, context: int = 5, diff: bool = False, **options: Unpack[Options]
+    paths: Sequence[Path],
+    place: str | None = None,
+    *,
+    context: int = 5,
+    diff: bool = False,
+    resource: str | None = None,
+    at: str | None = None,
+    **options: Unpack[Options],
 ) -> Shown:
-    """Return the lines that `place` cites (`FILE[:LINE]`), or with `diff` how the file differs; else list the files."""
+    """Return the lines that `place` cites (`FILE[:LINE]`), or with `diff` how the file differs; else list the files.
+
+    The place `config` is the cluster's configuration, or that of a `resource`; `at` is a time as typed.
+    """
     from pcmklog.query.show.answer import check_request, show_place
     from pcmklog.query.show.reader import FileReader
+    from pcmklog.query.show.types import CONFIGURATION
 
     check_request(place, context, diff=diff)
-    done = _open_or_examine(paths, options, shows_findings=False)
+    is_listing = place == CONFIGURATION and not diff
+    if (resource or at) and not is_listing:
+        raise PcmklogError("A time or resource goes only with `config`, without --diff: pcmklog show BUNDLE config i1.")
+    done = _open_or_examine(paths, options, [resource, at], shows_findings=False)
     reader = FileReader(done.store, _redactor_for(done, options), replaces_names=options.get("redact") is not None)
+    if is_listing:
+        from pcmklog.query.show.configuration import show_configuration
+
+        with closing(done.store):
+            return show_configuration(done, reader, resource, at)
     return show_place(reader, done.bundle.links, place, context, diff=diff)
 
 
@@ -268,14 +294,18 @@ def case(paths: Sequence[Path], **options: Unpack[Options]) -> ExportSource:
 
 
 def whois(paths: Sequence[Path], name: str, **options: Unpack[Options]) -> list[Profile]:
-    """Describe each node, resource, process or finding with this name; it is an error if there is none."""
+    """Describe each node, resource, process, finding or incident with this name; it is an error if there is none."""
+    from pcmklog.query.whois import build_incident_profile, write_incident_plan
     from pcmklog.query.whois import find_profiles as known
-    from pcmklog.query.whois import write_incident_plan
 
-    whole = examine(paths, **options) if re.fullmatch(r"[fF]\d+", name) else None  # a finding needs its incident
+    needs_incidents = re.fullmatch(r"[fF]\d+", name) or names_incident(name)
+    whole = examine(paths, **options) if needs_incidents else None
     done = whole or _open_or_examine(paths, options)
     with closing(done.store):
-        found = known(done.store, done.findings, name, write_incident_plan(whole, name) if whole else "")
+        if whole and means_incident(whole.store, whole.incidents, name):
+            found = [build_incident_profile(whole, name)]
+        else:
+            found = known(done.store, done.findings, name, write_incident_plan(whole, name) if whole else "")
         clean = _redactor_for(done, options)
         return clean(found) if clean else found
 
@@ -301,8 +331,8 @@ def why(
         return ask_file(Path(paths[0]), text, name, secrets=options.get("secrets", False))
     from pcmklog.query.why.bundle import ask_bundle
 
-    with _open_for_question(paths, options) as done:
-        found = ask_bundle(done.store, done.findings, name, at)
+    with _open_for_question(paths, options, [name, at]) as done:
+        found = ask_bundle(done.store, done.findings, name, at, done.incidents)
         clean = _redactor_for(done, options)
         return clean(found) if clean else found
 
@@ -311,8 +341,8 @@ def transitions(paths: Sequence[Path], wanted: str, **options: Unpack[Options]) 
     """Return the scheduler's transitions that `wanted` names, or all if it is empty."""
     from pcmklog.query.transitions.differences import select_transitions
 
-    with _open_for_question(paths, options, shows_findings=False) as done:
-        found = select_transitions(done.store, done.findings, wanted)
+    with _open_for_question(paths, options, [wanted], shows_findings=False) as done:
+        found = select_transitions(done.store, done.findings, wanted, done.incidents)
         clean = _redactor_for(done, options)
         return clean(found) if clean else found
 
@@ -322,8 +352,8 @@ def scheduler_input(paths: Sequence[Path], wanted: str, **options: Unpack[Option
     from pcmklog.query.transitions.differences import select_transitions
     from pcmklog.query.transitions.scores import read_input_xml
 
-    with _open_for_question(paths, options, shows_findings=False) as done:
-        found = select_transitions(done.store, done.findings, wanted or "last")
+    with _open_for_question(paths, options, [wanted], shows_findings=False) as done:
+        found = select_transitions(done.store, done.findings, wanted or "last", done.incidents)
         clean = _redactor_for(done, options)
         plan = next((plan for plan in reversed(found) if plan.input), found[-1])
         text = read_input_xml(done.store, plan.source)
@@ -349,12 +379,14 @@ def _run_pipeline(paths: Sequence[Path], **options: Unpack[Options]) -> Examined
 
 
 def _open_or_examine(
-    paths: Sequence[Path], options: Options, *, shows_findings: bool = True
+    paths: Sequence[Path], options: Options, words: Sequence[str | None] = (), *, shows_findings: bool = True
 ) -> Examined | SavedAnalysis:
-    """Open a current database or a cached bundle as it is; analyse anything else."""
+    """Open a current database or a cached bundle as it is; analyse anything else, or if `words` name an incident."""
     from pcmklog.query.quick_open import open_if_cached, open_if_current
 
-    opened = open_if_current(paths, options, shows_findings=shows_findings) or open_if_cached(paths, options)
+    opened = None
+    if not any(word and mentions_incident(word) for word in words):
+        opened = open_if_current(paths, options, shows_findings=shows_findings) or open_if_cached(paths, options)
     done = opened or _run_pipeline(paths, **options)
     if (say := options.get("say")) and any(note.code == READ_ERROR for note in done.bundle.notes):
         say("Not all files could be read, so the answer may be incomplete; `pcmklog analyze` lists them.")
@@ -363,10 +395,10 @@ def _open_or_examine(
 
 @contextmanager
 def _open_for_question(
-    paths: Sequence[Path], options: Options, *, shows_findings: bool = True
+    paths: Sequence[Path], options: Options, words: Sequence[str | None] = (), *, shows_findings: bool = True
 ) -> Iterator[Examined | SavedAnalysis]:
     """Close the database after the answer, so that its file is free without waiting for the garbage collector."""
-    done = _open_or_examine(paths, options, shows_findings=shows_findings)
+    done = _open_or_examine(paths, options, words, shows_findings=shows_findings)
     with closing(done.store):
         yield done
 

@@ -15,7 +15,7 @@ import typer
 
 from pcmklog import __version__
 from pcmklog.cli.arguments import BriefGroup, BriefTyper
-from pcmklog.cli.options import FilterOptions, ReadOptions, TimeRangeOptions
+from pcmklog.cli.options import FilterOptions, NodeRangeOptions, ReadOptions, TimeRangeOptions
 from pcmklog.cli.progress import show_progress
 from pcmklog.cli.terminal import write_stdout
 from pcmklog.model import Given, PcmklogError, interrupted
@@ -170,15 +170,16 @@ def build_line_selection(chosen: FilterOptions, names: Sequence[str] = (), *, or
 
 
 def build_time_selection(window: TimeRangeOptions) -> Wanted | None:
-    """Convert the options for the time range to a selection; return None for the whole of the logs."""
-    if window == TimeRangeOptions():
+    """Convert the options for the time range and nodes to a selection; return None for the whole of the logs."""
+    if window == type(window)():
         return None
     from pcmklog.query.timeline import Wanted
 
     if window.within and not window.around:
-        message = "--within needs --around with a time or a finding."
+        message = "--within needs --around with a time, a finding or an incident."
         raise PcmklogError(message)
-    return Wanted(window.since, window.until, window.around, window.within)
+    nodes = window.node if isinstance(window, NodeRangeOptions) else ()
+    return Wanted(window.since, window.until, window.around, window.within, nodes)
 
 
 def print_remark(sentence: str) -> None:

@@ -19,8 +19,12 @@ USUAL = {
     "analyze": ["local", "formats", "output", "show", "notes", "since", "until", "around", "database", "redact"],
     "ask": ["command", "dry_run", "real_names", "timeout", "size", "formats", "output", "around"],
     "evidence": ["since", "until", "around", "within", "size", "no_summary", "prompt", "question", "fmt", "redact"],
-    "lines": [*CHOICE, "source"],
+    "lines": [*CHOICE, "grep", "fmt"],
     "redact": ["output", "quiet"],
+    "sequences": ["since", "until", "around", "within", "incident", "node", "fmt", "display_tz"],
+    "show": ["context", "diff", "at", "incident", "fmt", "show_secrets"],
+    "transition": ["at", "incident", "fmt"],
+    "why": ["at", "incident", "fmt", "display_tz"],
     "timeline": [*CHOICE, "fmt", "output"],
 }
 GROUPS = {
@@ -40,14 +44,13 @@ class BriefHelpMixin:
     _all: Any = None
 
     def get_params(self, ctx: Any) -> list[Any]:
-        """The parameters, with `--help-all` if the help leaves any out."""
+        """The parameters, with `--help-all`; the help names that only if it leaves any out."""
         known: list[Any] = super().get_params(ctx)  # type: ignore[misc]
-        if not self._rare(known):
-            return known
         if self._all is None:
             self._all = copy(known[-1])  # that of the help
             self._all.name, self._all.opts = "help_all", [ALL]
             self._all.help, self._all.callback = "Show all options and exit.", _show
+        self._all.hidden = not self._rare(known)
         return [*known, self._all]
 
     def get_help(self, ctx: Any) -> str:

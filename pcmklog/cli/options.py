@@ -18,6 +18,9 @@ import typer
 
 from pcmklog.cli.names import complete_name
 from pcmklog.model import PcmklogError
+from pcmklog.query.incident_names import (
+    PREFIX,
+)
 
 Command = Callable[..., Any]
 
@@ -39,6 +42,19 @@ FileOption = Annotated[
         help="File to write instead of standard output.",
         callback=lambda file: None if file == Path("-") else file,
     ),
+]
+IncidentOption = Annotated[
+    str | None,
+    typer.Option(
+        "--incident",
+        metavar="ID",
+        help="An incident, such as i1.",
+        callback=lambda name: None if name is None else PREFIX + name,
+    ),
+]
+"""Its value is in the form that is taken for a time or a name."""
+MomentOption = Annotated[
+    str | None, typer.Option("--at", "--around", metavar="TIME", help="A time, finding (f3) or incident (i1).")
 ]
 DebugOption = Annotated[bool, typer.Option("--debug", help="Show the traceback of an unexpected error.")]
 
@@ -102,7 +118,8 @@ class TimeRangeOptions:
     since: Annotated[str | None, typer.Option("--since", metavar="TIME", help="Start of the time range.")] = None
     until: Annotated[str | None, typer.Option("--until", metavar="TIME", help="End of the time range.")] = None
     around: Annotated[
-        str | None, typer.Option("--around", metavar="TIME", help="A minute before and after a time or finding.")
+        str | None,
+        typer.Option("--around", "--at", metavar="TIME", help="A minute around a time, finding or incident."),
     ] = None
     within: Annotated[
         str | None, typer.Option("--within", metavar="DURATION", help="Time before and after --around: 30s, 10min.")
@@ -110,7 +127,14 @@ class TimeRangeOptions:
 
 
 @dataclass(frozen=True)
-class NodeRangeOptions(TimeRangeOptions):
+class IncidentRangeOptions(TimeRangeOptions):
+    """The same with an incident, which `words.parse_arguments` moves to `around`."""
+
+    incident: IncidentOption = None
+
+
+@dataclass(frozen=True)
+class NodeRangeOptions(IncidentRangeOptions):
     """The command-line options that select a time range and nodes."""
 
     node: Annotated[list[str], typer.Option("--node", metavar="NAME", help="Only this node; may be repeated.")] = field(

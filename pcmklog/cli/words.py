@@ -6,11 +6,15 @@ import re
 from collections.abc import Sequence
 from dataclasses import replace
 from pathlib import Path
-from typing import NoReturn, TypeVar
+from typing import Any, NoReturn, TypeVar
 
-from pcmklog.cli.options import TimeRangeOptions
+from pcmklog.cli.options import IncidentRangeOptions, TimeRangeOptions
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import PcmklogError
+from pcmklog.query.incident_names import (
+    INCIDENT_ID,
+    choose_moment,
+)
 
 Range = TypeVar("Range", bound=TimeRangeOptions)
 TIMES = {"around": "around", "at": "around", "since": "since", "from": "since", "until": "until", "to": "until"}
@@ -29,6 +33,7 @@ OTHERS = {
     "transition BUNDLE 10 12": "diff wdiff",
     "timeline BUNDLE": "events history status when",
     "lines BUNDLE NAME": "cat ctx find grep journal less log logs search tail",
+    "show BUNDLE config": "cib config configuration configure constraint",
     "sql BUNDLE": "db queries query select",
     "BUNDLE": "info open report run scan summary",
     "BUNDLE --database FILE": "save session",
@@ -64,8 +69,13 @@ def _is_there(word: str) -> bool:
         return False
 
 
-def parse_arguments(words: Sequence[str | Path], chosen: Range) -> tuple[list[Path], Range, list[str]]:
-    """Parse positional arguments into bundle paths, options with times such as `around f1`, and names."""
+def parse_arguments(
+    words: Sequence[str | Path], chosen: Range, *, takes_names: bool = False
+) -> tuple[list[Path], Range, list[str]]:
+    """Parse positional arguments into bundle paths, options with times such as `around f1`, and names.
+
+    For a command that `takes_names`, a bare `i1` stays among these: only the bundle shows whether it is a node.
+    """
     bundles, rest = split_arguments(words)
     names: list[str] = []
     times: dict[str, list[str]] = {}
@@ -80,7 +90,31 @@ def parse_arguments(words: Sequence[str | Path], chosen: Range) -> tuple[list[Pa
     for option, said in times.items():
         if not said:
             raise PcmklogError(f"There is no time behind `{option}`: write `{option} 10:56` or `{option} f1`.")
-    return bundles, replace(chosen, **{option: " ".join(said) for option, said in times.items()}), names
+    changes: dict[str, Any] = {option: " ".join(said) for option, said in times.items()}
+    ids = [] if takes_names else [name for name in names if INCIDENT_ID.fullmatch(name)]
+    if isinstance(chosen, IncidentRangeOptions) and chosen.incident:
+        ids.append(chosen.incident)
+        changes["incident"] = None
+    changes["around"] = choose_moment(*ids, changes.get("around", chosen.around))
+    return bundles, replace(chosen, **changes), [name for name in names if name not in ids]
+
+
+def split_moment(words: Sequence[str], *options: str | None, begin: int = 0) -> tuple[list[str], str | None]:
+    """Split words such as `vip at 14:05` or `vip i1` into the names and the time, which `options` may give instead.
+
+    The words before `begin` are names.
+
+    >>> split_moment(["vip", "at", "1", "min", "before", "i1"])
+    (['vip'], '1 min before i1')
+    """
+    for place, word in enumerate(words[begin:], begin):
+        if TIMES.get(word) == "around":
+            if not words[place + 1 :]:
+                raise PcmklogError(f"There is no time behind `{word}`: write `{word} 10:56` or `{word} f1`.")
+            return [*words[:place]], choose_moment(" ".join(words[place + 1 :]), *options)
+        if AT.fullmatch(word) or (place and INCIDENT_ID.fullmatch(word)):
+            return [*words[:place]], choose_moment(" ".join(words[place:]), *options)
+    return [*words], choose_moment(*options)
 
 
 def raise_no_match(names: Sequence[str]) -> NoReturn:

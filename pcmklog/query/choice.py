@@ -2,16 +2,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
 from difflib import get_close_matches
 from math import inf
 
 from pcmklog.database.rows import coalesce
-from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.window import Window
 from pcmklog.model import PcmklogError
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.query.examined import Examined
+from pcmklog.query.incident_names import (
+    find_incident,
+)
 from pcmklog.query.timeline import Wanted, resolve_time_range
 from pcmklog.state.placement.history import find_input, load_cib
 from pcmklog.words import list_first, natural
@@ -21,25 +22,17 @@ MAX_NAMED = 6
 
 def choose_window(done: Examined, wanted: Wanted | None, incident: str | None, service: str | None) -> Window:
     """Return the window for a time range, a service, both, or an incident."""
+    if incident is None and wanted and wanted.incident:
+        incident, wanted = wanted.incident, None
     if incident is not None:
         if wanted or service:
             raise PcmklogError("An incident has its own time and services: leave out the time range and the service.")
         one = find_incident(done.incidents, incident)
         return Window(coalesce(one.began, -inf), coalesce(one.recovered, one.ended, inf), incident=one.id)
-    since, until = resolve_time_range(done.store, done.findings, wanted) if wanted else (-inf, inf)
+    since, until = resolve_time_range(done.store, done.findings, wanted, done.incidents) if wanted else (-inf, inf)
     is_around = wanted and wanted.around and not (wanted.since or wanted.until)
     window = Window(since, until, around=(since + until) / 2 if is_around else None)
     return window if service is None else window._replace(service=service, resources=_find_resources(done, service))
-
-
-def find_incident(incidents: Sequence[Incident], name: str) -> Incident:
-    """Return the incident with an id, or with a finding of that id; the `i` may be left out."""
-    key = f"i{name}" if name.isdecimal() else name.lower()
-    if found := next((one for one in incidents if key in (one.id, *one.findings)), None):
-        return found
-    ids = sorted((one.id for one in incidents), key=natural)
-    known = f"{ids[0]} to {ids[-1]}" if ids[1:] else f"only {ids[0]}" if ids else "none"
-    raise PcmklogError(f"There is no incident {name}: the bundle has {known}.")
 
 
 def _find_resources(done: Examined, service: str) -> frozenset[str]:

@@ -96,7 +96,7 @@ class Examined(NamedTuple):
         """Keep the findings of a time range, and earlier ones that caused them."""
         from pcmklog.query.timeline import resolve_time_range  # noqa: PLC0415 - only reports on a time range need it
 
-        return self.keep_span(*resolve_time_range(self.store, self.findings, wanted))
+        return self.keep_span(*resolve_time_range(self.store, self.findings, wanted, self.incidents))
 
     def keep_span(self, since: float, until: float) -> Examined:
         """Keep the findings between two times, and earlier ones that caused them."""

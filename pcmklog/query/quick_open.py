@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from pathlib import Path
-from typing import Any, NamedTuple
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pcmklog.database import saved
 from pcmklog.incidents.findings.saved import FINDINGS, load_saved_findings
@@ -12,6 +12,9 @@ from pcmklog.ingest.time import display
 from pcmklog.model import Bundle, Finding
 from pcmklog.query.options import Options, find_unknown_options
 from pcmklog.store import Store
+
+if TYPE_CHECKING:
+    from pcmklog.incidents.grouping import Incident
 
 SAME_FINDINGS = frozenset(("cache", "given", "jobs", "limits", "progress", "redact", "say", "secrets", "steps"))
 """Options that do not affect findings; `given` is compared with the saved clock options."""
@@ -23,6 +26,7 @@ class SavedAnalysis(NamedTuple):
     store: Store
     bundle: Bundle
     findings: list[Finding]
+    incidents: Sequence[Incident] = ()  # not loaded: a question that names one runs the pipeline
 
 
 def open_if_cached(paths: Sequence[Path], options: Options) -> SavedAnalysis | None:

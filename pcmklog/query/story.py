@@ -9,6 +9,9 @@ from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.sentences import describe_claim
 from pcmklog.model import PcmklogError
 from pcmklog.query.examined import Examined
+from pcmklog.query.incident_names import (
+    find_incident,
+)
 from pcmklog.report import json_view
 from pcmklog.report.markdown.markup import escape_markdown
 from pcmklog.report.markdown.timeline import write_timeline_blocks
@@ -32,7 +35,7 @@ class IncidentStory(TypedDict):
 
 def tell_incident(done: Examined, name: str | None) -> IncidentStory:
     """Return the timeline of the incident with this id or finding, or of the gravest, in the bound time zone."""
-    incident = find_incident(done, name)
+    incident = _choose_incident(done, name)
     ordered = [incident, *(one for one in done.incidents if one is not incident)]
     report = explain_incidents(done.store, ordered, done.findings, done.parts, 1)[0]
     story = done.build_story(report)
@@ -45,18 +48,16 @@ def tell_incident(done: Examined, name: str | None) -> IncidentStory:
     }
 
 
-def find_incident(done: Examined, name: str | None) -> Incident:
-    """Return the incident that has this id or finding; raise PcmklogError if there is none."""
-    wanted = (name or "").lower()
-    if found := next((one for one in done.incidents if wanted in ("", one.id, *one.findings)), None):
-        return found
-    if any(finding.id == wanted for finding in done.findings):
-        raise PcmklogError(f"{wanted} belongs to no incident; `--around {wanted}` shows what was logged around it.")
-    if not done.incidents:
-        raise PcmklogError("The bundle has no incident; without --story all its events are shown.")
-    first, last = done.incidents[0].id, done.incidents[-1].id
-    known = f"the only incident is {first}" if first == last else f"the incidents are {first} to {last}"
-    raise PcmklogError(f"There is no incident or finding {name}: {known}.")
+def _choose_incident(done: Examined, name: str | None) -> Incident:
+    """Return the incident that has this id or finding, or else the first; raise PcmklogError if there is none."""
+    if not name:
+        if not done.incidents:
+            raise PcmklogError("The bundle has no incident; without --story all its events are shown.")
+        return done.incidents[0]
+    key = name.lower()
+    if any(finding.id == key for finding in done.findings) and not any(key in one.findings for one in done.incidents):
+        raise PcmklogError(f"{key} belongs to no incident; `--around {key}` shows what was logged around it.")
+    return find_incident(done.incidents, name)
 
 
 def render_story(story: IncidentStory, fmt: str, width: int) -> str:

@@ -11,10 +11,14 @@ from typing import Any, NamedTuple
 
 from pcmklog.incidents.downtime import measure_downtime
 from pcmklog.incidents.explain import explain_incidents
+from pcmklog.incidents.headline import write_headline
 from pcmklog.incidents.outage_sentences import describe_length, format_downtime
 from pcmklog.ingest.time.raw_lines import RawLine, find_first_and_last
 from pcmklog.model import Finding, Line, PcmklogError
 from pcmklog.query.examined import Examined
+from pcmklog.query.incident_names import (
+    find_incident,
+)
 from pcmklog.rules.advice.render import print_steps
 from pcmklog.state.fencing.requests import DONE_OUTCOMES
 from pcmklog.state.nodes.absences import describe_return, find_absence
@@ -88,6 +92,28 @@ def write_incident_plan(done: Examined, finding: str) -> str:
         return ""
     with shown_in(done.store.zone):
         return print_steps(explain_incidents(done.store, ordered, done.findings, done.parts, 1)[0].actions)
+
+
+def build_incident_profile(done: Examined, name: str) -> Profile:
+    """Return the headline, time, outages, findings and steps of an incident; raise PcmklogError if there is none."""
+    from pcmklog.report.postmortem.incident import write_incident  # noqa: PLC0415 - only this name needs it
+
+    incident, zone = find_incident(done.incidents, name), done.store.zone
+    ordered = sorted(done.incidents, key=lambda other: other is not incident)
+    with shown_in(zone):
+        report = explain_incidents(done.store, ordered, done.findings, done.parts, 1)[0]
+        facts = {
+            "What": write_incident(report, write_headline(report), 1, None, is_alone=True)["title"]["text"],
+            "Began": _when(incident.began, zone),
+            "Recovered": "not in these logs" if incident.recovered is None else _when(incident.recovered, zone),
+            "Nodes": ", ".join(incident.nodes),
+            "Next": print_steps(report.actions),
+            "More": f"pcmklog analyze BUNDLE {incident.id}",
+        }
+    outages = [ProfileEntry(row.began, f"{row.resource}: {_outage(row, zone)}") for row in incident.outages]
+    chapters = {"Unavailable": outages} if outages else {}
+    chapters |= _findings(finding for finding in done.findings if finding.id in incident.findings)
+    return Profile(incident.id, f"an incident, {incident.severity}", _told(facts), chapters, zone=zone)
 
 
 def find_profiles(store: Store, findings: Sequence[Finding], name: str, plan: str = "") -> list[Profile]:

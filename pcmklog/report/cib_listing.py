@@ -228,7 +228,7 @@ class _Writer:
             case "tag" | "obj_ref":
                 return [cib_id]
             case "node":
-                return [f"Node: {element.get('uname', cib_id)}"]
+                cib_id, options = element.get("uname", cib_id), {}
             case "port-mapping" | "storage-mapping":
                 return [f"{label}:", _join(self._format_pairs(options), f"({cib_id})" if cib_id else "")]
         description = options.pop("description", "")

@@ -213,3 +213,15 @@ def test_the_command_takes_the_last_word_for_a_file_even_if_this_machine_has_it(
     assert json.loads(done.stdout)["lines"] == [{"number": 5, "text": text, "is_cited": True}]
     done = run("show", folder, "--diff")
     assert (done.returncode, done.stderr.count("\n")) == (2, 1)
+
+
+def test_equal_copies_are_shown_once(examined):
+    shown = show(examined, "exports")
+    assert [found.text for found in shown.lines] == ["/srv/a"]
+    assert "alpha1 and beta2" in shown.notes[-2]
+    assert "gamma3" in shown.notes[-1]
+
+
+def test_copies_that_differ_are_grouped_by_node(examined):
+    with pytest.raises(PcmklogError, match=r"beta2 and gamma3; alpha1.*--diff"):
+        show(examined, "squid.conf")

@@ -219,7 +219,7 @@ def test_the_command_prints_the_timeline_of_the_report_for_a_finding_or_an_incid
 @pytest.mark.parametrize(
     ("words", "sentence"),
     [
-        (["f99"], "There is no incident or finding f99: the incidents are i1 to i3."),
+        (["f99"], "There is no incident with a finding f99: the bundle has i1 to i3."),
         (["i1", "--node", "n2"], "--story takes one finding or incident"),
         (["i1", "--format", "png"], "--story cannot be written as png"),
     ],

@@ -40,8 +40,8 @@ from pcmklog.cli.commands.analyze import (
 from pcmklog.cli.options import (
     ColorOption,
     ColourMode,
+    IncidentRangeOptions,
     ReadOptions,
-    TimeRangeOptions,
     check_output,
     expand_option_groups,
 )
@@ -116,7 +116,7 @@ def ask(
     *,
     model: ModelOptions,
     writing: AnswerOptions,
-    window: TimeRangeOptions,
+    window: IncidentRangeOptions,
     reading: ReadOptions,
 ) -> int:
     """Ask your language model, and check its quotations.

@@ -10,7 +10,7 @@ from typing import Annotated
 import typer
 
 from pcmklog.cli.app import FINE, app, build_time_selection, prepare_analysis, report_errors
-from pcmklog.cli.options import NamedArgument, ReadOptions, TimeRangeOptions, expand_option_groups
+from pcmklog.cli.options import IncidentRangeOptions, NamedArgument, ReadOptions, expand_option_groups
 from pcmklog.cli.terminal import use_pager, write_stdout
 from pcmklog.cli.words import parse_arguments
 from pcmklog.model import PcmklogError
@@ -28,7 +28,7 @@ class OutputFormat(StrEnum):
 def evidence(  # noqa: PLR0913 - one parameter an option
     bundles: NamedArgument,
     *,
-    window: TimeRangeOptions,
+    window: IncidentRangeOptions,
     size: Annotated[
         int | None, typer.Option(metavar="BYTES", help="Maximum size of the text in bytes (16000).", show_default=False)
     ] = None,

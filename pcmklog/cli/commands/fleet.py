@@ -13,18 +13,22 @@ from typing import TYPE_CHECKING, Annotated
 import typer
 
 from pcmklog.cli.app import FAULTS, FINE, PLAIN, app, report_errors
-from pcmklog.cli.arguments import BriefTyper
+from pcmklog.cli.arguments import BriefGroup, BriefTyper
 from pcmklog.cli.options import BundleArgument, DebugOption, RulesOption, expand_option_groups
 from pcmklog.cli.outputs import protect_inputs
 from pcmklog.cli.progress import show_progress
 from pcmklog.cli.terminal import get_terminal_width, write_stdout
 from pcmklog.model import PcmklogError
+from pcmklog.query.incident_names import (
+    INCIDENT_ID,
+    find_incident,
+)
 
 if TYPE_CHECKING:
     from pcmklog.cli.fleet.sources import BundleSource
     from pcmklog.cli.fleet.work import AddSummary
 
-fleet = BriefTyper(help="Keep the findings of many bundles; find similar ones.", **PLAIN)
+fleet = BriefTyper(cls=BriefGroup, help="Keep the findings of many bundles; find similar ones.", **PLAIN)
 app.add_typer(fleet, name="fleet")
 
 ArchiveArgument = Annotated[Path, typer.Argument(metavar="ARCHIVE", help="The folder of the archive.")]
@@ -230,6 +234,8 @@ def like(
         from pcmklog.cli.fleet.rows import add_bundle_id
         from pcmklog.pipeline import examine
 
+        if bundles[1:] and INCIDENT_ID.fullmatch(str(bundles[-1])) and not bundles[-1].exists():
+            bundles, incident = bundles[:-1], str(bundles[-1])
         known = Archive(archive)
         number = hash_bundle(bundles)
         done = examine(bundles, page=False, stories=False)
@@ -240,6 +246,7 @@ def like(
                     raise PcmklogError(errors)
                 _warn(errors)
             given = add_bundle_id(number, tables)
+            incident = find_incident(done.incidents, incident).id
             lines = find_similar_lines(known, done, incident)
         gravest = {one.headline for one in done.incidents if one.id == incident}
         quote = next((finding.quote for finding in done.findings if finding.id in gravest), "")

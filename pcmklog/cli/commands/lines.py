@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+from enum import StrEnum
 from functools import partial
 from itertools import chain
 from typing import Annotated
@@ -14,23 +16,37 @@ from pcmklog.cli.options import FilterOptions, NamedArgument, ReadOptions, expan
 from pcmklog.cli.terminal import use_pager, write_stdout
 
 
+class OutputFormat(StrEnum):
+    """The output formats of `pcmklog lines`."""
+
+    TEXT = "text"
+    JSON = "json"
+    CSV = "csv"
+
+
 @app.command()
 @expand_option_groups
-def lines(
+def lines(  # noqa: PLR0913 - one parameter an option
     bundles: NamedArgument,
     *,
     chosen: FilterOptions,
+    grep: Annotated[
+        list[str], typer.Option("--grep", metavar="REGEX", help="Only lines with this text; if repeated, with each.")
+    ] = [],  # noqa: B006 - typer copies it
     unique: Annotated[bool, typer.Option("--unique", help="Show a message once if several logs have it.")] = False,
     source: Annotated[bool, typer.Option("--source", help="Add the source code location of each line.")] = False,
     count: Annotated[
         str | None, typer.Option("--count", metavar="DURATION", help="Count the lines of each node: 10s, 1min, 1h.")
     ] = None,
+    fmt: Annotated[
+        OutputFormat, typer.Option("--format", "-f", metavar="FORMAT", help="text, json or csv.", show_default=False)
+    ] = OutputFormat.TEXT,
     reading: ReadOptions,
 ) -> int:
     """Show every log line of all nodes, sorted by time.
 
-    pcmklog lines BUNDLE vip around f1 shows the lines about a name near a finding.  TIME is 10:56, "yesterday 14:00",
-    "2019-03-22 10:56 +08:00", -2h (before the end), f3 or "10 min before f3".
+    pcmklog lines BUNDLE vip around f1 shows the lines about a name near a finding.
+    TIME is 10:56, -2h (before end), i1 or "1 min before f3".
 
     Exit status: 0 done, 2 the bundle cannot be analysed or an option is wrong.
     """
@@ -39,13 +55,17 @@ def lines(
         from pcmklog.query.timeline.rawlines import drop_copies
         from pcmklog.query.timeline.rawlines import render as shown
 
-        if count:
+        if fmt is not OutputFormat.TEXT:
+            from pcmklog.query.timeline.line_tables import render_line_table
+
+            shown = partial(render_line_table, fmt=fmt, span=count)
+        elif count:
             from pcmklog.query.timeline.counts import render_histogram
 
             shown = partial(render_histogram, span=count)
-        bundles, chosen, names = words.parse_arguments(bundles, chosen)
+        bundles, chosen, names = words.parse_arguments(bundles, chosen, takes_names=True)
         with prepare_analysis(reading, bundles) as options:
-            every = found(bundles, build_line_selection(chosen, names, origins=source), **options)
+            every = found(bundles, replace(build_line_selection(chosen, names, origins=source), grep=grep), **options)
             if names:
                 first = next(every, None)
                 every = chain([first], every) if first else words.raise_no_match(names)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from pcmklog.cli.app import FINE, app, build_time_selection, prepare_analysis, report_errors
-from pcmklog.cli.options import NamedArgument, ReadOptions, TimeRangeOptions, expand_option_groups
+from pcmklog.cli.options import IncidentRangeOptions, NamedArgument, ReadOptions, expand_option_groups
 from pcmklog.cli.terminal import write_stdout
 from pcmklog.cli.words import parse_arguments
 from pcmklog.model import PcmklogError
@@ -11,7 +11,7 @@ from pcmklog.model import PcmklogError
 
 @app.command()
 @expand_option_groups
-def notes(bundles: NamedArgument, *, window: TimeRangeOptions, reading: ReadOptions) -> int:
+def notes(bundles: NamedArgument, *, window: IncidentRangeOptions, reading: ReadOptions) -> int:
     """Print a draft for your own conclusion.
 
     Save it, fill it in, and run pcmklog analyze BUNDLE --notes FILE.

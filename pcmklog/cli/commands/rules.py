@@ -7,10 +7,11 @@ from typing import Annotated
 import typer
 
 from pcmklog.cli.app import HELP, PLAIN, app, report_errors
+from pcmklog.cli.arguments import BriefGroup, BriefTyper
 from pcmklog.cli.options import DebugOption, RulesOption
 from pcmklog.cli.terminal import use_pager, write_stdout
 
-rules_app = typer.Typer(help="List the rules, or explain one.", context_settings=HELP, **PLAIN)
+rules_app = BriefTyper(cls=BriefGroup, help="List the rules, or explain one.", context_settings=HELP, **PLAIN)
 app.add_typer(rules_app, name="rules")
 
 

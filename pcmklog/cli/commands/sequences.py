@@ -2,16 +2,21 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from enum import StrEnum
 from typing import Annotated
 
 import typer
 
 from pcmklog.cli.app import FINE, app, build_time_selection, prepare_analysis, report_errors
-from pcmklog.cli.options import NamedArgument, ReadOptions, TimeRangeOptions, expand_option_groups
+from pcmklog.cli.options import NamedArgument, NodeRangeOptions, ReadOptions, expand_option_groups
 from pcmklog.cli.terminal import get_terminal_width, use_pager, write_stdout
 from pcmklog.cli.words import parse_arguments
 from pcmklog.model import PcmklogError
+from pcmklog.query.incident_names import (
+    INCIDENT_ID,
+    choose_moment,
+)
 
 
 class OutputFormat(StrEnum):
@@ -28,7 +33,7 @@ class OutputFormat(StrEnum):
 def sequences(
     bundles: NamedArgument,
     *,
-    window: TimeRangeOptions,
+    window: NodeRangeOptions,
     fmt: Annotated[
         OutputFormat,
         typer.Option("--format", "-f", metavar="FORMAT", help="text, json, csv or md.", show_default=False),
@@ -46,7 +51,9 @@ def sequences(
         from pcmklog import analyze
         from pcmklog.query.sequences.views import render_sequences
 
-        bundles, window, names = parse_arguments(bundles, window)
+        bundles, window, names = parse_arguments(bundles, window, takes_names=True)
+        if names and INCIDENT_ID.fullmatch(names[-1]) and (names[1:] or (window.within and not window.around)):
+            window = replace(window, around=choose_moment(names.pop(), window.around))
         if len(names) > 1:
             raise PcmklogError("Name one node, or one startup or shutdown such as s1.")
         with prepare_analysis(reading, bundles) as options:

@@ -12,8 +12,11 @@ from typing import Annotated
 import typer
 
 from pcmklog.cli.app import FINE, app, prepare_analysis, report_errors, save_name_map
-from pcmklog.cli.options import ReadOptions, expand_option_groups
+from pcmklog.cli.options import IncidentOption, MomentOption, ReadOptions, expand_option_groups
 from pcmklog.cli.terminal import use_pager, write_stdout
+from pcmklog.cli.words import split_moment
+from pcmklog.model import PcmklogError
+from pcmklog.query.show.types import CONFIGURATION
 
 ARCHIVE = re.compile(r"\.(?:tar(?:\.\w+)?|t[gx]z|tbz2?|zip)$")
 
@@ -27,21 +30,26 @@ class OutputFormat(StrEnum):
 
 @app.command()
 @expand_option_groups
-def show(
-    words: Annotated[list[str], typer.Argument(metavar="BUNDLE [FILE[:LINE]]", show_default=False, hidden=True)],
+def show(  # noqa: PLR0913 - one parameter an option
+    words: Annotated[
+        list[str], typer.Argument(metavar="BUNDLE [FILE[:LINE] | config [RESOURCE]]", show_default=False, hidden=True)
+    ],
     *,
     context: Annotated[
         int, typer.Option("--context", "-C", min=0, metavar="N", help="Lines before and after.", show_default=False)
     ] = 5,
     diff: Annotated[bool, typer.Option("--diff", help="Compare the file between the nodes.")] = False,
+    at: MomentOption = None,
+    incident: IncidentOption = None,
     fmt: Annotated[OutputFormat, typer.Option("--format", "-f", help="Output format.")] = OutputFormat.TEXT,
     reading: ReadOptions,
 ) -> int:
-    """Show a cited line or a file, or compare nodes' files.
+    """Show a cited line, a file, or the configuration.
 
     pcmklog show BUNDLE node1/messages:812
 
-    FILE is the end of a path, LINE a number or FROM-TO.  Without FILE the files are listed.
+    FILE is the end of a path, LINE a number or FROM-TO.  Without FILE the files are listed.  config lists the
+    configuration as `pcs config` does, in the end or at a time.
 
     Exit status: 0 done, 2 the bundle cannot be analysed, or the file or line is missing or cannot be shown.
     """
@@ -49,9 +57,14 @@ def show(
         from pcmklog import analyze
         from pcmklog.query.show import output
 
-        bundles, place = _split_arguments(words)
+        end = words.index(CONFIGURATION, 1) + 1 if CONFIGURATION in words[1:] else len(words)
+        bundles, place = _split_arguments(words[:end])
+        names, at = split_moment(words[end:], at, incident)
+        if len(names) > 1:
+            raise PcmklogError(f"Name one resource, not {' and '.join(names)}.")
+        resource = names[0] if names else None
         with prepare_analysis(reading, bundles) as options:
-            shown = analyze.show(bundles, place, context=context, diff=diff, **options)
+            shown = analyze.show(bundles, place, context=context, diff=diff, resource=resource, at=at, **options)
         with use_pager():
             all(map(write_stdout, (output.render_json if fmt is OutputFormat.JSON else output.render_text)(shown)))
         save_name_map(reading, options["redact"])
@@ -61,6 +74,8 @@ def show(
 def _split_arguments(words: Sequence[str]) -> tuple[list[Path], str | None]:
     """Take the last word for the file, even if this machine has one of that name, unless it is an archive or folder."""
     *bundles, last = words
+    if bundles and last == CONFIGURATION:
+        return [*map(Path, bundles)], last
     # Unlike the methods of Path, these take a name of any length.
     if not bundles or os.path.isdir(last) or (ARCHIVE.search(last) and os.path.isfile(last)):  # noqa: PTH112, PTH113
         return [*map(Path, words)], None

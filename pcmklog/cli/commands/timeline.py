@@ -25,6 +25,9 @@ from pcmklog.cli.outputs import choose_file_mode, list_input_paths, protect_inpu
 from pcmklog.cli.terminal import get_terminal_width, should_use_colour, use_pager, write_stdout
 from pcmklog.database import atomic_write
 from pcmklog.model import PcmklogError
+from pcmklog.query.incident_names import (
+    INCIDENT_ID,
+)
 
 if TYPE_CHECKING:
     from pcmklog.query.options import Options
@@ -71,7 +74,7 @@ def timeline(  # noqa: PLR0913 - one parameter an option
         from pcmklog.analyze import timeline as laid_out
         from pcmklog.query.timeline import render
 
-        bundles, chosen, names = words.parse_arguments(bundles, chosen)
+        bundles, chosen, names = words.parse_arguments(bundles, chosen, takes_names=True)
         incident = _name_incident(chosen, names, fmt) if story else None
         wanted = build_line_selection(chosen, names)
         check_output([fmt], to_stdout=output is None)
@@ -84,6 +87,7 @@ def timeline(  # noqa: PLR0913 - one parameter an option
             else:
                 found = laid_out(bundles, wanted, **options)
                 shown = should_use_colour(color) and (output is None or color is ColourMode.ALWAYS)
+                names = [name for name in names if name in found.nodes or not INCIDENT_ID.fullmatch(name)]
                 brief = not (chosen.min_severity or chosen.where or chosen.daemon or names)
                 if names and not (found.entries or found.left_out):
                     words.raise_no_match(names)

@@ -11,9 +11,10 @@ import typer
 
 from pcmklog.cli.app import FINE, app, prepare_analysis, report_errors
 from pcmklog.cli.names import complete_name
-from pcmklog.cli.options import ReadOptions, expand_option_groups
+from pcmklog.cli.options import IncidentOption, MomentOption, ReadOptions, expand_option_groups
 from pcmklog.cli.terminal import get_terminal_width, use_pager, write_stdout
-from pcmklog.cli.words import AT, NOUNS, split_arguments
+from pcmklog.cli.words import NOUNS, split_arguments, split_moment
+from pcmklog.query.incident_names import PREFIX, names_incident
 
 INPUT = re.compile(r"(?:\S*/)?pe-(?:input|warn|error)-\d+\S*")
 
@@ -36,6 +37,8 @@ def transition(
         ),
     ],
     *,
+    at: MomentOption = None,
+    incident: IncidentOption = None,
     fmt: Annotated[
         OutputFormat,
         typer.Option(
@@ -50,7 +53,7 @@ def transition(
     Pacemaker's crm_simulate is installed, the node scores.  N is a transition number, pe-input-N or last; times have
     the same format as in `timeline`. Without N or a time, all transitions are listed.  Specify two transitions to see
     what changed between them. pcmklog transition BUNDLE vip shows why a resource was started, stopped or moved; you can
-    also specify a group or a node.
+    also specify a group, a node or an incident.
 
     Exit status: 0 done, 2 the bundle cannot be analysed or has no such transition.
     """
@@ -60,9 +63,13 @@ def transition(
         from pcmklog.query.transitions import text
 
         bundles, rest = split_arguments(words, INPUT)
-        rest = [word for word in rest if word not in NOUNS]
-        rest = ["around", *rest] if rest and AT.fullmatch(rest[0]) else rest
-        wanted = " ".join(rest[rest.index("around") :] if "around" in rest else rest)
+        names, moment = split_moment([word for word in rest if word not in NOUNS], at, incident)
+        if moment is None:
+            wanted = " ".join(names)
+        elif names_incident(moment):
+            wanted = " ".join([*names, PREFIX + moment.removeprefix(PREFIX)])
+        else:
+            wanted = f"around {moment}"
         with prepare_analysis(reading) as options:
             if fmt is OutputFormat.XML:
                 write_stdout(f"{scheduler_input(bundles, wanted, **options)}\n")

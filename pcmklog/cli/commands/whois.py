@@ -9,7 +9,7 @@ import typer
 
 from pcmklog.cli.app import FINE, app, prepare_analysis, report_errors
 from pcmklog.cli.names import complete_name
-from pcmklog.cli.options import ReadOptions, expand_option_groups
+from pcmklog.cli.options import IncidentOption, ReadOptions, expand_option_groups
 from pcmklog.cli.terminal import get_terminal_width, use_pager, write_stdout
 from pcmklog.cli.words import NOUNS, split_arguments
 from pcmklog.model import PcmklogError
@@ -30,6 +30,7 @@ def whois(
         typer.Argument(metavar="BUNDLE NAME", show_default=False, hidden=True, autocompletion=complete_name),
     ],
     *,
+    incident: IncidentOption = None,
     fmt: Annotated[OutputFormat, typer.Option("--format", "-f", help="Output format.")] = OutputFormat.TEXT,
     reading: ReadOptions,
 ) -> int:
@@ -37,14 +38,16 @@ def whois(
 
     pcmklog whois BUNDLE node1
 
-    NAME is a node, one of its addresses or ids, a process id, a resource, a finding (f3), or a startup or shutdown
-    (s3).  The output shows its names, releases, startups, shutdowns, node losses and fencing, where resources ran,
-    findings, and the first and last log line.
+    NAME is a node, one of its addresses or ids, a process id, a resource, a finding (f3), an incident (i1), or a
+    startup or shutdown (s3).  The output shows its names, history and findings, and the first and last log line.
 
     Exit status: 0 done, 2 the bundle cannot be analysed or nothing in it has this name.
     """
     with report_errors(debug=reading.debug):
         bundles, rest = split_arguments(words)
+        if incident and rest:
+            raise PcmklogError(f"Name either {' '.join(rest)} or an incident, not both.")
+        rest = [incident] if incident else rest
         if not rest and len(bundles) > 1:  # a file has this name too
             rest = [str(bundles.pop())]
         if not rest:

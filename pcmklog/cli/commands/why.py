@@ -10,12 +10,12 @@ import typer
 
 from pcmklog.cli.app import FINE, app, prepare_analysis, report_errors
 from pcmklog.cli.names import complete_name
-from pcmklog.cli.options import ReadOptions, expand_option_groups
+from pcmklog.cli.options import IncidentOption, MomentOption, ReadOptions, expand_option_groups
 from pcmklog.cli.terminal import get_terminal_width, use_pager, write_stdout
-from pcmklog.cli.words import AT, NOUNS, split_arguments
+from pcmklog.cli.words import NOUNS, TIMES, split_arguments, split_moment
 from pcmklog.model import PcmklogError
+from pcmklog.query.incident_names import choose_moment
 
-BEFORE_TIME = ("at", "around")
 FILLERS = NOUNS | {"is", "was", "not", "stopped", "down", "running", "promoted", "moved", "restarted", "fenced"}
 
 
@@ -34,9 +34,8 @@ def why(
         typer.Argument(metavar="BUNDLE [RESOURCE|NODE]", show_default=False, hidden=True, autocompletion=complete_name),
     ],
     *,
-    at: Annotated[
-        str | None, typer.Option("--at", metavar="TIME", help="Explain the state at a time or a finding (f3).")
-    ] = None,
+    at: MomentOption = None,
+    incident: IncidentOption = None,
     fmt: Annotated[OutputFormat, typer.Option("--format", "-f", help="Output format.")] = OutputFormat.TEXT,
     reading: ReadOptions,
 ) -> int:
@@ -54,7 +53,7 @@ def why(
         bundles, rest = split_arguments(words)
         if not rest and len(bundles) == 2 and re.fullmatch(r"[\w-]+", str(bundles[1])) and bundles[0].is_file():
             rest = [str(bundles.pop())]  # a file or folder has the name of the resource too
-        name, at = _split_words(rest, at)
+        name, at = _split_words(rest, choose_moment(at, incident))
         from pcmklog.analyze import why as ask
         from pcmklog.query.why.text import render_json, render_text
 
@@ -69,11 +68,9 @@ def why(
 
 def _split_words(words: list[str], at: str | None) -> tuple[str | None, str | None]:
     """Return the name and the time in words such as `is vip stopped at 14:05`."""
-    begin = next((n for n, word in enumerate(words) if word in BEFORE_TIME or (n and AT.fullmatch(word))), len(words))
-    time = " ".join(word for word in words[begin:] if word not in BEFORE_TIME)
-    names = [word for word in words[:begin] if begin == 1 or word not in FILLERS]
+    first = words[:1] if words and words[0] not in TIMES and ":" not in words[0] else []  # a resource may be called f5
+    names, at = split_moment(words, at, begin=len(first))
+    names = [word for word in names if len(names) == 1 or word not in FILLERS]
     if len(names) > 1:
         raise PcmklogError(f"Name one resource or node, not {' and '.join(names)}.")
-    if begin < len(words) and (at or not time):
-        raise PcmklogError("Give one time: pcmklog why BUNDLE vip --at 14:05.")
-    return names[0] if names else None, at or time or None
+    return names[0] if names else None, at

@@ -14,7 +14,6 @@ from pcmklog.cli.fleet.archive import Archive, fetch_rows
 from pcmklog.cli.fleet.cited_lines import SimilarLines
 from pcmklog.cli.fleet.conclusions import format_conclusions
 from pcmklog.cli.fleet.rows import Tables
-from pcmklog.model import PcmklogError
 from pcmklog.report.postmortem.types import CaseNotes
 from pcmklog.report.wording import flatten_text
 
@@ -66,10 +65,6 @@ def find_similar_incidents(  # noqa: PLR0913 - all but three have a default
 
     `error` is what its gravest finding quotes from a log.
     """
-    known = {row["id"] for row in given["incidents"]}
-    if incident not in known:
-        said = f"It has {', '.join(sorted(known))}." if known else "It has none."
-        raise PcmklogError(f"The bundle has no incident {incident}. {said}")
     with archive.reading(given, ["bundles", "incidents", "findings"]) as database:
         if archive.parts:
             database.execute(MARK_REJECTED.format(archive.read_parts("incidents")))

@@ -58,7 +58,11 @@ class Tools:
 
         nodes = [self._find_true_node(node)] if node else []
         wanted = Wanted(since or None, until or None)
-        times = resolve_line_times(self._done.store, self._done.findings, wanted) if since or until else None
+        times = (
+            resolve_line_times(self._done.store, self._done.findings, wanted, self._done.incidents)
+            if since or until
+            else None
+        )
         return (format_hit(hit, contains) for hit in self._search.find(contains, nodes, times))
 
     def show(self, place: str = "", context: int = 5, *, diff: bool = False) -> Iterable[str]:
@@ -99,7 +103,9 @@ class Tools:
         from pcmklog.query.why.bundle import ask_bundle
         from pcmklog.query.why.text import render_text
 
-        found = ask_bundle(self._done.store, self._done.findings, self._restore(name) or None, at or None)
+        found = ask_bundle(
+            self._done.store, self._done.findings, self._restore(name) or None, at or None, self._done.incidents
+        )
         yield render_text(self._clean(found), WIDTH)
 
     def check(self) -> Iterable[str]:

@@ -24,6 +24,11 @@ from pcmklog.incidents.leads.wording import describe_limit
 from pcmklog.incidents.sentences import describe_claim
 from pcmklog.model import SEVERITIES, Finding, PcmklogError
 from pcmklog.query.examined import Examined
+from pcmklog.query.incident_names import (
+    choose_moment,
+    find_incident,
+    names_incident,
+)
 from pcmklog.query.timeline import Wanted, resolve_time_range
 from pcmklog.report.leads import write_lead_rows
 from pcmklog.report.postmortem.anchors import write_heading
@@ -83,12 +88,14 @@ class Choice(NamedTuple):
 
 def choose_subject(done: Examined, name: str | None, wanted: Wanted | None) -> Choice:
     """Return the named incident or finding, the time range, or else the most urgent thing in the bundle."""
+    if wanted and wanted.incident:
+        name, wanted = choose_moment(name, wanted.incident), None
     if wanted and (wanted.since or wanted.until or wanted.around):
         if name:
             raise PcmklogError(f"Name either {name} or a time, not both.")
-        span = resolve_time_range(done.store, done.findings, wanted, of_all_lines=True)
+        span = resolve_time_range(done.store, done.findings, wanted, done.incidents, of_all_lines=True)
         return Choice("span", done.keep_span(*span), span=span)
-    key = (name or "").lower()
+    key = find_incident(done.incidents, name).id if name and names_incident(name) else (name or "").lower()
     if incident := next((one for one in done.incidents if key in ("", one.id, *one.findings)), None):
         return Choice(incident.id, done.keep_incident(incident), incident)
     named = [finding for finding in done.findings if finding.id == key or not (key or finding.severity == "info")]

@@ -4,12 +4,18 @@ from __future__ import annotations
 
 import re
 from collections.abc import Sequence
+from dataclasses import replace
+from fnmatch import fnmatchcase
 from math import inf
 from typing import TYPE_CHECKING, Any
 
 from pcmklog.database.rows import coalesce
 from pcmklog.incidents.findings.evidence import build_evidence_row
 from pcmklog.model import PcmklogError
+from pcmklog.query.incident_names import (
+    choose_moment,
+    means_incident,
+)
 from pcmklog.query.sequences.requests import find_request
 from pcmklog.report import facts, wording
 from pcmklog.report.data.processes import list_processes
@@ -42,25 +48,38 @@ def ask_sequences(done: Examined, report: Report, name: str | None, wanted: Want
     head["unread"] = facts.describe_incompleteness(report)
     if name and name not in nodes and name.lower() in rows:
         if wanted:
-            raise PcmklogError(f"A time range selects from the list, and cannot be used with {name}.")
+            choice = "--node" if wanted.nodes else "A time range"
+            raise PcmklogError(f"{choice} selects from the list, and cannot be used with {name}.")
         return head | _describe_sequence(done, report, rows[name.lower()], entries)
-    if name:
-        node = _resolve_node(done.store, name, nodes, len(rows))
-        entries = [entry for entry in entries if entry["node"] == node]
-    if wanted:
+    if name and means_incident(done.store, done.incidents, name):
+        name, wanted = None, _add_incident(wanted, name)
+    if names := [*filter(None, [name]), *(wanted.nodes if wanted else ())]:
+        chosen = {node for each in names for node in _resolve_nodes(done.store, each, nodes, len(rows))}
+        entries = [entry for entry in entries if entry["node"] in chosen]
+    if wanted and (wanted.since or wanted.until or wanted.around):
         from pcmklog.query.timeline import resolve_time_range  # noqa: PLC0415 - only a time range needs it
 
-        since, until = map(format_iso, resolve_time_range(done.store, done.findings, wanted))
+        since, until = map(format_iso, resolve_time_range(done.store, done.findings, wanted, done.incidents))
         entries = [
             entry for entry in entries if entry["began"] <= until and (entry["ended"] or entry["began"]) >= since
         ]
     return head | {"sequences": add_origins(done.store, entries)}
 
 
-def _resolve_node(store: Store, name: str, nodes: Sequence[str], count: int) -> str:
+def _add_incident(wanted: Wanted | None, name: str) -> Wanted:
+    from pcmklog.query import timeline  # noqa: PLC0415 - only a time range needs it
+
+    wanted = wanted or timeline.Wanted()
+    return replace(wanted, around=choose_moment(name, wanted.around))
+
+
+def _resolve_nodes(store: Store, name: str, nodes: Sequence[str], count: int) -> list[str]:
+    """Return the node of a name, or those that fit one with a star."""
     known = {row.host.lower(): row.node for row in store.table("node_alias")} | {node.lower(): node for node in nodes}
     if name.lower() in known:
-        return str(known[name.lower()])
+        return [str(known[name.lower()])]
+    if "*" in name and (matches := [node for node in nodes if fnmatchcase(node.lower(), name.lower())]):
+        return matches
     if re.fullmatch(r"[sS]\d+", name):
         has = f"s1 to s{count}" if count > 1 else "only s1" if count else "none"
         raise PcmklogError(f"There is no startup or shutdown {name} in this bundle; it has {has}.")

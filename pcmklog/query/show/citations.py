@@ -65,7 +65,7 @@ def choose_file(files: Sequence[StoredFile], name: str, matches: Sequence[Stored
 
 def raise_ambiguity(files: Sequence[StoredFile], name: str, matches: Sequence[StoredFile]) -> NoReturn:
     """Raise the PcmklogError that names the files that a name may mean."""
-    names = [_shorten_path(files, file) for file in matches[:MAX_CANDIDATES]]
+    names = [shorten_path(files, file) for file in matches[:MAX_CANDIDATES]]
     names += [""] * (len(matches) - len(names))
     raise PcmklogError(f"{name} fits several files: {list_first(names, MAX_CANDIDATES)}.")
 
@@ -91,10 +91,10 @@ def _find_nearest(files: Sequence[StoredFile], wanted: list[str]) -> list[str]:
     candidates = [(similar.index(name), file) for name, file in zip(names, files, strict=True) if name in similar]
     folders = {*wanted[:-1]}
     candidates.sort(key=lambda pair: (-len(folders & {pair[1].shown.node, *split_path(pair[1].shown.path)}), pair[0]))
-    return [_shorten_path(files, file) for _, file in candidates[:MAX_NEAREST]]
+    return [shorten_path(files, file) for _, file in candidates[:MAX_NEAREST]]
 
 
-def _shorten_path(files: Sequence[StoredFile], file: StoredFile) -> str:
+def shorten_path(files: Sequence[StoredFile], file: StoredFile) -> str:
     """Return the shortest end of a path, with a folder if it has one, that means this file alone."""
     parts = split_path(file.shown.path)
     named = [other for other in files if other.shown.path.endswith(parts[-1])]

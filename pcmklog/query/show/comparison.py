@@ -36,10 +36,7 @@ def compare_copies(reader: FileReader, copies: Sequence[StoredFile], context: in
     refusal = next(filter(None, map(reader.explain_refusal, copies)), "")
     if refusal and len(copies) > 1 and not all(file.source.digest for file in copies):
         raise PcmklogError(refusal)
-    by_content: dict[Hashable, list[StoredFile]] = defaultdict(list)
-    for file in copies:
-        by_content[file.source.digest or tuple(_read_raw(reader.store, file))].append(file)
-    groups = sorted(by_content.values(), key=len, reverse=True)
+    groups = group_copies(reader.store, copies)
     texts = [] if refusal or len(groups) == 1 else [_read_text(reader, group[0]) for group in groups]
     versions = tuple(
         FileVersion(
@@ -52,10 +49,19 @@ def compare_copies(reader: FileReader, copies: Sequence[StoredFile], context: in
     notes = [refusal] if refusal else [note for text in texts for note in reader.list_notes(text.file, differs=True)]
     if texts and not all(version.hunks for version in versions[1:]):
         notes.append("Copies without a changed line differ in their line ends, or in what was not stored.")
-    return FileComparison(versions, _list_missing(reader, copies), tuple(dict.fromkeys(notes)))
+    return FileComparison(versions, list_missing_nodes(reader, copies), tuple(dict.fromkeys(notes)))
 
 
-def _list_missing(reader: FileReader, copies: Sequence[StoredFile]) -> tuple[str, ...]:
+def group_copies(store: Store, copies: Sequence[StoredFile]) -> list[list[StoredFile]]:
+    """Return the copies by their content, the largest group first."""
+    by_content: dict[Hashable, list[StoredFile]] = defaultdict(list)
+    for file in copies:
+        by_content[file.source.digest or tuple(_read_raw(store, file))].append(file)
+    return sorted(by_content.values(), key=len, reverse=True)
+
+
+def list_missing_nodes(reader: FileReader, copies: Sequence[StoredFile]) -> tuple[str, ...]:
+    """Return the shown names of the nodes that have none of the copies."""
     store = reader.store
     nodes = {row.node for row in store.sources} | {row.name for row in store.table("node")}
     return tuple(reader.clean(sorted(nodes - {None, NOBODY, *(file.node for file in copies)}, key=natural)))

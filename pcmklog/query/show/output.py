@@ -7,7 +7,15 @@ from collections.abc import Iterator, Sequence
 from itertools import islice
 from typing import Any
 
-from pcmklog.query.show.types import BundleFile, DiffLine, FileComparison, FileList, FileText, Shown
+from pcmklog.query.show.types import (
+    BundleFile,
+    ConfigurationListing,
+    DiffLine,
+    FileComparison,
+    FileList,
+    FileText,
+    Shown,
+)
 from pcmklog.report.wording import escape_controls, escape_json_controls, flatten_text, format_count, format_size
 from pcmklog.words import listing
 
@@ -22,6 +30,8 @@ def render_text(shown: Shown) -> Iterator[str]:
     """Yield the text for a terminal or pager."""
     if isinstance(shown, FileList):
         return _join_lines(_format_list(shown.files))
+    if isinstance(shown, ConfigurationListing):
+        return _join_lines(_format_configuration(shown))
     return _join_lines(_format_text(shown) if isinstance(shown, FileText) else _format_comparison(shown))
 
 
@@ -61,6 +71,12 @@ def _format_text(text: FileText) -> Iterator[str]:
         yield f"{'>' if line.is_cited else ' '} {line.number:{width}}  {escape_controls(line.text)}"
         expected = line.number + 1
     yield from map(flatten_text, text.notes)
+
+
+def _format_configuration(configuration: ConfigurationListing) -> Iterator[str]:
+    yield from map(flatten_text, (*configuration.notes, f"From {configuration.path}"))
+    yield ""
+    yield from map(escape_controls, configuration.lines)
 
 
 def _format_comparison(comparison: FileComparison) -> Iterator[str]:

@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Literal, NamedTuple
 
+CONFIGURATION = "config"
+"""The word that stands in the place of a file to ask for a `ConfigurationListing`."""
 Sign = Literal[" ", "-", "+"]
 Remark = Literal["", "hidden", "own"]
 
@@ -73,4 +75,14 @@ class FileComparison(NamedTuple):
     notes: tuple[str, ...]
 
 
-Shown = FileList | FileText | FileComparison
+class ConfigurationListing(NamedTuple):
+    """The configuration in the CIB at `path`; `fit` and `notes` say how well it stands for the time asked for."""
+
+    path: str
+    version: str | None
+    fit: str
+    notes: tuple[str, ...]
+    lines: tuple[str, ...]
+
+
+Shown = FileList | FileText | FileComparison | ConfigurationListing

@@ -5,10 +5,10 @@ from __future__ import annotations
 import re
 from bisect import bisect_right
 from collections.abc import Iterable, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from importlib.resources import files
 from itertools import groupby
-from typing import Any, NamedTuple
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from duckdb import CoalesceOperator as Coalesce
 from duckdb import ColumnExpression as Column
@@ -16,12 +16,22 @@ from duckdb import ConstantExpression as Constant
 from duckdb import DuckDBPyRelation, Expression
 
 from pcmklog.model import Finding, Line, PcmklogError
+from pcmklog.query.incident_names import (
+    choose_moment,
+    date_incident,
+    find_incident,
+    means_incident,
+    names_incident,
+)
 from pcmklog.query.timeline import fields
 from pcmklog.query.timeline.topics import load_topics
 from pcmklog.state.config.changes import read_changes
 from pcmklog.state.nodes.conditions import Condition, track_node_views
 from pcmklog.store import Row, Store
 from pcmklog.words import IN_UTC, Zone
+
+if TYPE_CHECKING:
+    from pcmklog.incidents.grouping import Incident
 
 AROUND_S = 60.0  # what is shown before and after the moment that was asked for
 NOTABLE = ("corosync.ready", "child.forked", "controller.state")
@@ -56,6 +66,18 @@ class Wanted:
     exclude: Sequence[str] = ()
     origins: bool = False  # whether raw lines say where their message comes from
     about: Sequence[str] = ()  # names: what is of such a node, or names one of them
+    grep: Sequence[str] = ()  # regular expressions that all have to match
+
+    @property
+    def incident(self) -> str | None:
+        """The name of the incident, if the time range is that and nothing more."""
+        if self.since or self.until or self.within:
+            return None
+        return self.around if self.around and names_incident(self.around) else None
+
+    def list_words(self) -> list[str | None]:
+        """Return the times and names, any of which may be an incident."""
+        return [self.since, self.until, self.around, *self.about]
 
 
 class TimelineEntry(NamedTuple):
@@ -122,9 +144,12 @@ class Timeline:
         return own[at - 1] if at else None
 
 
-def build_timeline(store: Store, bundle: str, findings: Sequence[Finding], wanted: Wanted) -> Timeline:
+def build_timeline(
+    store: Store, bundle: str, findings: Sequence[Finding], wanted: Wanted, incidents: Sequence[Incident] = ()
+) -> Timeline:
     """Build the timeline of an analysed bundle; raise PcmklogError for an invalid filter or an unknown name."""
-    nodes, since, until = resolve_nodes_and_range(store, findings, wanted)
+    wanted = take_incident_as_time(store, incidents, wanted)
+    nodes, since, until = resolve_nodes_and_range(store, findings, wanted, incidents)
     inside = (Column("ts") >= Constant(since)) & (Column("ts") <= Constant(until))
     inside = inside & Column("node").isin(*map(Constant, nodes))
     for condition in build_filter_conditions(wanted, Coalesce(Column("terms"), Column("text"))):
@@ -171,16 +196,24 @@ def build_filter_conditions(wanted: Wanted, words: Expression) -> list[Expressio
         from pcmklog.query.timeline import filters
 
         found.append(filters.parse_filter(wanted.where))
+    found += map(fields.match_displayed_text, wanted.grep)
     return found + [~fields.match_displayed_text(pattern) for pattern in wanted.exclude]
 
 
+def take_incident_as_time(store: Store, incidents: Sequence[Incident], wanted: Wanted) -> Wanted:
+    """Return the selection with an incident that stands among its names as its time range."""
+    ids = [word for word in wanted.about if means_incident(store, incidents, word)]
+    names = tuple(word for word in wanted.about if word not in ids)
+    return replace(wanted, around=choose_moment(*ids, wanted.around), about=names)
+
+
 def resolve_nodes_and_range(
-    store: Store, findings: Sequence[Finding], wanted: Wanted
+    store: Store, findings: Sequence[Finding], wanted: Wanted, incidents: Sequence[Incident] = ()
 ) -> tuple[tuple[str, ...], float, float]:
     """Return the selected nodes and the start and end of the time range; raise PcmklogError if they are invalid."""
     _prepare(store, findings)
     nodes = resolve_nodes(store.connection.table("entry"), wanted.nodes)
-    return nodes, *resolve_time_range(store, findings, wanted)
+    return nodes, *resolve_time_range(store, findings, wanted, incidents)
 
 
 def _asked(shown: DuckDBPyRelation, query: str) -> list[tuple[Any, ...]]:
@@ -232,11 +265,16 @@ def resolve_nodes(rows: DuckDBPyRelation, wanted: Sequence[str]) -> tuple[str, .
 
 
 def resolve_time_range(
-    store: Store, findings: Sequence[Finding], wanted: Wanted, *, of_all_lines: bool = False
+    store: Store,
+    findings: Sequence[Finding],
+    wanted: Wanted,
+    incidents: Sequence[Incident] = (),
+    *,
+    of_all_lines: bool = False,
 ) -> tuple[float, float]:
     """Return the start and end of the requested time range; raise PcmklogError if it is invalid or has no logs.
 
-    The logs are the events, or with `of_all_lines` whatever any program logged.
+    The logs are the events, or with `of_all_lines` whatever any program logged.  Around an incident is all of it.
     """
     span = store.one(SPAN_OF_LINES if of_all_lines else SPAN)
     if span is None or span.first is None:
@@ -246,12 +284,17 @@ def resolve_time_range(
         return span.first, end
     from pcmklog.query.timeline import time_parser
 
-    known = time_parser.TimeContext(span.first, end, {finding.id: finding.at for finding in findings}, store.zone)
+    known = time_parser.TimeContext(
+        span.first, end, {finding.id: finding.at for finding in findings}, store.zone, incidents
+    )
     since, until = known.first, known.last
     if wanted.around:
-        middle = time_parser.parse_time(wanted.around, known)
+        if names_incident(wanted.around):
+            since, until = date_incident(find_incident(incidents, wanted.around))
+        else:
+            since = until = time_parser.parse_time(wanted.around, known)
         within = time_parser.parse_duration(wanted.within) if wanted.within else AROUND_S
-        since, until = middle - within, middle + within
+        since, until = since - within, until + within
     since = time_parser.parse_time(wanted.since, known) if wanted.since else since
     until = time_parser.parse_time(wanted.until, known) if wanted.until else until
     if since > until and wanted.since and wanted.until:

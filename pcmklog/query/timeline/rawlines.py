@@ -8,18 +8,22 @@ from dataclasses import replace
 from functools import cache, lru_cache
 from itertools import islice
 from math import inf
+from typing import TYPE_CHECKING
 
 from pcmklog.ingest.catalog import Catalog
 from pcmklog.ingest.origins import add_origins
 from pcmklog.ingest.time.raw_lines import CHUNKS_PER_SLICE, RawLine, find_first_and_last, iterate_rows, read_raw_lines
 from pcmklog.model import Finding
 from pcmklog.query.line_copies import CopyCounter
-from pcmklog.query.timeline.entries import Wanted, resolve_nodes, resolve_time_range
+from pcmklog.query.timeline.entries import Wanted, resolve_nodes, resolve_time_range, take_incident_as_time
 from pcmklog.query.timeline.rawfilter import build_line_filter, filter_lines
 from pcmklog.report.wording import escape_controls, flatten_text
 from pcmklog.state.host.logs.all_lines import read_all_lines
 from pcmklog.store import Store
 from pcmklog.words import Zone, local
+
+if TYPE_CHECKING:
+    from pcmklog.incidents.grouping import Incident
 
 __all__ = ["CHUNKS_PER_SLICE", "RawLine", "find_first_and_last", "read_raw_lines", "render", "select_lines"]
 
@@ -30,10 +34,13 @@ union select node from source where role = 'log' and node is not null
 """
 
 
-def select_lines(store: Store, findings: Sequence[Finding], wanted: Wanted) -> Iterator[RawLine]:
+def select_lines(
+    store: Store, findings: Sequence[Finding], wanted: Wanted, incidents: Sequence[Incident] = ()
+) -> Iterator[RawLine]:
     """Return the log lines that match the user's time range, nodes and filters."""
     nodes = resolve_nodes(store.connection.sql(NODES), wanted.nodes) if wanted.nodes else ()
-    since, until = resolve_line_times(store, findings, wanted)
+    wanted = take_incident_as_time(store, incidents, wanted)
+    since, until = resolve_line_times(store, findings, wanted, incidents)
     batches = read_all_lines(store, since, until, nodes)
     found: Iterator[RawLine] = (line for some in batches for line in iterate_rows(some, store.zone))
     if wanted.about:
@@ -43,9 +50,11 @@ def select_lines(store: Store, findings: Sequence[Finding], wanted: Wanted) -> I
     return add_origins(store, Catalog.load(), found) if wanted.origins else found
 
 
-def resolve_line_times(store: Store, findings: Sequence[Finding], wanted: Wanted) -> tuple[float, float]:
+def resolve_line_times(
+    store: Store, findings: Sequence[Finding], wanted: Wanted, incidents: Sequence[Incident] = ()
+) -> tuple[float, float]:
     """Return the user's time range with its open ends: lines may stand before the first event and behind the last."""
-    since, until = resolve_time_range(store, findings, wanted)
+    since, until = resolve_time_range(store, findings, wanted, incidents)
     return since if wanted.since or wanted.around else -inf, until if wanted.until or wanted.around else inf
 
 

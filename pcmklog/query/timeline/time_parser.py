@@ -6,20 +6,28 @@ Where no zone is written, the zone of display is meant (`--display-tz`).
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from datetime import date, datetime, time, timedelta
 from functools import cache
-from typing import NamedTuple
+from typing import TYPE_CHECKING, NamedTuple
 
 import pyparsing as pp
 
 from pcmklog.model import PcmklogError
+from pcmklog.query.incident_names import (
+    PREFIX,
+    date_incident,
+    find_incident,
+)
 from pcmklog.words import Zone, display_zone, local, natural
+
+if TYPE_CHECKING:
+    from pcmklog.incidents.grouping import Incident
 
 DAY = 86400.0
 UNITS = {"ms": 0.001, "s": 1.0, "sec": 1.0, "second": 1.0, "m": 60.0, "min": 60.0, "minute": 60.0,
          "h": 3600.0, "hour": 3600.0, "d": DAY, "day": DAY}  # fmt: skip
-HELP = "write 14:00, 2pm, yesterday 14:00, 2026-11-22 06:59, -2h (before the end), f3 or 10 min before f3"
+HELP = "write 14:00, 2pm, yesterday 14:00, 2026-11-22 06:59, -2h (before the end), f3, i1 or 10 min before f3"
 TIME_OF_DAY = re.compile(
     r"(?P<hour>\d\d?)(?::(?P<minute>\d\d))?(?::(?P<second>\d\d(?:\.\d+)?))?(?: ?(?P<half>[ap]m))?"
     r"(?: ?(?P<zone>Z|UTC|[+-]\d\d:?\d\d))?",
@@ -29,7 +37,7 @@ DAYS_AGO = {"today": 0, "yesterday": 1}
 
 
 class TimeContext(NamedTuple):
-    """What a relative time may refer to: the first and last time of the logs, and the time of each finding.
+    """What a relative time may refer to: the first and last time of the logs, each finding and each incident.
 
     `zone` is that of times which name none; by default the bound one.
     """
@@ -38,6 +46,7 @@ class TimeContext(NamedTuple):
     last: float
     findings: Mapping[str, float | None]
     zone: Zone | None = None
+    incidents: Sequence[Incident] = ()
 
 
 def parse_time(text: str, known: TimeContext) -> float:
@@ -85,12 +94,14 @@ def _grammar() -> pp.ParserElement:
     clock = pp.Regex(rf"{time_of_day}{zone}", re.IGNORECASE)
     word = pp.Regex(rf"(?:today|yesterday)(?: +(?:at +)?{time_of_day}{zone})?(?![a-z])", re.IGNORECASE)
     finding = pp.Regex(r"[fF]\d+")
+    incident = pp.Regex(rf"[iI]\d+|{PREFIX}.*")
     end = pp.one_of("begin end", caseless=True, as_keyword=True)
     point = (
         iso.set_parse_action(lambda t: ("iso", t[0]))
         | clock.set_parse_action(lambda t: ("clock", t[0]))
         | word.set_parse_action(lambda t: ("day", t[0].lower()))
         | finding.set_parse_action(lambda t: ("finding", t[0].lower()))
+        | incident.set_parse_action(lambda t: ("incident", t[0]))
         | end.set_parse_action(lambda t: (t[0].lower(),))
     )
     way = pp.one_of("before after", caseless=True, as_keyword=True)
@@ -109,8 +120,10 @@ def _resolved(found: tuple[object, ...], text: str, known: TimeContext) -> float
             return _resolved(point, text, known) + by
         case ("begin" | "end" as end,):
             return known.first if end == "begin" else known.last
-        case ("finding", str() as name):
-            return _finding(name, known)
+        case ("finding" | "incident" as kind, str() as name):
+            return (
+                _finding(name, known) if kind == "finding" else date_incident(find_incident(known.incidents, name))[0]
+            )
         case ("clock", str() as clock):
             return _last_day(clock, text, known)
         case ("day", str() as words):

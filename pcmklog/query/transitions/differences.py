@@ -6,14 +6,24 @@ import re
 from collections.abc import Sequence
 from dataclasses import replace
 from itertools import product
+from typing import TYPE_CHECKING
 
 from pcmklog.model import Finding, PcmklogError
 from pcmklog.parsers.resource_names import strip_instance
+from pcmklog.query.incident_names import (
+    PREFIX,
+    choose_moment,
+    find_incident,
+    means_incident,
+)
 from pcmklog.query.transitions.scores import simulate_scores
-from pcmklog.query.transitions.select import Plan, Step, find_transitions, match_transitions
+from pcmklog.query.transitions.select import Plan, Step, filter_by_incident, find_transitions, match_transitions
 from pcmklog.state.config.changes import read_changes
 from pcmklog.store import Store
 from pcmklog.words import listing
+
+if TYPE_CHECKING:
+    from pcmklog.incidents.grouping import Incident
 
 # What one node saw of the cluster, and what was asked of each, at two moments.
 STATES = """
@@ -28,12 +38,18 @@ NAMED = re.compile(r"\d+|last|(?:\S*/)?pe-(?:input|warn|error)-\d+\S*")
 OF_THE_CLUSTER = ("members", "quorum", "dc")
 
 
-def select_transitions(store: Store, findings: Sequence[Finding], wanted: str) -> list[Plan]:
-    """Select transitions by number, time or name; given two, return the later with what changed in between."""
-    words = wanted.split()
+def select_transitions(
+    store: Store, findings: Sequence[Finding], wanted: str, incidents: Sequence[Incident] = ()
+) -> list[Plan]:
+    """Select transitions by number, time, incident or name; of two, return the later with what changed in between."""
+    words: list[str] = re.findall(rf"{PREFIX}.*|\S+", wanted)
     if wanted.startswith("around ") or not words:
-        return find_transitions(store, findings, wanted)
+        return find_transitions(store, findings, wanted, incidents)
     every = find_transitions(store, findings, "")
+    if incident := choose_moment(*(word for word in words if means_incident(store, incidents, word))):
+        during = filter_by_incident(every, find_incident(incidents, incident))
+        names = [word for word in words if word != incident]
+        return filter_by_names(store, during, names) if names else during
     if is_resource_or_node(wanted):
         return filter_by_names(store, every, words)
     if len(words) < 2:
@@ -47,7 +63,7 @@ def select_transitions(store: Store, findings: Sequence[Finding], wanted: str) -
 
 
 def is_resource_or_node(wanted: str) -> bool:
-    """Return whether the user's selector names a resource or a node, and not a transition."""
+    """Return whether the user's selector names a resource, a node or an incident, and not a transition."""
     return not wanted.startswith("around ") and not all(NAMED.fullmatch(word) for word in wanted.split())
 
 

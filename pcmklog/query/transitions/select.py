@@ -6,19 +6,29 @@ import re
 from bisect import bisect_right
 from collections.abc import Sequence
 from dataclasses import replace
+from typing import TYPE_CHECKING
 
 from pcmklog.incidents.diagnosis.plans import NOTHING, Plan, Step, add_placement_reasons, list_plans
 from pcmklog.model import Finding, PcmklogError
+from pcmklog.query.incident_names import (
+    date_incident,
+)
 from pcmklog.query.timeline import time_parser
 from pcmklog.query.transitions.scores import simulate_scores
 from pcmklog.store import Store
 
-__all__ = ["NOTHING", "Plan", "Step", "find_transitions", "match_transitions"]
+if TYPE_CHECKING:
+    from pcmklog.incidents.grouping import Incident
 
+__all__ = ["NOTHING", "Plan", "Step", "filter_by_incident", "find_transitions", "match_transitions"]
+
+SLACK_S = 1.0  # timestamps of whole seconds
 SPAN = "select min(ts) as first, max(ts) as last from event"
 
 
-def find_transitions(store: Store, findings: Sequence[Finding], wanted: str) -> list[Plan]:
+def find_transitions(
+    store: Store, findings: Sequence[Finding], wanted: str, incidents: Sequence[Incident] = ()
+) -> list[Plan]:
     """Return all transitions in chronological order, or those with a number or `around` a time, with scores.
 
     Raises PcmklogError where there is none.
@@ -32,7 +42,7 @@ def find_transitions(store: Store, findings: Sequence[Finding], wanted: str) -> 
         span = store.one(SPAN)
         assert span is not None
         known = time_parser.TimeContext(
-            span.first, span.last, {finding.id: finding.at for finding in findings}, store.zone
+            span.first, span.last, {finding.id: finding.at for finding in findings}, store.zone, incidents
         )
         chosen = _around(found, time_parser.parse_time(wanted.removeprefix("around ").strip(), known))
     else:
@@ -54,6 +64,16 @@ def match_transitions(found: Sequence[Plan], wanted: str) -> list[Plan]:
         numbers = ", ".join(dict.fromkeys(plan.number for plan in found[:12]))
         raise PcmklogError(f"There is no transition {wanted}; there are {numbers}{' ...' if len(found) > 12 else ''}.")
     return chosen
+
+
+def filter_by_incident(found: Sequence[Plan], incident: Incident) -> list[Plan]:
+    """Return the transitions that planned something during an incident, and the last one before it."""
+    began, ended = date_incident(incident)
+    acting = [plan for plan in found if plan.actions]
+    earlier = [plan for plan in acting if plan.ts < began]
+    if chosen := earlier[-1:] + [plan for plan in acting if began <= plan.ts <= ended + SLACK_S]:
+        return chosen
+    raise PcmklogError(f"Nothing was planned before or during {incident.id}: the logs of the DC may be missing.")
 
 
 def _around(found: Sequence[Plan], moment: float) -> list[Plan]:

@@ -4,12 +4,20 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from math import inf
+from typing import TYPE_CHECKING
 
 from pcmklog.model import Finding, PcmklogError
-from pcmklog.query.timeline import time_parser
+from pcmklog.query.incident_names import (
+    choose_moment,
+    date_incident,
+    find_incident,
+    means_incident,
+    names_incident,
+)
+from pcmklog.query.timeline.moments import resolve_moment
 from pcmklog.query.why.carried import add_later_places, carry_forward, describe_places
 from pcmklog.query.why.chains import Chains, Json, format_time
-from pcmklog.query.why.incident import describe_last_incident
+from pcmklog.query.why.incident import describe_incident, describe_last_incident
 from pcmklog.query.why.past import explain_past
 from pcmklog.query.why.present import explain_present, list_names, make_answer, refuse_name, resolve_name
 from pcmklog.query.why.shown import NEEDS_CIB, NO_GROUPS, explain_shown, list_shown_names
@@ -28,18 +36,24 @@ from pcmklog.state.placement.history import (
 from pcmklog.state.resources.tables import index_services
 from pcmklog.store import Store
 
+if TYPE_CHECKING:
+    from pcmklog.incidents.grouping import Incident
+
 MAX_FINDINGS = 6
 MAX_TRIED = 8  # CIBs, where the newest are damaged or lack the name
-SPAN = "select min(ts) as first, max(ts) as last from event"
 NO_CIB = (
     "The bundle has no CIB{when}, so constraints, meta attributes and node attributes are not known. Send the output "
     "of `cibadmin --query` and the files in /var/lib/pacemaker/pengine of the DC."
 )
 
 
-def ask_bundle(store: Store, findings: Sequence[Finding], name: str | None, at: str | None) -> Json:
+def ask_bundle(
+    store: Store, findings: Sequence[Finding], name: str | None, at: str | None, incidents: Sequence[Incident] = ()
+) -> Json:
     """Return the answer for a resource, a node or, without a name, the whole cluster; `at` is a time as typed."""
-    ts = _parse_time(store, findings, at) if at else None
+    if name and means_incident(store, incidents, name):
+        name, at = None, choose_moment(name, at)
+    ts, incident = _resolve_time(store, findings, incidents, at)
     answer = make_answer(None, store.zone.name)
     chosen, placement = _choose_input(store, ts, name, answer["notes"])
     services, nodes = store.table("service"), [row.name for row in store.table("node")]
@@ -65,7 +79,9 @@ def ask_bundle(store: Store, findings: Sequence[Finding], name: str | None, at: 
     node = subject if subject in nodes or (placement and subject in placement.nodes) else None
     explain_past(answer, store, units if subject else None, node, inf if ts is None else ts)
     answer["findings"] = _list_findings(store, findings, {subject, *units}, node, ts) if subject else []
-    if units or node or not subject:
+    if incident:
+        answer["incident"] = describe_incident(store, findings, incidents, incident)
+    elif units or node or not subject:
         answer["incident"] = describe_last_incident(store, findings, units, node, ts)
     answer["unread"] = describe_incompleteness(store)
     return answer
@@ -102,18 +118,16 @@ def _explain_without_status(answer: Json, store: Store, units: Sequence[str], ts
         explain_shown(answer, store, units)
 
 
-def _parse_time(store: Store, findings: Sequence[Finding], text: str) -> float:
-    times = [each.ts for each in list_inputs(store) if each.ts and each.is_exact]
-    times += [ts for row in store.rows(SPAN) for ts in (row.first, row.last) if ts]
-    if not times:
-        raise PcmklogError("Nothing in the bundle has a time, so --at cannot be used.")
-    known = time_parser.TimeContext(min(times), max(times), {each.id: each.at for each in findings}, store.zone)
-    ts = time_parser.parse_time(text, known)
-    if ts < int(known.first):
-        raise PcmklogError(
-            f"The bundle begins later, at {time_parser.format_time(known.first, store.zone)} {store.zone.name}."
-        )
-    return ts
+def _resolve_time(
+    store: Store, findings: Sequence[Finding], incidents: Sequence[Incident], at: str | None
+) -> tuple[float | None, Incident | None]:
+    """Return the time of the answer, and the incident that `at` names: only its end has all that happened in it."""
+    if not at:
+        return None, None
+    if not names_incident(at):
+        return resolve_moment(store, findings, incidents, at), None
+    incident = find_incident(incidents, at)
+    return None if incident.began is None else date_incident(incident)[1], incident
 
 
 def _choose_input(

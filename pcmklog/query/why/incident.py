@@ -1,4 +1,4 @@
-"""The chain of the last incident that hit a resource or node, as the post-mortem has it."""
+"""The chain of an incident, or of the last that hit a resource or node, as the post-mortem has it."""
 
 from __future__ import annotations
 
@@ -37,11 +37,19 @@ def describe_last_incident(
     own = [one for one in begun if _concerns(one, by_id, resources, node)]
     if not own:
         return None
-    with shown_in(store.zone):
-        report = explain_incident(store, max(own, key=lambda one: one.began or inf), incidents, findings)
-        written = write_incident(report, write_headline(report), 1, None, is_alone=True)
-    if not (written["trigger"] or written["cause"]):
+    chain = describe_incident(store, findings, incidents, max(own, key=lambda one: one.began or inf))
+    return chain if chain and (chain["trigger"] or chain["cause"]) else None
+
+
+def describe_incident(
+    store: Store, findings: Sequence[Finding], incidents: Sequence[Incident], incident: Incident
+) -> Json | None:
+    """Return the chain of one of the incidents; None in a bundle of several clusters."""
+    if list_clusters(store):
         return None
+    with shown_in(store.zone):
+        report = explain_incident(store, incident, incidents, findings)
+        written = write_incident(report, write_headline(report), 1, None, is_alone=True)
     head = {"id": written["id"], "finding": report.headline.finding.id, "title": written["title"]["text"]}
     return {**head, **{key: value for key, value in written.items() if key in (*PARTS, *STEPS)}}
 

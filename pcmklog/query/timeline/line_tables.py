@@ -1,0 +1,50 @@
+"""Write log lines, or their counts, as JSON or CSV, in pieces, since there can be millions."""
+
+from __future__ import annotations
+
+import csv
+import io
+import json
+from collections.abc import Iterable, Iterator, Sequence
+from itertools import chain, islice
+
+from pcmklog.ingest.time.raw_lines import RawLine
+from pcmklog.query.timeline.counts import count_lines, parse_interval
+from pcmklog.report.wording import escape_csv_cell, escape_json_controls
+from pcmklog.words import format_iso
+
+SCHEMA = "pcmklog.lines/1"
+PIECE_ROWS = 500
+Rows = Iterator[Sequence[object]]
+
+
+def render_line_table(lines: Iterable[RawLine], fmt: str, span: str | None = None) -> Iterator[str]:
+    """Yield the lines as `json` or `csv`; with a `span`, how many each node has in each such interval."""
+    rows: Rows
+    if span:
+        counts, _ = count_lines(lines, parse_interval(span))
+        key, heads = "counts", ["at", "node", "count"]
+        rows = ((format_iso(at), node, count) for (at, node), count in sorted(counts.items()))
+    else:
+        key, heads = "lines", ["at", "node", "file", "line", "text", "origin"]
+        rows = (
+            (format_iso(line.ts), line.node, line.file, line.line, line.text, line.origin or None) for line in lines
+        )
+    return _write_json(key, heads, rows) if fmt == "json" else _write_csv(chain([heads], rows))
+
+
+def _write_json(key: str, heads: Sequence[str], rows: Rows) -> Iterator[str]:
+    yield f'{{"schema": "{SCHEMA}", "{key}": ['
+    separator = "\n "
+    while piece := [*islice(rows, PIECE_ROWS)]:
+        objects = (json.dumps(dict(zip(heads, row, strict=True)), ensure_ascii=False) for row in piece)
+        yield separator + escape_json_controls(",\n ".join(objects))
+        separator = ",\n "
+    yield "\n]}\n"
+
+
+def _write_csv(rows: Rows) -> Iterator[str]:
+    while piece := [*islice(rows, PIECE_ROWS)]:
+        text = io.StringIO()
+        csv.writer(text, lineterminator="\n").writerows(map(escape_csv_cell, row) for row in piece)
+        yield text.getvalue()
