@@ -15,11 +15,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any, Unpack
 
 from pcmklog.model import READ_ERROR, PcmklogError
-from pcmklog.query.incident_names import (
-    means_incident,
-    mentions_incident,
-    names_incident,
-)
+from pcmklog.query.incident_names import means_incident, mentions_incident, names_incident
 from pcmklog.query.options import Options, warn_of_unknown_options
 from pcmklog.report.data.types import Report
 

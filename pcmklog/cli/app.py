@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, Annotated, Any, NoReturn
 import typer
 
 from pcmklog import __version__
-from pcmklog.cli.arguments import BriefGroup, BriefTyper
+from pcmklog.cli.arguments import BriefTyper, ProgramGroup
 from pcmklog.cli.options import FilterOptions, NodeRangeOptions, ReadOptions, TimeRangeOptions
 from pcmklog.cli.progress import show_progress
 from pcmklog.cli.terminal import write_stdout
@@ -40,7 +40,7 @@ COMPLETED: dict[str, Any] = {"rich_markup_mode": None, "pretty_exceptions_enable
 PLAIN: dict[str, Any] = COMPLETED | {"add_completion": False}
 HELP = {"help_option_names": ["-h", "--help"]}
 
-app = BriefTyper(name="pcmklog", cls=BriefGroup, context_settings=HELP, **COMPLETED)
+app = BriefTyper(name="pcmklog", cls=ProgramGroup, context_settings=HELP, **COMPLETED)
 
 
 class HandledKeyboardInterrupt(KeyboardInterrupt):

@@ -20,11 +20,12 @@ class BriefCommand(BriefHelpMixin, TyperCommand):
 class BriefGroup(BriefHelpMixin, TyperGroup):
     """A typer group of commands with a short help."""
 
-    def format_commands(self, ctx: Any, formatter: Any) -> None:
+
+class ProgramGroup(BriefGroup):
+    """The group of the program's own commands."""
+
+    def format_commands(self, ctx: Any, formatter: Any) -> None:  # noqa: ARG002 - typer passes it
         """Write the program's commands by group; the group has a column, since headings would not fit on a screen."""
-        if ctx.parent is not None:
-            super().format_commands(ctx, formatter)
-            return
         formatter.write("\n")
         for group, names in GROUPS.items():
             for name in names:

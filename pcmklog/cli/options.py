@@ -18,9 +18,7 @@ import typer
 
 from pcmklog.cli.names import complete_name
 from pcmklog.model import PcmklogError
-from pcmklog.query.incident_names import (
-    PREFIX,
-)
+from pcmklog.query.incident_names import PREFIX
 
 Command = Callable[..., Any]
 

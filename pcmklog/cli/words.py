@@ -11,10 +11,7 @@ from typing import Any, NoReturn, TypeVar
 from pcmklog.cli.options import IncidentRangeOptions, TimeRangeOptions
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import PcmklogError
-from pcmklog.query.incident_names import (
-    INCIDENT_ID,
-    choose_moment,
-)
+from pcmklog.query.incident_names import INCIDENT_ID, choose_moment
 
 Range = TypeVar("Range", bound=TimeRangeOptions)
 TIMES = {"around": "around", "at": "around", "since": "since", "from": "since", "until": "until", "to": "until"}
@@ -109,10 +106,11 @@ def split_moment(words: Sequence[str], *options: str | None, begin: int = 0) -> 
     """
     for place, word in enumerate(words[begin:], begin):
         if TIMES.get(word) == "around":
-            if not words[place + 1 :]:
+            time = " ".join(later for later in words[place:] if TIMES.get(later) != "around")
+            if not time:
                 raise PcmklogError(f"There is no time behind `{word}`: write `{word} 10:56` or `{word} f1`.")
-            return [*words[:place]], choose_moment(" ".join(words[place + 1 :]), *options)
-        if AT.fullmatch(word) or (place and INCIDENT_ID.fullmatch(word)):
+            return [*words[:place]], choose_moment(time, *options)
+        if AT.fullmatch(word) or (0 < place == len(words) - 1 and INCIDENT_ID.fullmatch(word)):
             return [*words[:place]], choose_moment(" ".join(words[place:]), *options)
     return [*words], choose_moment(*options)
 

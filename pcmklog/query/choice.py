@@ -10,9 +10,7 @@ from pcmklog.incidents.window import Window
 from pcmklog.model import PcmklogError
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.query.examined import Examined
-from pcmklog.query.incident_names import (
-    find_incident,
-)
+from pcmklog.query.incident_names import find_incident
 from pcmklog.query.timeline import Wanted, resolve_time_range
 from pcmklog.state.placement.history import find_input, load_cib
 from pcmklog.words import list_first, natural

@@ -9,9 +9,7 @@ from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.sentences import describe_claim
 from pcmklog.model import PcmklogError
 from pcmklog.query.examined import Examined
-from pcmklog.query.incident_names import (
-    find_incident,
-)
+from pcmklog.query.incident_names import find_incident
 from pcmklog.report import json_view
 from pcmklog.report.markdown.markup import escape_markdown
 from pcmklog.report.markdown.timeline import write_timeline_blocks

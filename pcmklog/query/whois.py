@@ -16,9 +16,7 @@ from pcmklog.incidents.outage_sentences import describe_length, format_downtime
 from pcmklog.ingest.time.raw_lines import RawLine, find_first_and_last
 from pcmklog.model import Finding, Line, PcmklogError
 from pcmklog.query.examined import Examined
-from pcmklog.query.incident_names import (
-    find_incident,
-)
+from pcmklog.query.incident_names import find_incident
 from pcmklog.rules.advice.render import print_steps
 from pcmklog.state.fencing.requests import DONE_OUTCOMES
 from pcmklog.state.nodes.absences import describe_return, find_absence

@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING
 from pcmklog.model import FENCE_SECRET
 from pcmklog.parsers.shells.names import is_made_up_id
 from pcmklog.report.privacy.secrets.bundle_secrets import collect_secrets
-from pcmklog.report.privacy.secrets.masking import HIDDEN, Masker, is_secret
+from pcmklog.report.privacy.secrets.masking import HIDDEN, Masker, is_secret, masked
 from pcmklog.report.privacy.secrets.patterns import names_file
 from pcmklog.report.wording import format_count
 from pcmklog.state.config.in_force import SavedConfiguration, find_configuration
@@ -273,7 +273,10 @@ class _Writer:
 
 @lru_cache(4096)
 def _is_secret_name(name: str) -> bool:
-    return is_secret(name) or re.fullmatch(FENCE_SECRET, name) is not None
+    """Return whether a name marks a secret; in the XML, more names do than before an equals sign."""
+    if is_secret(name) or re.fullmatch(FENCE_SECRET, name):
+        return True
+    return HIDDEN in masked(f'<nvpair name="{name}" value="sample"/>')
 
 
 def _split_id(element: Element) -> tuple[str, dict[str, str]]:

@@ -75,7 +75,8 @@ def test_an_incident_beside_another_moment_is_refused(tmp_path, words, options):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("command", COMMANDS, ids=" ".join)
-def test_an_incident_is_named_alike(run, read_once, command):
+@pytest.mark.usefixtures("read_once")
+def test_an_incident_is_named_alike(run, command):
     name, *options = command
     bare, unknown = (run(name, MASKED, *options, *words) for words in (["i1"], ["--incident", "i9"]))
     assert bare.stdout

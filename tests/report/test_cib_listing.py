@@ -70,6 +70,8 @@ def test_a_resource_comes_with_what_encloses_it_and_the_constraints_on_these(sto
         ("passwd", "tulip"),
         ("pasword", "a 'b\" tulip"),
         ("snmp_priv_passwd", "a\ntulip"),
+        ("repl_pw", "4711"),
+        ("token_file", "tulip"),
         ("community", "tulip"),
         ("passwd_script", "/bin/echo tulip"),
         ("options", '--user=a --password="b tulip"'),

@@ -19,10 +19,7 @@ from pcmklog.cli.outputs import protect_inputs
 from pcmklog.cli.progress import show_progress
 from pcmklog.cli.terminal import get_terminal_width, write_stdout
 from pcmklog.model import PcmklogError
-from pcmklog.query.incident_names import (
-    INCIDENT_ID,
-    find_incident,
-)
+from pcmklog.query.incident_names import INCIDENT_ID, find_incident
 
 if TYPE_CHECKING:
     from pcmklog.cli.fleet.sources import BundleSource

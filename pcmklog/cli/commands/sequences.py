@@ -13,10 +13,7 @@ from pcmklog.cli.options import NamedArgument, NodeRangeOptions, ReadOptions, ex
 from pcmklog.cli.terminal import get_terminal_width, use_pager, write_stdout
 from pcmklog.cli.words import parse_arguments
 from pcmklog.model import PcmklogError
-from pcmklog.query.incident_names import (
-    INCIDENT_ID,
-    choose_moment,
-)
+from pcmklog.query.incident_names import INCIDENT_ID, choose_moment
 
 
 class OutputFormat(StrEnum):

@@ -25,9 +25,7 @@ from pcmklog.cli.outputs import choose_file_mode, list_input_paths, protect_inpu
 from pcmklog.cli.terminal import get_terminal_width, should_use_colour, use_pager, write_stdout
 from pcmklog.database import atomic_write
 from pcmklog.model import PcmklogError
-from pcmklog.query.incident_names import (
-    INCIDENT_ID,
-)
+from pcmklog.query.incident_names import INCIDENT_ID
 
 if TYPE_CHECKING:
     from pcmklog.query.options import Options

@@ -24,11 +24,7 @@ from pcmklog.incidents.leads.wording import describe_limit
 from pcmklog.incidents.sentences import describe_claim
 from pcmklog.model import SEVERITIES, Finding, PcmklogError
 from pcmklog.query.examined import Examined
-from pcmklog.query.incident_names import (
-    choose_moment,
-    find_incident,
-    names_incident,
-)
+from pcmklog.query.incident_names import choose_moment, find_incident, names_incident
 from pcmklog.query.timeline import Wanted, resolve_time_range
 from pcmklog.report.leads import write_lead_rows
 from pcmklog.report.postmortem.anchors import write_heading

@@ -12,10 +12,7 @@ from typing import TYPE_CHECKING, Any
 from pcmklog.database.rows import coalesce
 from pcmklog.incidents.findings.evidence import build_evidence_row
 from pcmklog.model import PcmklogError
-from pcmklog.query.incident_names import (
-    choose_moment,
-    means_incident,
-)
+from pcmklog.query.incident_names import choose_moment, means_incident
 from pcmklog.query.sequences.requests import find_request
 from pcmklog.report import facts, wording
 from pcmklog.report.data.processes import list_processes

@@ -16,13 +16,7 @@ from duckdb import ConstantExpression as Constant
 from duckdb import DuckDBPyRelation, Expression
 
 from pcmklog.model import Finding, Line, PcmklogError
-from pcmklog.query.incident_names import (
-    choose_moment,
-    date_incident,
-    find_incident,
-    means_incident,
-    names_incident,
-)
+from pcmklog.query.incident_names import choose_moment, date_incident, find_incident, means_incident, names_incident
 from pcmklog.query.timeline import fields
 from pcmklog.query.timeline.topics import load_topics
 from pcmklog.state.config.changes import read_changes

@@ -14,11 +14,7 @@ from typing import TYPE_CHECKING, NamedTuple
 import pyparsing as pp
 
 from pcmklog.model import PcmklogError
-from pcmklog.query.incident_names import (
-    PREFIX,
-    date_incident,
-    find_incident,
-)
+from pcmklog.query.incident_names import PREFIX, date_incident, find_incident
 from pcmklog.words import Zone, display_zone, local, natural
 
 if TYPE_CHECKING:

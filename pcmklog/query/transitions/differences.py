@@ -10,12 +10,7 @@ from typing import TYPE_CHECKING
 
 from pcmklog.model import Finding, PcmklogError
 from pcmklog.parsers.resource_names import strip_instance
-from pcmklog.query.incident_names import (
-    PREFIX,
-    choose_moment,
-    find_incident,
-    means_incident,
-)
+from pcmklog.query.incident_names import PREFIX, choose_moment, find_incident, means_incident
 from pcmklog.query.transitions.scores import simulate_scores
 from pcmklog.query.transitions.select import Plan, Step, filter_by_incident, find_transitions, match_transitions
 from pcmklog.state.config.changes import read_changes

@@ -10,9 +10,7 @@ from typing import TYPE_CHECKING
 
 from pcmklog.incidents.diagnosis.plans import NOTHING, Plan, Step, add_placement_reasons, list_plans
 from pcmklog.model import Finding, PcmklogError
-from pcmklog.query.incident_names import (
-    date_incident,
-)
+from pcmklog.query.incident_names import date_incident
 from pcmklog.query.timeline import time_parser
 from pcmklog.query.transitions.scores import simulate_scores
 from pcmklog.store import Store

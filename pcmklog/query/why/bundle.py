@@ -7,13 +7,7 @@ from math import inf
 from typing import TYPE_CHECKING
 
 from pcmklog.model import Finding, PcmklogError
-from pcmklog.query.incident_names import (
-    choose_moment,
-    date_incident,
-    find_incident,
-    means_incident,
-    names_incident,
-)
+from pcmklog.query.incident_names import choose_moment, date_incident, find_incident, means_incident, names_incident
 from pcmklog.query.timeline.moments import resolve_moment
 from pcmklog.query.why.carried import add_later_places, carry_forward, describe_places
 from pcmklog.query.why.chains import Chains, Json, format_time
