@@ -14,8 +14,8 @@ from typing import TYPE_CHECKING, Annotated, Any, NoReturn
 import typer
 
 from pcmklog import __version__
-from pcmklog.cli.arguments import BriefGroup, BriefTyper
-from pcmklog.cli.options import FilterOptions, ReadOptions, TimeRangeOptions
+from pcmklog.cli.arguments import BriefTyper, ProgramGroup
+from pcmklog.cli.options import FilterOptions, NodeRangeOptions, ReadOptions, TimeRangeOptions
 from pcmklog.cli.progress import show_progress
 from pcmklog.cli.terminal import write_stdout
 from pcmklog.model import Given, PcmklogError, interrupted
@@ -40,7 +40,7 @@ COMPLETED: dict[str, Any] = {"rich_markup_mode": None, "pretty_exceptions_enable
 PLAIN: dict[str, Any] = COMPLETED | {"add_completion": False}
 HELP = {"help_option_names": ["-h", "--help"]}
 
-app = BriefTyper(name="pcmklog", cls=BriefGroup, context_settings=HELP, **COMPLETED)
+app = BriefTyper(name="pcmklog", cls=ProgramGroup, context_settings=HELP, **COMPLETED)
 
 
 class HandledKeyboardInterrupt(KeyboardInterrupt):
@@ -170,15 +170,16 @@ def build_line_selection(chosen: FilterOptions, names: Sequence[str] = (), *, or
 
 
 def build_time_selection(window: TimeRangeOptions) -> Wanted | None:
-    """Convert the options for the time range to a selection; return None for the whole of the logs."""
-    if window == TimeRangeOptions():
+    """Convert the options for the time range and nodes to a selection; return None for the whole of the logs."""
+    if window == type(window)():
         return None
     from pcmklog.query.timeline import Wanted
 
     if window.within and not window.around:
-        message = "--within needs --around with a time or a finding."
+        message = "--within needs --around with a time, a finding or an incident."
         raise PcmklogError(message)
-    return Wanted(window.since, window.until, window.around, window.within)
+    nodes = window.node if isinstance(window, NodeRangeOptions) else ()
+    return Wanted(window.since, window.until, window.around, window.within, nodes)
 
 
 def print_remark(sentence: str) -> None:
