@@ -13,7 +13,6 @@ from typing import Any
 
 from pcmklog.model import PcmklogError
 from pcmklog.report.data.types import Report
-from pcmklog.words import join_first
 
 SAME = ("name", "files", "bytes")
 """What tells one bundle from another, of the report's key `bundle`."""
@@ -21,7 +20,6 @@ BEGIN = 16_384
 """Bytes at the begin of a report in which its bundle is named."""
 IN_HTML = re.compile(r'<meta name="pcmklog-bundle" content="([^"]*)">')
 IN_JSON = re.compile(r'"bundle": (?={)')
-MAX_NAMED_APPLICATIONS = 2
 
 
 def check_writable(folder: Path) -> str:
@@ -62,18 +60,6 @@ def choose_file_stem(
 def identify_bundle(report: Report) -> list[Any]:
     """Return the values that distinguish a report's bundle from other bundles."""
     return [report["bundle"].get(key) for key in SAME]
-
-
-def describe_application_logs(report: Report) -> str:
-    """Return one line on the applications that the HTML page quotes, and how to leave them out."""
-    from pcmklog.report.wording import flatten_text
-
-    applications = report["applications"]
-    names = (name for log in applications["logs"] for name in log["programs"] or [Path(log["file"]).name])
-    named = flatten_text(join_first([*dict.fromkeys(names)], MAX_NAMED_APPLICATIONS))
-    if applications["only_evidence"]:
-        return f"Of applications the page has only the evidence: {named}"
-    return f"The HTML quotes {named}; --no-application-lines limits that."
 
 
 def _bundle_of(path: Path) -> list[Any] | None:

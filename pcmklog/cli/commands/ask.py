@@ -246,7 +246,7 @@ def _write_results(
             print_remark(f"The notes are in {wanted}.notes.md.")
         return
     if not (reading.quiet or CLOSED):
-        write_stdout(f"{render_summary(report, writing.color).rstrip()}\n\n")
+        write_stdout(f"{render_summary(report, writing.color).rstrip()}\n")
         write_stdout(f"Notes: {wanted}.notes.md (to edit, for analyze --notes)\n" if notes else "")
     written = save_reports(report, formats, wanted, list_input_paths(bundles, reading), reading)
     if writing.show:

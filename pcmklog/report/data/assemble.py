@@ -191,6 +191,8 @@ def _add_meanings(
     postmortem["known_problems"] = list_known_problems(answers, incidents)
     if paste:
         postmortem["paste"] = paste
+        if paste["service"] and not paste["status"] and not any(row["node"] for row in paste["quoted"]):
+            postmortem["summary"] = []  # it would say that there is no log
 
 
 def _explain_excerpt(store: Store, answers: Sequence[LineAnswer], incidents: Sequence[IncidentReport]) -> Paste | None:

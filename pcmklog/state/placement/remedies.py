@@ -18,8 +18,7 @@ SAFE_NAME = re.compile(r"#?\w[\w.:-]*", re.ASCII)
 MAX_PEERS = 2
 CLEARED, ENABLED, MANAGED = "@goal failure-cleared", "@goal resource-enabled", "@goal maintenance-ended"
 AGENT_ATTRIBUTE = (
-    "[reads] Do not change the rule or its attribute, which seems to be an agent's. Read in the agent's log why it has "
-    "this value"
+    "[reads] Do not change the rule or its attribute, which seems to be an agent's. Find out why it has this value"
 )
 OUTDATED = "DRBD set this constraint when a copy was outdated; removing it after the resync takes an unfence handler."
 # By kind: the sentence, and the command with the arguments that it takes.
@@ -36,7 +35,7 @@ STEPS: dict[str, tuple[str, ...]] = {
     ),
     "no-promotion-score": (
         (
-            "[reads] Only the agent sets the score: check its log to see why it does not trust any copy, "
+            "[reads] Only the agent sets the score: find out why it does not trust any copy, "
             "and compare its node attributes"
         ),
         "@show-attributes",

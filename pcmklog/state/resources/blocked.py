@@ -328,6 +328,9 @@ class _Finder:
             if not self.has_logs:
                 return True
         since, until = (outage.began - SAME_TIME_S, outage.ended or inf) if outage else (-inf, inf)
+        if outage:  # a failure from which the resource has recovered did not begin this outage
+            ends = (row.ended for row in self.outages if (row.resource, row.role) == (name, outage.role) and row.ended)
+            since = max([since, *(end - SLACK_S for end in ends if end < outage.began - SLACK_S)])
         logged = (one for one in find_failures(self.store) if not one.is_before_logs)
         return any(strip_instance(one.rsc) == name and since <= (one.ts or 0) <= until for one in logged)
 

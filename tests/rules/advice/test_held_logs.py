@@ -22,7 +22,7 @@ OTHER_LOGS = re.compile(
     r"BMC|hypervisor|management board|(?:audit|change|redo|binary|relay|device's own|access) log|log service|tc\.log|"
     r"another log|which logs exist|logs so much|last log line|logs nothing|/var/log|folder logs|that log has expired|"
     r"the logs in it|whether it got the request|log of the container|on the primary|primary's log|both servers|"
-    r"logs on all nodes|sapstartsrv\.log|split brain in the kernel log|On the lost node"
+    r"logs on all nodes|sapstartsrv\.log|split brain in the kernel log"
 )
 """Logs that no mark stands for (of other machines or of all boots), and sentences that only mention a log."""
 
@@ -34,7 +34,6 @@ def render(template, *held):
 
 def list_all_steps():
     tables = (path for path in SOURCES if path.suffix == ".toml" and path.name != "guides.toml")
-    tables = (path for path in tables if "software" not in path.parts)
     texts = {*templates(), *(text for path in tables for text in list_strings(tomllib.loads(path.read_text("utf-8"))))}
     return sorted({step for text in texts for step in split_template(text) if any(list_marks(step)) or "\n@" in step})
 
