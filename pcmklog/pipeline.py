@@ -31,7 +31,7 @@ from pcmklog.model import INTERNAL_ERROR, Bundle, Finding, Given, PcmklogError
 from pcmklog.query.examined import Examined
 from pcmklog.query.key_options import list_message_folders
 from pcmklog.query.options import Options, warn_of_unknown_options
-from pcmklog.query.page_data import PageData
+from pcmklog.query.page.data import PageData
 from pcmklog.report.data import assemble
 from pcmklog.report.data.lines.applications import list_quoted_lines, mask_application_lines, mask_quoted_lines
 from pcmklog.report.data.types import Report
@@ -322,9 +322,9 @@ def assemble_in_steps(
     """
     done = explain(done) if done.whole else done  # that may add findings
     page = PageData(done, clean, application_lines=application_lines, with_helpers=with_helpers)
-    with shown_in(done.store.zone), page.prepare_masks():
+    with shown_in(done.store.zone), page.prepare_lines():
         reports = explain(done).reports or ()
-    with shown_in(done.store.zone), page.prepare_lines(reports):
+    with shown_in(done.store.zone), page.prepare_events():
         build = partial(
             assemble.build_report_data,
             done.store, done.bundle, done.checks, done.findings, done.parts, reports,
@@ -348,7 +348,7 @@ def assemble_in_steps(
     cited = (line["file"] for line in list_quoted_lines(result["postmortem"]))
     result["postmortem"]["short_paths"] = [*list_short_paths(done.store.sources, cited)]
     report = clean.report(result) if clean else result
-    return cast("Report", report), lambda: cast("Report", report | page.collect(result))
+    return cast("Report", report), lambda: cast("Report", report | page.collect(result, reports))
 
 
 def _add_notes(done: Examined, report: dict[str, Any], *, secrets: bool) -> dict[str, Any]:

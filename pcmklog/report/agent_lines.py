@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from typing import NamedTuple
 
-from pcmklog.incidents.diagnosis.meaning_steps import SIGNS, write_step
+from pcmklog.incidents.diagnosis.meaning_steps import SIGNS, fill_cause, write_step
 from pcmklog.incidents.failures.agent_lines import (
     find_agent_name,
     guess_software,
@@ -17,6 +17,7 @@ from pcmklog.parsers.software.facts import Software, find_software
 from pcmklog.parsers.software.meanings import LineMeaning
 from pcmklog.rules.advice.environment import Environment
 from pcmklog.rules.advice.render import render_steps, state_goals
+from pcmklog.words import full_stop
 
 TAG = re.compile(r"(?P<agent>[\w.-]+)\((?P<resource>[^()\s]+)\)(?:\[\d+\])?:\s+(?:.*?\b(?=(?:ERROR|WARNING|INFO): ))?")
 EXIT_REASON = re.compile(r"(?:exitreason='|ocf-exit-reason:)(?P<text>.*?)(?:',|'$|\\n| \]$|$)")
@@ -49,3 +50,17 @@ def read_agent_line(line: str, program: str, message: str) -> AgentLine | None:
     values = {**meaning.values, "name": name_parameter(meaning, text, {}, agent)}
     values |= {"resource": tag["resource"], "agent": agent, "provider": software.provider} if tag else {}
     return AgentLine(meaning, software, {key: value for key, value in values.items() if value})
+
+
+def describe_agent_line(text: str, program: str, message: str) -> str:
+    """Return the cause that the file of a service gives for a line, as a sentence; empty if it gives none."""
+    found = read_agent_line(text, program, message)
+    return describe_cause(found) if found and found.meaning.software else ""
+
+
+def describe_cause(line: AgentLine) -> str:
+    """Return what a line means, wherever it was logged; empty if it names no cause."""
+    cause = fill_cause(line.meaning, {"resource": "the resource", **line.values, "node": "this node"})
+    if not cause:
+        return ""
+    return full_stop(f"{'Probably' if line.meaning.entry.get('is_likely') else 'It means that'} {cause}")

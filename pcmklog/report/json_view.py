@@ -17,7 +17,9 @@ LONE_SURROGATE = re.compile("[\ud800-\udfff]")
 """What undecodable bytes become; it has no UTF-8 form."""
 
 MANY_ROWS = 100
-PAGE_ONLY = frozenset({"applications", "events", "origins", "raw_lines", "transitions"})
+PAGE_ONLY = frozenset(
+    {"applications", "documents", "durations", "events", "leads", "origins", "raw_lines", "run_lines", "transitions"}
+)
 """What a page browses; programs take all events from `pcmklog timeline --format json`."""
 
 

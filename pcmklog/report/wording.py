@@ -113,6 +113,11 @@ def parse_epoch_ms(iso: str | None) -> int | None:
     return round((at - EPOCH) / timedelta(milliseconds=1)) if at else None
 
 
+def format_epoch_ms(ms: int) -> str:
+    """Convert milliseconds since 1970 UTC to an ISO 8601 time."""
+    return (EPOCH + timedelta(milliseconds=ms)).isoformat(timespec="milliseconds").replace("+00:00", "Z")
+
+
 def add_seconds(iso: str, by: float) -> str:
     """Add seconds to an ISO 8601 time."""
     at = parse_utc_time(iso)

@@ -8,7 +8,7 @@ import pytest
 from typer.main import get_command
 
 from pcmklog import cli
-from pcmklog.query.page_data import PageData
+from pcmklog.query.page.data import PageData
 from tests.support.paths import ROOT
 
 STOPPED, REFUSED = (ROOT / f"sample_logs/rules/{code}/bad" for code in ("ORD101", "ORD102"))

@@ -8,7 +8,7 @@ from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.observed import HostRecorded, PacemakerStarted, ProgramLogged
 from pcmklog.incidents.story.entry import StoryEntry
 from pcmklog.report import render
-from pcmklog.report.markdown.customer_steps import adapt_steps
+from pcmklog.report.customer_steps import adapt_steps
 from pcmklog.report.markdown.markup import format_prose
 from pcmklog.report.postmortem.timeline import is_new_event
 from pcmklog.report.postmortem.types import make_entry

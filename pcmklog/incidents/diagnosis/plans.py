@@ -106,6 +106,7 @@ class Plan:
     zone: Zone = IN_UTC  # in which times are shown
     note: str = ""
     moves: tuple[Move, ...] = ()
+    event: int | None = None
 
     @property
     def name(self) -> str:
@@ -168,7 +169,7 @@ def list_plans(store: Store, since: float = -inf, until: float = inf) -> list[Pl
             plan = Plan(
                 one.number or "", node, one.ts, tuple(told.values()), actions, operations,
                 _result(mine, actions, after), source.path if source else None, source.id if source else None,
-                saved=one.saved, zone=store.zone, moves=tuple(one.moves),
+                saved=one.saved, zone=store.zone, moves=tuple(one.moves), event=one.event,
                 note=_explain_unread(source.path) if source and not source.has_text else "",
                 until=max([one.ts, *(row.ts for row in mine), *(step.ts for step in actions if step.ts)]),
             )  # fmt: skip

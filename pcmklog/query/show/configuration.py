@@ -11,7 +11,7 @@ from pcmklog.parsers.pasted.cib import SEND
 from pcmklog.query.incident_names import choose_moment, means_incident
 from pcmklog.query.show.answer import show_place
 from pcmklog.query.show.reader import FileReader
-from pcmklog.query.show.types import CONFIGURATION, ConfigurationListing, Shown
+from pcmklog.query.show.types import CONFIGURATION, ConfigurationListing, FileText, Shown
 from pcmklog.query.timeline.moments import resolve_moment
 from pcmklog.report.cib_listing import describe_fit, list_configuration, list_resource
 from pcmklog.report.paths import split_path
@@ -24,21 +24,23 @@ if TYPE_CHECKING:
     from pcmklog.query.quick_open import SavedAnalysis
 
 MAX_NAMED = 6
+NOT_THE_CIB = "This is the file of that name. For the cluster's configuration, add an incident or --at TIME."
 SEVERAL_CLUSTERS = "The bundle has several clusters: give only the files of one to list its configuration."
 
 
 def show_configuration(
     done: Examined | SavedAnalysis, reader: FileReader, resource: str | None, at: str | None
 ) -> Shown:
-    """Return the listing for a time as typed, or for the end; a bundle without a CIB may have a file `config`."""
+    """Return the listing for a time as typed, or for the end; or the bundle's only file of that name."""
     store = done.store
+    if not (resource or at) and sum(split_path(row.path)[-1] == CONFIGURATION for row in store.table("source")) == 1:
+        file = show_place(reader, done.bundle.links, CONFIGURATION, 0, diff=False)
+        return file._replace(notes=(*file.notes, NOT_THE_CIB)) if isinstance(file, FileText) else file
     if resource and means_incident(store, done.incidents, resource):
         resource, at = None, choose_moment(resource, at)
     ts = resolve_moment(store, done.findings, done.incidents, at) if at else None
     saved = find_configuration(store, ts)
     if saved is None:
-        if not (resource or at) and any(split_path(row.path)[-1] == CONFIGURATION for row in store.table("source")):
-            return show_place(reader, done.bundle.links, CONFIGURATION, 0, diff=False)
         problems = describe_omissions(store, find_input(store))
         raise PcmklogError(reader.clean(problems)[0] if problems else f"The bundle has no CIB. {SEND}")
     if list_clusters(store):

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Container, Iterator, Mapping, Sequence
 from typing import NamedTuple
 
 from pcmklog.bundle.files import SECRET_PATH
@@ -25,9 +25,12 @@ class StoredFile(NamedTuple):
     shown: BundleFile
 
 
-def list_files(store: Store, links: Mapping[str, str], clean: Clean) -> list[StoredFile]:
-    """Return the files in the order of the bundle, and then the links to them."""
-    sources = {row.path: row for row in sorted(store.table("source"), key=lambda row: row.id)}
+def list_files(
+    store: Store, links: Mapping[str, str], clean: Clean, only: Container[str] | None = None
+) -> list[StoredFile]:
+    """Return the files in the order of the bundle, and then the links to them; or `only` some paths."""
+    rows = store.table("source") if only is None else [row for row in store.sources if row.path in only]
+    sources = {row.path: row for row in sorted(rows, key=lambda row: row.id)}
     stored = {row.source: int(row.last) for row in store.rows(LAST_LINES)}
     linked = {path: sources[target] for path, target in links.items() if path not in sources and target in sources}
     owners = _map_folder_owners(sources) if linked else {}

@@ -20,6 +20,7 @@ from pcmklog.store import Row, Store
 from pcmklog.words import format_iso
 
 MAX_SERVICES = 500  # those that were down longest stand first
+MAX_CITED_RUNS = 750
 
 
 def list_services(store: Store) -> list[Section]:
@@ -45,6 +46,27 @@ def list_services(store: Store) -> list[Section]:
             "evidence": [build_evidence_row(line) for line in lines[:1]],
         }
         for row, lines in zip(rows, proofs, strict=True)
+    ]
+
+
+def list_run_lines(store: Store) -> list[Section]:
+    """Return the page's key `run_lines`: the line with which each run of a resource began or ended."""
+    edges = [
+        (run, ts, event)
+        for run in list_runs(store)[-MAX_CITED_RUNS:]
+        for ts, event in ((run.since, run.since_event), (run.until, run.until_event))
+    ]
+    places = store.places(event for _, _, event in edges)
+    return [
+        {
+            "resource": run.resource,
+            "node": run.node,
+            "at": format_iso(ts),
+            "file": places[event][0],
+            "line": places[event][1],
+        }
+        for run, ts, event in edges
+        if event in places
     ]
 
 

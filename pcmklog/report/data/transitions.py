@@ -85,6 +85,8 @@ def _describe(plan: Plan) -> Section:
         "input": plan.saved,
         "node": plan.node,
         "at": format_iso(plan.ts),
+        "until": format_iso(plan.until),
+        "event": plan.event,
         "result": plan.result,
         "why": _describe_steps(why[:MAX_STEPS]),
         "why_left_out": len(why[MAX_STEPS:]),

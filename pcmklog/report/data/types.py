@@ -429,6 +429,10 @@ class Report(TypedDict, total=False):  # a whole report has all keys that are no
     applications: NotRequired[Section]
     raw_lines: NotRequired[Section | None]
     transitions: NotRequired[list[Section]]
+    documents: NotRequired[list[Section]]
+    durations: NotRequired[list[Section]]
+    leads: NotRequired[list[Section]]
+    run_lines: NotRequired[list[Section]]
     # The drawn timeline
     timeline: list[Section]
     marks: list[Section]

@@ -60,6 +60,11 @@ def describe_parts(outage: Row, waits: Sequence[Wait]) -> str:
     return f"{text[0].upper()}{text[1:]}."
 
 
+def name_wait(wait: Wait) -> str:
+    """Return what one wait was for, in a few words."""
+    return _name_part(wait.kind, [wait])
+
+
 def _name_part(kind: WaitKind, waits: Sequence[Wait]) -> str:
     if kind == "idle":
         return "cluster idle"

@@ -1,87 +1,138 @@
-"""Pack the report's raw lines for the page: JSON columns, compressed with zlib and written as Base64."""
+"""Pack the page's lines and files as one table: JSON columns, compressed with zlib and written as Base64."""
 
 from __future__ import annotations
 
 import base64
 import json
 import zlib
-from datetime import UTC, datetime
-from json.encoder import encode_basestring_ascii
-from typing import NamedTuple
+from collections.abc import Sequence
+from typing import Any, NamedTuple
 
 import numpy as np
 
 from pcmklog.report import facts, wording
+from pcmklog.report.data.lines.messages import group_like_messages
 from pcmklog.report.facts import Report, Row
+from pcmklog.report.html.added_rows import AddedRow, list_added_rows
 from pcmklog.words import listing
 
-MAX_PACKED_BYTES = 1_100_000
 MAX_CHARACTERS = 2000  # of a line
-NAMES = ("nodes", "daemons", "levels", "files")
-AS_THEY_ARE, AS_DIFFERENCES = ("file", "node", "daemon", "level", "mark"), ("at", "line")  # columns of numbers
+NAMED = ("file", "node", "daemon", "level")  # columns of positions in a list of names
+NUMBERS = (*NAMED, "at", "line", "header", "meaning", "mark", "like", "routine", "original")
+NO_LINES: Row = {
+    **{name: [] for name in (*NUMBERS, *(f"{name}s" for name in NAMED), "texts", "distance_ms", "cited", "ranges")},
+    "meanings": [{"sentence": ""}] * 2,
+    "total": 0,
+    "not_scanned": 0,
+    "complete_ms": None,
+    "is_whole": True,
+}
 NAMED_RANGES = 4
-COPIES = "Identical lines of several files are shown once."
 SAMPLED_RUN, SAMPLED_SHARE = 700, 10  # lines in a row; of how many such runs one is in a sample
 LEVEL = 4  # of zlib: 6 makes logs a tenth smaller in twice the time
 
 
-class PackedLines(NamedTuple):
-    """The compressed log lines that are embedded in the page, with their counts and time ranges.
+class Scope(NamedTuple):
+    """Which log lines the page has.
 
-    `ranges` are in milliseconds since 1970 and have `total` lines, and about `not_scanned` more.
-    Every line nearer to a finding than `complete_ms` is embedded; that is None if all are.  If it `is_reduced`, the
-    lines of applications do not count.
+    `ranges` are in milliseconds since 1970 and have `total` lines, and about `not_scanned` more.  They are all the time
+    if it `is_whole`.  Every line nearer to a finding than `complete_ms` is embedded; that is None if all are.  If it
+    `is_reduced`, the lines of applications do not count.
     """
 
-    data: str
     lines: int
     total: int
     not_scanned: int
     ranges: list[list[int]]
     complete_ms: int | None
-    is_reduced: bool = False
+    is_whole: bool
+    is_reduced: bool
+    anchor: str  # to what lines are near
+
+    @property
+    def is_complete(self) -> bool:
+        """Whether no line was left out for the size of the page."""
+        return self.is_whole and self.complete_ms is None
 
     def describe(self) -> str:
         """Say which lines the page has, and so what a search covers."""
-        spans = [
-            wording.format_short_range(_format_iso(since), _format_iso(until))
-            for since, until in self.ranges[:NAMED_RANGES]
-        ]
+        spans = [wording.format_short_range(*map(wording.format_epoch_ms, one)) for one in self.ranges[:NAMED_RANGES]]
+        if not spans:
+            return "This page has no log lines with a time, except recognised or cited ones."
         if len(self.ranges) > NAMED_RANGES:
             spans.append(wording.format_count(len(self.ranges) - NAMED_RANGES, "later time range"))
         whose = "of the cluster, the system and the evidence" if self.is_reduced else "that the bundle's logs have"
+        if self.is_complete:
+            return f"A search covers all {wording.format_count(self.total, 'line')} {whose}."
         where = f"{whose} for {listing(spans)} ({wording.get_zone_name()})"
+        rest = "Of all other lines it covers only cited ones, and the most severe of the recognised messages."
         if self.complete_ms is None:
-            return f"This view covers all {wording.format_count(self.total, 'line')} {where}. {COPIES}"
+            return f"A search covers the {wording.format_count(self.total, 'line')} {where}. {rest}"
         seconds = self.complete_ms // 100 / 10
-        near = f"every line less than {seconds:g} s from a finding" if seconds else "the lines nearest to the findings"
+        near = f"every line less than {seconds:,g} s from" if seconds else "the lines nearest to"
         total = f"about {self.total + self.not_scanned:,}" if self.not_scanned else f"the {self.total:,}"
         among = f" among {self.total:,} that were looked at" if self.not_scanned else ""
         return (
-            f"This view covers only {self.lines:,} of {total} lines {where}, to limit the size of the page: "
-            f"{near}, and beyond these the rare lines and some examples of the frequent ones{among}. {COPIES}"
+            f"A search covers only {self.lines:,} of {total} lines {where}, to limit the size of the page: "
+            f"{near} {self.anchor}, and beyond these the rare lines and some examples of the frequent ones{among}. "
+            f"{rest}"
         )
 
 
-def pack_lines(report: Report) -> PackedLines | None:
-    """Compress as many raw log lines as fit the size budget; return None if the report has none."""
-    raw = facts.get_section(report, "raw_lines")
-    if not raw:
-        return None
-    texts = [*map(encode_basestring_ascii, map(_shorten, raw["texts"]))]
-    raw = {**raw, **{name: np.array(raw[name]) for name in (*AS_THEY_ARE, *AS_DIFFERENCES)}}
-    count, evidence = _estimate_count(raw, texts), _find_evidence(report)
-    while len(data := _compress(raw, texts, _sort_by_file(raw, count), evidence)) > MAX_PACKED_BYTES:
-        count = count * MAX_PACKED_BYTES // len(data) * 19 // 20
-    missing = [distance for distance in (raw["complete_ms"], *raw["distance_ms"][count:]) if distance is not None]
-    is_reduced = bool(facts.get_section(report, "applications").get("only_evidence"))
-    return PackedLines(
-        data, count, raw["total"], raw["not_scanned"], raw["ranges"], min(missing, default=None), is_reduced
+class PackedLines(NamedTuple):
+    """The compressed table, and which log lines are in it."""
+
+    data: str
+    scope: Scope
+
+
+def pack_lines(report: Report, max_bytes: int, more: Row | None = None) -> PackedLines:
+    """Compress the files, the keys of `more`, and as many log lines as fit; the cited ones always stay."""
+    raw = facts.get_section(report, "raw_lines") or NO_LINES
+    raw = {**raw, **{name: np.array(raw[name], np.int64) for name in (*NUMBERS, "cited")}}
+    count = _estimate_count(raw, max_bytes)
+    while True:
+        order = _sort_by_file(raw, count)
+        scope = _find_scope(report, raw, order)
+        data = _compress({**_build_table(report, raw, order, scope), **(more or {})})
+        if len(data) <= max_bytes or not count:
+            return PackedLines(data, scope)
+        count = count * max(max_bytes, 0) // len(data) * 19 // 20
+
+
+def _find_scope(report: Report, raw: Row, order: np.ndarray) -> Scope:
+    missing = np.delete(raw["distance_ms"], order).tolist()
+    return Scope(
+        len(order),
+        raw["total"],
+        raw["not_scanned"],
+        raw["ranges"],
+        min(missing if raw["complete_ms"] is None else [raw["complete_ms"], *missing], default=None),
+        raw["is_whole"] and bool(raw["total"]),
+        bool(facts.get_section(report, "applications").get("only_evidence")),
+        "a finding" if facts.get_rows(report, "incidents") else "the end of the logs",
     )
 
 
-def _format_iso(ms: int) -> str:
-    return datetime.fromtimestamp(ms / 1000, UTC).isoformat()
+def _build_table(report: Report, raw: Row, order: np.ndarray, scope: Scope) -> Row:
+    columns = _select_rows(raw, order)
+    added = list_added_rows(report, with_events=not scope.is_complete)
+    shared = {file for file, _ in added}
+    for row in order[np.array([file in shared for file in raw["files"]], bool)[raw["file"][order]]].tolist():
+        added.pop((raw["files"][raw["file"].item(row)], raw["line"].item(row)), None)
+    _append_rows(columns, [*added.values()])
+    documents = [
+        {key: wording.escape_controls(value) for key, value in row.items() if value and isinstance(value, str)}
+        for row in facts.get_rows(report, "documents")
+    ]
+    return columns | {
+        **{f"{name}s": [*map(wording.escape_controls, columns[f"{name}s"])] for name in NAMED},
+        "meanings": [wording.escape_controls(row["sentence"]) for row in raw["meanings"]],
+        "evidence": _find_evidence(report),
+        "documents": documents,
+        "scope": scope.describe(),
+        "isComplete": scope.is_complete and not scope.is_reduced,
+    }
 
 
 def _shorten(text: str) -> str:
@@ -106,26 +157,54 @@ def _find_evidence(report: Report) -> dict[str, dict[int, str]]:
     return found
 
 
-def _estimate_count(raw: Row, texts: list[str]) -> int:
+def _estimate_count(raw: Row, max_bytes: int) -> int:
     """Return how many lines may fit, from the size of a sample: compressing too many would be in vain."""
-    if len(texts) < SAMPLED_SHARE * SAMPLED_RUN * 4:
-        return len(texts)
-    order = _sort_by_file(raw, len(texts))
-    sample = order[np.arange(len(order)) // SAMPLED_RUN % SAMPLED_SHARE == SAMPLED_SHARE // 2]
-    fitting = len(sample) * MAX_PACKED_BYTES // len(_compress(raw, texts, sample, {}))
-    return len(texts) if fitting > len(texts) * 19 // 20 else fitting * 19 // 20
+    total = len(raw["texts"])
+    if total < SAMPLED_SHARE * SAMPLED_RUN * 4 or sum(map(len, raw["texts"])) < 2 * max_bytes:
+        return total
+    sample = _sort_by_file(raw, total)[np.arange(total) // SAMPLED_RUN % SAMPLED_SHARE == SAMPLED_SHARE // 2]
+    fitting = len(sample) * max(max_bytes, 0) // len(_compress(_select_rows(raw, sample)))
+    return total if fitting > total * 19 // 20 else fitting * 19 // 20
 
 
 def _sort_by_file(raw: Row, count: int) -> np.ndarray:
-    """Return the first `count` rows in the order of their files, where neighbours are most alike."""
-    return np.lexsort((raw["line"][:count], raw["file"][:count]))
+    """Return the first `count` rows and the cited ones in the order of their files, where neighbours are most alike."""
+    rows = np.concatenate([np.arange(count), raw["cited"][raw["cited"] >= count]])
+    return np.asarray(rows[np.lexsort((raw["line"][rows], raw["file"][rows]))])
 
 
-def _compress(raw: Row, texts: list[str], order: np.ndarray, evidence: dict[str, dict[int, str]]) -> str:
-    """Return the lines of the rows `order`; `texts` are JSON."""
-    columns = {name: raw[name][order].tolist() for name in AS_THEY_ARE}
-    columns |= {name: np.diff(raw[name][order], prepend=0).tolist() for name in AS_DIFFERENCES}
-    columns |= {name: [wording.escape_controls(value) for value in raw[name]] for name in NAMES}
-    others = json.dumps(columns | {"evidence": evidence}, separators=(",", ":")).removesuffix("}")
-    listed = ",".join([texts[row] for row in order.tolist()])
-    return base64.b64encode(zlib.compress(f'{others},"texts":[{listed}]}}'.encode(), LEVEL)).decode()
+def _select_rows(raw: Row, order: np.ndarray) -> dict[str, Any]:
+    positions = np.full(len(raw["texts"]) + 1, -1)  # the last one is for rows without an original
+    positions[order] = np.arange(len(order))
+    return {
+        **{name: raw[name][order].tolist() for name in NUMBERS},
+        **{f"{name}s": raw[f"{name}s"] for name in NAMED},
+        "original": positions[raw["original"][order]].tolist(),
+        "texts": [_shorten(raw["texts"][row]) for row in order.tolist()],
+    }
+
+
+def _append_rows(columns: dict[str, Any], rows: Sequence[AddedRow]) -> None:
+    first = len(columns["texts"])
+    for name in NAMED:
+        names = columns[f"{name}s"]
+        names = columns[f"{name}s"] = [*names, *sorted({getattr(row, name) for row in rows} - {*names})]
+        positions = {value: position for position, value in enumerate(names)}
+        columns[name] += [positions[getattr(row, name)] for row in rows]
+    for name in ("at", "line", "header", "meaning"):
+        columns[name] += [getattr(row, name) for row in rows]
+    for name in ("mark", "routine"):
+        columns[name] += [0] * len(rows)
+    places: dict[tuple[str | None, int], int] = {(row.file, row.line): at for at, row in enumerate(rows, first)}
+    columns["original"] += [places.get((row.same_as, row.line), -1) for row in rows]
+    unused = max(columns["like"], default=0) + 1
+    columns["like"] += (group_like_messages((row.daemon, row.text) for row in rows) + unused).tolist()
+    columns["texts"] += [_shorten(row.text) for row in rows]
+    columns["times"] = {at: row.times for at, row in enumerate(rows, first) if row.times > 1}
+
+
+def _compress(table: Row) -> str:
+    """Return the table as text; times and line numbers become differences, which are mostly equal."""
+    steps = {name: np.diff(table[name], prepend=0).tolist() for name in ("at", "line")}
+    text = json.dumps({**table, **steps}, separators=(",", ":"), check_circular=False)
+    return base64.b64encode(zlib.compress(text.encode(), LEVEL)).decode()

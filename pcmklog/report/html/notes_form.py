@@ -20,6 +20,6 @@ def build_notes_form(report: Report, limit: int) -> Row:
             finding = findings.get(row["headline"])
             heading = write_heading(finding) if finding else row["id"]
             title = f"Incident {row['id']}: {row['title'][:120]}"
-            sections.append({"heading": heading, "title": title, "notes": noted.get(row["id"])})
+            sections.append({"heading": heading, "title": title, "incident": row["id"], "notes": noted.get(row["id"])})
     sections += ({"heading": heading, "title": heading, "notes": one} for heading, one in apart.items())
     return {"author": notes.get("author", ""), "sections": sections}

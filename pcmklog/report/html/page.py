@@ -12,36 +12,50 @@ import hashlib
 import re
 from collections.abc import Callable, Hashable
 from functools import cache, partial
-from importlib.resources import files
 from typing import Any, NamedTuple, TypeVar, cast
 
 from jinja2 import Environment, PackageLoader, StrictUndefined
 from markupsafe import Markup
 
-from pcmklog.report import actions, config_changes, facts, order, services, status_output, upstream, wording
+from pcmklog.report import (
+    actions,
+    config_changes,
+    facts,
+    order,
+    paste_wording,
+    services,
+    status_output,
+    upstream,
+    wording,
+)
+from pcmklog.report.customer_steps import adapt_steps
 from pcmklog.report.excerpts import EVIDENCE, Excerpt, estimate_html_bytes, list_excerpts
 from pcmklog.report.facts import Report, Row
-from pcmklog.report.html import chapters, embedded_lines, node_cards, settings, span
-from pcmklog.report.html.layout import BAR, lay_out_picture, place_ticks
+from pcmklog.report.html import chapters, durations, embedded_lines, node_cards, settings, span
+from pcmklog.report.html.added_rows import list_marked_events
+from pcmklog.report.html.layout import BAR, lay_out_picture
+from pcmklog.report.html.moments import list_intervals
 from pcmklog.report.html.notes_form import build_notes_form
 from pcmklog.report.html.prose import (
     format_command,
     format_file_name,
     format_inline_code,
+    format_line_link,
     format_path,
     format_prose,
     format_time,
 )
+from pcmklog.report.html.scripts import link_modules, read_asset
 from pcmklog.report.html.template_cache import TemplateCache
 from pcmklog.report.order import CausalChain
 from pcmklog.report.picture import drawing, svg, timeline
+from pcmklog.report.picture.sources import BarSources, list_bar_sources
 from pcmklog.report.postmortem import tables
-from pcmklog.report.postmortem.types import LABELS, list_closing_checks, list_stop_sections, name_basis, select_entries
+from pcmklog.report.postmortem.types import LABELS, list_closing_checks, list_stop_sections, name_basis
 from pcmklog.report.sequences import comparison, listing, process_tree
 from pcmklog.report.sequences.timing import TimedSequence, list_timed_sequences
 from pcmklog.report.text import commands
 
-SCRIPTS = ("time.js", "address.js", "plotly-basic.min.js", "timeline.js", "report.js", "log.js", "notes.js")
 STYLES = (
     "report.css",
     "sections.css",
@@ -51,10 +65,15 @@ STYLES = (
     "postmortem.css",
     "span.css",
     "notes.css",
+    "durations.css",
+    "pane.css",
+    "story.css",
 )
 WORDS = (
     tables,
     span,
+    durations,
+    paste_wording,
     chapters,
     commands,
     config_changes,
@@ -81,11 +100,14 @@ SENTENCE = 2000
 PLACES = 3
 """Excerpts of a finding that stand open; more of them are one click away."""
 
-FIXED_BYTES, LEAST = 2_400_000, 64
-"""Bytes of log and scripts that no limit makes smaller, about; by how much the limits are divided at most."""
+FIXED_BYTES, LEAST = 1_500_000, 64
+"""Bytes of scripts and styles that no limit makes smaller, about; by how much the limits are divided at most."""
 
-MOST_BYTES = 4_800_000
-"""A page that grows past this is rendered again with less in it."""
+MOST_BYTES = 4_200_000
+"""A page that grows past this, without its lines and files, is rendered again with less in it."""
+
+MAX_PAGE_BYTES = 9_990_000
+"""The lines and files get the rest of this."""
 
 Part = TypeVar("Part")
 
@@ -131,25 +153,41 @@ class Fragments:
 
 
 def render(report: Report) -> str:
-    """Render the report as an HTML page of at most five megabytes; raw lines have a budget of their own."""
-    page, by, fragments = "", 1, Fragments()
-    packed = embedded_lines.pack_lines(report)
+    """Render the report as an HTML page of under ten megabytes."""
+    page, size, by, fragments = "", 0, 1, Fragments()
+    figure = None
+    whole = timeline.build_whole_timeline(report)
     while by <= LEAST:
-        page = _page(report, PageLimits().divided(by), packed, fragments)
-        size = len(page.encode("utf-8", "replace")) - len(packed.data if packed else "")
+        limits = PageLimits().divided(by)
+        figure = timeline.limit_timeline(whole, limits.marks) if whole else None
+        page = _page(report, limits, figure, fragments)
+        size = len(page.encode("utf-8", "replace"))
         if size <= MOST_BYTES:
             break
         by *= max(2, -(-(size - FIXED_BYTES) // (MOST_BYTES - FIXED_BYTES)))
-    return page
+    has_shared_marks = figure is not None and any(times > 1 for _, _, _, times, *_ in figure["marks"])
+    more = {
+        "intervals": list_intervals(report),
+        "members": [wording.flatten_text(str(row.get("name"))) for row in facts.get_rows(report, "nodes")],
+        "marked": list_marked_events(report) if has_shared_marks else [],
+    }
+    data = embedded_lines.pack_lines(report, MAX_PAGE_BYTES - size, more).data
+    # A draft quotes lines, so it must not show up in a page of the same bundle that hides more.
+    key = hash_script(data + str(report.get("case_notes")))
+    before, end, after = page.rpartition("</body>")
+    return f'{before}<script type="application/zlib" id="raw-lines" data-key="{key}">{data}</script>\n{end}{after}'
 
 
-def _page(report: Report, limits: PageLimits, packed: embedded_lines.PackedLines | None, fragments: Fragments) -> str:
+def _page(report: Report, limits: PageLimits, figure: timeline.Figure | None, fragments: Fragments) -> str:
     told = order.list_causal_chains(report)
     shown = _shown(told, limits)
-    whole = fragments.once("timeline", caller=partial(timeline.build_whole_timeline, report))
-    figure = timeline.limit_timeline(whole, limits.marks) if whole else None
     paper = svg.draw(drawing.build_scene(figure, svg.format_title(report), width=PAPER)) if figure else ""
-    scripts = [*map(read_asset, SCRIPTS)]
+    scripts = {
+        "early": read_asset("early.js"),
+        "main": link_modules("main.js"),
+        "plotly": read_asset("plotly-basic.min.js"),
+    }
+    sources = fragments.once("sources", caller=partial(BarSources, report))
     parts = chapters.group_by_incident(report, shown)
     others = report["postmortem"].get("other_incidents", [])[: limits.incidents]
     anchors = {part.incident["id"]: part.anchor for part in parts if part.incident}
@@ -160,10 +198,12 @@ def _page(report: Report, limits: PageLimits, packed: embedded_lines.PackedLines
         .render(
             report=report,
             postmortem=report["postmortem"],
-            policy=fragments.once("policy", caller=partial(build_security_policy, scripts)),
+            policy=fragments.once("policy", caller=partial(build_security_policy, [*scripts.values()])),
             style=Markup("".join(map(read_asset, STYLES))),  # noqa: S704 - our own files
-            scripts={name: Markup(script) for name, script in zip(SCRIPTS, scripts, strict=True)},  # noqa: S704 - our own files
-            figure=figure,
+            scripts={name: Markup(script) for name, script in scripts.items()},  # noqa: S704 - our own files
+            figure=figure | {"sources": list_bar_sources(figure, sources)} if figure else None,
+            sources=sources,
+            whole_scale=span.scale_report(report),
             paper=Markup(paper) if paper else "",  # noqa: S704 - escaped there
             stories=told,
             shown=shown,
@@ -172,9 +212,7 @@ def _page(report: Report, limits: PageLimits, packed: embedded_lines.PackedLines
             anchors=anchors,
             told_incidents={part.number for part in parts},
             events=facts.get_section(report, "events").get("rows"),
-            make_browsable=partial(_browsable, report),
             once=fragments.once,
-            packed=packed,
             notes_form=build_notes_form(report, limits.cases),
             listed={str(entry.finding["id"]) for story in shown for entry in story.entries},
             proofs=_proofs(report, shown, limits, fragments),
@@ -185,18 +223,12 @@ def _page(report: Report, limits: PageLimits, packed: embedded_lines.PackedLines
     )
 
 
-@cache
-def read_asset(name: str) -> str:
-    """Read a file of `assets/`."""
-    return (files("pcmklog.report.html") / "assets" / name).read_text("utf-8")
-
-
 def build_security_policy(scripts: list[str]) -> str:
-    """Build a Content-Security-Policy that allows only these scripts, inline styles and embedded images."""
+    """Build a Content-Security-Policy that allows only these scripts, their worker, and inline styles and images."""
     hashes = " ".join(f"'sha256-{hash_script(script)}'" for script in scripts)
     return (
         f"default-src 'none'; script-src {hashes}; style-src 'unsafe-inline'; img-src data: blob:; "
-        "connect-src 'none'; form-action 'none'; base-uri 'none'"
+        "worker-src blob:; connect-src 'none'; form-action 'none'; base-uri 'none'"
     )
 
 
@@ -217,13 +249,13 @@ def make_jinja_environment() -> Environment:
     env.globals |= {
         "EVIDENCE": EVIDENCE,
         "BAR": BAR,
+        "adapt_steps": adapt_steps,
         "LABELS": LABELS,
         "name_basis": name_basis,
         "list_stop_sections": list_stop_sections,
-        "select_entries": select_entries,
         "list_closing_checks": list_closing_checks,
         "lay_out_picture": lay_out_picture,
-        "place_ticks": place_ticks,
+        "opens": format_line_link,
         "time": format_time,
         "PLACES": PLACES,
         "SENTENCE": SENTENCE,
@@ -253,14 +285,6 @@ def _printed(value: Any) -> Any:
     if value is None:
         return wording.UNKNOWN
     return value if isinstance(value, Markup) or not isinstance(value, str) else wording.escape_controls(value)
-
-
-def _browsable(report: Report) -> Row:
-    """Give the events for the log of the page, without what hides in foreign text."""
-    events = dict(facts.get_section(report, "events"))
-    for name in ("texts", "nodes", "daemons", "files"):
-        events[name] = [wording.escape_controls(str(text)) for text in events.get(name) or ()]
-    return events
 
 
 def _shown(told: list[CausalChain], limits: PageLimits) -> list[CausalChain]:

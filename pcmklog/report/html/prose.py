@@ -50,13 +50,18 @@ def format_path(text: object) -> Markup:
 
 
 def format_file_name(place: object) -> Markup:
-    """Return HTML that shows a file's name, and its folders only on click, on hover or in print."""
+    """Return a link that opens a cited line; it shows the folders only on request, on hover or in print."""
     text = wording.escape_controls(str(place or ""))
     folders, slash, name = text.rpartition("/")
-    if not slash:
-        return Markup('<span class="file">{}</span>').format(text)
-    title, hidden = _escape_text(text), _format_folders(folders)
-    return Markup(f'<span class="file short" title="{title}">{hidden}{_escape_text(name)}</span>')  # noqa: S704 - escaped
+    title, hidden = _escape_text(text), _format_folders(folders) if slash else ""
+    link = f'<a class="file short" href="#log" data-place="{title}" title="{title}">{hidden}{_escape_text(name)}</a>'
+    return Markup(link)  # noqa: S704 - escaped
+
+
+def format_line_link(place: str | None, at: str | None = None) -> Markup:
+    """Return the attributes of a link that opens a line, or else the log at a time."""
+    values = {"href": "#log", "data-place": place, "data-around": at}
+    return Markup("".join(f' {name}="{_escape_text(value)}"' for name, value in values.items() if value))  # noqa: S704 - escaped
 
 
 def format_time(iso: str | None, after: str | None = None) -> Markup:

@@ -5,8 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import NamedTuple, get_args
 
-from pcmklog.report import wording
-from pcmklog.report.postmortem.types import PeriodKind, Span, SpanLane
+from pcmklog.report import facts, wording
+from pcmklog.report.facts import Report
+from pcmklog.report.html.time_scale import TimeScale, make_scale
+from pcmklog.report.postmortem.types import Incident, PeriodKind, Span, SpanLane
 
 NAMES: dict[PeriodKind, str] = {
     "outage": "down",
@@ -27,6 +29,7 @@ class Box(NamedTuple):
     width: float
     text: str
     incident: str | None
+    at: str
 
 
 def select_lanes(span: Span) -> list[SpanLane]:
@@ -36,20 +39,36 @@ def select_lanes(span: Span) -> list[SpanLane]:
     return [lanes[at] for at in sorted(places[:MAX_LANES])]
 
 
-def place_periods(span: Span, lane: SpanLane) -> Iterator[Box]:
+def scale_report(report: Report) -> TimeScale:
+    """Return the axis of the whole time, on which what lies between incidents, stops and changes is collapsed."""
+    whole = report["postmortem"].get("span")
+    moments = [row.get("at") for row in facts.get_rows(report, "findings")]
+    if not whole:
+        since, until = facts.get_section(report, "bundle").get("span") or (None, None)
+        return make_scale(since, until, moments)
+    periods = (one for lane in whole["lanes"] for one in lane["periods"] if one["kind"] != "gap")
+    moments += (one[end] for one in periods for end in ("since", "until"))
+    return make_scale(whole["since"], whole["until"], moments)
+
+
+def list_incidents(report: Report) -> list[Incident]:
+    """Return the incidents that the page tells, in order of time."""
+    postmortem = report["postmortem"]
+    every = (*postmortem["incidents"], *postmortem.get("other_incidents", ()))
+    return sorted(every, key=lambda one: one["title"]["at"] or "")
+
+
+def place_periods(scale: TimeScale, lane: SpanLane) -> Iterator[Box]:
     """Yield the boxes of a lane, the most important last, so that they lie on top."""
-    length = wording.measure_seconds(span["since"], span["until"]) or 1.0
     for one in sorted(lane["periods"], key=lambda one: get_args(PeriodKind).index(one["kind"])):
-        x, end = (
-            100 * (wording.measure_seconds(span["since"], at) or 0.0) / length for at in (one["since"], one["until"])
-        )
+        x, end = (scale.place(wording.parse_epoch_ms(at) or 0) for at in (one["since"], one["until"]))
         when = (
             wording.format_short_range(one["since"], one["until"])
             if end > x
             else wording.format_timestamp(one["since"])[:19]
         )
         text = f"{one['incident'] or ''} {lane['name']}: {NAMES[one['kind']]}, {when}".lstrip()
-        yield Box(one["kind"], round(x, 3), round(end - x, 3), text, one["incident"])
+        yield Box(one["kind"], round(x, 3), round(end - x, 3), text, one["incident"], one["since"])
 
 
 def list_legend(span: Span) -> dict[PeriodKind, str]:

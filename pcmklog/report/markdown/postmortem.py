@@ -12,9 +12,9 @@ from operator import itemgetter
 from pathlib import PurePosixPath
 
 from pcmklog.report import facts, wording
+from pcmklog.report.customer_steps import adapt_report
 from pcmklog.report.facts import Report, Row
 from pcmklog.report.markdown.account import LONGEST, write_blocks, write_list, write_steps, write_text, write_unread
-from pcmklog.report.markdown.customer_steps import adapt_report
 from pcmklog.report.markdown.markup import (
     escape_markdown,
     format_code_block,

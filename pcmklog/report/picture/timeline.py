@@ -42,7 +42,7 @@ def limit_timeline(whole: Figure, most: int) -> Figure:
     """Return what `build_timeline_data` does, from the result of `build_whole_timeline`."""
     counts = {"bar": len(whole["bars"]), "finding": len(whole["findings"]), "membership": len(whole["rings"])}
     return whole | {
-        **{key: whole[key][:most] for key in ("bars", "rings", "findings", "fencing")},
+        **{key: whole[key][:most] for key in ("bars", "rings", "ring_sources", "findings", "fencing")},
         "marks": [*map(_mark, lanes.merge_nearby_marks(whole["marks"], most))],
         "left": {name: count - most for name, count in counts.items() if count > most},
     }
@@ -90,6 +90,7 @@ def build_whole_timeline(report: Report) -> Figure | None:
         "bars": sorted(bars, key=lambda bar: bar[1] - bar[2]),
         "marks": [*edited, *lanes.list_event_marks(report, lives)],
         "rings": rings,
+        "ring_sources": [_locate(row.get("evidence")) for row in lanes.list_memberships(report)],
         "findings": told,
         "fencing": _fencing(report, names, spot),
         "density": _densities(report, names),
@@ -249,7 +250,7 @@ def _findings(report: Report, names: list[str], spot: dict[tuple[int, str, str],
                 "where": wording.flatten_text(facts.format_finding_nodes(row)),
                 "rank": ranks.get(key, 0),
                 "said": wording.shorten(wording.flatten_text(str(proof.get("text") or "")), LONGEST),
-                "place": wording.flatten_text(facts.format_location(proof)) if proof else "",
+                "place": _locate(proof),
             }
         )
     return sorted(found, key=lambda row: (facts.rank_severity(row["severity"]), row["n"]))
@@ -294,10 +295,13 @@ def _fencing(report: Report, names: list[str], spot: dict[tuple[int, str, str], 
         by = f" by {row['executor']}" if row.get("executor") and look == "fenced" else ""
         words = wording.flatten_text(f"{row.get('action') or 'fencing'}{by}: {outcome}")
         points = [[times[0], lane], [max(times), lane]]
-        arrows.append(
-            {"points": points, "look": look, "text": words, "told": wording.flatten_text(actions.describe_fencing(row))}
-        )
+        told, place = wording.flatten_text(actions.describe_fencing(row)), _locate(facts.get_first_evidence(row))
+        arrows.append({"points": points, "look": look, "text": words, "told": told, "place": place})
     return arrows
+
+
+def _locate(evidence: Row | None) -> str:
+    return wording.escape_controls(facts.format_location(evidence)) if evidence else ""
 
 
 def _ring(row: Row) -> list[str]:

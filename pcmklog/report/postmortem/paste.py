@@ -13,7 +13,6 @@ from itertools import chain, pairwise
 from math import inf
 
 from pcmklog import packaged
-from pcmklog.incidents.diagnosis.meaning_steps import fill_cause
 from pcmklog.incidents.failures.agent_lines import is_of_agent
 from pcmklog.incidents.failures.reasons import classify_reason
 from pcmklog.incidents.incident_report import IncidentReport
@@ -27,7 +26,7 @@ from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Event, Line
 from pcmklog.parsers.software.facts import UNKNOWN, find_software
 from pcmklog.parsers.software.meanings import read_service_line
-from pcmklog.report.agent_lines import AgentLine, read_agent_line
+from pcmklog.report.agent_lines import AgentLine, describe_cause, read_agent_line
 from pcmklog.report.postmortem.lines import describe_answer
 from pcmklog.report.postmortem.numbers import describe_numbers
 from pcmklog.report.postmortem.paste_facts import (
@@ -46,7 +45,7 @@ from pcmklog.state.host.commands.logged import SUDO
 from pcmklog.state.host.logs.lines import read_lines
 from pcmklog.state.status.status_facts import list_status_facts
 from pcmklog.store import Store
-from pcmklog.words import NOBODY, format_iso, full_stop
+from pcmklog.words import NOBODY, format_iso
 
 PACEMAKER = compile_lazily(r"pacemaker.*|crmd|pengine|cib|attrd|lrmd|stonith-ng")
 SERIAL = compile_lazily(
@@ -383,8 +382,8 @@ def _describe(line: _Pasted, *, is_aside: bool) -> str:
         text = describe_answer(line.answer)
         return text[0].upper() + text[1:]
     if agent := line.of_agent:
-        if cause := fill_cause(agent.meaning, agent.values):
-            return full_stop(f"{'Probably' if agent.meaning.entry.get('is_likely') else 'It means that'} {cause}")
+        if cause := describe_cause(agent):
+            return cause
         if agent.meaning.means == "symptom" and (line.service or line.record.level in ERROR_LEVELS):
             return "Only a symptom: the reason is elsewhere."
         if agent.meaning.means == "noise" and line.service:

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import sys
 from collections.abc import Iterable, Iterator, Sequence
-from datetime import timedelta
 from itertools import pairwise
 
 from pcmklog.report import facts, node_states, wording
@@ -56,8 +55,8 @@ class PictureBuilder:
         if all(bar["state"] in ("well", "unknown") for lane in lanes for bar in lane["bars"]):
             return None
         return {
-            "since": _iso(since),
-            "until": _iso(until),
+            "since": wording.format_epoch_ms(since),
+            "until": wording.format_epoch_ms(until),
             "lanes": lanes,
             "marks": _choose_marks(incident, since, until),
         }
@@ -152,7 +151,7 @@ def _join(periods: Iterable[Period], since: int, until: int) -> list[Bar]:
     """Return the periods within the picture as bars, equal neighbours as one."""
     bars: list[Bar] = []
     for begin, end, state, text in periods:
-        first, last = _iso(max(begin, since)), _iso(min(end, until))
+        first, last = wording.format_epoch_ms(max(begin, since)), wording.format_epoch_ms(min(end, until))
         if bars and (bars[-1]["until"], bars[-1]["text"]) == (first, text):
             bars[-1]["until"] = last
         elif first < last:
@@ -169,7 +168,3 @@ def _choose_marks(incident: Incident, since: int, until: int) -> list[Mark]:
 
 def _ms(iso: str | None) -> int:
     return wording.parse_epoch_ms(iso) or 0
-
-
-def _iso(ms: int) -> str:
-    return (wording.EPOCH + timedelta(milliseconds=ms)).isoformat(timespec="milliseconds").replace("+00:00", "Z")

@@ -29,8 +29,7 @@ class Redactor:
     def __init__(self, store: Store, redaction: Redaction | None = None) -> None:
         self._store, self._redaction = store, redaction
         self._masker = redaction.masker if redaction else Masker(collect_secrets(store), store)
-        self.masked_ahead: dict[str, str] = {}
-        """What `texts` has returned in a helper process, by the text."""
+        self.replaces_names = redaction is not None
 
     def text(self, text: str) -> str:
         """The text without secrets."""
@@ -48,10 +47,7 @@ class Redactor:
         """The same for many texts, in a fraction of the time."""
         if self._redaction:
             return [self.text(text) for text in many]
-        if not (known := self.masked_ahead):
-            return self._masker.hide_all(many)
-        others = iter(self._masker.hide_all([text for text in many if text not in known]))
-        return [known[text] if text in known else next(others) for text in many]
+        return self._masker.hide_all(many)
 
     def report(self, told: dict[str, Any]) -> dict[str, Any]:
         """A report without secrets; in the pages of its rules, which are texts of ours, there are none to look for."""

@@ -29,6 +29,8 @@ NEAR = 60_000
 LATE_SLACK_S = 5.0
 """A step that was done longer than this before a wait ended is not what was waited for."""
 
+MAIN_STEPS = 7
+
 COLUMNS = 4
 """So many stand side by side until the reader chooses others."""
 
@@ -100,6 +102,20 @@ def build_waterfall_table(waterfall: Waterfall, report: Report) -> ComparisonTab
         for step, cells in table.rows
     )
     return table._replace(title=_write_title(failing, good), rows=rows)
+
+
+def list_minor_steps(table: ComparisonTable) -> list[str]:
+    """Return the steps that a short view folds: it keeps the faults, what differs, the first step and the long ones."""
+    began = wording.parse_epoch_ms(table.walks[0].sequence.get("began"))
+    first = next((step for step, cells in table.rows if cells[0].at == began), "")
+
+    def rank(row: tuple[str, tuple[StepCell, ...]]) -> tuple[bool, bool, bool, float]:
+        step, cells = row
+        width = max(cell.bar.width if cell.bar else 0.0 for cell in cells)
+        return not cells[0].is_fault, step != first, cells[0].mood in ("ok", "quiet"), -width
+
+    minor = [step for step, cells in sorted(table.rows, key=rank)[MAIN_STEPS:] if not cells[0].is_fault]
+    return minor if len(minor) > 1 else []
 
 
 def compare_with_good(

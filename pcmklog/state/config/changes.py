@@ -11,7 +11,7 @@ from pcmklog.database.once import once_per_bundle
 from pcmklog.model import Line
 from pcmklog.parsers.software.facts import is_known_attribute
 from pcmklog.state.config.commands import SLACK_S, Command, find_changing_command
-from pcmklog.state.config.edit_wording import Difference, describe_edit
+from pcmklog.state.config.edit_wording import Difference, describe_edit, write_diff
 from pcmklog.state.config.updates import list_updates
 from pcmklog.state.config.updates.edit import Edit, list_ids
 from pcmklog.state.config.updates.history import ElementHistory
@@ -75,6 +75,7 @@ class Change(NamedTuple):
     typed: Command | None = None  # `command` with its time, session and proof
     proofs_by_id: tuple[tuple[str, Line], ...] = ()
     created: tuple[str, ...] = ()  # the primitives that are new
+    diff: tuple[str, ...] = ()  # its lines, only for printing
 
     @property
     def edits(self) -> tuple[str, ...]:
@@ -140,6 +141,7 @@ def _make_change(update: CibUpdate, edits: Sequence[Edit], by: Row | None, nodes
         values=tuple(list_value_changes(edits, nodes)),
         owners=tuple(list_owners(edits, nodes)),
         created=tuple(list_created(edits)),
+        diff=tuple(line for edit in edits for line in write_diff(edit, nodes)),
     )
 
 

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping
 from typing import NamedTuple
 
 from pcmklog.state.config.updates.edit import Edit
-from pcmklog.state.config.values import HIDDEN, RESOURCES, SECTIONS, find_owner, name_element, read_values
+from pcmklog.state.config.values import HIDDEN, RESOURCES, SECRET, SECTIONS, find_owner, name_element, read_values
 
 SETS = ("cluster_property_set", "meta_attributes", "instance_attributes", "utilization", "operations")
 AGENTS = ("primitive", "template")  # elements that name an agent
@@ -124,3 +124,30 @@ def _list_details(edit: Edit) -> list[str]:
     if edit.tag in CONSTRAINTS:
         return [f"{each} {edit.values[each]}" for each in ENDS if edit.values.get(each)]
     return [one.id for one in edit.inside if one.tag == "primitive"]
+
+
+def write_diff(edit: Edit, nodes: Mapping[str, str]) -> Iterator[str]:
+    """Yield an edit as the lines of a diff: its place, then each element as it was and as it became."""
+    if edit.tag == "cib":
+        return
+    yield "@@ " + " > ".join(f"{tag} {name}".strip() for tag, name in edit.steps[2:-1] or edit.steps[-1:])
+    for one in (edit, *edit.inside):
+        old = dict(one.old or {})
+        is_secret = any(HIDDEN in (value.old, value.new) for value in read_values(one, nodes))
+        indent = "  " * (len(one.steps) - len(edit.steps))
+        if one.how == "set" and not old:
+            yield f"- {indent}(the earlier values are not in the bundle)"
+        elif one.how != "added":
+            yield f"- {indent}{_format_element(one, old, is_secret=is_secret)}"
+        if one.how == "unset":
+            kept = {name: value for name, value in old.items() if name not in one.values}
+            yield f"+ {indent}{_format_element(one, kept, is_secret=is_secret)}"
+        elif one.how != "removed":
+            yield f"+ {indent}{_format_element(one, {**old, **one.values}, is_secret=is_secret)}"
+
+
+def _format_element(edit: Edit, attributes: Mapping[str, str], *, is_secret: bool) -> str:
+    shown = {"id": edit.id, **attributes} if edit.id else {**attributes}
+    if "value" in shown and (is_secret or SECRET.search(shown.get("name", ""))):
+        shown["value"] = HIDDEN
+    return f"<{edit.tag}" + "".join(f' {name}="{value}"' for name, value in shown.items()) + ">"

@@ -7,7 +7,7 @@ storage and logging: it may write into a log of its own, into syslog or into the
 from __future__ import annotations
 
 from collections import Counter, defaultdict
-from collections.abc import Iterator, Sequence
+from collections.abc import Container, Iterator, Sequence
 from functools import lru_cache
 
 from pcmklog.bundle.files import SCHEDULER_INPUT
@@ -53,14 +53,16 @@ def find_application_logs(store: Store) -> frozenset[str]:
 def mask_application_lines(store: Store, report: Section) -> dict[str, list[Section]]:
     """Return the key `context` with a placeholder for each line of an application that is no evidence."""
     cited = {(line["file"], line["line"]) for line in list_evidence(report)}
+    return {
+        finding: [one | {"lines": hide_application_lines(store, one, cited)} for one in excerpts]
+        for finding, excerpts in report["context"].items()
+    }
 
-    def reduce(excerpt: Section) -> Section:
-        lines = enumerate(zip(excerpt["lines"], _name_writers(store, excerpt), strict=True), excerpt["first_line"])
-        file = excerpt["file"]
-        kept = [text if name is None or (file, number) in cited else LEFT_OUT for number, (text, name) in lines]
-        return excerpt | {"lines": kept}
 
-    return {finding: [*map(reduce, excerpts)] for finding, excerpts in report["context"].items()}
+def hide_application_lines(store: Store, excerpt: Section, cited: Container[tuple[str, int]]) -> list[str]:
+    """Return the lines of an excerpt, with a placeholder for each one of an application that is not cited."""
+    lines = enumerate(zip(excerpt["lines"], _name_writers(store, excerpt), strict=True), excerpt["first_line"])
+    return [text if name is None or (excerpt["file"], number) in cited else LEFT_OUT for number, (text, name) in lines]
 
 
 def mask_quoted_lines(store: Store, report: Section) -> Section:
@@ -124,9 +126,12 @@ def list_application_logs(store: Store, report: Section, raw: Section | None) ->
     """
     whole = find_application_logs(store)
     found: dict[str, Counter[str]] = defaultdict(Counter)
-    for file, name in (*_list_in_excerpts(store, report), *(_list_in_raw_lines(raw, whole) if raw else ())):
+    counts = Counter(_list_in_excerpts(store, report))
+    if raw:
+        counts.update(_count_in_raw_lines(raw, whole))
+    for (file, name), count in counts.items():
         if file in whole or name:
-            found[file][name or ""] += 1
+            found[file][name or ""] += count
     return [
         {"file": file, "programs": [] if file in whole else [name for name, _ in found[file].most_common()]}
         for file in sorted(found, key=lambda file: (file not in whole, -found[file].total(), file))
@@ -140,10 +145,14 @@ def _list_in_excerpts(store: Store, report: Section) -> Iterator[tuple[str, str 
         yield from ((excerpt["file"], name) for text, name in names if text != LEFT_OUT)
 
 
-def _list_in_raw_lines(raw: Section, whole: frozenset[str]) -> Iterator[tuple[str, str | None]]:
+def _count_in_raw_lines(raw: Section, whole: frozenset[str]) -> Counter[tuple[str, str | None]]:
     files: Sequence[str] = raw["files"]
-    for file, daemon, text in zip(raw["file"], raw["daemon"], raw["texts"], strict=True):
-        yield files[file], "" if files[file] in whole else identify_application(raw["daemons"][daemon], text)
+    examples = dict(zip(raw["like"], raw["texts"], strict=True))
+    counts: Counter[tuple[str, str | None]] = Counter()
+    for (file, daemon, like), count in Counter(zip(raw["file"], raw["daemon"], raw["like"], strict=True)).items():
+        name = "" if files[file] in whole else identify_application(raw["daemons"][daemon], examples[like])
+        counts[files[file], name] += count
+    return counts
 
 
 def _name_writers(store: Store, excerpt: Section) -> Iterator[str | None]:

@@ -73,17 +73,28 @@ class Block(Protocol):
 
 def find_blocks(store: Store, ranges: Sequence[Sequence[float]]) -> list[Block]:
     """Return the blocks of all logs that may have lines of the time ranges."""
-    if not ranges:
-        return []
-    chunks = find_chunks(store, ranges[0][0], ranges[-1][1])
-    begins, ends = np.array(ranges).T
-    chunks = [chunk for chunk in chunks if begins[np.searchsorted(ends, chunk.since)] <= chunk.until]
+    chunks = _find_chunks(store, ranges)
     hold = sum(chunk.lines for chunk in chunks) <= HELD_LINES
     blocks: list[Block] = [ChunkBlock(store, chunk, hold=hold) for chunk in chunks]
     for log in find_service_logs(store):
-        pages = sorted({page for since, until in ranges for page in log.find_pages(store, since, until)})
-        blocks += (ServiceBlock(store, log, some, ranges) for some in _group_pages(pages))
+        blocks += (ServiceBlock(store, log, some, ranges) for some in _group_pages(_find_pages(store, log, ranges)))
     return blocks
+
+
+def count_lines(store: Store, ranges: Sequence[Sequence[float]]) -> int:
+    """Return how many lines the time ranges have at most, without reading them."""
+    pages = sum(len(_find_pages(store, log, ranges)) for log in find_service_logs(store))
+    return sum(int(chunk.lines) for chunk in _find_chunks(store, ranges)) + pages * PAGE_LINES
+
+
+def _find_chunks(store: Store, ranges: Sequence[Sequence[float]]) -> list[Row]:
+    begins, ends = np.array(ranges).T
+    chunks = find_chunks(store, ranges[0][0], ranges[-1][1])
+    return [chunk for chunk in chunks if begins[np.searchsorted(ends, chunk.since)] <= chunk.until]
+
+
+def _find_pages(store: Store, log: ServiceLog, ranges: Sequence[Sequence[float]]) -> list[int]:
+    return sorted({page for since, until in ranges for page in log.find_pages(store, since, until)})
 
 
 def measure_distances(since: np.ndarray, until: np.ndarray, moments: np.ndarray) -> np.ndarray:

@@ -1,6 +1,6 @@
-"""Choose the raw lines near the incidents that the HTML report embeds, and mark the unusual ones.
+"""Choose the raw lines that the HTML report embeds, all or those near the incidents, and mark the unusual ones.
 
-All lines of the time ranges are scanned as columns (`line_blocks.py`); only those that fit into the budget are split
+All lines of the time ranges are scanned as columns (`blocks.py`); only those that fit into the budget are split
 and kept.  They are returned in the order of their priority, so a view that has less room drops the last ones.
 """
 
@@ -16,6 +16,7 @@ import numpy as np
 from pcmklog.incidents.failures.ranking import is_foreign
 from pcmklog.incidents.failures.tied_lines import reports_trouble
 from pcmklog.incidents.grouping import Incident
+from pcmklog.incidents.line_answers import ALARMING
 from pcmklog.model import Finding, Section
 from pcmklog.report.data.lines.applications import find_application_logs
 from pcmklog.report.data.lines.blocks import (
@@ -23,17 +24,23 @@ from pcmklog.report.data.lines.blocks import (
     Block,
     LineMetrics,
     LineTexts,
+    count_lines,
     find_blocks,
     measure_distances,
     strip_variables,
 )
+from pcmklog.report.data.lines.meanings import collect_meanings
+from pcmklog.report.data.lines.messages import count_header_words, find_originals, group_like_messages
 from pcmklog.state.host.actions.activities import SAME_ACTIVITY_S, read_activities
 from pcmklog.state.host.logs.records import LogLine
 from pcmklog.state.host.logs.routine import Routine
 from pcmklog.store import Store
 
 BEFORE_S, AFTER_S = 300.0, 120.0  # around each finding of an incident
-MAX_LINES, MAX_BYTES = 50_000, 8_000_000
+MAX_WHOLE_LINES, MAX_WHOLE_BYTES = 400_000, 64_000_000  # more cannot be compressed to the size of a page
+MAX_LINES, MAX_BYTES = 80_000, 13_000_000  # of a bundle that has more
+WIDER = (4, 16, 64, 256)  # times the usual range, where such a bundle has few lines near its incidents
+ALL_TIME = [[0.0, 1e11]]
 MAX_LINE_BYTES = 1 << 14  # more than a page shows: a secret has to be whole when it is hidden
 MAX_SCANNED = 1_200_000  # lines that are looked at
 MAX_SCANNED_DETAIL = 60_000  # the same for the detail logs of the cluster's daemons, which have no foreign lines
@@ -42,6 +49,7 @@ MARKED = 3  # lines of one shape and node that are marked
 RARE_BEFORE_S = 60.0  # before the begin of an incident
 MAX_ACTIVITY_RANGES = 10  # incidents, the gravest first, before which logins and commands are looked for
 PLAIN, RARE, TROUBLE, ACTIVITY = range(4)
+QUIET_LEVELS = ("info", "debug", "trace")
 
 PROGRAM = re.compile(r" ([^\s\[:]++)(?:\[\d+\]|: )")
 
@@ -58,6 +66,7 @@ class SelectedLines(NamedTuple):
     nodes: list[str]
     kinds: np.ndarray
     examples: list[LogLine]
+    headers: list[int]  # the words before the message of each example
 
 
 def collect_raw_lines(
@@ -68,19 +77,19 @@ def collect_raw_lines(
     *,
     application_lines: bool = True,
 ) -> Section | None:
-    """Return the key `raw_lines`; None if no line lies near an incident.
+    """Return the key `raw_lines`; None if no line has a time.
 
     `ranges` are in milliseconds since 1970, like `at`; they have `total` lines, and about `not_scanned` more.  Every
     line that is nearer to a finding than `complete_ms` is there; that is None if none is left out.  `cited` lines
     come first.  Without `application_lines` those of applications neither count nor are kept, unless they are cited.
+    If it `is_whole`, the range is the whole time.  For `header`, `like` and `original`, see `messages.py`.
     """
-    times = {finding.id: finding.at for finding in findings}
-    moments = np.array(
-        sorted({at for one in incidents for name in one.findings if (at := times.get(name)) is not None})
-    )
-    ranges = _merge_ranges(moments)
+    moments = _find_moments(store, incidents, findings)
+    is_whole = count_lines(store, ALL_TIME) <= MAX_WHOLE_LINES
+    ranges = ALL_TIME if is_whole else _choose_ranges(store, moments)
     unwanted = () if application_lines else find_application_logs(store) - {path for path, _ in cited}
-    blocks, skipped = _limit_scan([one for one in find_blocks(store, ranges) if one.path not in unwanted], moments)
+    blocks = [one for one in find_blocks(store, ranges) if one.path not in unwanted]
+    blocks, skipped = (blocks, []) if is_whole else _limit_scan(blocks, moments)
     scans = [block.scan(np.array(ranges), moments) for block in blocks]
     if not application_lines:
         scans = [_drop_applications(block, scan, cited) for block, scan in zip(blocks, scans, strict=True)]
@@ -94,7 +103,8 @@ def collect_raw_lines(
     # Like logins within seconds of each other are one activity, but each has its line.
     is_near = measure_distances(lines.ts, lines.ts, np.sort(lines.ts[is_activity])) <= SAME_ACTIVITY_S
     is_activity[is_near] = np.isin(lines.shape[is_near], lines.shape[is_activity])
-    chosen = _choose(lines, is_cited | is_activity)
+    budget = (MAX_WHOLE_LINES, MAX_WHOLE_BYTES) if is_whole else (MAX_LINES, MAX_BYTES)
+    chosen = _choose(lines, is_cited | is_activity, budget)
     left_out = np.concatenate([np.delete(lines.distance, chosen), _measure_blocks(skipped, moments)])
     shapes, counts = np.unique(lines.shape, return_counts=True)
     total, lines, owner = len(owner), LineMetrics(*(column[chosen] for column in lines)), owner[chosen]
@@ -102,7 +112,10 @@ def collect_raw_lines(
     begins = [one.began for one in incidents if one.began is not None]
     marks = _mark_unusual(lines.ts, kept, counts[np.searchsorted(shapes, lines.shape)].tolist(), begins)
     paths, offsets = [block.path for block in blocks], np.array([block.first_line for block in blocks])
-    return {
+    if is_whole:
+        ranges = [[float(lines.ts.min()), float(lines.ts.max())]]
+    raw = {
+        "is_whole": is_whole,
         "ranges": [[round(since * 1000), round(until * 1000)] for since, until in ranges],
         "total": total,
         "not_scanned": sum(block.lines for block in skipped),
@@ -117,6 +130,42 @@ def collect_raw_lines(
         "mark": np.where(is_activity[chosen], ACTIVITY, marks).tolist(),
         "texts": kept.texts,
     }
+    return raw | _describe_messages(store, raw, kept, np.array([block.is_detail for block in blocks])[owner])
+
+
+def _describe_messages(store: Store, raw: Section, kept: SelectedLines, is_detail: np.ndarray) -> Section:
+    """Return the columns on the messages; `routine` is what the cluster's daemons write only into their detail logs."""
+    headers = np.array(kept.headers)[kept.kinds].tolist()
+    is_quiet = np.array([line.level in QUIET_LEVELS for line in kept.examples])[kept.kinds]
+    is_alarming = np.array([line.level in ALARMING for line in kept.examples])[kept.kinds]
+    marks = np.array(raw["mark"])
+    rows = np.flatnonzero(is_alarming | (marks == TROUBLE)).tolist()
+    troubled = {row: "".join(kept.texts[row].split(None, headers[row])[-1:]) for row in rows}
+    return {
+        "header": headers,
+        "like": group_like_messages((line.program, line.message) for line in kept.examples)[kept.kinds].tolist(),
+        "original": find_originals(kept.texts, headers, kept.nodes, raw["file"], np.array(raw["at"]) / 1000),
+        "routine": (is_detail & is_quiet & (marks == PLAIN)).astype(int).tolist(),
+        **collect_meanings(store, raw, troubled),
+    }
+
+
+def _find_moments(store: Store, incidents: Sequence[Incident], findings: Sequence[Finding]) -> np.ndarray:
+    """Return the times of the incidents' findings in order; without any, the end of the logs."""
+    times = {finding.id: finding.at for finding in findings}
+    moments = {at for one in incidents for name in one.findings if (at := times.get(name)) is not None}
+    return np.array(sorted(moments) or [max((row.last_ts or 0.0 for row in store.sources), default=0.0)])
+
+
+def _choose_ranges(store: Store, moments: np.ndarray) -> list[list[float]]:
+    """Return time ranges around the moments, as wide as is worth scanning."""
+    ranges = _merge_ranges(moments, 1)
+    for factor in WIDER:
+        wider = _merge_ranges(moments, factor)
+        if count_lines(store, wider) > 2 * MAX_LINES:
+            break
+        ranges = wider
+    return ranges
 
 
 def _drop_applications(block: Block, scan: LineMetrics, cited: Sequence[Place]) -> LineMetrics:
@@ -126,10 +175,10 @@ def _drop_applications(block: Block, scan: LineMetrics, cited: Sequence[Place]) 
     return LineMetrics(*(column[is_kept] for column in scan))
 
 
-def _merge_ranges(moments: np.ndarray) -> list[list[float]]:
+def _merge_ranges(moments: np.ndarray, factor: int) -> list[list[float]]:
     ranges: list[list[float]] = []
     for moment in moments.tolist():
-        since, until = moment - BEFORE_S, moment + AFTER_S
+        since, until = moment - factor * BEFORE_S, moment + factor * AFTER_S
         if ranges and since <= ranges[-1][1]:
             ranges[-1][1] = until
         else:
@@ -179,7 +228,7 @@ def _find_places(blocks: Sequence[Block], scans: Sequence[LineMetrics], places: 
     return np.concatenate([np.isin(scan.index + block.first_line, numbers[block.path]) for block, scan in pairs])
 
 
-def _choose(lines: LineMetrics, is_cited: np.ndarray) -> np.ndarray:
+def _choose(lines: LineMetrics, is_cited: np.ndarray, budget: tuple[int, int]) -> np.ndarray:
     """Return the positions of the lines that fit, the most wanted first.
 
     Up to half of the budget goes to the nearest examples of each shape, for which the programs take turns: one that
@@ -189,16 +238,18 @@ def _choose(lines: LineMetrics, is_cited: np.ndarray) -> np.ndarray:
     repeats = _count_earlier(lines.shape[nearest])
     examples = nearest[repeats < EXAMPLES][np.argsort(repeats[repeats < EXAMPLES], kind="stable")]
     examples = examples[np.argsort(_count_earlier(lines.program[examples]), kind="stable")]
-    preferred = _fit(lines, np.concatenate([np.flatnonzero(is_cited), examples[~is_cited[examples]]]), 0.5)
+    preferred = _fit(
+        lines, np.concatenate([np.flatnonzero(is_cited), examples[~is_cited[examples]]]), MAX_LINES // 2, MAX_BYTES // 2
+    )
     is_preferred = np.zeros(len(nearest), bool)
     is_preferred[preferred] = True
-    return _fit(lines, np.concatenate([preferred, nearest[~is_preferred[nearest]]]), 1.0)
+    return _fit(lines, np.concatenate([preferred, nearest[~is_preferred[nearest]]]), *budget)
 
 
-def _fit(lines: LineMetrics, wanted: np.ndarray, share: float) -> np.ndarray:
-    """Return as many of the wanted lines as a share of the budget holds."""
-    wanted = wanted[: int(MAX_LINES * share)]
-    return np.asarray(wanted[np.cumsum(np.minimum(lines.size[wanted], MAX_LINE_BYTES)) <= MAX_BYTES * share])
+def _fit(lines: LineMetrics, wanted: np.ndarray, count: int, size: int) -> np.ndarray:
+    """Return as many of the wanted lines as a budget of lines and bytes holds."""
+    wanted = wanted[:count]
+    return np.asarray(wanted[np.cumsum(np.minimum(lines.size[wanted], MAX_LINE_BYTES)) <= size])
 
 
 def _count_earlier(keys: np.ndarray) -> np.ndarray:
@@ -223,7 +274,9 @@ def _read(blocks: Sequence[Block], owner: np.ndarray, lines: LineMetrics) -> Sel
         nodes[rows], lines.ts[rows] = found.nodes, found.ts
         kinds[rows] = examples.assign(found, lines.index[rows].tolist(), lines.shape[rows].tolist())
         texts[rows] = [text[:MAX_LINE_BYTES] for text in found.texts]
-    return SelectedLines(texts.tolist(), [node or "" for node in nodes.tolist()], kinds, examples.lines)
+    return SelectedLines(
+        texts.tolist(), [node or "" for node in nodes.tolist()], kinds, examples.lines, examples.headers
+    )
 
 
 class _Examples:
@@ -231,6 +284,7 @@ class _Examples:
 
     def __init__(self) -> None:
         self.lines: list[LogLine] = []
+        self.headers: list[int] = []
         self._positions: dict[tuple[int, str | None], int] = {}
         self._latest: dict[int, tuple[str, int, int]] = {}  # by shape: the program's tag, its offset, and the example
 
@@ -244,6 +298,7 @@ class _Examples:
                 position = self._positions.setdefault((shape, program[1] if program else None), len(self.lines))
                 if position == len(self.lines):
                     self.lines.append(found.split(index))
+                    self.headers.append(count_header_words(text, self.lines[-1].message))
                 if program:
                     self._latest[shape] = text[program.start() : program.end(1) + 1], program.start(), position
             positions.append(position)

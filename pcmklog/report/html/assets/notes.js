@@ -1,88 +1,75 @@
-/* The editor of notes: picks lines as evidence, and saves a file for `analyze --notes`. */
-"use strict";
-(() => {
-  const panel = document.getElementById("notes"), get = (name) => document.getElementById(`notes-${name}`);
-  const { author, sections } = JSON.parse(panel.dataset.form);
-  const LABELS = {
-    summary: "Summary", cause: "Cause", evidence: "Evidence", rejected: "Rejected", now: "Now", fix: "Fix",
-    prevention: "Prevent", actions: "Action", timeline: "Timeline", remarks: "Remark",
-  };
-  const HINTS = { evidence: 'FILE:LINE "quotation"', rejected: "Why pcmklog's cause is wrong", timeline: "14:20 the customer called" };
-  const make = (tag, properties) => Object.assign(document.createElement(tag), properties);
-  const getSection = () => sections[get("about").selectedIndex];
-  const showSection = () => Object.keys(LABELS).forEach((key) => { get(key).value = getSection()[key]; });
+/* The editor of the draft, with the buttons that save and discard it. */
+import { followAddress } from "./address.js";
+import { showConclusions } from "./conclusion.js";
+import { writeCustomerPage } from "./customer.js";
+import { byId, getField, make, makeButton, saveFile } from "./dom.js";
+import { draft, findSection, followDraft, isDraftStored, loadDraft, readReportNotes, storeDraft } from "./draft.js";
+import { LABELS, writeNotes } from "./notes-format.js";
 
-  /* The lines that are not empty; a fenced block counts as one. */
-  const splitLines = (text) => text.match(/^ *(`{3,}|~{3,})[\w-]*\n[^]*?\n *\1 *$|^.*\S.*/gmu) ?? [];
-  const isBlock = (line) => line.includes("\n");
+/** @type {Record<string, string>} */
+const HINTS = { evidence: 'FILE:LINE "quotation", or pin a line in the log', rejected: "Why pcmklog's cause is wrong", timeline: "14:20 the customer called" };
+const about = getField("notes-about");
+const status = byId("notes-status");
+const getFields = () => draft.sections[Number(about.value)].fields;
 
-  function formatValue(one) {
-    if (typeof one === "string") return splitLines(one).map((line, at) => (at && !isBlock(line) ? `  ${line}` : line)).join("\n");
-    return (one.source ? `${one.source} "${one.quote}" ${one.remark}` : `${one.at} ${one.text}`).trim();
+function fillFields() {
+  for (const [key, text] of Object.entries({ ...getFields(), author: draft.author })) {
+    if (getField(`notes-${key}`).value !== text) getField(`notes-${key}`).value = text;
   }
+}
 
-  /* Each line gets the label, so that none passes for a heading or another field; commands and indented prose continue. */
-  function writeField(label, text) {
-    const continues = (line) => !["Evidence", "Timeline"].includes(label) && /^\s*`[^`]+`\s*$|^ +(?!\w+(?: \w+)?[*_]* ?:)\p{L}/u.test(line);
-    return splitLines(text).map((line, at) => {
-      if (isBlock(line)) return at ? line : `${label}:\n${line}`;
-      return `${at && continues(line) ? " " : `${label}:`} ${line.trim()}`;
-    });
-  }
-
-  const writeNotes = () => [`Author: ${get("author").value}`, ...sections.flatMap((section, at) => {
-    const lines = Object.entries(LABELS).flatMap(([key, label]) => writeField(label, section[key]));
-    /* Without any heading, notes on the case would pass for notes on its only incident. */
-    return at === 1 || (at && lines.length) ? ["", `## ${section.heading}`, ...lines] : lines;
-  }), ""].join("\n");
-
-  /* Timeline rows, leads and recognised messages are reworded, so they give no quotation. */
-  function readQuotation(file) {
-    const words = file.closest('[data-lines="lines"] .said, .quoted')?.querySelector(".words, code").cloneNode(true);
-    words?.querySelectorAll(".proven, .flag, .times").forEach((added) => added.remove());
-    return (words?.textContent ?? "").replace(/\\(?:x[\da-f]{2}|u[\da-f]{4}|U[\da-f]{8})/gu, "...").replace(/\s+/gu, " ").trim();
-  }
-
-  function citeLine(file) {
-    const section = getSection(), quote = readQuotation(file), line = file.textContent + (quote && ` "${quote}"`);
-    if (!section.evidence.split("\n").includes(line)) section.evidence = `${section.evidence.trim()}\n${line}`.trim();
-    showSection();
-    get("status").textContent = `Cited ${file.textContent} under ${section.title}`;
-  }
-
-  function addButtons() {
-    for (const file of panel.hidden ? [] : document.querySelectorAll(":is(.quoted, .leads, .course, #log-rows) .file")) {
-      if (!/:\d+$/u.test(file.textContent) || file.nextElementSibling?.matches(".cite")) continue;
-      file.after(make("button", { type: "button", className: "cite", textContent: "Cite", ariaLabel: `Cite ${file.textContent}`, onclick: () => citeLine(file) }));
-    }
-  }
-
-  function toggleEditor() {
-    panel.hidden = !document.body.classList.toggle("noting");
-    get("open").setAttribute("aria-expanded", String(!panel.hidden));
-    addButtons();
-    get(panel.hidden ? "open" : "about").focus();
-    window.dispatchEvent(new Event("resize"));
-  }
-
+function addFields() {
+  about.append(...draft.sections.map((section, at) => new Option(section.title, String(at))));
+  about.addEventListener("change", fillFields);
   for (const [key, label] of Object.entries(LABELS)) {
-    sections.forEach((section) => { section[key] = [section.notes?.[key] ?? []].flat().map(formatValue).join("\n"); });
-    const field = make("textarea", { id: `notes-${key}`, spellcheck: false, placeholder: HINTS[key] ?? "", oninput: () => { getSection()[key] = field.value; } });
-    panel.appendChild(make("label", { textContent: label })).append(field);
+    const field = Object.assign(make("textarea"), { id: `notes-${key}`, spellcheck: false, placeholder: HINTS[key] ?? "" });
+    field.addEventListener("input", () => {
+      getFields()[key] = field.value;
+      storeDraft();
+    });
+    byId("notes-fields").append(make("label", "", label, field));
   }
-  get("author").value = author;
-  get("about").append(...sections.map((section, at) => make("option", { textContent: section.title, selected: at === 1 })));
-  showSection();
-  let saved = writeNotes();
-  get("about").onchange = showSection;
-  get("open").onclick = get("close").onclick = toggleEditor;
-  get("save").onclick = () => {
-    saved = writeNotes();
-    make("a", { download: "notes.md", href: URL.createObjectURL(new Blob([saved], { type: "text/markdown" })) }).click();
-    get("status").textContent = "Next, run: pcmklog analyze BUNDLE --notes notes.md";
+  byId("notes-author").addEventListener("input", () => {
+    draft.author = getField("notes-author").value;
+    storeDraft();
+  });
+}
+
+function discardDraft() {
+  const before = { ...draft };
+  const undo = () => {
+    Object.assign(draft, before);
+    status.textContent = "The draft is back.";
+    storeDraft();
   };
-  panel.addEventListener("keydown", (event) => { if (event.key === "Escape") toggleEditor(); });
-  window.addEventListener("beforeunload", (event) => { if (writeNotes() !== saved) event.preventDefault(); });
-  document.querySelectorAll("#log-rows").forEach((rows) => new MutationObserver(addButtons).observe(rows, { childList: true }));
-  get("open").hidden = false;
-})();
+  Object.assign(draft, readReportNotes());
+  storeDraft();
+  status.replaceChildren("The draft is discarded. ", makeButton("Undo", undo, "link"));
+}
+
+/** @param {import("./table.js").Table | null} table */
+export function connectNotes(table) {
+  let saved = "";
+  loadDraft();
+  addFields();
+  followAddress(() => {
+    about.value = String(draft.sections.indexOf(findSection()));
+    fillFields();
+  });
+  followDraft(() => {
+    fillFields();
+    showConclusions(table);
+    if (!isDraftStored()) status.textContent = "This browser does not keep the draft. Save it before you leave.";
+  });
+  byId("notes-save").addEventListener("click", () => {
+    saved = writeNotes(draft);
+    saveFile("notes.md", saved, "text/markdown");
+    status.textContent = "Next, run: pcmklog analyze BUNDLE --notes notes.md";
+  });
+  byId("notes-page").addEventListener("click", () => {
+    saveFile("post-mortem.html", writeCustomerPage(table), "text/html");
+    status.textContent = "The saved page has the story in view and its cited lines. Read it before you send it.";
+  });
+  byId("notes-discard").addEventListener("click", discardDraft);
+  addEventListener("beforeunload", (event) => { if (!isDraftStored() && writeNotes(draft) !== saved) event.preventDefault(); });
+}

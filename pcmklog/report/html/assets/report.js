@@ -1,6 +1,8 @@
 /* What the page can do besides its drawing: open what a link leads to, copy findings, print what was opened. */
-"use strict";
-(() => {
+// @ts-nocheck
+import { revealInStory } from "./story.js";
+
+export function connectSections() {
   const all = (selector, root = document) => [...root.querySelectorAll(selector)];
 
   /* Opens everything that an element is folded into, and its proof. */
@@ -27,8 +29,9 @@
   }
 
   function target() {
-    const element = location.hash && document.getElementById(decodeURIComponent(location.hash.slice(1)));
-    if (!element) return;
+    const element = location.hash && document.getElementById(location.hash.slice(1));
+    if (!element || element.closest("#pane")) return;
+    revealInStory(element);
     if (element.matches("article.finding, details")) return goTo(element);
     unfold(element);
     (element.closest(".part") || element).scrollIntoView({ block: "start" });
@@ -111,14 +114,10 @@
     button.addEventListener("click", () => copy(button.parentElement.querySelector("code").textContent, button));
   });
 
-  /* Paths by their last part: one is shown whole when it is clicked, all of them by the button of the bar. */
+  /* Paths by their last part: the button of the bar shows them whole. */
   const paths = document.getElementById("paths");
   paths.hidden = false;
   paths.addEventListener("click", () => paths.setAttribute("aria-pressed", String(document.body.classList.toggle("paths"))));
-  document.addEventListener("click", ({ target: spot }) => {
-    const file = spot.closest(".file.short");
-    if (file && !String(getSelection())) file.classList.toggle("whole");
-  });
 
   /* The ticked startups and shutdowns stand side by side, with the steps that any of them has. */
   for (const table of all("#sequences .beside")) {
@@ -139,8 +138,8 @@
   /* A part that is open from the start prints only once the reader has used it. */
   for (const name of ["click", "input"]) document.addEventListener(name, ({ target: spot }) => spot.closest(".part")?.classList.remove("unasked"));
   /* A link to where the address points already changes no hash. */
-  document.addEventListener("click", ({ target: spot }) => { if (spot.closest("a")?.hash === location.hash) target(); });
+  document.addEventListener("click", ({ target: spot, defaultPrevented }) => { if (!defaultPrevented && spot.closest("a")?.hash === location.hash) target(); });
   addEventListener("hashchange", target);
-  window.report = { reveal, goTo };
   target();
-})();
+  return { reveal, goTo };
+}

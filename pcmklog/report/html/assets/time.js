@@ -1,20 +1,27 @@
 /* Times as the page shows them: in the zone of its <html data-zone>, which is UTC, UTC+08:00, a name such as Europe/Berlin,
    or `node time`: what the clocks of the nodes showed, reckoned as UTC. */
-"use strict";
-(() => {
-  const zone = document.documentElement.dataset.zone || "UTC";
-  const utc = (ms) => new Date(ms).toISOString().replace("T", " ").slice(0, 23);
-  const fixed = /^UTC([+-])(\d\d):(\d\d)$/u.exec(zone);
-  const parts = { year: "numeric", month: "2-digit", day: "2-digit", hour: "2-digit", minute: "2-digit", second: "2-digit", hourCycle: "h23" };
-  const named = zone === "UTC" || zone === "node time" || fixed ? null : new Intl.DateTimeFormat("sv-SE", { ...parts, timeZone: zone });
-  const shift = fixed ? Number(`${fixed[1]}1`) * (60 * fixed[2] + Number(fixed[3])) * 60_000 : 0;
-  const stamp = (ms) => (named ? `${named.format(ms).replace(",", "")}.${utc(ms).slice(20)}` : utc(ms + shift));
-  /* The moment that a time without a zone means here. */
-  const moment = (words) => {
-    const guess = Date.parse(`${words.trim().replace(" ", "T")}Z`);
-    if (Number.isNaN(guess)) return guess;
-    const ahead = (ms) => Date.parse(`${stamp(ms).replace(" ", "T")}Z`) - ms;
-    return guess - ahead(guess - ahead(guess));
-  };
-  window.times = { stamp, utc, moment };
-})();
+
+export const ZONE = document.documentElement.dataset.zone ?? "UTC";
+const fixed = /^UTC([+-])(\d\d):(\d\d)$/u.exec(ZONE);
+const shift = fixed ? Number(`${fixed[1]}1`) * (60 * Number(fixed[2]) + Number(fixed[3])) * 60_000 : 0;
+const isNamed = !(ZONE === "UTC" || ZONE === "node time" || fixed);
+const named = isNamed ? new Intl.DateTimeFormat("sv-SE", { dateStyle: "short", timeStyle: "medium", timeZone: ZONE }) : null;
+
+/** @param {number} ms */
+export const formatIso = (ms) => new Date(Math.round(ms)).toISOString();
+
+/** `2026-11-22 07:00:04.248` @param {number} ms */
+export function formatTime(ms) {
+  const plain = formatIso(ms + shift).replace("T", " ").slice(0, 23);
+  return named ? `${named.format(ms)}${plain.slice(19)}` : plain;
+}
+
+/** The moment that a typed time means; NaN if it is none. @param {string} typed */
+export function parseTime(typed) {
+  const words = typed.trim().replace(" ", "T");
+  if (/T.*(?:Z|[+-]\d\d:?\d\d)$/u.test(words)) return Date.parse(words);
+  const guess = Date.parse(`${words}Z`);
+  if (Number.isNaN(guess)) return guess;
+  const measureOffset = (/** @type {number} */ ms) => Date.parse(`${formatTime(ms).replace(" ", "T")}Z`) - ms;
+  return guess - measureOffset(guess - measureOffset(guess));
+}

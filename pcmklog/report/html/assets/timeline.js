@@ -1,8 +1,15 @@
 /* Draws the timeline with plotly and connects it with the findings.  Without it the page shows the drawing for paper.
    What is shown is the JSON in #figure (see report/timeline.py): lanes, bars, marks, findings, fencing, density.  Here
    they get their places: y is in pixels from the top, x in milliseconds since 1970 UTC. */
-"use strict";
-(() => {
+// @ts-nocheck
+import { followAddress, navigate, readParameter, readParameters, readRange } from "./address.js";
+import { followMoment } from "./axes.js";
+import { openLine } from "./citations.js";
+import { findStory } from "./story.js";
+import { formatIso, formatTime } from "./time.js";
+
+/* `marked` are the single events, for marks that stand for several. */
+export async function drawTimeline(sections, marked) {
   const root = document.documentElement;
   const plot = document.getElementById("plot");
   const source = document.getElementById("figure");
@@ -20,12 +27,12 @@
   const SELF_EXPLAINING = ["whole", "quorate", "member", "serving", "promoted", "running", "dc", "ring", "edit", "lines", "severe", "fenced", "unfenced", "fencing"];
   const rows = new Map(), margins = new Map();
   const places = figure.findings.map((_, place) => place).sort((a, b) => figure.findings[a].n - figure.findings[b].n);
-  let view = figure.near || figure.all, current = null, frame = null, known = null, lanes = [], traces = [];
+  let view = figure.all, moment = null, recalled = "", movedAt = -Infinity, current = null, frame = null, known = null, lanes = [], traces = [];
 
   const colour = (name) => getComputedStyle(root).getPropertyValue(name).trim();
   const own = (look) => colour(figure.looks[look].colour);
   const safe = (text) => String(text).replace(/[&<>"]/g, (c) => `&#${c.charCodeAt(0)};`);
-  const stamp = window.times.stamp;
+  const stamp = formatTime;
   const narrow = () => plot.clientWidth < NARROW;
   const short = (label) => (narrow() ? label.replace(/^pacemaker-/, "") : label);
   const cut = (text, most) => (text.length > most ? `${text.slice(0, Math.max(most - 1, 1))}…` : text);
@@ -135,7 +142,7 @@
       base: some.map((bar) => bar.since), x: some.map((bar) => Math.max(bar.until - bar.since, least)),
       y: some.map((bar) => bar.y + shift), width: some.map((bar) => bar.thick || thick),
       marker: { color: own(look), line: { width: 0 }, pattern: { shape: style.hatch, size: 6, solidity: thick > BAR ? 0.16 : 0.25, fgcolor: colour("--hatch"), bgcolor: own(look) } },
-      hovertext: some.map((bar) => bar.text), hovertemplate: "%{hovertext}<extra></extra>",
+      customdata: some.map((bar) => ["line", bar.source ?? "", bar.since]), hovertext: some.map((bar) => bar.text), hovertemplate: "%{hovertext}<extra></extra>",
     };
   }
 
@@ -188,7 +195,7 @@
   function* rings(total) {
     const lane = lanes.find((one) => one.kind === "rings" && one.shown);
     if (!lane) return;
-    const found = figure.rings.map(([at, lines]) => ({ x: at, y: lane.middle, text: told(...lines) }));
+    const found = figure.rings.map(([at, lines], number) => ({ data: ["line", figure.ring_sources[number], at], x: at, y: lane.middle, text: told(...lines) }));
     const seen = found.filter(({ x }) => x >= view[0] && x <= view[1]);
     if (seen.length <= MANY_RINGS) {
       yield { type: "scatter", mode: "lines", name: "", meta: "ring", hoverinfo: "skip", x: seen.flatMap(({ x }) => [x, x, null]), y: seen.flatMap(() => [lane.middle, total, null]), line: { width: 1, dash: "dot", color: own("ring") }, opacity: 0.55 };
@@ -198,11 +205,17 @@
 
   function* lived() {
     const by = new Map();
-    figure.bars.forEach(([place, since, until, look, text, lines]) => {
+    const add = (look, bar) => by.get(look)?.push(bar) ?? by.set(look, [bar]);
+    figure.bars.forEach(([place, since, until, look, text, lines], number) => {
       const lane = lanes[place];
       if (!lane.shown || until < view[0] - (view[1] - view[0]) || since > view[1] + (view[1] - view[0])) return;
-      if (!by.has(look)) by.set(look, []);
-      by.get(look).push({ since, until, label: text, lane, y: lane.middle, thick: look === "dc" ? 0 : THICK[lane.kind], text: told(lines[0], `${stamp(since)} to ${stamp(until)}`, ...lines.slice(1)) });
+      const [begun, ended] = figure.sources[number];
+      const bar = { since, until, source: begun || ended, label: text, lane, y: lane.middle, thick: look === "dc" ? 0 : THICK[lane.kind], text: told(lines[0], `${stamp(since)} to ${stamp(until)}`, ...lines.slice(1)) };
+      if (lane.kind !== "life" || ["running", "unknown"].includes(look)) return add(look, bar);
+      /* Only the end of a daemon's life has the colour of how it ended. */
+      const end = Math.max(since, until - (view[1] - view[0]) / 50);
+      add("running", { ...bar, until: end });
+      add(look, { ...bar, since: end, source: ended });
     });
     const labels = [];
     const scale = (plot.clientWidth - margin()) / (view[1] - view[0]);
@@ -224,7 +237,7 @@
     if (known) return known;
     known = new Map();
     const spot = new Map(figure.lanes.map((lane, place) => [lane, place]).filter(([lane]) => lane.kind === "life").map(([lane, place]) => [`${figure.nodes[lane.node].name} ${lane.label}`, place]));
-    ((window.report && window.report.marked) || []).forEach(({ at, until, times, node, daemon, title, said, place }) => {
+    marked.forEach(({ at, until, times, node, daemon, title, said, place }) => {
       const lane = spot.get(`${node} ${daemon}`);
       if (lane === undefined) return;
       if (!known.has(lane)) known.set(lane, []);
@@ -237,7 +250,7 @@
   function apart() {
     const length = view[1] - view[0], from = view[0] - length, to = view[1] + length;
     const near = figure.marks.filter(([, at, until, times, look]) => times > 1 && look === "event" && at <= to && until >= from && until > at);
-    if (!near.length || document.readyState === "loading") return figure.marks;
+    if (!near.length) return figure.marks;
     const singled = new Set(), found = new Set();
     for (const mark of near) {
       const mine = (each().get(mark[0]) || []).filter(([, at]) => at >= mark[1] && at <= mark[2]);
@@ -253,7 +266,7 @@
     for (const look of ["step", "event", "edit"]) {
       if (wanted.show.has(look)) continue;
       const some = apart().filter((mark) => mark[4] === look && lanes[mark[0]].shown).map(([place, at, until, count, , title, said, where]) => ({
-        x: at, y: lanes[place].middle, big: count > 1, data: ["mark", place, at, title, said, where],
+        x: at, y: lanes[place].middle, big: count > 1, data: ["line", where, at],
         text: told(count > 1 ? `${count}× ${title}` : title, `${owner(place)}, ${lanes[place].label}, ${stamp(at)}${count > 1 ? ` to ${stamp(until)}` : ""}`, said, where),
       }));
       const tick = look === "step";
@@ -291,7 +304,7 @@
         type: "scatter", mode: "lines+markers", name: figure.looks[look].words, meta: look, x: points(([at]) => at), y: points(([, place]) => lanes[place].middle + 7),
         line: { color: own(look), width: 2, dash: look === "fenced" ? "solid" : "dot" },
         marker: { symbol: some.flatMap(() => ["circle", head, "circle"]), size: some.flatMap(() => [4, 11, 0]), color: own(look), opacity: 1, line: { width: 0 } },
-        hovertext: points(([at], _, arrow) => told(arrow.text, stamp(at), arrow.told)), hovertemplate: "%{hovertext}<extra></extra>",
+        customdata: points(([at], _, arrow) => ["line", arrow.place, at]), hovertext: points(([at], _, arrow) => told(arrow.text, stamp(at), arrow.told)), hovertemplate: "%{hovertext}<extra></extra>",
       };
     }
     const labels = labelFencing(arrows);
@@ -318,7 +331,7 @@
       const [symbol, size] = SYMBOLS[severity];
       yield marks(severity, some.map(({ one, place, row }) => ({
         x: one.at, y: y(one.lane, row), data: ["finding", place],
-        text: told(`f${one.n} ${one.severity} ${one.code}${one.rank ? `, first fault ${one.rank}` : ""}`, `${one.where}, ${stamp(one.at)}${one.until > one.at ? ` to ${stamp(one.until)}` : ""}`, one.title, one.said, one.place, "Click to read it"),
+        text: told(`f${one.n} ${one.severity} ${one.code}${one.rank ? `, first fault ${one.rank}` : ""}`, `${one.where}, ${stamp(one.at)}${one.until > one.at ? ` to ${stamp(one.until)}` : ""}`, one.title, one.said, one.place, "Click to open its line"),
       })), {
         symbol, size, color: own(severity), opacity: 1, line: { width: some.map(({ one }) => (one.rank ? 2.5 : 1)), color: some.map(({ one }) => colour(one.rank ? "--ink" : "--sheet")) },
       }, {
@@ -372,12 +385,13 @@
     };
     return {
       width: plot.clientWidth, height: total + 66, margin: { l: left, r: 12, t: 36, b: 30 }, barmode: "overlay", hovermode: "closest", hoverdistance: 14, showlegend: false,
-      dragmode: matchMedia("(pointer: coarse)").matches ? false : "pan", paper_bgcolor: "rgba(0,0,0,0)", plot_bgcolor: "rgba(0,0,0,0)",
+      dragmode: matchMedia("(pointer: coarse)").matches ? false : "zoom", paper_bgcolor: "rgba(0,0,0,0)", plot_bgcolor: "rgba(0,0,0,0)",
       font: { size: small, color: ink, family: getComputedStyle(document.body).fontFamily },
       hoverlabel: { bgcolor: colour("--sheet"), bordercolor: colour("--quiet"), align: "left", font: { color: ink, size: 12 } },
       xaxis: { ...axis, side: "top" }, xaxis2: { ...axis, side: "bottom", overlaying: "x", matches: "x", showgrid: false },
       yaxis: { range: [total, 0], tickvals: labelled.map((lane) => lane.middle), ticktext: labelled.map((lane) => `${safe(fitting(short(lane.label), left - 12, small))} `), fixedrange: true, zeroline: false, showgrid: false, tickfont: { size: small, color: colour("--quiet") } },
-      shapes: lanes.filter((lane) => lane.shown && lane.kind === "name" && lane.top).map((lane) => ({ type: "line", xref: "paper", x0: -left / Math.max(plot.clientWidth - left - 12, 100), x1: 1, y0: lane.top - GAP / 2, y1: lane.top - GAP / 2, line: { width: 1, color: rule } })),
+      shapes: lanes.filter((lane) => lane.shown && lane.kind === "name" && lane.top).map((lane) => ({ type: "line", xref: "paper", x0: -left / Math.max(plot.clientWidth - left - 12, 100), x1: 1, y0: lane.top - GAP / 2, y1: lane.top - GAP / 2, line: { width: 1, color: rule } }))
+        .concat(moment ? [{ type: "line", name: "moment", yref: "paper", x0: moment, x1: moment, y0: 0, y1: 1, line: { width: 2, color: colour("--link") } }] : []),
       annotations: [...names, ...notes],
     };
   }
@@ -390,12 +404,14 @@
     explain();
     return Plotly.react(plot, traces, layout(total, notes), CONFIG);
   }
-  const soon = () => { if (frame === null) frame = setTimeout(() => { draw(); remember(); }, 15); };
+  const soon = () => { if (frame === null) frame = setTimeout(draw, 15); };
 
   function show(from, to) {
     const middle = (from + to) / 2, half = Math.max((to - from) / 2, 5);
-    view = [middle - half, middle + half];
-    soon();
+    /* A burst of keys, or a turn of the wheel, is one step for Back. */
+    const replace = performance.now() - movedAt < 300;
+    movedAt = performance.now();
+    navigate({ from: formatIso(Math.max(middle - half, 0)), to: formatIso(Math.min(middle + half, 1e14)), line: "", at: "", file: "", tab: "log" }, { replace });
   }
 
   function move(how, where = 0.5) {
@@ -407,7 +423,7 @@
   /* Findings: to the text, and back. */
   function reveal(place) {
     say(place);
-    window.report.reveal(figure.findings[place].id);
+    sections.reveal(figure.findings[place].id);
   }
 
   function say(place) {
@@ -421,15 +437,9 @@
     soon();
   }
 
-  function quote(title, at, place, said, where) {
-    const box = document.getElementById("told"), line = document.createElement("code");
-    line.textContent = said;
-    box.replaceChildren(`${title}, ${owner(place)}, ${stamp(at)}${where ? `, ${where}` : ""}: `, line);
-  }
-
   function goTo(place) {
     const one = figure.findings[place], length = Math.min(view[1] - view[0], 120000);
-    if (!findingShown(one)) clear();
+    if (!findingShown(one)) { clear(); remember(); }
     if (one.at < view[0] || one.at > view[1] || length < view[1] - view[0]) show(one.at - length / 2, one.at + length / 2);
     say(place);
   }
@@ -469,18 +479,27 @@
   const nameFilter = ({ dataset: { filter, value } }) => (filter === "nodes" ? `node:${figure.nodes[value].name}` : filter === "show" ? value : `${filter}:${value}`);
 
   function remember() {
-    const first = figure.near || figure.all, isMoved = view.some((end, side) => Math.round(end) !== first[side]);
-    const [from, to] = view.map((end) => (isMoved ? new Date(Math.round(end)).toJSON() : ""));
     const [daemons, resources] = [wanted.daemons, wanted.resources].map((which) => (which === "faulty" ? "" : which));
-    window.address.write({ from, to, daemons, resources, hide: filterButtons.filter((button) => button.getAttribute("aria-pressed") === "false").map(nameFilter) });
+    navigate({ daemons, resources, hide: filterButtons.filter((button) => button.getAttribute("aria-pressed") === "false").map(nameFilter) });
+  }
+
+  /* Without a range, it shows the chosen one of several incidents. */
+  function findView() {
+    const story = document.getElementById("chooser") && findStory(), at = Date.parse(story?.dataset.at);
+    const knots = at && JSON.parse(story.querySelector(".picture [data-scale]")?.dataset.scale ?? "null");
+    if (knots?.length === 2) return knots.map(([time]) => time);
+    return at ? [at - 120000, at + 120000] : figure.near || figure.all;
   }
 
   function recall() {
-    const [from, to] = ["from", "to"].map((name) => Date.parse(window.address.get(name)));
-    if (from < to) view = [from, to];
-    ["daemons", "resources"].forEach((what) => choose(what, window.address.get(what)));
-    const hidden = filterButtons.filter((button) => window.address.all("hide").includes(nameFilter(button)));
-    hidden.forEach((button) => press(button, false));
+    const asked = JSON.stringify(["from", "to", "daemons", "resources", "hide", "incident"].map(readParameters));
+    if (asked === recalled) return;
+    if (recalled) soon();
+    recalled = asked;
+    view = readRange() ?? findView();
+    ["daemons", "resources"].forEach((what) => choose(what, readParameter(what) || "faulty"));
+    const hidden = filterButtons.filter((button) => readParameters("hide").includes(nameFilter(button)));
+    filterButtons.forEach((button) => press(button, !hidden.includes(button)));
     if (hidden.length) document.getElementById("filters").open = true;
   }
 
@@ -535,13 +554,27 @@
 
   function clicked(event) {
     const [kind, ...rest] = event.points.map((point) => point.customdata).find(Boolean) || [];
-    if (kind === "finding") reveal(rest[0]);
-    if (kind === "mark") quote(rest[2], rest[1], rest[0], rest[3], rest[4]);
+    if (kind === "finding") {
+      say(rest[0]);
+      openLine(figure.findings[rest[0]].place, figure.findings[rest[0]].at);
+    }
+    if (kind === "line") openLine(...rest);
     if (kind === "more") {
       const times = rest[0].map((place) => figure.findings[place].at), first = Math.min(...times), last = Math.max(...times);
       if (last - first > 200) show(first - (last - first) / 4, last + (last - first) / 4);
       else reveal(rest[0][0]);
     }
+  }
+
+  /* The picked moment is marked once the reader rests, since drawing takes longer than a key. */
+  let marking = null;
+  function mark(picked) {
+    if (picked === moment) return;
+    moment = picked;
+    const half = (view[1] - view[0]) / 2;
+    if (moment && !readRange() && (moment < view[0] || moment > view[1])) view = [moment - half, moment + half];
+    clearTimeout(marking);
+    marking = setTimeout(soon, 200);
   }
 
   function connect() {
@@ -551,21 +584,20 @@
     on("#tools [data-range]", (button) => show(...figure[button.dataset.range]));
     on("#tools [data-move]", (button) => move(button.dataset.move));
     on("#tools [data-step]", (button) => step(Number(button.dataset.step)));
-    ["daemons", "resources"].forEach((what) => on(`#tools [data-${what}]`, (button) => { choose(what, button.dataset[what]); soon(); }));
-    on("#tools [data-filter]", (button) => { press(button, button.getAttribute("aria-pressed") !== "true"); rows.clear(); soon(); });
-    on("#tools [data-clear]", () => { clear(); soon(); });
+    ["daemons", "resources"].forEach((what) => on(`#tools [data-${what}]`, (button) => { choose(what, button.dataset[what]); remember(); }));
+    on("#tools [data-filter]", (button) => { press(button, button.getAttribute("aria-pressed") !== "true"); rows.clear(); remember(); });
+    on("#tools [data-clear]", () => { clear(); remember(); });
     on("button[data-finding]", (button) => {
       const place = figure.findings.findIndex((one) => String(one.id) === button.dataset.finding);
       if (place < 0) return;
       goTo(place);
-      window.report.goTo(document.getElementById("timeline"));
+      sections.goTo(document.getElementById("timeline"));
       plot.focus({ preventScroll: true });
     });
     plot.on("plotly_click", clicked);
     plot.on("plotly_relayout", (change) => {
       if (!("xaxis.range[0]" in change)) return;
-      view = [change["xaxis.range[0]"], change["xaxis.range[1]"]].map((end) => (typeof end === "number" ? end : Date.parse(`${end.slice(0, 23).replace(" ", "T").padEnd(16, end.length < 12 ? "T00:00" : ":00")}Z`)));
-      soon();
+      show(...[change["xaxis.range[0]"], change["xaxis.range[1]"]].map((end) => (typeof end === "number" ? end : Date.parse(`${end.slice(0, 23).replace(" ", "T").padEnd(16, end.length < 12 ? "T00:00" : ":00")}Z`))));
     });
     plot.addEventListener("keydown", keyed);
     plot.addEventListener("wheel", (event) => {
@@ -580,8 +612,9 @@
     plot.dataset.drawn = String(traces.length);
   }
 
-  recall();
+  followAddress(recall);
+  followMoment(mark);
   document.querySelectorAll("[data-swatch]").forEach((spot) => spot.prepend(swatch(spot.dataset.swatch)));
-  draw().then(connect);
-  document.addEventListener("DOMContentLoaded", () => { if (figure.marks.some((mark) => mark[3] > 1)) soon(); });
-})();
+  await draw();
+  connect();
+}

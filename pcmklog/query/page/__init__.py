@@ -1,0 +1,1 @@
+"""Gather what only the HTML page needs."""

@@ -1,0 +1,104 @@
+"""Gather and mask what only the HTML page needs.  Helpers can do much of that while the rest of the report is made."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import AbstractContextManager, contextmanager
+from typing import Any, TypeVar, cast
+
+from pcmklog.incidents.findings.evidence import build_finding_rows
+from pcmklog.incidents.incident_report import IncidentReport
+from pcmklog.model import Section
+from pcmklog.query.examined import Examined
+from pcmklog.query.helper import compute_beside
+from pcmklog.report.data.assemble import map_origins
+from pcmklog.report.data.checks import summarize_checks
+from pcmklog.report.data.lines.applications import list_application_logs, list_evidence
+from pcmklog.report.data.lines.event_log import build_event_log
+from pcmklog.report.data.lines.selection import Place, collect_raw_lines
+from pcmklog.report.data.sections import build_activity_keys
+from pcmklog.report.data.transitions import collect_transitions
+from pcmklog.report.privacy.redactor import Redactor
+from pcmklog.words import shown_in
+
+MIN_HELPED_LINES = 10_000  # of a bundle; with fewer, a fork costs what it saves
+Value = TypeVar("Value")
+
+
+class PageData:
+    """The page's keys of one report.  There must be no helpers with stand-ins, which are numbered as they are used."""
+
+    def __init__(self, done: Examined, clean: Redactor | None, *, application_lines: bool, with_helpers: bool) -> None:
+        self._done, self._clean, self._application_lines = done, clean, application_lines
+        self._is_helped = with_helpers and bool(done.incidents) and not done.parts
+        self._is_helped &= sum(row.lines or 0 for row in done.store.sources) >= MIN_HELPED_LINES
+        self._prepared: dict[str, Any] = {}
+
+    def prepare_lines(self) -> AbstractContextManager[None]:
+        """Let a helper choose and mask the raw lines, which does not depend on the diagnoses, while the block runs."""
+
+        def prepare() -> Section:
+            done = self._done
+            summarize_checks([done.store])  # the store keeps what these two find, for the report
+            build_activity_keys(done.store, done.findings)
+            if not self._application_lines:  # then it does: their lines stay
+                return {}
+            findings = build_finding_rows(done.store, done.findings, [])
+            return {"lines": self._collect_lines(_list_cited({"findings": findings, "incidents": []}))}
+
+        return self._prepare_beside(prepare)
+
+    def prepare_events(self) -> AbstractContextManager[None]:
+        """Let a helper collect the events and the transitions, while the block runs."""
+        return self._prepare_beside(lambda: {"events": self._collect_events()})
+
+    def collect(self, report: Section, reports: Sequence[IncidentReport]) -> Section:
+        """Return the keys for a report whose texts are not yet masked."""
+        from pcmklog.query.page import pane  # noqa: PLC0415 - only for a page
+
+        store, evidence = self._done.store, None if self._application_lines else _list_cited(report)
+        with shown_in(store.zone):
+            cited = evidence or _list_cited({"findings": report["findings"], "incidents": []})
+            raw, masked_lines = self._prepared.get("lines") or self._collect_lines(cited)
+            masked_events, transitions = self._prepared.get("events") or self._collect_events()
+            data: Section = {"origins": map_origins(store, report["findings"]), "transitions": transitions}
+            data |= pane.collect_incident_keys(self._done, report | data, reports, application_lines=evidence is None)
+            documents, cited_rows = pane.collect_documents(self._done, report | data, raw, self._clean, evidence)
+            logs = list_application_logs(store, report, raw)
+            data = self._mask(data | {"applications": {"only_evidence": evidence is not None, "logs": logs}})
+        undated = {row["name"] for row in documents if row["group"] == "undated"}
+        undated -= {row["file"] for row in data["applications"]["logs"]}
+        data["applications"]["logs"] += ({"file": name, "programs": []} for name in sorted(undated))
+        lines = masked_lines | {"cited": cited_rows} if masked_lines else None
+        return dict(sorted((data | {"documents": documents, "events": masked_events, "raw_lines": lines}).items()))
+
+    @contextmanager
+    def _prepare_beside(self, prepare: Callable[[], Section]) -> Iterator[None]:
+        store = self._done.store
+        if not self._is_helped:
+            yield
+            return
+        with compute_beside(store, lambda: store.results.get(__name__, prepare)):
+            yield
+        self._prepared |= store.results.pop(__name__, {})
+
+    def _mask(self, value: Value) -> Value:
+        return cast("Value", self._clean(value)) if self._clean else value
+
+    def _collect_lines(self, cited: Sequence[Place]) -> tuple[Section | None, Section | None]:
+        """Return the raw lines as they are, and masked."""
+        done = self._done
+        raw = collect_raw_lines(
+            done.store, done.incidents, done.findings, cited, application_lines=self._application_lines
+        )
+        return raw, self._mask(raw)
+
+    def _collect_events(self) -> tuple[Section, list[Section]]:
+        """Return the masked events, and the transitions as they are."""
+        done = self._done
+        events = build_event_log(done.store, done.findings, application_lines=self._application_lines)
+        return self._mask(events), collect_transitions(done.store, done.incidents, done.findings, done.parts)
+
+
+def _list_cited(report: Section) -> list[Place]:
+    return [(line["file"], line["line"]) for line in list_evidence(report)]

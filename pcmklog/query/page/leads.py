@@ -1,0 +1,32 @@
+"""The four lists of `pcmklog evidence` for an incident of the page, from what its diagnosis has already read."""
+
+from __future__ import annotations
+
+from pcmklog.incidents.incident_report import IncidentReport
+from pcmklog.incidents.leads.collect import find_leads, read_lead_lines
+from pcmklog.model import Section
+from pcmklog.query.examined import Examined
+from pcmklog.report.data.lines.applications import is_of_application
+from pcmklog.report.leads import write_lead_rows
+
+MAX_LEADS = 12  # of each list
+
+
+def collect_leads(done: Examined, report: IncidentReport, *, application_lines: bool) -> Section | None:
+    """Return the best entries of each list; None if the incident has no time."""
+    whole, incident = done.whole or done, report.incident
+    store, findings = whole.find_cluster(incident.root)
+    own = {finding.id for finding in findings}
+    leads = find_leads(store, incident, findings, [one for one in whole.incidents if one.root in own])
+    if leads is None:
+        return None
+    stands = leads.list_stands([one for one in findings if one.id not in incident.findings], report.state)
+    lists = {"changed": leads.changed, "differs": leads.differs, "new": leads.new, "stands": stands}
+    lines = read_lead_lines(store, [lead for found in lists.values() for lead in found[:MAX_LEADS]])
+    private = {proof for proof, line in lines.items() if not application_lines and is_of_application(store, line)}
+    row: Section = {"incident": incident.id}
+    with report.bind_day():
+        for name, found in lists.items():
+            allowed = [lead for lead in found[:MAX_LEADS] if private.isdisjoint((lead.proof, *lead.lines))]
+            row[name] = write_lead_rows(allowed, lines)
+    return row

@@ -1,0 +1,80 @@
+"""Find the message in each selected line, the lines that repeat it in another log, and those that are like it."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+
+import numpy as np
+
+from pcmklog.report.data.lines.blocks import strip_variables
+
+SAME_S = 1.0  # between two copies of a message: one log may have whole seconds
+DETAIL = " | "  # Pacemaker's detail log has more behind it than syslog
+SOUGHT_CHARS = 60
+
+
+def count_header_words(text: str, message: str) -> int:
+    """Count the words before the message; that stays right for like lines, and when names are replaced.
+
+    >>> count_header_words("Nov  2 10:00:00 n1 sshd[8]: Accepted key", "Accepted key")
+    5
+    """
+    begin = text.rfind(message)
+    if begin < 0:
+        begin = text.find(message[:SOUGHT_CHARS])
+    return len(text[: begin + 1].split()) - 1 if message and begin > 0 else 0
+
+
+def group_like_messages(messages: Iterable[tuple[str, str]]) -> np.ndarray:
+    """Return a number for each program and message, which is the same where only numbers differ."""
+    groups: dict[tuple[str, bytes], int] = {}
+    keys = ((program, strip_variables(message.encode(errors="replace"))) for program, message in messages)
+    return np.array([groups.setdefault(key, len(groups)) for key in keys])
+
+
+def find_originals(
+    texts: Sequence[str], headers: Sequence[int], nodes: Sequence[str], files: Sequence[int], ts: np.ndarray
+) -> list[int]:
+    """Return for each line the row that has the same message in another log of its node, or -1.
+
+    A message that was logged twice stays two.  Of its copies, one with fractions of a second is the original.
+    """
+    times, originals = ts.tolist(), [-1] * len(texts)
+    keys = [
+        hash((node, (text.split(None, words) or [""])[-1].partition(DETAIL)[0].rstrip()))
+        for text, words, node in zip(texts, headers, nodes, strict=True)
+    ]
+    for copies in _pair_copies(_list_neighbours(np.array(keys), ts), keys, files, times):
+        best = next((row for row in copies if times[row] % 1), copies[0])
+        for row in copies:
+            if row != best:
+                originals[row] = best
+    return originals
+
+
+def _list_neighbours(keys: np.ndarray, ts: np.ndarray) -> list[int]:
+    """Return the rows that have an equal message near them, sorted by message and time."""
+    order = np.lexsort((ts, keys))
+    is_near = (np.diff(keys[order]) == 0) & (np.diff(ts[order]) <= SAME_S)
+    return [*order[np.pad(is_near, (1, 0)) | np.pad(is_near, (0, 1))].tolist()]
+
+
+def _pair_copies(
+    rows: Sequence[int], keys: Sequence[int], files: Sequence[int], times: Sequence[float]
+) -> list[list[int]]:
+    """Put each row with the earliest near occurrence of its message that has no line of its file yet."""
+    occurrences: list[list[int]] = []
+    next_free: dict[int, int] = {}
+    oldest = 0
+    for row in rows:
+        while oldest < len(occurrences):
+            first = occurrences[oldest][0]
+            if keys[first] == keys[row] and times[row] - times[first] <= SAME_S:
+                break
+            oldest += 1
+        place = max(next_free.get(files[row], 0), oldest)
+        if place == len(occurrences):
+            occurrences.append([])
+        occurrences[place].append(row)
+        next_free[files[row]] = place + 1
+    return occurrences

@@ -1,0 +1,39 @@
+/* Start the page: first the story, then the lines, and last the drawn timeline. */
+import { connectAxes } from "./axes.js";
+import { connectCitations } from "./citations.js";
+import { connectSearchField } from "./controls.js";
+import { byId } from "./dom.js";
+import { listFiles } from "./files.js";
+import { LogView } from "./log.js";
+import { connectNotes } from "./notes.js";
+import { connectPane } from "./pane.js";
+import { connectSections } from "./report.js";
+import { connectStory } from "./story.js";
+import { unpackTable } from "./table.js";
+import { drawTimeline } from "./timeline.js";
+
+async function loadLines() {
+  await new Promise((resolve) => document.addEventListener("DOMContentLoaded", resolve));
+  const table = await unpackTable().catch(() => null);
+  if (table) {
+    new LogView(table).connect();
+    listFiles(table);
+  } else {
+    byId("log-count").textContent = "The lines cannot be unpacked: the file is cut off, or the browser is too old.";
+  }
+  connectNotes(table);
+  return table;
+}
+
+connectStory();
+connectPane();
+connectSearchField();
+connectAxes();
+const unpacked = loadLines();
+connectCitations(unpacked);
+const sections = connectSections();
+const logReady = unpacked.then(async (table) => {
+  await new Promise((resolve) => setTimeout(resolve));
+  await drawTimeline(sections, table?.marked ?? []);
+});
+Object.assign(window, { report: { logReady } }); // for tests and benchmarks

@@ -1,0 +1,42 @@
+/* Read what was typed into the search field. */
+
+/**
+ * @typedef {{source: string, isPattern: boolean, isExcluded: boolean}} Term
+ *   `source` is a regular expression; only one that `isPattern` can take long.
+ * @typedef {{terms: Term[], fields: Record<string, string>}} Query
+ */
+
+const TOKEN = /(-(?=[^\s-]))?(?:"([^"]+)"(?!\S)|\/((?:\\.|[^/\\])+)\/(?!\S)|(\S+))/gu;
+const FIELD = /^(node|program|level):(.+)$/u;
+
+/** In a form that RE2 reads too. @param {string} text */
+const escapeText = (text) => text.replace(/[\\^\]]/gu, "\\$&").replace(/[.*+?(){}|$[]/gu, "[$&]");
+
+/** @param {string} source */
+function isValid(source) {
+  try {
+    return Boolean(new RegExp(source));
+  } catch {
+    return false;
+  }
+}
+
+/** Throws an Error with a sentence for the reader if an expression is not valid. @param {string} typed @returns {Query} */
+export function parseQuery(typed) {
+  /** @type {Query} */
+  const query = { terms: [], fields: {} };
+  for (const [, minus, phrase, pattern, word = ""] of typed.matchAll(TOKEN)) {
+    const isExcluded = Boolean(minus);
+    const field = FIELD.exec(word);
+    if (pattern && !isValid(pattern)) throw new Error(`/${pattern}/ is not a valid regular expression.`);
+    if (field && !isExcluded) {
+      query.fields[field[1]] = field[2];
+    } else if (pattern || (/\.[*+]|\\[bdsw.]|\(.*\|.*\)/u.test(word) && isValid(word))) {
+      query.terms.push({ source: pattern ?? word, isPattern: true, isExcluded });
+    } else {
+      const choices = phrase ? [phrase] : word.split("|").filter(Boolean);
+      query.terms.push({ source: choices.map(escapeText).join("|") || escapeText(word), isPattern: false, isExcluded });
+    }
+  }
+  return query;
+}
