@@ -112,7 +112,7 @@ def list_minor_steps(table: ComparisonTable) -> list[str]:
     def rank(row: tuple[str, tuple[StepCell, ...]]) -> tuple[bool, bool, bool, float]:
         step, cells = row
         width = max(cell.bar.width if cell.bar else 0.0 for cell in cells)
-        return not cells[0].is_fault, step != first, cells[0].mood in ("ok", "quiet"), -width
+        return not cells[0].is_fault, step != first, all(cell.mood in ("ok", "quiet") for cell in cells), -width
 
     minor = [step for step, cells in sorted(table.rows, key=rank)[MAIN_STEPS:] if not cells[0].is_fault]
     return minor if len(minor) > 1 else []

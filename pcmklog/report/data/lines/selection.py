@@ -18,7 +18,7 @@ from pcmklog.incidents.failures.tied_lines import reports_trouble
 from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.line_answers import ALARMING
 from pcmklog.model import Finding, Section
-from pcmklog.report.data.lines.applications import find_application_logs
+from pcmklog.report.data.lines.applications import OUTPUT_MARKS, find_application_logs
 from pcmklog.report.data.lines.blocks import (
     MAX_HEADER,
     Block,
@@ -136,7 +136,7 @@ def collect_raw_lines(
 def _describe_messages(store: Store, raw: Section, kept: SelectedLines, is_detail: np.ndarray) -> Section:
     """Return the columns on the messages; `routine` is what the cluster's daemons write only into their detail logs."""
     headers = np.array(kept.headers)[kept.kinds].tolist()
-    is_quiet = np.array([line.level in QUIET_LEVELS for line in kept.examples])[kept.kinds]
+    is_quiet = np.array([*map(_is_quiet, kept.examples)])[kept.kinds]
     is_alarming = np.array([line.level in ALARMING for line in kept.examples])[kept.kinds]
     marks = np.array(raw["mark"])
     rows = np.flatnonzero(is_alarming | (marks == TROUBLE)).tolist()
@@ -148,6 +148,11 @@ def _describe_messages(store: Store, raw: Section, kept: SelectedLines, is_detai
         "routine": (is_detail & is_quiet & (marks == PLAIN)).astype(int).tolist(),
         **collect_meanings(store, raw, troubled),
     }
+
+
+def _is_quiet(line: LogLine) -> bool:
+    """Return whether a line has a low level, and is nothing that an agent printed."""
+    return line.level in QUIET_LEVELS and not any(mark in line.message for mark in OUTPUT_MARKS)
 
 
 def _find_moments(store: Store, incidents: Sequence[Incident], findings: Sequence[Finding]) -> np.ndarray:

@@ -1,7 +1,7 @@
 /* The fields that filter the log, and the line that says what they have left. */
 import { followAddress, navigate, readParameter, readParameters, readRange } from "./address.js";
 import { byId, formatCount, getField, makeButton, makeCitation } from "./dom.js";
-import { NO_FILTERS, impliesDetail } from "./filter.js";
+import { NO_FILTERS, showsDetail } from "./filter.js";
 import { formatTime, parseTime } from "./time.js";
 
 /** @typedef {import("./table.js").Table} Table */
@@ -44,11 +44,9 @@ export function connectFilters(table) {
   }
   for (const [name, value] of Object.entries(BOXES)) {
     const box = getField(`log-${name}`);
-    box.addEventListener("change", () => navigate({ [name]: box.checked ? value : "", tab: "log" }));
-    followAddress(() => {
-      box.disabled = name === "detail" && impliesDetail(table);
-      box.checked = box.disabled || readParameter(name) === value;
-    });
+    const off = name === "detail" ? "0" : "";
+    box.addEventListener("change", () => navigate({ [name]: box.checked ? value : off, tab: "log" }));
+    followAddress(() => { box.checked = name === "detail" ? showsDetail(table) : readParameter(name) === value; });
   }
   followAddress(() => byId("log-at").setAttribute("aria-invalid", String(Boolean(readParameter("at")) && !parseTime(readParameter("at")))));
 }
@@ -74,8 +72,8 @@ export function showStatus(table, rows, filtered) {
   if (view) chips.push(makeChip(view === "files" ? "only files ×" : "only recognised lines ×", { view: "" }));
   if (readParameter("evidence")) chips.push(makeChip("only evidence ×", { evidence: "" }));
   if (inFiles && inFiles < rows.length) chips.push(makeChip(`${inFiles.toLocaleString("en")} of them in files`, { view: "files", line: "" }));
-  if (filtered) chips.push(makeChip(`${filtered.toLocaleString("en")} more without the filters`, { ...NO_FILTERS, like: "", q: typed.replace(/(?<!\S)(?:node|program|level):\S+/gu, "").trim() }));
-  const isFolded = !readParameter("detail") && !impliesDetail(table) && table.routine.includes(1);
+  if (filtered) chips.push(makeChip(`${filtered.toLocaleString("en")} more without the filters`, { ...NO_FILTERS, like: "", detail: "", q: typed.replace(/(?<!\S)(?:node|program|level):\S+/gu, "").trim() }));
+  const isFolded = !showsDetail(table) && table.routine.includes(1);
   byId("log-count").textContent = (rows.length ? formatCount(rows.length, "row") : "No matching lines") + (isFolded ? ", without the cluster's detail" : "");
   byId("log-chips").replaceChildren(...chips);
   const info = table.documents.find((one) => one.name === file);

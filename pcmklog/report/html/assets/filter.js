@@ -1,5 +1,6 @@
 /* Choose the rows that the address asks for. */
 import { readParameter, readParameters, readRange } from "./address.js";
+import { findStory } from "./story.js";
 import { findFinding, weighLevel } from "./table.js";
 
 /** @typedef {import("./table.js").Table} Table @typedef {import("./query.js").Query} Query */
@@ -11,8 +12,18 @@ const FEW_ROWS = 500; // of which the detail logs are shown from the start
 /** A filter that was typed into the search, or else chosen. @param {Query} query @param {string} name */
 export const readFilter = (query, name) => query.fields[name] ?? readParameter(name);
 
-/** @param {Table} table */
-export const impliesDetail = (table) => table.texts.length < FEW_ROWS || ["q", "file", "program", "evidence", "view"].some(readParameter);
+/** Unless the reader has chosen, the cluster's detail shows in a short log and wherever lines are sought. @param {Table} table */
+export function showsDetail(table) {
+  if (readParameter("detail")) return readParameter("detail") !== "0";
+  return table.texts.length < FEW_ROWS || ["q", "file", "program", "evidence", "view"].some(readParameter);
+}
+
+/** For each file whether it lists the configuration at another incident; a search leaves these out. @param {Table} table */
+function findOtherListings(table) {
+  const listings = table.documents.filter((one) => one.incident);
+  const own = (listings.find((one) => one.incident === findStory()?.dataset.story) ?? listings[0])?.incident;
+  return table.files.map((name) => name !== readParameter("file") && listings.some((one) => one.name === name && one.incident !== own));
+}
 
 /** @param {Table} table @param {Query} query */
 function listTests(table, query) {
@@ -34,7 +45,7 @@ function listTests(table, query) {
   if (readParameter("unusual")) tests.push((row) => table.mark[row] > 0 || table.weights[table.level[row]] <= weighLevel("warning"));
   if (readParameter("evidence")) tests.push((row) => findFinding(table, row) !== undefined);
   if (!query.terms.length && !file && view !== "files") tests.push((row) => table.at[row] > 0);
-  if (!readParameter("detail") && !impliesDetail(table)) tests.push((row) => !table.routine[row] || findFinding(table, row) !== undefined);
+  if (!showsDetail(table)) tests.push((row) => !table.routine[row] || findFinding(table, row) !== undefined);
   return tests;
 }
 
@@ -44,11 +55,12 @@ function listTests(table, query) {
  */
 export function selectRows(table, query, hits, picked) {
   const tests = listTests(table, query);
+  const isOther = findOtherListings(table);
   const getMessage = (/** @type {number} */ row) => (table.original[row] < 0 ? row : table.original[row]);
   const [NO_HIT, FILTERED] = [-2, -1];
   const chosen = new Int32Array(hits.length).fill(NO_HIT); // the row of each message
   for (let row = 0; row < hits.length; row += 1) {
-    if (!hits[row]) continue;
+    if (!hits[row] || isOther[table.file[row]]) continue;
     const message = getMessage(row);
     const other = chosen[message];
     if (!tests.every((test) => test(row))) chosen[message] = Math.max(other, FILTERED);
