@@ -18,6 +18,7 @@ from tools.lab.procedures.draw import draw_batch
 from tools.lab.procedures.driver import count_results, play_series
 from tools.lab.procedures.manual import PROCEDURES
 from tools.lab.scenario import analyze_case, load_scenario, play_scenario
+from tools.lab.sweep.command import add_sweep
 from tools.lab.trees import build_tree
 from tools.lab.trial.driver import Trial, play_trial
 from tools.lab.trial.faults import list_kinds
@@ -62,6 +63,7 @@ def build_parser() -> argparse.ArgumentParser:
 
     add_procedures(commands.add_parser("procedures", help="play planned work, right or with one mistake"))
     add_runbooks(commands.add_parser("runbooks", help="play the runbooks of the advice, and renew their records"))
+    add_sweep(commands.add_parser("sweep", help="break one thing that a start or stop needs, in many episodes"))
     add_play(commands.add_parser("play", help="make the copies of a database differ, and note their records"))
 
     judge = commands.add_parser("judge", help="tell whether each record of a held play is in the primary or a backup")

@@ -71,6 +71,14 @@ def read_cpu_seconds(group: Path) -> float:
     return int(counters.get("usage_usec", 0)) / 1e6
 
 
+def read_stalled_seconds(group: Path) -> float:
+    """Return how long a control group had work and got no CPU; 0 if the kernel does not count that."""
+    for line in read_if_there(group / "cpu.pressure").splitlines():
+        if line.startswith("full"):
+            return int(line.rpartition("=")[2]) / 1e6
+    return 0
+
+
 def list_children(pid: int) -> Sequence[int]:
     """Return the child processes of a process with one thread."""
     return [int(child) for child in read_if_there(Path(f"/proc/{pid}/task/{pid}/children")).split()]
