@@ -57,6 +57,14 @@ unpack_older() {
     tar -C / -xf /root/older.tar --keep-directory-symlink --wildcards "$@"
 }
 
+# copy_older_library LIBRARY FOLDER: the older release of a library, under the name of the new one.
+copy_older_library() {
+    name=$(basename "$1")
+    unpack_older
+    mkdir -p "$2"
+    cp "/$(tar -tf /root/older.tar | grep -m1 "/${name%.*}")" "$2/$name"
+}
+
 # signal_at LINE DAEMON SIGNAL [SECONDS UNTIL IT GOES ON]
 signal_at() {
     (

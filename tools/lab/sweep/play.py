@@ -23,7 +23,7 @@ SETTLED_S, STUCK_S, LONGEST_S = 25, 100, 140
 SILENT_S = 320  # a start that never began shows only in logs that go on
 GLANCE_S, MEASURE_S = 3, 15
 REBOOT_S, FENCED_BOOT_S = 3, 25  # the latter is longer than token and consensus
-LOOP_BYTES = 500_000  # a daemon that respawns without end says nothing new after this
+LOOP_BYTES, LOOP_CPU_S = 500_000, 25  # a daemon that respawns without end says nothing new after this
 MOST_STALLED = 0.5
 
 
@@ -94,6 +94,12 @@ def choose_patience(state: State, trigger: str) -> int:
     return SETTLED_S if "failed" in units or state.has_given_up or trigger == "stop" else SILENT_S
 
 
+def is_looping(node: Node) -> bool:
+    """Tell whether a node has logged or computed far more than starts and stops do."""
+    has_flooded = any(log.stat().st_size > LOOP_BYTES for log in node.upper.glob("var/log/*/*.log"))
+    return has_flooded or read_cpu_seconds(node.cgroup) > LOOP_CPU_S
+
+
 def watch_cluster(cluster: Cluster, trigger: str) -> dict[float, State]:
     """Return each new state by its time, up to the end. Time in which the nodes wait for a CPU does not count."""
     victim = cluster.nodes[1]
@@ -110,8 +116,7 @@ def watch_cluster(cluster: Cluster, trigger: str) -> dict[float, State]:
     while True:
         patience = choose_patience(state, trigger)
         left = min(changed + patience, began + max(LONGEST_S, patience)) - read_clock()
-        is_looping = any(log.stat().st_size > LOOP_BYTES for log in victim.upper.glob("var/log/*/*.log"))
-        if left <= 0 or (is_looping and read_clock() - began > SETTLED_S):
+        if left <= 0 or (read_clock() - began > SETTLED_S and is_looping(victim)):
             break
         time.sleep(GLANCE_S)
         wait_until(has_changed, min(left, max(MEASURE_S, read_clock() - changed)) - GLANCE_S, every_s=1)
