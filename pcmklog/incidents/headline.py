@@ -85,6 +85,8 @@ def _explain_harm(report: IncidentReport, because: str) -> Headline | None:
         return None
     fault, fencings = report.headline.finding, _describe_fencings(report)
     harm = describe_harm(report.main_outages, report.state)
+    if concluded.is_divergence(cause := report.main_cause):
+        return Headline(_join(f"{cause.get_value('harm')} on {cause.node} because {because}.", fencings, harm))
     if (
         report.root.code in load_graph().of_stops
         and fault.code in load_graph().fencings

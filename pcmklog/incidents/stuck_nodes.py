@@ -10,7 +10,9 @@ from pcmklog.model import GRAVE, Finding
 from pcmklog.parsers import daemons
 from pcmklog.rules.engine.causes import load_graph
 from pcmklog.state.nodes.away import find_last_run
+from pcmklog.state.nodes.failed_starts import find_failed_start
 from pcmklog.state.nodes.presence import NodeState, find_node_states
+from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.state.sequences.daemon_run import MCP
 from pcmklog.store import Store
 
@@ -46,8 +48,14 @@ def _select_lasting(store: Store, state: NodeState, own: Sequence[Finding]) -> I
         run = find_last_run(store, state.node, MCP, inf) or find_last_run(store, state.node, "messaging", inf)
         began = min((run and run.began) or inf, since - SAME_STOP_S)
         yield from (one for one in own if one.code in (*graph.fatal_stops, *graph.respawns) and _get_end(one) >= began)
+        yield from (one for one in own if one.code.startswith(graph.of_stack) and _is_of_new_start(store, one, since))
     elif absence and state.state != "unknown" and (state.state != "separated" or absence.booted or absence.is_planned):
         yield from (one for one in own if (one.at or 0.0) > absence.left)  # it went away, and failed to come back
+
+
+def _is_of_new_start(store: Store, fault: Finding, stopped: float) -> bool:
+    has_failed = fault.code in load_graph().late_starts or find_failed_start(store, fault.node or "", stopped)
+    return bool(has_failed) and (fault.at or 0.0) > stopped
 
 
 def is_given_up(store: Store, finding: Finding) -> bool:
@@ -57,7 +65,9 @@ def is_given_up(store: Store, finding: Finding) -> bool:
     roles = (MCP, daemons.get_role(finding.daemon or ""))
     parent, child = (find_last_run(store, finding.node, role, inf) for role in roles)
     is_running = parent is not None and parent.how == "running" and (parent.began or -inf) <= _get_end(finding)
-    return is_running and (finding.code in load_graph().fatal_stops or (child is not None and child.ended is not None))
+    is_down = finding.code in load_graph().fatal_stops or (child is not None and child.ended is not None)
+    is_loop = finding.code in load_graph().respawns and child is not parent
+    return is_running and (is_down or (is_loop and not find_coverage(store).covers(_get_end(finding), 1, finding.node)))
 
 
 def has_aborted(store: Store, finding: Finding) -> bool:

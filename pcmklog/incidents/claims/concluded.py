@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import TYPE_CHECKING, Literal
+from typing import TYPE_CHECKING, Literal, TypeGuard
 
 from pcmklog.incidents.claims.base import Claim, Role, Support
 from pcmklog.incidents.diagnosis.catalogue import get_entry, load_derived
@@ -21,6 +21,7 @@ OwnerState = Literal["not started", "not running", "stopped", "elsewhere"]
 OrderGap = Literal["one-way", "optional", "missing"]
 DeviceValue = Literal["plug", "login", "address"]
 
+DIVERGED = "diverged"
 MISSTEP = "misstep"  # the entry of the catalogue for a deviation from a procedure
 
 
@@ -255,3 +256,8 @@ def goes_deeper(claim: Claim) -> bool:
 def is_misstep(claim: Claim) -> bool:
     """Return whether a claim blames a deviation from a procedure."""
     return isinstance(claim, Concluded) and claim.kind == MISSTEP
+
+
+def is_divergence(claim: Claim | None) -> TypeGuard[Concluded]:
+    """Return whether a claim says where a start or stop first differed from a good one."""
+    return isinstance(claim, Concluded) and claim.kind == DIVERGED

@@ -23,6 +23,7 @@ from pcmklog.incidents.diagnosis.citations import cite_activity
 from pcmklog.incidents.diagnosis.failure import Failure
 from pcmklog.incidents.diagnosis.known_problems import find_known_problems
 from pcmklog.incidents.diagnosis.log_limits import describe_log_limits
+from pcmklog.incidents.diagnosis.moves.divergence import explain_divergence
 from pcmklog.incidents.diagnosis.moves.fencing.sides import find_request
 from pcmklog.incidents.diagnosis.other_starts import ask_next_node, ask_other_service, split_failed_starts
 from pcmklog.incidents.diagnosis.questions import (
@@ -277,6 +278,8 @@ def _ask_why_down(case: Case) -> list[Answer]:
     case.recorder.question = asked = WhyFound(failure)
     misstep = try_step(case, blame_misstep, case)  # it says why the failure came, so nothing else is suspected
     answers = [Answer(asked, (misstep,))] if misstep else [*follow_chain(case, asked)]
+    if diverged := try_step(case, explain_divergence, case, failure, _list_claims(answers)):
+        answers = [Answer(asked, (diverged,))]
     if root not in path and not _has_role(answers, "cause", "candidate", "clue"):
         answers += follow_chain(case, WhyFound(headline))
     effect = next((one for one in case.findings if root.id in one.caused_by and not one.resources), root)

@@ -119,7 +119,7 @@ class _Trial:
         cut = cuts.get(self.change) if self.change.kind == "filtered" else None
         if (hit := cut.hit if cut else find_hit(self.change, self.harm, self.act)) is None:
             return Verdict(self.change, "not needed")
-        if hit.strength is Strength.CANNOT:
+        if hit.strength is Strength.CANNOT or self.history.is_spent(self.change, self.harm.at):
             return Verdict(self.change, "content", hit)
         acts_later = not self.entry.get("is_sudden") if self.harm.kind == "run" else hit.change.kind in OF_STOPS
         starts = () if acts_later else self.harm.starts

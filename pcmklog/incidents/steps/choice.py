@@ -6,7 +6,7 @@ from collections.abc import Collection, Iterator, Sequence
 from itertools import islice
 from typing import NamedTuple
 
-from pcmklog.incidents.claims.concluded import NodeUnavailable
+from pcmklog.incidents.claims.concluded import NodeUnavailable, is_divergence
 from pcmklog.incidents.diagnosis.catalogue import FENCE_DEVICE
 from pcmklog.incidents.diagnosis.result import Diagnosis
 from pcmklog.incidents.failures.subjects import describe_subject
@@ -185,7 +185,7 @@ def _list_boot_settings(store: Store, report: IncidentReport, chosen: Collection
     away = (claim.away for claim in report.cause if isinstance(claim, NodeUnavailable))
     by_hand = {one.node for one in away if not _has_booted(store, one.node, one.since)}
     tried = {one.node for one in report.findings if one.code in causes.load_graph().refused_starts}
-    tried |= {claim.node for claim in report.cause if claim.grounds}  # the step for a tested cause is more exact
+    tried |= {claim.node for claim in report.cause if claim.grounds or is_divergence(claim)}  # more exact steps
     first = (one for one in report.findings if not one.caused_by and one.severity != "info" and one.node not in tried)
     for finding in (one for one in first if one.node not in by_hand):  # no boot has left those without Pacemaker
         start, setting, *_ = *list_safe_steps(finding.steps), None, None

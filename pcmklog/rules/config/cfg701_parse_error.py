@@ -95,14 +95,23 @@ def parse_error(store: Store) -> Iterator[Finding]:
             at=first.ts,
             evidence=(*(event.id for event in group), *(row.id for row in echoes if row.id != first.id)),
             variant="unresolved" if HOST_NAME.fullmatch(first.fields.get("address", "")) else "",
-            advice=get_advice("CFG701", "no-key") if first.kind == "corosync.key_unreadable" else "",
         )
+        if first.kind == "corosync.key_unreadable":
+            finding = _advise_on_key(finding, first)
         mended = add_recovery(store, finding, [first])
         is_over = mended is not finding and not find_failed_start(store, first.node or "")
         yield (
             replace(mended, advice=get_advice("CFG701", "started-since")) if is_over and not finding.variant else mended
         )
     yield from _broken_files(store, told)
+
+
+def _advise_on_key(finding: Finding, error: Event) -> Finding:
+    """Return a finding with the step for the key file that its error names."""
+    path = re.search(r"(?<= )/[\w./-]+(?=:)", error.text)
+    if path is None or path[0].endswith("/authkey"):
+        return replace(finding, advice=get_advice("CFG701", "no-key"))
+    return replace(finding, advice=get_advice("CFG701", "other-key"), extra={"path": path[0]})
 
 
 def _attempts(store: Store) -> Iterator[list[Event]]:

@@ -6,18 +6,7 @@ from bisect import bisect_left, bisect_right
 from dataclasses import dataclass, field
 
 from pcmklog.parsers import daemons
-from pcmklog.state.sequences.daemon_run import parse_int
 
-UNITS = {
-    "corosync": "corosync",
-    "pacemaker": "pacemakerd",
-    "pacemaker_remote": "pacemaker-remoted",
-    "corosync-qdevice": "corosync-qdevice",
-    "corosync-qnetd": "corosync-qnetd",
-    "sbd": "sbd",
-    "dlm": "dlm_controld",
-    "heartbeat": "heartbeat",
-}
 FAMILIES = ("corosync", "pacemaker", "cman", "heartbeat", "sbd")
 
 
@@ -77,14 +66,3 @@ def find_daemon_by_process(program: str) -> str:
         if name[:15] == program[:15] and daemons.get_family(name) in FAMILIES:
             return name
     return ""
-
-
-def parse_leading_number(text: str | None) -> int | None:
-    """Return the number at the beginning of `9/KILL` or `9`."""
-    head = (text or "").split("/")[0]
-    return parse_int(head) if head.isdigit() else None
-
-
-def find_daemon_by_unit(unit: str) -> str:
-    """Return the cluster daemon that a systemd unit runs; "" if it runs none."""
-    return UNITS.get(unit.removesuffix(".service"), "")

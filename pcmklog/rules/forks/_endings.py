@@ -16,14 +16,9 @@ from typing import TypeVar
 from pcmklog.database.rows import group_rows, sort_rows
 from pcmklog.model import Event
 from pcmklog.parsers import daemons
-from pcmklog.rules.forks._ending import (
-    Ending,
-    Endings,
-    find_daemon_by_process,
-    find_daemon_by_unit,
-    parse_leading_number,
-)
+from pcmklog.rules.forks._ending import Ending, Endings, find_daemon_by_process
 from pcmklog.state.disruptions import HEALTHY_S, find_disruptions
+from pcmklog.state.divergence.exits import find_daemon_by_unit, parse_leading_number
 from pcmklog.state.nodes.run_index import index_starts
 from pcmklog.state.sequences.daemon_run import read_runs
 from pcmklog.store import Store, once

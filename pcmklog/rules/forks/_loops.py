@@ -8,8 +8,9 @@ from dataclasses import dataclass, field
 
 from pcmklog.model import Event
 from pcmklog.parsers import daemons
-from pcmklog.rules.forks._ending import Ending, find_daemon_by_unit
+from pcmklog.rules.forks._ending import Ending
 from pcmklog.rules.forks._endings import group_episodes, list_endings
+from pcmklog.state.divergence.exits import find_daemon_by_unit
 from pcmklog.state.sequences.daemon_run import read_runs
 from pcmklog.store import Store, once
 

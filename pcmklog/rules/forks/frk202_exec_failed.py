@@ -30,8 +30,9 @@ from pcmklog.parsers import daemons
 from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_REPEATS
 from pcmklog.rules.engine.tables import get_advice
-from pcmklog.rules.forks._ending import Ending, find_daemon_by_unit
+from pcmklog.rules.forks._ending import Ending
 from pcmklog.rules.forks._endings import list_endings, split_series
+from pcmklog.state.divergence.exits import find_daemon_by_unit
 from pcmklog.store import Store
 from pcmklog.words import clock, times, version_key
 

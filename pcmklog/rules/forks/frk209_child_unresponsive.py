@@ -32,9 +32,10 @@ from pcmklog.model import Event, Finding
 from pcmklog.parsers import daemons
 from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_COURSE_LINES
-from pcmklog.rules.forks._ending import Ending, parse_leading_number
+from pcmklog.rules.forks._ending import Ending
 from pcmklog.rules.forks._endings import list_endings, split_series
 from pcmklog.rules.forks._loops import find_loops
+from pcmklog.state.divergence.exits import parse_leading_number
 from pcmklog.store import Store, once
 from pcmklog.words import clock, times
 

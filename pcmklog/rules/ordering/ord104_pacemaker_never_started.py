@@ -7,6 +7,9 @@ members. Also a Pacemaker that was started more than five minutes after Corosync
 because it had just been disabled, or although the boot before had started it. Not reported: a Pacemaker that was
 started and failed, or was stopped on request, and a node without a log in which Pacemaker would appear.
 
+Also a node on which not even Corosync was started: by a boot, although the boot before or that of a peer did so, or
+within a minute of a `systemctl start`. A unit whose start holds up the boot is named.
+
 ## Why it matters
 The node is a member and has a vote, but it runs no resources. The other nodes wait for it in elections.
 
@@ -22,16 +25,18 @@ The node is a member and has a vote, but it runs no resources. The other nodes w
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from math import inf
 
 from pcmklog.database.near import index_by_time
 from pcmklog.database.rows import add_columns, coalesce, make_row
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
+from pcmklog.state.divergence.missed_starts import MissedStart, list_missed_starts, list_unfinished_units
 from pcmklog.state.host.actions.activities import read_activities, read_effects
 from pcmklog.state.host.boots.boot_spans import BootSpan, list_boot_spans
-from pcmklog.state.host.boots.units import read_unit_changes
+from pcmklog.state.host.boots.units import UnitChange, read_unit_changes
 from pcmklog.state.host.collected.inventory import find_inventory
 from pcmklog.state.host.commands.kinds import is_command_of_kind
 from pcmklog.state.nodes.left_out import BOOTS
@@ -98,6 +103,7 @@ where node = ? and kind = 'plugin.send_failed' and text like '%local.%' and ts b
 @rule("ORD104", "pacemaker-never-started", "error", reads=("corosync.started", "corosync.synced", "plugin.mcp_mode"))
 def pacemaker_never_started(store: Store) -> Iterator[Finding]:
     """Report nodes that ran Corosync without Pacemaker while their peers ran both."""
+    yield from map(_report_missed_start, list_missed_starts(store))
     for run in _waiting(store):
         until = run.until if run.pacemaker is None else run.pacemaker
         alone = until - run.up
@@ -117,6 +123,29 @@ def pacemaker_never_started(store: Store) -> Iterator[Finding]:
             untaken = store.one(UNTAKEN, run.node, run.up, until)
             if untaken is not None and untaken.n >= MANY and untaken.last - untaken.first >= needed:
                 yield _finding(store, run, until, "although another node runs it")
+
+
+def _report_missed_start(start: MissedStart) -> Finding:
+    lead = f"Corosync and Pacemaker were not started on {start.node}"
+    finding = Finding(start.node, lead, at=start.at, evidence=(start.proof,))
+    if start.awaited:
+        return _add_wait(finding, lead, start.awaited)
+    if start.occasion == "command":
+        title = f"{lead}, although a command asked for that at {clock(start.at)}."
+        return replace(finding, title=title, variant="command-in-vain")
+    model = "the boot before" if start.model == start.node else f"the boot of {start.model}"
+    return replace(finding, title=f"{lead} by the boot at {clock(start.at)}, unlike {model}.", variant="both-skipped")
+
+
+def _add_wait(finding: Finding, lead: str, awaited: Sequence[UnitChange]) -> Finding:
+    units = listing(change.unit for change in awaited)
+    return replace(
+        finding,
+        title=f"{lead}: its boot still waits for {units}, whose start began at {clock(awaited[0].ts)}.",
+        evidence=tuple(dict.fromkeys((*(change.proof for change in awaited), *finding.evidence))),
+        variant="boot-waits",
+        extra={"unit": awaited[0].unit},
+    )
 
 
 def _is_left_alone(store: Store, run: Row) -> bool:
@@ -198,7 +227,7 @@ def _finding(store: Store, run: Row, until: float, meanwhile: str) -> Finding:
     variant = "unit-masked" if is_masked else "" if _may_be_disabled(store, run) else "by-hand"
     if not is_masked and (before := _find_better_boot(store, run)):
         title, variant = _describe_boot(store, run, before), "skipped-at-boot"
-    return Finding(
+    finding = Finding(
         run.node,
         title,
         at=run.up,
@@ -207,6 +236,8 @@ def _finding(store: Store, run: Row, until: float, meanwhile: str) -> Finding:
         severity=None if run.pacemaker is None else "warning",
         variant=variant,
     )
+    awaited = list_unfinished_units(store, run.node, run.began) if open_end and not variant else ()
+    return _add_wait(finding, f"Pacemaker was not started on {run.node}", awaited) if awaited else finding
 
 
 def _may_be_disabled(store: Store, run: Row) -> bool:

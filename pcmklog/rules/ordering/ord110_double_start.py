@@ -27,6 +27,7 @@ from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_REPEATS
 from pcmklog.rules.engine.tables import get_advice
 from pcmklog.state.disruptions import split_episodes
+from pcmklog.state.host.logs.lines import read_lines
 from pcmklog.state.nodes.run_index import has_pacemaker_started, make_run_lookup
 from pcmklog.state.nodes.units import name_service
 from pcmklog.store import Store
@@ -86,7 +87,7 @@ def double_start(store: Store) -> Iterator[Finding]:
             same.append(event)
     said = _attempts(store, [event for group in groups for event in group])
     yield from (_finding(store, group, said) for group in groups)
-    for node, both in split_episodes(store, store.events("remote.both_enabled"), EPISODE):
+    for node, both in split_episodes(store, _list_remote_hints(store), EPISODE):
         yield Finding(
             node,
             f"pacemaker and pacemaker_remote were both started on {node} at {clock(both[0].ts)}.",
@@ -94,6 +95,15 @@ def double_start(store: Store) -> Iterator[Finding]:
             evidence=tuple(event.id for event in both[:MAX_REPEATS]),
             advice=get_advice("ORD110", "beside-remote"),
         )
+
+
+def _list_remote_hints(store: Store) -> Iterator[Event]:
+    """Yield the hints at pacemaker_remote, which follow any failure of an IPC server, unless it had another reason."""
+    for event in store.events("remote.both_enabled"):
+        lines = read_lines(store, event.node, event.ts - 1, event.ts + 1) if event.ts else ()
+        reasons = [line.message for line in lines if line.pid == event.pid and " IPC server: " in line.message]
+        if not reasons or any("already in use" in reason for reason in reasons):
+            yield event
 
 
 def _refusal(event: Event) -> bool:

@@ -30,9 +30,11 @@ from pcmklog.database.near import has_time_between, index_by_time
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate
+from pcmklog.rules.engine.tables import get_advice
 from pcmklog.rules.forks._failed_units import detect_failed_units
 from pcmklog.rules.ordering._masked import report_masked_units
 from pcmklog.state.disruptions import split_episodes
+from pcmklog.state.divergence.exits import find_daemon_by_unit
 from pcmklog.state.nodes.run_index import index_starts, list_started_runs
 from pcmklog.state.nodes.units import identify_unit
 from pcmklog.store import Store
@@ -111,6 +113,8 @@ def _finding(store: Store, node: str, name: str, group: list[Event]) -> Finding:
     units = listing(
         row.unit for row in failures if row.unit and row.kind != "unit.job_failed" and name.lower() not in row.unit
     )
+    failed = [row.unit for row in failures if row.unit and row.kind != "unit.job_failed"]
+    is_foreign = len({*failed}) == 1 and not find_daemon_by_unit(failed[0]) and not identify_unit(failed[0])
     why = f"{units} had failed" if units else "a unit that it needs had failed"
     again = f" ({times(len(group))})" if len(group) > 1 else ""
     return Finding(
@@ -119,6 +123,8 @@ def _finding(store: Store, node: str, name: str, group: list[Event]) -> Finding:
         at=first.ts,
         until=last.ts if last.ts != first.ts else None,
         evidence=tuple(dict.fromkeys((*(event.id for event in group), *(row.id for row in failures)))),
+        advice=get_advice("ORD113", "other-unit") if is_foreign else "",
+        extra={"unit": failed[0]} if is_foreign else {},
     )
 
 

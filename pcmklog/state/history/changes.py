@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from bisect import bisect_left, bisect_right
 from collections import Counter
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import partial
 from itertools import dropwhile, groupby, islice
@@ -13,6 +13,7 @@ from operator import attrgetter
 from typing import NamedTuple
 
 from pcmklog.state.config.changes import read_changes
+from pcmklog.state.divergence.attempts import Attempt, map_attempts
 from pcmklog.state.history.change import ANY, Change, is_on, is_within
 from pcmklog.state.host.actions.activities import Activity, read_administration, read_effects, read_undated_effects
 from pcmklog.state.host.changes.gather import read_sessions
@@ -25,6 +26,7 @@ from pcmklog.store import Store, once
 
 MAX_REPEATS = 5  # of a command of unknown effect; one that is run more often is routine
 LAST_COMMANDS = 5  # of a history without times, which may be those of its last session
+OCCASIONS = ("stops_cluster", "starts_cluster", "reboots")  # commands that only bring a fault to light
 TWIN_S = 30.0
 get_time = attrgetter("ts")
 
@@ -52,6 +54,15 @@ class ChangeHistory:
     undated: Sequence[Change] = ()
     boots: Sequence[tuple[str, float]] = ()
     list_sessions: Callable[[float, float], Iterable[Session]] = field(default=lambda _since, _until: ())
+    attempts: Mapping[str, Sequence[Attempt]] = field(default_factory=dict)
+
+    def is_spent(self, change: Change, at: float) -> bool:
+        """Return whether a stop of the cluster explains nothing at a time: it was orderly, or a start followed."""
+        if change.kind != "stopped" or change.target not in ("corosync", "pacemaker"):
+            return False
+        starts = (sign.at for sign in self.attempts.get(change.node or "", ()) if sign.kind == "startup")
+        is_over = "restart" not in change.activity.subject and any(change.ts < start <= at for start in starts)
+        return change.target == "pacemaker" or is_over
 
     def add(self, changes: Iterable[Change]) -> ChangeHistory:
         """Return the history with further changes, which are read only near a harm."""
@@ -162,6 +173,7 @@ def read_change_history(store: Store) -> ChangeHistory:
         read_undated_effects(store),
         _list_boots(store),
         partial(_list_sessions, store),
+        map_attempts(store),
     )
 
 
@@ -183,7 +195,7 @@ def _list_other_commands(store: Store) -> Iterator[Change]:
     counts = Counter((one.node, one.subject) for one in activities)
     for activity in (one for one in activities if counts[one.node, one.subject] <= MAX_REPEATS):
         for change in list_commands(activity):
-            is_idle = is_command_of_kind(f"{change.detail} ", "only_reads", "only_looks", "stops_cluster", "reboots")
+            is_idle = is_command_of_kind(f"{change.detail} ", "only_reads", "only_looks", *OCCASIONS)
             if not (is_idle or changes_cluster(change.detail)):
                 yield change._replace(new=" ".join(change.call.arguments))
 

@@ -1,0 +1,36 @@
+"""Where did a failed start or stop first differ from a good one?  Its later errors follow from that line."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+
+from pcmklog.incidents.claims import AnyClaim
+from pcmklog.incidents.claims.base import cite
+from pcmklog.incidents.claims.concluded import DIVERGED, conclude
+from pcmklog.incidents.diagnosis.catalogue import Remedy
+from pcmklog.incidents.diagnosis.questions import Case, Link
+from pcmklog.incidents.failures.fatal_errors import is_troubled
+from pcmklog.incidents.failures.reasons import classify_reason
+from pcmklog.incidents.grades import gives_reason, is_root_cause, is_symptom
+from pcmklog.incidents.stuck_nodes import is_given_up
+from pcmklog.model import Finding
+from pcmklog.state.divergence.readings import find_divergence
+
+
+def explain_divergence(case: Case, failure: Finding, claims: Sequence[AnyClaim]) -> Link | None:
+    """Return the first divergence, unless the `claims` go deeper; an unknown line also yields to a known reason."""
+    store = case.store
+    if any(map(is_root_cause, claims)):
+        return None
+    has_reason = any(gives_reason(claim) and classify_reason(getattr(claim, "quote", "")) for claim in claims)
+    is_open = is_symptom(failure) and not (has_reason or any(claim.role == "candidate" for claim in claims))
+    if (found := find_divergence(store, failure, lambda line: is_troubled(store, line), is_open=is_open)) is None:
+        return None
+    line, step = found.trouble.line, found.reading.step
+    claim = conclude(DIVERGED, cite("inferred", line.proof, line.ts, line.node), "cause")
+    claim = replace(claim, values=found.list_words(), evidence=(line.proof, *failure.evidence[:1]))
+    if any(is_given_up(store, fault) for fault in case.findings if fault.node == failure.node):
+        step += "\n@goal pacemaker-restarted"
+    values = {name: text.replace("`", "'") for name, text in found.values.items()}
+    return Link((claim,), remedies=(Remedy(failure.node or "", step, values, failure=failure),))

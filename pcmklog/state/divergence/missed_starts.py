@@ -1,0 +1,123 @@
+"""Starts of the cluster that never came: a boot or a command was to start it, and systemd did not get to it."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from math import inf
+from typing import Literal, NamedTuple
+
+from pcmklog.model import Line
+from pcmklog.state.divergence.attempts import map_attempts
+from pcmklog.state.divergence.exits import ROUNDING_S
+from pcmklog.state.host.actions.activities import read_activities
+from pcmklog.state.host.boots.boot_spans import BootSpan, list_boot_spans
+from pcmklog.state.host.boots.units import UnitChange, read_unit_changes
+from pcmklog.state.host.commands.kinds import is_command_of_kind
+from pcmklog.state.nodes.presence import find_node_states
+from pcmklog.state.nodes.switched_off import UNDONE_BY, list_switch_offs
+from pcmklog.state.nodes.units import identify_unit, name_service
+from pcmklog.state.sequences.coverage import find_coverage
+from pcmklog.state.sequences.daemon_run import read_runs
+from pcmklog.store import Store
+
+WAIT_S = 60.0  # after which a start is no longer just slow
+EARLY_S = 10.0  # by which the lines of a boot may precede the start of syslog
+
+
+class MissedStart(NamedTuple):
+    """A start that is still missing when the logs end; a boot of the node `model` did start the cluster."""
+
+    node: str
+    occasion: Literal["boot", "command"]
+    at: float
+    proof: int | Line
+    model: str = ""
+    awaited: tuple[UnitChange, ...] = ()
+
+
+def list_missed_starts(store: Store) -> Iterator[MissedStart]:
+    """Yield at most one for each node, unless a logged command or a failed dependency has kept the cluster off."""
+    last: dict[str, float] = {}
+    for run in read_runs(store):
+        end = inf if run.how == "running" else run.last or run.began or -inf
+        last[run.node] = max(last.get(run.node, -inf), end)
+    for node in (row.name for row in store.table("node") if last.get(row.name) != inf and row.stack != "remote"):
+        state = find_node_states(store).get(node)
+        if state and state.state not in ("booted", "stopped"):
+            continue
+        since = max([last.get(node, -inf), *(sign.at for sign in map_attempts(store).get(node, ()))])
+        if not _is_kept_off(store, node, since):
+            yield from filter(None, [_find_missed_boot(store, node, since) or _find_vain_command(store, node, since)])
+
+
+def list_unfinished_units(store: Store, node: str, at: float) -> tuple[UnitChange, ...]:
+    """Return the units whose start keeps the boot of that time from finishing."""
+    if any(boot.is_exact for boot in list_boot_spans(store, node, at - WAIT_S)):
+        return ()
+    if not any(abs((event.ts or inf) - at) <= WAIT_S for event in store.events("syslog.started", node=node)):
+        return ()
+    last = {change.name: change for change in read_unit_changes(store, node, at - EARLY_S, inf)}
+    begun = (change for change in last.values() if change.action == "starting" and change.ts <= at + EARLY_S)
+    hung = [change for change in begun if change.unit.endswith(".service") and not change.is_base_system]
+    return tuple(change for change in hung if not identify_unit(change.name))
+
+
+def _is_kept_off(store: Store, node: str, since: float) -> bool:
+    refusals = store.events("unit.dependency_failed", node=node)
+    if any((event.ts or -inf) >= since and name_service(event) for event in refusals):
+        return True
+    offs = (off for kind in UNDONE_BY for off in list_switch_offs(store, kind))
+    return any(off.change.node == node and off.undone > since for off in offs)
+
+
+def _find_missed_boot(store: Store, node: str, since: float) -> MissedStart | None:
+    finished = [boot for boot in list_boot_spans(store, node, since) if boot.is_exact and boot.began > since]
+    if finished and (model := _find_model(store, node, finished[-1].began)):
+        boot = finished[-1]
+        is_logged = bool(read_unit_changes(store, node, boot.began, boot.ended + ROUNDING_S))
+        return MissedStart(node, "boot", boot.ended, boot.event, model) if is_logged else None
+    for event in [*store.events("syslog.started", node=node)][-1:]:
+        if event.ts and event.ts > since and _goes_on(store, event.ts):
+            awaited, model = list_unfinished_units(store, node, event.ts), _find_model(store, node, event.ts)
+            if awaited and model:
+                return MissedStart(node, "boot", event.ts, awaited[0].proof, model, awaited)
+    return None
+
+
+def _find_model(store: Store, node: str, before: float) -> str:
+    """Return the node if its boot before started the cluster; without such a boot, a peer whose last one did."""
+    if earlier := [boot for boot in list_boot_spans(store, node, until=before) if boot.is_exact]:
+        return node if _has_started(store, node, earlier[-1]) else ""
+    for peer in sorted(map_attempts(store).keys() - {node}):
+        boots = [boot for boot in list_boot_spans(store, peer) if boot.is_exact]
+        if boots and _has_started(store, peer, boots[-1]) and _is_configured(store, node):
+            return peer
+    return ""
+
+
+def _is_configured(store: Store, node: str) -> bool:
+    return any(row.value == node for row in store.settings("corosync.conf", "nodelist.node[%].name"))
+
+
+def _has_started(store: Store, node: str, boot: BootSpan) -> bool:
+    signs = map_attempts(store).get(node, ())
+    return any(sign.kind == "startup" and boot.began <= sign.at <= boot.ended for sign in signs)
+
+
+def _find_vain_command(store: Store, node: str, since: float) -> MissedStart | None:
+    """Return a typed start, if the bundle has the lines of systemd; other tools may mean another node."""
+    if not read_unit_changes(store, node, since - WAIT_S, inf):
+        return None
+    for act in read_activities(store, since, inf):
+        is_own = (act.node, act.kind) == (node, "command") and act.subject.startswith("systemctl ")
+        if is_own and is_command_of_kind(act.subject, "starts_cluster") and _goes_on(store, act.ts):
+            return (
+                None
+                if find_coverage(store).list_gaps(node, act.ts)
+                else MissedStart(node, "command", act.ts, act.proof)
+            )
+    return None
+
+
+def _goes_on(store: Store, at: float) -> bool:
+    return (find_coverage(store).find_end() or -inf) >= at + WAIT_S

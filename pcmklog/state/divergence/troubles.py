@@ -1,0 +1,128 @@
+"""The troubled lines of a start or stop that a good one lacks, whether or not their wording is known."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Callable, Iterator, Sequence
+from typing import NamedTuple
+
+from pcmklog.database.near import TimeIndex
+from pcmklog.lazy_regex import compile_lazily
+from pcmklog.model import Line
+from pcmklog.parsers import daemons
+from pcmklog.state.divergence.attempts import LONGEST_S, Attempt
+from pcmklog.state.divergence.exits import OF_CHILDREN, ROUNDING_S, UNITS, DaemonExit, read_exit
+from pcmklog.state.host.logs.lines import LogLine, read_lines
+from pcmklog.state.sequences.daemon_run import read_runs
+from pcmklog.state.sequences.lookup import SequenceRow, has_faults, list_sequences
+from pcmklog.store import Store, once
+
+BEFORE_S, AFTER_S = 2.0, 3.0  # systemd complains of a unit when it loads it; a finding may date from the start
+OVERTAKING_S = 0.5  # by which the report of an end may precede the last words of the process
+SETTLED_S = 3.0  # for which the daemons of a good startup outlive it
+NUMBER = compile_lazily(r"\b(?:0x)?[0-9a-f]{6,}\b|\d+")
+UNIT = compile_lazily(r"\b(corosync|pacemaker)\.service\b|\b(Corosync) Cluster Engine|\b(Pacemaker) High Availability")
+FAMILIES = ("corosync", "pacemaker", "cman")
+
+
+class Trouble(NamedTuple):
+    """A troubled line by or about a `daemon`.
+
+    If it reports an `end`, so many `repeats` were alike, and the daemon `is_silent` if it logged nothing at all.
+    """
+
+    line: LogLine
+    daemon: str
+    end: DaemonExit | None = None
+    repeats: int = 1
+    is_silent: bool = False
+
+    @property
+    def unit(self) -> str:
+        """The service to which its daemon belongs."""
+        return daemons.get_family(self.daemon)
+
+
+def list_troubles(
+    store: Store, node: str, attempt: Attempt, failed: float, is_troubled: Callable[[LogLine], bool]
+) -> list[Trouble]:
+    """Return the ends of daemons and the new troubled lines of an attempt, up to its failure; each kind once."""
+    since, until = attempt.at - BEFORE_S, failed + AFTER_S
+    lines = read_lines(store, node, since, until)
+    own = [line for line in lines if line.ts >= int(attempt.at) or line.program == "systemd"]
+    ends = [*_list_ends(store, node, attempt.at, until, own)]
+    usual = read_usual_shapes(store, node, attempt)
+    seen, found = usual | {mask_numbers(end.line.message) for end in ends}, []
+    for line in own:
+        if (daemon := _name_daemon(line)) and (shape := mask_numbers(line.message)) not in seen:
+            seen.add(shape)
+            if is_troubled(line):
+                found.append(Trouble(line, daemon))
+    found += (end for end in ends if attempt.kind == "startup" or mask_numbers(end.line.message) not in usual)
+    return sorted(found, key=lambda trouble: _place_in_time(trouble, found))
+
+
+def _place_in_time(trouble: Trouble, others: Sequence[Trouble]) -> float:
+    """Return the time of a line; an end comes after the errors of its daemon."""
+    at = trouble.line.ts
+    own = (other.line.ts for other in others if other.line.program == trouble.daemon) if trouble.end else ()
+    return max([at, *(ts for ts in own if ts <= at + OVERTAKING_S)])
+
+
+def mask_numbers(message: str) -> str:
+    """Return what is equal in two lines that differ only in their numbers."""
+    return NUMBER.sub("0", " ".join(message.split()))
+
+
+def read_usual_shapes(store: Store, node: str, attempt: Attempt) -> set[str]:
+    """Return the masked lines of the last good start or stop of a node, or else of the nearest one of any node."""
+
+    def rank(row: SequenceRow) -> tuple[bool, float]:
+        return not (row.node == node and row.began < attempt.at), abs(row.began - attempt.at)
+
+    alike = (row for row in _list_good_sequences(store) if row.kind == attempt.kind)
+    others = (row for row in alike if row.node != node or not row.began - AFTER_S <= attempt.at <= row.ended)
+    if (good := min(others, key=rank, default=None)) is None:
+        return set()
+    until = min(good.ended + ROUNDING_S, good.began + LONGEST_S, good.latest)
+    return {mask_numbers(line.message) for line in read_lines(store, good.node, good.began - ROUNDING_S, until)}
+
+
+@once
+def _list_good_sequences(store: Store) -> list[SequenceRow]:
+    """Return those that followed their model; a node may have joined although a daemon kept failing."""
+    runs = {run.id: run for run in read_runs(store)}
+
+    def has_lasted(row: SequenceRow) -> bool:
+        parent = runs.get(row.mcp or row.messaging or 0)
+        is_lost = parent is not None and parent.how == "failed"
+        return not (is_lost or _index_ends(store).has(row.node, row.began, min(row.ended + SETTLED_S, row.latest)))
+
+    complete = (row for row in list_sequences(store) if row.outcome == "complete" and not has_faults(store, row))
+    return [row for row in complete if row.kind == "shutdown" or has_lasted(row)]
+
+
+@once
+def _index_ends(store: Store) -> TimeIndex:
+    return TimeIndex(store.events(*OF_CHILDREN, "unit.main_exited"))
+
+
+def _list_ends(store: Store, node: str, since: float, until: float, lines: Sequence[LogLine]) -> Iterator[Trouble]:
+    events = _index_ends(store).between([node], since, until)
+    ends = [(event, end) for event in events if (end := read_exit(event))]
+    counts = Counter((end.daemon, end.status, end.signal) for _, end in ends)
+    speakers = {daemons.get_role(line.program) for line in lines}
+    for event, end in ends:
+        repeats = counts.pop((end.daemon, end.status, end.signal), 0)
+        if daemons.get_family(end.daemon) in FAMILIES and repeats > (1 if end.status == 0 else 0):
+            place = Line(event.source, event.line)
+            line = LogLine(end.at, node, "", place, event.daemon, event.pid, event.level, event.text)
+            yield Trouble(line, end.daemon, end, repeats, daemons.get_role(end.daemon) not in speakers)
+
+
+def _name_daemon(line: LogLine) -> str:
+    """Return the daemon of the stack that wrote a line, or whose unit systemd means."""
+    if line.program == "systemd" or line.message.startswith(("corosync.service: ", "pacemaker.service: ")):
+        found = UNIT.search(line.message)
+        return UNITS[found[found.lastindex or 0].lower()] if found else ""
+    return line.program if daemons.get_role(line.program) and daemons.get_family(line.program) in FAMILIES else ""
