@@ -81,11 +81,12 @@ def _explain_changes(report: IncidentReport) -> Headline | None:
 
 def _explain_harm(report: IncidentReport, because: str) -> Headline | None:
     """Return `web is down because ...`, if both are known."""
-    if not because:
+    cause, is_awaited = report.main_cause, any(isinstance(claim, concluded.WaitsForAll) for claim in report.worse)
+    if not because or (is_awaited and isinstance(cause, Found) and report.first_failure):  # its title says more
         return None
     fault, fencings = report.headline.finding, _describe_fencings(report)
     harm = describe_harm(report.main_outages, report.state)
-    if concluded.is_divergence(cause := report.main_cause):
+    if concluded.is_divergence(cause):
         return Headline(_join(f"{cause.get_value('harm')} on {cause.node} because {because}.", fencings, harm))
     if (
         report.root.code in load_graph().of_stops

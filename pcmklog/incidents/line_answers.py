@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 from math import inf
 from typing import Literal, NamedTuple
 
-from pcmklog.incidents.claims.concluded import KnownProblem
+from pcmklog.incidents.claims.concluded import KnownProblem, is_divergence
 from pcmklog.incidents.failures.fatal_errors import list_fatal_errors, list_later_errors
 from pcmklog.incidents.findings.aftermath import find_aftermath
 from pcmklog.incidents.incident_report import IncidentReport
@@ -64,6 +64,8 @@ def answer_lines(
     else:
         records = [*map(convert_event, store.known([one.event for one in open_lines]).values())]
         records = [one for one in records if _has_news(match_lines(store, [one.proof]), has_incidents=bool(reports))]
+        diverged = [(own.root.node, own.incident) for own in reports if is_divergence(own.main_cause)]
+        records = [one for one in records if not any(one.node == node and its.covers(one.ts) for node, its in diverged)]
     if not records:
         return []
     events = dict[Proof, Event](store.known([one.proof for one in records if isinstance(one.proof, int)]).items())

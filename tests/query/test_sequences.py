@@ -141,3 +141,12 @@ def test_a_restart_loop_is_one_row_with_the_reason_of_each_turn(tmp_path):
         assert re.search("s1-s30 .* 30 times", row)
     assert len(render_sequences(answer, "csv").splitlines()) == 31
     assert "s1-s30" in "".join(Tools(done, {}).sequences(brief=True))
+
+
+@pytest.mark.slow
+def test_a_startup_that_the_summary_marks_has_its_finding_and_its_line():
+    path = SAMPLES / "ordering" / "late-database.tar.xz"
+    answer = ask_sequences(examine_once(path), sample_report(path), "s6")
+    assert answer["sequence"]["is_faulty"]
+    assert [row["code"] for row in answer["findings"]] == ["RSC802"]
+    assert "api" in answer["divergence"]["text"]

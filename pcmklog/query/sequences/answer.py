@@ -6,10 +6,12 @@ import re
 from collections.abc import Sequence
 from dataclasses import replace
 from fnmatch import fnmatchcase
+from functools import partial
 from math import inf
 from typing import TYPE_CHECKING, Any
 
 from pcmklog.database.rows import coalesce
+from pcmklog.incidents.failures.fatal_errors import is_troubled
 from pcmklog.incidents.findings.evidence import build_evidence_row
 from pcmklog.model import PcmklogError
 from pcmklog.query.incident_names import choose_moment, means_incident
@@ -17,10 +19,11 @@ from pcmklog.query.sequences.requests import find_request
 from pcmklog.report import facts, wording
 from pcmklog.report.data.processes import list_processes
 from pcmklog.report.facts import Report, Row
-from pcmklog.report.sequences.comparison import StepCell, compare_with_good
+from pcmklog.report.sequences.comparison import ComparisonTable, StepCell, compare_with_good
 from pcmklog.report.sequences.faults import map_faults
 from pcmklog.report.sequences.listing import list_sequence_entries
 from pcmklog.report.sequences.timing import find_longest_wait, list_timed_sequences
+from pcmklog.state.divergence.readings import list_near_troubles
 from pcmklog.state.sequences.daemon_run import MESSAGING, read_runs
 from pcmklog.state.sequences.lookup import SLACK_S, SequenceRow, find_last_good, list_sequences
 from pcmklog.store import Store
@@ -129,6 +132,7 @@ def _describe_sequence(done: Examined, report: Report, row: SequenceRow, entries
             }
             for step, cells in table.rows
         ],
+        "divergence": _describe_divergence(done, own, table),
         "longest_wait": wait._asdict() if wait else None,
         "processes": list_processes(done.store, _select_runs(done.store, row)),
         "findings": [
@@ -137,6 +141,18 @@ def _describe_sequence(done: Examined, report: Report, row: SequenceRow, entries
             if finding["id"] in own["findings"]
         ],
     }
+
+
+def _describe_divergence(done: Examined, entry: Row, table: ComparisonTable) -> dict[str, Any] | None:
+    """Return the first troubled line that a good sequence lacks, or else that of the first step which went wrong."""
+    store = done.store
+    own = (finding for finding in done.findings if finding.id in entry["findings"] and not finding.resources)
+    failure = min(own, key=lambda finding: finding.at or inf, default=None)
+    if failure and (troubles := list_near_troubles(store, failure, partial(is_troubled, store))):
+        (lines,) = store.evidences([troubles[0].line.proof], most=1)
+        return dict(build_evidence_row(lines[0])) if lines else None
+    wrong = (cells[0].row for _, cells in table.rows if cells[0].is_fault)
+    return next((step.get("evidence") for step in wrong if step), None)
 
 
 def _describe_cell(cell: StepCell, sequence: Row) -> dict[str, Any]:

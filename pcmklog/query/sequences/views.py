@@ -92,12 +92,16 @@ def _tabulate_list(answer: Row) -> tuple[list[str], list[Cells]]:
             "" if entry["seconds"] is None else format_seconds(entry["seconds"]),
             *(entry[key] or "" for key in differing),
             entry["asked_by"] or "",
-            describe_outcome(entry) + _describe_repeats(entry, repeats),
+            describe_outcome(entry) + _describe_repeats(entry, repeats) + _cite_findings(entry),
         ]
         for entry, *repeats in group_repeats(entries)
     )
     when = f"{day}, times in {answer['timezone']}" if day else f"Times in {answer['timezone']}"
     return [f"{when}; {shared}" if shared else when, *notes], rows
+
+
+def _cite_findings(entry: Row) -> str:
+    return f" [{', '.join(dict.fromkeys(entry['findings']))}]" if entry["findings"] else ""
 
 
 def _describe_repeats(first: Row, repeats: Sequence[Row]) -> str:
@@ -138,6 +142,8 @@ def _list_facts(answer: Row) -> Iterator[str]:
     else:
         yield f"Compared with: nothing; these logs have no other {own['kind']} that went well"
     yield from (f"Finding: {row['title']} [{row['id']} {row['code']}]" for row in answer["findings"])
+    if line := answer["divergence"]:
+        yield f"Diverged at: {format_message(line['text'])} ({facts.format_location(line)})"
 
 
 def _tabulate_steps(answer: Row) -> list[Cells]:

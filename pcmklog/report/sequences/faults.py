@@ -66,7 +66,29 @@ def map_faults(report: Report) -> dict[str, list[StepFault]]:
             found.setdefault(sequence["id"], []).append(fault)
             for turn in _list_further_turns(own, sequence, finding):
                 found.setdefault(turn["id"], []).append({**fault, "at": turn.get("ended"), "evidence": None})
+    for name, fault in _list_told_faults(report):
+        found.setdefault(name, [fault])
     return found
+
+
+def _list_told_faults(report: Report) -> Iterator[tuple[str, StepFault]]:
+    """Yield the failed steps that the summary shows, once the report has one: a resource may fail after the join."""
+    codes = {row.get("id"): row.get("code", "") for row in facts.get_rows(report, "findings")}
+    for incident in facts.get_rows(report.get("postmortem") or {}, "incidents"):
+        chart, finding = incident.get("waterfall"), incident.get("title", {}).get("finding")
+        if not (chart and chart.get("is_first_fault") and finding in codes):
+            continue
+        for step in (step for step in chart["failing"]["steps"] if step["failed"]):
+            fault = StepFault(
+                step=step["step"],
+                result="failed",
+                at=step["at"],
+                first=None,
+                finding=finding,
+                code=codes[finding],
+                evidence=step["evidence"],
+            )
+            yield chart["failing"]["id"], fault
 
 
 def _list_further_turns(own: Sequence[Row], first: Row, finding: Row) -> Iterable[Row]:

@@ -46,7 +46,7 @@ REFUSALS = (
 ATTEMPT = 3.0  # seconds in which one attempt to start says all that it has to say
 STATUS = {
     "8": "its main configuration",
-    "7": "its key or the configuration of the log",
+    "7": "it could not read its key or set up its log",
     "9": "its configuration of the log",
 }
 # What other rules report: names, node ids, permissions, the user, `config_version`.
@@ -96,6 +96,10 @@ def parse_error(store: Store) -> Iterator[Finding]:
             evidence=(*(event.id for event in group), *(row.id for row in echoes if row.id != first.id)),
             variant="unresolved" if HOST_NAME.fullmatch(first.fields.get("address", "")) else "",
         )
+        if (first.kind, first.fields.get("status")) == ("corosync.failed", "7"):  # also if its log thread fails
+            finding = replace(
+                finding, title=f"Corosync failed to start on {first.node} at {clock(first.ts)}: {_reason(first)}."
+            )
         if first.kind == "corosync.key_unreadable":
             finding = _advise_on_key(finding, first)
         mended = add_recovery(store, finding, [first])

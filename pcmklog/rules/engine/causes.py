@@ -128,6 +128,7 @@ class Graph(NamedTuple):
     retried: tuple[str, ...]
     automatic_stops: tuple[str, ...]
     of_setup: tuple[str, ...]
+    of_startups: tuple[str, ...]
     of_stack: tuple[str, ...]
     barring_start: tuple[str, ...]
     unsaved: tuple[str, ...]

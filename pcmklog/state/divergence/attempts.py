@@ -6,12 +6,14 @@ from bisect import bisect_right
 from collections.abc import Iterator, Sequence
 from typing import Literal, NamedTuple
 
+from pcmklog.model import Finding
 from pcmklog.state.divergence.exits import ROUNDING_S
 from pcmklog.state.nodes.units import name_service
 from pcmklog.state.sequences.lookup import list_sequences
 from pcmklog.store import Store, once
 
 SAME_ATTEMPT_S = 20.0  # between the starts of two layers, or two turns of a restart loop
+NEVER_STARTED = ("ORD104", "ORD113")  # findings about a start that may have left no sign
 LONGEST_S = 150.0  # systemd gives a start 90 s by default
 
 
@@ -38,6 +40,22 @@ def _list_signs(store: Store) -> Iterator[tuple[str, Attempt]]:
     for event in store.events("unit.starting", "unit.started", "unit.start_failed", "unit.stopping"):
         if event.node and event.ts is not None and name_service(event):
             yield event.node, Attempt(event.ts, "shutdown" if event.kind == "unit.stopping" else "startup")
+
+
+def find_attempt(store: Store, failure: Finding) -> Attempt | None:
+    """Return the start or stop in which something failed."""
+    if failure.at is None:
+        return None
+    attempt = select_attempt(map_attempts(store).get(failure.node or "", ()), failure.at)
+    if failure.code in NEVER_STARTED and (attempt is None or attempt.kind == "shutdown"):
+        return Attempt(failure.at, "startup")
+    return attempt
+
+
+def is_in_startup(store: Store, failure: Finding) -> bool:
+    """Return whether something failed while its node was to start."""
+    attempt = find_attempt(store, failure)
+    return attempt is not None and attempt.kind == "startup"
 
 
 def select_attempt(signs: Sequence[Attempt], at: float) -> Attempt | None:

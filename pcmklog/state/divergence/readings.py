@@ -10,17 +10,16 @@ from typing import Any, NamedTuple
 from pcmklog import packaged
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Finding
-from pcmklog.state.divergence.attempts import Attempt, map_attempts, select_attempt
+from pcmklog.state.divergence.attempts import Attempt, find_attempt
 from pcmklog.state.divergence.troubles import Trouble, list_troubles
 from pcmklog.state.host.logs.records import LogLine
 from pcmklog.state.host.peers.peer_files import compare_peer_files
 from pcmklog.state.nodes.run_index import find_running_pacemaker
 from pcmklog.store import Store
 
-AT_ONCE_S = 10.0
+INSTANT_S, AT_ONCE_S = 0.5, 10.0
 NEAR_S = 30.0  # a trouble that came earlier before a failure was survived
 GIVING_UP_S = 3.0  # from a fatal error to the report of an exit
-NEVER_STARTED = ("ORD104", "ORD113")
 MIN_REPEATS = 3
 CIB_ATTRIBUTES = {"schema": "cib.validate-with", "features": "cib.crm_feature_set", "epoch": "cib.epoch"}
 ENVIRONMENT = ("/etc/default/pacemaker", "/etc/sysconfig/pacemaker")
@@ -95,23 +94,33 @@ def find_divergence(
     is_wanted = any(reading.can_explain(failure.code) for reading in load_readings())
     if node is None or at is None or not is_wanted or is_excerpt(store):
         return None
-    attempt = select_attempt(map_attempts(store).get(node, ()), at)
-    if failure.code in NEVER_STARTED and (attempt is None or attempt.kind == "shutdown"):
-        attempt = Attempt(at, "startup")
-    if attempt is None:
-        return None
-
-    def stands_out(line: LogLine) -> bool:
-        return bool(compile_decisive().search(line.message)) or is_troubled(line)
-
-    troubles = [found for found in list_troubles(store, node, attempt, at, stands_out) if found.line.ts >= at - NEAR_S]
-    if not troubles:
+    attempt, troubles = find_attempt(store, failure), list_near_troubles(store, failure, is_troubled)
+    if attempt is None or not troubles:
         return None
     facts, first = collect_facts(store, node, attempt, troubles[0]), troubles[0].line
     exits = (trouble.end.at for trouble in troubles if trouble.end and trouble.end.status)
     if is_open and first.ts <= attempt.at + AT_ONCE_S and any(abs(end - first.ts) <= GIVING_UP_S for end in exits):
         facts["fatal"] = first.message.rstrip(".! ")
+    if attempt.kind == "startup" and _has_come_up(store, node, troubles[0].unit, attempt.at, first.ts):
+        facts["was_up"] = "yes"
     return read_troubles(troubles, facts, failure.code, attempt.at)
+
+
+def list_near_troubles(store: Store, failure: Finding, is_troubled: Callable[[LogLine], bool]) -> list[Trouble]:
+    """Return the troubles that lead up to a failure in a start or stop."""
+    if failure.node is None or failure.at is None or (attempt := find_attempt(store, failure)) is None:
+        return []
+
+    def stands_out(line: LogLine) -> bool:
+        return bool(compile_decisive().search(line.message)) or is_troubled(line)
+
+    troubles = list_troubles(store, failure.node, attempt, failure.at, stands_out)
+    return [trouble for trouble in troubles if trouble.line.ts >= failure.at - NEAR_S]
+
+
+def _has_come_up(store: Store, node: str, unit: str, since: float, until: float) -> bool:
+    kind = "corosync.synced" if unit == "corosync" else "controller.operational"
+    return any(since <= (event.ts or 0.0) <= until - AT_ONCE_S for event in store.events(kind, node=node))
 
 
 def read_troubles(troubles: Sequence[Trouble], facts: Mapping[str, str], code: str, began: float) -> Divergence | None:
@@ -140,6 +149,7 @@ def _describe_trouble(trouble: Trouble, began: float) -> dict[str, str]:
             values |= {"code": code.name, "meaning": code.meaning}
         is_prompt = end.at - began <= AT_ONCE_S
         signs = {
+            "instantly": end.at - began <= INSTANT_S,
             "at_once": is_prompt,
             "silent": is_prompt and trouble.is_silent,
             "always": is_prompt and (trouble.is_silent or trouble.repeats >= MIN_REPEATS),

@@ -14,7 +14,9 @@ from pcmklog.incidents.diagnosis.citations import cite_activity
 from pcmklog.incidents.diagnosis.moves.vote_remedies import advise_pair, advise_removal, advise_setting
 from pcmklog.incidents.diagnosis.questions import REACTION_S, Case, Link, WhoStopped, WhyNoTakeover
 from pcmklog.model import Event
+from pcmklog.rules.engine.causes import load_graph
 from pcmklog.state.config.corosync import CorosyncConfig, read_corosync_configs
+from pcmklog.state.divergence.attempts import is_in_startup
 from pcmklog.state.host.boots.units import UnitChange, read_unit_changes
 from pcmklog.state.membership.awaited import map_awaited_nodes
 from pcmklog.state.membership.retired import RetiredNode
@@ -49,6 +51,9 @@ def find_awaited_nodes(case: Case, _question: WhyNoTakeover) -> Link | None:
     splits = (event for event in store.events("totem.token_lost", node=node) if event.id in evidence)
     is_effect = not is_seen and any((event.ts or inf) < (first.ts or 0.0) for event in splits)
     support = cite("logged", first.id, first.ts, node)
+    root = case.by_id[case.incident.root]
+    if root.node in awaited and root.code.startswith(load_graph().of_startups) and is_in_startup(store, root):
+        return Link((WaitsForAll(role="worse", missing=tuple(missing), **support),))  # starting it again cannot help
     claim = WaitsForAll(role="worse" if is_effect else "cause", missing=tuple(missing), **support)
     entry = "start-awaited-node" if is_seen else "check-awaited-node"
     return Link((claim,), remedies=(make_remedy(entry, missing[0], values),))

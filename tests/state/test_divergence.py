@@ -1,0 +1,58 @@
+"""The first divergence of a start or stop, and what the table of ends makes of it."""
+
+import re
+
+import pytest
+
+from pcmklog.model import Line
+from pcmklog.state.divergence.attempts import Attempt, select_attempt
+from pcmklog.state.divergence.exits import DaemonExit
+from pcmklog.state.divergence.readings import read_troubles
+from pcmklog.state.divergence.troubles import Trouble
+from pcmklog.state.host.logs.records import LogLine
+
+INVALID = "CIB does not validate with pacemaker-4.0"
+PEER = {"peer": "n1", "schema": "pacemaker-4.0"}
+
+
+def log(message):
+    return Trouble(LogLine(1.0, "n2", "", Line(1, 1), "systemd", 1, "", message), "pacemakerd")
+
+
+def end(at=1.0, *, is_silent=True, **how):
+    return log("")._replace(end=DaemonExit("pacemakerd", None, at, "pacemaker.service", **how), is_silent=is_silent)
+
+
+@pytest.mark.parametrize(
+    ("troubles", "facts", "name"),
+    [
+        ([end(status=127)], {}, "library"),
+        ([end(status=226)], {}, "execution-setting"),
+        ([end(signal=7)], {}, "short-library"),
+        ([end(signal=11)], {}, "damaged-program"),
+        ([end(signal=11, is_silent=False)], {}, None),
+        ([end(60.0, signal=11)], {}, None),
+        ([end(signal=9)], {}, None),
+        ([log("odd"), end(signal=11)], {}, None),
+        ([log("odd"), end(signal=31)], {}, "system-call"),
+        ([log("odd"), end(status=1)], {"fatal": "odd"}, "unknown"),
+        ([log("Lost connection to the CIB"), end(status=1)], {"fatal": "Lost"}, None),
+        ([log("pacemaker.service: Watchdog timeout (limit 15s)!")], {}, "watchdog"),
+        ([log("x was skipped because of an unmet condition check (ConditionPathExists=/a).")], {}, "named-condition"),
+        ([log(INVALID)], {}, None),
+        ([log(INVALID)], PEER | {"same_schema": "pacemaker-4.0"}, None),
+        ([log(INVALID)], PEER | {"same_schema": "pacemaker-4.0", "same_epoch": "6"}, "own-schemas"),
+        ([log(INVALID)], PEER | {"other_schema": "pacemaker-3.9"}, "foreign-schema"),
+    ],
+)
+def test_a_trouble_is_read_only_as_far_as_the_facts_go(troubles, facts, name):
+    found = read_troubles(troubles, {"startup": "yes", **facts}, "FRK205", 0.0)
+    assert (found and found.reading.name) == name
+    assert not (found and re.search("<[a-z]", str(found.list_words())))
+
+
+@pytest.mark.parametrize(("at", "began"), [(50, None), (102, 100), (109.5, 110), (130, 110), (900, None)])
+def test_the_turns_of_a_restart_loop_are_one_attempt(at, began):
+    signs = [Attempt(100, "shutdown"), *(Attempt(ts, "startup") for ts in (110, 111, 126))]
+    found = select_attempt(signs, at)
+    assert (found and found.at) == began
