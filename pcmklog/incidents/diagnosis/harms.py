@@ -28,9 +28,9 @@ from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.parsers.software.facts import find_software, list_other_names
 from pcmklog.parsers.user_patterns import compile_pattern
 from pcmklog.state.config.config_files import list_nodes, read_files
+from pcmklog.state.divergence.attempts import was_asked_to_stop
 from pcmklog.state.history.change import ANY
 from pcmklog.state.history.changes import ChangeHistory, read_change_history
-from pcmklog.state.host.boots.shutdowns import find_host_shutdown
 from pcmklog.state.host.collected.inventory import read_interfaces
 from pcmklog.state.host.logs.lines import LogLine, read_lines
 from pcmklog.state.host.network.bound_addresses import list_bound_addresses
@@ -39,7 +39,7 @@ from pcmklog.state.nodes.away import find_last_run
 from pcmklog.state.resources.failures import find_failures
 from pcmklog.state.resources.tables import list_runs
 from pcmklog.state.sequences.coverage import find_coverage
-from pcmklog.state.sequences.daemon_run import MCP, MESSAGING, parse_int, read_runs
+from pcmklog.state.sequences.daemon_run import MESSAGING, parse_int, read_runs
 from pcmklog.store import Store
 
 LINK_DROP_S = 10.0  # from a change of the network to the loss of a link, beside the token timeout
@@ -229,14 +229,8 @@ def _list_of_stack(failure: Failure) -> Iterator[Harm]:
     for unit, kind in listed:
         if kind == "join":
             yield from _list_lone_nodes(failure)
-        elif failure.node and (kind != "stop" or _was_asked_to_stop(store, failure.node, failure.at)):
+        elif failure.node and (kind != "stop" or was_asked_to_stop(store, failure.node, failure.at)):
             yield _describe_daemon(failure, failure.node, unit, cast("Kind", kind))
-
-
-def _was_asked_to_stop(store: Store, node: str, at: float) -> bool:
-    """Return whether Pacemaker was stopping before a fault, and not in reaction to it."""
-    run = find_last_run(store, node, MCP, at)
-    return (run is not None and (run.stopping or inf) < at - 1) or find_host_shutdown(store, node, at) is not None
 
 
 def describe_link_loss(store: Store, loss: LinkLoss) -> Harm:

@@ -11,9 +11,8 @@ from pcmklog.incidents.failures.harm import Kind, Success
 from pcmklog.incidents.failures.subjects import Subject, find_false_starts
 from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance
-from pcmklog.state.host.boots.units import read_unit_changes
+from pcmklog.state.nodes.failed_starts import SAME_ATTEMPT_S, list_good_unit_starts
 from pcmklog.state.nodes.intervals import group_intervals
-from pcmklog.state.nodes.units import identify_unit
 from pcmklog.state.resources.failures import find_failures
 from pcmklog.state.resources.places import read_service_history
 from pcmklog.state.sequences.coverage import find_coverage
@@ -21,7 +20,6 @@ from pcmklog.store import Row, Store
 
 SETTLED_S = 30.0  # from a start to the monitor or the fault that shows that it was not good
 MIN_FLAPS = 2
-SAME_ATTEMPT_S = 10.0  # from a start that is reported as good to the exit that still belongs to it
 
 
 def list_operation_successes(store: Store, name: str, task: str) -> list[Success]:
@@ -66,7 +64,7 @@ def list_daemon_successes(store: Store, unit: str, kind: Kind, findings: Iterabl
     elif kinds := table["daemon"][unit].get("started"):
         found = [Success(one.ts, one.node) for one in store.events(*kinds) if one.ts and one.node]
     else:
-        found = _list_unit_starts(store, unit)
+        found = [Success(start.ts, start.node) for start in list_good_unit_starts(store, unit)]
     faults = [
         (one.node, at)
         for one in findings
@@ -77,19 +75,6 @@ def list_daemon_successes(store: Store, unit: str, kind: Kind, findings: Iterabl
         one
         for one in found
         if not any(node == one.node and -SAME_ATTEMPT_S <= at - one.at <= SETTLED_S for node, at in faults)
-    ]
-
-
-def _list_unit_starts(store: Store, unit: str) -> list[Success]:
-    name = f"{unit}.service"
-    changes, wanted = read_unit_changes(store, None, -inf, inf), identify_unit(name)
-    own = [one for one in changes if one.unit == name or (wanted and identify_unit(one.name) == wanted)]
-    failed = [one for one in own if one.action == "failed"]
-    return [
-        Success(one.ts, one.node)
-        for one in own
-        if one.action == "started"
-        and not any(end.node == one.node and 0 <= end.ts - one.ts <= SAME_ATTEMPT_S for end in failed)
     ]
 
 

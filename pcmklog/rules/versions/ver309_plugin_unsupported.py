@@ -23,6 +23,7 @@ from collections.abc import Iterator
 from pcmklog.database.rows import sort_rows
 from pcmklog.model import Finding
 from pcmklog.rule import rule
+from pcmklog.rules.engine.tables import get_advice
 from pcmklog.state.config import config_files
 from pcmklog.state.sequences.model import version_key
 from pcmklog.store import Query, Row, Store
@@ -44,6 +45,7 @@ order by 2, p.node
 def plugin_unsupported(store: Store) -> Iterator[Finding]:
     """Report an unsupported Pacemaker plugin block, once for each node's own file or once for the cluster's."""
     nodes = sort_rows(store.table("node"), "name")
+    lacking = {event.node for event in store.events("quorum.not_configured")}
     for file in config_files.read_files(store, "corosync.conf"):
         without = [node for node in nodes if file.node in (node.name, None) and _no_plugins(node)]
         for section, name, _ in config_files.list_services(file):
@@ -57,6 +59,7 @@ def plugin_unsupported(store: Store) -> Iterator[Finding]:
                 f"{release} ignores.",
                 evidence=tuple(file.locate(f"{section}.name", f"{section}.ver")),
                 nodes=tuple(node.name for node in without),
+                advice=get_advice("VER309", "no-provider") if file.node in lacking else "",
             )
     for row in store.rows(BESIDE_CMAN):
         yield Finding(

@@ -4,11 +4,15 @@ from __future__ import annotations
 
 from bisect import bisect_right
 from collections.abc import Iterator, Sequence
+from math import inf
 from typing import Literal, NamedTuple
 
 from pcmklog.model import Finding
 from pcmklog.state.divergence.exits import ROUNDING_S
+from pcmklog.state.host.boots.shutdowns import find_host_shutdown
+from pcmklog.state.nodes.away import find_last_run
 from pcmklog.state.nodes.units import name_service
+from pcmklog.state.sequences.daemon_run import MCP
 from pcmklog.state.sequences.lookup import list_sequences
 from pcmklog.store import Store, once
 
@@ -69,3 +73,9 @@ def select_attempt(signs: Sequence[Attempt], at: float) -> Attempt | None:
             break
         found = sign
     return found
+
+
+def was_asked_to_stop(store: Store, node: str, at: float) -> bool:
+    """Return whether Pacemaker was stopping before a fault, and not in reaction to it."""
+    run = find_last_run(store, node, MCP, at)
+    return (run is not None and (run.stopping or inf) < at - 1) or find_host_shutdown(store, node, at) is not None

@@ -52,11 +52,12 @@ def list_troubles(
     own = [line for line in lines if line.ts >= int(attempt.at) or line.program == "systemd"]
     ends = [*_list_ends(store, node, attempt.at, until, own)]
     usual = read_usual_shapes(store, node, attempt)
-    seen, found = usual | {mask_numbers(end.line.message) for end in ends}, []
-    for line in own:
+    seen, found = {*usual}, []
+    reports = [mask_numbers(end.line.message) for end in ends]
+    for line in (line for line in own if not line.continues):
         if (daemon := _name_daemon(line)) and (shape := mask_numbers(line.message)) not in seen:
             seen.add(shape)
-            if is_troubled(line):
+            if not any(report in shape or shape in report for report in reports) and is_troubled(line):
                 found.append(Trouble(line, daemon))
     found += (end for end in ends if attempt.kind == "startup" or mask_numbers(end.line.message) not in usual)
     return sorted(found, key=lambda trouble: _place_in_time(trouble, found))

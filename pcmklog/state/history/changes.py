@@ -62,7 +62,8 @@ class ChangeHistory:
             return False
         starts = (sign.at for sign in self.attempts.get(change.node or "", ()) if sign.kind == "startup")
         is_over = "restart" not in change.activity.subject and any(change.ts < start <= at for start in starts)
-        return change.target == "pacemaker" or is_over
+        is_with_pacemaker = any(name.removesuffix(".service") == "pacemaker" for name in change.call.arguments)
+        return change.target == "pacemaker" or is_with_pacemaker or is_over
 
     def add(self, changes: Iterable[Change]) -> ChangeHistory:
         """Return the history with further changes, which are read only near a harm."""

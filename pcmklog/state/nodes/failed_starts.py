@@ -12,13 +12,15 @@ from typing import NamedTuple
 from pcmklog.database.near import index_by_time
 from pcmklog.database.rows import coalesce
 from pcmklog.model import Event
-from pcmklog.state.nodes.units import FAILURE_KINDS, STARTUP_S, UnitFailure, is_severe, name_service
+from pcmklog.state.host.boots.units import UnitChange, read_unit_changes
+from pcmklog.state.nodes.units import FAILURE_KINDS, STARTUP_S, UnitFailure, identify_unit, is_severe, name_service
 from pcmklog.state.sequences.daemon_run import MESSAGING, DaemonRunRow, read_runs
 from pcmklog.store import Row, Store, once
 
 LAST_WORDS_S = 1.5  # from the error to the begin of the stop
 ORDER_S = 5.0  # from an order to stop to its begin
 ATTEMPT_S = 2.0  # in which the lines about one failure follow each other
+SAME_ATTEMPT_S = 10.0  # from a start that is reported as good to the exit that still belongs to it
 _index_errors = index_by_time("""
 select id, node, ts, text, kind from event where role = 'messaging' and level in ('error', 'crit', 'alert', 'emerg')
 """)
@@ -60,6 +62,20 @@ def find_failed_start(store: Store, node: str, since: float = -inf, until: float
     if any(run.how != "refused" and last + ATTEMPT_S < coalesce(run.began, -inf) <= until for run in starts):
         return None
     return min((one for one in own if last - one.at <= ATTEMPT_S), key=lambda one: not one.reason)
+
+
+def list_good_unit_starts(store: Store, unit: str) -> list[UnitChange]:
+    """Return the starts of a service on all nodes that no failure directly followed."""
+    name = f"{unit}.service"
+    changes, wanted = read_unit_changes(store, None, -inf, inf), identify_unit(name)
+    own = [change for change in changes if change.unit == name or (wanted and identify_unit(change.name) == wanted)]
+    failed = [change for change in own if change.action == "failed"]
+    return [
+        start
+        for start in own
+        if start.action == "started"
+        and not any(end.node == start.node and 0 <= end.ts - start.ts <= SAME_ATTEMPT_S for end in failed)
+    ]
 
 
 @once

@@ -7,7 +7,9 @@ from math import inf
 from typing import Literal, NamedTuple
 
 from pcmklog.model import Line
+from pcmklog.state.host.boots.boot_spans import BOOT_S
 from pcmklog.state.nodes.absences import read_absences
+from pcmklog.state.nodes.away import Away
 from pcmklog.state.nodes.intervals import group_intervals, select_intervals
 from pcmklog.state.nodes.presence import NodeState, find_node_states
 from pcmklog.state.nodes.switched_off import find_standing_mask, list_switch_offs
@@ -17,6 +19,7 @@ from pcmklog.store import Store
 
 STARTUP_S = 60.0  # after a boot, in which the cluster is usually started
 MAINTENANCE_S = 600.0  # for which a node may be out before that is worth a word
+LATE_LINE_S = 5.0  # by which the line of a boot may follow the start of Corosync
 BOOTS = ("kernel.booted", "system.booted", "syslog.started")
 Reason = Literal["not started", "disabled", "stopped", "standby"]
 
@@ -72,3 +75,10 @@ def _examine_member(store: Store, node: str) -> Iterator[LeftOut]:
         has_left = any(one.node == node and one.left > last.since for one in read_absences(store))  # may have ended it
         if last.value == "yes" and not has_left and find_coverage(store).covers(last.since, MAINTENANCE_S, node):
             yield LeftOut(node, "standby", last.since, last.proof)
+
+
+def is_left_out_by_boot(store: Store, away: Away) -> bool:
+    """Return whether the Corosync of a node without Pacemaker came up with a boot, which may be logged later."""
+    boots = [row.ts for row in store.table("boot") if row.node == away.node]
+    boots += (event.ts for event in store.events(*BOOTS, node=away.node))
+    return any(at and away.since < at and -LATE_LINE_S <= (away.restarted or 0.0) - at <= BOOT_S for at in boots)

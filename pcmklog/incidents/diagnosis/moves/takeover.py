@@ -56,11 +56,10 @@ from pcmklog.state.attributes.history import get_time
 from pcmklog.state.attributes.setters import find_setter
 from pcmklog.state.config.origins import find_origin
 from pcmklog.state.history.change import Change
-from pcmklog.state.host.boots.boot_spans import BOOT_S
 from pcmklog.state.membership.retired import find_node_removals, find_retired_nodes, was_purged
 from pcmklog.state.nodes.absences import read_absences
 from pcmklog.state.nodes.away import Away, find_last_run, list_nodes_away, list_quorum_losses
-from pcmklog.state.nodes.left_out import BOOTS
+from pcmklog.state.nodes.left_out import is_left_out_by_boot
 from pcmklog.state.nodes.switched_off import find_standing_mask
 from pcmklog.state.placement.history import find_input, load_cib
 from pcmklog.state.replication.signs import index_signs
@@ -484,19 +483,12 @@ def _find_failure(case: Case, away: Away) -> Finding | None:
     elif away.how == "not joined":
         faults = (one for one in own if one.severity != "warning" and not one.resources)
         near += (one for one in faults if -SETTLE_S <= (one.at or 0.0) - away.since <= LOOK_BACK_S)
-    elif away.how == "no pacemaker" and _is_left_out_by_boot(case.store, away):
+    elif away.how == "no pacemaker" and is_left_out_by_boot(case.store, away):
         root = case.by_id[case.incident.root]
         is_of_boot = 0 <= (root.at or 0.0) - (away.restarted or inf) <= SETTLE_S
         near += [root] if root.node == away.node and root.code in load_graph().lasting and is_of_boot else []
     first = (one for one in near if not any(cause in near for cause in list_ancestors(one, case.by_id)))
     return min(first, key=is_seldom_root, default=None)
-
-
-def _is_left_out_by_boot(store: Store, away: Away) -> bool:
-    """Return whether the Corosync of a node without Pacemaker came up with a boot, which may be logged later."""
-    boots = [row.ts for row in store.table("boot") if row.node == away.node]
-    boots += (event.ts for event in store.events(*BOOTS, node=away.node))
-    return any(at and away.since < at and -SETTLE_S <= (away.restarted or 0.0) - at <= BOOT_S for at in boots)
 
 
 def _blame_mask(away: Away, mask: Change) -> Iterator[Concluded]:
@@ -534,7 +526,7 @@ def _blame_nodes(
             entry = {"no pacemaker": "start-pacemaker", "not started": "start-and-enable"}.get(
                 one.how, "start-stopped-node"
             )
-            if one.how == "no pacemaker" and _is_left_out_by_boot(case.store, one):
+            if one.how == "no pacemaker" and is_left_out_by_boot(case.store, one):
                 entry = "start-and-enable-pacemaker"
             values = {"node": one.node}
             if mask := find_standing_mask(case.store, one.node):
