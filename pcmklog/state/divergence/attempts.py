@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 from math import inf
 from typing import Literal, NamedTuple
 
-from pcmklog.model import Finding
+from pcmklog.model import GRAVE, Finding
 from pcmklog.state.divergence.exits import ROUNDING_S
 from pcmklog.state.host.boots.shutdowns import find_host_shutdown
 from pcmklog.state.nodes.away import find_last_run
@@ -58,7 +58,7 @@ def find_attempt(store: Store, failure: Finding) -> Attempt | None:
 
 def is_in_startup(store: Store, failure: Finding) -> bool:
     """Return whether something failed while its node was to start."""
-    attempt = find_attempt(store, failure)
+    attempt = find_attempt(store, failure) if failure.severity in GRAVE else None
     return attempt is not None and attempt.kind == "startup"
 
 

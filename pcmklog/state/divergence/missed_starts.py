@@ -52,11 +52,11 @@ def list_missed_starts(store: Store) -> Iterator[MissedStart]:
 
 def list_unfinished_units(store: Store, node: str, at: float) -> tuple[UnitChange, ...]:
     """Return the units whose start keeps the boot of that time from finishing."""
-    if any(boot.is_exact for boot in list_boot_spans(store, node, at - WAIT_S)):
+    times = (event.ts or inf for event in store.events("syslog.started", node=node))
+    booted = max((ts - EARLY_S for ts in times if at - WAIT_S <= ts <= at + EARLY_S), default=None)
+    if booted is None or any(boot.is_exact for boot in list_boot_spans(store, node, booted)):
         return ()
-    if not any(abs((event.ts or inf) - at) <= WAIT_S for event in store.events("syslog.started", node=node)):
-        return ()
-    last = {change.name: change for change in read_unit_changes(store, node, at - EARLY_S, inf)}
+    last = {change.name: change for change in read_unit_changes(store, node, booted, inf)}
     begun = (change for change in last.values() if change.action == "starting" and change.ts <= at + EARLY_S)
     hung = [change for change in begun if change.unit.endswith(".service") and not change.is_base_system]
     return tuple(change for change in hung if not identify_unit(change.name))

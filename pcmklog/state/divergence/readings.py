@@ -61,8 +61,8 @@ class Divergence(NamedTuple):
         texts = {"harm": f"{self.trouble.unit.capitalize()} {reading.harm}", "because": reading.because}
         texts["note"] = reading.note
         words = {key: re.sub(r"<(\w+)>", lambda name: self.values[name[1]], text) for key, text in texts.items()}
-        line = self.trouble.line
-        return (*words.items(), ("program", line.program), ("line", line.message.rstrip(". ")))
+        line, attempt = self.trouble.line, "startup" if "startup" in self.values else "shutdown"
+        return (*words.items(), ("attempt", attempt), ("program", line.program), ("line", line.message.rstrip(". ")))
 
 
 @cache
@@ -153,6 +153,7 @@ def _describe_trouble(trouble: Trouble, began: float) -> dict[str, str]:
             "at_once": is_prompt,
             "silent": is_prompt and trouble.is_silent,
             "always": is_prompt and (trouble.is_silent or trouble.repeats >= MIN_REPEATS),
+            "without_shell": bool(end.unit) or end.daemon.startswith("pacemaker-"),
             "of_unit": bool(end.unit),
         }
         values |= {name: "yes" for name, holds in signs.items() if holds}

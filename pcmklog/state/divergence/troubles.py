@@ -20,6 +20,7 @@ from pcmklog.store import Store, once
 BEFORE_S, AFTER_S = 2.0, 3.0  # systemd complains of a unit when it loads it; a finding may date from the start
 OVERTAKING_S = 0.5  # by which the report of an end may precede the last words of the process
 SETTLED_S = 3.0  # for which the daemons of a good startup outlive it
+SURVIVED_S = 10.0  # a run that lasts longer has survived the errors of its startup
 NUMBER = compile_lazily(r"\b(?:0x)?[0-9a-f]{6,}\b|\d+")
 UNIT = compile_lazily(r"\b(corosync|pacemaker)\.service\b|\b(Corosync) Cluster Engine|\b(Pacemaker) High Availability")
 FAMILIES = ("corosync", "pacemaker", "cman")
@@ -78,8 +79,8 @@ def mask_numbers(message: str) -> str:
 def read_usual_shapes(store: Store, node: str, attempt: Attempt) -> set[str]:
     """Return the masked lines of the last good start or stop of a node, or else of the nearest one of any node."""
 
-    def rank(row: SequenceRow) -> tuple[bool, float]:
-        return not (row.node == node and row.began < attempt.at), abs(row.began - attempt.at)
+    def rank(row: SequenceRow) -> tuple[bool, bool, float]:
+        return not row.has_pacemaker, not (row.node == node and row.began < attempt.at), abs(row.began - attempt.at)
 
     alike = (row for row in _list_good_sequences(store) if row.kind == attempt.kind)
     others = (row for row in alike if row.node != node or not row.began - AFTER_S <= attempt.at <= row.ended)
@@ -100,7 +101,12 @@ def _list_good_sequences(store: Store) -> list[SequenceRow]:
         return not (is_lost or _index_ends(store).has(row.node, row.began, min(row.ended + SETTLED_S, row.latest)))
 
     complete = (row for row in list_sequences(store) if row.outcome == "complete" and not has_faults(store, row))
-    return [row for row in complete if row.kind == "shutdown" or has_lasted(row)]
+    good = [row for row in complete if row.kind == "shutdown" or has_lasted(row)]
+    for row in (row for row in list_sequences(store) if row.kind == "startup" and not row.has_pacemaker):
+        run = runs.get(row.messaging or 0)
+        if run and run.how == "stopped" and (run.last or 0.0) - row.began > SURVIVED_S:
+            good.append(row._replace(ended=row.began + SETTLED_S))  # a Corosync that ran alone
+    return good
 
 
 @once

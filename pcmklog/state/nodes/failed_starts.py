@@ -18,6 +18,7 @@ from pcmklog.state.sequences.daemon_run import MESSAGING, DaemonRunRow, read_run
 from pcmklog.store import Row, Store, once
 
 LAST_WORDS_S = 1.5  # from the error to the begin of the stop
+OVERTAKING_S = 0.1  # by which the report of systemd may precede that error
 ORDER_S = 5.0  # from an order to stop to its begin
 ATTEMPT_S = 2.0  # in which the lines about one failure follow each other
 SAME_ATTEMPT_S = 10.0  # from a start that is reported as good to the exit that still belongs to it
@@ -48,7 +49,8 @@ def find_last_words(store: Store, run: Row | DaemonRunRow) -> Row | None:
         return None
     if _index_orders(store).has(run.node, max(end - ORDER_S, coalesce(run.began, -inf)), end + LAST_WORDS_S):
         return None
-    errors = _index_errors(store).between([run.node], max(end - LAST_WORDS_S, coalesce(run.began, -inf)), end)
+    until = end + (OVERTAKING_S if run.how == "failed" else 0.0)
+    errors = _index_errors(store).between([run.node], max(end - LAST_WORDS_S, coalesce(run.began, -inf)), until)
     return next((row for row in reversed(errors) if row.kind != "corosync.failed"), None)
 
 

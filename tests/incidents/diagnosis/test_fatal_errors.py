@@ -59,7 +59,8 @@ INNOCENT = {
 def test_an_unknown_last_error_is_the_cause(tmp_path, name, is_whole):
     screen = read_screen(tmp_path, GIVING_UP[name], is_whole=is_whole)
     assert re.search(
-        rf"(?:Cause \S+ on n1 logged|rejected its configuration on n1) at \S+ (?:\[.*?\] )?{REASON}", screen
+        rf"(?:Cause (?:In this startup, .* unusual error\. )?\S+ on n1 logged|rejected its configuration on n1) at \S+ (?:\[.*?\] )?{REASON}",
+        screen,
     )
     assert "Not established" not in screen
 
@@ -109,7 +110,7 @@ def test_a_dump_of_the_flight_recorder_is_no_suspect(tmp_path):
 
 
 def test_no_step_seeks_the_service_that_has_given_its_reason(tmp_path):
-    assert "1. Fix the problem that corosync reports" in read_screen(tmp_path, GIVING_UP["transport"], is_whole=True)
+    assert "1. Correct what that line reports" in read_screen(tmp_path, GIVING_UP["transport"], is_whole=True)
 
 
 def test_an_error_that_a_good_startup_has_too_is_no_reason(tmp_path):

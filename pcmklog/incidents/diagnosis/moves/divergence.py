@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 
+from pcmklog.incidents.assessment import CHANGES
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import DIVERGED, conclude
@@ -24,7 +25,7 @@ def explain_divergence(case: Case, failure: Finding, claims: Sequence[AnyClaim])
     if any(map(is_root_cause, claims)):
         return None
     has_reason = any(gives_reason(claim) and classify_reason(getattr(claim, "quote", "")) for claim in claims)
-    is_open = is_symptom(failure) and not (has_reason or any(claim.role == "candidate" for claim in claims))
+    is_open = is_symptom(failure) and not (has_reason or any(isinstance(claim, CHANGES) for claim in claims))
     if (found := find_divergence(store, failure, lambda line: is_troubled(store, line), is_open=is_open)) is None:
         return None
     line, step = found.trouble.line, found.reading.step

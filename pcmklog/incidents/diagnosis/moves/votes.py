@@ -51,8 +51,8 @@ def find_awaited_nodes(case: Case, _question: WhyNoTakeover) -> Link | None:
     splits = (event for event in store.events("totem.token_lost", node=node) if event.id in evidence)
     is_effect = not is_seen and any((event.ts or inf) < (first.ts or 0.0) for event in splits)
     support = cite("logged", first.id, first.ts, node)
-    root = case.by_id[case.incident.root]
-    if root.node in awaited and root.code.startswith(load_graph().of_startups) and is_in_startup(store, root):
+    fault = next((own for own in (case.by_id[case.incident.root], *case.findings) if own.node in awaited), None)
+    if fault and fault.code.startswith(load_graph().of_startups) and is_in_startup(store, fault):
         return Link((WaitsForAll(role="worse", missing=tuple(missing), **support),))  # starting it again cannot help
     claim = WaitsForAll(role="worse" if is_effect else "cause", missing=tuple(missing), **support)
     entry = "start-awaited-node" if is_seen else "check-awaited-node"
