@@ -7,9 +7,11 @@ import pytest
 from pcmklog.model import Line
 from pcmklog.state.divergence.attempts import Attempt, select_attempt
 from pcmklog.state.divergence.exits import DaemonExit
+from pcmklog.state.divergence.missed_starts import list_bound_stops, list_missed_starts
 from pcmklog.state.divergence.readings import read_troubles
 from pcmklog.state.divergence.troubles import Trouble
 from pcmklog.state.host.logs.records import LogLine
+from tests.support.logs import loaded
 
 INVALID = "CIB does not validate with pacemaker-4.0"
 PEER = {"peer": "n1", "schema": "pacemaker-4.0"}
@@ -56,3 +58,26 @@ def test_the_turns_of_a_restart_loop_are_one_attempt(at, began):
     signs = [Attempt(100, "shutdown"), *(Attempt(ts, "startup") for ts in (110, 111, 126))]
     found = select_attempt(signs, at)
     assert (found and found.at) == began
+
+
+def load(tmp_path, *lines):
+    return loaded(tmp_path, {"n1/syslog": "".join(f"2026-03-12T14:{at}+00:00 n1 {text}\n" for at, text in lines)})
+
+
+@pytest.mark.parametrize(("ended", "count"), [("10:05.100000", 1), ("10:04.100000", 0)])
+def test_a_stop_is_bound_only_to_a_unit_that_has_just_ended(tmp_path, ended, count):
+    stop = "10:05.101000", "systemd[1]: Stopping pacemaker.service - Pacemaker High Availability Cluster Manager..."
+    store = load(tmp_path, (ended, "systemd[1]: prepare.service: Deactivated successfully."), stop)
+    assert len([*list_bound_stops(store)]) == count
+
+
+def test_a_boot_waits_for_the_unit_that_has_not_finished(tmp_path):
+    store = load(
+        tmp_path,
+        ("10:00.100000", "systemd[1]: Starting corosync.service - Corosync Cluster Engine..."),
+        ("10:01.100000", "systemd[1]: Startup finished in 2s."),
+        ("10:40.100000", "systemd[1]: Starting san.service..."),
+        ("10:40.200000", 'rsyslogd: [origin software="rsyslogd" swVersion="8.2504.0" x-pid="67" x-info="x"] start'),
+        ("15:00.100000", "systemd[1]: Started cron.service - Regular background program processing daemon."),
+    )
+    assert [unit.unit for start in list_missed_starts(store) for unit in start.awaited] == ["san.service"]

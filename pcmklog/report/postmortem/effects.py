@@ -188,7 +188,8 @@ def write_states(report: IncidentReport, *, is_alone: bool) -> list[Entry]:
     ]
     incident = report.incident
     is_of_service = any(finding.resources and finding.severity in GRAVE for finding in report.findings)
-    if not (report.state or report.outages or is_of_service) and incident.recovery.fact.is_yes and incident.recovered:
+    is_open = is_of_service or report.root.variant == "left-out"
+    if not (report.state or report.outages or is_open) and incident.recovery.fact.is_yes and incident.recovered:
         entries = [make_entry(f"The cluster had recovered from this incident by {clock(incident.recovered)}.")]
     if entries and (remarks := [*_explain_states(report)]):
         entries[-1]["for_customer"] = " ".join((entries[-1]["text"], *remarks))

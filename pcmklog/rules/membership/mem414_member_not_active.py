@@ -36,6 +36,7 @@ from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rule import rule
 from pcmklog.rules.engine.tables import get_advice
 from pcmklog.state.config.properties import find_change, is_on
+from pcmklog.state.divergence.missed_starts import list_missed_starts
 from pcmklog.state.nodes.left_out import LeftOut, find_left_out
 from pcmklog.state.resources.outside.units import find_unmanaged_deaths
 from pcmklog.state.status.status_facts import Stated, group_by_snapshot, has_dated_logs, list_status_facts
@@ -57,6 +58,7 @@ LEFT_OUT = {
     "disabled": ("it booted at {at} without the cluster, because a command had disabled its units", "left-out-by-boot"),
     "stopped": ("its Pacemaker was shut down at {at}, and not started again", "left-stopped"),
     "standby": ("it has been in standby since {at}", "left-in-standby"),
+    "start state": ("it joined in standby at {at}, because PCMK_node_start_state is set there", "joined-in-standby"),
 }
 
 ERRORS = "select 1 as one from event where level in ('emerg', 'alert', 'crit', 'error') limit 1"
@@ -68,8 +70,9 @@ TURNS = ("pacemakerd.started", "pacemakerd.stopping", "pacemaker.shutdown_asked"
 def member_not_active(store: Store) -> Iterator[Finding]:
     """Report members that are offline, in standby or in maintenance, once for each node and state, when first shown."""
     left_out = find_left_out(store)
-    yield from map(_report_left_out, left_out)
-    told = {(one.node, "standby" if one.reason == "standby" else "offline") for one in left_out}
+    missed = {start.node for start in list_missed_starts(store)} if left_out else set()  # ORD104 reports these
+    yield from (_report_left_out(one) for one in left_out if one.node not in missed)
+    told = {(one.node, "standby" if one.reason in ("standby", "start state") else "offline") for one in left_out}
     facts = list_status_facts(store)
     if maintenance := _report_maintenance(store):
         yield maintenance

@@ -227,6 +227,8 @@ def _finding(store: Store, run: Row, until: float, meanwhile: str) -> Finding:
     variant = "unit-masked" if is_masked else "" if _may_be_disabled(store, run) else "by-hand"
     if not is_masked and (before := _find_better_boot(store, run)):
         title, variant = _describe_boot(store, run, before), "skipped-at-boot"
+    elif open_end and not variant and _is_first_boot(store, run):
+        variant = "skipped-at-boot"
     finding = Finding(
         run.node,
         title,
@@ -238,6 +240,13 @@ def _finding(store: Store, run: Row, until: float, meanwhile: str) -> Finding:
     )
     awaited = list_unfinished_units(store, run.node, run.began) if open_end and not variant else ()
     return _add_wait(finding, f"Pacemaker was not started on {run.node}", awaited) if awaited else finding
+
+
+def _is_first_boot(store: Store, run: Row) -> bool:
+    """Return whether a finished boot started Corosync, on a node of whose Pacemaker the logs show nothing."""
+    if any(start.node == run.node for start in read_runs(store) if start.role in PACEMAKER):
+        return False
+    return any(boot.is_exact and boot.began <= run.began <= boot.ended for boot in list_boot_spans(store, run.node))
 
 
 def _may_be_disabled(store: Store, run: Row) -> bool:

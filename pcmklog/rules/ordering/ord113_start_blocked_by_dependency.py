@@ -27,6 +27,7 @@ from collections.abc import Iterator
 from math import inf
 
 from pcmklog.database.near import has_time_between, index_by_time
+from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate
@@ -116,6 +117,9 @@ def _finding(store: Store, node: str, name: str, group: list[Event]) -> Finding:
     failed = [row.unit for row in failures if row.unit and row.kind != "unit.job_failed"]
     is_foreign = len({*failed}) == 1 and not find_daemon_by_unit(failed[0]) and not identify_unit(failed[0])
     why = f"{units} had failed" if units else "a unit that it needs had failed"
+    advice = get_advice("ORD113", "other-unit") if is_foreign else ""
+    if all(row.kind == "unit.job_failed" for row in failures) and not is_excerpt(store):
+        why, advice = "a unit that it needs had failed or was not active", get_advice("ORD113", "unnamed-unit")
     again = f" ({times(len(group))})" if len(group) > 1 else ""
     return Finding(
         node,
@@ -123,7 +127,7 @@ def _finding(store: Store, node: str, name: str, group: list[Event]) -> Finding:
         at=first.ts,
         until=last.ts if last.ts != first.ts else None,
         evidence=tuple(dict.fromkeys((*(event.id for event in group), *(row.id for row in failures)))),
-        advice=get_advice("ORD113", "other-unit") if is_foreign else "",
+        advice=advice,
         extra={"unit": failed[0]} if is_foreign else {},
     )
 

@@ -5,6 +5,7 @@ A service that was stopped in order without a typed command, because the cluster
 job of cron or a timer, by an upgrade of its package, or by a program that logged so just before. Also a job whose
 script disables, moves or restarts the service. It is an error if the service is still down, or the same happened on
 another node at that time. A job of which it is only known that it ran is named, but not as the cause.
+Also a stop of Pacemaker that systemd began within 20 ms of the end of another service, as with `BindsTo=`.
 
 ## Why it matters
 Such a stop is not supervised, and it recurs. A restart of Corosync restarts Pacemaker, which stops all resources of
@@ -21,6 +22,8 @@ from collections.abc import Iterator
 
 from pcmklog.model import Finding
 from pcmklog.rule import rule
+from pcmklog.state.divergence.missed_starts import list_bound_stops
+from pcmklog.state.nodes.run_index import has_pacemaker_started
 from pcmklog.state.unexplained import find_automatic_stops
 from pcmklog.store import Store
 from pcmklog.words import clock, listing
@@ -51,4 +54,14 @@ def stopped_by_automatism(store: Store) -> Iterator[Finding]:
             variant=by.origin.removeprefix("job") if stop.is_of_stack else "changed",
             extra={"place": by.place, "hosts": hosts, "deed": by.text + together, "time": clock(by.ts), "what": what},
             resources=tuple(dict.fromkeys(row.resource for row in stop.outages)),
+        )
+    for end, stopping in list_bound_stops(store):
+        yield Finding(
+            end.node,
+            f"systemd stopped Pacemaker on {end.node} at {clock(stopping.ts)}, as soon as {end.unit} had ended.",
+            at=stopping.ts,
+            evidence=(stopping.id, end.proof),
+            severity=None if has_pacemaker_started(store, end.node, stopping.ts) else "error",
+            variant="bound",
+            extra={"place": end.unit},
         )

@@ -1,4 +1,4 @@
-"""Starts of the cluster that never came: a boot or a command was to start it, and systemd did not get to it."""
+"""Starts of the cluster that systemd never made, or took back because another unit ended."""
 
 from __future__ import annotations
 
@@ -6,21 +6,24 @@ from collections.abc import Iterator
 from math import inf
 from typing import Literal, NamedTuple
 
-from pcmklog.model import Line
+from pcmklog.model import Event, Line
 from pcmklog.state.divergence.attempts import map_attempts
-from pcmklog.state.divergence.exits import ROUNDING_S
+from pcmklog.state.divergence.exits import ROUNDING_S, find_daemon_by_unit
 from pcmklog.state.host.actions.activities import read_activities
 from pcmklog.state.host.boots.boot_spans import BootSpan, list_boot_spans
+from pcmklog.state.host.boots.shutdowns import find_host_shutdown
 from pcmklog.state.host.boots.units import UnitChange, read_unit_changes
 from pcmklog.state.host.commands.kinds import is_command_of_kind
 from pcmklog.state.nodes.presence import find_node_states
 from pcmklog.state.nodes.switched_off import UNDONE_BY, list_switch_offs
-from pcmklog.state.nodes.units import identify_unit, name_service
+from pcmklog.state.nodes.units import name_service
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.state.sequences.daemon_run import read_runs
 from pcmklog.store import Store
 
 WAIT_S = 60.0  # after which a start is no longer just slow
+BOUND_S = 0.02  # from the end of a unit to the stop of one that is bound to it
+ASKED_S = 5.0  # from a command to the stop
 EARLY_S = 10.0  # by which the lines of a boot may precede the start of syslog
 
 
@@ -58,8 +61,27 @@ def list_unfinished_units(store: Store, node: str, at: float) -> tuple[UnitChang
         return ()
     last = {change.name: change for change in read_unit_changes(store, node, booted, inf)}
     begun = (change for change in last.values() if change.action == "starting" and change.ts <= at + EARLY_S)
-    hung = [change for change in begun if change.unit.endswith(".service") and not change.is_base_system]
-    return tuple(change for change in hung if not identify_unit(change.name))
+    return tuple(filter(_is_other_service, begun))
+
+
+def list_bound_stops(store: Store) -> Iterator[tuple[UnitChange, Event]]:
+    """Yield the services that ended by themselves, each with the stop of Pacemaker that systemd began at once."""
+    for stop in store.events("unit.stopping"):
+        if not (stop.node and stop.ts and stop.ts % 1 and name_service(stop) == "Pacemaker"):
+            continue
+        changes = read_unit_changes(store, stop.node, stop.ts - EARLY_S, stop.ts)
+        ends = [change for change in changes if change.action in ("deactivated", "failed")]
+        ends = [end for end in ends if stop.ts - end.ts <= BOUND_S and _is_other_service(end)]
+        if not ends or sum(change.action == "stopping" for change in changes) > 1:
+            continue
+        acts = read_activities(store, stop.ts - ASKED_S, stop.ts + ROUNDING_S)
+        is_asked = any(is_command_of_kind(act.subject, "stops_cluster", "reboots") for act in acts)
+        if not (is_asked or find_host_shutdown(store, stop.node, stop.ts)):
+            yield ends[-1], stop
+
+
+def _is_other_service(change: UnitChange) -> bool:
+    return change.unit.endswith(".service") and not (change.is_base_system or find_daemon_by_unit(change.unit))
 
 
 def _is_kept_off(store: Store, node: str, since: float) -> bool:

@@ -62,7 +62,8 @@ class Divergence(NamedTuple):
         texts["note"] = reading.note
         words = {key: re.sub(r"<(\w+)>", lambda name: self.values[name[1]], text) for key, text in texts.items()}
         line, attempt = self.trouble.line, "startup" if "startup" in self.values else "shutdown"
-        return (*words.items(), ("attempt", attempt), ("program", line.program), ("line", line.message.rstrip(". ")))
+        program = "systemd" if line.program.startswith("(") else line.program  # its child before the exec
+        return (*words.items(), ("attempt", attempt), ("program", program), ("line", line.message.rstrip(". ")))
 
 
 @cache

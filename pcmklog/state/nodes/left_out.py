@@ -7,6 +7,7 @@ from math import inf
 from typing import Literal, NamedTuple
 
 from pcmklog.model import Line
+from pcmklog.state.config.start_states import JOINED, WRITE_S
 from pcmklog.state.host.boots.boot_spans import BOOT_S
 from pcmklog.state.nodes.absences import read_absences
 from pcmklog.state.nodes.away import Away
@@ -21,7 +22,7 @@ STARTUP_S = 60.0  # after a boot, in which the cluster is usually started
 MAINTENANCE_S = 600.0  # for which a node may be out before that is worth a word
 LATE_LINE_S = 5.0  # by which the line of a boot may follow the start of Corosync
 BOOTS = ("kernel.booted", "system.booted", "syslog.started")
-Reason = Literal["not started", "disabled", "stopped", "standby"]
+Reason = Literal["not started", "disabled", "stopped", "standby", "start state"]
 
 
 class LeftOut(NamedTuple):
@@ -40,7 +41,11 @@ def find_left_out(store: Store) -> list[LeftOut]:
     found = [one for state in states.values() for one in _examine_absent(store, state)]
     found += (one for name in sorted(members) for one in _examine_member(store, name))
     active = members - {one.node for one in found}
-    return [one for one in found if len(active) == 1 or (active and one.reason in ("not started", "disabled"))]
+    return [
+        one
+        for one in found
+        if len(active) == 1 or (active and one.reason in ("not started", "disabled", "start state"))
+    ]
 
 
 def _examine_absent(store: Store, state: NodeState) -> Iterator[LeftOut]:
@@ -73,7 +78,10 @@ def _examine_absent(store: Store, state: NodeState) -> Iterator[LeftOut]:
 def _examine_member(store: Store, node: str) -> Iterator[LeftOut]:
     for last in select_intervals(group_intervals(store, "standby")[node], -inf, inf)[-1:]:
         has_left = any(one.node == node and one.left > last.since for one in read_absences(store))  # may have ended it
-        if last.value == "yes" and not has_left and find_coverage(store).covers(last.since, MAINTENANCE_S, node):
+        forced = [event for event in store.events(JOINED, node=node) if abs((event.ts or inf) - last.since) <= WRITE_S]
+        if last.value == "yes" and not has_left and forced:
+            yield LeftOut(node, "start state", last.since, forced[-1].id)
+        elif last.value == "yes" and not has_left and find_coverage(store).covers(last.since, MAINTENANCE_S, node):
             yield LeftOut(node, "standby", last.since, last.proof)
 
 

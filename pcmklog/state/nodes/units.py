@@ -6,7 +6,7 @@ from dataclasses import dataclass, field
 
 from pcmklog.database.near import TimeIndex, index_by_time
 from pcmklog.model import Event
-from pcmklog.state.divergence.exits import read_exit
+from pcmklog.parsers.result_codes import find_code
 from pcmklog.store import Store
 from pcmklog.words import clock
 
@@ -62,7 +62,7 @@ class UnitFailure:
         for event in self.events:
             if event.kind == "unit.main_exited":
                 status = event.fields.get("status", "").split("/")[0]
-                code = end.decode() if (end := read_exit(event)) else None
+                code = find_code("corosync_exit", status) if self.name == "Corosync" else None
                 words = f", {code.meaning}" if code else ""
                 return f"exit status {status}{words}"
         return next((event.fields["result"] for event in self.events if event.fields.get("result")), "")

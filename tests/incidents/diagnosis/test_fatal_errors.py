@@ -58,10 +58,8 @@ INNOCENT = {
 @pytest.mark.parametrize("name", GIVING_UP)
 def test_an_unknown_last_error_is_the_cause(tmp_path, name, is_whole):
     screen = read_screen(tmp_path, GIVING_UP[name], is_whole=is_whole)
-    assert re.search(
-        rf"(?:Cause (?:In this startup, .* unusual error\. )?\S+ on n1 logged|rejected its configuration on n1) at \S+ (?:\[.*?\] )?{REASON}",
-        screen,
-    )
+    cause = r"Cause (?:In this startup, .* unusual error\. )?\S+ on n1 logged"
+    assert re.search(rf"(?:{cause}|rejected its configuration on n1) at \S+ (?:\[.*?\] )?{REASON}", screen)
     assert "Not established" not in screen
 
 

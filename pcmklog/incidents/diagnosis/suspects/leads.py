@@ -50,13 +50,7 @@ TYPING_S = 15.0  # between a command of the trigger and its change of the CIB
 LEAST_SCORE = 4.0  # of a lead in general words
 UNIT_COMMAND = compile_lazily(r"\bsystemctl(?: -\S+)* [a-z-]+(?: -\S+)* ([\w@.-]+)")
 FIREWALL = compile_lazily(r"\b(?:firewalld?|nftables|ip6?tables|netfilter|ufw)\b")
-UNIT_STEPS = (
-    "Dependency failed for ",
-    "Starting ",
-    "Started ",
-    "Stopping ",
-    "Stopped ",
-)  # the list "changed" has those that count
+UNIT_STEPS = ("Starting ", "Started ", "Stopping ", "Stopped ", "Dependency failed ")  # "changed" has those that count
 DIFFERENCES = (kinds.LinesDiffer, kinds.ContentDiffers)
 TESTS = {"network": "test-network", "storage": "test-storage"}  # by the topic of a lead
 
