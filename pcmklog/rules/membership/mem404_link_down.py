@@ -46,10 +46,12 @@ from pcmklog.rules.engine.status import facts_about, status_candidate, status_fi
 from pcmklog.rules.engine.titles import add_recovery
 from pcmklog.rules.membership._heartbeat_links import find_dead_links, find_isolated_nodes
 from pcmklog.state.disruptions import find_disruptions
+from pcmklog.state.divergence.missed_starts import list_missed_starts
 from pcmklog.state.fencing.episodes import list_fencing_episodes
 from pcmklog.state.membership.links import OF_GUESTS, count_links_left, list_dead_links, list_links_left_down
 from pcmklog.state.membership.member_losses import PlannedStops, is_completed_shutdown
 from pcmklog.state.membership.members import map_member_names
+from pcmklog.state.nodes.failed_starts import find_failed_start
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.state.virtual_time import fill_in_times, get_real_time
 from pcmklog.store import Query, Row, Store, once
@@ -458,4 +460,13 @@ def detect_status(store: Store) -> Iterator[Candidate]:
         to = f" to node {fact.node}" if fact.node else ""
         what = f"{link}{to} was {fact.state}{f' on {fact.host}' if fact.host else ''}"
         finding = status_finding(fact, None, what)
-        yield status_candidate(store, fact, finding, ("MEM407", "MEM402", "MEM408"))
+        candidate = status_candidate(store, fact, finding, ("MEM407", "MEM402", "MEM408"))
+        if fact.node and _has_not_started(store, fact.node):
+            candidate = candidate._replace(suppressed="Corosync did not start on that node")
+        yield candidate
+
+
+def _has_not_started(store: Store, node: str) -> bool:
+    failure = find_failed_start(store, node)
+    is_missed = any(start.node == node for start in list_missed_starts(store))
+    return is_missed or (failure is not None and failure.name == "Corosync")
