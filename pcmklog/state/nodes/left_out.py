@@ -7,7 +7,10 @@ from math import inf
 from typing import Literal, NamedTuple
 
 from pcmklog.model import Line
+from pcmklog.state.config.start_states import JOINED, WRITE_S
+from pcmklog.state.host.boots.boot_spans import BOOT_S
 from pcmklog.state.nodes.absences import read_absences
+from pcmklog.state.nodes.away import Away
 from pcmklog.state.nodes.intervals import group_intervals, select_intervals
 from pcmklog.state.nodes.presence import NodeState, find_node_states
 from pcmklog.state.nodes.switched_off import find_standing_mask, list_switch_offs
@@ -17,8 +20,9 @@ from pcmklog.store import Store
 
 STARTUP_S = 60.0  # after a boot, in which the cluster is usually started
 MAINTENANCE_S = 600.0  # for which a node may be out before that is worth a word
+LATE_LINE_S = 5.0  # by which the line of a boot may follow the start of Corosync
 BOOTS = ("kernel.booted", "system.booted", "syslog.started")
-Reason = Literal["not started", "disabled", "stopped", "standby"]
+Reason = Literal["not started", "disabled", "stopped", "standby", "start state"]
 
 
 class LeftOut(NamedTuple):
@@ -37,7 +41,11 @@ def find_left_out(store: Store) -> list[LeftOut]:
     found = [one for state in states.values() for one in _examine_absent(store, state)]
     found += (one for name in sorted(members) for one in _examine_member(store, name))
     active = members - {one.node for one in found}
-    return [one for one in found if len(active) == 1 or (active and one.reason in ("not started", "disabled"))]
+    return [
+        one
+        for one in found
+        if len(active) == 1 or (active and one.reason in ("not started", "disabled", "start state"))
+    ]
 
 
 def _examine_absent(store: Store, state: NodeState) -> Iterator[LeftOut]:
@@ -70,5 +78,15 @@ def _examine_absent(store: Store, state: NodeState) -> Iterator[LeftOut]:
 def _examine_member(store: Store, node: str) -> Iterator[LeftOut]:
     for last in select_intervals(group_intervals(store, "standby")[node], -inf, inf)[-1:]:
         has_left = any(one.node == node and one.left > last.since for one in read_absences(store))  # may have ended it
-        if last.value == "yes" and not has_left and find_coverage(store).covers(last.since, MAINTENANCE_S, node):
+        forced = [event for event in store.events(JOINED, node=node) if abs((event.ts or inf) - last.since) <= WRITE_S]
+        if last.value == "yes" and not has_left and forced:
+            yield LeftOut(node, "start state", last.since, forced[-1].id)
+        elif last.value == "yes" and not has_left and find_coverage(store).covers(last.since, MAINTENANCE_S, node):
             yield LeftOut(node, "standby", last.since, last.proof)
+
+
+def is_left_out_by_boot(store: Store, away: Away) -> bool:
+    """Return whether the Corosync of a node without Pacemaker came up with a boot, which may be logged later."""
+    boots = [row.ts for row in store.table("boot") if row.node == away.node]
+    boots += (event.ts for event in store.events(*BOOTS, node=away.node))
+    return any(at and away.since < at and -LATE_LINE_S <= (away.restarted or 0.0) - at <= BOOT_S for at in boots)
