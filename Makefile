@@ -36,7 +36,7 @@ OLD_CPU := echo "OPENBLAS_CORETYPE is set: only DuckDB is tried on an old proces
 endif
 OFFLINE_TOOLS := 'conda-pack>=0.9' 'pyelftools>=0.31'
 
-.PHONY: demo test test-all lowest lint lint-code lint-types lint-rest format score lab trial golden gallery docs offline clean
+.PHONY: lint-scripts demo test test-all lowest lint lint-code lint-types lint-rest format score lab trial golden gallery docs offline clean
 
 demo: .venv/.installed  ## analyse a sample bundle and say where the report is
 	@test -n "$(BUNDLE)" || { echo "There is no bundle in sample_logs/bundles." >&2; exit 2; }
@@ -64,10 +64,16 @@ lint: lint-code  ## style, types, the order of imports, wording, and the files o
 	$(BIN)/python -m pytest tests/lint
 
 lint-code: .venv/.dev
-	@$(MAKE) --no-print-directory --jobs 2 lint-types lint-rest
+	@$(MAKE) --no-print-directory --jobs 2 lint-types lint-rest lint-scripts
 
 lint-types:
 	$(BIN)/mypy
+
+lint-scripts: tools/scripts/node_modules
+	npm --prefix tools/scripts run --silent lint
+
+tools/scripts/node_modules: tools/scripts/package-lock.json
+	npm --prefix tools/scripts ci --ignore-scripts --no-audit --no-fund
 
 lint-rest:
 	$(BIN)/ruff check .

@@ -19,7 +19,7 @@ import pytest
 from pcmklog.__main__ import GC_THRESHOLD
 from pcmklog.query.cache.folder import open_folder
 from pcmklog.query.cache.session import NOTICE_GIVEN, CacheSession
-from tests.support.browser import Browser
+from tests.support.browser import Browser, Reader
 from tests.support.duckdb_pool import reuse_instances
 from tests.support.forkserver import ForkServer
 from tests.support.patching import OTHER_PATCHES, WatchedMonkeyPatch
@@ -202,6 +202,19 @@ def browser(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Browser]:
     """Chromium, started once."""
     with closing(Browser(find_tool("chromium"), tmp_path_factory.mktemp("browser"))) as started:
         yield started
+
+
+@pytest.fixture(scope="session")
+def reading_browser(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Reader]:
+    with closing(Reader(find_tool("chromium"), tmp_path_factory.mktemp("reader"))) as started:
+        yield started
+
+
+@pytest.fixture
+def reader(reading_browser: Reader) -> Iterator[Reader]:
+    """Chromium in real time; the test fails if a page writes to its console."""
+    yield reading_browser
+    assert reading_browser.leave() == ""
 
 
 @pytest.fixture(scope="session")

@@ -16,8 +16,8 @@ from pcmklog.query.timeline import Wanted
 ROOT = Path(__file__).parent.parent
 BUNDLE = ROOT / "sample_logs/bundles/corosync3-killed-and-fenced.tar.gz"
 GALLERY = ROOT / "reports/gallery"
-WIDTH_PIXELS = 1240
-SHOTS = {"report.png": ("webproxy-report.html", 922), "order.png": ("late-database.html", 858)}
+WIDTH_PIXELS = 1400
+SHOTS = {"report.png": ("webproxy-report.html", 900), "order.png": ("late-database.html", 900)}
 """The page of each picture, and how many pixels of its top are shown."""
 BROWSER = ("--headless", "--no-sandbox", "--disable-gpu", "--no-first-run", "--hide-scrollbars")
 

@@ -54,11 +54,10 @@ def find_row(raw, words):
 
 
 @pytest.mark.slow
-def test_every_line_of_every_log_near_an_incident_is_embedded_with_its_place(examined):
+def test_every_line_of_every_log_is_embedded_with_its_place(examined):
     report = build_report(examined)
     raw = report["raw_lines"]
-    assert len(raw["texts"]) == raw["total"] == 421 * 2 + 8 + 7 + 2001
-    assert not any("long before" in text for text in raw["texts"])
+    assert len(raw["texts"]) == raw["total"] == 7200 + 8 + 60 + 2002
     row = find_row(raw, "was refused")
     assert (raw["files"][raw["file"][row]].endswith(SERVICE_LOG), raw["line"][row]) == (True, 779)
     assert raw["at"][row] % 60_000 == raw["at"][find_row(raw, "Keys.load")] % 60_000 == 3885
@@ -87,33 +86,32 @@ def test_trouble_rare_lines_and_logins_are_marked_and_routine_is_not(examined):
 def test_many_lines_fill_their_budget(token_bits, is_cut):
     chance, count = random.Random(1), 40_000
     texts = [f"job {chance.getrandbits(token_bits):x} done" for _ in range(count)]
-    raw = dict.fromkeys(embedded_lines.AS_THEY_ARE, [0] * count) | {name: ["x"] for name in embedded_lines.NAMES}
+    raw = embedded_lines.NO_LINES | {name: [0] * count for name in embedded_lines.NUMBERS}
+    raw |= {f"{name}s": ["x"] for name in embedded_lines.NAMED}
     raw |= dict.fromkeys(("at", "line", "distance_ms"), [*range(count)])  # noqa: RUF024 - they are only read
-    raw |= {"texts": texts, "total": count, "not_scanned": 0, "ranges": [], "complete_ms": None}
-    packed = embedded_lines.pack_lines({"raw_lines": raw})
-    assert (packed.lines < count, packed.complete_ms) == (is_cut, packed.lines if is_cut else None)
-    assert is_cut == (0.85 < len(packed.data) / embedded_lines.MAX_PACKED_BYTES <= 1)
+    raw |= {"texts": texts, "total": count}
+    data, scope = embedded_lines.pack_lines({"raw_lines": raw}, 1_000_000)
+    assert (scope.lines < count, scope.complete_ms) == (is_cut, scope.lines if is_cut else None)
+    assert is_cut == (850_000 < len(data) <= 1_000_000)
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(
-    ("module", "limit", "value"),
-    [(selection, "MAX_LINES", 900), (selection, "MAX_BYTES", 60_000), (embedded_lines, "MAX_PACKED_BYTES", 30_000)],
-)
-def test_a_short_budget_keeps_rare_and_near_lines_and_says_which(examined, monkeypatch, module, limit, value):
-    whole = build_report(examined)["raw_lines"]
-    monkeypatch.setattr(module, limit, value)
-    report = build_report(examined)
-    packed = embedded_lines.pack_lines(report)
-    texts = {*unpack_lines(html.render(report))["texts"]}
-    assert len(texts) == packed.lines < packed.total == whole["total"]
-    assert len(packed.data) <= embedded_lines.MAX_PACKED_BYTES
+@pytest.mark.parametrize(("limit", "value"), [("MAX_LINES", 900), ("MAX_BYTES", 60_000), (None, 30_000)])
+def test_a_short_budget_keeps_rare_and_near_lines_and_says_which(examined, monkeypatch, limit, value):
+    whole, room = build_report(examined)["raw_lines"], 1_000_000 if limit else value
+    if limit:
+        monkeypatch.setattr(selection, "MAX_WHOLE_LINES", 1000)
+        monkeypatch.setattr(selection, limit, value)
+    data, packed = embedded_lines.pack_lines(build_report(examined), room)
+    texts = {*unpack_lines(f'<script type="application/zlib">{data}')["texts"]}
+    assert packed.lines <= len(texts) < packed.total <= whole["total"]
+    assert len(data) <= room
     assert all(whole["texts"][find_row(whole, words)] in texts for words in (RARE, "an hour since", "was refused"))
     fault = whole["at"][find_row(whole, "Result of start")]
     promised = {
         text for text, at in zip(whole["texts"], whole["at"], strict=True) if abs(at - fault) < packed.complete_ms
     }
-    if module is selection:
+    if limit:
         assert len(promised) > 50
     assert promised <= texts
     assert f"only {packed.lines:,} of the {packed.total:,} lines" in packed.describe()
@@ -121,7 +119,8 @@ def test_a_short_budget_keeps_rare_and_near_lines_and_says_which(examined, monke
 
 def test_lines_that_are_too_many_to_scan_are_counted_and_not_promised(examined, monkeypatch):
     monkeypatch.setattr(selection, "MAX_SCANNED", 100)
-    packed = embedded_lines.pack_lines(build_report(examined))
+    monkeypatch.setattr(selection, "MAX_WHOLE_LINES", 1000)
+    packed = embedded_lines.pack_lines(build_report(examined), 1_000_000).scope
     assert packed.complete_ms == 0
     assert f"of about {packed.total + packed.not_scanned:,} lines" in packed.describe()
     assert f"among {packed.total:,} that were looked at" in packed.describe()
@@ -147,6 +146,6 @@ def test_only_the_page_has_raw_lines(examined):
     assert "raw_lines" not in json.loads(render(build_report(examined), "json"))
 
 
-def test_without_an_incident_no_lines_are_embedded(tmp_path):
+def test_without_an_incident_the_lines_are_embedded(tmp_path):
     (tmp_path / "messages").write_text(line(0, "pacemakerd[70]:  notice: Starting Pacemaker 2.0.4") + line(1, RARE))
-    assert unpack_lines(html.render(analyze([tmp_path], jobs=1))) is None
+    assert RARE in unpack_lines(html.render(analyze([tmp_path], jobs=1)))["texts"][1]

@@ -2,8 +2,16 @@
 
 import json
 import re
+from functools import cache
 
+from pcmklog.analyze import analyze
+from pcmklog.report import render
 from pcmklog.report.html import page as html
+from tests.support.paths import SAMPLES
+from tests.support.reports import sample_report
+
+LATE_DATABASE, FENCED = "ordering/late-database.tar.xz", "bundles/corosync3-killed-and-fenced.tar.gz"
+ROWS, PICKED = "#log-rows > div", "#log-rows [aria-selected=true]"
 
 
 def driven(browser, page, script, **options):
@@ -18,8 +26,8 @@ def driven(browser, page, script, **options):
     return json.loads(found[1].replace("&quot;", '"').replace("&lt;", "<").replace("&gt;", ">").replace("&amp;", "&"))
 
 
-ASKED = """
-const $ = (id) => document.getElementById(id);
-const rows = () => [...$('log-rows').children].map((row) => [...row.cells].map((cell) => cell.textContent));
-const set = (id, value) => { $(id).value = value; $(id).dispatchEvent(new Event('input')); };
-"""
+@cache
+def render_sample(name):
+    """Return the page of a bundle in sample_logs."""
+    path = SAMPLES / name
+    return render(sample_report(path) if path.parent.name == "bundles" else analyze([path], jobs=1), "html")

@@ -5,6 +5,8 @@ import json
 import os
 import re
 import zlib
+from html import unescape
+from itertools import accumulate
 from unittest.mock import patch
 
 from pcmklog.analyze import analyze, build_report
@@ -87,6 +89,14 @@ def unpack_lines(page):
     """Return the columns of the raw lines that a page has compressed; None if it has none."""
     packed = re.search(r'<script type="application/zlib"[^>]*>([^<]*)', page)
     return json.loads(zlib.decompress(base64.b64decode(packed[1]))) if packed else None
+
+
+def list_missing_citations(page):
+    """Return the places that a page cites without having their lines."""
+    table = unpack_lines(page)
+    lines = zip(table["file"], accumulate(table["line"]), strict=True)
+    held = {f"{table['files'][file]}:{line}" for file, line in lines}
+    return sorted({*map(unescape, re.findall('data-place="([^"]+)"', page))} - held)
 
 
 def with_embedded_lines(output):

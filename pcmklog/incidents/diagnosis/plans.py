@@ -107,6 +107,7 @@ class Plan:
     note: str = ""
     moves: tuple[Move, ...] = ()
     event: int | None = None
+    ended: float | None = None  # `until` also covers the later failure of a monitor that it started
 
     @property
     def name(self) -> str:
@@ -171,6 +172,7 @@ def list_plans(store: Store, since: float = -inf, until: float = inf) -> list[Pl
                 _result(mine, actions, after), source.path if source else None, source.id if source else None,
                 saved=one.saved, zone=store.zone, moves=tuple(one.moves), event=one.event,
                 note=_explain_unread(source.path) if source and not source.has_text else "",
+                ended=next((row.ts for row in mine if row.kind == "transition.ended"), None),
                 until=max([one.ts, *(row.ts for row in mine), *(step.ts for step in actions if step.ts)]),
             )  # fmt: skip
             found.append(plan)

@@ -85,7 +85,7 @@ def _describe(plan: Plan) -> Section:
         "input": plan.saved,
         "node": plan.node,
         "at": format_iso(plan.ts),
-        "until": format_iso(plan.until),
+        "until": format_iso(plan.ended or max([plan.ts, *(step.ts for step in plan.actions if step.ts)])),
         "event": plan.event,
         "result": plan.result,
         "why": _describe_steps(why[:MAX_STEPS]),

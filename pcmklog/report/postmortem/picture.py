@@ -68,7 +68,9 @@ class PictureBuilder:
         first, last = facts.get_section(self.report, "bundle").get("span") or (None, None)
         since, until = max(since, _ms(first) if first else since), min(until, _ms(last) if last else until)
         for name, own in [*by_service.items()][:MAX_SERVICES]:
-            periods = _follow_service(sorted(own, key=lambda one: one["down"]), since, until)
+            # A resource that first failed alone is also down when its whole group is.
+            of_group = (one for one in outages if one["service"] != name and name in one["resources"])
+            periods = _follow_service(sorted([*own, *of_group], key=lambda one: one["down"]), since, until)
             yield {"name": name, "kind": "service", "bars": _join(periods, since, until)}
 
     def _draw_nodes(self, row: Row, outages: Sequence[Row], since: int, until: int) -> list[Lane]:

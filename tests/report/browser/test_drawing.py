@@ -27,7 +27,7 @@ def asked(browser: Browser, page: str, script: str, **options: Any) -> Any:
     """Load the page, run a script in it that gives a value, after it has drawn; no complaint of the console."""
     driver = (
         "<script>addEventListener('load', () => setTimeout(async () => {"
-        "const plot = document.getElementById('plot');"
+        "await window.report.logReady; const plot = document.getElementById('plot');"
         "const soon = () => new Promise((done) => setTimeout(done, 400));"
         "const press = async (selector) => { document.querySelector(selector).click(); await soon(); };"
         "const key = async (key) => { plot.dispatchEvent(new KeyboardEvent('keydown', { key })); await soon(); };"
@@ -144,14 +144,13 @@ def test_shows_the_raw_line_of_a_mark_as_text(browser: Browser) -> None:
     script = """
       const trace = plot.data.find((one) => one.name.startsWith('step'));
       plot.emit('plotly_click', { points: [{ customdata: trace.customdata[0] }] });
-      const told = document.getElementById('told');
-      return [told.querySelector('code').textContent, told.children.length, trace.hovertext.join(''), window.hacked];
+      await soon();
+      return [document.images.length, trace.hovertext.join(''), window.hacked];
     """
-    said, children, hovering, hacked = asked(browser, drawn(evil), script)
-    assert said.startswith("Nov 22 06:46:")
-    assert children == 1
+    images, hovering, hacked = asked(browser, drawn(evil), script)
+    assert "Nov 22 06:46:" in hovering
     assert "<img" not in hovering
-    assert hacked is None
+    assert (images, hacked) == (0, None)
 
 
 def test_draws_no_more_than_a_browser_moves_with_ease(browser: Browser) -> None:
@@ -175,10 +174,8 @@ def test_marks_that_share_a_place_come_apart_when_the_view_is_near(browser: Brow
     others = [row for row in report["marks"] if row not in key]
     report["marks"] = [*others, first | {"until": last["at"], "count": len(key), "evidence": None}]
     script = """
-      const named = (lane) => lane.node >= 0 && figure.nodes[lane.node].name === 'pcmk-2';
-      const mine = (lane) => named(lane) && lane.label === 'pacemaker-controld';
-      const drawn = () => plot.data.filter((one) => one.meta === 'event').flatMap((one) => one.customdata)
-        .filter(([, place]) => mine(figure.lanes[place])).length;
+      const drawn = () => plot.data.filter((one) => one.meta === 'event').flatMap((one) => one.hovertext)
+        .filter((text) => text.includes('pcmk-2, pacemaker-controld, ')).length;
       const figure = JSON.parse(document.getElementById('figure').textContent);
       await press('[data-range="all"]'); await press('[data-daemons="all"]');
       return [drawn(), figure.marks.filter((mark) => mark[3] > 1).length];
@@ -231,13 +228,14 @@ def test_browser_runs_nothing_that_came_with_the_logs(browser: Browser) -> None:
 
 
 def test_browser_goes_to_the_finding_of_a_mark(browser: Browser) -> None:
-    driver = """<script>addEventListener('load', () => setTimeout(() => {
+    driver = """<script>addEventListener('load', () => setTimeout(async () => {
+      await window.report.logReady;
       const plot = document.getElementById('plot');
       const trace = plot.data.find((one) => one.name === 'critical');
       const number = document.querySelector('#finding-f4 .number').lastChild.textContent.trim();
       const mark = trace.text.indexOf(`<b>${number}</b>`);
       plot.emit('plotly_click', { points: [{ customdata: trace.customdata[mark] }] });
-      document.querySelector('[data-move="in"]').click();
+      document.querySelector('#told button').click();
       document.documentElement.dataset.active = document.activeElement.id;
       setTimeout(() => {
         const top = document.activeElement.getBoundingClientRect().top;

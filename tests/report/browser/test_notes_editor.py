@@ -1,62 +1,85 @@
-"""Notes that are written in the page go through `--notes`, and come back into the editor."""
+"""A conclusion is written in the page, survives a reload, and leaves it as notes or as a page for the customer."""
 
 import re
-import subprocess
-import sys
-from pathlib import Path
 
 import pytest
 
-pytestmark = pytest.mark.usefixtures("read_once")
-BUNDLE = Path(__file__).parents[3] / "sample_logs/lab/fencing/sbd_disk_lost"
-WRITE = r"""
-get("open").click();
-for (const part of [".quoted", ".course", ".leads", "#log-rows"]) document.querySelector(`${part} .cite`)?.click();
-get("cause").value = "<i>disk</i>\n\n## gone\nFix: none";
-get("timeline").value = "14:20 the customer called";
-get("fix").value = "Look:\n`lsblk`";
-get("now").value = "Run:\n```\ncat <<EOF\n  a: `id`\n\nFix: b\nEOF\n```";
-for (const name of ["cause", "now", "timeline", "fix"]) get(name).dispatchEvent(new Event("input"));
-"""
+from pcmklog.analyze import analyze
+from pcmklog.report import render
+from tests.support.page import LATE_DATABASE, ROWS, render_sample
+from tests.support.paths import SAMPLES
+
+pytestmark = pytest.mark.slow
+
+FIELDS = {
+    "cause": "<i>disk</i>\n\n## gone\nFix: none",
+    "timeline": "14:20 the customer called",
+    "fix": "Look:\n`lsblk`",
+    "now": "Run:\n```\ncat <<EOF\n  a: `id`\n\nFix: b\nEOF\n```",
+}
 
 
-def save_notes(browser, steps, *options):
-    """Return the page, and the text of the file that it saves after these steps."""
-    command = [sys.executable, "-m", "pcmklog", "analyze", BUNDLE, "--format", "html", "-o", "-", *options]
-    page = subprocess.run(command, capture_output=True, text=True, check=False).stdout
-    script = f"""window.report.logReady.then(() => {{
-      const get = (name) => document.getElementById(`notes-${{name}}`); {steps}
-      get("save").click(); }});"""
-    assert not browser.load(page)[1]
-    return page, browser.download(script)
+def write_notes(reader, **fields):
+    """Pin a log line and a line of a file, and fill in some fields."""
+    reader.open(render_sample(LATE_DATABASE))
+    for search in ("ready for connections", "cluster_name:"):
+        reader.fill("#log-text", search)
+        reader.click(ROWS)
+        reader.click("#line button", "Pin")
+    reader.click("#notes-open")
+    for name, text in fields.items():
+        reader.fill(f"#notes-{name}", text)
 
 
-def test_saved_notes_are_verified_and_stay_text(browser, tmp_path):
-    _, saved = save_notes(browser, WRITE)
-    (tmp_path / "notes.md").write_text(saved, encoding="utf-8")
-    page, again = save_notes(browser, "", "--notes", tmp_path / "notes.md")
-    assert re.search(r"\((\d) of \1 verified\)", page)
+def test_saved_notes_are_verified_and_stay_text(reader, tmp_path):
+    write_notes(reader, **FIELDS)
+    (tmp_path / "notes.md").write_text(saved := reader.download("#notes-save"), encoding="utf-8")
+    page = render(analyze([SAMPLES / LATE_DATABASE], notes=tmp_path / "notes.md", jobs=1), "html")
+    assert "(2 of 2 verified)" in page
     assert "<h2>&lt;i&gt;disk&lt;/i&gt; ## gone Fix: none" in page
     assert "<i>disk" not in page
+    reader.open(page, query="?tab=notes")
+    again = reader.download("#notes-save")
+    assert reader.read(".conclusion") == []
     assert "Fix: Look:\n  `lsblk`" in again
-    assert "Now: Run:\n```\ncat <<EOF\n  a: `id`\n\nFix: b\nEOF\n```" in again
+    assert f"Now: {FIELDS['now']}" in again
     assert "14:20:00.000Z the customer called" in again
-    assert again.count("Evidence:") == saved.count("Evidence:") >= 3
+    assert again.count("Evidence:") == saved.count("Evidence:") == 2
 
 
-KEYS_AND_WARNING = """
-const warns = () => !window.dispatchEvent(new Event("beforeunload", { cancelable: true })), seen = [warns()];
-get("open").click();
-seen.push(document.activeElement.id);
-get("cause").value = "typed";
-get("cause").dispatchEvent(new Event("input"));
-get("cause").dispatchEvent(new KeyboardEvent("keydown", { key: "Escape", bubbles: true }));
-seen.push(document.getElementById("notes").hidden, document.activeElement.id, warns());
-get("remarks").value = seen.join(" ");
-get("remarks").dispatchEvent(new Event("input"));
-"""
+def test_the_draft_is_in_the_story_until_it_is_discarded(reader):
+    write_notes(reader, cause="<b>A slow recovery</b>")
+    reader.reload()
+    reader.click("#notes-discard")
+    assert reader.read(".conclusion") == []
+    reader.click("#notes-status button", "Undo")
+    (told,) = reader.read(".chosen .conclusion")
+    assert all(words in told for words in ("<b>A slow recovery</b>", "ready for connections", "cluster_name: orders"))
+    reader.click("#notes-discard")
+    reader.reload()
+    assert (reader.read(".conclusion"), reader.evaluate("localStorage.length")) == ([], 0)
 
 
-def test_the_editor_takes_and_returns_the_focus_and_warns_only_of_unsaved_text(browser):
-    _, saved = save_notes(browser, KEYS_AND_WARNING)
-    assert "Remark: false notes-about true notes-open true" in saved
+def test_leaving_warns_only_of_a_draft_that_the_browser_could_not_keep(reader):
+    warns = "!dispatchEvent(new Event('beforeunload', { cancelable: true }))"
+    write_notes(reader, cause="kept")
+    assert not reader.evaluate(warns)
+    fill = "for (let n = 1 << 23; n; n >>= 1) try { localStorage.setItem(n, 'x'.repeat(n)); } catch {}"
+    reader.evaluate(fill)
+    reader.fill("#notes-cause", "too long for the full storage " * 9)
+    before = reader.evaluate(warns)
+    reader.download("#notes-save")
+    assert (before, reader.evaluate(warns)) == (True, False)
+
+
+def test_the_customers_page_has_only_the_story_and_its_cited_lines(reader):
+    cause = "</title><script>alert(1)</script> was slow"
+    write_notes(reader, cause=cause)
+    page = reader.download("#notes-page")
+    assert not re.search("<script|<button|<template|InnoDB|pcmklog (?:evidence|lines|explain)", page)
+    reader.open(page)
+    (text,) = reader.read("main")
+    assert reader.read("h2") == [cause]
+    assert "ready for connections" in text
+    assert "Result of start operation for api on app1" in text  # only the timeline cites it
+    assert "too late for api" not in text

@@ -19,7 +19,7 @@ from pcmklog.report.picture import timeline
 from pcmklog.report.postmortem.build import suggest_reading
 from pcmklog.report.sequences import comparison, process_tree
 from pcmklog.report.sequences.timing import list_timed_sequences
-from tests.support.page import ASKED, driven
+from tests.support.page import driven
 from tests.support.paths import ROOT
 from tests.support.report_large import many, vast
 from tests.support.report_samples import EVIL, evil, finding, rich
@@ -36,37 +36,6 @@ SAMPLE = BUNDLES / "corosync3-killed-and-fenced.tar.gz"
 @pytest.fixture(scope="module")
 def sample():
     return sample_report(SAMPLE)
-
-
-def test_log_is_filtered_and_turned_to_a_moment(browser, sample):
-    seen = driven(
-        browser,
-        html.render(sample),
-        ASKED
-        + """
-    document.querySelector('[data-view=events]').click();
-    seen.first = rows()[0]; seen.count = $('log-count').textContent;
-    set('log-text', 'lost CONNECTION cluster'); seen.text = rows(); set('log-text', '');
-    set('log-node', [...$('log-node').options].find((one) => one.text === 'pcmk-2').value);
-    seen.nodes = [...new Set(rows().map((row) => row[1]))]; set('log-node', '');
-    set('log-level', 'error'); seen.levels = [...new Set(rows().map((row) => row[3]))]; set('log-level', '');
-    $('log-at').value = '2026-11-22 07:00:00'; $('log-at').dispatchEvent(new Event('change'));
-    seen.here = document.querySelector('.here').cells[0].textContent;
-    $('log-at').value = 'yesterday'; $('log-at').dispatchEvent(new Event('change'));
-    seen.invalid = $('log-at').getAttribute('aria-invalid');
-    document.querySelector('.finding [data-around]').click();
-    seen.around = document.querySelector('.here').textContent;
-    """,
-    )
-    assert seen["count"].endswith(f"of {sample['events']['rows']:,} rows")
-    assert seen["first"][0] == "2026-11-22 06:59:22.000"
-    assert seen["text"]
-    assert all("Lost connection to cluster" in row[4] for row in seen["text"])
-    assert seen["nodes"] == ["pcmk-2"]
-    assert set(seen["levels"]) <= {"emerg", "alert", "crit", "error"}
-    assert seen["here"] >= "2026-11-22 07:00:00"
-    assert seen["invalid"] == "true"
-    assert "Connection to the CPG API failed" in seen["around"]
 
 
 def test_finding_is_copied_as_text_as_markdown_and_as_link(browser, sample):
@@ -154,7 +123,7 @@ def test_hostile_lines_change_nothing(browser, tmp_path):
     # `evil` is `rich` with other texts, in the same colours.
     [*product(["sample", "rich"], [False, True]), ("evil", False), *list_optional(("evil", True))],
 )
-def test_axe_finds_no_serious_fault(browser, sample, make, dark):
+def test_axe_finds_no_fault(browser, sample, make, dark):
     """The rules of axe-core for WCAG 2 at the levels A and AA, and its best practices, for all that can be opened.
 
     In the dark only the colours are others.
@@ -172,7 +141,7 @@ def test_axe_finds_no_serious_fault(browser, sample, make, dark):
     const only = dark ? { runOnly: ['color-contrast'] } : {};
     const found = await axe.run(document, { resultTypes: ['violations'], ...only });
     seen.dark = dark;
-    seen.faults = found.violations.filter((one) => ['serious', 'critical'].includes(one.impact))
+    seen.faults = found.violations
       .map((one) => [one.id, ...one.nodes.slice(0, 3).map((node) => node.target.join(' '))]);
     """,
         dark=dark,
@@ -291,7 +260,7 @@ def test_only_the_postmortem_prints_until_the_reader_opens_more(browser, sample)
     seen.opened = printed().map((one) => one.id);
     """
     assert driven(browser, html.render(sample), script) == {
-        "screen": ["verdict", "timeline", "log"],
+        "screen": ["verdict", "timeline"],
         "paper": ["verdict"],
         "opened": ["verdict", "timeline", "findings"],
     }
@@ -335,7 +304,7 @@ def masked_unit():
 
 
 @pytest.mark.parametrize("width", [390, 701, 768, 1100, 1120, 1366, 1920])
-def test_neither_the_notes_nor_their_button_cover_the_navigation(browser, masked_unit, width):
+def test_the_pane_does_not_cover_the_navigation(browser, masked_unit, width):
     script = """
     const isCovered = (one) => {
       if (innerWidth <= 700) one.scrollIntoView({ inline: 'end', block: 'nearest' });  // a phone scrolls the bar
@@ -361,20 +330,13 @@ def test_rows_without_a_time_end_the_timeline(browser, masked_unit):
     assert (has_time[0], has_time[-1]) == (True, False)
 
 
-def test_scripts_show_and_read_times_in_the_zone_of_the_report(browser, sample):
-    for zone, first in (("Asia/Tokyo", "2026-11-22 15:59:22.000"), ("UTC-03:30", "2026-11-22 03:29:22.000")):
-        page = reports.render(sample | {"display_timezone": zone}, "html")
-        seen = driven(
-            browser,
-            page,
-            f"""{ASKED}
-    document.querySelector('[data-view=events]').click();
-    seen.first = rows()[0][0]; seen.head = $('log-clock').textContent;
-    $('log-at').value = seen.first; $('log-at').dispatchEvent(new Event('change'));
-    seen.here = document.querySelector('.here').cells[0].textContent;
-    """,
-        )
-        assert seen == {"first": first, "head": f"Time ({zone})", "here": first}
+@pytest.mark.parametrize(("zone", "typed"), [("Asia/Tokyo", "15:59:22"), ("UTC-03:30", "03:29:22")])
+def test_scripts_show_and_read_times_in_the_zone_of_the_report(reader, sample, zone, typed):
+    reader.open(
+        reports.render(sample | {"display_timezone": zone}, "html"), query=f"?view=events&at=2026-11-22+{typed}"
+    )
+    assert reader.read("#log-rows .at")[0].startswith(typed)
+    assert reader.read(".moment b") == [f"At 2026-11-22 {typed}.000 {zone}"]
 
 
 def test_next_step_names_the_bundle_where_no_finding_has_one():

@@ -40,6 +40,7 @@ def bundle(tmp_path_factory):
         "n2/var/log/messages": sorted([*filler, *start(FAULT, "error", BOUND), *near], key=lambda text: text[:19]),
         "n1/var/log/messages": [line(second, "systemd[1]: Started a timer.", "n1") for second in range(0, 3000, 40)],
         "n2/var/log/shopd/orders.log": [f"2026-11-02 10:20:0{n} INFO shipped to {PRIVATE}\n" for n in range(4)],
+        "n2/var/log/shopd/crash.log": [f"no stock for {PRIVATE}\n"],
         "n2/cib.xml": [CIB],
     }
     for name, lines in files.items():

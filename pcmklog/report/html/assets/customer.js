@@ -64,5 +64,6 @@ export function writeCustomerPage(table) {
   page.head.append(copy(findAll("head > style")[0]));
   page.body.className = "paths";
   page.body.append(copy(findAll("header.top")[0]), make("main", "wide", verdict));
+  removeAll("button", page.body);
   return `<!doctype html>\n${page.documentElement.outerHTML}\n`;
 }

@@ -54,10 +54,13 @@ function drawHeader(table, row, hits) {
 export function drawRow(table, row, above, hits) {
   const text = table.texts[row];
   const element = make("div", table.colours[table.node[row]]);
-  const isSplit = table.at[row] > 0 && !(readParameter("as-logged") && table.header[row] >= 0);
+  const start = findMessageStart(table, row);
+  const header = table.at[row] ? drawHeader(table, row, hits) : [];
+  const showsHit = hits.some((hit) => hit[1] > start) || header.some((part) => typeof part !== "string" && part.childElementCount);
+  const isSplit = header.length > 0 && (showsHit || !hits.length) && !(readParameter("as-logged") && table.header[row] >= 0);
   if (readParameter("file") || !table.at[row]) element.append(make("span", "no", String(table.line[row])), " ");
-  if (isSplit) element.append(...drawHeader(table, row, hits));
-  element.append(make("span", "words", ...markHits(text, hits, isSplit ? findMessageStart(table, row) : 0)));
+  if (isSplit) element.append(...header);
+  element.append(make("span", "words", ...markHits(text, hits, isSplit ? start : 0)));
   const finding = findFinding(table, row);
   const mark = MARKS[table.mark[row]];
   if (finding) element.append(" ", make("span", "flag", finding));
