@@ -129,13 +129,15 @@ def of_story(bundle: Path, times: int, folder: Path) -> Path:
     return page
 
 
-def flooded(bundle: Path, folder: Path) -> Path:
-    """The bundle unpacked, with a log of a million lines in the 90 s around its incident."""
+def flooded(bundle: Path, folder: Path, lines: int = 1_000_000) -> Path:
+    """The bundle unpacked, with a log of so many lines in the 90 s around its incident."""
     unpack_sample(bundle, folder)
     rng, log = random.Random(1), next(folder.glob("**/pcmk-1/var/log")) / "messages-shop"
     with log.open("w") as file:
-        for number in range(1_000_000):
-            at = (INCIDENT + timedelta(microseconds=90 * number - 60_000_000)).isoformat(timespec="microseconds")
+        for number in range(lines):
+            at = (INCIDENT + timedelta(microseconds=90_000_000 * number // lines - 60_000_000)).isoformat(
+                timespec="microseconds"
+            )
             file.write(f"{at} pcmk-1 shop[77]: order {rng.getrandbits(64):x} of {rng.choice(WARES)} is paid\n")
     return folder
 

@@ -77,7 +77,7 @@ def test_a_picked_line_has_its_meaning_the_state_and_a_mark_on_the_timeline(read
     reader.open(render_sample(LATE_DATABASE))
     reader.click("h2 .mark")
     assert "Result of start operation for api on app2" in reader.read(PICKED)[0]
-    assert "fail" in reader.read("#line .meaning")[0]
+    assert "returned an error" in reader.read("#line .meaning")[0]
     view = "sees app1, app2 · quorum · DC app1"
     assert reader.read(".moment li") == [f"app1 {view}", f"app2 {view} · runs orders-ip"]
     assert reader.read(".picture .has-moment")
@@ -117,7 +117,7 @@ def test_bars_show_the_database_coming_up_after_the_failed_start_and_open_their_
     failed, late = '.chart .failed[title^="api on app2"]', '.chart .awaited[title^="mariadb.service"]'
     ends = [reader.locate(bar)["right"] for bar in (f"{late} + .good", failed, late)]
     assert ends == sorted(ends)
-    for bar, words in ((late, "Started mariadb.service"), ('.chart [title^="scheduler"]', "Calculated transition")):
+    for bar, words in ((late, "Started mariadb.service"), ('.chart a[title^="scheduler"]', "Calculated transition")):
         reader.click(bar)
         assert words in reader.read(PICKED)[0]
 

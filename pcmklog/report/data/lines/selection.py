@@ -134,9 +134,10 @@ def collect_raw_lines(
 
 
 def _describe_messages(store: Store, raw: Section, kept: SelectedLines, is_detail: np.ndarray) -> Section:
-    """Return the columns on the messages; `routine` is what the cluster's daemons write only into their detail logs."""
+    """Return the columns on the messages; `routine` are debug lines, and quiet ones of the cluster's detail logs."""
     headers = np.array(kept.headers)[kept.kinds].tolist()
     is_quiet = np.array([*map(_is_quiet, kept.examples)])[kept.kinds]
+    is_debug = np.array([line.level in ("debug", "trace") for line in kept.examples])[kept.kinds]
     is_alarming = np.array([line.level in ALARMING for line in kept.examples])[kept.kinds]
     marks = np.array(raw["mark"])
     rows = np.flatnonzero(is_alarming | (marks == TROUBLE)).tolist()
@@ -145,7 +146,7 @@ def _describe_messages(store: Store, raw: Section, kept: SelectedLines, is_detai
         "header": headers,
         "like": group_like_messages((line.program, line.message) for line in kept.examples)[kept.kinds].tolist(),
         "original": find_originals(kept.texts, headers, kept.nodes, raw["file"], np.array(raw["at"]) / 1000),
-        "routine": (is_detail & is_quiet & (marks == PLAIN)).astype(int).tolist(),
+        "routine": ((is_detail | is_debug) & is_quiet & (marks == PLAIN)).astype(int).tolist(),
         **collect_meanings(store, raw, troubled),
     }
 

@@ -74,7 +74,7 @@ export function showStatus(table, rows, filtered) {
   if (inFiles && inFiles < rows.length) chips.push(makeChip(`${inFiles.toLocaleString("en")} of them in files`, { view: "files", line: "" }));
   if (filtered) chips.push(makeChip(`${filtered.toLocaleString("en")} more without the filters`, { ...NO_FILTERS, like: "", detail: "", q: typed.replace(/(?<!\S)(?:node|program|level):\S+/gu, "").trim() }));
   const isFolded = !showsDetail(table) && table.routine.includes(1);
-  byId("log-count").textContent = (rows.length ? formatCount(rows.length, "row") : "No matching lines") + (isFolded ? ", without the cluster's detail" : "");
+  byId("log-count").textContent = (rows.length ? formatCount(rows.length, "row") : "No matching lines") + (isFolded ? ", without detail" : "");
   byId("log-chips").replaceChildren(...chips);
   const info = table.documents.find((one) => one.name === file);
   byId("log-note").replaceChildren(info?.at ? `${formatTime(Date.parse(info.at))}. ` : "", info?.note ?? "", " ", info?.source ? makeCitation(info.source) : "");
