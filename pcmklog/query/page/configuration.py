@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
+from pcmklog.incidents.grouping import Incident
 from pcmklog.model import Section
 from pcmklog.query.examined import Examined
 from pcmklog.query.page.files import make_document
@@ -20,7 +21,8 @@ MAX_LISTED_LINES = 20_000  # of all listings, after which no further CIB is read
 def list_configurations(done: Examined, incidents: Sequence[str], *, secrets: bool) -> Iterator[Section]:
     """Yield the configuration at the begin of these incidents, or else at the end of the logs."""
     listed: dict[tuple[str, ...], Section] = {}
-    for incident in [one for one in done.incidents if one.id in incidents] or [None]:
+    told: list[Incident | None] = [one for one in done.incidents if one.id in incidents]
+    for incident in told or [None]:
         store, findings = done.find_cluster(incident.root) if incident else (done.store, ())
         if sum(map(len, listed)) > MAX_LISTED_LINES:
             return

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Callable, Container, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from typing import NamedTuple
 
 from pcmklog.bundle.files import SECRET_PATH
@@ -13,6 +13,7 @@ from pcmklog.store import Row, Store
 
 Clean = Callable[[Sequence[str]], list[str]]
 SECRET_KIND = "key or password file"  # noqa: S105 - a label
+SOME_SOURCES = "from source where path in (select unnest(?::varchar[]))"
 LAST_LINES = "select source, max(first_line + lines - 1) as last from chunk group by source"
 
 
@@ -26,10 +27,10 @@ class StoredFile(NamedTuple):
 
 
 def list_files(
-    store: Store, links: Mapping[str, str], clean: Clean, only: Container[str] | None = None
+    store: Store, links: Mapping[str, str], clean: Clean, only: Collection[str] | None = None
 ) -> list[StoredFile]:
     """Return the files in the order of the bundle, and then the links to them; or `only` some paths."""
-    rows = store.table("source") if only is None else [row for row in store.sources if row.path in only]
+    rows = store.table("source") if only is None else store.rows(SOME_SOURCES, sorted(only))
     sources = {row.path: row for row in sorted(rows, key=lambda row: row.id)}
     stored = {row.source: int(row.last) for row in store.rows(LAST_LINES)}
     linked = {path: sources[target] for path, target in links.items() if path not in sources and target in sources}

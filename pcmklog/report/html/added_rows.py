@@ -65,7 +65,7 @@ def list_event_rows(report: Report) -> Iterator[AddedRow]:
 def list_marked_events(report: Report) -> list[Row]:
     """Return each event that has a mark on the timeline, for marks that stand for several."""
     events, rows = facts.get_section(report, "events"), [*list_event_rows(report)]
-    marked = []
+    marked: list[Row] = []
     for number, kind in events.get("marks", {}).items():
         row = rows[int(number)]
         texts = {"node": row.node, "daemon": row.daemon, "said": row.text, "place": f"{row.file}:{row.line}"}

@@ -19,7 +19,7 @@ class BarSources:
         services = {name: row["service"] for row in facts.get_rows(report, "impact") for name in row["resources"]}
         for row in facts.get_rows(report, "run_lines"):
             name = row["resource"]
-            self._add(row["at"], row, name, services.get(name, name), f"{row['node']} {name}")
+            self._add(row["at"], row, name, services.get(name) or name, f"{row['node']} {name}")
         for row in facts.get_rows(report, "marks"):
             self._add(row.get("at"), row.get("evidence"), f"{row.get('node')} {row.get('lane')}")
 
