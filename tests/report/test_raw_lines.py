@@ -64,7 +64,7 @@ def test_every_line_of_every_log_is_embedded_with_its_place(examined):
     assert (raw["daemons"][raw["daemon"][row]], raw["levels"][raw["level"][row]]) == ("widgetd", "error")
     page = html.render(report)
     assert sorted(unpack_lines(page)["texts"]) == sorted(raw["texts"])
-    assert f"covers all {raw['total']:,} lines" in page
+    assert f"covers all {raw['total']:,} lines" in unpack_lines(page)["scope"]
 
 
 def test_trouble_rare_lines_and_logins_are_marked_and_routine_is_not(examined):

@@ -52,7 +52,8 @@ def ask_sequences(done: Examined, report: Report, name: str | None, wanted: Want
             raise PcmklogError(f"{choice} selects from the list, and cannot be used with {name}.")
         return head | _describe_sequence(done, report, rows[name.lower()], entries)
     if name and means_incident(done.store, done.incidents, name):
-        name, wanted = None, _add_incident(wanted, name)
+        wanted = _add_incident(wanted, name)
+        name = None
     if names := [*filter(None, [name]), *(wanted.nodes if wanted else ())]:
         chosen = {node for each in names for node in _resolve_nodes(done.store, each, nodes, len(rows))}
         entries = [entry for entry in entries if entry["node"] in chosen]

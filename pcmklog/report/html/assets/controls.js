@@ -21,7 +21,7 @@ export function connectSearchField() {
   let isTyping = false;
   field.addEventListener("input", () => {
     const view = readParameter("view") === "files" ? "" : readParameter("view");
-    navigate({ q: field.value, tab: "log", line: "", file: "", view }, { replace: isTyping });
+    navigate({ q: field.value, tab: "log", line: "", view }, { replace: isTyping });
     isTyping = true;
   });
   field.addEventListener("change", () => { isTyping = false; });
