@@ -11,11 +11,11 @@ from pcmklog.database.rows import group_rows
 from pcmklog.model import Line, Section
 from pcmklog.report.data.waits import name_wait
 from pcmklog.report.wording import parse_epoch_ms
-from pcmklog.state.host.boots.sequence_steps import HostStep, list_unit_steps
+from pcmklog.state.host.boots.sequence_steps import TASKS, find_span
 from pcmklog.state.host.boots.units import UnitChange, read_unit_changes
 from pcmklog.state.resources.activities import Wait, pair_operations
 from pcmklog.state.resources.witnesses import read_witnesses
-from pcmklog.state.sequences.lookup import list_sequences
+from pcmklog.state.sequences.lookup import SequenceRow, list_sequences
 from pcmklog.store import Store, once
 
 MAX_ROWS, MAX_BARS = 12, 40  # of one kind; of one row
@@ -23,6 +23,7 @@ AROUND_S = 15.0  # of an incident without a picture
 SLOW_S, MOVED_S = 1.0, 5.0  # a unit that took so long, or came so much earlier or later, has a row
 AWAITED_SHARE = 0.25  # of an outage, from which on a wait stands out
 OWN_WAITS = ("stop", "restart")  # are part of every recovery
+UNIT_TASKS = {"starting": "start", "started": "start", "finished": "start", "stopping": "stop", "stopped": "stop"}
 KINDS = ("outage", "fencing", "transition", "operation", "unit")
 
 
@@ -54,7 +55,8 @@ def collect_durations(store: Store, report: Section, incident: Section, plans: S
     if incident["waterfall"]:
         bars += _list_units_of_sequence(store, incident["waterfall"])
     else:
-        bars += _list_units(read_unit_changes(store, None, since, until))
+        units = _pair_units(read_unit_changes(store, None, since, until))
+        bars += (bar for bar in units if bar.until - bar.since >= SLOW_S)
     if not any(bar.until > bar.since for bar in bars):
         return None
     rows = _choose_rows(bars)
@@ -146,16 +148,22 @@ def _list_operations(store: Store, since: float, until: float, awaited: Sequence
             yield bar._replace(is_failed=is_failed, is_awaited=_is_awaited(awaited, bar.name, bar.since, bar.until))
 
 
-def _list_units(changes: Iterable[UnitChange]) -> Iterator[Bar]:
-    """Yield the starts and stops of units that were slow."""
+def _pair_units(changes: Iterable[UnitChange]) -> Iterator[Bar]:
+    """Yield each start and stop of a unit up to its result; without a logged begin it has no length."""
     begun: dict[tuple[str, str], UnitChange] = {}
     for change in changes:
         if change.action in ("starting", "stopping"):
             begun[change.node, change.name] = change
-        elif first := begun.pop((change.node, change.name), None):
-            is_failed, task = change.action == "failed", "start" if first.action == "starting" else "stop"
-            if change.ts - first.ts >= SLOW_S:
+        elif change.action in ("started", "finished", "stopped", "failed"):
+            first = begun.pop((change.node, change.name), change)
+            task, is_failed = UNIT_TASKS.get(first.action), change.action == "failed"
+            if task:
                 yield Bar("unit", change.name, change.node, task, first.ts, change.ts, change.proof, is_failed)
+
+
+def _map_first_jobs(store: Store, sequence: SequenceRow) -> dict[str, Bar]:
+    bars = [*_pair_units(read_unit_changes(store, sequence.node, *find_span(store, sequence)))]
+    return {bar.name: bar for bar in reversed(bars) if bar.label == TASKS[sequence.kind]}
 
 
 def _list_units_of_sequence(store: Store, waterfall: Section) -> Iterator[Bar]:
@@ -164,20 +172,13 @@ def _list_units_of_sequence(store: Store, waterfall: Section) -> Iterator[Bar]:
     failing, good = (sequences.get((waterfall[key] or {}).get("id", "")) for key in ("failing", "good"))
     if failing is None:
         return
-    usual: dict[str, tuple[float, float]] = {}
-    if good:
-        usual = {step.unit: _measure_step(step, failing.began - good.began) for step in list_unit_steps(store, good)}
+    usual, shift = (_map_first_jobs(store, good), failing.began - good.began) if good else ({}, 0.0)
     broken = {order["first"] for order in waterfall["broken"]}
-    task = "start" if failing.kind == "startup" else "stop"
-    for step in list_unit_steps(store, failing):
-        (since, until), other = _measure_step(step), usual.get(step.unit)
-        if step.step in broken or until - since >= SLOW_S or (other and abs(until - other[1]) >= MOVED_S):
-            bar = Bar("unit", step.unit, failing.node, task, since, until, step.proof)
-            yield bar._replace(is_awaited=step.step in broken, good=other)
-
-
-def _measure_step(step: HostStep, shift: float = 0.0) -> tuple[float, float]:
-    return (step.since or step.ts) + shift, step.ts + shift
+    for name, bar in _map_first_jobs(store, failing).items():
+        other = (usual[name].since + shift, usual[name].until + shift) if name in usual else None
+        is_awaited = f"{bar.label} of {name}" in broken
+        if is_awaited or bar.until - bar.since >= SLOW_S or (other and abs(bar.until - other[1]) >= MOVED_S):
+            yield bar._replace(is_awaited=is_awaited, good=other)
 
 
 def _rank(bar: Bar) -> float:

@@ -117,6 +117,7 @@ def test_bars_show_the_database_coming_up_after_the_failed_start_and_open_their_
     failed, late = '.chart .failed[title^="api on app2"]', '.chart .awaited[title^="mariadb.service"]'
     ends = [reader.locate(bar)["right"] for bar in (f"{late} + .good", failed, late)]
     assert ends == sorted(ends)
+    assert not reader.read('.chart .plain[title^="orders-api"]')  # a failed start does not last until the next one
     for bar, words in ((late, "Started mariadb.service"), ('.chart a[title^="scheduler"]', "Calculated transition")):
         reader.click(bar)
         assert words in reader.read(PICKED)[0]
