@@ -1,7 +1,7 @@
 """python -m benchmarks.page [PAGE ...]: what it costs Chromium to show the story of a page, and to search its lines.
 
 Without arguments it takes a sample with 200,000 more lines of another program.  Figures are CPU seconds of the page's
-process in a new browser, medians of three.  The story counts as shown when a frame with its headline has been drawn.
+process in a new browser, medians of three.  The story counts as shown when a frame with all of it has been drawn.
 """
 
 from __future__ import annotations
@@ -9,6 +9,7 @@ from __future__ import annotations
 import shutil
 import sys
 import tempfile
+import time
 from contextlib import closing
 from pathlib import Path
 from statistics import median
@@ -19,7 +20,8 @@ from tests.support.browser import SETTLE, Reader
 LINES, ROUNDS = 200_000, 3
 SEARCHES = ("corosync", "paid -tea", "hose|lost", r"/order \d+f/", "nothing like it")
 PAUSE_AT_STORY = """
-const look = () => (document.querySelector('.chosen') ? setTimeout(() => { debugger; }) : requestAnimationFrame(look));
+const isShown = () => document.querySelector('[data-first] .onward')?.checkVisibility();
+const look = () => (isShown() ? setTimeout(() => { debugger; }) : requestAnimationFrame(look));
 requestAnimationFrame(look);
 """
 
@@ -37,7 +39,9 @@ class Stopwatch(Reader):
         self._wait_for("Debugger.paused")
         seconds = {"story": self._read_cpu()}
         self._call("Debugger.disable")
+        self._wait_for("Page.loadEventFired")
         self.evaluate(SETTLE)
+        time.sleep(2)  # the worker for expressions starts
         seconds["log and timeline"] = self._read_cpu()
         for search in SEARCHES:
             before = self._read_cpu()

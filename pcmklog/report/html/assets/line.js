@@ -56,7 +56,7 @@ function drawLine(table, row) {
     make("p", "actions", ...buttons, ...linkFinding(findFinding(table, row)), makeButton("Close", () => navigate({ line: "" }), "link")),
     make("p", "file", formatPlace(table, row), table.header[row] < 0 ? " (the page has only its message)" : ""),
     make("p", "whole", escapeControls(table.texts[row])),
-    ...(meaning ? [make("p", "meaning", meaning)] : []),
+    ...(meaning ? [make("p", "meaning", ...meaning.split("`").map((part, at) => (at % 2 ? make("code", "", part) : part)))] : []),
   ];
 }
 

@@ -5,12 +5,15 @@ import { connectSearchField } from "./controls.js";
 import { byId } from "./dom.js";
 import { listFiles } from "./files.js";
 import { LogView } from "./log.js";
+import { preparePatterns } from "./matching.js";
 import { connectNotes } from "./notes.js";
 import { connectPane } from "./pane.js";
 import { connectSections } from "./report.js";
 import { connectStory } from "./story.js";
 import { unpackTable } from "./table.js";
 import { drawTimeline } from "./timeline.js";
+
+const MANY_LINES = 100_000;
 
 async function loadLines() {
   await new Promise((resolve) => document.addEventListener("DOMContentLoaded", resolve));
@@ -35,5 +38,6 @@ const sections = connectSections();
 const logReady = unpacked.then(async (table) => {
   await new Promise((resolve) => setTimeout(resolve));
   await drawTimeline(sections, table?.marked ?? []);
+  if (table && table.texts.length > MANY_LINES) preparePatterns(table.texts);
 });
 Object.assign(window, { report: { logReady } }); // for tests and benchmarks

@@ -21,8 +21,8 @@ function scan(texts, terms) {
     const own = isPattern && !isExcluded ? new Uint32Array(2 * texts.length) : null;
     for (let row = 0; row < texts.length; row += 1) {
       if (!passes[row]) continue;
-      const hit = pattern.exec(texts[row]);
-      if (Boolean(hit) === isExcluded) passes[row] = 0;
+      const hit = own && pattern.exec(texts[row]);
+      if ((own ? Boolean(hit) : pattern.test(texts[row])) === isExcluded) passes[row] = 0;
       if (own && hit) {
         own[2 * row] = hit.index;
         own[2 * row + 1] = hit.index + hit[0].length;
@@ -31,6 +31,15 @@ function scan(texts, terms) {
     if (own) spans.push(own);
   }
   return { passes, spans };
+}
+
+/** Hand the lines to the worker ahead of time, since that takes as long as a search. @param {string[]} texts */
+export function preparePatterns(texts) {
+  try {
+    worker ??= startWorker(texts);
+  } catch {
+    /* A search for an expression tries again, and then says what is wrong. */
+  }
 }
 
 /** @param {string[]} texts */
