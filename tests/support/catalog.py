@@ -31,7 +31,11 @@ def kinds_named_in(path):
             for argument in node.args:
                 yield from texts(argument, constants)
         elif isinstance(node, ast.Compare) and isinstance(node.left, ast.Attribute) and node.left.attr == "kind":
-            if ast.unparse(node.left.value) in ("reason", "record"):  # of a placement or a paste, not of an event
+            if ast.unparse(node.left.value) in (
+                "reason",
+                "record",
+                "resource",
+            ):  # their kinds are not those of an event
                 continue
             for compared in node.comparators:
                 yield from texts(compared, constants)

@@ -24,7 +24,7 @@ ASKS_TO_READ = re.compile(r"Read what the (?:agent|service)|Read what it logged|
 RAISES_TIMEOUT = re.compile(
     r"\b(?:[Gg]ive (?!it)\S+ a (?:longer|\w+ operation with a longer)|[Rr]aise the \w+ timeout of)"
 )
-QUOTING_KEYS = frozenset({"quote", "leads", "events", "raw_lines", "unexplained", "open_lines"})
+QUOTING_KEYS = frozenset({"quote", "leads", "events", "raw_lines", "documents", "unexplained", "open_lines"})
 HIDDEN_IN_PROSE = re.compile(r"\b(?:is|are|was|were|been|not|the) \[hidden by pcmklog\]")
 """pcmklog puts no secret value behind these words."""
 

@@ -115,11 +115,11 @@ class FileCollector:
             reach = CONTEXT if is_log(file) else FILE_CONTEXT
             if self._evidence is not None:
                 reach = 0
-            wanted = {line for line, text in cited.items() if text is None or not is_log(file)}
+            wanted = {line for line, text in cited.items() if text is None}
             wanted.update(*(range(line - reach, line + reach + 1) for line in with_context))
             lines = dict(self._read_numbers(file, sorted(wanted)))
         for number, text in cited.items():
-            if text is not None and number not in lines:
+            if text is not None:  # as the story quotes it
                 quoted = {"file": file.path, "text": self._hide_applications(file, number, [text])[0]}
                 lines[number] = (self._clean(quoted) if self._clean else quoted)["text"]
         numbers, note = sorted(lines), " ".join([refusal, *self._reader.list_notes(file)]).strip()

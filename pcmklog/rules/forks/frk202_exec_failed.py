@@ -37,7 +37,7 @@ from pcmklog.store import Store
 from pcmklog.words import clock, times, version_key
 
 EPISODE = 120.0
-SHELL = {126: "the file may not be executed", 127: "the program or a library is missing or damaged"}
+SHELL = {126: "the file may not be executed", 127: "the program or a library is missing, unreadable or damaged"}
 SYSTEMD = {
     "200": "its working directory is missing (status 200/CHDIR of systemd)",
     "203": "status 203/EXEC of systemd",
