@@ -39,7 +39,8 @@ def write_broken_sequence(report: Report, waterfall: Waterfall, width: int) -> B
     styles = ["head", *("error" if table.rows[place][1][0].mood == "bad" else "" for place in places)]
     shown, models = {table.rows[place][0] for place in places}, load_fault_models()
     faults = (fault for fault in table.walks[0].sequence["faults"] if fault["step"] in shown)
-    told = frozenset(fault["finding"] for fault in faults if models[fault["code"]].is_whole)
+    whole = {code for code, model in models.items() if model.is_whole}
+    told = frozenset(fault["finding"] for fault in faults if fault["code"] in whole)
     is_compared = sum(cell.at is not None for place in places for cell in table.rows[place][1][1:]) > 1
     for count in (3, 2) if is_compared else (2,):
         widths = [max(measure_width(row[column]) for row in rows) for column in range(count)]
