@@ -58,9 +58,9 @@ def test_every_command_has_an_example():
     assert {words[0] for words in EXAMPLES} - {"customer.tar.gz"} == names - {"analyze"}
 
 
-def test_the_readme_has_six_of_these_examples():
+def test_the_readme_has_eight_of_these_examples():
     shown = re.findall(r"(?m)^\| `pcmklog (.+?)` \|", (ROOT / "README.md").read_text("utf-8"))
-    assert [shlex.split(example) in EXAMPLES for example in shown] == [True] * 6
+    assert [shlex.split(example) in EXAMPLES for example in shown] == [True] * 8
 
 
 @pytest.mark.slow
