@@ -245,8 +245,16 @@ def save_reports(
 
 def _describe_page(report: Report, reading: ReadOptions) -> str:
     """Return one line on what the page embeds, with the options that would hide more of it."""
+    from pcmklog.report.wording import flatten_text
+    from pcmklog.words import join_first
+
+    logs = report["applications"]["logs"]
+    if logs and report["applications"]["only_evidence"]:
+        names = (name for log in logs for name in log["programs"] or [Path(log["file"]).name])
+        named = flatten_text(join_first([*dict.fromkeys(names)], 2))
+        return f"Of applications the page has only the evidence: {named}"
     options = [] if reading.redact else ["--redact"]
-    if report["applications"]["logs"] and not report["applications"]["only_evidence"]:
+    if logs:
         options.append("--no-application-lines")
     advice = f"see {', '.join(options)}" if options else "check it before you share it"
     return f"The HTML has the logs and configuration; {advice}."
