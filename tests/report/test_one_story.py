@@ -83,7 +83,7 @@ def test_a_click_on_an_outage_opens_its_incident(whole, browser, width):
     await new Promise((done) => setTimeout(done, 200));
     seen.text = document.querySelector(first.hash).innerText;
     seen.overflow = document.documentElement.scrollWidth - innerWidth;"""
-    seen = driven(browser, render(whole, "html"), script, size=(width, 900))
+    seen = driven(browser, render(whole, "html"), script, size=(width, 900), query="#overview")
     assert (seen["broken"], seen["overflow"] <= 0) == (0, True)
     assert "without its execute bit" in seen["text"]
 

@@ -115,7 +115,7 @@ def test_page_tells_all_of_the_report() -> None:
         "It matters.",
     ):
         assert said.lstrip("+1.") in page
-    assert re.search(r'l proof"><span class="no">101</span>', page)
+    assert re.search(r'l proof" data-place="[^"]+:101"><span class="no">101</span>', page)
 
 
 def test_tells_consequences_beneath_their_first_cause() -> None:
@@ -127,7 +127,7 @@ def test_tells_consequences_beneath_their_first_cause() -> None:
 
 def test_page_begins_with_the_incidents_and_says_nothing_twice() -> None:
     page = html.render(rich())
-    first = page[page.index('<section id="verdict"') : page.index('<section id="timeline"')]
+    first = page[page.index('<div id="overview"') : page.index('<section id="timeline"')]
     assert first.index("pcmk-2 was fenced by pcmk-1") < first.index("fork failed three times on pcmk-3")
     assert first[first.index("<article") :].count("pcmk-2 was fenced by pcmk-1") == 1  # below the table of incidents
     assert "This also happened" not in page
@@ -206,7 +206,7 @@ def test_foreign_text_starts_no_script_and_no_element() -> None:
     page, clean = Page(html.render(evil())), Page(html.render(rich()))
     tags, expected = ([tag for tag, _ in each.elements if tag != "wbr"] for each in (page, clean))  # paths break at /
     assert tags == expected
-    assert len(page.scripts) == len(html.SCRIPTS)
+    assert len(page.scripts) == len(clean.scripts)
 
 
 def test_timeline_has_a_lane_for_each_daemon_and_a_mark_for_each_finding() -> None:
