@@ -27,6 +27,17 @@ OF_DAEMONS = ("FRK203", "FRK204", "FRK205", "FRK209", "FRK210", "ORD", "MEM409")
 """The findings that an entry explains, besides those that it names."""
 
 
+class DivergenceWords(NamedTuple):
+    """The values for the placeholders of the catalogue's entry."""
+
+    harm: str
+    because: str
+    note: str
+    attempt: str
+    program: str
+    line: str
+
+
 class Reading(NamedTuple):
     """An entry of `readings.toml`, which describes the keys."""
 
@@ -55,7 +66,7 @@ class Divergence(NamedTuple):
     reading: Reading
     values: Mapping[str, str]
 
-    def list_words(self) -> tuple[tuple[str, str], ...]:
+    def list_words(self) -> DivergenceWords:
         """Return the parts of its sentences by their names."""
         reading = self.reading
         texts = {"harm": f"{self.trouble.unit.capitalize()} {reading.harm}", "because": reading.because}
@@ -63,7 +74,7 @@ class Divergence(NamedTuple):
         words = {key: re.sub(r"<(\w+)>", lambda name: self.values[name[1]], text) for key, text in texts.items()}
         line, attempt = self.trouble.line, "startup" if "startup" in self.values else "shutdown"
         program = "systemd" if line.program.startswith("(") else line.program  # its child before the exec
-        return (*words.items(), ("attempt", attempt), ("program", program), ("line", line.message.rstrip(". ")))
+        return DivergenceWords(**words, attempt=attempt, program=program, line=line.message.rstrip(". "))
 
 
 @cache

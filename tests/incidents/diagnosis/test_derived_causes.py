@@ -10,12 +10,13 @@ from pcmklog.incidents.conclusions import describe_conclusion, name_concluded
 from pcmklog.incidents.diagnosis.catalogue import get_entry, load_derived
 from pcmklog.incidents.diagnosis.suspects.owners.devices import Rejected
 from pcmklog.rules.advice.render import PLACEHOLDER
+from pcmklog.state.divergence.readings import DivergenceWords
 from pcmklog.words import NOBODY, told_on
 from tests.support.paths import ROOT
 
 SUPPORT = cite("inferred", 1, 100.0, "n1")
 OF_CLAIM = {"node", "on", "at", "role"}
-UNPACKED = {"ValueRejected": Rejected._fields}
+UNPACKED = {"ValueRejected": Rejected._fields, "diverged": DivergenceWords._fields}
 
 
 def list_calls():

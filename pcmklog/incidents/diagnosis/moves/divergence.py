@@ -8,7 +8,7 @@ from dataclasses import replace
 from pcmklog.incidents.assessment import CHANGES
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import cite
-from pcmklog.incidents.claims.concluded import DIVERGED, conclude
+from pcmklog.incidents.claims.concluded import conclude
 from pcmklog.incidents.diagnosis.catalogue import Remedy
 from pcmklog.incidents.diagnosis.questions import Case, Link
 from pcmklog.incidents.failures.fatal_errors import is_troubled
@@ -28,9 +28,9 @@ def explain_divergence(case: Case, failure: Finding, claims: Sequence[AnyClaim])
     is_open = is_symptom(failure) and not (has_reason or any(isinstance(claim, CHANGES) for claim in claims))
     if (found := find_divergence(store, failure, lambda line: is_troubled(store, line), is_open=is_open)) is None:
         return None
-    line, step = found.trouble.line, found.reading.step
-    claim = conclude(DIVERGED, cite("inferred", line.proof, line.ts, line.node), "cause")
-    claim = replace(claim, values=found.list_words(), evidence=(line.proof, *failure.evidence[:1]))
+    line, step, words = found.trouble.line, found.reading.step, found.list_words()
+    claim = conclude("diverged", cite("inferred", line.proof, line.ts, line.node), "cause", **words._asdict())
+    claim = replace(claim, evidence=(line.proof, *failure.evidence[:1]))
     if any(is_given_up(store, fault) for fault in case.findings if fault.node == failure.node):
         step += "\n@goal pacemaker-restarted"
     values = {name: text.replace("`", "'") for name, text in found.values.items()}
