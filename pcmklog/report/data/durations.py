@@ -57,7 +57,7 @@ def collect_durations(store: Store, report: Section, incident: Section, plans: S
     else:
         units = _pair_units(read_unit_changes(store, None, since, until))
         bars += (bar for bar in units if bar.until - bar.since >= SLOW_S)
-    if not any(bar.until > bar.since for bar in bars):
+    if not any(bar.until - bar.since > SLOW_S for bar in bars):  # one second may be a rounding
         return None
     rows = _choose_rows(bars)
     places = store.places(bar.proof for row in rows for bar in row if isinstance(bar.proof, int))
