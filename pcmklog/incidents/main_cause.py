@@ -123,10 +123,16 @@ def name_cause(claim: AnyClaim) -> str:
         case NoPlace():
             return claim.reason.text
         case Found():
-            earlier = f", as it had {locate_findings(claim.earlier)}" if claim.earlier else ""
-            return get_impact(claim.finding.code).text and describe_effect([claim.finding]) + earlier
+            return _name_finding(claim)
         case _:
             return _name_conclusion(claim)
+
+
+def _name_finding(claim: Found) -> str:
+    if {"setting", "working node"} <= (extra := claim.finding.extra).keys():
+        return f"corosync.conf differs between {claim.node} and {extra['working node']} ({extra['setting']})"
+    earlier = f", as it had {locate_findings(claim.earlier)}" if claim.earlier else ""
+    return get_impact(claim.finding.code).text and describe_effect([claim.finding]) + earlier
 
 
 def _name_conclusion(claim: AnyClaim) -> str:

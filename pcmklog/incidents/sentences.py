@@ -396,7 +396,9 @@ def describe_end_states(states: Iterable[EndState]) -> Iterator[str]:
         elif isinstance(first, observed.ServiceEndState):
             words = _describe_place(first.place, is_plural=bool(others))
         else:
-            words = _describe_node_state(first.state, is_plural=bool(others))
+            has_ended = first.has_failed and first.state.state == "stopped"  # nobody asked it to stay down
+            state = first.state._replace(state="no corosync") if has_ended else first.state
+            words = _describe_node_state(state, is_plural=bool(others))
         yield f"{listing(claim.name for claim in (first, *others))} {words}."
 
 

@@ -39,7 +39,8 @@ def _list_states(store: Store, faults: Sequence[Finding]) -> dict[str, NodeState
 def _select_lasting(store: Store, state: NodeState, own: Sequence[Finding]) -> Iterator[Finding]:
     graph, absence, since = load_graph(), state.absence, state.since or inf
     if state.state == "member":
-        codes = *graph.daemon_ends, *graph.fatal_stops
+        is_unjoined = any(one.code in graph.failed_joins for one in own)
+        codes = *(graph.of_forks if is_unjoined else graph.daemon_ends), *graph.fatal_stops
         yield from (one for one in own if one.code in codes and (is_given_up(store, one) or has_aborted(store, one)))
     elif state.state == "no pacemaker":
         yield from (one for one in own if not one.resources and _get_end(one) >= since)

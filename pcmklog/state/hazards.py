@@ -13,6 +13,7 @@ from pcmklog.state.config.properties import find_change, is_on, prove_fencing_di
 from pcmklog.state.config.shared_settings import get_shared_value, read_shared_settings
 from pcmklog.state.fencing.requests import read_fencings
 from pcmklog.state.nodes.away import find_last_run
+from pcmklog.state.nodes.failed_starts import is_file_refused
 from pcmklog.state.nodes.intervals import group_intervals, select_intervals
 from pcmklog.state.nodes.presence import find_node_states
 from pcmklog.state.nodes.roster import WITH_COROSYNC, load_last_placement, map_last_states, name_node
@@ -89,7 +90,11 @@ def list_unsettled_settings(store: Store) -> set[str]:
     """Return the keys of `shared_settings.py` that differ between files, and new addresses that are not in use yet."""
     nodes = map_last_states(store)
     configs = (config for config in read_corosync_configs(store, with_cman=True) if config.file.node in nodes)
-    files = [(config.is_cman, read_shared_settings(config.file)) for config in configs]
+    files = [
+        (config.is_cman, read_shared_settings(config.file))
+        for config in configs
+        if not is_file_refused(store, config.file)
+    ]
     first = dict(reversed(files))
     keys = {
         key

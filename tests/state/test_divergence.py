@@ -7,14 +7,17 @@ import pytest
 from pcmklog.model import Line
 from pcmklog.state.divergence.attempts import Attempt, select_attempt
 from pcmklog.state.divergence.exits import DaemonExit
+from pcmklog.state.divergence.facts import describe_edit
+from pcmklog.state.divergence.jobs import trace_refusal
 from pcmklog.state.divergence.missed_starts import list_bound_stops, list_missed_starts
 from pcmklog.state.divergence.readings import read_troubles
 from pcmklog.state.divergence.troubles import Trouble
 from pcmklog.state.host.logs.records import LogLine
+from pcmklog.state.host.peers.peer_files import FileDifference, FileLine
 from tests.support.logs import loaded
 
 INVALID = "CIB does not validate with pacemaker-4.0"
-PEER = {"peer": "n1", "schema": "pacemaker-4.0"}
+PEER = {"peer": "n1", "other": "n1", "schema": "pacemaker-4.0"}
 
 
 def log(message):
@@ -43,7 +46,7 @@ def end(at=1.0, *, is_silent=True, **how):
         ([log("x was skipped because of an unmet condition check (ConditionPathExists=/a).")], {}, "named-condition"),
         ([log(INVALID)], {}, None),
         ([log(INVALID)], PEER | {"same_schema": "pacemaker-4.0"}, None),
-        ([log(INVALID)], PEER | {"same_schema": "pacemaker-4.0", "same_epoch": "6"}, "own-schemas"),
+        ([log(INVALID)], PEER | {"same_schema": "pacemaker-4.0", "same_content": "yes"}, "own-schemas"),
         ([log(INVALID)], PEER | {"other_schema": "pacemaker-3.9"}, "foreign-schema"),
     ],
 )
@@ -81,3 +84,42 @@ def test_a_boot_waits_for_the_unit_that_has_not_finished(tmp_path):
         ("15:00.100000", "systemd[1]: Started cron.service - Regular background program processing daemon."),
     )
     assert [unit.unit for start in list_missed_starts(store) for unit in start.awaited] == ["san.service"]
+
+
+REFUSED = "Dependency failed for Corosync Cluster Engine."
+SIBLING = (
+    "Dependency failed for app.service - App.",
+    "app.service: Job app.service/start failed with result 'dependency'.",
+)
+
+
+@pytest.mark.parametrize(
+    ("before", "wanted"),
+    [
+        (["Timed out starting san.service.", *SIBLING], ("san.service", ())),
+        (
+            ["Failed to start The SAN.", "Dependency failed for Network is Online."],
+            ("The SAN", ("network-online.target",)),
+        ),
+        (["san.service - The SAN is inactive."], ("san.service", ())),
+        (["Failed to start backup.service.", "Started cron.service."], None),
+        ([], None),
+    ],
+)
+def test_a_refused_start_is_traced_only_to_the_job_that_failed_with_it(before, wanted):
+    lines = [log(text).line._replace(proof=Line(1, number)) for number, text in enumerate([*before, REFUSED])]
+    found = trace_refusal(lines, ["corosync.service"])
+    assert (found and (found.unit, found.through)) == wanted
+
+
+@pytest.mark.parametrize(
+    ("error", "wanted"),
+    [
+        ('The Knet link mode "x" specified is invalid', 'has "link_mode: x"'),
+        ("/etc/corosync/corosync.conf:2: Line is not opening or closing section", 'has "bindnetaddr: 10.0.0.2"'),
+        ("Could not open /etc/corosync/authkey: No such file or directory", ""),
+    ],
+)
+def test_a_difference_in_the_file_is_blamed_only_if_the_error_names_it(error, wanted):
+    own = FileLine("n2", "link_mode: x", Line(1, 1)), FileLine("n2", "bindnetaddr: 10.0.0.2", Line(1, 2))
+    assert describe_edit(FileDifference("", own, (), None, {}), error) == wanted

@@ -41,7 +41,7 @@ from pcmklog.state.host.network.bound_addresses import find_own_entry
 from pcmklog.state.membership.isolation import find_isolation, find_last_membership
 from pcmklog.state.membership.tenures import date_removals
 from pcmklog.state.nodes.away import find_last_run
-from pcmklog.state.nodes.failed_starts import find_failed_start, find_last_words
+from pcmklog.state.nodes.failed_starts import find_last_words, is_file_refused
 from pcmklog.state.nodes.stacks import PLUGIN
 from pcmklog.state.sequences.daemon_run import MESSAGING, read_runs
 from pcmklog.store import Query, Row, Store
@@ -96,7 +96,7 @@ NOT_RELOADED = ("crypto_", "secauth", "transport", "addr", "quorum.provider")
 def config_differs(store: Store) -> Iterator[Finding]:
     """Report settings that differ between the nodes' copies of corosync.conf or cluster.conf."""
     for kind in ("corosync.conf", "cluster.conf"):
-        files = [file for file in config_files.read_files(store, kind) if not _is_refused(store, file)]
+        files = [file for file in config_files.read_files(store, kind) if not is_file_refused(store, file)]
         files = [file for file in files if file.node not in date_removals(store)]
         own = {file.node: read_shared_settings(file) for file in files if file.node is not None}
         keys = sorted({key for facts in own.values() for key in facts})
@@ -112,12 +112,6 @@ def config_differs(store: Store) -> Iterator[Finding]:
             yield finding
             return
     yield from _said(store)
-
-
-def _is_refused(store: Store, file: config_files.ConfigFile) -> bool:
-    """Return whether a file has a syntax error and Corosync did not start with it: its settings count for nothing."""
-    is_broken = any(row.source == file.source for row in store.table("config_error"))
-    return is_broken and find_failed_start(store, file.node or "") is not None
 
 
 def _said(store: Store) -> Iterator[Finding]:
@@ -227,7 +221,7 @@ def _tie_to_isolation(store: Store, finding: Finding, own: dict[str, SharedSetti
                 at=run.began,
                 until=last.began if last is not run else None,
                 variant="alone-renamed" if is_renamed else "alone",
-                extra={"working node": peer, "name": entry.name if entry else ""},
+                extra={"working node": peer, "name": entry.name if entry else "", "setting": keys[0]},
             )
     return finding
 

@@ -32,20 +32,16 @@ from pcmklog.rules.engine.limit import MAX_REPEATS
 from pcmklog.rules.engine.tables import get_advice
 from pcmklog.rules.forks._ending import Ending
 from pcmklog.rules.forks._endings import list_endings, split_series
-from pcmklog.state.divergence.exits import find_daemon_by_unit
+from pcmklog.state.divergence.exits import DaemonExit, read_exit
 from pcmklog.store import Store
 from pcmklog.words import clock, times, version_key
 
 EPISODE = 120.0
-SHELL = {126: "the file may not be executed", 127: "the program or a library is missing, unreadable or damaged"}
-SYSTEMD = {
-    "200": "its working directory is missing (status 200/CHDIR of systemd)",
-    "203": "status 203/EXEC of systemd",
-}
-REASONS = {
-    "missing": ("No such file", SHELL[127]),
-    "not-executable": ("Permission denied", SHELL[126]),
-    "limited": ("Resource temporarily unavailable",),
+OF_SHELL, OF_SYSTEMD = (126, 127), (200, 203)
+VARIANTS = {
+    "missing": ("No such file", 127),
+    "not-executable": ("Permission denied", 126),
+    "limited": ("Resource temporarily unavailable", -1),
 }
 SAID = """
 select 1 from event
@@ -66,6 +62,7 @@ class ExecFailure(NamedTuple):
     why: str
     ts: float
     proofs: tuple[int, ...]
+    status: int | None = None
 
 
 @rule(
@@ -106,11 +103,16 @@ def _is_of_glue(store: Store, node: str, program: str) -> bool:
 
 def _choose_variant(failure: ExecFailure) -> str:
     """Return what is wrong with a program of Pacemaker; the package of any other is not known."""
-    if "CHDIR" in failure.why:
+    if failure.status == OF_SYSTEMD[0]:
         return "no-directory"
     if daemons.get_role(failure.what) not in ("mcp", *daemons.PACEMAKER_CHILDREN):
         return ""
-    return next((name for name, words in REASONS.items() if any(word in failure.why for word in words)), "")
+    fitting = (name for name, (error, status) in VARIANTS.items() if error in failure.why or status == failure.status)
+    return next(fitting, "")
+
+
+def _describe_status(end: DaemonExit) -> str:
+    return f"{code.meaning} (status {end.status})" if (code := end.decode()) else ""
 
 
 def _said(store: Store) -> Iterator[tuple[str, ExecFailure]]:
@@ -122,15 +124,16 @@ def _said(store: Store) -> Iterator[tuple[str, ExecFailure]]:
             why = fields.get("reason") or "no reason logged"
             what = fields.get("path") or fields.get("child", "")
             yield event.node, ExecFailure(what.rsplit("/", 1)[-1], why, event.ts, (event.id,))
-        elif find_daemon_by_unit(fields.get("unit", "")) and fields.get("status", "").partition("/")[0] in SYSTEMD:
-            why = SYSTEMD[fields["status"].partition("/")[0]]
-            yield event.node, ExecFailure(find_daemon_by_unit(fields["unit"]), why, event.ts, (event.id,))
+        elif (end := read_exit(event)) and end.status in OF_SYSTEMD:
+            yield event.node, ExecFailure(end.daemon, _describe_status(end), event.ts, (event.id,), end.status)
 
 
 def _silent(store: Store) -> Iterator[tuple[str, ExecFailure]]:
     """Children of which only the status tells."""
     for end in list_endings(store).ends:
-        why = SHELL.get(end.status or 0, "")
+        why = (
+            _describe_status(DaemonExit(end.daemon, end.pid, end.ts, "", end.status)) if end.status in OF_SHELL else ""
+        )
         if (
             not why
             and end.status == 100
@@ -141,7 +144,7 @@ def _silent(store: Store) -> Iterator[tuple[str, ExecFailure]]:
         if why and not end.ordered:
             forks = _forked(store).between([end.node], end.ts - 60, end.ts + 2)
             ours = (row.id for row in forks if row.pid == str(end.pid) or row.child == end.daemon)
-            yield end.node, ExecFailure(end.daemon, why, end.ts, (*end.events, *sorted(ours, reverse=True)))
+            yield end.node, ExecFailure(end.daemon, why, end.ts, (*end.events, *sorted(ours, reverse=True)), end.status)
 
 
 def _by_corosync(store: Store, end: Ending) -> bool:

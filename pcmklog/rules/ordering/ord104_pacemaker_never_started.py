@@ -7,8 +7,9 @@ members. Also a Pacemaker that was started more than five minutes after Corosync
 because it had just been disabled, or although the boot before had started it. Not reported: a Pacemaker that was
 started and failed, or was stopped on request, and a node without a log in which Pacemaker would appear.
 
-Also a node on which not even Corosync was started: by a boot, although the boot before or that of a peer did so, or
-within a minute of a `systemctl start`. A unit whose start holds up the boot is named.
+Also a node on which not even Corosync was started: by a boot, although the boot before or that of a peer did so or the
+logs show the cluster on that node at no time, or within a minute of a `systemctl start`. A unit whose start has not
+ended is named.
 
 ## Why it matters
 The node is a member and has a vote, but it runs no resources. The other nodes wait for it in elections.
@@ -33,15 +34,23 @@ from pcmklog.database.near import index_by_time
 from pcmklog.database.rows import add_columns, coalesce, make_row
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
-from pcmklog.state.divergence.missed_starts import MissedStart, list_missed_starts, list_unfinished_units
+from pcmklog.state.divergence.missed_starts import (
+    MissedStart,
+    find_end_of_system_log,
+    find_start_command,
+    list_missed_starts,
+    list_unfinished_units,
+)
 from pcmklog.state.host.actions.activities import read_activities, read_effects
 from pcmklog.state.host.boots.boot_spans import BootSpan, list_boot_spans
 from pcmklog.state.host.boots.units import UnitChange, read_unit_changes
 from pcmklog.state.host.collected.inventory import find_inventory
 from pcmklog.state.host.commands.kinds import is_command_of_kind
+from pcmklog.state.nodes.failed_starts import find_failed_start
 from pcmklog.state.nodes.left_out import BOOTS
 from pcmklog.state.nodes.run_index import RunIndex, list_started_runs, make_run_lookup
 from pcmklog.state.nodes.switched_off import find_standing_mask
+from pcmklog.state.nodes.units import name_service
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.state.sequences.daemon_run import read_runs
 from pcmklog.state.sequences.readiness import is_pacemaker_seen_by_peer
@@ -115,7 +124,7 @@ def pacemaker_never_started(store: Store) -> Iterator[Finding]:
         if alone < needed:
             continue
         peers = [*_ran(store, run.node, until - needed / 2, until - 1)]
-        if _unknown(store, run, until, needed):
+        if _unknown(store, run, until, needed) or _was_tried(store, run):
             continue
         if peers and store.one(COVERED, run.node) is not None:
             yield _finding(store, run, until, f"although it was running on {listing(peers)}")
@@ -132,20 +141,28 @@ def _report_missed_start(start: MissedStart) -> Finding:
         return _add_wait(finding, lead, start.awaited)
     if start.occasion == "command":
         title = f"{lead}, although a command asked for that at {clock(start.at)}."
-        return replace(finding, title=title, variant="command-in-vain")
+        return replace(finding, title=title, variant="command-in-vain", extra={"unit": "corosync"})
     model = "the boot before" if start.model == start.node else f"the boot of {start.model}"
-    return replace(finding, title=f"{lead} by the boot at {clock(start.at)}, unlike {model}.", variant="both-skipped")
+    rest = f"unlike {model}" if start.model else "and the node has stayed out of the cluster"
+    return replace(finding, title=f"{lead} by the boot at {clock(start.at)}, {rest}.", variant="both-skipped")
 
 
 def _add_wait(finding: Finding, lead: str, awaited: Sequence[UnitChange]) -> Finding:
-    units = listing(change.unit for change in awaited)
+    units = listing(change.name for change in awaited)
     return replace(
         finding,
-        title=f"{lead}: its boot still waits for {units}, whose start began at {clock(awaited[0].ts)}.",
+        title=f"{lead}: systemd still waits for {units}, whose start began at {clock(awaited[0].ts)}.",
         evidence=tuple(dict.fromkeys((*(change.proof for change in awaited), *finding.evidence))),
         variant="boot-waits",
-        extra={"unit": awaited[0].unit},
+        extra={"awaited": units},
     )
+
+
+def _was_tried(store: Store, run: Row) -> bool:
+    """Return whether systemd ran a Pacemaker that failed before it had logged its start."""
+    starts = (event for event in store.events("unit.started", node=run.node) if name_service(event) == "Pacemaker")
+    has_started = run.pacemaker is None and any(run.began - 1 <= (event.ts or inf) <= run.until for event in starts)
+    return has_started and find_failed_start(store, run.node, run.began - 1, run.until) is not None
 
 
 def _is_left_alone(store: Store, run: Row) -> bool:
@@ -238,8 +255,24 @@ def _finding(store: Store, run: Row, until: float, meanwhile: str) -> Finding:
         severity=None if run.pacemaker is None else "warning",
         variant=variant,
     )
-    awaited = list_unfinished_units(store, run.node, run.began) if open_end and not variant else ()
-    return _add_wait(finding, f"Pacemaker was not started on {run.node}", awaited) if awaited else finding
+    is_open = open_end and variant in ("", "by-hand") and not _is_left_alone(store, run)
+    return _add_obstacle(store, run, finding) if is_open and not _was_switched_off(store, run) else finding
+
+
+def _add_obstacle(store: Store, run: Row, finding: Finding) -> Finding:
+    """Return the finding with the unit that systemd waits for, or with the command that it did not carry out."""
+    lead = f"Pacemaker was not started on {run.node}"
+    if awaited := list_unfinished_units(store, run.node, run.began):
+        return _add_wait(finding, lead, awaited)
+    act = find_start_command(store, run.node, run.began - MENDED, run.until)
+    if act and "pacemaker" in act.subject:
+        title = f"{lead}, although a command asked for that at {clock(act.ts)}."
+        proofs = act.proof, *finding.evidence
+        return replace(finding, title=title, evidence=proofs, variant="command-in-vain", extra={"unit": "pacemaker"})
+    if last := find_end_of_system_log(store, run.node, run.began):
+        title = f"{lead} by its boot, and its system log ends before that boot: syslog may not have started either."
+        return replace(finding, title=title, evidence=(last.proof, *finding.evidence), variant="syslog-awaited")
+    return finding
 
 
 def _is_first_boot(store: Store, run: Row) -> bool:

@@ -36,6 +36,7 @@ from pcmklog.rules.forks._failed_units import detect_failed_units
 from pcmklog.rules.ordering._masked import report_masked_units
 from pcmklog.state.disruptions import split_episodes
 from pcmklog.state.divergence.exits import find_daemon_by_unit
+from pcmklog.state.divergence.jobs import find_blocker
 from pcmklog.state.nodes.run_index import index_starts, list_started_runs
 from pcmklog.state.nodes.units import identify_unit
 from pcmklog.store import Store
@@ -118,7 +119,11 @@ def _finding(store: Store, node: str, name: str, group: list[Event]) -> Finding:
     is_foreign = len({*failed}) == 1 and not find_daemon_by_unit(failed[0]) and not identify_unit(failed[0])
     why = f"{units} had failed" if units else "a unit that it needs had failed"
     advice = get_advice("ORD113", "other-unit") if is_foreign else ""
-    if all(row.kind == "unit.job_failed" for row in failures) and not is_excerpt(store):
+    at = first.ts or 0.0
+    blocker = None if units else find_blocker(store, node, [f"{name.lower()}.service"], at - AT_ONCE_S, at + AT_ONCE_S)
+    if blocker:
+        why = f"{blocker.unit} {blocker.how}"
+    elif all(row.kind == "unit.job_failed" for row in failures) and not is_excerpt(store):
         why, advice = "a unit that it needs had failed or was not active", get_advice("ORD113", "unnamed-unit")
     again = f" ({times(len(group))})" if len(group) > 1 else ""
     return Finding(

@@ -1,5 +1,6 @@
 """Where a failed start or stop of the cluster software first differs from a good one.
 
 `attempts.py` finds its begin, `troubles.py` the lines that the good one lacks, and `readings.py` what the first of them
-means.  `exits.py` has how a process ended, and `missed_starts.py` the starts that never came.
+means, given the `facts.py` of the bundle.  `exits.py` has how a process ended, `jobs.py` the units that held up a
+start, and `missed_starts.py` the starts that never came.
 """

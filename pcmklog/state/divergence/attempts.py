@@ -8,7 +8,7 @@ from math import inf
 from typing import Literal, NamedTuple
 
 from pcmklog.model import GRAVE, Finding
-from pcmklog.state.divergence.exits import ROUNDING_S
+from pcmklog.state.divergence.exits import ROUNDING_S, UNITS
 from pcmklog.state.host.boots.shutdowns import find_host_shutdown
 from pcmklog.state.nodes.away import find_last_run
 from pcmklog.state.nodes.units import name_service
@@ -18,6 +18,7 @@ from pcmklog.store import Store, once
 
 SAME_ATTEMPT_S = 20.0  # between the starts of two layers, or two turns of a restart loop
 NEVER_STARTED = ("ORD104", "ORD113")  # findings about a start that may have left no sign
+RESTART_LOOP = "FRK205"
 LONGEST_S = 150.0  # systemd gives a start 90 s by default
 
 
@@ -50,7 +51,11 @@ def find_attempt(store: Store, failure: Finding) -> Attempt | None:
     """Return the start or stop in which something failed."""
     if failure.at is None:
         return None
-    attempt = select_attempt(map_attempts(store).get(failure.node or "", ()), failure.at)
+    signs = map_attempts(store).get(failure.node or "", ())
+    attempt = select_attempt(signs, failure.at)
+    if failure.code == RESTART_LOOP and failure.daemon in UNITS.values():  # it dates from the end of its first run
+        earlier = select_attempt(signs, failure.at - 2 * ROUNDING_S)
+        attempt = earlier if earlier and earlier.kind == "startup" else attempt
     if failure.code in NEVER_STARTED and (attempt is None or attempt.kind == "shutdown"):
         return Attempt(failure.at, "startup")
     return attempt

@@ -43,12 +43,14 @@ class DaemonExit(NamedTuple):
     signal: int | None = None
 
     def decode(self) -> Code | None:
-        """Return what its signal or status means.  Pacemaker's own statuses depend on the release."""
+        """Return what its signal or status means.  Pacemaker's daemons got their names and statuses in 2.0."""
         if self.signal is not None:
             return find_code("signal", self.signal)
         families = ["shell", "systemd"] if self.unit else ["shell"]
         if self.daemon == "corosync":
             families.append("corosync_exit")
+        elif self.daemon.startswith("pacemaker-") and self.status:
+            families.append("exit")
         return next(filter(None, (find_code(family, self.status or 0) for family in families)), None)
 
 

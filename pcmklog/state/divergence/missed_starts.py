@@ -6,29 +6,32 @@ from collections.abc import Iterator
 from math import inf
 from typing import Literal, NamedTuple
 
+from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Event, Line
 from pcmklog.state.divergence.attempts import map_attempts
 from pcmklog.state.divergence.exits import ROUNDING_S, find_daemon_by_unit
-from pcmklog.state.host.actions.activities import read_activities
+from pcmklog.state.host.actions.activities import Activity, read_activities
 from pcmklog.state.host.boots.boot_spans import BootSpan, list_boot_spans
 from pcmklog.state.host.boots.shutdowns import find_host_shutdown
 from pcmklog.state.host.boots.units import UnitChange, read_unit_changes
 from pcmklog.state.host.commands.kinds import is_command_of_kind
+from pcmklog.state.host.logs.lines import read_lines
 from pcmklog.state.nodes.presence import find_node_states
 from pcmklog.state.nodes.switched_off import UNDONE_BY, list_switch_offs
-from pcmklog.state.nodes.units import name_service
+from pcmklog.state.nodes.units import identify_unit, name_service
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.state.sequences.daemon_run import read_runs
 from pcmklog.store import Store
 
 WAIT_S = 60.0  # after which a start is no longer just slow
+REBOOT_S = 600.0
 BOUND_S = 0.02  # from the end of a unit to the stop of one that is bound to it
 ASKED_S = 5.0  # from a command to the stop
 EARLY_S = 10.0  # by which the lines of a boot may precede the start of syslog
 
 
 class MissedStart(NamedTuple):
-    """A start that is still missing when the logs end; a boot of the node `model` did start the cluster."""
+    """A start that is still missing when the logs end; a boot of the node `model`, if any, did start the cluster."""
 
     node: str
     occasion: Literal["boot", "command"]
@@ -54,14 +57,28 @@ def list_missed_starts(store: Store) -> Iterator[MissedStart]:
 
 
 def list_unfinished_units(store: Store, node: str, at: float) -> tuple[UnitChange, ...]:
-    """Return the units whose start keeps the boot of that time from finishing."""
-    times = (event.ts or inf for event in store.events("syslog.started", node=node))
-    booted = max((ts - EARLY_S for ts in times if at - WAIT_S <= ts <= at + EARLY_S), default=None)
-    if booted is None or any(boot.is_exact for boot in list_boot_spans(store, node, booted)):
+    """Return the units whose start began with the boot or command of that time, and has not ended in the logs."""
+    if any(boot.is_exact for boot in list_boot_spans(store, node, at - EARLY_S)) or not _goes_on(store, at):
         return ()
-    last = {change.name: change for change in read_unit_changes(store, node, booted, inf)}
-    begun = (change for change in last.values() if change.action == "starting" and change.ts <= at + EARLY_S)
-    return tuple(filter(_is_other_service, begun))
+    changes = read_unit_changes(store, node, at - EARLY_S, inf, with_mounts=True)
+    stopped = max((step.ts for step in changes if step.action == "stopped" and step.ts < at), default=-inf)
+    ended = {change.name for change in changes if change.action != "starting" and change.ts > stopped}
+    begun = (change for change in changes if stopped < change.ts <= at + EARLY_S and change.name not in ended)
+    return tuple(change for change in begun if not (change.is_base_system or identify_unit(change.name)))
+
+
+def find_end_of_system_log(store: Store, node: str, started: float) -> UnitChange | None:
+    """Return the last line of systemd, if it is of the shutdown before a boot in which Corosync `started`."""
+    changes = read_unit_changes(store, node, started - REBOOT_S, inf)
+    is_shutdown = bool(changes) and changes[-1].ts < started and find_host_shutdown(store, node, changes[-1].ts)
+    return changes[-1] if is_shutdown else None
+
+
+def find_start_command(store: Store, node: str, since: float, until: float) -> Activity | None:
+    """Return the first start of the cluster that was typed on a node; other tools than systemctl may mean another."""
+    own = (act for act in read_activities(store, since, until) if (act.node, act.kind) == (node, "command"))
+    typed = (act for act in own if act.subject.startswith("systemctl "))
+    return next((act for act in typed if is_command_of_kind(act.subject, "starts_cluster")), None)
 
 
 def list_bound_stops(store: Store) -> Iterator[tuple[UnitChange, Event]]:
@@ -94,14 +111,16 @@ def _is_kept_off(store: Store, node: str, since: float) -> bool:
 
 def _find_missed_boot(store: Store, node: str, since: float) -> MissedStart | None:
     finished = [boot for boot in list_boot_spans(store, node, since) if boot.is_exact and boot.began > since]
-    if finished and (model := _find_model(store, node, finished[-1].began)):
-        boot = finished[-1]
-        is_logged = bool(read_unit_changes(store, node, boot.began, boot.ended + ROUNDING_S))
-        return MissedStart(node, "boot", boot.ended, boot.event, model) if is_logged else None
+    is_unseen = since == -inf and _is_configured(store, node) and not is_excerpt(store)  # nothing else would tell it
+    for boot in finished[-1:]:
+        model = _find_model(store, node, boot.began)
+        if model or (is_unseen and _goes_on(store, boot.ended)):
+            is_logged = bool(read_unit_changes(store, node, boot.began, boot.ended + ROUNDING_S))
+            return MissedStart(node, "boot", boot.ended, boot.event, model) if is_logged else None
     for event in [*store.events("syslog.started", node=node)][-1:]:
-        if event.ts and event.ts > since and _goes_on(store, event.ts):
+        if event.ts and event.ts > since:
             awaited, model = list_unfinished_units(store, node, event.ts), _find_model(store, node, event.ts)
-            if awaited and model:
+            if awaited and (model or is_unseen):
                 return MissedStart(node, "boot", event.ts, awaited[0].proof, model, awaited)
     return None
 
@@ -127,17 +146,13 @@ def _has_started(store: Store, node: str, boot: BootSpan) -> bool:
 
 
 def _find_vain_command(store: Store, node: str, since: float) -> MissedStart | None:
-    """Return a typed start, if the bundle has the lines of systemd; other tools may mean another node."""
-    if not read_unit_changes(store, node, since - WAIT_S, inf):
+    """Return a typed start, if the bundle has the lines of systemd."""
+    act = find_start_command(store, node, since, inf)
+    if act is None or not _goes_on(store, act.ts) or find_coverage(store).list_gaps(node, act.ts):
         return None
-    for act in read_activities(store, since, inf):
-        is_own = (act.node, act.kind) == (node, "command") and act.subject.startswith("systemctl ")
-        if is_own and is_command_of_kind(act.subject, "starts_cluster") and _goes_on(store, act.ts):
-            return (
-                None
-                if find_coverage(store).list_gaps(node, act.ts)
-                else MissedStart(node, "command", act.ts, act.proof)
-            )
+    is_logged = bool(read_unit_changes(store, node, since - WAIT_S, inf))
+    if is_logged or any(line.program == "systemd" for line in read_lines(store, node, act.ts - WAIT_S, act.ts)):
+        return MissedStart(node, "command", act.ts, act.proof, awaited=list_unfinished_units(store, node, act.ts))
     return None
 
 

@@ -3,26 +3,27 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from functools import cache
 from typing import Any, NamedTuple
 
 from pcmklog import packaged
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Finding
-from pcmklog.state.divergence.attempts import Attempt, find_attempt
-from pcmklog.state.divergence.troubles import Trouble, list_troubles
+from pcmklog.parsers import daemons
+from pcmklog.state.divergence.attempts import NEVER_STARTED, find_attempt
+from pcmklog.state.divergence.exits import ROUNDING_S
+from pcmklog.state.divergence.facts import AT_ONCE_S, collect_facts
+from pcmklog.state.divergence.troubles import Trouble, list_job_troubles, list_troubles
 from pcmklog.state.host.logs.records import LogLine
-from pcmklog.state.host.peers.peer_files import compare_peer_files
-from pcmklog.state.nodes.run_index import find_running_pacemaker
 from pcmklog.store import Store
 
-INSTANT_S, AT_ONCE_S = 0.5, 10.0
+INSTANT_S = 0.5
 NEAR_S = 30.0  # a trouble that came earlier before a failure was survived
 GIVING_UP_S = 3.0  # from a fatal error to the report of an exit
 MIN_REPEATS = 3
-CIB_ATTRIBUTES = {"schema": "cib.validate-with", "features": "cib.crm_feature_set", "epoch": "cib.epoch"}
-ENVIRONMENT = ("/etc/default/pacemaker", "/etc/sysconfig/pacemaker")
+UNPRIVILEGED = {"cib", "attrd", "scheduler", "controller"}  # pacemakerd runs these as hacluster
+CHILD = r"\bpacemaker-[a-z]+"
 OF_DAEMONS = ("FRK203", "FRK204", "FRK205", "FRK209", "FRK210", "ORD", "MEM409")
 """The findings that an entry explains, besides those that it names."""
 
@@ -43,16 +44,19 @@ class Reading(NamedTuple):
 
     name: str
     because: str
-    step: str
+    step: str = ""
     note: str = ""
     pattern: str = ""
     signals: Sequence[int] = ()
     statuses: Sequence[int] = ()
     needs: Sequence[str] = ()
     explains: Sequence[str] = ()
-    harm: str = "failed to start"
+    harm: str = ""
     only: Sequence[str] = ()
     is_decisive: bool = False
+    is_fallback: bool = False
+    outranks: str = ""
+    restarts: bool = False
 
     def can_explain(self, code: str) -> bool:
         """Return whether it can lead to a finding with that code."""
@@ -69,8 +73,8 @@ class Divergence(NamedTuple):
     def list_words(self) -> DivergenceWords:
         """Return the parts of its sentences by their names."""
         reading = self.reading
-        texts = {"harm": f"{self.trouble.unit.capitalize()} {reading.harm}", "because": reading.because}
-        texts["note"] = reading.note
+        harm = reading.harm or ("started only in part" if "parent_stays" in self.values else "failed to start")
+        texts = {"harm": f"{self.trouble.unit.capitalize()} {harm}", "because": reading.because, "note": reading.note}
         words = {key: re.sub(r"<(\w+)>", lambda name: self.values[name[1]], text) for key, text in texts.items()}
         line, attempt = self.trouble.line, "startup" if "startup" in self.values else "shutdown"
         program = "systemd" if line.program.startswith("(") else line.program  # its child before the exec
@@ -88,7 +92,7 @@ def load_readings() -> list[Reading]:
     """Return the entries in the order in which they are tried."""
     steps = get_table()["steps"]
     rows = get_table()["reading"].items()
-    return [Reading(name, **row | {"step": steps.get(row["step"], row["step"])}) for name, row in rows]
+    return [Reading(name, **row | {"step": steps.get(step := row.get("step", ""), step)}) for name, row in rows]
 
 
 @cache
@@ -109,12 +113,10 @@ def find_divergence(
     attempt, troubles = find_attempt(store, failure), list_near_troubles(store, failure, is_troubled)
     if attempt is None or not troubles:
         return None
-    facts, first = collect_facts(store, node, attempt, troubles[0]), troubles[0].line
+    facts, first = collect_facts(store, node, attempt, troubles, get_table()["variables"]), troubles[0].line
     exits = (trouble.end.at for trouble in troubles if trouble.end and trouble.end.status)
     if is_open and first.ts <= attempt.at + AT_ONCE_S and any(abs(end - first.ts) <= GIVING_UP_S for end in exits):
         facts["fatal"] = first.message.rstrip(".! ")
-    if attempt.kind == "startup" and _has_come_up(store, node, troubles[0].unit, attempt.at, first.ts):
-        facts["was_up"] = "yes"
     return read_troubles(troubles, facts, failure.code, attempt.at)
 
 
@@ -127,23 +129,38 @@ def list_near_troubles(store: Store, failure: Finding, is_troubled: Callable[[Lo
         return bool(compile_decisive().search(line.message)) or is_troubled(line)
 
     troubles = list_troubles(store, failure.node, attempt, failure.at, stands_out)
-    return [trouble for trouble in troubles if trouble.line.ts >= failure.at - NEAR_S]
-
-
-def _has_come_up(store: Store, node: str, unit: str, since: float, until: float) -> bool:
-    kind = "corosync.synced" if unit == "corosync" else "controller.operational"
-    return any(since <= (event.ts or 0.0) <= until - AT_ONCE_S for event in store.events(kind, node=node))
+    if not troubles and failure.until and attempt.kind == "startup":  # a daemon may retry for a while without a word
+        troubles = list_troubles(store, failure.node, attempt, min(failure.until, failure.at + NEAR_S), stands_out)
+    jobs = list_job_troubles(store, failure.node, failure.at) if failure.code in NEVER_STARTED else ()
+    return [*jobs, *(trouble for trouble in troubles if trouble.line.ts >= failure.at - NEAR_S)]
 
 
 def read_troubles(troubles: Sequence[Trouble], facts: Mapping[str, str], code: str, began: float) -> Divergence | None:
-    """Return the meaning of the first trouble, or of a decisive one, if it explains a finding with that code."""
-    fitting = [reading for reading in load_readings() if reading.can_explain(code)]
-    known = [{**facts, **_describe_trouble(trouble, began)} for trouble in troubles]
-    for reading in fitting:
-        for trouble, values in zip(troubles if reading.is_decisive else troubles[:1], known, strict=False):
-            if all(map(values.get, reading.needs)) and (groups := _match_reading(reading, trouble)) is not None:
-                return Divergence(trouble, reading, values | groups)
+    """Return the meaning of the first trouble, or of a decisive one, if it explains a finding with that code.
+
+    A daemon may log one error in several lines, with the reason in any of them.
+    """
+    first = troubles[0].line
+    near = (trouble for trouble in troubles[1:] if trouble.line.ts <= first.ts + ROUNDING_S and not trouble.end)
+    leading = [troubles[0], *(trouble for trouble in near if trouble.line.program == first.program)]
+    for reading in (reading for reading in load_readings() if reading.can_explain(code)):
+        own = troubles[:1] if reading.is_fallback else leading
+        for trouble in troubles if reading.is_decisive else own:
+            if (groups := _match_reading(reading, trouble)) is None:
+                continue
+            values = {**facts, **_describe_trouble(trouble, began), **_count_alike(reading, troubles), **groups}
+            if all(map(values.get, reading.needs)):
+                return Divergence(trouble, reading, values)
     return None
+
+
+def _count_alike(reading: Reading, troubles: Sequence[Trouble]) -> dict[str, str]:
+    """Return whether one or several of the daemons of Pacemaker failed in the same way, and which."""
+    alike = (trouble.line.message for trouble in troubles if _match_reading(reading, trouble) is not None)
+    roles = {daemons.get_role(name) for message in alike for name in re.findall(CHILD, message)}
+    if len(roles) <= 1:
+        return {"alone": "yes"} if roles else {}
+    return {"several": "yes", "unprivileged": "yes"} if roles <= UNPRIVILEGED else {"several": "yes"}
 
 
 def _match_reading(reading: Reading, trouble: Trouble) -> dict[str, str] | None:
@@ -154,7 +171,11 @@ def _match_reading(reading: Reading, trouble: Trouble) -> dict[str, str] | None:
 
 
 def _describe_trouble(trouble: Trouble, began: float) -> dict[str, str]:
-    values = {"daemon": trouble.daemon, "unit": trouble.unit, "node": trouble.line.node or ""}
+    values = {"daemon": trouble.daemon, "unit": trouble.unit, "node": trouble.line.node or "", **trouble.values}
+    values[f"of_{trouble.unit}"] = "yes"
+    values["error"] = re.sub(r"^\[\w+ *\] |parser? error(?: in config)?: ", "", trouble.line.message).rstrip(".! ")
+    folder = "/usr/lib*/pacemaker" if re.match(CHILD, trouble.daemon) else "/usr/sbin"
+    values["files"] = f"{folder}/{trouble.daemon}"
     if end := trouble.end:
         values["status"] = str(end.status)
         if code := end.decode():
@@ -170,26 +191,3 @@ def _describe_trouble(trouble: Trouble, began: float) -> dict[str, str]:
         }
         values |= {name: "yes" for name, holds in signs.items() if holds}
     return values
-
-
-def collect_facts(store: Store, node: str, attempt: Attempt, first: Trouble) -> dict[str, str]:
-    """Return what the bundle says for or against an entry: how the node differs from one whose Pacemaker runs."""
-    facts: dict[str, str] = {attempt.kind: "yes"}
-    others = (row.name for row in store.table("node") if row.name != node)
-    if not (peer := next((name for name in others if find_running_pacemaker(store, name)), None)):
-        return facts
-    facts["peer"] = peer
-    for key, path in CIB_ATTRIBUTES.items():
-        own, other = (next((row.value for row in store.settings("cib.xml", path, name)), "") for name in (node, peer))
-        if own and other:
-            facts |= {key: own, f"same_{key}" if own == other else f"other_{key}": other}
-    return facts | next(_list_variables(store, node, first), {})
-
-
-def _list_variables(store: Store, node: str, first: Trouble) -> Iterator[dict[str, str]]:
-    """Yield the settings of Pacemaker's environment that no peer has, and that can lead to a trouble."""
-    for file in compare_peer_files(store, node) if first.unit == "pacemaker" else ():
-        for line in file.only_here if file.path in ENVIRONMENT else ():
-            found = re.fullmatch(r"(?:export )?((\w+)=[\w/.,\"'-]+)", line.text)
-            if found and re.search(get_table()["variables"].get(found[2], "(?!)"), first.line.message):
-                yield {"setting": found[1], "file": file.path}

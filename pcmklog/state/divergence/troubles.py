@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import NamedTuple
 
 from pcmklog.database.near import TimeIndex
@@ -11,11 +11,15 @@ from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Line
 from pcmklog.parsers import daemons
 from pcmklog.state.divergence.attempts import LONGEST_S, Attempt
-from pcmklog.state.divergence.exits import OF_CHILDREN, ROUNDING_S, UNITS, DaemonExit, read_exit
+from pcmklog.state.divergence.exits import OF_CHILDREN, ROUNDING_S, UNITS, DaemonExit, find_daemon_by_unit, read_exit
+from pcmklog.state.divergence.jobs import Blocker, find_blocker, find_late_unit
+from pcmklog.state.host.boots.boot_spans import list_boot_spans
+from pcmklog.state.host.boots.units import UNIT_NAME
 from pcmklog.state.host.logs.lines import LogLine, read_lines
 from pcmklog.state.sequences.daemon_run import read_runs
 from pcmklog.state.sequences.lookup import SequenceRow, has_faults, list_sequences
 from pcmklog.store import Store, once
+from pcmklog.words import listing
 
 BEFORE_S, AFTER_S = 2.0, 3.0  # systemd complains of a unit when it loads it; a finding may date from the start
 OVERTAKING_S = 0.5  # by which the report of an end may precede the last words of the process
@@ -23,6 +27,7 @@ SETTLED_S = 3.0  # for which the daemons of a good startup outlive it
 SURVIVED_S = 10.0  # a run that lasts longer has survived the errors of its startup
 NUMBER = compile_lazily(r"\b(?:0x)?[0-9a-f]{6,}\b|\d+")
 UNIT = compile_lazily(r"\b(corosync|pacemaker)\.service\b|\b(Corosync) Cluster Engine|\b(Pacemaker) High Availability")
+STACK_UNITS = ("corosync.service", "pacemaker.service")
 FAMILIES = ("corosync", "pacemaker", "cman")
 
 
@@ -30,6 +35,7 @@ class Trouble(NamedTuple):
     """A troubled line by or about a `daemon`.
 
     If it reports an `end`, so many `repeats` were alike, and the daemon `is_silent` if it logged nothing at all.
+    A line about another unit has `values` for the placeholders of its reading.
     """
 
     line: LogLine
@@ -37,6 +43,7 @@ class Trouble(NamedTuple):
     end: DaemonExit | None = None
     repeats: int = 1
     is_silent: bool = False
+    values: Mapping[str, str] = {}
 
     @property
     def unit(self) -> str:
@@ -62,6 +69,23 @@ def list_troubles(
                 found.append(Trouble(line, daemon))
     found += (end for end in ends if attempt.kind == "startup" or mask_numbers(end.line.message) not in usual)
     return sorted(found, key=lambda trouble: _place_in_time(trouble, found))
+
+
+def list_job_troubles(store: Store, node: str, at: float) -> Iterator[Trouble]:
+    """Yield the unit for which systemd refused a start at that time, or which was out of order in the boot."""
+    blocker = find_blocker(store, node, STACK_UNITS, at - BEFORE_S, at + AFTER_S)
+    if blocker and not find_daemon_by_unit(blocker.unit):
+        yield Trouble(blocker.line, find_daemon_by_unit(blocker.blocked), values=describe_blocker(blocker))
+    for boot in list_boot_spans(store, node, at - ROUNDING_S, at + LONGEST_S):
+        if boot.is_exact and boot.began <= at and (late := find_late_unit(store, node, boot)):
+            yield Trouble(late[1], "pacemakerd", values={"late": late[0]})
+
+
+def describe_blocker(blocker: Blocker) -> dict[str, str]:
+    """Return the values for the placeholders of a reading."""
+    through = f" (through {listing(blocker.through)})" if blocker.through else ""
+    values = {"needed": blocker.unit, "through": through, "how": blocker.how}
+    return values | ({"is_named": "yes"} if UNIT_NAME.fullmatch(blocker.unit) else {})
 
 
 def _place_in_time(trouble: Trouble, others: Sequence[Trouble]) -> float:

@@ -11,7 +11,9 @@ from typing import NamedTuple
 
 from pcmklog.database.near import index_by_time
 from pcmklog.database.rows import coalesce
+from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Event
+from pcmklog.state.config.config_files import ConfigFile
 from pcmklog.state.host.boots.units import UnitChange, read_unit_changes
 from pcmklog.state.nodes.units import FAILURE_KINDS, STARTUP_S, UnitFailure, identify_unit, is_severe, name_service
 from pcmklog.state.sequences.daemon_run import MESSAGING, DaemonRunRow, read_runs
@@ -22,6 +24,7 @@ OVERTAKING_S = 0.1  # by which the report of systemd may precede that error
 ORDER_S = 5.0  # from an order to stop to its begin
 ATTEMPT_S = 2.0  # in which the lines about one failure follow each other
 SAME_ATTEMPT_S = 10.0  # from a start that is reported as good to the exit that still belongs to it
+UNUSABLE = compile_lazily("parser error|No interfaces defined|requires an explicit nodeid")
 _index_errors = index_by_time("""
 select id, node, ts, text, kind from event where role = 'messaging' and level in ('error', 'crit', 'alert', 'emerg')
 """)
@@ -64,6 +67,15 @@ def find_failed_start(store: Store, node: str, since: float = -inf, until: float
     if any(run.how != "refused" and last + ATTEMPT_S < coalesce(run.began, -inf) <= until for run in starts):
         return None
     return min((one for one in own if last - one.at <= ATTEMPT_S), key=lambda one: not one.reason)
+
+
+def is_file_refused(store: Store, file: ConfigFile) -> bool:
+    """Return whether Corosync did not start with a file that it cannot use at all: its settings count for nothing."""
+    if (failed := find_failed_start(store, file.node or "")) is None:
+        return False
+    errors = store.events("corosync.config_error", node=file.node)
+    last = (event.text for event in errors if abs((event.ts or inf) - failed.at) <= ATTEMPT_S)
+    return any(row.source == file.source for row in store.table("config_error")) or any(map(UNUSABLE.search, last))
 
 
 def list_good_unit_starts(store: Store, unit: str) -> list[UnitChange]:

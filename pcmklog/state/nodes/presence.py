@@ -8,6 +8,7 @@ from typing import Literal, NamedTuple
 from pcmklog.database.rows import coalesce, group_rows
 from pcmklog.state.membership.members import map_node_ids
 from pcmklog.state.nodes.absences import REBOOT_S, Absence, read_absences
+from pcmklog.state.nodes.failed_starts import find_failed_start
 from pcmklog.state.nodes.history import read_node_histories
 from pcmklog.state.nodes.intervals import NO_VALUE, group_intervals
 from pcmklog.state.nodes.run_index import find_running_pacemaker
@@ -66,23 +67,37 @@ def find_node_states(store: Store) -> dict[str, NodeState]:
             else:
                 found[node] = _describe_absent(store, absence, corosync, pacemaker)
         elif (ended := _find_pacemaker_end(corosync, pacemaker, runs[node, "controller"], absence)) is not None:
-            back = read_node_histories(store)[node].is_pacemaker_back(ended)
-            if (
-                absence
-                and ended < (rejoined := absence.rejoined or -inf)
-                and is_pacemaker_seen_by_peer(store, node, rejoined, inf)
-            ):
-                found[node] = NodeState(node, "member", absence)
-            elif back.is_no:
-                found[node] = NodeState(node, "no pacemaker", absence, ended)
-            elif absence:
-                found[node] = NodeState(node, "member" if back.is_yes else "unknown", absence)
+            if state := _describe_ended(store, node, absence, ended):
+                found[node] = state
+        elif not (pacemaker or runs[node, "controller"]) and (failed := _find_failed_pacemaker(store, corosync)):
+            found[node] = NodeState(node, "no pacemaker", absence, failed)
         elif absence:
             rejoined = coalesce(absence.rejoined, inf)
             is_shown = fact is not None and fact.state in ONLINE and coalesce(fact.taken, -inf) >= rejoined
             is_unseen = not is_shown and _is_pacemaker_unseen(store, node, rejoined)
             found[node] = NodeState(node, "member", absence, is_pacemaker_unseen=is_unseen)
     return found
+
+
+def _describe_ended(store: Store, node: str, absence: Absence | None, ended: float) -> NodeState | None:
+    """Return the state of a member whose last logged Pacemaker has ended."""
+    rejoined = (absence and absence.rejoined) or -inf
+    if ended < rejoined and is_pacemaker_seen_by_peer(store, node, rejoined, inf):
+        return NodeState(node, "member", absence)
+    back = read_node_histories(store)[node].is_pacemaker_back(ended)
+    if back.is_no:
+        return NodeState(node, "no pacemaker", absence, ended)
+    return NodeState(node, "member" if back.is_yes else "unknown", absence) if absence else None
+
+
+def _find_failed_pacemaker(store: Store, corosync: DaemonRunRow | None) -> float | None:
+    """Return the start of a running Corosync, if systemd's last try of Pacemaker beside it has failed."""
+    if corosync is None or corosync.how != "running" or corosync.began is None:
+        return None
+    failed = find_failed_start(store, corosync.node, corosync.began - SLACK_S)
+    if failed is None or failed.name != "Pacemaker":
+        return None
+    return None if is_pacemaker_seen_by_peer(store, corosync.node, failed.at, inf) else min(corosync.began, failed.at)
 
 
 def _is_pacemaker_unseen(store: Store, node: str, rejoined: float) -> bool:

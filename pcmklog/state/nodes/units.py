@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, field
+from math import inf
 
 from pcmklog.database.near import TimeIndex, index_by_time
 from pcmklog.model import Event
@@ -20,7 +21,7 @@ UNIT_NAMES = {
 }
 MIN_PREFIX_LENGTH = 16  # letters that tell these descriptions from those of other units
 STARTUP_S = 60.0  # a daemon that ends sooner has failed to start
-FAILURE_KINDS = ("unit.start_failed", "unit.failed", "unit.main_exited", "pmxcfs.failed")
+FAILURE_KINDS = ("unit.start_failed", "unit.failed", "unit.main_exited", "pmxcfs.failed", "stack.unsupported")
 EPISODE_S = 900.0  # seconds between failures of one story
 BEFORE_S = 120.0  # seconds before a failure in which its start, or a better reason, is looked for
 HARMLESS = ("dependency", "start-limit-hit", "success")
@@ -69,7 +70,7 @@ class UnitFailure:
 
     def describe(self) -> str:
         """Return the failure as the title of a finding."""
-        text = next((event.text for event in self.events if event.kind.startswith("pmxcfs.")), "")
+        text = next((event.text for event in self.events if event.kind.startswith(("pmxcfs.", "stack."))), "")
         if text:
             return f"{self.name} on {self.node} failed to start at {clock(self.at)}: {text}."
         why = f" ({self.reason})" if self.reason else ""
@@ -104,6 +105,8 @@ def name_service(event: Event) -> str | None:
     """Return the cluster service that a line is about."""
     if event.kind == "pmxcfs.failed":
         return "pve-cluster"
+    if event.kind == "stack.unsupported":  # pacemakerd then exits with 100, which its unit counts as a success
+        return "Pacemaker" if event.daemon == "pacemakerd" else None
     return identify_unit(event.fields.get("unit") or event.fields.get("description", ""))
 
 
@@ -127,7 +130,7 @@ def is_severe(event: Event) -> bool:
 
 def _was_starting(failure: UnitFailure, starts: list[Event]) -> bool:
     """Return whether the last line about the unit before its failure was `Starting`, not `Started`."""
-    if any(event.kind in ("unit.start_failed", "pmxcfs.failed") for event in failure.events):
+    if any(event.kind in ("unit.start_failed", "pmxcfs.failed", "stack.unsupported") for event in failure.events):
         return True
     before = [
         event for event in starts
@@ -139,4 +142,11 @@ def _was_starting(failure: UnitFailure, starts: list[Event]) -> bool:
 
 def _is_explained(store: Store, failure: UnitFailure) -> bool:
     at, last = failure.at, failure.events[-1].ts
+    if failure.events[0].kind == "stack.unsupported":
+        return False
+    commands = (event for event in store.events("unit.control_exited", node=failure.node) if name_service(event))
+    if not failure.starting and any(
+        abs((own.ts or inf) - (at or 0.0)) <= 5 and "/EXEC" in own.text for own in commands
+    ):
+        return False  # its ExecStop= failed; the ends of the daemons before that were orderly
     return at is not None and bool(_index_explanations(store).between([failure.node], at - BEFORE_S, (last or at) + 5))

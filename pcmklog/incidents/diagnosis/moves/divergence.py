@@ -13,7 +13,7 @@ from pcmklog.incidents.diagnosis.catalogue import Remedy
 from pcmklog.incidents.diagnosis.questions import Case, Link
 from pcmklog.incidents.failures.fatal_errors import is_troubled
 from pcmklog.incidents.failures.reasons import classify_reason
-from pcmklog.incidents.grades import gives_reason, is_root_cause, is_symptom
+from pcmklog.incidents.grades import ACTS, gives_reason, is_root_cause, is_symptom
 from pcmklog.incidents.stuck_nodes import is_given_up
 from pcmklog.model import Finding
 from pcmklog.state.divergence.readings import find_divergence
@@ -21,17 +21,21 @@ from pcmklog.state.divergence.readings import find_divergence
 
 def explain_divergence(case: Case, failure: Finding, claims: Sequence[AnyClaim]) -> Link | None:
     """Return the first divergence, unless the `claims` go deeper; an unknown line also yields to a known reason."""
-    store = case.store
-    if any(map(is_root_cause, claims)):
+    store, deeper = case.store, [*filter(is_root_cause, claims)]
+    if deeper and any(isinstance(claim, ACTS) and claim.role != "trigger" for claim in claims):
         return None
+    failure = replace(failure, node=failure.nodes[0]) if len(failure.nodes) == 1 else failure
     has_reason = any(gives_reason(claim) and classify_reason(getattr(claim, "quote", "")) for claim in claims)
     is_open = is_symptom(failure) and not (has_reason or any(isinstance(claim, CHANGES) for claim in claims))
-    if (found := find_divergence(store, failure, lambda line: is_troubled(store, line), is_open=is_open)) is None:
+    found = find_divergence(store, failure, lambda line: is_troubled(store, line), is_open=is_open)
+    if found is None or (deeper and found.reading.outranks not in found.values):
         return None
     line, step, words = found.trouble.line, found.reading.step, found.list_words()
     claim = conclude("diverged", cite("inferred", line.proof, line.ts, line.node), "cause", **words._asdict())
     claim = replace(claim, evidence=(line.proof, *failure.evidence[:1]))
-    if any(is_given_up(store, fault) for fault in case.findings if fault.node == failure.node):
+    if found.reading.restarts and "corosync_runs" in found.values:
+        step += "\n@goal node-restarted"
+    elif step and any(is_given_up(store, fault) for fault in case.findings if fault.node == failure.node):
         step += "\n@goal pacemaker-restarted"
     values = {name: text.replace("`", "'") for name, text in found.values.items()}
     return Link((claim,), remedies=(Remedy(failure.node or "", step, values, failure=failure),))

@@ -1,0 +1,101 @@
+"""What systemd did with other units, where that kept it from starting the cluster.
+
+systemd logs the result of a job, then "Dependency failed" for each job that required it, depth first, and closes each
+with "Job ... failed with result" (src/core/job.c: job_finish_and_invalidate).  The patterns are in `jobs.toml`.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Sequence
+from functools import cache
+from typing import Any, NamedTuple
+
+from pcmklog import packaged
+from pcmklog.state.divergence.exits import ROUNDING_S
+from pcmklog.state.host.boots.boot_spans import BootSpan
+from pcmklog.state.host.logs.lines import LogLine, read_lines
+from pcmklog.store import Store
+
+OWN_LINES_S = 3.0  # before the result of its job, in which a unit says why it failed
+NAMED = r"(?P<name>\S+\.[a-z]+(?= - )|.+?(?=\.*$))"  # by its name, or only by its description
+
+
+class Blocker(NamedTuple):
+    """A `unit` whose job failed, `how` as a predicate, and the units `through` which the `blocked` one needs it."""
+
+    blocked: str
+    unit: str
+    how: str
+    line: LogLine
+    through: tuple[str, ...] = ()
+
+
+@cache
+def _get_table() -> dict[str, Any]:
+    return packaged.table("pcmklog.state.divergence", "jobs.toml")
+
+
+def name_unit(text: str) -> str:
+    """Return the name of a unit that the cluster is ordered after for its description, and any other text as it is."""
+    return next((name for name, own in _get_table()["awaited"].items() if text in own), text)
+
+
+def _match_job(pattern: str, line: LogLine) -> str:
+    is_own = line.program == "systemd" and line.pid in (1, None)
+    found = re.match(pattern.replace("<any>", NAMED), line.message) if is_own else None
+    return name_unit(found["name"]) if found else ""
+
+
+def find_blocker(store: Store, node: str, units: Sequence[str], since: float, until: float) -> Blocker | None:
+    """Return why systemd first refused to start one of these units in a time range."""
+    if not any(since <= (event.ts or 0.0) <= until for event in store.events("unit.dependency_failed", node=node)):
+        return None
+    return trace_refusal(read_lines(store, node, since - OWN_LINES_S, until), units)
+
+
+def trace_refusal(lines: Sequence[LogLine], units: Sequence[str]) -> Blocker | None:
+    """Follow the first "Dependency failed" of one of these units back to the job that failed by itself."""
+    table = _get_table()
+    refusal = next((line for line in lines if _match_job(table["refused"], line) in units), None)
+    if refusal is None:
+        return None
+    own = (line for line in lines if line.file == refusal.file and line.proof < refusal.proof)
+    earlier = sorted((line for line in own if line.ts >= refusal.ts - OWN_LINES_S), key=lambda line: -line.proof.line)
+    through, closed = [], 0
+    for line in (line for line in earlier if line.program == "systemd" and line.ts >= refusal.ts - ROUNDING_S):
+        if _match_job(table["closed"], line):
+            closed += 1
+        elif name := _match_job(table["refused"], line):
+            through += [] if closed else [name]
+            closed = max(0, closed - 1)
+        else:
+            results = ((_match_job(pattern, line), how) for pattern, how in table["results"].items())
+            unit, how = next((result for result in results if result[0]), ("", ""))
+            how, proof = next(_list_reasons(unit, earlier), (how, line))
+            return Blocker(_match_job(table["refused"], refusal), unit, how, proof, (*through,)) if unit else None
+    return None
+
+
+def _list_reasons(unit: str, lines: Sequence[LogLine]) -> Iterator[tuple[str, LogLine]]:
+    """Yield what lines say about the failure of a unit, the most exact first."""
+    path = "/" + unit.removesuffix(".mount").lstrip("/").replace("-", "/")
+    for pattern, how in _get_table()["reasons"].items():
+        own = pattern.replace("<unit>", re.escape(unit)).replace("<path>", re.escape(path))
+        yield from ((found.expand(how), line) for line in lines if (found := re.match(own, line.message)))
+
+
+def find_late_unit(store: Store, node: str, boot: BootSpan) -> tuple[str, LogLine] | None:
+    """Return a unit that Pacemaker has to wait for, and that itself waited for multi-user.target in a boot.
+
+    That target waits for an enabled Pacemaker, so the three form a cycle.
+    """
+    table, lines = _get_table(), read_lines(store, node, boot.began, boot.ended + ROUNDING_S)
+    target = next((line for line in lines if _match_job(table["begun"], line) in table["default"]), None)
+    if target is None:
+        return None
+    firsts: dict[str, LogLine] = {}
+    for line in sorted((line for line in lines if line.file == target.file), key=lambda line: line.proof):
+        firsts.setdefault(_match_job(table["begun"], line), line)
+    late = ((name, line) for name, line in firsts.items() if name in table["awaited"] and line.proof > target.proof)
+    return next(((name, line) for name, line in late if line.ts <= min(boot.ended, target.ts + ROUNDING_S)), None)

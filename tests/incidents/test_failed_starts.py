@@ -1,0 +1,50 @@
+"""What the first screen says of starts that fail or never come, on a node without an earlier good one."""
+
+import re
+
+import pytest
+
+from tests.support.failed_daemons import PACEMAKER, fail_corosync, read_screen
+from tests.support.logs import bundle
+
+pytestmark = pytest.mark.slow
+NODES = "nodelist {\n node {\n name: n1\n nodeid: 1\n ring0_addr: 10.0.0.1\n }\n}\n"
+FILE = f"totem {{\n version: 2\n}}\nquorum {{\n provider: corosync_votequorum\n}}\n{NODES}"
+BOOT = """
+00.0 systemd[1]: Started cron.service - Regular background program processing daemon.
+00.0 rsyslogd: [origin software="rsyslogd" swVersion="8.2504.0" x-pid="67" x-info="x"] start
+"""
+UP, DONE = "01.0 systemd[1]: Reached target Multi-User System.\n", "01.5 systemd[1]: Startup finished in 3s.\n"
+UNSUPPORTED = """
+00.6 pacemakerd[80]:  notice: This installation does not support the 'cman' cluster infrastructure: terminating
+00.7 systemd[1]: pacemaker.service: Deactivated successfully.
+"""
+
+
+def fail_children(message, *names):
+    lines = (message.format(f"pacemaker-{name}", pid) for pid, name in enumerate(names, 81))
+    return PACEMAKER + "".join(f"00.8 pacemakerd[80]:  error: {line}\n" for line in lines)
+
+
+@pytest.mark.parametrize(
+    ("lines", "said"),
+    [
+        (BOOT + UP + DONE, "were not started on n1 by the boot"),
+        (BOOT + "00.1 systemd[1]: Starting Wait for the SAN...\n", "still waits for Wait for the SAN"),
+        (BOOT + UP + "01.1 systemd[1]: Reached target Network is Online.\n" + DONE, "because .* an ordering cycle"),
+        (PACEMAKER.partition("00.6")[0] + UNSUPPORTED, "failed to start on n1 because .*cman"),
+        (
+            fail_children("{}[{}] exited with status 127 (Unknown exit status)", "based", "attrd"),
+            "runuser -u hacluster",
+        ),
+        (fail_children("Could not execute subdaemon {}: Permission denied", "based", "execd"), "because .* noexec"),
+        (
+            fail_corosync(15, "[TOTEM ] it failed: -2", "[KNET  ] udp: Unable to bind: Address already in use"),
+            "UDP port",
+        ),
+    ],
+    ids=["left out", "held up", "cycle", "quiet exit", "unreadable library", "no daemon runs", "second line"],
+)
+def test_the_screen_names_where_the_start_diverged(tmp_path, lines, said):
+    bundle(tmp_path, {"n1/etc/corosync/corosync.conf": FILE})
+    assert re.search(said, read_screen(tmp_path, lines, is_whole=True))
