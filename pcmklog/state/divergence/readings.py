@@ -55,7 +55,7 @@ class Reading(NamedTuple):
     only: Sequence[str] = ()
     is_decisive: bool = False
     is_fallback: bool = False
-    outranks: str = ""
+    outranks: bool = False
     restarts: bool = False
 
     def can_explain(self, code: str) -> bool:

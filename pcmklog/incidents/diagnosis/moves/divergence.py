@@ -28,7 +28,7 @@ def explain_divergence(case: Case, failure: Finding, claims: Sequence[AnyClaim])
     has_reason = any(gives_reason(claim) and classify_reason(getattr(claim, "quote", "")) for claim in claims)
     is_open = is_symptom(failure) and not (has_reason or any(isinstance(claim, CHANGES) for claim in claims))
     found = find_divergence(store, failure, lambda line: is_troubled(store, line), is_open=is_open)
-    if found is None or (deeper and found.reading.outranks not in found.values):
+    if found is None or (deeper and not found.reading.outranks):
         return None
     line, step, words = found.trouble.line, found.reading.step, found.list_words()
     claim = conclude("diverged", cite("inferred", line.proof, line.ts, line.node), "cause", **words._asdict())
