@@ -81,8 +81,8 @@ def name_parameter(meaning: LineMeaning, line: str, values: Mapping[str, str], a
     declared = find_declaration(agent) if agent else None
     known = {name.lower(): name for name in (*(declared.parameters if declared else ()), *values)}
     given = meaning.values.get("name", "").removeprefix("OCF_RESKEY_")
-    if name := meaning.entry.get("parameter") or known.get(given.lower()) or next(iter(VARIABLE.findall(line)), ""):
-        return str(name)
+    if (name := known.get(given.lower()) or next(iter(VARIABLE.findall(line)), "")) or "parameter" in meaning.entry:
+        return str(meaning.entry.get("parameter", name))
     quoted = {one.value.rstrip("/") for one in list_named_things(line)} | {*meaning.values.values()}
     quoted -= {*SPEAKER.findall(line)} if meaning.means != "missing" else set()
     by_value = [name for name, value in values.items() if value and value.rstrip("/") in quoted]

@@ -33,6 +33,7 @@ MIN_RECORD_AGE_S = 60.0  # a younger record may be the first news of an operatio
 GOOD_STATUSES = {"", "ok", "not running", "promoted", "master", "cancelled", "pending", "degraded"}
 FAILED_PROMOTED = ("promoted (failed)", "master (failed)")  # exit status 9
 PROBE_STATUSES = {"ok", "not running", "not installed", "promoted", "master"}  # what a probe may find
+NOT_INSTALLED = "not installed ("  # the exit reason follows
 GENERIC_STATUSES = {"", "error", "error occurred", "unknown error", "ok", "timed out"}
 CONNECTION_LOST = ("executor connection was dropped", "No executor connection", "Remote executor did not respond")
 TIME_FORMATS = ("%b %d %H:%M:%S %Y", "%a %b %d %H:%M:%S %Y", "%Y-%m-%d %H:%M:%S")
@@ -290,9 +291,8 @@ def _explain_failures(store: Store, told: Sequence[tuple[str, _Group]]) -> Itera
     for n, (node, group) in enumerate(told):
         first, rows = group.rows[0], group.rows
         given = next((r.reason for r in rows if r.reason and not r.reason.startswith(OF_TIMEOUTS)), "")
-        result = next((r.status for r in rows if r.status not in GENERIC_STATUSES and not r.status.isdigit()), "") or (
-            "not running" if any(r.kind == "resource.not_running" for r in rows) else ""
-        )
+        results = (_spell_status(store, r) for r in rows if r.status not in GENERIC_STATUSES and not r.status.isdigit())
+        result = next(results, "") or ("not running" if any(r.kind == "resource.not_running" for r in rows) else "")
         late = any(r.kind.endswith(".timed_out") or "timed out" in f"{r.status} {r.reason}".lower()
                    or "did not complete" in r.reason for r in rows)  # fmt: skip
         agent = said[n].reason if n in said and first.task != DECLARED else ""
@@ -307,6 +307,13 @@ def _explain_failures(store: Store, told: Sequence[tuple[str, _Group]]) -> Itera
             quoted=quoted, is_time_read=not is_repeated, is_before_logs=_is_before_logs(store, node, group),
             timeout_s=next(filter(None, (read_timeout(row.timeout_text) for row in rows if row.timed_out)), None),
         )  # fmt: skip
+
+
+def _spell_status(store: Store, row: ResourceOperation) -> str:
+    """Return a status in lower case, but the name of what is not installed as it was logged."""
+    if not row.status.startswith(NOT_INSTALLED):
+        return row.status
+    return NOT_INSTALLED + store.event(row.id).fields.get("result", row.status)[len(NOT_INSTALLED) :]
 
 
 def _is_before_logs(store: Store, node: str, group: _Group) -> bool:

@@ -47,10 +47,9 @@ def name_missing(resource: Resource | None, exit_reason: str, *, is_not_installe
         return None
     if resource.agent.startswith("systemd:") and not exit_reason:
         return _name_unit(resource.agent.partition(":")[2])
-    name, _, error = exit_reason.rpartition(": ")
-    is_of_executor = error == NO_FILE and name in ("", resource.agent_type, find_agent_file(resource))
-    path = find_agent_file(resource) if is_of_executor else None
-    return Missing("agent", path) if path else None
+    name, _, error = exit_reason.removeprefix("not installed (").removesuffix(")").rpartition(": ")
+    path = find_agent_file(resource)
+    return Missing("agent", path) if path and error == NO_FILE and name in ("", resource.agent_type, path) else None
 
 
 def list_missing_software(failure: Failure) -> Iterator[Suspect]:
