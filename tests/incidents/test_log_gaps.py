@@ -132,3 +132,11 @@ def test_quiet_seconds_before_lost_lines_are_no_gap(tmp_path, lost_at, is_gap):
     both = [*range(20), 40, 41]
     files = {"n1/messages": write(both), "n1/ha-log": write([*both, *(lost_at + n / 10 for n in range(4))])}
     assert any(finding["code"] == "LOG002" for finding in analyze([bundle(tmp_path, files)])["findings"]) == is_gap
+
+
+def test_the_logs_of_a_gap_are_asked_for_once(tmp_path):
+    started = [(90, f"{CONTROLLER} Result of start operation for db on node2: ok")]
+    report = analyze_logs(tmp_path, node1=[*BEGIN, (121, STOPPED), LATER], node2=[*BEGIN, *started, LATER])
+    assert [severity for severity, _ in select(report, "LOG002")] == ["warning"]
+    assert not report["incidents"]
+    assert read(report).count("crm_report --from") == 1

@@ -8,6 +8,7 @@ from benchmarks.reactions import Case, judge_case, simulate
 from pcmklog.incidents.decision_sentences import describe_decision, describe_settings
 from pcmklog.parsers.options import load_options
 from pcmklog.state.placement.explain import explain
+from pcmklog.state.reactions.history import is_aborted_move
 from pcmklog.state.reactions.loose_ties import LooseTies
 from pcmklog.state.reactions.matching import TESTS, load_entries, match_reaction
 from pcmklog.state.reactions.model import Decision, OptionValue, Reaction
@@ -15,6 +16,7 @@ from pcmklog.state.reactions.plans import PlanJudge
 from pcmklog.state.reactions.settings import CibSettings
 from tests.state.placement.cibs import LOST, NOW, QUORATE, ban, cib, history, node, pairs, place, primitive, wrap
 from tests.support.catalog import KINDS
+from tests.support.logs import loaded
 
 SIMULATOR = ["crm_simulate"]
 ROOT = f'{QUORATE} validate-with="none" crm_feature_set="3.0.14" execution-date="{NOW}"'
@@ -211,3 +213,11 @@ def test_an_entry_names_only_options_tests_and_events_that_exist(name):
     setting = OptionValue("cluster", "stonith-action", "off", "reboot", is_set=True)
     describe = describe_settings if entry.get("is_fallback") else describe_decision
     assert "stonith-action is off (default: reboot)" in describe(Decision(Reaction("stop"), name, (setting,)))
+
+
+@pytest.mark.parametrize(("tasks", "is_aborted"), [(["start"], True), (["start", "stop"], False), ([], False)])
+def test_a_planned_move_is_aborted_if_the_resource_runs_on(tmp_path, tasks, is_aborted):
+    line = "Nov  2 10:0{}:00 a pacemaker-controld[65]: notice: Result of {} operation for {} on a: ok\n"
+    log = line.format(0, "start", "web") + "".join(line.format(at, task, "db") for at, task in enumerate(tasks))
+    store = loaded(tmp_path, {"a/messages": log})
+    assert is_aborted_move(store, Reaction("move", next(store.events()).ts + 30, "a", "db", "b")) == is_aborted

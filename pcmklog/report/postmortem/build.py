@@ -87,7 +87,7 @@ def build_postmortem(  # noqa: PLR0913 - all but three have a default
         "incomplete": "",
         "unread": facts.describe_incompleteness(report),
         "summary": [] if reports else _summarize(report),
-        "actions": [] if reports else [*filter(None, [report["verdict"]["next"] or _suggest_step(report)])],
+        "actions": [] if reports else _list_actions(report),
         "overview": build_overview(reports),
         "incidents": incidents,
         "further_incidents": _list_further(report, reports, {one["id"] for one in incidents}),
@@ -111,6 +111,15 @@ def build_postmortem(  # noqa: PLR0913 - all but three have a default
             for step in facts.get_rows(report, "collect_steps")
         ],
     }
+
+
+def _list_actions(report: Report) -> list[str]:
+    """Return the step of a report without an incident; the logs of a gap are asked for once, among what is needed."""
+    first = report["verdict"]["root_causes"][:1]
+    gaps = (row for row in facts.get_rows(report, "findings") if row["id"] in first and facts.is_log_gap(row))
+    if any(row["variant"] == "silent" for row in gaps):
+        return []
+    return [*filter(None, [report["verdict"]["next"] or _suggest_step(report)])]
 
 
 def add_planned_work(report: Report, postmortem: Postmortem, work: Sequence[WorkEntry], next_step: str) -> None:

@@ -30,7 +30,7 @@ from pcmklog.state.reactions.option_history import FILES, OptionHistory
 from pcmklog.state.reactions.plans import PlanJudge
 from pcmklog.state.reactions.settings import CibSettings
 from pcmklog.state.reactions.unusual import list_unusual_settings
-from pcmklog.state.resources.tables import NO_SERVICES, list_outages
+from pcmklog.state.resources.tables import NO_SERVICES, list_outages, list_runs
 from pcmklog.state.resources.transitions import Transition, list_transitions
 from pcmklog.store import Store, once
 
@@ -40,6 +40,7 @@ if TYPE_CHECKING:
 MAX_PLANS, MAX_ACTIONS, MAX_OBSERVED = 8, 30, 60
 """Of one time range, so many transitions with actions are examined, so many actions of each, and so many signs."""
 MIN_STAY_S = 30.0  # for which a service is down before it is asked why it stays so
+MOVE_S = 1800.0  # in which the stop of a planned move begins
 COMMAND_S = 90 * 86400.0  # in which a command that names an option is sought
 
 
@@ -54,6 +55,14 @@ def list_decisions(store: Store, since: float, until: float, *, latest_first: bo
         distinct.setdefault(_identify(each), each)
     dated = (add_origins(store, each) for each in sorted(distinct.values(), key=lambda each: each.reaction.ts))
     return [each for each in dated if each.settings]
+
+
+def is_aborted_move(store: Store, reaction: Reaction) -> bool:
+    """Return whether a resource that was to move has run on where it was, as far as the logs show."""
+    if reaction.kind != "move":
+        return False
+    own = (run for run in list_runs(store) if (run.resource, run.node) == (reaction.resource, reaction.node))
+    return any(run.covers(reaction.ts) and run.covers(reaction.ts + MOVE_S) for run in own)
 
 
 def find_unusual_settings(store: Store, at: float | None, resources: Collection[str] | None = None) -> Decision | None:

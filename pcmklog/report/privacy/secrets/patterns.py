@@ -339,7 +339,9 @@ WAYS = (
     make_secret_pattern("<name>", rf"""{NAMES}[\w-]{{0,20}}\s+(?!\\*["'`]\s)""", QUOTED + "(?P<bare>)"),
     make_secret_pattern(
         "<name> token",
-        r"\b(?:password|passwd|passphrase|secret|token)\s+(?:(?:for|of)\s+(?:\w+\s+)?\S+\s+)?"
+        r"\b(?:password|passwd|passphrase|secret|token)"
+        r"(?!(?<=totem\.token) (?:is|was|to) \d{1,6}[,.;]?(?!\S))"  # Corosync's timeout
+        r"\s+(?:(?:for|of)\s+(?:\w+\s+)?\S+\s+)?"
         rf"(?:is|was|to|(?:set|changed)\s+to)\s+(?!{PARTICIPLE})",
         exempt=is_prose_word,
     ),
