@@ -294,16 +294,28 @@ def whois(paths: Sequence[Path], name: str, **options: Unpack[Options]) -> list[
     from pcmklog.query.whois import build_incident_profile, write_incident_plan
     from pcmklog.query.whois import find_profiles as known
 
-    needs_incidents = re.fullmatch(r"[fF]\d+", name) or names_incident(name)
+    needs_incidents = re.fullmatch(r"[fFsS]\d+", name) or names_incident(name)
     whole = examine(paths, **options) if needs_incidents else None
     done = whole or _open_or_examine(paths, options)
     with closing(done.store):
         if whole and means_incident(whole.store, whole.incidents, name):
             found = [build_incident_profile(whole, name)]
         else:
-            found = known(done.store, done.findings, name, write_incident_plan(whole, name) if whole else "")
+            plan = write_incident_plan(whole, name) if whole else ""
+            found = known(done.store, done.findings, name, plan, _find_sequence_profiles(whole, name) if whole else ())
         clean = _redactor_for(done, options)
         return clean(found) if clean else found
+
+
+def _find_sequence_profiles(done: Examined, name: str) -> list[Profile]:
+    """Return the profile of the startup or shutdown with this id; only the report knows all that went wrong in it."""
+    if all(f"s{row.id}" != name.lower() for row in done.store.table("sequence")):
+        return []
+    from pcmklog import pipeline
+    from pcmklog.query.sequences.profile import build_sequence_profile
+
+    report, _ = pipeline.assemble_in_steps(done, None, stories=False, every_file=False)
+    return [build_sequence_profile(done, report, name)]
 
 
 def check(paths: Sequence[Path], **options: Unpack[Options]) -> dict[str, Any]:

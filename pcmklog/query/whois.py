@@ -102,28 +102,29 @@ def build_incident_profile(done: Examined, name: str) -> Profile:
         report = explain_incidents(done.store, ordered, done.findings, done.parts, 1)[0]
         facts = {
             "What": write_incident(report, write_headline(report), 1, None, is_alone=True)["title"]["text"],
-            "Began": _when(incident.began, zone),
-            "Recovered": "not in these logs" if incident.recovered is None else _when(incident.recovered, zone),
+            "Began": format_time(incident.began, zone),
+            "Recovered": "not in these logs" if incident.recovered is None else format_time(incident.recovered, zone),
             "Nodes": ", ".join(incident.nodes),
             "Next": print_steps(report.actions),
             "More": f"pcmklog analyze BUNDLE {incident.id}",
         }
     outages = [ProfileEntry(row.began, f"{row.resource}: {_outage(row, zone)}") for row in incident.outages]
     chapters = {"Unavailable": outages} if outages else {}
-    chapters |= _findings(finding for finding in done.findings if finding.id in incident.findings)
+    chapters |= build_findings_chapter(finding for finding in done.findings if finding.id in incident.findings)
     return Profile(incident.id, f"an incident, {incident.severity}", _told(facts), chapters, zone=zone)
 
 
-def find_profiles(store: Store, findings: Sequence[Finding], name: str, plan: str = "") -> list[Profile]:
-    """Return the profile of everything with this name; raise PcmklogError, with similar names, if there is none."""
+def find_profiles(
+    store: Store, findings: Sequence[Finding], name: str, plan: str = "", others: Sequence[Profile] = ()
+) -> list[Profile]:
+    """Return the profiles of this name, with `others`; raise PcmklogError, with similar names, if there is none."""
     nodes = store.rows(NODES)
     found = [_node(store, findings, node, name) for node in nodes if name.lower() in _names(node)]
     if name.isdecimal() and len(name) <= MAX_PID_DIGITS:
         found += [_process(findings, row, store) for row in store.rows(PROCESSES, int(name))]
     found += [_resource(store, findings, row) for row in store.rows("from service where resource = ?", name)]
     found += [_finding(store, findings, one, plan) for one in findings if one.id == name.lower()]
-    if re.fullmatch(r"[sS]\d+", name):
-        found += [_sequence(store, findings, row) for row in store.table("sequence") if f"s{row.id}" == name.lower()]
+    found += others
     if found:
         return [replace(profile, zone=store.zone) for profile in found]
     lines = find_first_and_last(store, _pattern([name])) if name.strip() else None
@@ -153,7 +154,7 @@ def _node(store: Store, findings: Sequence[Finding], node: Row, asked: str) -> P
         "Cluster": node.cluster,
         "Software": ", ".join(f"{name} {release}" for name, release in releases.items() if release),
         "Stack": node.stack,
-        "Logs": f"{_when(node.first_ts, store.zone)} to {_when(node.last_ts, store.zone)}"
+        "Logs": f"{format_time(node.first_ts, store.zone)} to {format_time(node.last_ts, store.zone)}"
         if node.has_logs
         else "none in the bundle",
         "Runs in the end": ", ".join(running),
@@ -190,7 +191,7 @@ def _node(store: Store, findings: Sequence[Finding], node: Row, asked: str) -> P
     of_it = [one for one in findings if node.name in (one.node, *one.nodes)]
     names = [each for each in (node.name, *(node.aliases or ()), *(node.addresses or ())) if each]
     what = "a node" if asked.lower() == node.name.lower() else f"a node; {asked} is its {_kind(node, asked)}"
-    return _profile(store, node.name, what, facts, chapters | _findings(of_it), names)
+    return _profile(store, node.name, what, facts, chapters | build_findings_chapter(of_it), names)
 
 
 def _kind(node: Row, asked: str) -> str:
@@ -207,29 +208,20 @@ def _finding(store: Store, findings: Sequence[Finding], one: Finding, plan: str)
         ts = one.at if isinstance(proof, Line) else store.event(proof).ts
         lines += [ProfileEntry(ts, f"{line.file}:{line.line}: {line.text.strip()}") for line in said]
     chapters = {
-        "Caused by": _findings(each for each in findings if each.id in one.caused_by).get(FINDINGS, []),
-        "Led to": _findings(each for each in findings if one.id in each.caused_by).get(FINDINGS, []),
+        "Caused by": build_findings_chapter(each for each in findings if each.id in one.caused_by).get(FINDINGS, []),
+        "Led to": build_findings_chapter(each for each in findings if one.id in each.caused_by).get(FINDINGS, []),
         "Log lines": lines,
     }
     told = {head: moments for head, moments in chapters.items() if moments}
     return Profile(one.id, f"a finding, {one.severity} {one.code}", _told(facts), told)
 
 
-def _sequence(store: Store, findings: Sequence[Finding], row: Row) -> Profile:
-    from pcmklog.query.sequences.profile import summarize_sequence  # noqa: PLC0415 - only this name needs it
-
-    facts, steps, own = summarize_sequence(store, findings, f"s{row.id}")
-    chapters = {"Steps": [*map(ProfileEntry._make, steps)]} if steps else {}
-    facts = {"Began": _when(row.began, store.zone)} | _told(facts)
-    return Profile(f"s{row.id}", f"a {row.kind} of {row.node}", facts, chapters | _findings(own))
-
-
 def _process(findings: Sequence[Finding], row: Row, store: Store) -> Profile:
     facts = {
         "Version": row.version,
         "Started by": f"{row.parent_daemon}[{row.parent_pid}]" if row.parent_pid else "",
-        "Started": _when(row.began, store.zone) if row.began else "before the logs begin",
-        "Ended": f"{_when(row.ended, store.zone)}, {row.how}" if row.ended else f"{row.how} when the logs end",
+        "Started": format_time(row.began, store.zone) if row.began else "before the logs begin",
+        "Ended": f"{format_time(row.ended, store.zone)}, {row.how}" if row.ended else f"{row.how} when the logs end",
         "Exit status": "" if row.status is None else str(row.status),
         "Signal": "" if row.signal is None else str(row.signal),
         "Its processes": ", ".join(row.children or ()),
@@ -239,7 +231,7 @@ def _process(findings: Sequence[Finding], row: Row, store: Store) -> Profile:
     ]
     lines = find_first_and_last(store, re.compile(rb"\[%d\]" % row.pid), [row.node])
     name = f"{row.daemon}[{row.pid}]"
-    return Profile(name, f"a process on {row.node}", _told(facts), _findings(of_it), *(lines or ()))
+    return Profile(name, f"a process on {row.node}", _told(facts), build_findings_chapter(of_it), *(lines or ()))
 
 
 def _resource(store: Store, findings: Sequence[Finding], row: Row) -> Profile:
@@ -287,7 +279,8 @@ def _told(facts: dict[str, Any]) -> dict[str, str]:
     return {name: str(value) for name, value in facts.items() if value}
 
 
-def _findings(found: Iterable[Finding]) -> dict[str, list[ProfileEntry]]:
+def build_findings_chapter(found: Iterable[Finding]) -> dict[str, list[ProfileEntry]]:
+    """Return the chapter that lists some findings, if there are any."""
     ordered = sorted(found, key=lambda one: int(one.id[1:]))
     told = [ProfileEntry(one.at, f"{one.id} {one.severity} {one.code}: {one.title}") for one in ordered]
     return {FINDINGS: told} if told else {}
@@ -306,7 +299,7 @@ def _about(store: Store, findings: Iterable[Finding], name: str) -> dict[str, li
         messages += [line.text for line in chain.from_iterable(lines)]
         return any(pattern.search(text.encode("utf-8", "replace")) for text in messages)
 
-    return _findings(filter(is_about, findings))
+    return build_findings_chapter(filter(is_about, findings))
 
 
 def _pattern(names: Iterable[str]) -> re.Pattern[bytes]:
@@ -335,5 +328,6 @@ def _outage(row: Row, zone: Zone) -> str:
     return f"down{where} ({row.cause}) {length}; {f'up on {row.target}' if row.target else otherwise}"
 
 
-def _when(ts: float | None, zone: Zone) -> str:
+def format_time(ts: float | None, zone: Zone) -> str:
+    """Return the date and time in a zone."""
     return "an unknown time" if ts is None else local(ts, zone).strftime("%Y-%m-%d %H:%M:%S")

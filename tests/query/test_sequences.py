@@ -7,13 +7,14 @@ import re
 import pytest
 
 from pcmklog import compare, pipeline
+from pcmklog.analyze import whois
 from pcmklog.cli.serve.tools import Tools
 from pcmklog.model import PcmklogError
 from pcmklog.query.sequences.answer import ask_sequences
+from pcmklog.query.sequences.profile import build_sequence_profile
 from pcmklog.query.sequences.requests import is_aimed_at
 from pcmklog.query.sequences.views import render_sequences
 from pcmklog.query.timeline import Wanted
-from pcmklog.query.whois import find_profiles
 from pcmklog.report.sequences.comparison import compare_with_good
 from pcmklog.report.sequences.listing import list_sequence_entries
 from pcmklog.report.text import summary
@@ -101,7 +102,7 @@ def test_a_crash_and_its_fencing_are_one_missing_shutdown():
 @pytest.mark.slow
 def test_all_views_agree(done):
     words, tools = "not within 89 s", Tools(done, {})
-    assert words in find_profiles(done.store, done.findings, "s3")[0].facts["Outcome"]
+    assert words in build_sequence_profile(done, sample_report(MIXED), "s3").facts["Outcome"]
     assert words in compare.render(compare.sequences(sample_report(MIXED), "s3", "s1"), "text")
     assert words in "".join(tools.sequences(name="s3"))
     first = json.loads(next(iter(tools.sequences("node2"))))
@@ -150,3 +151,7 @@ def test_a_startup_that_the_summary_marks_has_its_finding_and_its_line():
     assert answer["sequence"]["is_faulty"]
     assert [row["code"] for row in answer["findings"]] == ["RSC802"]
     assert "api" in answer["divergence"]["text"]
+    (profile,) = whois([path], "s6")
+    assert "api" in profile.facts["Diverged at"]
+    assert "RSC802" in profile.chapters["Findings"][0].text
+    assert any(step.text.startswith("✗ start of api") for step in profile.chapters["Steps"])

@@ -67,6 +67,12 @@ def ask_sequences(done: Examined, report: Report, name: str | None, wanted: Want
     return head | {"sequences": add_origins(done.store, entries)}
 
 
+def describe_sequence(done: Examined, report: Report, name: str) -> dict[str, Any]:
+    """Return the steps of the sequence with this id, also if a node has that name."""
+    row = next(row for row in list_sequences(done.store) if f"s{row.id}" == name.lower())
+    return _describe_sequence(done, report, row, list_sequence_entries(list_timed_sequences(report), report))
+
+
 def _add_incident(wanted: Wanted | None, name: str) -> Wanted:
     from pcmklog.query import timeline  # noqa: PLC0415 - only a time range needs it
 

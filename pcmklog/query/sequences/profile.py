@@ -1,42 +1,41 @@
-"""What `pcmklog whois` says of a startup or shutdown; it needs no diagnosis, and so no whole report."""
+"""What `pcmklog whois` says of a startup or shutdown: the short form of the answer of `pcmklog sequences`."""
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-from typing import cast
+from datetime import datetime
 
-from pcmklog.incidents.findings.evidence import build_finding_rows
-from pcmklog.model import Finding
-from pcmklog.query.sequences.answer import add_origins
-from pcmklog.query.sequences.views import describe_outcome, describe_software
-from pcmklog.report.data.sequences import build_sequence_rows
-from pcmklog.report.facts import Report
-from pcmklog.report.sequences.comparison import compare_with_good
-from pcmklog.report.sequences.faults import load_fault_models
-from pcmklog.report.sequences.listing import build_sequence_entry
+from pcmklog.query.examined import Examined
+from pcmklog.query.sequences.answer import describe_sequence
+from pcmklog.query.sequences.views import MARKS, describe_divergence, describe_outcome, describe_software
+from pcmklog.query.whois import Profile, ProfileEntry, build_findings_chapter, format_time
+from pcmklog.report.facts import Report, Row
 from pcmklog.report.sequences.timing import format_seconds
-from pcmklog.store import Store
 
 
-def summarize_sequence(
-    store: Store, findings: Sequence[Finding], name: str
-) -> tuple[dict[str, str], list[tuple[float, str]], list[Finding]]:
-    """Return the facts of the sequence with this id, its logged steps with their times, and its findings."""
-    marking = [finding for finding in findings if finding.code in load_fault_models()]
-    report = {"sequences": build_sequence_rows(store), "findings": build_finding_rows(store, marking, [])}
-    table = compare_with_good(cast("Report", report), name, None)
-    assert table
-    (entry,) = add_origins(store, [build_sequence_entry(table.walks[0])])
+def build_sequence_profile(done: Examined, report: Report, name: str) -> Profile:
+    """Return the facts of the sequence with this id, its logged steps, and its findings."""
+    answer, zone = describe_sequence(done, report, name), done.store.zone
+    entry = answer["sequence"]
     facts = {
+        "Began": format_time(_parse_time(entry["began"]), zone),
         "Outcome": describe_outcome(entry),
         "Took": format_seconds(entry["seconds"]),
         "Software": describe_software(entry),
-        "Asked by": entry["asked_by"] or "",
-        "More": f"pcmklog sequences BUNDLE {name}",
+        "Asked by": entry["asked_by"],
+        "Diverged at": describe_divergence(answer),
+        "More": f"pcmklog sequences BUNDLE {entry['id']}",
     }
-    steps = [
-        (cell.at / 1000, step if cell.mood == "ok" else f"{step}: {cell.words}")
-        for step, (cell,) in table.rows
-        if cell.at is not None
-    ]
-    return facts, steps, [finding for finding in marking if finding.id in entry["findings"]]
+    steps = [_describe_step(step) for step in answer["steps"] if step["at"]]
+    chapters = {"Steps": steps} if steps else {}
+    chapters |= build_findings_chapter(finding for finding in done.findings if finding.id in entry["findings"])
+    known = {label: text for label, text in facts.items() if text}
+    return Profile(entry["id"], f"a {entry['kind']} of {entry['node']}", known, chapters, zone=zone)
+
+
+def _describe_step(step: Row) -> ProfileEntry:
+    text = ": ".join(filter(None, (step["step"], step["remark"])))
+    return ProfileEntry(_parse_time(step["at"]), f"{MARKS['wrong']} {text}" if step["state"] == "wrong" else text)
+
+
+def _parse_time(text: str | None) -> float | None:
+    return datetime.fromisoformat(text).timestamp() if text else None

@@ -142,8 +142,14 @@ def _list_facts(answer: Row) -> Iterator[str]:
     else:
         yield f"Compared with: nothing; these logs have no other {own['kind']} that went well"
     yield from (f"Finding: {row['title']} [{row['id']} {row['code']}]" for row in answer["findings"])
-    if line := answer["divergence"]:
-        yield f"Diverged at: {format_message(line['text'])} ({facts.format_location(line)})"
+    if line := describe_divergence(answer):
+        yield f"Diverged at: {line}"
+
+
+def describe_divergence(answer: Row) -> str:
+    """Return the line at which a sequence diverged, with its place."""
+    line = answer["divergence"]
+    return f"{format_message(line['text'])} ({facts.format_location(line)})" if line else ""
 
 
 def _tabulate_steps(answer: Row) -> list[Cells]:
