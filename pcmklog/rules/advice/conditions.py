@@ -8,6 +8,8 @@ from collections.abc import Callable, Collection, Iterable, Mapping
 from pcmklog.model import Goal
 from pcmklog.rules.advice.companions import QDEVICE
 from pcmklog.rules.advice.final_state import FinalState
+from pcmklog.rules.advice.runbook import MISSING_DAEMONS, PACEMAKER_RESTARTED, WITHOUT_CIB
+from pcmklog.rules.advice.table import load_commands
 from pcmklog.state.nodes.roster import WITH_COROSYNC, WITHOUT_COROSYNC
 from pcmklog.state.placement import consequences
 from pcmklog.state.placement.needs import collect_reachable, map_successors
@@ -129,6 +131,23 @@ def _list_late(goal: Goal, state: FinalState) -> Collection[str]:
     return _list_lost(state) if state.running else goal.nodes
 
 
+def _list_moving(goal: Goal, state: FinalState) -> Collection[str]:
+    if state.placement is None:
+        return ()
+    places = state.find_places().items()
+    hosts = {name: {*(place.promoted or place.nodes)} for name, place in places if place.state == "running"}
+    return consequences.list_disturbed(state.placement, goal.nodes, goal.get("resource"), hosts)
+
+
+def needs_respawn(goal: Goal, state: FinalState) -> bool:
+    """Return whether a restart of Pacemaker on one node could hang, and a new pacemakerd would bring its daemons up."""
+    if goal.name != PACEMAKER_RESTARTED or goal.form == WITHOUT_CIB or len(goal.nodes) != 1:
+        return False
+    if goal.node not in state.without_attrd or goal.node not in state.given_up:
+        return False
+    return bool(state.get_environment(goal.node).satisfies(load_commands()["replace-pacemakerd"].default.when))
+
+
 CHECKS: Mapping[str, Callable[[Goal, FinalState], bool]] = {
     "always": lambda _goal, _state: True,
     "is-out": lambda goal, state: _are_all(goal, state, *WITHOUT_COROSYNC),
@@ -145,7 +164,7 @@ CHECKS: Mapping[str, Callable[[Goal, FinalState], bool]] = {
     "lost-nodes-are-down": _are_lost_nodes_down,
     "is-cut-off": _is_cut_off,
     "runs-no-stray": lambda goal, state: all(stray.node not in goal.nodes for stray in state.list_strays()),
-    "has-attrd": lambda goal, state: {*goal.nodes}.isdisjoint(state.without_attrd),
+    "has-attrd": lambda goal, state: {*goal.nodes}.isdisjoint(state.without_attrd) or needs_respawn(goal, state),
     "others-keep-quorum": _do_others_keep_quorum,
     "services-can-move": _can_services_move,
     "would-rejoin": lambda goal, state: _is_cut_off(goal, state) or _has_fitting_files(goal, state),
@@ -161,9 +180,7 @@ CHECKS: Mapping[str, Callable[[Goal, FinalState], bool]] = {
     "unit-serves-no-resource": lambda goal, state: _is_unit_free(goal, state, goal.nodes),
 }
 ANNOUNCEMENTS: Mapping[str, Callable[[Goal, FinalState], Iterable[str]]] = {
-    "moves": lambda goal, state: (
-        consequences.list_disturbed(state.placement, goal.nodes, goal.get("resource")) if state.placement else ()
-    ),
+    "moves": _list_moving,
     "stops": lambda goal, state: (
         consequences.list_displaced(state.placement, goal.get("resource")) if state.placement else ()
     ),
@@ -176,7 +193,9 @@ ANNOUNCEMENTS: Mapping[str, Callable[[Goal, FinalState], Iterable[str]]] = {
     "lone-start": lambda goal, state: goal.nodes if _can_act_alone(goal, state) else (),
     "startup-fencing": _list_unseen,
     "late-fencing": _list_late,
-    "unclean-stop": lambda goal, state: goal.nodes if state.environment.may_fence else (),
+    "unclean-stop": lambda goal, state: (
+        goal.nodes if state.environment.may_fence and goal.form != MISSING_DAEMONS else ()
+    ),
     "second-copies": lambda _, state: () if state.environment.may_fence else _list_lost(state),
     "fencing": lambda _, state: _list_lost(state),
 }

@@ -5,13 +5,15 @@ from __future__ import annotations
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property
+from math import inf
 from typing import TYPE_CHECKING
 
-from pcmklog.model import Finding
+from pcmklog.model import Event, Finding
 from pcmklog.parsers.software.facts import find_software
 from pcmklog.rules.advice.environment import Environment, detect_environment
 from pcmklog.state.config.corosync import CorosyncConfig, read_corosync_configs
 from pcmklog.state.hazards import Hazard, list_hazards, list_hazards_in_cib, list_unseen, list_unsettled_settings
+from pcmklog.state.nodes.away import find_last_run
 from pcmklog.state.nodes.presence import find_lasting_start, find_node_states
 from pcmklog.state.nodes.roster import (
     WITH_COROSYNC,
@@ -24,8 +26,9 @@ from pcmklog.state.nodes.roster import (
 from pcmklog.state.placement.consequences import list_taken
 from pcmklog.state.placement.needs import map_tied
 from pcmklog.state.resources.outside.strays import Stray, list_strays
-from pcmklog.state.resources.places import find_places, read_service_history
+from pcmklog.state.resources.places import Place, find_places, read_service_history
 from pcmklog.state.resources.untried import list_untried
+from pcmklog.state.sequences.daemon_run import MCP
 from pcmklog.state.status.status_facts import list_status_facts
 from pcmklog.store import Store, once
 
@@ -57,6 +60,8 @@ class FinalState:
     find_environment: Callable[[str], Environment] | None = None  # of one node
     list_strays: Callable[[], Iterable[Stray]] = tuple  # the services that run outside the cluster
     without_attrd: Collection[str | None] = ()  # the nodes on which that daemon has failed
+    given_up: Collection[str] = ()  # the nodes whose pacemakerd runs on, and no longer respawns some daemon
+    find_places: Callable[[], Mapping[str, Place]] = dict  # where the resources run
 
     @property
     def running(self) -> list[str]:
@@ -121,7 +126,17 @@ def read_final_state(store: Store) -> FinalState:
         started,
         lambda node: detect_environment(store, Finding(node, "")),
         lambda: list_strays(store, find_places(store)),
+        given_up={event.node for event in store.events("child.respawn_limit") if _is_of_lasting_run(store, event)},
+        find_places=lambda: find_places(store),
     )
+
+
+def _is_of_lasting_run(store: Store, event: Event) -> bool:
+    """Return whether the pacemakerd that logged a line still runs, and was not asked to stop."""
+    run = find_last_run(store, event.node, MCP, inf)
+    if run is None or run.how != "running" or run.stopping is not None or event.ts is None:
+        return False
+    return run.began is None or run.began <= event.ts
 
 
 def _list_unfencers(store: Store) -> set[str]:

@@ -7,13 +7,23 @@ from dataclasses import replace
 from typing import NamedTuple
 
 from pcmklog.model import AdviceStep, Goal
-from pcmklog.rules.advice.conditions import ANNOUNCEMENTS, CHECKS
+from pcmklog.rules.advice.conditions import ANNOUNCEMENTS, CHECKS, needs_respawn
 from pcmklog.rules.advice.environment import Environment
 from pcmklog.rules.advice.final_state import FinalState
 from pcmklog.rules.advice.guard import continue_sentence
 from pcmklog.rules.advice.hazard_steps import load_words, render_template
-from pcmklog.rules.advice.render import fill_text, list_values
-from pcmklog.rules.advice.runbook import FAILURE_CLEARED, NODE_RUNS, STARTS, UNIT_STOPPED, WITH_STOPS, load_runbooks
+from pcmklog.rules.advice.render import REFERENCE, fill_text, list_values, parse_reference
+from pcmklog.rules.advice.runbook import (
+    FAILURE_CLEARED,
+    MISSING_DAEMONS,
+    NODE_RUNS,
+    STARTS,
+    UNIT_STOPPED,
+    WITH_STOPS,
+    WITHOUT_CIB,
+    load_runbooks,
+)
+from pcmklog.rules.advice.table import FAILED_STOP, load_commands
 from pcmklog.state.hazards import Hazard
 from pcmklog.state.nodes.roster import WITHOUT_COROSYNC
 from pcmklog.words import list_first, listing
@@ -62,7 +72,7 @@ def fit_goal(goal: Goal, state: FinalState) -> Goal:
 def merge_goals(goals: Iterable[Goal]) -> list[Goal]:
     """Return each goal once, in the order of the runbooks; nodes start together, and one cleanup does for all."""
     merged: dict[object, Goal] = {}
-    for goal in sorted(goals, key=lambda goal: load_runbooks()[goal.name].rank):
+    for goal in sorted(goals, key=lambda goal: (load_runbooks()[goal.name].rank, goal.form != WITHOUT_CIB)):
         if goal.name in STARTS:
             taken = {node for other in merged.values() if other.name in STARTS for node in other.nodes}
             if taken and taken.issuperset(goal.nodes):
@@ -100,6 +110,8 @@ class Recovery:
             goal = goal._replace(nodes=tuple(sorted({*state.nodes, *goal.nodes})))
         hazards = [hazard for hazard in state.hazards if is_withheld_by(hazard, goal, state)]
         reason = self._find_unmet(goal) or ("" if hazards else self._find_objection(goal))
+        if not (hazards or reason) and needs_respawn(goal, state):
+            goal = goal._replace(form=MISSING_DAEMONS)
         off = goal._replace(nodes=tuple(node for node in goal.nodes if state.nodes.get(node) == "down" and book.power))
         notes = "" if hazards or reason else " ".join(self._list_notes(goal))
         steps = [] if hazards or reason else [*self._write_steps(goal, notes, is_first=not off.nodes)]
@@ -163,10 +175,16 @@ class Recovery:
         for name in load_runbooks()[goal.name].announces:
             if names := sorted(ANNOUNCEMENTS[name](goal, self.state)):
                 yield load_words()["announcement"][name].replace("<names>", list_first(names, MAX_NAMED))
-                if name in WITH_STOPS:
+                if name in WITH_STOPS and not _warns_of_failed_stop(goal):
                     yield load_words()["caution"]["stop-fences" if self.state.environment.may_fence else "stop-blocks"]
         if not self._given and (unseen := self._list_unseen(goal)):
             yield name_hazards(load_words()["withheld"]["unseen-note"], unseen, "or")
+
+
+def _warns_of_failed_stop(goal: Goal) -> bool:
+    """Return whether a command of a runbook says by itself what a failed stop costs."""
+    references = map(parse_reference, REFERENCE.findall(load_runbooks()[goal.name].form[goal.form]["step"]))
+    return any(FAILED_STOP in load_commands()[reference.name].default.consequence for reference in references)
 
 
 def _render(template: str, goal: Goal, notes: str, environment: Environment) -> list[AdviceStep]:

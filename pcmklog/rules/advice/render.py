@@ -51,7 +51,7 @@ from pcmklog.rules.advice.guard import (
 )
 from pcmklog.rules.advice.runbook import load_runbooks
 from pcmklog.rules.advice.signs import list_signs
-from pcmklog.rules.advice.table import Choice, Spelling, find_by_spelling, load_commands
+from pcmklog.rules.advice.table import FAILED_STOP, Choice, Spelling, find_by_spelling, load_commands
 from pcmklog.state.nodes.stacks import CMAN, PLUGIN, SYSV
 from pcmklog.words import COMMAND, STEP, laid_out, listing
 
@@ -475,7 +475,7 @@ class _Renderer:
         outcome = (
             "the node can be fenced" if self.environment.may_fence else "that resource is blocked (fencing is off)"
         )
-        consequence = spelling.consequence.replace("<failed stop>", f"if a stop fails, {outcome}")
+        consequence = spelling.consequence.replace(FAILED_STOP, f"if a stop fails, {outcome}")
         return self._fill_text(f"{word} this {consequence}. Do it only if {spelling.precondition}.", lookup)
 
     def _add_literal(self, step: _Step, code: str, indent: str) -> None:

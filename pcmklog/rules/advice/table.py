@@ -39,6 +39,7 @@ from typing import Any, NamedTuple
 from pcmklog import packaged
 from pcmklog.rules.advice.environment import Conditions, Environment
 
+FAILED_STOP = "<failed stop>"
 PACKAGE = "pcmklog.rules.advice.commands"
 EFFECTS = ("reads", "changes", "interrupts", "loses-data")
 LOGS = ("system", "kernel", "cluster", "detail", "service")  # the last is the failed service's own; no command reads it

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterator, Mapping
 from functools import lru_cache
 from typing import TYPE_CHECKING
 
@@ -91,12 +91,20 @@ def _list_stopped_if_managed(cib: Cib) -> tuple[str, ...]:
     )
 
 
-def list_disturbed(placement: Placement, nodes: Collection[str], resource: str = "") -> set[str]:
-    """Return the running services that may move or restart once some nodes, or all, may run a resource, or any."""
+def list_disturbed(
+    placement: Placement, nodes: Collection[str], resource: str, last_hosts: Mapping[str, set[str]]
+) -> set[str]:
+    """Return the running services that may move or restart once some nodes, or all, may run a resource, or any.
+
+    An input of the scheduler lacks the result of its own transition, so the `last_hosts` of the logs come first.
+    """
     cib, hosts = placement.cib, _map_hosts(placement)
+    for name in last_hosts.keys() & placement.resources.keys() & cib.resources.keys():
+        if (known := last_hosts[name] & placement.nodes.keys()) and not cib.resources[name].is_fence_device:
+            hosts[name] = known
     units, tied = {*cib.units(resource)} & cib.resources.keys(), map_tied(cib)
     within = tied[min(units)] if units else hosts.keys()
-    found = {name for name in _list_drawn(placement, nodes or placement.nodes) if name in within}
+    found = {name for name in _list_drawn(placement, nodes or placement.nodes, hosts) if name in within}
     for name, primaries in map_primaries(cib).items():  # what runs goes with what is placed anew, in both directions
         for pair in ({name, primary} for primary in primaries):
             waiting, is_group = pair - hosts.keys(), len({_name_service(cib, own) for own in pair}) == 1
@@ -138,13 +146,13 @@ def _name_service(cib: Cib, resource: str) -> str:
     return [*cib.ancestors(cib.resources[resource])][-1].id if resource in cib.resources else resource
 
 
-def _list_drawn(placement: Placement, nodes: Collection[str]) -> Iterator[str]:
+def _list_drawn(placement: Placement, nodes: Collection[str], running: Mapping[str, set[str]]) -> Iterator[str]:
     """Yield the resources that prefer one of some nodes by more than their stickiness, or have none."""
     cib = placement.cib
     scores: Counter[tuple[str, str]] = Counter()
     for location in (location for location in cib.locations if location.resource in cib.resources):
         scores.update({(_name_service(cib, location.resource), node): n for node, n in location.scores.items()})
-    for name, hosts in _map_hosts(placement).items():
+    for name, hosts in running.items():
         resource, service = cib.resources[name], _name_service(cib, name)
         if resource.is_cloned and not placement.resources[name].promoted_on:
             continue

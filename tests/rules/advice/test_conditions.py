@@ -6,10 +6,12 @@ import pytest
 
 from pcmklog.model import Goal
 from pcmklog.rules.advice.conditions import ANNOUNCEMENTS
+from pcmklog.rules.advice.environment import stack_environment
 from pcmklog.rules.advice.final_state import read_cib_state
-from pcmklog.rules.advice.recovery import Recovery
+from pcmklog.rules.advice.recovery import Recovery, merge_goals
 from pcmklog.state.hazards import Hazard
 from pcmklog.state.resources.outside.strays import Stray
+from pcmklog.state.resources.places import Place
 from tests.state.placement.cibs import DOWN, history, node, place, primitive, wrap
 
 DB, IP = primitive("db", "resource-stickiness=100"), primitive("ip")
@@ -59,3 +61,38 @@ def test_a_hazard_of_one_resource_reaches_only_those_that_are_tied_to_it(resourc
 def test_the_return_of_a_node_names_the_running_services_that_it_may_hit(kind, resources, constraints, names):
     state = make_state(resources, constraints, ON_A + node("b", state=DOWN))
     assert {*ANNOUNCEMENTS[kind](Goal("node-runs", ("b",)), state)} == names
+
+
+def test_a_move_back_is_announced_although_the_last_cib_precedes_the_move_away():
+    state, goal = make_state(primitive("db")), Goal("node-runs", ("a",))
+    assert not ANNOUNCEMENTS["moves"](goal, state)
+    moved = replace(state, find_places=lambda: {"db": Place("running", ("b",))})
+    assert ANNOUNCEMENTS["moves"](goal, moved) == {"db"}
+
+
+@pytest.mark.parametrize(
+    ("release", "without_attrd", "given_up", "commands"),
+    [
+        ((3, 0, 0), "a", "a", ["replace-pacemakerd"]),
+        ((2, 1, 5), "a", "a", ["replace-pacemakerd"]),
+        ((2, 0, 5), "a", "a", []),
+        ((3, 0, 0), "a", "", []),
+        ((3, 0, 0), "", "a", ["restart-pacemaker"]),
+    ],
+)
+def test_pacemakerd_is_replaced_only_where_that_was_played(release, without_attrd, given_up, commands):
+    environment = replace(stack_environment("corosync"), releases={"pacemaker": (release, release)})
+    state = replace(make_state(), environment=environment, without_attrd={*without_attrd}, given_up={*given_up})
+    steps = Recovery(state).rule_on(Goal("pacemaker-restarted", ("a",))).steps
+    assert [name for step in steps for name in step.commands] == commands
+
+
+def test_a_restart_says_once_what_a_failed_stop_costs():
+    (step,) = Recovery(make_state(primitive("db"))).rule_on(Goal("pacemaker-restarted", ("b",))).steps
+    assert "move or restart db" in step.text
+    assert step.text.count("failed stop") + step.text.count("stop fails") == 1
+
+
+def test_a_restart_without_the_cib_does_for_a_plain_one():
+    plain, thorough = (Goal("pacemaker-restarted", ("a",), form) for form in ("default", "without-cib"))
+    assert merge_goals([plain, thorough]) == merge_goals([thorough, plain]) == [thorough]

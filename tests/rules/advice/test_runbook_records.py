@@ -16,6 +16,7 @@ from tools.lab.runbooks.record import FAILED, RECORDS, describe_runbook, list_un
 from tools.lab.runbooks.scenes import load_scenes
 from tools.steps import list_powered
 
+BOOK = {"commands": {"default": 1}, "follows": {"first": 1}}
 GOOD = Outcome(typed=[Typed("beta", "systemctl start pacemaker")], acknowledged=200)
 RESTART = Typed("beta", "systemctl restart pacemaker", has_caution=True)
 
@@ -50,9 +51,20 @@ def test_only_a_passed_play_of_the_same_kind_counts(change):
     assert len(unplayed) == len([*book.form, *book.admits, *book.follows, book.power])
 
 
-@pytest.mark.parametrize(("change", "kept"), [({}, ["a", "b"]), ({"runbook": 2}, ["b"]), ({"releases": 2}, ["b"])])
+@pytest.mark.parametrize(
+    ("change", "kept"),
+    [
+        ({}, ["a", "b"]),
+        ({"releases": 2}, ["b"]),
+        ({"runbook": BOOK | {"stops": True}}, ["b"]),
+        ({"runbook": BOOK | {"commands": {"default": 2}}}, ["b"]),
+        ({"runbook": BOOK | {"follows": {"first": 2}}}, ["b"]),
+        ({"runbook": {"commands": {"default": 1, "new": 2}, "follows": {"first": 1, "new": 2}}}, ["a", "b"]),
+    ],
+)
 def test_older_plays_stay_only_with_the_same_runbook_and_releases(change, kept):
-    old = {"releases": 1, "runbook": 1, "plays": {"a": {}, "removed": {}}}
+    play = {"form": "default", "after": "first"}
+    old = {"releases": 1, "runbook": BOOK, "plays": {"a": play, "removed": play}}
     assert [*merge_records(old, old | change | {"plays": {"b": {}}}, ["a", "b"])["plays"]] == kept
 
 

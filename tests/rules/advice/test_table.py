@@ -70,7 +70,7 @@ def test_no_log_is_asked_for_the_current_boot_only():
 @pytest.mark.slow
 def test_every_entry_is_used():
     text = "\n".join(path.read_text("utf-8") for path in SOURCES)
-    for_users_rules = {"read-bundle", "probe-resources", "restart-plugin-v1", "stop-pacemaker"}
+    for_users_rules = {"read-bundle", "probe-resources", "restart-plugin-v1"}
     assert {*COMMANDS} - {*re.findall(r'[@"]([\w-]+)', text)} == for_users_rules
 
 

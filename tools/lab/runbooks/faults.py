@@ -22,6 +22,7 @@ class Fault:
     wait: str = ""
     logged: str = ""
     repair: str = ""
+    is_stuck: bool = False
 
 
 def load_faults() -> dict[str, Fault]:
@@ -41,7 +42,7 @@ def make_fault(stage: Stage, line: str) -> None:
             stage.wait_for(node, fault.wait)
         if pattern := fault.logged.replace("<node>", node.name):
             stage.wait_for(stage.alpha, f"grep -Eq {shlex.quote(pattern)} /var/log/syslog")
-    if not stage.settle():
+    if not stage.settle(but_for=names if fault.is_stuck else ()):
         raise LabError(f"The cluster does not come to rest after {name}.")
 
 

@@ -12,6 +12,7 @@ from pcmklog import pipeline
 from pcmklog.model import AdviceStep, Goal
 from pcmklog.rules.advice import plan
 from pcmklog.rules.advice.final_state import read_final_state
+from pcmklog.rules.advice.hazard_steps import render_template
 from pcmklog.rules.advice.render import REFERENCE, fill_command, parse_reference, print_steps
 from pcmklog.rules.advice.runbook import load_runbooks
 from tools.lab.cluster import Cluster
@@ -21,7 +22,7 @@ from tools.lab.runbooks.faults import make_fault
 from tools.lab.runbooks.judge import Outcome, list_objections
 from tools.lab.runbooks.reader import POWER_ON, follow_steps
 from tools.lab.runbooks.record import FAILED, PASSED, WITHHELD, describe_runbook
-from tools.lab.runbooks.scenes import Scene
+from tools.lab.runbooks.scenes import SUITE, Scene
 from tools.lab.runbooks.stage import LONGEST_S, Stage
 
 GOALS = tomllib.loads(Path(__file__).with_name("goals.toml").read_text())
@@ -68,6 +69,8 @@ def play_scene(scene: Scene, cluster: Cluster, further_command: str = "") -> dic
         "verdict": FAILED if objections else verdict,
         "objections": objections,
     }
+    if scene.suite != SUITE:
+        return {"runbook": runbook, "plays": {scene.title: {**play, "releases": releases}}}
     return {"releases": releases, "runbook": runbook, "plays": {scene.title: play}}
 
 
@@ -76,7 +79,8 @@ def ask_for_steps(scene: Scene, bundle: Sequence[Path]) -> Answer:
     goals = scene.list_goals()
     with closing(pipeline.examine(bundle, jobs=1).store) as store:
         state = read_final_state(store)
-        actions = plan.plan_actions([plan.Action(AdviceStep("", goals=tuple(goals)))], state).actions
+        repairs = render_template(scene.repair, state.environment, {"node": goals[0].node}) if scene.repair else []
+        actions = plan.plan_actions(map(plan.Action, (*repairs, AdviceStep("", goals=tuple(goals)))), state).actions
     print(f"pcmklog sees {dict(state.nodes)} and {state.hazards}", flush=True)
     given = [action for action in actions if action.stage == plan.Stage.RUNBOOK]
     due = goals[:-1] if scene.is_withheld else goals

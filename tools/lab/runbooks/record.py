@@ -52,10 +52,18 @@ def read_record(goal: str) -> dict[str, Any]:
 
 
 def merge_records(old: Mapping[str, Any], new: Mapping[str, Any], titles: Collection[str]) -> dict[str, Any]:
-    """Return the new record, with the older plays of these scenes if runbook and releases are the same."""
-    is_same = all(old.get(key) == new[key] for key in ("releases", "runbook"))
-    plays = old["plays"] | new["plays"] if is_same else new["plays"]
+    """Return the new record, with the older plays of these scenes whose basis is the same."""
+    new = {"releases": old.get("releases"), **new}  # a play on another suite has its releases with it
+    older = old.get("plays", {}).items()
+    plays = {title: play for title, play in older if _get_basis(old, play) == _get_basis(new, play)} | new["plays"]
     return {**new, "plays": {title: plays[title] for title in titles if title in plays}}
+
+
+def _get_basis(record: Mapping[str, Any], play: Mapping[str, Any]) -> object:
+    """Return the releases of a play, and the runbook without the forms and predecessors that it did not use."""
+    book = record["runbook"]
+    used = {"commands": book["commands"].get(play["form"]), "follows": book["follows"].get(play["after"])}
+    return play.get("releases", record["releases"]), book | used
 
 
 def write_record(goal: str, record: Mapping[str, Any]) -> None:

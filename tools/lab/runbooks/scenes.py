@@ -11,6 +11,7 @@ from tools.lab.machine import LabError
 from tools.lab.setup import Setup
 
 NODES = ("alpha", "beta", "gamma")
+SUITE = "trixie"
 ARBITER = "arbiter"
 TOKEN_MS = 8000  # outlasts the pauses of a loaded machine
 
@@ -24,6 +25,8 @@ class Scene:
     faults: Sequence[str]
     goal: str = ""
     after: str = ""
+    repair: str = ""
+    suite: str = SUITE
     hazards: Sequence[str] = ()
     shell: str = "plain"
     nodes: int = 2
@@ -40,7 +43,8 @@ class Scene:
         return [_read_goal(line) for line in (self.after, f"{self.runbook} {self.goal}") if line]
 
     def build_setup(self) -> Setup:
-        return Setup("shop", NODES[: self.nodes], hosts=[ARBITER] if self.has_device else [], token_ms=TOKEN_MS)
+        hosts = [ARBITER] if self.has_device else []
+        return Setup("shop", NODES[: self.nodes], self.suite, hosts=hosts, token_ms=TOKEN_MS)
 
 
 def _read_goal(line: str) -> Goal:

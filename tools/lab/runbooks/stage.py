@@ -1,7 +1,7 @@
 """The cluster of a play: the store `orders` on beta, with its data on the shared disk, and `cache` on alpha."""
 
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Container
 from contextlib import suppress
 from pathlib import Path
 from xml.etree import ElementTree as ET
@@ -101,12 +101,12 @@ class Stage:
                 runs[node.name] = link.readlink().name
         return runs
 
-    def settle(self) -> bool:
+    def settle(self, but_for: Container[str] = ()) -> bool:
         """Wait until the controllers that run are at rest, and tell whether that came."""
 
         def is_at_rest() -> bool:
             members = self.map_runs("pacemaker").keys() & self.map_runs("corosync")
-            return all(self.machines[name].is_joined() for name in members)
+            return all(self.machines[name].is_joined() for name in members if name not in but_for)
 
         for _ in range(2):  # the controller also rests for a moment between two transitions
             time.sleep(1)
