@@ -134,7 +134,11 @@ def test_the_invariants_notice_their_breach():
             "No serious|authkey",
         ),
         ("packaged-file-after-upgrade", "corosync.conf differs on nas2", "member again"),
-        ("newer-feature-set", "because the local cib.xml has crm_feature_set 3.21.0", "Node update|member again"),
+        (
+            "newer-feature-set",
+            "because the local cib.xml has crm_feature_set 3.21.0.* stop pacemaker .*cib.old",
+            "Node update|member again",
+        ),
         ("file-size-limit", "SIGXFSZ.* LimitFSIZE.* systemctl start corosync", "was stopped"),
         ("nothing-started", "were not started on web2 by the boot .* masked", "Planned work is unfinished"),
         ("awaited-node-fails", "pacemaker-schedulerd could not be executed .* reinstall", "because wait_for_all"),

@@ -45,6 +45,7 @@ class Reading(NamedTuple):
     name: str
     because: str
     step: str = ""
+    step_if_running: str = ""
     note: str = ""
     pattern: str = ""
     signals: Sequence[int] = ()
@@ -90,9 +91,11 @@ def get_table() -> dict[str, Any]:
 @cache
 def load_readings() -> list[Reading]:
     """Return the entries in the order in which they are tried."""
-    steps = get_table()["steps"]
-    rows = get_table()["reading"].items()
-    return [Reading(name, **row | {"step": steps.get(step := row.get("step", ""), step)}) for name, row in rows]
+    steps, rows = get_table()["steps"], get_table()["reading"].items()
+    return [
+        own._replace(step=steps.get(own.step, own.step), step_if_running=steps.get(f"{own.step}-if-running", ""))
+        for own in (Reading(name, **row) for name, row in rows)
+    ]
 
 
 @cache

@@ -36,6 +36,6 @@ def explain_divergence(case: Case, failure: Finding, claims: Sequence[AnyClaim])
     if found.reading.restarts and "corosync_runs" in found.values:
         step += "\n@goal node-restarted"
     elif step and any(is_given_up(store, fault) for fault in case.findings if fault.node == failure.node):
-        step += "\n@goal pacemaker-restarted"
+        step = found.reading.step_if_running or f"{step}\n@goal pacemaker-restarted"
     values = {name: text.replace("`", "'") for name, text in found.values.items()}
     return Link((claim,), remedies=(Remedy(failure.node or "", step, values, failure=failure),))

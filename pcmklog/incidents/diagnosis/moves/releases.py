@@ -119,7 +119,7 @@ def _explain_dropped_schema(case: Case) -> Link | None:
     change = find_release_change(store, node, first.at)
     values = {"node": node, "nodes": listing(sorted(rejections)), "release": releases[node], "dropped": schema}
     if change and change.is_upgrade:
-        values["schema"] = compatibility.find_newest_schema(change.before)
+        values["new schema"] = compatibility.find_newest_schema(change.before)
     claim = Concluded(role="cause", kind="schema-dropped", values=(*values.items(),), **_cite(first))
     if all(
         any(join.at > (one.until or one.at or inf) for join in list_joins(store, name))
@@ -196,7 +196,7 @@ def _explain_downgrade(store: Store, node: str | None, release: str, finding: Fi
     changes = (find_release_change(store, one.node, inf) for one in members)
     is_rollback = len(members) > 1 and all(one and not one.is_upgrade for one in changes)
     entry = "rolled-back" if is_rollback else "downgraded"
-    values |= {"nodes": listing(one.node for one in members), "schema": compatibility.find_newest_schema(release)}
+    values |= {"nodes": listing(one.node for one in members), "new schema": compatibility.find_newest_schema(release)}
     claim = Concluded(role="cause", kind=entry, values=(*values.items(),), **cite("inferred", newer[-1].id))
     if is_rollback and all(find_running_pacemaker(store, one.node) for one in members):
         entry = "schema-accepted-now"
