@@ -15,7 +15,7 @@ start resources that are still running here.
 1. [reads] Find out what happened on <node> just before: a daemon was killed (FRK203), Corosync was lost (ORD101), a
    disk was full, or a script sent a SIGTERM:
    @read-cluster-errors
-2. [reads] If nothing happened before, read the last lines of that daemon's pid.
+2. [reads: cluster] If nothing happened before, read the last lines of that daemon's pid.
 3. [changes] Raise its log level in /etc/sysconfig/pacemaker or /etc/default/pacemaker for the next startup (before
    2.0.0 the controller is `crmd`):
    `PCMK_debug=pacemaker-controld`
