@@ -66,7 +66,7 @@ def add_actions(
 
 
 def _drop_needless(store: Store, report: IncidentReport, actions: Iterable[Action]) -> Iterator[Action]:
-    """Yield the actions, but for the repair of a deleted resource, and a search of logs that the diagnosis has read."""
+    """Yield the actions, but for the repair of a deleted resource, and a search of logs that the bundle has."""
     for action in actions:
         fault, step = action.fault or report.root, action.step
         if (
@@ -75,10 +75,8 @@ def _drop_needless(store: Store, report: IncidentReport, actions: Iterable[Actio
             and is_deleted(store, fault.resources, fault.until or fault.at)
         ):
             yield Action(AdviceStep(DELETED.format(names=listing(fault.resources)), effect="reads"), restores=False)
-        elif report.diagnosis:
-            yield action._replace(step=drop_searches(store, fault, step))
         else:
-            yield action
+            yield action._replace(step=drop_searches(store, fault, step))
 
 
 def _list_reached(report: IncidentReport, action: Action) -> tuple[str, ...]:

@@ -199,8 +199,11 @@ def _kind(node: Row, asked: str) -> str:
 
 def _finding(store: Store, findings: Sequence[Finding], one: Finding, plan: str) -> Profile:
     """What was found, with its causes, its consequences and the log lines that prove it."""
-    facts = {"What": one.title, "Explanation": one.explanation, "Next": plan or one.advice}
-    facts["In general"] = one.advice if plan not in ("", one.advice) else ""
+    from pcmklog.report.data.advice import write_advice_left  # noqa: PLC0415 - only a finding has advice
+
+    advice = write_advice_left(store, one)
+    facts = {"What": one.title, "Explanation": one.explanation, "Next": plan or advice}
+    facts["In general"] = advice if plan not in ("", advice) else ""
     facts["More"] = f"pcmklog rules show {one.code}"
     lines = []
     for proof, said in zip(one.evidence, store.evidences(one.evidence, one.node, 1), strict=True):

@@ -403,3 +403,8 @@ def get_incident_title(report: Report, incident: Row, *, has_date: bool = True) 
 def has_plan(report: Report, incident: str) -> bool:
     """Return whether the post-mortem has steps for an incident."""
     return any(told["id"] == incident and told["actions"] for told in report.get("postmortem", {}).get("incidents", ()))
+
+
+def get_advice(finding: Row) -> str:
+    """Return the advice of a finding as views show it."""
+    return str(finding.get("advice_left", finding.get("advice")) or "")

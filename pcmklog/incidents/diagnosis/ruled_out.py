@@ -40,7 +40,7 @@ where d.role in ('messaging', 'controller')
 
 def has_log(store: Store, finding: Finding, log: str, node: str | None) -> bool:
     """Return whether the bundle has a `log` that a step reads, of a node and for the time of a finding."""
-    subject = None if is_excerpt(store) else describe_subject(store, replace(finding, node=node))
+    subject = None if is_excerpt(store) or log == "other" else describe_subject(store, replace(finding, node=node))
     if subject is None:
         return False
     if log == "service":

@@ -11,9 +11,9 @@ from math import inf
 from pcmklog.incidents.claims.concluded import NodeUnavailable
 from pcmklog.incidents.claims.observed import EndState, NodeEndState
 from pcmklog.incidents.diagnosis.ruled_out import has_log
+from pcmklog.incidents.grades import quotes_program
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.steps.lasting_harms import has_replication_gap
-from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import AdviceStep, Finding
 from pcmklog.rules.advice.arguments import Arguments, EvidenceEvents
 from pcmklog.rules.advice.environment import detect_environment
@@ -80,15 +80,24 @@ def only_runs(step: AdviceStep | None, names: Collection[str]) -> bool:
 
 def drop_searches(store: Store, finding: Finding, step: AdviceStep) -> AdviceStep:
     """Return the step of a rule without what reads a log that the bundle has; its text can become empty."""
-    if not step.template or is_excerpt(store):
+    if not step.template:
         return step
-    arguments = Arguments(EvidenceEvents(store, [finding]), finding)
-    left = render_for_finding(f"1. {step.template}", arguments, partial(_has_logs, store, finding))
+    left = render_without_searches(store, finding, step.template)
     return (find_first_safe_step(left) or AdviceStep(""))._replace(goals=step.goals)
+
+
+def render_without_searches(store: Store, finding: Finding, template: str) -> tuple[AdviceStep, ...]:
+    """Return what the logs of the bundle leave of one step of a finding."""
+    arguments = Arguments(EvidenceEvents(store, [finding]), finding)
+    return render_for_finding(f"1. {template}", arguments, partial(_has_logs, store, finding))
 
 
 def _has_logs(store: Store, finding: Finding, log: str, nodes: Collection[str]) -> bool:
     """Return whether the bundle has a log of these nodes, or else of all; the DC logs why a node is fenced."""
+    if log == "agent":
+        return bool(finding.operation and quotes_program(finding)) or _has_logs(store, finding, "system", nodes)
+    if log == "all-services":
+        log, nodes = "service", ()
     if not nodes and finding.code in load_graph().fencings:
         views = chain.from_iterable(group_intervals(store, "dc").values())
         nodes = {view.value for view in views if view.since <= (finding.at or -inf) <= view.until} - {*NO_VALUE}

@@ -8,6 +8,7 @@ from typing import Any
 from urllib.parse import quote
 
 from pcmklog.query.export import ExportSource, Files
+from pcmklog.report.facts import get_advice
 from pcmklog.report.upstream import Documentation, find_documentation, find_pacemaker_release
 from pcmklog.report.wording import escape_controls, escape_json_controls
 
@@ -55,7 +56,7 @@ def _result(finding: Mapping[str, Any], rule: int) -> dict[str, Any]:
         "ruleId": finding["code"],
         "ruleIndex": rule,
         "level": LEVELS[finding["severity"]],
-        "message": _message("\n".join(filter(None, (finding["title"], finding["explanation"], finding["advice"])))),
+        "message": _message("\n".join(filter(None, (finding["title"], finding["explanation"], get_advice(finding))))),
         "locations": places[:1],
         "relatedLocations": places[1:],
         "partialFingerprints": {"pcmklog/v1": finding["key"]},

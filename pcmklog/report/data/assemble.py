@@ -27,6 +27,7 @@ from pcmklog.ingest.time import dates
 from pcmklog.ingest.time.assumptions import is_year_of_node_assumed
 from pcmklog.model import Bundle, Finding, Section
 from pcmklog.report import use_report_zone
+from pcmklog.report.data.advice import add_advice_left, keep_first_step
 from pcmklog.report.data.changes import list_config_changes
 from pcmklog.report.data.chart import build_chart_keys
 from pcmklog.report.data.checks import summarize_checks
@@ -93,7 +94,7 @@ def build_report_data(  # noqa: PLR0913 - all that was found
     """
     missed = _not_checked(store, rules)
     unexplained = find_open_lines(store, [*findings, *accepted, *(window.outside if window else ())], window)
-    told = evidence.build_finding_rows(store, findings, missed)
+    told = add_advice_left(store, evidence.build_finding_rows(store, findings, missed), findings, parts)
     stores, until = [part.store for part in parts] or [store], window.until if window else inf
     left_down = [name for own in stores for name in list_left_down(own, until)]
     activities = [build_activity_keys(part.store, part.findings) for part in parts]
@@ -164,7 +165,8 @@ def build_report_data(  # noqa: PLR0913 - all that was found
         if parts:
             result["clusters"], verdict = judge_clusters(result, parts, incidents, activities, works)
         else:
-            verdict = write_verdict(findings, incidents, result, read_final_state(store))
+            faults = findings if incidents else [keep_first_step(store, finding) for finding in findings]
+            verdict = write_verdict(faults, incidents, result, read_final_state(store))
         result["verdict"] = serialize_verdict(verdict if parts else complete_verdict(verdict, result, outcome, work))
         postmortem = build_postmortem(
             readable, outcome, incidents, planned, build_story, build_waterfall, lines=lines, noted=noted

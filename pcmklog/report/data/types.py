@@ -43,6 +43,7 @@ class FindingRow(TypedDict):
     title: str
     explanation: str
     advice: str
+    advice_left: NotRequired[str]  # without the searches of logs that the bundle has, if it has any
     confidence: float
     caused_by: list[str]  # ids of findings
     link: CauseLink | None

@@ -164,7 +164,7 @@ def _group(group: list[tuple[int, LinkedFinding]], *, whole: bool) -> str:
 
 def _advice(finding: Row) -> Iterator[str]:
     """Tell what to do; steps begin on a line of their own, for a list is none behind other words."""
-    steps = format_prose(finding.get("advice"))
+    steps = format_prose(facts.get_advice(finding))
     if steps:
         yield f"**What to do**\n\n{steps}"
 

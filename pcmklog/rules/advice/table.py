@@ -41,7 +41,8 @@ from pcmklog.rules.advice.environment import Conditions, Environment
 
 PACKAGE = "pcmklog.rules.advice.commands"
 EFFECTS = ("reads", "changes", "interrupts", "loses-data")
-LOGS = ("system", "kernel", "cluster", "detail", "service")  # the last is the failed service's own; no command reads it
+LOGS = ("system", "kernel", "cluster", "detail", "service", "all-services", "agent", "other")
+"""What a step can read; docs/contribute/writing-rules.md describes each.  Commands read only the first four."""
 
 
 @dataclass(frozen=True)

@@ -14,8 +14,8 @@ late, if no operation failed and no node or service went down in the missing tim
 Events of that time may be missing in the log, so the absence of a line proves nothing.
 
 ## What to do
-1. [reads] Read another log of <node> for that time; corosync.log and pacemaker.log are written without syslog. Check
-   which logs exist:
+1. [reads: other] Read another log of <node> for that time; corosync.log and pacemaker.log are written without syslog.
+   [reads] Check which logs exist:
    @list-logs
 2. [changes] If lines were dropped, find out which program logs so much, and raise the limit: `RateLimitBurst=` in
    journald.conf, `SysSock.RateLimit.Burst` for rsyslog's imuxsock.

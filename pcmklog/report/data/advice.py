@@ -1,0 +1,49 @@
+"""The advice of a single finding as views show it: without the searches of logs that the bundle has."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+
+from pcmklog.database.internal_errors import contain_errors
+from pcmklog.incidents.findings.clusters import Cluster
+from pcmklog.incidents.steps.action import drop_searches, render_without_searches
+from pcmklog.model import AdviceStep, Finding, Section
+from pcmklog.rules.advice.final_state import read_final_state
+from pcmklog.rules.advice.next_step import list_safe_steps
+from pcmklog.rules.advice.plan import plan_options
+from pcmklog.rules.advice.render import print_steps
+from pcmklog.store import Store
+
+
+def write_advice_left(store: Store, finding: Finding) -> str:
+    """Return the advice that the logs of the bundle leave to follow; it can be empty."""
+    steps: list[AdviceStep] = []
+    for step in finding.steps:
+        left = render_without_searches(store, finding, step.template) if step.template else (step,)
+        if [own.commands for own in left] == [step.commands] and len(left[0].text) >= len(step.text):
+            left = (step,)  # rendered alone, it would repeat the note of an earlier step
+        steps += left
+    if tuple(steps) == finding.steps:
+        return finding.advice
+    return print_steps([action.step for action in plan_options(steps, read_final_state(store), finding).actions])
+
+
+def add_advice_left(
+    store: Store, rows: Sequence[Section], findings: Sequence[Finding], clusters: Sequence[Cluster]
+) -> list[Section]:
+    """Return the rows of findings with `advice_left` where that differs; `clusters` are those of a mixed bundle."""
+    groups = [(cluster.store, cluster.localize_findings()) for cluster in clusters] or [(store, [*findings])]
+    additions: dict[str, Section] = {}
+    with contain_errors(store, "the choice of steps"):
+        for own_store, own_findings in groups:
+            for finding in own_findings:
+                if (left := write_advice_left(own_store, finding)) != finding.advice:
+                    additions[finding.id] = {"advice_left": left}
+    return [row | additions.get(row["id"], {}) for row in rows]
+
+
+def keep_first_step(store: Store, finding: Finding) -> Finding:
+    """Return a finding with what is left of its first step; the others may presuppose what that one shows."""
+    steps = (drop_searches(store, finding, step) for step in list_safe_steps(finding.steps)[:1])
+    return replace(finding, steps=tuple(steps))
