@@ -13,11 +13,9 @@ from functools import cache
 from typing import Any, Final, cast
 
 from pcmklog import packaged
-from pcmklog.report import facts
 from pcmklog.report.facts import Report, Row
 from pcmklog.report.postmortem.types import Incident, Postmortem
 from pcmklog.rules.advice.runbook import load_guides
-from pcmklog.words import full_stop
 
 OWN_COMMAND = re.compile(r"(?m)^ *`pcmklog (?!explain )[^`\n]+`$")
 REFERENCE = re.compile(r"`pcmklog (?:explain (?P<page>[\w-]+)|(?P<command>check|explain|why))`")
@@ -46,18 +44,17 @@ def _resolve_reference(reference: re.Match[str]) -> str:
 def adapt_report(report: Report) -> Report:
     """Return a copy of the report whose post-mortem has the steps for a customer."""
     postmortem: Postmortem = report["postmortem"]
-    failed = {full_stop(row["text"]) for row in facts.get_rows(facts.get_section(report, "checks"), "failed")}
     adapted: dict[str, Any] = {
         "actions": adapt_steps(postmortem["actions"]),
-        "traps": [trap for trap in postmortem["traps"] if trap in failed],
+        "traps": postmortem["traps"][:-1] if postmortem.get("traps_left_out") else postmortem["traps"],
+        "traps_left_out": 0,
         "incidents": [*map(_adapt_incident, postmortem["incidents"])],
         "other_incidents": [*map(_adapt_incident, postmortem.get("other_incidents", ()))],
         "planned_work": [
             work | {"actions": adapt_steps(work["actions"])} for work in postmortem.get("planned_work", ())
         ],
     }
-    rest = set(postmortem["traps"]) - failed  # the count of those that only a command lists
-    summary = [entry for entry in postmortem["summary"] if entry["text"] not in rest]
+    summary = [entry for entry in postmortem["summary"] if not entry.get("is_for_engineer")]
     return {**report, "postmortem": cast("Postmortem", {**postmortem, **adapted, "summary": summary})}
 
 

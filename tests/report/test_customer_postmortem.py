@@ -8,7 +8,7 @@ from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.observed import HostRecorded, PacemakerStarted, ProgramLogged
 from pcmklog.incidents.story.entry import StoryEntry
 from pcmklog.report import render
-from pcmklog.report.customer_steps import adapt_steps
+from pcmklog.report.customer_steps import adapt_report, adapt_steps
 from pcmklog.report.markdown.markup import format_prose
 from pcmklog.report.postmortem.timeline import is_new_event
 from pcmklog.report.postmortem.types import make_entry
@@ -100,3 +100,11 @@ def test_our_backticks_are_code_and_those_of_a_log_stay_text(killed):
     line = {"file": "syslog", "line": 2, "text": "echo `date`"}
     text = change_incident(killed, worse=[make_entry("By `a < 1`."), make_entry("ops ran: echo `date`", [line])])
     assert "By `a < 1`. ops ran: echo \\`date\\`" in text
+
+
+def test_only_the_count_of_further_traps_is_kept_from_a_customer():
+    summary = [make_entry("A trap."), make_entry("Two more.") | {"is_for_engineer": True}]
+    postmortem = {"traps": ["A trap.", "One more."], "traps_left_out": 1, "summary": summary}
+    adapted = adapt_report({"postmortem": postmortem | {"actions": [], "incidents": []}})
+    assert (adapted["postmortem"]["traps"], adapted["postmortem"]["summary"]) == (["A trap."], summary[:1])
+    assert adapt_report(adapted) == adapted

@@ -79,6 +79,7 @@ def build_postmortem(  # noqa: PLR0913 - all but three have a default
     claims = (claim for one in in_full for claim in (*one.cause, *one.nearby, *one.worse))
     named = {name for claim in claims if isinstance(claim, NoPlace) for name in claim.reason.ids}
     checks = facts.get_section(report, "checks")
+    traps, left_out = _choose_traps([row for row in facts.get_rows(checks, "failed") if named.isdisjoint(row["ids"])])
     return {
         "title": _write_title(report, incidents),
         "result": result.text,
@@ -98,7 +99,8 @@ def build_postmortem(  # noqa: PLR0913 - all but three have a default
         "known_problems": [],
         "notes": _list_notes(report),
         "configuration": str(checks.get("summary") or ""),
-        "traps": _list_traps([row for row in facts.get_rows(checks, "failed") if named.isdisjoint(row["ids"])]),
+        "traps": [entry["text"] for entry in _write_traps(traps, left_out)],
+        "traps_left_out": left_out,
         "checked": list_checked(report),
         "not_covered": list_limitations(
             report,
@@ -175,8 +177,8 @@ def _summarize(report: Report) -> list[Entry]:
         texts = ("There is no incident in this time range. The nearest:", *named)
         return [make_entry(text) for text in texts]
     if facts.has_no_logs(report):
-        traps = _list_traps(list_leading_traps(report))
-        return [*map(make_entry, (*traps, "The bundle has no logs, only configuration or the output of commands."))]
+        traps = _write_traps(*_choose_traps(list_leading_traps(report)))
+        return [*traps, make_entry("The bundle has no logs, only configuration or the output of commands.")]
     if facts.get_rows(report, "nodes") or facts.get_rows(report, "findings"):
         return []
     return [make_entry("The bundle has no cluster logs.")]
@@ -229,12 +231,17 @@ def _list_further(report: Report, reports: Sequence[IncidentReport], in_full: Co
     return _limit(notes, MAX_FURTHER, "incident")
 
 
-def _list_traps(failed: Sequence[Row]) -> list[str]:
-    """Return the first trap that each check of the configuration found."""
+def _choose_traps(failed: Sequence[Row]) -> tuple[list[str], int]:
+    """Return the first trap that each check of the configuration found, and how many others there are."""
     first = {row["name"]: full_stop(row["text"]) for row in reversed(failed)}
-    texts = [first[name] for name in dict.fromkeys(row["name"] for row in failed)]
-    more = f"The command pcmklog check lists {len(failed) - min(len(texts), MAX_TRAPS)} more."
-    return [*texts[:MAX_TRAPS], *([more] if len(failed) > len(texts[:MAX_TRAPS]) else [])]
+    texts = [first[name] for name in dict.fromkeys(row["name"] for row in failed)][:MAX_TRAPS]
+    return texts, len(failed) - len(texts)
+
+
+def _write_traps(texts: Sequence[str], left_out: int) -> Iterator[Entry]:
+    yield from map(make_entry, texts)
+    if left_out:
+        yield make_entry(f"The command pcmklog check lists {left_out} more.") | {"is_for_engineer": True}
 
 
 def _list_notes(report: Report) -> list[Note]:

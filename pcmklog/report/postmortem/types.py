@@ -65,6 +65,7 @@ class Entry(TypedDict):
     for_customer: NotRequired[str]  # its words in `--format postmortem`, where they differ
     brief: NotRequired[str]  # its words on the first screen, where they differ; empty if it `is_omitted`
     is_omitted: NotRequired[bool]  # from short views, to which it adds no fact
+    is_for_engineer: NotRequired[bool]  # it only refers to a command of pcmklog
     is_origin: NotRequired[bool]  # an act or a standing condition, and no event that came of one
     is_exposure: NotRequired[bool]  # under `trigger`: it came after the first failure, and only brought it to light
     needs_proof: NotRequired[bool]  # no summary shows this cause without its line
@@ -492,6 +493,7 @@ class Postmortem(TypedDict):
     notes: list[Note]
     configuration: str  # the traps in a few words
     traps: list[str]
+    traps_left_out: NotRequired[int]  # if there are any, the last of `traps` only counts them
     checked: list[str]
     not_covered: list[Entry]
     needed: list[str]
