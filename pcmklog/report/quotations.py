@@ -14,6 +14,9 @@ from pcmklog.report.facts import Report
 
 TIME_ARGUMENT = re.compile(r"\d{4}-\d\d-\d\d \d\d:\d\d")
 XML_ATTRIBUTE = re.compile(r' ([\w-]+)="([^"]*)"')
+HOST_AND_PROGRAM = re.compile(
+    r" +(?!(?i:error|fatal|warn|warning) )\w[\w.-]* (?P<program>kernel|[^\s\[:]+(?=\[))(?:\[\d+\])?: "
+)
 PID_AND_ROLE = re.compile(r"\[?|\d+:[A-Z] ")  # all that may stand before the timestamp of a message
 
 
@@ -26,10 +29,18 @@ def format_message(line: str | None) -> str:
     raw = (line or "").encode(errors="replace")
     header = match_header(raw)
     if header is None:
-        return format_quote(line or "")
+        return _format_without_header(line or "")
     program = (header.groupdict().get("prog") or b"").decode(errors="replace")
     message = format_quote(raw[header.end() :].decode(errors="replace").strip())
     return wording.format_log_line(f"{program}: {message}" if program else message)
+
+
+def _format_without_header(line: str) -> str:
+    """Return a line that no format fits; that may be syslog with a date in another language."""
+    stamp = find_timestamp(line, time.time())
+    if stamp and not line[: stamp.start].strip() and (tag := HOST_AND_PROGRAM.match(line, stamp.end)):
+        return wording.format_log_line(f"{tag['program']}: {format_quote(line[tag.end() :].strip())}")
+    return format_quote(line)
 
 
 def format_quote(message: str) -> str:

@@ -6,6 +6,7 @@ from pcmklog.model import PcmklogError
 from pcmklog.report import render
 from pcmklog.report.markdown.account import LONGEST
 from pcmklog.report.postmortem.paste_implications import list_implications
+from pcmklog.report.quotations import format_message
 from tests.support.reports import analyze_briefly
 
 pytestmark = pytest.mark.slow
@@ -90,7 +91,7 @@ def test_later_output_refutes_a_lost_ping_and_the_state_of_a_replica(paste):
     states = drbd.format("StandAlone", "Unknown", "DUnknown") + drbd.format("Connected", "Secondary", "UpToDate")
     report = paste(ping + states + STATUS.format("Started oak"))
     assert report["incidents"] == []
-    assert "classic openais" in render(report, "text")
+    assert "classic openais (with plugin)" in render(report, "text")
 
 
 def test_a_resource_that_all_nodes_reject_is_one_incident(paste):
@@ -100,6 +101,7 @@ def test_a_resource_that_all_nodes_reject_is_one_incident(paste):
     report = paste(STATUS.format("Stopped") + "Failed actions:\n" + "".join(failed))
     (incident,) = report["incidents"]
     assert [one["code"] for one in report["findings"] if one["id"] == incident["root"]] == ["RSC803"]
+    assert "<agent>" not in render(report, "text")
 
 
 def test_a_failed_start_of_what_runs_again_is_cleaned_up(paste):
@@ -334,3 +336,53 @@ def test_a_paste_of_long_lines_fits_into_a_ticket_with_its_gravest_line(paste):
     text = render(paste(log(*lines, (59, RESULT.format("start", "error")))), "md")
     assert len(text) <= LONGEST
     assert "**Gravest:**" in text
+
+
+def list_steps(report):
+    return report["postmortem"]["incidents"][0]["actions"]
+
+
+def test_a_known_error_of_a_service_is_a_finding_although_the_operation_succeeded(paste):
+    killed = "mysql(db)[9]: INFO: MySQL failed to stop after 55s using SIGTERM. Trying SIGKILL..."
+    report = paste(log((0, killed), (1, RESULT.format("stop", "ok"))))
+    assert [(row["code"], row["severity"]) for row in report["findings"] if row["quote"]] == [("SYS966", "error")]
+    assert "stop timeout" in list_steps(report)[0]
+
+
+@pytest.mark.parametrize(
+    ("domain", "mode", "is_first"), [("cluster_t", 0, True), ("cluster_t", 1, False), ("chronyd_t", 0, False)]
+)
+def test_a_denial_to_the_cluster_is_checked_before_anything_is_installed(paste, domain, mode, is_first):
+    failed = "Failed actions:\n" + FAILED.format("shop_start_0", "oak", "not installed", 5, 0)
+    denial = 'type=AVC msg=audit(1401710400.100:7): avc:  denied  { execute } for pid=5 comm="sh" '
+    denial += f"scontext=system_u:system_r:{domain}:s0 tclass=file permissive={mode}\n"
+    assert ("`getenforce`" in list_steps(paste(f"{STATUS.format('Stopped')}{failed}\n{denial}"))[0]) == is_first
+
+
+def test_the_words_of_an_agent_are_not_asked_for_if_they_are_pasted(paste):
+    lines = "[fs] Could not match /dev/sdq with a real device", 'start on fs "mail" returned 1 (generic error)'
+    (finding,) = paste(log(*((0, f"rgmanager[4]: {line}") for line in lines)))["findings"]
+    assert "agents logged" in finding["advice"]
+    assert "agents logged" not in finding["advice_left"]
+
+
+@pytest.mark.parametrize("stamp", ["6 月 2 日 12:00:00", "juin 02 12:00:00"])
+def test_a_line_with_a_localised_date_is_quoted_like_any_other(stamp):
+    assert format_message(f"{stamp} oak ntpd[7]: time reset") == "ntpd: time reset"
+    assert format_message(f"{stamp} Fatal error: no disk").endswith("Fatal error: no disk")
+
+
+def test_a_cib_tells_since_when_a_resource_runs_again(paste):
+    entry = '<lrm_rsc_op id="dns_last_{}" operation_key="dns_start_0" operation="start" call-id="{}" rc-code="{}" '
+    entry += 'op-status="0" interval="0" transition-key="1:1:0:u" last-rc-change="{}" exec-time="3000"/>\n'
+    report = paste(
+        '<cib epoch="1" num_updates="1" admin_epoch="0" have-quorum="1" validate-with="pacemaker-3.9">\n'
+        '<configuration><crm_config/><nodes><node id="1" uname="oak"/></nodes>\n'
+        '<resources><primitive id="dns" class="systemd" type="named"/></resources><constraints/></configuration>\n'
+        '<status><node_state id="1" uname="oak" in_ccm="true" crmd="online" join="member" expected="member">\n'
+        '<lrm id="1"><lrm_resources><lrm_resource id="dns" class="systemd" type="named">\n'
+        f"{entry.format('failure_0', 4, 1, 1780401600)}{entry.format('0', 9, 0, 1780401900)}"
+        "</lrm_resource></lrm_resources></lrm></node_state></status></cib>\n"
+    )
+    assert "since 12:05:03" in next(row["title"] for row in report["findings"] if row["code"] == "RSC802")
+    assert "repair" not in str(list_steps(report))

@@ -85,7 +85,7 @@ def test_a_sound_status_stays_healthy(report_on, text):
     [
         ("corosync", "2.1.6-9.el9", "Pacemaker 2.1.6; Corosync quorum + pacemakerd"),
         ("cman", "1.1.18-3.el6", "Pacemaker 1.1.18; CMAN + pacemakerd"),
-        ("classic openais (with plugin)", "1.1.11", "Pacemaker 1.1.11; classic openais"),  # either mode of the plugin
+        ("classic openais (with plugin)", "1.1.11", "Pacemaker 1.1.11; classic openais (with plugin)"),
     ],
 )
 def test_the_stack_and_release_are_those_of_the_status(report_on, stack, release, named):

@@ -128,7 +128,7 @@ UNIT = re.compile(
     r"(?P<name>corosync|pacemaker|pacemaker_remote|pcsd|sbd|cman): "
     r"(?P<state>active|inactive|failed|(?:de)?activating)\b"
 )
-STACK = re.compile(r"Stack: (?P<name>\w+(?: openais)?)")
+STACK = re.compile(r"Stack: (?P<name>\w+(?: openais(?: \(with plugin\))?)?)")
 STOPPING = re.compile(r"(?:Stack: |Status of pacemakerd: ).*Pacemaker daemons are shutting down")
 
 

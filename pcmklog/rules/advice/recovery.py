@@ -147,6 +147,8 @@ class Recovery:
         for (form, stack), nodes in groups.items():
             environment = state.get_environment(nodes[0]).with_facts(stack=stack)
             template, own = book.form[form]["step"], goal._replace(nodes=nodes)
+            if goal.get("repaired") and (sentence := book.form[form].get("repaired")):
+                template = "\n".join((sentence, *template.split("\n")[1:]))
             if is_first:
                 yield from _render(template, own, notes, environment)
             else:

@@ -353,6 +353,8 @@ class _Renderer:
         for goal in (goal for goal in goals if goal.get("sets")):
             self._try_edits(step, load_commands()["reload-corosync-conf"].default, goal.get)
         for part in _split_parts(self._choose_by_stack(guarded.split("\n"))):
+            if step.commands and self._lacks_argument(part):
+                continue
             before = deepcopy(step) if step.lines else _Step()
             for line in part:
                 self._add_line(step, line)
@@ -365,6 +367,15 @@ class _Renderer:
         if not step.lines:
             return None
         return step.finish()._replace(goals=tuple(goals), has_guide=has_guide, template=template)
+
+    def _lacks_argument(self, part: Sequence[str]) -> bool:
+        """Return whether the only command of a part is of no use on this cluster, for want of a name."""
+        references = LAID_OUT_REFERENCE.findall("\n".join(part))
+        if self.signs is None or len(references) != 1:
+            return False
+        name, arguments = parse_reference(references[0])
+        needed = load_commands()[name].default.only_with
+        return bool(needed) and not self._bind(arguments)(needed)
 
     def _drop_searches(self, part: Sequence[str]) -> list[str]:
         """Return the lines of some sentences and their commands, without what reads a log that the bundle has."""

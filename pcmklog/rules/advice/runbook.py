@@ -2,7 +2,8 @@
 
 A file of `runbooks/` is named after its goal, and has these keys:
 
-    form.NAME    the goal in words (`aim`), and the `step` that reaches it.  A reference chooses one with `form=NAME`
+    form.NAME    the goal in words (`aim`), and the `step` that reaches it.  A reference chooses one with `form=NAME`.
+                 With `repaired=yes`, the sentence `repaired` of the form opens its step
     rank         the lower comes first in a plan
     stops        true if it can stop something; then the input has to rule out each hazard within its reach
     conditions   checks of conditions.py that must hold

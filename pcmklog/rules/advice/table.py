@@ -17,6 +17,7 @@ An entry of `commands/*.toml` has these keys:
     edits          what it changes in the CIB: lists of a key of EDITS (parsers/cib/edits.py) and its arguments.  They
                    are tried on the bundle's configuration before the command is advised, see trial.py
     is_free_form   true if only the reader knows what it adds to the CIB; later commands of the advice are not tried
+    only_with      an argument without which it is left out, with its sentence, where it follows another command
     needs          conditions under which `run` exists
     source         where the spelling and the effect were read, and whether it was `run` on a live cluster.  Each
                    spelling has its own; one without is unchecked
@@ -64,6 +65,7 @@ class Spelling:
     consequence: str = ""
     note: str = ""
     is_free_form: bool = False
+    only_with: str = ""
     edits: Sequence[Sequence[str]] = ()
 
     @property

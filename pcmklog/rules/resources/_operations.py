@@ -9,11 +9,13 @@ from itertools import groupby
 from typing import NamedTuple
 
 from pcmklog import packaged
+from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import ONLY_QUOTED, Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.engine.limit import MAX_COURSE_LINES
 from pcmklog.rules.engine.periods import LEAD_S
+from pcmklog.rules.known.lines import read_short_input
 from pcmklog.state.disruptions import find_disruptions
 from pcmklog.state.fencing.agents import is_fence_device
 from pcmklog.state.resources.blocked import FAILED as FAILED_KINDS
@@ -21,7 +23,7 @@ from pcmklog.state.resources.blocked import find_blockages
 from pcmklog.state.resources.failures import DECLARED, Failure, find_bare_output, find_failures
 from pcmklog.state.resources.mounts import can_be_busy
 from pcmklog.store import Store
-from pcmklog.words import clock, duration, listing, times
+from pcmklog.words import NOBODY, clock, duration, listing, times
 
 READS = (
     "resource.ok",
@@ -48,6 +50,11 @@ NAMED = 3  # resources that a title names
 LONGEST = 160  # characters of a reason in a title: as many as are kept of an agent's line
 LONGEST_OF_TWO = 80
 PROCESS_PROBE = compile_lazily(r"command failed: .*\bkill -(?:s )?0 (\d+) ")  # signal 0 kills nothing
+LIKE_DENIED = ("not installed", "insufficient privileges", "setup problem: couldn't find command")
+DENIAL = compile_lazily(
+    r'avc: +denied (?!.*permissive=1).* comm="(?P<program>[\w.+-]+)".* scontext=\w+:\w+:(?:cluster|drbd|rgmanager)_t\b'
+)
+"""What SELinux refused to the domains in which agents run."""
 UNPROVED = 0.5  # confidence where the agent's complaint is all there is
 # What became of a resource whose operation failed, and what the operation is called.
 FAILED = {
@@ -261,6 +268,17 @@ def choose_advice(reasons: Sequence[str], tasks: Sequence[str], *, fences: bool,
     if tasks[0] in ("promote", "demote") and len({*tasks}) == 1:
         return get_shared_advice("role-change")
     return get_shared_advice("kept-busy") if busy else ""
+
+
+def advise_on_denial(store: Store, finding: Finding) -> Finding:
+    """Return a failure with the advice for SELinux, if a paste has a denial that its result can come from."""
+    if not (finding.quote.lower().startswith(LIKE_DENIED) and is_excerpt(store)):
+        return finding
+    for record in read_short_input(store):
+        if (denial := DENIAL.search(record.text)) and record.node in (None, NOBODY, finding.node):
+            extra = {**finding.extra, "denied program": denial["program"]}
+            return replace(finding, advice=get_shared_advice("denied"), extra=extra)
+    return finding
 
 
 def get_shared_advice(name: str) -> str:

@@ -22,6 +22,7 @@ from pcmklog.rules.resources._operations import (
     PLACES,
     PROBED,
     SLOW_STOP,
+    advise_on_denial,
     choose_advice,
     describe_other_role,
     describe_repeats,
@@ -29,6 +30,8 @@ from pcmklog.rules.resources._operations import (
     mark_declared,
 )
 from pcmklog.state.fencing.agents import is_fence_device
+from pcmklog.state.placement.history import list_inputs
+from pcmklog.state.resources.cib_records import date_starts
 from pcmklog.state.resources.failures import DECLARED, SIMULATED
 from pcmklog.state.resources.mounts import can_be_busy
 from pcmklog.state.status.status_facts import Stated
@@ -133,9 +136,9 @@ def _build_finding(store: Store, node: str, episode: Sequence[Stated]) -> Findin
     if first.action == "probe" and "invalid parameter" in results and _has_failed_everywhere(store, first):
         return replace(finding, variant="rejected-everywhere")
     if first.action == "start" and all(_runs_again(store, fact) for fact in episode):
-        title = f"{finding.title} It runs again there, according to {first.tool}."
+        title = f"{finding.title} It runs again there{_date_restart(store, episode)}, according to {first.tool}."
         return replace(finding, title=title, lead="", advice=get_shared_advice("runs-again"))
-    return mark_declared(finding, f"{when}{count}") if is_declared(first) else finding
+    return mark_declared(finding, f"{when}{count}") if is_declared(first) else advise_on_denial(store, finding)
 
 
 def _has_failed_everywhere(store: Store, failure: Stated) -> bool:
@@ -148,6 +151,14 @@ def _has_failed_everywhere(store: Store, failure: Stated) -> bool:
 def _runs_again(store: Store, failure: Stated) -> bool:
     """Return whether the output that lists a failure shows its resource as started on that node."""
     return (failure.snapshot, failure.name, failure.node) in _index_started(store)
+
+
+def _date_restart(store: Store, episode: Sequence[Stated]) -> str:
+    """Return since when the resources run again; only a CIB records that."""
+    inputs = (cib for cib in list_inputs(store) if cib.source == episode[0].proof.source)
+    starts = dict(start for cib in inputs for start in date_starts(store, cib))
+    times = [starts.get((fact.node or "", fact.name, "started")) for fact in episode]
+    return f" since {clock(max(filter(None, times)))}" if all(times) else ""
 
 
 @once

@@ -3,7 +3,7 @@
 ## What it finds
 In a paste, a line that a known problem fits and that no other rule reports, such as the error of a command.
 Beside another fault, the problem is named in the diagnosis of that one. An error of a tool or an exception of an agent
-is quoted even if no problem fits it.
+is quoted even if no problem fits it, and so is an error that the file of its service explains.
 
 ## Why it matters
 The line is known to come with a bug or a wrong setup. One line seldom proves which: the report says how to confirm it.
@@ -18,12 +18,15 @@ from __future__ import annotations
 import re
 from collections.abc import Container, Iterator
 
-from pcmklog.ingest.files.excerpts import is_excerpt
+from pcmklog.ingest.files.cluster_talk import reports_trouble
+from pcmklog.ingest.files.excerpts import is_excerpt, is_paste
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import KNOWN_LINE, ONLY_QUOTED, Finding
-from pcmklog.parsers.software.meanings import read_service_line
+from pcmklog.parsers.software.facts import find_software
+from pcmklog.parsers.software.meanings import LineMeaning, list_meanings, read_service_line
 from pcmklog.parsers.status import debug_start
 from pcmklog.rule import rule
+from pcmklog.rules.advice.render import PLACEHOLDER
 from pcmklog.rules.engine.candidates import Candidate, MergeRule, Origin
 from pcmklog.rules.engine.lines import CONFIDENCE, EPISODE_GAP_S, MAX_QUOTED_CHARS, QUOTE_CONFIDENCE, shorten_quote
 from pcmklog.rules.engine.suppress import explain_harmless
@@ -40,6 +43,7 @@ from pcmklog.words import NOBODY, clock
 
 HEADER = compile_lazily(r"\d\d:\d\d:\d\d|\[\d+\]:")
 TRACE_HEADER = compile_lazily(r"^\[\d+\]\{.*?\(\d+\) : ")  # of SAP HANA, up to the file and line of its source
+TAG = compile_lazily(r"(?<!\S)(?P<program>[\w.-]+)(?:\((?P<resource>[^()\s]+)\))?\[\d+\]:\s+(?:[A-Z]+: )?")
 CLAUSE_END = compile_lazily(r":,? |\[ |\] |ocf-exit-reason:")
 
 
@@ -58,9 +62,8 @@ def detect_last(store: Store, evidence: Container[Proof]) -> Iterator[Candidate]
         if records and not any(record.proof in evidence for record in match.records):
             known.append(_build_finding(store, match.problem, records))
     merge = MergeRule(by_any="fault", before_s=EPISODE_GAP_S, after_s=EPISODE_GAP_S)
-    for finding in sorted(
-        [*known, *_quote_unknown(store, evidence), *_quote_ignored(store)], key=lambda one: one.severity != "error"
-    ):
+    others = *_quote_unknown(store, evidence), *_quote_service_error(store, evidence), *_quote_ignored(store)
+    for finding in sorted([*known, *others], key=lambda one: one.severity != "error"):
         yield Candidate(finding, Origin.LINE, merge)
 
 
@@ -92,6 +95,44 @@ def _quote_unknown(store: Store, evidence: Container[Proof]) -> Iterator[Finding
             advice=get_advice("SYS966", advice),
             variant=KNOWN_LINE,
         )
+
+
+def _quote_service_error(store: Store, evidence: Container[Proof]) -> Iterator[Finding]:
+    """Yield the first line of an agent or a service in a pasted log for which the file of that service has a cause."""
+    if not is_paste(store):
+        return
+    matched = {record for match in match_short_input(store) for record in match.records}
+    for record in read_short_input(store):
+        tag = TAG.search(record.text)
+        if not (tag and record.node and reports_trouble(record.text)) or record in matched:
+            continue
+        message = record.text[tag.end() :]
+        meaning = next(list_meanings(find_software(tag["program"]), message, is_of_agent=False), None)
+        if meaning is None or not (meaning.is_own and meaning.is_deciding) or _is_excused(store, record):
+            continue
+        if record.proof not in evidence:
+            yield _report_meaning(record, tag, meaning)
+        return
+
+
+def _report_meaning(record: Record, tag: re.Match[str], meaning: LineMeaning) -> Finding:
+    quote = shorten_quote(" ".join(record.text[tag.end() :].split()))
+    values = {"resource": tag["resource"] or "the resource", **meaning.values}
+    fix = meaning.entry.get("fix", "")
+    is_complete = fix and {*PLACEHOLDER.findall(fix)} <= {"node", *values}
+    return Finding(
+        record.node,
+        f"{tag['program']} on {record.node} logged at {clock(record.ts)}: {quote}.",
+        at=record.ts,
+        evidence=(record.proof,),
+        severity="warning" if find_level(record) == "warning" else "error",
+        confidence=QUOTE_CONFIDENCE,
+        quote=quote,
+        explanation="This is a known error of the service, although no operation is shown to have failed by it.",
+        advice=f"1. {fix}" if is_complete else get_advice("SYS966", "send-cluster-log"),
+        extra=values,
+        variant=KNOWN_LINE,
+    )
 
 
 def _quote_ignored(store: Store) -> Iterator[Finding]:

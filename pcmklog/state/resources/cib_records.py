@@ -139,7 +139,7 @@ def read_statuses(store: Store, spans: Sequence[Span]) -> tuple[list[Observation
     for used in dict.fromkeys(filter(None, (*within[:MAX_INPUTS], find_input(store)))):
         if seen := read_cib_status(store, used):
             observations.append(seen)
-            starts = dict(_date_starts(store, used))
+            starts = dict(date_starts(store, used))
             sightings += (
                 one._replace(ts=starts.get((one.node, one.resource, one.role), one.ts)) for one in _list_running(seen)
             )
@@ -155,7 +155,7 @@ def _list_running(seen: Observation) -> Iterator[Sighting]:
                     yield Sighting(seen.ts, one.node, name, "promoted")
 
 
-def _date_starts(store: Store, used: Input) -> Iterator[tuple[tuple[str, str, str], float]]:
+def date_starts(store: Store, used: Input) -> Iterator[tuple[tuple[str, str, str], float]]:
     """Yield by when each resource had got its role on each node: its start had ended, or its monitor begun."""
     cib, offsets = load_cib(store, used.source), {row.node: row.offset_s or 0.0 for row in store.table("clock")}
     for name, node in cib.nodes.items() if cib else ():

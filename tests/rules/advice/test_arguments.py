@@ -80,14 +80,15 @@ def test_commands_have_the_names_that_the_log_and_the_configuration_have(tmp_pat
             "RSC802",
             "crm_resource --show-metadata ocf:acme:Filesystem",
         ),
-        ({"messages": UNFIT.format("r0")}, "RSC802", "crm_resource --show-metadata ocf:<provider>:<agent>"),
+        ({"messages": UNFIT.format("r0")}, "RSC802", "crm_resource --query-xml -r r0"),
     ],
 )
-def test_a_placeholder_stays_only_where_its_name_is_not_known(tmp_path, files, code, command):
+def test_an_agent_is_asked_for_its_metadata_only_where_its_name_is_known(tmp_path, files, code, command):
     for name, text in files.items():
         (tmp_path / name).write_text(text)
     (found,) = (finding for finding in examine([tmp_path]).findings if finding.code == code)
     assert f"`{command}`" in found.advice
+    assert "<agent>" not in found.advice
 
 
 @pytest.mark.slow
