@@ -27,7 +27,7 @@ from pcmklog.database.rows import make_row
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate
-from pcmklog.rules.resources._operations import READS, group_episodes, quote_bare_output
+from pcmklog.rules.resources._operations import READS, advise_on_denial, group_episodes, quote_bare_output
 from pcmklog.rules.resources._status import abandoned_resources, failed_operations
 from pcmklog.state.fencing.episodes import list_fencing_episodes
 from pcmklog.state.fencing.requests import ATTEMPT_KINDS
@@ -46,7 +46,7 @@ def stop_failed(store: Store) -> Iterator[Finding]:
     )
     planned = TimeIndex.with_undated(make_row(id=0, node=one.target, ts=one.began) for one in waiting)
     for episode in group_episodes(store, lambda failure: failure.task == "stop"):
-        found, at = episode.finding(), episode.at or 0.0
+        found, at = advise_on_denial(store, episode.finding()), episode.at or 0.0
         if planned.has(episode.node, at, at + SOON):
             then = "the node was to be fenced, and the result is not in this log"
             found = replace(found, title=f"{found.title.rstrip('.')}; {then}.")

@@ -23,7 +23,7 @@ from collections.abc import Iterator
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate
-from pcmklog.rules.resources._operations import READS, group_episodes, quote_bare_output
+from pcmklog.rules.resources._operations import READS, advise_on_denial, group_episodes, quote_bare_output
 from pcmklog.rules.resources._status import abandoned_resources, failed_operations, timed_out
 from pcmklog.state.resources.failures import DECLARED, find_failures
 from pcmklog.store import Store
@@ -36,7 +36,7 @@ TASKS = {"start", "promote", "demote", "migrate_to", "migrate_from", "reload", "
 def start_failed(store: Store) -> Iterator[Finding]:
     """Report the starts that failed, by node."""
     for episode in group_episodes(store, lambda failure: failure.task in TASKS and not failure.timed_out):
-        yield episode.finding()
+        yield advise_on_denial(store, episode.finding())
     yield from _given_up(store)
     yield from quote_bare_output(store, TASKS)
 

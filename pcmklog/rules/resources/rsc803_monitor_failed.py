@@ -34,6 +34,7 @@ from pcmklog.rules.engine.unread_actions import detect_unread_actions
 from pcmklog.rules.resources._operations import (
     READS,
     Episode,
+    advise_on_denial,
     describe_repeats,
     group_episodes,
     mark_declared,
@@ -55,7 +56,7 @@ def monitor_failed(store: Store) -> Iterator[Finding]:
     """Report the monitors that failed, by node."""
     episodes = group_episodes(store, lambda failure: failure.task in ("monitor", "probe") and not failure.timed_out)
     for episode in (part for whole in episodes for part in _split_off_stopped(store, whole)):
-        finding = episode.finding()
+        finding = advise_on_denial(store, episode.finding())
         stop = None if finding.at is None else find_outside_stop(store, finding.resources, episode.node, finding.at)
         if stop:
             finding = replace(
