@@ -14,9 +14,11 @@ from pcmklog.model import Finding
 from pcmklog.parsers.software.facts import UNKNOWN
 from pcmklog.parsers.software.meanings import SORTS
 from pcmklog.rules.engine.causes import load_graph
+from pcmklog.rules.engine.titles import has_because
 from pcmklog.state.resources.blocked import NODE_GONE
 
 Grade = Literal["cause", "failure", "suspect"]
+OpenQuestion = Literal["cause", "first failure", "origin"]
 UNEXPLAINED_ABSENCES = ("failed to start", "separated", "not joined", "lost")
 ACTS = (observed.CommandRun, observed.HostRecorded, observed.ConfigurationChanged)
 
@@ -69,6 +71,15 @@ def states_reason(finding: Finding) -> bool:
         return False
     meaning = read_meaning(UNKNOWN, finding.quote)
     return meaning is None or meaning.is_deciding
+
+
+def reports_reason(finding: Finding) -> bool:
+    """Return whether a title says why something failed, although that may be another failure."""
+    error = finding.quote
+    if has_because(finding) or _says_what_is_wrong(error) or load_vocabulary("obstacle").search(error):
+        return True
+    is_of_agent = bool(finding.operation) or finding.code in load_graph().failed_fencings
+    return is_of_agent and bool(load_vocabulary("inability").search(error))
 
 
 def quotes_program(finding: Finding) -> bool:

@@ -25,6 +25,7 @@ from pcmklog.incidents.claims.observed import (
     NodeReturned,
     NoOutage,
     PrimaryLost,
+    ProgramLogged,
     RuleStates,
     ServiceDown,
 )
@@ -32,7 +33,7 @@ from pcmklog.incidents.diagnosis.catalogue import get_entry
 from pcmklog.incidents.diagnosis.result import Diagnosis
 from pcmklog.incidents.downtime import merge_outages
 from pcmklog.incidents.first_failure import find_first_failure, find_second_fault, list_last_repeat, list_main_facts
-from pcmklog.incidents.grades import ACTS, Grade, is_symptom
+from pcmklog.incidents.grades import ACTS, Grade, OpenQuestion, is_symptom, reports_reason
 from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.impact import get_impact, get_time_of_effect
 from pcmklog.incidents.lessons import describe_risk, find_lesson
@@ -139,6 +140,18 @@ class IncidentReport:
     def is_answered(self) -> bool:
         """Whether the diagnosis names a cause, or a known problem that fits."""
         return any(isinstance(one, KnownProblem) or (one.role == "cause" and goes_deeper(one)) for one in self.cause)
+
+    @property
+    def open_question(self) -> OpenQuestion | None:
+        """What was sought in vain: any cause, that of the first of several failures, or the origin of a reason."""
+        if self.grade == "cause" or self.diagnosis is None:
+            return None
+        failures = self.select_graded("failure")
+        first = (self.first_failure or next((own for own in failures if isinstance(own, Found)), self.headline)).finding
+        quoted = (replace(first, quote=claim.quote) for claim in failures if isinstance(claim, ProgramLogged))
+        if any(map(reports_reason, (first, *quoted))):
+            return "origin"
+        return "first failure" if self.second_fault or reports_reason(self.headline.finding) else "cause"
 
     @property
     def exposures(self) -> list[AnyClaim]:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import replace
+from math import inf
 
 from pcmklog.incidents.claims import AnyClaim, concluded
 from pcmklog.incidents.claims.observed import Found, NoPlace, ProgramLogged, RuleStates
@@ -59,7 +60,18 @@ def name_main_cause(report: IncidentReport, subject: str = "") -> str:
     if concluded.is_misstep(cause) and any(fault.operation == "start" for fault in report.findings):
         changes = (claim for claim in report.select_graded("cause") if isinstance(claim, CHANGES))
         return ", and ".join(filter(None, map(name_cause, (cause, *changes))))
+    if (barred := _find_leftover_count(report, cause)) and name_cause(cause):
+        return f"a fail count of {barred} was left from when {name_cause(cause)}"
     return name_cause(cause)
+
+
+def _find_leftover_count(report: IncidentReport, cause: AnyClaim) -> str:
+    """Return the resource whose fail count did the harm, if the cause was repaired before the incident began."""
+    repaired = cause.repair.at if cause.repair else None
+    if repaired is None or repaired >= (report.incident.began or -inf):
+        return ""
+    reasons = (claim.reason for claim in report.select_graded("cause") if isinstance(claim, NoPlace))
+    return next((reason.resource for reason in reasons if reason.kind == "fail-count"), "")
 
 
 def _list_node_barriers(report: IncidentReport) -> list[Reason]:

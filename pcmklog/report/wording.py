@@ -222,3 +222,11 @@ def format_short_time(report: Mapping[str, Any], at: str) -> str:
 def date_work(report: Mapping[str, Any], work: Mapping[str, Any], key: str = "text") -> str:
     """Return a text of a piece of planned work, behind its date if the logs span several days."""
     return str(work[key]) if find_single_date(report) else f"{format_timestamp(work['began'])[:10]} {work[key]}"
+
+
+def describe_open_question(question: str | None, *, has_label: bool = False) -> str:
+    """Return what is not known of a cause, without a full stop; it `has_label` where "Cause" stands before it."""
+    if question == "origin":
+        return "The reported reason is above; what led to it is not established"
+    lack = "Not established" if has_label else "The cause is not established"
+    return f"{lack} for the first failure" if question == "first failure" else lack

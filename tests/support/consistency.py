@@ -197,6 +197,13 @@ def _open_causes_beside_reasons(report):
         has_cause = any(one["grade"] == "cause" for one in told["cause"])
         if told["not_established"] and (has_cause or any(map(_gives_reason, said))):
             yield f"{told['id']} says that its cause is not established, beside a reason"
+        stated = (one["title"] for one in findings if one["title"] in told["title"]["text"])
+        if told.get("open_question") == "cause" and any(" because " in text or _quotes_reason(text) for text in stated):
+            yield f"{told['id']} leaves its whole cause open, below a headline with a reason"
+
+
+def _quotes_reason(title):
+    return bool(re.search(r": .*(?:Permission denied|No space left|Not configured)", title))
 
 
 def _causes_after_first_failures(report):

@@ -214,6 +214,7 @@ def describe_incident(report: IncidentReport) -> Details:
         "brief": brief,
         "diagnosis": row["diagnosis"],
         "grade": report.grade,
+        "open_question": report.open_question,
         "next": report.next_step.text if report.next_step else "",
         "services": row["services"],
         "codes": list(dict.fromkeys(finding.code for finding in report.findings)),

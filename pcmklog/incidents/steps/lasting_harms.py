@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, NamedTuple
 from pcmklog.incidents.claims.concluded import EffectStands, ParameterChanged
 from pcmklog.incidents.downtime import is_lasting
 from pcmklog.incidents.incident_report import IncidentReport
+from pcmklog.incidents.main_cause import has_several_harms
 from pcmklog.incidents.sentences import capitalize_clause
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.advice.render import GOAL
@@ -108,13 +109,16 @@ def list_barriers(store: Store, report: IncidentReport) -> Iterator[Harm]:
     over = (
         inf if report.incident.recovered is None else report.incident.recovered + SLACK_S
     )  # later ones are not its own
+    repaired = (
+        " repaired=yes" if report.main_cause and report.main_cause.repair and not has_several_harms(report) else ""
+    )
     for name in (name for name in known if not placement.cib.resources[name].is_fence_device):
         failures = [one for one in roots if one.resource == name and one.kind in FAILED and (one.at or 0.0) <= over]
         # The failures of a node that has left are forgotten when it joins.
         nodes = [node for node, state in placement.nodes.items() if state.is_online and not state.is_shutting_down]
         failures = [one for one in failures if not _was_fenced_since(store, one)]
         if barred := [node for node in nodes if any(one.node in (node, None) for one in failures)]:
-            yield Harm("@goal failure-cleared form=node", {"resource": name, "node": listing(barred)})
+            yield Harm(f"@goal failure-cleared form=node{repaired}", {"resource": name, "node": listing(barred)})
 
 
 def _was_restarted_in_place(report: IncidentReport) -> bool:

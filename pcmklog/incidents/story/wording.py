@@ -195,9 +195,10 @@ def summarize_cause(report: IncidentReport) -> str:  # noqa: PLR0911 - one case 
 def name_cause_briefly(report: IncidentReport) -> str:
     """Return the cause in the fewest words; where it is open, with the fault that took the services down."""
     cause = report.main_cause
+    unknown = "root cause unknown" if report.open_question == "origin" else "cause unknown"
     if cause is None and report.outages and report.grade != "cause" and not _find_first_symptom(report).resources:
-        return f"{_summarize_finding(_find_first_symptom(report))}; cause unknown"
+        return f"{_summarize_finding(_find_first_symptom(report))}; {unknown}"
     if cause is None and report.grade != "cause":
-        return "cause unknown" if report.diagnosis else "cause not examined"
+        return unknown if report.diagnosis else "cause not examined"
     is_finding = isinstance(cause, Found) and not is_caused_by_change(report)
     return ("" if is_finding else name_main_cause(report)) or summarize_cause(report)

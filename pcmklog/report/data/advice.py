@@ -7,6 +7,7 @@ from dataclasses import replace
 
 from pcmklog.database.internal_errors import contain_errors
 from pcmklog.incidents.findings.clusters import Cluster
+from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.steps.action import drop_searches, render_without_searches
 from pcmklog.model import AdviceStep, Finding, Section
 from pcmklog.rules.advice.final_state import read_final_state
@@ -43,7 +44,12 @@ def add_advice_left(
     return [row | additions.get(row["id"], {}) for row in rows]
 
 
-def keep_first_step(store: Store, finding: Finding) -> Finding:
-    """Return a finding with what is left of its first step; the others may presuppose what that one shows."""
-    steps = (drop_searches(store, finding, step) for step in list_safe_steps(finding.steps)[:1])
-    return replace(finding, steps=tuple(steps))
+def keep_first_steps(store: Store, findings: Sequence[Finding], reports: Sequence[IncidentReport]) -> list[Finding]:
+    """Return the findings for a verdict, which takes its step from them if there is no incident.
+
+    Each has only what is left of its first step; the others may presuppose what that one shows.
+    """
+    if reports:
+        return [*findings]
+    firsts = ((finding, list_safe_steps(finding.steps)[:1]) for finding in findings)
+    return [replace(own, steps=tuple(drop_searches(store, own, step) for step in steps)) for own, steps in firsts]

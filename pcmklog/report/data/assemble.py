@@ -27,7 +27,7 @@ from pcmklog.ingest.time import dates
 from pcmklog.ingest.time.assumptions import is_year_of_node_assumed
 from pcmklog.model import Bundle, Finding, Section
 from pcmklog.report import use_report_zone
-from pcmklog.report.data.advice import add_advice_left, keep_first_step
+from pcmklog.report.data.advice import add_advice_left, keep_first_steps
 from pcmklog.report.data.changes import list_config_changes
 from pcmklog.report.data.chart import build_chart_keys
 from pcmklog.report.data.checks import summarize_checks
@@ -165,8 +165,9 @@ def build_report_data(  # noqa: PLR0913 - all that was found
         if parts:
             result["clusters"], verdict = judge_clusters(result, parts, incidents, activities, works)
         else:
-            faults = findings if incidents else [keep_first_step(store, finding) for finding in findings]
-            verdict = write_verdict(faults, incidents, result, read_final_state(store))
+            verdict = write_verdict(
+                keep_first_steps(store, findings, incidents), incidents, result, read_final_state(store)
+            )
         result["verdict"] = serialize_verdict(verdict if parts else complete_verdict(verdict, result, outcome, work))
         postmortem = build_postmortem(
             readable, outcome, incidents, planned, build_story, build_waterfall, lines=lines, noted=noted

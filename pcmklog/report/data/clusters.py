@@ -8,7 +8,7 @@ from pcmklog.incidents.findings.clusters import Cluster
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.verdict import Verdict, write_verdict
 from pcmklog.model import SEVERITIES, Section
-from pcmklog.report.data.advice import keep_first_step
+from pcmklog.report.data.advice import keep_first_steps
 from pcmklog.report.data.chart import list_memberships
 from pcmklog.report.data.checks import summarize_checks
 from pcmklog.report.data.result import decide_result, list_leading_traps
@@ -42,7 +42,7 @@ def judge_clusters(
         ids = {one.id for one in cluster.findings}
         own = [report for report in reports if report.root.id in ids]
         part = whole | doings | _select_rows(whole, cluster, ids)
-        faults = [keep_first_step(cluster.store, finding) for finding in cluster.localize_findings()]
+        faults = keep_first_steps(cluster.store, cluster.localize_findings(), own)
         judged = write_verdict(faults, own, doings, read_final_state(cluster.store))
         judged = complete_verdict(judged, part, decide_result(part, work), work)
         first = next((at for at, report in enumerate(reports) if report.root.id in ids), len(reports))

@@ -147,6 +147,8 @@ def _write_incidents(
         incident = write_incident(
             new, write_headline(whole), number, local_times[whole.headline.finding.id], is_alone=is_alone
         )
+        if whole is not reports[0] and whole.cluster == reports[0].cluster and reports[0].plan.covers(whole.plan):
+            incident["same_steps_as"] = reports[0].incident.id
         if build_story:
             story = build_story(whole)
             with whole.bind_day():

@@ -121,6 +121,7 @@ def _write_parts(
         "failure": [*failure, *(entry.copy() for entry in symptoms), *facts],
         "cause": cause,
         "not_established": _describe_lack(report),
+        "open_question": report.open_question,
         "grounds": [*_write_grounds(report), *_write_open_failures(report), *_write_limit_of_policy(report)],
         "reactions": [*_write_reactions(report)],
         "suspects": [*_write_suspects(report, proof)],
@@ -254,10 +255,10 @@ def _write_limit_of_policy(report: IncidentReport) -> list[Entry]:
 
 
 def _describe_lack(report: IncidentReport) -> str:
-    if report.grade == "cause" or report.diagnosis is None:
+    if report.open_question is None or report.diagnosis is None:
         return ""
     searched = report.diagnosis.nothing_found
-    lack = "Not established for the first failure" if report.second_fault else "Not established"
+    lack = wording.describe_open_question(report.open_question, has_label=True)
     if report.diagnosis.is_incomplete:
         return f"{lack}: the analysis is incomplete."
     return f"{lack}: {describe_claim(searched)}." if searched else f"{lack}."

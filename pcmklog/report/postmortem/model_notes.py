@@ -6,7 +6,7 @@ from collections.abc import Sequence
 
 from pcmklog.report.code_blocks import join_texts, omit_code
 from pcmklog.report.postmortem.types import NOTES, Conclusion, Entry, Incident, Postmortem, make_entry, select_entries
-from pcmklog.report.wording import flatten_text
+from pcmklog.report.wording import describe_open_question, flatten_text
 from pcmklog.words import full_stop
 
 SAID, UNCHECKED = "Language model:", "Language model, unchecked:"
@@ -47,7 +47,8 @@ def describe_own_finding(incident: Incident) -> Entry:
     """Return the headline and cause of the rules, to stand beside the model's."""
     causes = select_entries(incident, "cause") if incident["grade"] == "cause" else []
     texts = [f'{entry["text"]} "{entry["quote"]}"' if entry["quote"] else entry["text"] for entry in causes[:1]]
-    texts += [] if incident["grade"] == "cause" else ["The cause is not established."]
+    if incident["grade"] != "cause":
+        texts.append(f"{describe_open_question(incident.get('open_question'))}.")
     text = " ".join(("pcmklog's own finding:", full_stop(incident["title"]["text"]), *texts))
     return make_entry(text) | {"grade": "cause"}
 

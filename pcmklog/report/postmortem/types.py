@@ -288,6 +288,7 @@ class Incident(Steps):
     failure: list[Entry]
     cause: list[Entry]  # all that is known on the cause, of any grade; views show `select_entries`
     not_established: str  # what stands in the place of a cause
+    open_question: NotRequired[str | None]  # of the rules: cause, first failure, or origin of a reported reason
     grounds: NotRequired[list[Entry]]  # how the cause leads to the failure, and the tests that it has passed
     reactions: NotRequired[list[Entry]]  # why the cluster answered a failure as it did
     suspects: list[Entry]
@@ -299,6 +300,7 @@ class Incident(Steps):
     ruled_out: list[Entry]
     state: list[Entry]
     series: NotRequired[list[str]]
+    same_steps_as: NotRequired[str]  # the first incident, if its required steps do all that those of this one do
     steps_of: str | None  # the finding whose advice goes on from the first action
     verification: NotRequired[str]  # the check after the last step, unless a step has it
     steps_remark: NotRequired[str]  # on which nodes the steps can be run

@@ -319,7 +319,7 @@ class _Screen(ParagraphWriter):
             title = LineBlock(ALWAYS, [*heading, *lines]) if is_first else LineBlock(FIRST, lines, title)
             yield title
             own, position = _drop_told(incident, self.told), "first" if is_first else later
-            own = own if is_first else _refer_to_precautions(own, self.told[0])
+            own = own if is_first else _refer_to_steps(own, self.told[0])
             yield from IncidentWriter(self, own, title, position, details=self.details).write_blocks()
         for note in self.postmortem["further_incidents"] if len(rows) <= MAX_TOLD else ():
             text = self.refer(note["text"], note["finding"])
@@ -437,6 +437,23 @@ class _Screen(ParagraphWriter):
                 yield self.wrap(f"{name}: {said}")
             else:
                 yield self.wrap(said, StyledText(f"{pad_to_width(name, min(widest, self.width // 2))}  ", "head"))
+
+
+def _refer_to_steps(incident: Incident, first: Incident) -> Incident:
+    """Return a later incident with a reference in place of the steps that the first has shown; notes have their own."""
+    if incident.get("same_steps_as") != first["id"] or "automatic" in incident or "automatic" in first:
+        return _refer_to_precautions(incident, first)
+    shown = incident["actions"][: incident["required_steps"]]
+    now, fix = ([step for step in steps if step not in shown] for steps in (incident["now"], incident["fix"]))
+    if (now, fix) == (incident["now"], incident["fix"]):
+        return incident
+    return {
+        **incident,
+        "now": [f"Take the steps of {first['id']}.", *now],
+        "fix": fix,
+        "precautions": [],
+        "required_steps": 1,
+    }
 
 
 def _refer_to_precautions(incident: Incident, first: Incident) -> Incident:

@@ -78,6 +78,15 @@ class Plan(NamedTuple):
         kept = [action.step for action in self.actions[: self.required]] + [self.next_step]
         return Plan([action for action in self.actions if action.step in kept or action.step not in told])
 
+    def covers(self, other: Plan) -> bool:
+        """Return whether the required steps include those of another plan; runbooks may differ in their words."""
+        own = [action.step for action in self.actions[: self.required]]
+        changes = {step.changes for step in own if step.commands and step.changes}
+        return bool(other.actions) and all(
+            action.step in own or (action.stage == Stage.RUNBOOK and action.step.changes in changes)
+            for action in other.actions[: other.required]
+        )
+
     @property
     def required(self) -> int:
         """How many of the first steps a reader needs, so as not to be left with a cluster that is down."""
