@@ -14,18 +14,7 @@ from pcmklog.model import Finding
 from pcmklog.rules.advice.render import PLACEHOLDER
 from pcmklog.rules.known.words import describe_match
 from pcmklog.state.config.values import HIDDEN, ValueChange
-from pcmklog.words import NOBODY, clock, duration, list_first, listing
-
-MAX_FOLLOWERS = 4
-SUSPECTS = {
-    "corosync": "the nodes run different releases of Corosync that cannot talk to each other, such as 1.x, 2.x and 3.x",
-    "pacemaker": "the nodes run different releases of Pacemaker that do not work together",
-    "key": "the authkeys of the nodes differ",
-    "encryption": "transport, secauth or the crypto settings differ between the nodes",
-    "other cluster": "the packets come from another cluster on the same address and port",
-    "startup": "Pacemaker had only just started, and was still waiting for a DC",
-    "lost messages": "messages between the nodes are lost, for example due to a firewall or a wrong MTU",
-}
+from pcmklog.words import NOBODY, clock, duration, listing
 
 
 def describe_conclusion(claim: Conclusion) -> str:  # noqa: C901, PLR0911, PLR0912 - one case for each kind
@@ -39,11 +28,6 @@ def describe_conclusion(claim: Conclusion) -> str:  # noqa: C901, PLR0911, PLR09
         case concluded.WaitsForAll():
             why = f"it has not seen {listing(claim.missing)} since its startup at {at}, and wait_for_all is in effect"
             return f"{claim.node} gets no quorum, so it fences no node and starts nothing: {why} (two_node implies it)"
-        case concluded.RestartedBehind():
-            was, it = ("was", "it comes") if len(claim.followers) == 1 else ("were", "they come")
-            tie = f"in the group {claim.group}" if claim.group else "by an order"
-            names = list_first(claim.followers, MAX_FOLLOWERS)
-            return f"{names} {was} restarted only because {it} after {claim.resource} {tie}"
         case concluded.StartHeldUp():
             wait = f"its Corosync starts only after {claim.unit}, which takes {duration(claim.seconds)}"
             return f"{claim.node} was late because at boot {wait} and had been running since {at}"
@@ -58,8 +42,6 @@ def describe_conclusion(claim: Conclusion) -> str:  # noqa: C901, PLR0911, PLR09
         case concluded.UnitStartedLate():
             order = f"in the same boot {claim.unit} was ready only at {at}, too late for {claim.resource}"
             return order + _describe_good_orders(claim.good_orders, "boot")
-        case concluded.FailedInShutdown():
-            return _describe_failure_in_shutdown(claim, at, on)
         case concluded.FileDiffers():
             changed = f", changed at {at}," if at else ""
             peer = f", unlike that of {claim.peer}," if claim.peer else ""
@@ -78,8 +60,6 @@ def describe_conclusion(claim: Conclusion) -> str:  # noqa: C901, PLR0911, PLR09
             return f"{timeout}; {claim.program}{on} was still making progress at {at}: {claim.quote}"
         case concluded.ReleasesDiffer():
             return _describe_releases(claim)
-        case concluded.NotRuledOut():
-            return SUSPECTS[claim.suspect]
         case concluded.KnownProblem():
             return describe_match(claim.match)
         case concluded.TookOverUnfenced():
@@ -115,14 +95,6 @@ def _format_time(at: float | None) -> str:
 def _describe_good_orders(count: int, phase: str) -> str:
     good = f"{count} {phase}s" if count > 1 else f"a {phase}"
     return f"; in {good} that went well, the order was the other way round" if count else ""
-
-
-def _describe_failure_in_shutdown(claim: concluded.FailedInShutdown, at: str, on: str) -> str:
-    failure = f"the {claim.operation} of {claim.resource}{on} timed out at {at}"
-    need = f"systemd may have stopped a unit that {claim.resource} needs"
-    if claim.is_host_known:
-        return f"{failure}, during the shutdown of the host: {need}"
-    return f"{failure}, while Pacemaker was shutting down: if the host was too, {need}"
 
 
 def _describe_absence(claim: concluded.NodeUnavailable) -> str:

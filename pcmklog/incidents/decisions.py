@@ -7,7 +7,7 @@ from math import inf
 from typing import NamedTuple
 
 from pcmklog.incidents.claims import AnyClaim
-from pcmklog.incidents.claims.concluded import Concluded, ParameterChanged, RestartedBehind
+from pcmklog.incidents.claims.concluded import Concluded, ParameterChanged
 from pcmklog.incidents.claims.observed import NoPlace
 from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.window import Window
@@ -237,8 +237,8 @@ def _collect_named(claims: Iterable[AnyClaim]) -> set[object]:
             named.update(claim.reason.ids)
         elif isinstance(claim, Concluded) and not claim.is_derived:
             named.update(("whole", proof) for proof in claim.evidence)
-        elif isinstance(claim, RestartedBehind):
-            named.add(("group", "ordered", "true", claim.group))
+        elif isinstance(claim, Concluded) and claim.kind == "RestartedBehind":
+            named.add(("group", "ordered", "true", claim.get_value("group")))
         elif isinstance(claim, ParameterChanged):
             named.add(claim.value.element_id)
     return named

@@ -11,6 +11,7 @@ from pcmklog.database.rows import group_rows
 from pcmklog.incidents.claims import AnyClaim, concluded, observed
 from pcmklog.incidents.claims.observed import EndState
 from pcmklog.incidents.conclusions import describe_conclusion
+from pcmklog.incidents.diagnosis.catalogue import fill_entry
 from pcmklog.incidents.impact import describe_effect, locate_findings
 from pcmklog.incidents.lessons import find_lesson, find_reason_lesson
 from pcmklog.incidents.outage_sentences import (
@@ -69,40 +70,18 @@ def describe_claim(claim: AnyClaim) -> str:  # noqa: C901, PLR0911, PLR0912 - on
             return _describe_finding(claim)
         case observed.RuleStates() | observed.HostRecorded():
             return claim.text
-        case observed.NodeBooted():
-            return "the node booted"
-        case observed.ConsumerStarted():
-            return (
-                f"{claim.name} was started {claim.seconds:.0f} s before the first failure; "
-                "it may be exhausting the limit"
-            )
-        case observed.MountUserRan():
-            return f"{claim.name} was started and ran on; its description names {claim.path}"
-        case observed.UnreadJobBegan():
-            return f"the job {claim.job} began, just before the file was missed; its text is not in the bundle"
-        case observed.FilterDrops():
-            return f"{claim.path} has the rule: {claim.rule}"
+        case observed.Observed():
+            return fill_entry(claim.entry, "text", dict(claim.values))
         case observed.ProgramLogged():
             return f"{_name_failure(claim)}{claim.program}{': ' * bool(claim.program)}{claim.quote}"
         case observed.CommandRun():
             return f"{claim.user} {choose_run_verb(claim.tool)}: {claim.quote}"
         case observed.ConfigurationChanged():
             return _describe_change(claim)
-        case observed.AttributeChanged():
-            old, new = claim.old or "(unset)", claim.new or "(unset)"
-            return f"the node attribute {claim.name} of {claim.owner} changed from {old} to {new}"
-        case observed.FencingRequested():
-            return f"somebody asked for the fencing of {claim.target} (node attribute terminate)"
         case observed.ShutdownRequested():
             return f"Pacemaker was asked to shut down on {claim.node}"
         case observed.PacemakerStarted():
             return f"Pacemaker started on {listing(claim.nodes)}"
-        case observed.MovedOffFencedNode():
-            return f"{claim.resource} had to leave {claim.target}, which was to be fenced"
-        case observed.Recovering():
-            return f"the cluster was recovering from a failed {claim.operation} of {claim.resource}"
-        case observed.CleanedUp():
-            return f"the history of {claim.resource} was cleaned up"
         case observed.FencingDelayed():
             attempts = "1 attempt" if claim.attempts == 1 else f"{claim.attempts} attempts"
             return f"{attempts} to fence {claim.target} failed, which delayed the recovery by {duration(claim.seconds)}"
@@ -137,9 +116,6 @@ def describe_claim(claim: AnyClaim) -> str:  # noqa: C901, PLR0911, PLR0912 - on
             return f"the bundle has no logs of {claim.node}"
         case observed.NothingStandsOut():
             return f"no reason was found in the logs of {claim.node}"
-        case observed.KernelFaultsAbsent():
-            *others, last = claim.faults
-            return f"no {', '.join(others)}{' or ' * bool(others)}{last} in the kernel log of {claim.node}"
         case _:
             assert_never(claim)
 

@@ -74,38 +74,18 @@ def write_finding_tables(
 
 
 def _finding(n: int, finding: Finding, owners: Mapping[str, str], proof: Evidence | None) -> dict[str, Any]:
-    return {
+    """Return the row of a finding; each field has the column of its name, as `load_saved_findings` expects."""
+    values = {name: value for name, value in vars(finding).items() if name not in ("at", "link", "ids", "spared")}
+    return {name: list(value) if isinstance(value, tuple) else value for name, value in values.items()} | {
         "n": n,
-        "id": finding.id,
         "incident": owners.get(finding.id),
-        "code": finding.code,
-        "name": finding.name,
-        "severity": finding.severity,
-        "node": finding.node,
-        "nodes": list(finding.nodes),
         "ts": finding.at,
-        "until": finding.until,
-        "title": finding.title,
-        "explanation": finding.explanation,
-        "advice": finding.advice,
-        "confidence": finding.confidence,
-        "caused_by": list(finding.caused_by),
         "evidence": json.dumps(finding.evidence),
         "extra": json.dumps(dict(finding.extra)),
+        "steps": json.dumps(finding.steps),
         "file": proof.file if proof else None,
         "line": proof.line if proof else None,
         "text": proof.text if proof else None,
-        "resources": list(finding.resources),
-        "operation": finding.operation,
-        "daemon": finding.daemon,
-        "pid": finding.pid,
-        "other_pids": list(finding.other_pids),
-        "variant": finding.variant,
-        "quote": finding.quote,
-        "lead": finding.lead,
-        "omits_node": finding.omits_node,
-        "names_end": finding.names_end,
-        "steps": json.dumps(finding.steps),
         "link_basis": finding.link and finding.link.basis,
         "link_by": finding.link and finding.link.by,
     }

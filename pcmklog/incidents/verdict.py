@@ -114,12 +114,6 @@ def _format_date(finding: Finding) -> str:
 
 
 def _describe_effects(below: Sequence[Finding]) -> Iterator[str]:
-    """The other consequences, the gravest for the service first."""
-    if said := _list_phrases(below):
-        yield f"This also happened: {said}."
-
-
-def _list_phrases(below: Sequence[Finding]) -> str:
     """One phrase for each code: those that matter most for the service, in order of time; the rest is counted."""
     by_code: dict[str, list[Finding]] = {}
     for finding in below:
@@ -132,7 +126,9 @@ def _list_phrases(below: Sequence[Finding]) -> str:
     )
     said = [describe_effect(by_code[code]) for code in named]
     left = sum(len(by_code[code]) for code in ranked[MAX_EFFECTS:])
-    return listing([*said, *([f"{left} more {'finding' if left == 1 else 'findings'}"] if left else [])])
+    said += [f"{left} more {'finding' if left == 1 else 'findings'}"] if left else []
+    if said:
+        yield f"This also happened: {listing(said)}."
 
 
 def _name_other_incidents(reports: Sequence[IncidentReport]) -> Iterator[str]:

@@ -10,7 +10,7 @@ import pytest
 from pcmklog import report as reports
 from pcmklog.analyze import build_report, examine
 from pcmklog.incidents.claims.base import LogSpan
-from pcmklog.incidents.claims.observed import CleanedUp
+from pcmklog.incidents.claims.observed import Observed
 from pcmklog.incidents.findings.saved import load_saved_findings
 from pcmklog.model import Line
 from pcmklog.query import timeline
@@ -194,9 +194,9 @@ def test_each_entry_of_a_post_mortem_says_how_well_it_is_known(log):
 
 
 def test_a_claim_needs_evidence_or_the_logs_that_were_searched():
-    assert CleanedUp(resource="shop", basis="logged", searched=LogSpan(("n1",))).evidence == ()
+    assert Observed(entry="NodeBooted", basis="logged", searched=LogSpan(("n1",))).evidence == ()
     with pytest.raises(ValueError, match="no evidence"):
-        CleanedUp(resource="shop", basis="logged")
+        Observed(entry="NodeBooted", basis="logged")
 
 
 @pytest.mark.slow

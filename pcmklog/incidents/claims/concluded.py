@@ -21,6 +21,7 @@ OwnerState = Literal["not started", "not running", "stopped", "elsewhere"]
 OrderGap = Literal["one-way", "optional", "missing"]
 DeviceValue = Literal["plug", "login", "address"]
 
+NOT_RULED_OUT = "NotRuledOut"  # a usual reason for a symptom, which the bundle neither shows nor excludes
 DIVERGED = "diverged"
 MISSTEP = "misstep"  # the entry of the catalogue for a deviation from a procedure
 
@@ -80,14 +81,6 @@ class NodeUnavailable(Claim):
     is_voter: bool = False
 
 
-class RestartedBehind(Claim):
-    """The `followers` of a failed `resource` in its `group`, or else by an order, were restarted with it."""
-
-    resource: str
-    followers: tuple[str, ...]
-    group: str
-
-
 class StartHeldUp(Claim):
     """In a boot of the claim's node, Corosync starts only after a `unit` that takes so many `seconds`."""
 
@@ -120,34 +113,20 @@ class RecoveryWaited(Claim):
     failing_since: float | None = None
 
 
-class UnitStoppedFirst(Claim):
-    """In a shutdown, systemd stopped a unit before the cluster had stopped a resource.
-
-    In `good_orders` other shutdowns the operation succeeded while the unit was still there.
-    """
+class UnitOutOfOrder(Claim):
+    """A resource lacked a unit.  In `good_orders` other boots or shutdowns it had that, and all went well."""
 
     unit: str
     resource: str
     good_orders: int = 0
 
 
-class UnitStartedLate(Claim):
-    """In a boot, a unit was ready only after a resource had failed; `resource` may also be Corosync.
-
-    In `good_orders` other boots the unit came first, and all went well.
-    """
-
-    unit: str
-    resource: str
-    good_orders: int = 0
+class UnitStoppedFirst(UnitOutOfOrder):
+    """In a shutdown, systemd stopped a unit before the cluster had stopped a resource."""
 
 
-class FailedInShutdown(Claim):
-    """An operation timed out while Pacemaker was shutting down; the logs may not show whether its host was too."""
-
-    resource: str
-    operation: str
-    is_host_known: bool
+class UnitStartedLate(UnitOutOfOrder):
+    """In a boot, a unit was ready only after a resource had failed; `resource` may also be Corosync."""
 
 
 class FileDiffers(Claim):
@@ -223,12 +202,6 @@ class ReleasesDiffer(Claim):
     is_refused: bool = False
 
 
-class NotRuledOut(Claim):
-    """A usual reason for a symptom, which the bundle neither shows nor excludes."""
-
-    suspect: UsualReason
-
-
 class KnownProblem(Claim):
     """A line has a symptom of a known problem; the second evidence, if there is one, confirms it."""
 
@@ -240,9 +213,9 @@ class TookOverUnfenced(Claim):
 
 
 Conclusion = (
-    Concluded | NodeUnavailable | RestartedBehind | StartHeldUp | CutOff | WaitsForAll | RecoveryWaited
-    | UnitStoppedFirst | UnitStartedLate | FailedInShutdown | FileDiffers | ParameterChanged | RuledOut | EffectStands
-    | OperationWasSlow | WrongNodeFenced | ReleasesDiffer | NotRuledOut | KnownProblem | TookOverUnfenced
+    Concluded | NodeUnavailable | StartHeldUp | CutOff | WaitsForAll | RecoveryWaited
+    | UnitStoppedFirst | UnitStartedLate | FileDiffers | ParameterChanged | RuledOut | EffectStands
+    | OperationWasSlow | WrongNodeFenced | ReleasesDiffer | KnownProblem | TookOverUnfenced
 )  # fmt: skip
 
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Literal
 
-from pcmklog.incidents.claims.base import Claim
+from pcmklog.incidents.claims.base import Claim, Role, Support
 from pcmklog.model import Finding
 
 if TYPE_CHECKING:
@@ -71,35 +71,21 @@ class HostRecorded(Claim):
     tool: str = ""
 
 
-class NodeBooted(Claim):
-    """The claim's node booted, and no logged command asked for it."""
+class Observed(Claim):
+    """An event that the catalogue words: the name of its entry, and the values of its placeholders."""
+
+    entry: str
+    values: tuple[tuple[str, str], ...] = ()
+
+    @property
+    def family(self) -> str:
+        """The name of its entry."""
+        return self.entry
 
 
-class MountUserRan(Claim):
-    """A unit whose description names a busy mount point was started, and had not ended."""
-
-    name: str
-    path: str
-
-
-class ConsumerStarted(Claim):
-    """A unit that may use up a limit was started so many seconds before the first failure."""
-
-    name: str
-    seconds: float
-
-
-class UnreadJobBegan(Claim):
-    """A job whose text is not in the bundle began just before a monitor missed a file."""
-
-    job: str
-
-
-class FilterDrops(Claim):
-    """A file that the firewall loaded has a rule that drops the packets of a failed connection."""
-
-    path: str
-    rule: str
+def observe(entry: str, support: Support, role: Role | None = None, **values: str) -> Observed:
+    """Return the claim of an entry of `catalogue/observed.toml`."""
+    return Observed(entry=entry, values=(*values.items(),), role=role, **support)
 
 
 class ConfigurationChanged(Claim):
@@ -110,22 +96,7 @@ class ConfigurationChanged(Claim):
     edits: tuple[str, ...] = ()
 
 
-class AttributeChanged(Claim):
-    """A new value of an attribute of the node `owner`."""
-
-    name: str
-    owner: str
-    old: str
-    new: str
-
-
 # ---------------------------------------------------------------------- what the cluster did
-
-
-class FencingRequested(Claim):
-    """Somebody set the attribute `terminate` of a node."""
-
-    target: str
 
 
 class ShutdownRequested(Claim):
@@ -136,26 +107,6 @@ class PacemakerStarted(Claim):
     """Pacemaker started on these nodes."""
 
     nodes: tuple[str, ...]
-
-
-class MovedOffFencedNode(Claim):
-    """A resource had to leave a node that was to be fenced."""
-
-    resource: str
-    target: str
-
-
-class Recovering(Claim):
-    """The cluster was recovering from a failed operation."""
-
-    resource: str
-    operation: str
-
-
-class CleanedUp(Claim):
-    """The operation history of a resource was cleared."""
-
-    resource: str
 
 
 class FencingDelayed(Claim):
@@ -302,17 +253,9 @@ class NothingStandsOut(Claim):
     gap: tuple[float, float] | None = None
 
 
-class KernelFaultsAbsent(Claim):
-    """The kernel log of the claim's node has none of these faults."""
-
-    faults: tuple[str, ...]
-
-
 EndState = ServiceEndState | NodeEndState
 Observation = (
-    Found | RuleStates | ProgramLogged | CommandRun | HostRecorded | ConfigurationChanged | AttributeChanged
-    | FencingRequested | ShutdownRequested | PacemakerStarted | MovedOffFencedNode | Recovering | CleanedUp
-    | FencingDelayed | StopTimedOut | NoPlace | ServiceDown | NoOutage | NodeReturned | EndState
-    | NothingStandsOut | KernelFaultsAbsent | NodeBooted | ConsumerStarted | UnreadJobBegan | FilterDrops
-    | MountUserRan | PrimaryLost | SecondaryMissing | ServicesMoved
+    Found | RuleStates | ProgramLogged | CommandRun | HostRecorded | Observed | ConfigurationChanged
+    | ShutdownRequested | PacemakerStarted | FencingDelayed | StopTimedOut | NoPlace | ServiceDown | NoOutage
+    | NodeReturned | EndState | NothingStandsOut | PrimaryLost | SecondaryMissing | ServicesMoved
 )  # fmt: skip

@@ -6,6 +6,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 from functools import cached_property
 
+from pcmklog.incidents.claims.base import Support, cite
 from pcmklog.incidents.diagnosis.questions import SLACK_S, Case, WhyFailed
 from pcmklog.incidents.diagnosis.timeouts import find_interval
 from pcmklog.incidents.diagnosis.utterances import Utterance, list_utterances
@@ -17,11 +18,12 @@ from pcmklog.incidents.failures.harm import Harm, Kind, Success
 from pcmklog.incidents.failures.reasons import classify_reason, is_failed_launch
 from pcmklog.incidents.failures.successes import find_good_peer, list_daemon_successes, list_operation_successes
 from pcmklog.incidents.failures.tied_lines import ERROR_LEVELS
-from pcmklog.model import Event, Finding
+from pcmklog.model import Event, Finding, Line
 from pcmklog.parsers import daemons
 from pcmklog.parsers.cib.model import Cib, Resource
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.config.properties import find_maintenance
+from pcmklog.state.placement.history import find_input
 from pcmklog.state.resources import failures
 
 FAILED_STARTS = ("unit.start_failed", "unit.dependency_failed", "corosync.config_error", "corosync.start_failed")
@@ -66,6 +68,12 @@ class Failure:
     def cib(self) -> Cib | None:
         """The configuration of that time."""
         return self.case.load_cib(self.at)
+
+    def cite_element(self, element: str) -> Support:
+        """Return the support of an element of that configuration."""
+        saved = find_input(self.store, self.at) or find_input(self.store)
+        line = self.cib.line_of(element) if self.cib else 0
+        return cite("inferred", Line(saved.source, line or 1) if saved else None, None, self.node)
 
     @cached_property
     def resource(self) -> Resource | None:

@@ -7,8 +7,8 @@ from dataclasses import replace
 from math import inf
 
 from pcmklog.incidents.claims import AnyClaim
-from pcmklog.incidents.claims.base import LogSpan, cite
-from pcmklog.incidents.claims.observed import HostRecorded, KernelFaultsAbsent
+from pcmklog.incidents.claims.base import LogSpan, Support, cite
+from pcmklog.incidents.claims.observed import HostRecorded, observe
 from pcmklog.incidents.diagnosis.log_limits import has_service_log
 from pcmklog.incidents.failures.subjects import Subject, describe_subject
 from pcmklog.ingest.files.excerpts import is_excerpt
@@ -112,9 +112,9 @@ def rule_out(store: Store, subject: Subject) -> Iterator[AnyClaim]:
         if not any(subject.since <= (event.ts or 0.0) <= subject.until for event in store.events(*kinds, node=node))
     ]
     if absent:
-        yield KernelFaultsAbsent(
-            faults=tuple(absent), basis="not in the logs", searched=get_log_span(subject), node=node
-        )
+        faults = " or ".join(filter(None, (", ".join(absent[:-1]), absent[-1])))
+        support = Support(basis="not in the logs", evidence=(), searched=get_log_span(subject), at=None, node=node)
+        yield observe("KernelFaultsAbsent", support, faults=faults, node=node or "")
 
 
 def get_log_span(subject: Subject) -> LogSpan:

@@ -11,12 +11,11 @@ from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import (
     MISSTEP,
+    NOT_RULED_OUT,
     Concluded,
     EffectStands,
-    NotRuledOut,
     RecoveryWaited,
-    UnitStartedLate,
-    UnitStoppedFirst,
+    UnitOutOfOrder,
     WrongNodeFenced,
 )
 from pcmklog.incidents.claims.observed import CommandRun, Found, HostRecorded, NodeReturned
@@ -57,7 +56,7 @@ from pcmklog.store import Row, Store
 # Weights.
 CHAIN, OUTAGE, CLUE, RETURN, CONSEQUENCES, LAST_START = 120, 100, 90, 80, 75, 70
 BY_SEVERITY = {"critical": 90, "error": 80, "warning": 65}
-EVENTS = (*ACTS, NodeReturned, RecoveryWaited, UnitStartedLate, UnitStoppedFirst, WrongNodeFenced)
+EVENTS = (*ACTS, NodeReturned, RecoveryWaited, UnitOutOfOrder, WrongNodeFenced)
 MAX_STARTS, MAX_WORK_STEPS = 2, 5
 SAME_ROW_S = 30.0  # within which consequences share an entry
 LAST_RUN = """
@@ -202,7 +201,7 @@ def _list_chains(report: IncidentReport) -> Iterator[StoryEntry]:
     failures, causes = report.select_graded("failure"), report.select_graded("cause")
     acts = {one.evidence for one in report.list_reasons() if isinstance(one, ACTS)}
     for kind, claims in parts.items():
-        for claim in (one for one in claims if not isinstance(one, NotRuledOut)):  # a possibility is no event
+        for claim in (one for one in claims if one.family != NOT_RULED_OUT):  # a possibility is no event
             is_link = claim.basis != "same time" and (kind != "cause" or claim.role == "cause" or claim in causes)
             entry = _cite(claim, "fault" if claim in failures else kind, CHAIN) if is_link else _cite_unlinked(claim)
             is_act = (

@@ -7,7 +7,13 @@ from dataclasses import replace
 from datetime import datetime
 
 from pcmklog.incidents.claims import AnyClaim
-from pcmklog.incidents.claims.concluded import Conclusion, EffectStands, KnownProblem, NotRuledOut, WaitsForAll
+from pcmklog.incidents.claims.concluded import (
+    NOT_RULED_OUT,
+    Conclusion,
+    EffectStands,
+    KnownProblem,
+    WaitsForAll,
+)
 from pcmklog.incidents.claims.observed import (
     Found,
     HostRecorded,
@@ -265,7 +271,7 @@ def _describe_lack(report: IncidentReport) -> str:
 
 
 def _rank_suspect(claim: AnyClaim) -> tuple[int, bool]:
-    return SUSPECT_ROLES.index(claim.role or "clue"), isinstance(claim, NotRuledOut | HostRecorded)
+    return SUSPECT_ROLES.index(claim.role or "clue"), claim.family == NOT_RULED_OUT or isinstance(claim, HostRecorded)
 
 
 def _write_suspects(report: IncidentReport, proof: Entry) -> Iterator[Entry]:
@@ -273,7 +279,7 @@ def _write_suspects(report: IncidentReport, proof: Entry) -> Iterator[Entry]:
     suspects = sorted(report.select_graded("suspect"), key=_rank_suspect)
     made = {claim.evidence for claim in suspects if claim.role != "before"}  # a command has the line of its effect
     suspects = [claim for claim in suspects if claim.role != "before" or claim.evidence not in made]
-    usual = sum(isinstance(claim, NotRuledOut) for claim in suspects)
+    usual = sum(claim.family == NOT_RULED_OUT for claim in suspects)
     for claim in suspects[: max(MAX_SUSPECTS, usual)]:
         entry = _make_entry(report, claim, introduce_suspect(claim, report.find_line(claim)), has_line=True)
         test = next((step.text for own, step in report.tests if own == claim), "")

@@ -1,6 +1,7 @@
 """A cause is an entry of the catalogue: its maker gives a value to each placeholder, and it is worded late."""
 
 import ast
+import re
 from types import SimpleNamespace
 
 from pcmklog.cli.fleet.causes import list_cause_kinds
@@ -15,15 +16,18 @@ from pcmklog.words import NOBODY, told_on
 from tests.support.paths import ROOT
 
 SUPPORT = cite("inferred", 1, 100.0, "n1")
+MAKERS = {"conclude", "observe"}
 OF_CLAIM = {"node", "on", "at", "role"}
 UNPACKED = {"ValueRejected": Rejected._fields, "diverged": DivergenceWords._fields}
 
 
 def list_calls():
-    """Yield the entry of each call of `conclude`, and its keywords: the value of a constant, else `...`."""
+    """Yield the entry of each call of a maker, and its keywords: the value of a constant, else `...`."""
     sources = (path.read_text() for path in (ROOT / "pcmklog/incidents").rglob("*.py"))
-    for call in (node for text in sources if "conclude(" in text for node in ast.walk(ast.parse(text))):
-        if isinstance(call, ast.Call) and "conclude" in map(ast.unparse, (call.func, *call.args[:1])):
+    for call in (
+        node for text in sources if re.search(r"(conclude|observe)\(", text) for node in ast.walk(ast.parse(text))
+    ):
+        if isinstance(call, ast.Call) and MAKERS & {*map(ast.unparse, (call.func, *call.args[:1]))}:
             name = next(argument.value for argument in call.args if isinstance(argument, ast.Constant))
             given = {word.arg: getattr(word.value, "value", ...) for word in call.keywords}
             given |= dict.fromkeys((*OF_CLAIM, *UNPACKED.get(name, ())), ...)

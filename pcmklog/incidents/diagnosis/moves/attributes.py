@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 
 from pcmklog.incidents.claims.base import Basis, Role, cite
 from pcmklog.incidents.claims.concluded import conclude
-from pcmklog.incidents.claims.observed import AttributeChanged
+from pcmklog.incidents.claims.observed import Observed, observe
 from pcmklog.incidents.diagnosis.catalogue import make_remedy
 from pcmklog.incidents.diagnosis.citations import cite_activity, read_typed_commands
 from pcmklog.incidents.diagnosis.questions import REACTION_S, SLACK_S, Link
@@ -32,12 +32,11 @@ if TYPE_CHECKING:
 MIN_LIKENESS = 0.75  # of a misspelt name
 
 
-def cite_assignment(change: Assignment, role: Role, basis: Basis = "inferred") -> AttributeChanged:
+def cite_assignment(change: Assignment, role: Role, basis: Basis = "inferred") -> Observed:
     """Return the claim that an attribute got a new value."""
     support = cite(basis, change.proof, change.ts)
-    return AttributeChanged(
-        role=role, name=change.name, owner=change.node, old=change.old or "", new=change.value, **support
-    )
+    old, new = change.old or "(unset)", change.value or "(unset)"
+    return observe("AttributeChanged", support, role, name=change.name, owner=change.node, old=old, new=new)
 
 
 def list_lacking(cib: Cib, reason: Reason) -> list[str]:

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from pcmklog.incidents.claims.base import cite
-from pcmklog.incidents.claims.concluded import RestartedBehind
+from pcmklog.incidents.claims.concluded import conclude
 from pcmklog.incidents.diagnosis.catalogue import Remedy, make_remedy
 from pcmklog.incidents.diagnosis.configuration import ANYWHERE, has_configuration, locate_configuration
 from pcmklog.incidents.diagnosis.questions import REACTION_S, SLACK_S, Case, Link, WhyFailed
@@ -16,10 +16,12 @@ from pcmklog.state.placement.needs import is_ordered_after
 from pcmklog.state.resources.side_effects import is_implied
 from pcmklog.state.resources.tables import list_runs
 from pcmklog.state.resources.transitions import list_transitions
-from pcmklog.words import listing
+from pcmklog.words import list_first, listing
 
 if TYPE_CHECKING:
     from pcmklog.parsers.cib.model import Resource
+
+MAX_FOLLOWERS = 4
 
 
 def find_restarted_followers(case: Case, question: WhyFailed) -> Link | None:
@@ -44,12 +46,10 @@ def find_restarted_followers(case: Case, question: WhyFailed) -> Link | None:
         return None
     parent = cib.resources.get(cib.resources[name].parent)
     group = parent if parent and parent.kind == "group" and plans.keys() <= {*parent.children} else None
-    claim = RestartedBehind(
-        role="worse",
-        resource=name,
-        followers=tuple(plans),
-        group=group.id if group else "",
-        **cite("inferred", next(iter(plans.values())).event, None, finding.node),
+    support = cite("inferred", next(iter(plans.values())).event, None, finding.node)
+    names, group_id = list_first([*plans], MAX_FOLLOWERS), group.id if group else ""
+    claim = conclude(
+        "RestartedBehind", support, "worse", resource=name, followers=names, are_several=len(plans) > 1, group=group_id
     )
     is_repeated = sum(run.resource == name and run.ending == "failed" for run in list_runs(case.store)) > 1
     return Link((claim,), remedies=tuple(_advise_last_place(case, group, name)) if group and is_repeated else ())

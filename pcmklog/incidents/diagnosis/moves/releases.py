@@ -15,7 +15,7 @@ from typing import Any, NamedTuple
 from pcmklog import packaged
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Role, Support, cite
-from pcmklog.incidents.claims.concluded import Concluded, NotRuledOut, ReleasesDiffer, UsualReason, conclude
+from pcmklog.incidents.claims.concluded import Concluded, ReleasesDiffer, UsualReason, conclude
 from pcmklog.incidents.diagnosis.catalogue import Remedy, make_remedy
 from pcmklog.incidents.diagnosis.questions import SLACK_S, Case, Link, WhyFound
 from pcmklog.incidents.diagnosis.rulings import POSSIBLE, Suspect, link_suspect
@@ -247,7 +247,7 @@ def _list_candidates(finding: Finding, symptom: Symptom, cleared: set[str], roll
     suspects = select_suspects(symptom, cleared)
     claims: list[AnyClaim] = [_claim_mismatch(rolling, None)] if rolling and symptom.suspects else []
     suspects = [one for one in suspects if not (rolling and one == rolling.product)]
-    claims += (NotRuledOut(suspect=one, **_cite(finding)) for one in suspects)
+    claims += (conclude("NotRuledOut", _cite(finding), suspect=one) for one in suspects)
     tests = [test for one in suspects if (test := _load_table()["test"].get(one))]
     remedy = make_remedy("tell-suspects-apart", ABOUT)
     remedies = (

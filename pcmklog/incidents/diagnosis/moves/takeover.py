@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, NamedTuple
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Role, cite
 from pcmklog.incidents.claims.concluded import Concluded, NodeUnavailable, conclude
-from pcmklog.incidents.claims.observed import AttributeChanged, Found, NoPlace, ProgramLogged
+from pcmklog.incidents.claims.observed import Found, NoPlace, ProgramLogged
 from pcmklog.incidents.diagnosis.catalogue import Remedy, get_step, make_remedy
 from pcmklog.incidents.diagnosis.citations import cite_activity
 from pcmklog.incidents.diagnosis.moves.attributes import (
@@ -189,7 +189,7 @@ def _explain_blockage(case: Case, blockage: Blockage, *, has_older_cause: bool) 
         *lack.remedies,
     )
     told = {one.evidence for one in lack.claims}
-    claims = [one for one in claims if not (isinstance(one, AttributeChanged) and one.evidence in told)]
+    claims = [one for one in claims if not (one.family == "AttributeChanged" and one.evidence in told)]
     return Link((*claims, *lack.claims), (*origins, *failed.questions, *said.questions), remedies)
 
 

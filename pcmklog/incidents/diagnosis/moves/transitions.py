@@ -13,13 +13,11 @@ from typing import NamedTuple
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.observed import (
-    CleanedUp,
     ConfigurationChanged,
-    MovedOffFencedNode,
     PacemakerStarted,
     ProgramLogged,
-    Recovering,
     ShutdownRequested,
+    observe,
 )
 from pcmklog.incidents.diagnosis.catalogue import make_remedy
 from pcmklog.incidents.diagnosis.citations import cite_activity, cite_change, read_typed_commands
@@ -169,7 +167,7 @@ def _find_failure(store: Store, plan: Plan) -> Iterator[AnyClaim]:
     transition = plan.transition
     for node in sorted(transition.fences & plan.nodes):
         support = cite("logged", transition.event, transition.ts)
-        yield MovedOffFencedNode(role="trigger", resource=plan.resource, target=node, **support)
+        yield observe("MovedOffFencedNode", support, "trigger", resource=plan.resource, target=node)
     for failure in find_failures(store):
         is_recent = failure.ts is not None and plan.since <= failure.ts <= transition.ts
         is_own = (strip_instance(failure.rsc), failure.task, failure.node) == astuple(plan.operation)[:3]
@@ -177,7 +175,7 @@ def _find_failure(store: Store, plan: Plan) -> Iterator[AnyClaim]:
             key = re.compile(rf"[\s=]{re.escape(failure.rsc)}(?::\d+)?_(?:{failure.task}_\d|last_failure)")
             if any(key.search(row.text) for row in plan.aborts):
                 support = cite("logged", failure.events[0], failure.ts, failure.node)
-                yield Recovering(role="trigger", resource=failure.rsc, operation=failure.task, **support)
+                yield observe("Recovering", support, "trigger", resource=failure.rsc, operation=failure.task)
 
 
 def _find_cluster_command(store: Store, plan: Plan) -> Iterator[AnyClaim]:
@@ -188,7 +186,7 @@ def _find_cluster_command(store: Store, plan: Plan) -> Iterator[AnyClaim]:
             if changes_cluster(one.subject) and _names_plan(one.subject, plan):
                 yield cite_activity(one, "trigger", "inferred")
     for row in cleanups:
-        yield CleanedUp(role="trigger", resource=plan.resource, **cite("logged", row.id, row.ts))
+        yield observe("CleanedUp", cite("logged", row.id, row.ts), "trigger", resource=plan.resource)
     for row in plan.aborts:
         if row.reason in CONFIGURATION and _names_plan(row.text, plan):
             yield ConfigurationChanged(role="trigger", **cite("logged", row.id, row.ts))

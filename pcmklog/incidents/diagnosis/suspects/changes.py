@@ -10,7 +10,7 @@ from math import inf
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Ground, Role, Support, cite
 from pcmklog.incidents.claims.concluded import Concluded, EffectStands, ParameterChanged, RuledOut, conclude
-from pcmklog.incidents.claims.observed import FilterDrops
+from pcmklog.incidents.claims.observed import observe
 from pcmklog.incidents.diagnosis.catalogue import FENCE_DEVICE, fill_entry, get_entry, get_step
 from pcmklog.incidents.diagnosis.citations import cite_activity, cite_change
 from pcmklog.incidents.diagnosis.failure import Failure
@@ -162,7 +162,7 @@ def _cite_dropping_rule(store: Store, hit: Hit) -> Iterator[AnyClaim]:
     path, name = hit.change.target, hit.need.name.rpartition("/")[2]
     lines = read_etc_files(store, hit.change.node, path.__eq__).get(path, ()) if name else ()
     for line in [one for one in lines if DROPS.search(one.text) and names_any(one.text, [name])][:1]:
-        yield FilterDrops(role="cause", path=path, rule=line.text, **cite("inferred", line.proof, None, line.node))
+        yield observe("FilterDrops", cite("inferred", line.proof, None, line.node), "cause", path=path, rule=line.text)
 
 
 def _cite_unit_settings(store: Store, change: Change) -> Iterator[AnyClaim]:

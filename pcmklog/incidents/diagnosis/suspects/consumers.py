@@ -11,21 +11,20 @@ from math import inf
 
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import Concluded
-from pcmklog.incidents.claims.observed import ConsumerStarted, MountUserRan
+from pcmklog.incidents.claims.observed import observe
 from pcmklog.incidents.diagnosis.catalogue import make_remedy
 from pcmklog.incidents.diagnosis.failure import Failure
 from pcmklog.incidents.diagnosis.judge import Condition, judge_condition
 from pcmklog.incidents.diagnosis.moves.commands import DAY_S
 from pcmklog.incidents.diagnosis.reach import Strength
 from pcmklog.incidents.diagnosis.rulings import NOTED, Suspect
-from pcmklog.incidents.diagnosis.suspects.owners.units import is_of_cluster
+from pcmklog.incidents.diagnosis.suspects.owners.units import is_foreign
 from pcmklog.incidents.failures.footprints import list_absolute_paths
 from pcmklog.incidents.failures.reasons import LIMITS, classify_reason, extract_arguments
 from pcmklog.parsers.software.facts import list_port_units
 from pcmklog.state.history.change import is_within
 from pcmklog.state.host.boots.unit_jobs import find_phase
 from pcmklog.state.host.boots.units import UnitChange, read_unit_changes
-from pcmklog.state.resources.outside.units import map_units
 
 BEFORE_S = 600.0  # from the start of a unit to the first failure
 SERIES_S = 3600.0  # within which an earlier failure of the resource counts as the first
@@ -54,9 +53,8 @@ def _list_new_units(failure: Failure) -> Iterator[Suspect]:
     foreign = _select_foreign(failure, select_running(changes, first))
     units = [unit for unit in foreign if find_phase(store, unit.node, unit.ts) is None]
     for unit in units if len(units) <= MAX_UNITS else ():
-        claim = ConsumerStarted(
-            name=unit.name, seconds=first - unit.ts, **cite("same time", unit.proof, unit.ts, unit.node)
-        )
+        support = cite("same time", unit.proof, unit.ts, unit.node)
+        claim = observe("ConsumerStarted", support, name=unit.name, seconds=f"{first - unit.ts:.0f}")
         yield Suspect(NOTED, [claim], [make_remedy("curb-consumer", unit.name, {"unit": unit.name, "node": unit.node})])
 
 
@@ -65,7 +63,7 @@ def _list_mount_users(failure: Failure, path: str) -> Iterator[Suspect]:
     running = select_running(changes, failure.at, begins=("starting", "started"))  # a one-shot unit is never started
     naming = (one for one in running if any(is_within(own, path) for own in list_absolute_paths([one.description])))
     for unit in _select_foreign(failure, naming)[-MAX_UNITS:]:
-        claim = MountUserRan(name=unit.name, path=path, **cite("inferred", unit.proof, unit.ts, unit.node))
+        claim = observe("MountUserRan", cite("inferred", unit.proof, unit.ts, unit.node), name=unit.name, path=path)
         values = {"path": path, "node": unit.node, "unit": unit.name}
         yield Suspect(NOTED, [claim], [make_remedy("free-mount", unit.name, values)])
 
@@ -94,11 +92,7 @@ def _read_since_boot(failure: Failure, since: float) -> list[UnitChange]:
 
 
 def _select_foreign(failure: Failure, units: Iterable[UnitChange]) -> list[UnitChange]:
-    """Return the units that belong neither to the system nor to the cluster."""
-    managed = {unit for names in map_units(failure.store).values() for unit in names}
-    return [
-        one for one in units if not (one.is_base_system or one.unit in managed or is_of_cluster(one, failure.subject))
-    ]
+    return [unit for unit in units if is_foreign(failure.store, unit, failure.subject)]
 
 
 def select_running(

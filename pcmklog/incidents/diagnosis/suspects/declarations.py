@@ -14,7 +14,6 @@ from pcmklog.incidents.diagnosis.questions import SLACK_S, WhoSet
 from pcmklog.incidents.diagnosis.rulings import POSSIBLE, PROVEN, Suspect
 from pcmklog.incidents.diagnosis.suspects.changes import blame_changes
 from pcmklog.incidents.diagnosis.timeouts import find_timeout
-from pcmklog.model import Line
 from pcmklog.parsers.cib.model import Cib, Operation, Resource
 from pcmklog.parsers.cib.parameters import UNKNOWN, collect_parameters
 from pcmklog.parsers.cib.values import PROMOTED, UNPROMOTED
@@ -51,12 +50,6 @@ def list_departures(failure: Failure) -> Iterator[Suspect]:
         yield _suspect_misfit(failure, cib, resource, declaration, misfit, is_cause=is_cause)
     if suspect := _suspect_timeout(failure, resource, declaration):
         yield suspect
-
-
-def _cite_element(failure: Failure, element: str) -> Support:
-    saved = find_input(failure.store, failure.at) or find_input(failure.store)
-    line = failure.cib.line_of(element) if failure.cib else 0
-    return cite("inferred", Line(saved.source, line or 1) if saved else None, None, failure.node)
 
 
 def _list_results(failure: Failure) -> list[ResourceOperation]:
@@ -140,7 +133,7 @@ def _suspect_misfit(
     elif misfit.kind == "ill-typed":
         values |= {"setting": quote_setting(misfit), "type": describe_type(declaration, misfit.name)}
     element = find_element(cib, resource, misfit)
-    claim = Concluded(kind=f"parameter-{misfit.kind}", values=tuple(values.items()), **_cite_element(failure, element))
+    claim = Concluded(kind=f"parameter-{misfit.kind}", values=tuple(values.items()), **failure.cite_element(element))
     is_beside_change = misfit.kind == "misspelt" and _is_change_blamed(failure, misfit)
     ids = () if is_beside_change or is_secret(misfit) else collect_parameters(cib, resource).ids(misfit.name)
     return Suspect(
@@ -186,7 +179,7 @@ def _suspect_timeout(failure: Failure, resource: Resource, declaration: Declarat
         return None
     values = {"resource": resource.id, "task": result.task, "given": f"{given:g}", "seconds": f"{advised:g}"}
     is_own = operation is not None and operation.timeout_ms == round(given * 1000)
-    support = _cite_element(failure, operation.id) if operation and is_own else _cite_result(failure)
+    support = failure.cite_element(operation.id) if operation and is_own else _cite_result(failure)
     claim = Concluded(
         kind="timeout-below-advised", values=(*values.items(), ("release", declaration.release)), **support
     )

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from pcmklog.incidents.claims.base import cite
-from pcmklog.incidents.claims.concluded import Concluded
+from pcmklog.incidents.claims.concluded import Concluded, conclude
 from pcmklog.incidents.diagnosis.catalogue import make_remedy
 from pcmklog.incidents.diagnosis.failure import Failure
 from pcmklog.incidents.diagnosis.rulings import PROVEN, Suspect
@@ -15,7 +15,6 @@ from pcmklog.parsers.inventory.users import User, parse_users
 from pcmklog.parsers.software.facts import list_software
 from pcmklog.rules.known.lines import read_short_input
 from pcmklog.state.history.change import is_within
-from pcmklog.state.placement.history import find_input
 from pcmklog.words import list_first
 
 MAX_NAMED = 3
@@ -60,8 +59,5 @@ def _suspect_users(failure: Failure, users: list[User], entry: str) -> Suspect:
 
 def _suspect_setting(failure: Failure) -> Suspect:
     """Return that the agent was told not to end the processes; the step for the error names that parameter."""
-    saved = find_input(failure.store, failure.at) or find_input(failure.store)
-    line = failure.cib.line_of(failure.name) if failure.cib else None
-    support = cite("inferred", Line(saved.source, line or 1) if saved else None, None, failure.node)
-    claim = Concluded(kind="unmount-not-forced", values=(("resource", failure.name),), **support)
+    claim = conclude("unmount-not-forced", failure.cite_element(failure.name), resource=failure.name)
     return Suspect(PROVEN, [claim], gives_way=True)

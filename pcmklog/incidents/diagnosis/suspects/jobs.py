@@ -14,7 +14,7 @@ from typing import NamedTuple
 from pcmklog.database.rows import group_rows
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import conclude
-from pcmklog.incidents.claims.observed import UnreadJobBegan
+from pcmklog.incidents.claims.observed import observe
 from pcmklog.incidents.diagnosis.catalogue import make_remedy
 from pcmklog.incidents.diagnosis.failure import Failure
 from pcmklog.incidents.diagnosis.questions import SLACK_S, Case
@@ -167,7 +167,9 @@ def _list_unread(failure: Failure) -> Iterator[Suspect]:
     runs = list_last_runs(failure.store, failure.node, worked, failure.at)
     runs = [run for run in runs if run.began >= worked and not is_job_readable(failure.store, run)]
     if 0 < len(runs) <= MAX_CANDIDATES:
-        claims = [UnreadJobBegan(job=run.name, **cite("same time", run.proof, run.began, run.node)) for run in runs]
+        claims = [
+            observe("UnreadJobBegan", cite("same time", run.proof, run.began, run.node), job=run.name) for run in runs
+        ]
         values = {"job": " or ".join(run.name for run in runs), "node": runs[0].node, "resource": failure.name}
         yield Suspect(POSSIBLE, claims, [make_remedy("check-job", "job", values)])
 

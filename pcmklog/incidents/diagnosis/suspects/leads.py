@@ -16,7 +16,13 @@ from typing import Any
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Support, cite
 from pcmklog.incidents.claims.concluded import Concluded
-from pcmklog.incidents.claims.observed import ConfigurationChanged, Found, HostRecorded, ProgramLogged
+from pcmklog.incidents.claims.observed import (
+    ConfigurationChanged,
+    Found,
+    HostRecorded,
+    Observed,
+    ProgramLogged,
+)
 from pcmklog.incidents.diagnosis.catalogue import Remedy, explains, get_entry, list_patterned, make_remedy
 from pcmklog.incidents.diagnosis.failure import Failure
 from pcmklog.incidents.diagnosis.judge import Condition, judge_condition
@@ -152,7 +158,9 @@ def join_firewall_signs(named: Sequence[tuple[str, Suspect]]) -> Iterator[Suspec
 
 
 def _list_paths_and_packages(claim: AnyClaim) -> list[str]:
-    fields = dict(claim.values) if isinstance(claim, Concluded) and claim.is_derived else vars(claim)
+    fields = vars(claim)
+    if isinstance(claim, Observed) or (isinstance(claim, Concluded) and claim.is_derived):
+        fields = dict(claim.values)
     return [fields.get(key, "") for key in ("path", "package")]
 
 

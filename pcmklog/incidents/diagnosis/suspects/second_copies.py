@@ -11,7 +11,7 @@ from pcmklog import packaged
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import TookOverUnfenced, conclude
-from pcmklog.incidents.claims.observed import NodeBooted
+from pcmklog.incidents.claims.observed import observe
 from pcmklog.incidents.diagnosis.catalogue import FENCE_DEVICE, Remedy, make_remedy
 from pcmklog.incidents.diagnosis.citations import cite_activity, read_typed_commands
 from pcmklog.incidents.diagnosis.failure import Failure
@@ -123,7 +123,7 @@ def _cite_boot(case: Case, copy: SecondCopy) -> AnyClaim:
     if reboot := next((one for one in commands if is_command_of_kind(one.subject, "reboots")), None):
         return cite_activity(reboot, "trigger", "inferred")
     support = cite("inferred", copy.boot.event if copy.boot else None, copy.since, copy.node)
-    return NodeBooted(role="trigger", **support)
+    return observe("NodeBooted", support, "trigger")
 
 
 def list_disabled_fencing(case: Case) -> Iterator[Suspect]:

@@ -8,7 +8,7 @@ from typing import NamedTuple
 
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import conclude
-from pcmklog.incidents.claims.observed import FencingRequested
+from pcmklog.incidents.claims.observed import observe
 from pcmklog.incidents.diagnosis.catalogue import make_remedy
 from pcmklog.incidents.diagnosis.questions import Case, Link, WhyFenced, WhyFound
 from pcmklog.state.fencing.episodes import ON_REQUEST, list_fencing_episodes
@@ -36,7 +36,7 @@ def find_request(case: Case, question: WhyFound) -> Link | None:
     for row in read_fencings(case.store):
         if row.reason in ON_REQUEST and row.target == finding.node and set(row.events) & set(finding.evidence):
             support = cite("logged", row.wanted_event, row.wanted)
-            return Link((FencingRequested(role="trigger", target=row.target, **support),))
+            return Link((observe("FencingRequested", support, "trigger", target=row.target),))
     return None
 
 

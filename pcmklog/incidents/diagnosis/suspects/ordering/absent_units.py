@@ -17,7 +17,6 @@ from pcmklog.parsers.software.facts import list_port_units
 from pcmklog.state.host.boots.boot_spans import list_boot_spans
 from pcmklog.state.host.boots.units import UnitChange, read_last_unit_changes, read_unit_changes
 from pcmklog.state.host.collected.inventory import read_interfaces
-from pcmklog.state.resources.outside.units import map_units
 from pcmklog.state.sequences.coverage import find_coverage
 
 RUNNING = ("started", "reloading")
@@ -61,8 +60,7 @@ def _find_machine(failure: Failure) -> str | None:
 
 def _is_meant(failure: Failure, step: UnitChange) -> bool:
     """Return whether an error has the name or the usual port of a unit that neither is a resource nor the system's."""
-    is_managed = any(step.unit in names for names in map_units(failure.store).values())
-    if is_managed or step.is_base_system or units.is_of_cluster(step, failure.subject) or not step.unit:
+    if not units.is_foreign(failure.store, step, failure.subject) or not step.unit:
         return False
     servers = " ".join(unit for port in failure.error.list_values("port") for unit in list_port_units(port))
     words = {stem for text in (*failure.error.messages, servers) for stem in find_stems(text)}

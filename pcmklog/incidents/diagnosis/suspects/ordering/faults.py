@@ -8,7 +8,7 @@ from dataclasses import replace
 from math import inf
 
 from pcmklog.incidents.claims.base import cite
-from pcmklog.incidents.claims.concluded import FailedInShutdown, UnitStartedLate, UnitStoppedFirst
+from pcmklog.incidents.claims.concluded import UnitStartedLate, UnitStoppedFirst, conclude
 from pcmklog.incidents.diagnosis.catalogue import Remedy, get_step, make_remedy
 from pcmklog.incidents.diagnosis.failure import Failure
 from pcmklog.incidents.diagnosis.questions import SLACK_S
@@ -32,7 +32,6 @@ from pcmklog.state.host.logs.lines import read_lines
 from pcmklog.state.nodes.stacks import SYSV
 from pcmklog.state.resources import failures
 from pcmklog.state.resources.failures import find_failures
-from pcmklog.state.resources.outside.units import map_units
 from pcmklog.store import Row, Store
 
 NO_ROUTE = re.compile(r"(?i)network is unreachable")
@@ -87,9 +86,7 @@ def classify_lack(error: Error, *, has_cause: bool) -> Lack | None:
 
 def _select_foreign(store: Store, subject: Subject, jobs: Iterable[UnitJob]) -> list[UnitJob]:
     """Leave out the units of the system and the cluster, and those of resources: a constraint orders these."""
-    managed = {unit for names in map_units(store).values() for unit in names}
-    others = (one for one in jobs if not one.step.is_base_system and one.step.unit not in managed)
-    return [one for one in others if not units.is_of_cluster(one.step, subject)]
+    return [job for job in jobs if units.is_foreign(store, job.step, subject)]
 
 
 def _find_late_data(failure: Failure, failed: Attempt) -> Need | None:
@@ -185,12 +182,8 @@ def _suspect_shutdown(store: Store, error: Error, phase: Phase | None) -> Suspec
     if not phase and (has_system_log(store, error.subject) or read_unit_changes(store, node, last.stopping - 1, at)):
         return None  # only Pacemaker was stopped
     is_stop = finding.operation == "stop"  # which holds a shutdown up, and so stays a cause itself
-    claim = FailedInShutdown(
-        resource=error.resource,
-        operation=finding.operation,
-        is_host_known=phase is not None,
-        **cite("same time", last.stopping_event if is_stop else next(iter(finding.evidence), None), at, node),
-    )
+    support = cite("same time", last.stopping_event if is_stop else next(iter(finding.evidence), None), at, node)
+    claim = conclude("FailedInShutdown", support, resource=error.resource, task=finding.operation, of_host=bool(phase))
     remedy = _put_beside(make_remedy("which-stopped-unit", finding), node)
     return Suspect(POSSIBLE, [claim], [remedy] if phase or not is_stop else ())
 

@@ -11,6 +11,7 @@ from pcmklog.lazy_regex import compile_lazily
 from pcmklog.parsers import daemons
 from pcmklog.state.host.boots.units import UnitChange
 from pcmklog.state.host.collected.inventory import Inventory
+from pcmklog.state.resources.outside.units import map_units
 from pcmklog.store import Store
 
 LOOPBACK = compile_lazily(r"127\.\d+\.\d+\.\d+|localhost(?:\.localdomain)?|::1")
@@ -48,6 +49,12 @@ def _leads_elsewhere(error: Error, inventory: Inventory) -> bool:
     own = {error.subject.finding.node, *(one.address for one in inventory.addresses or ())}
     named = error.list_values("address", "host")
     return bool(named) and not any(one in own or LOOPBACK.fullmatch(one) for one in named)
+
+
+def is_foreign(store: Store, unit: UnitChange, subject: Subject) -> bool:
+    """Return whether a unit belongs neither to the system, nor to the cluster, nor to a resource."""
+    is_managed = any(unit.unit in names for names in map_units(store).values())
+    return not (is_managed or unit.is_base_system or is_of_cluster(unit, subject))
 
 
 def is_of_cluster(unit: UnitChange, subject: Subject) -> bool:
