@@ -291,7 +291,7 @@ def case(paths: Sequence[Path], **options: Unpack[Options]) -> ExportSource:
 
 def whois(paths: Sequence[Path], name: str, **options: Unpack[Options]) -> list[Profile]:
     """Describe each node, resource, process, finding or incident with this name; it is an error if there is none."""
-    from pcmklog.query.whois import build_incident_profile, write_incident_plan
+    from pcmklog.query.whois import build_incident_profile, shorten_advice, write_incident_plan
     from pcmklog.query.whois import find_profiles as known
 
     needs_incidents = re.fullmatch(r"[fF]\d+", name) or names_incident(name)
@@ -300,8 +300,10 @@ def whois(paths: Sequence[Path], name: str, **options: Unpack[Options]) -> list[
     with closing(done.store):
         if whole and means_incident(whole.store, whole.incidents, name):
             found = [build_incident_profile(whole, name)]
+        elif whole:
+            found = known(whole.store, shorten_advice(whole, name), name, write_incident_plan(whole, name))
         else:
-            found = known(done.store, done.findings, name, write_incident_plan(whole, name) if whole else "")
+            found = known(done.store, done.findings, name)
         clean = _redactor_for(done, options)
         return clean(found) if clean else found
 

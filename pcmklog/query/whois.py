@@ -92,6 +92,17 @@ def write_incident_plan(done: Examined, finding: str) -> str:
         return print_steps(explain_incidents(done.store, ordered, done.findings, done.parts, 1)[0].actions)
 
 
+def shorten_advice(done: Examined, name: str) -> list[Finding]:
+    """Return all findings; the one with this id has only the advice that the logs of its cluster leave."""
+    from pcmklog.report.data.advice import write_advice_left  # noqa: PLC0415 - only a finding has advice
+
+    groups = [(part.store, part.localize_findings()) for part in done.parts] or [(done.store, [*done.findings])]
+    named = ((store, finding) for store, findings in groups for finding in findings if finding.id == name.lower())
+    with shown_in(done.store.zone):
+        left = {finding.id: write_advice_left(store, finding) for store, finding in named}
+    return [replace(finding, advice=left.get(finding.id, finding.advice)) for finding in done.findings]
+
+
 def build_incident_profile(done: Examined, name: str) -> Profile:
     """Return the headline, time, outages, findings and steps of an incident; raise PcmklogError if there is none."""
     from pcmklog.report.postmortem.incident import write_incident  # noqa: PLC0415 - only this name needs it
@@ -199,11 +210,8 @@ def _kind(node: Row, asked: str) -> str:
 
 def _finding(store: Store, findings: Sequence[Finding], one: Finding, plan: str) -> Profile:
     """What was found, with its causes, its consequences and the log lines that prove it."""
-    from pcmklog.report.data.advice import write_advice_left  # noqa: PLC0415 - only a finding has advice
-
-    advice = write_advice_left(store, one)
-    facts = {"What": one.title, "Explanation": one.explanation, "Next": plan or advice}
-    facts["In general"] = advice if plan not in ("", advice) else ""
+    facts = {"What": one.title, "Explanation": one.explanation, "Next": plan or one.advice}
+    facts["In general"] = one.advice if plan not in ("", one.advice) else ""
     facts["More"] = f"pcmklog rules show {one.code}"
     lines = []
     for proof, said in zip(one.evidence, store.evidences(one.evidence, one.node, 1), strict=True):

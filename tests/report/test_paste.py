@@ -359,6 +359,14 @@ def test_a_denial_to_the_cluster_is_checked_before_anything_is_installed(paste, 
     assert ("`getenforce`" in list_steps(paste(f"{STATUS.format('Stopped')}{failed}\n{denial}"))[0]) == is_first
 
 
+def test_a_program_that_was_denied_is_not_said_to_be_missing(paste):
+    denial = 'kernel: avc:  denied  { execute } for  pid=7 comm="pgsql" scontext=system_u:system_r:cluster_t:s0 x'
+    missed = "pgsql(db)[7]: ERROR: Setup problem: couldn't find command: /opt/bin/pg_ctl"
+    report = paste(log((0, denial), (0, missed), (0, RESULT.format("start", "not installed"))))
+    assert "`getenforce`" in list_steps(report)[0]
+    assert "is not installed" not in str(report["postmortem"]["incidents"][0]["cause"])
+
+
 def test_the_words_of_an_agent_are_not_asked_for_if_they_are_pasted(paste):
     lines = "[fs] Could not match /dev/sdq with a real device", 'start on fs "mail" returned 1 (generic error)'
     (finding,) = paste(log(*((0, f"rgmanager[4]: {line}") for line in lines)))["findings"]

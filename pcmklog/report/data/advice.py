@@ -16,6 +16,8 @@ from pcmklog.rules.advice.plan import plan_options
 from pcmklog.rules.advice.render import print_steps
 from pcmklog.store import Store
 
+READ_PROOF = AdviceStep("Go by the lines that are quoted for this finding.", effect="reads")
+
 
 def write_advice_left(store: Store, finding: Finding) -> str:
     """Return the advice that the logs of the bundle leave to follow; it can be empty."""
@@ -27,6 +29,8 @@ def write_advice_left(store: Store, finding: Finding) -> str:
         steps += left
     if tuple(steps) == finding.steps:
         return finding.advice
+    if steps and steps[0] != finding.steps[0] and not steps[0].is_safe:  # that was never meant to come first
+        steps.insert(0, READ_PROOF)
     return print_steps([action.step for action in plan_options(steps, read_final_state(store), finding).actions])
 
 

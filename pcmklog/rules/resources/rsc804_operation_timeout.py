@@ -12,7 +12,7 @@ been slow. If several resources time out at once, the cause is the machine: load
    before the timeout:
 
    @read-log
-2. [reads] Compare the timeout with the usual run time of the operation (`exec-time` in pacemaker.log).
+2. [reads: detail] Compare the timeout with the usual run time of the operation (`exec-time` in pacemaker.log).
 3. [changes] If the service is only slow, raise the timeout of that operation to several times its usual run time.
 4. @goal failure-cleared form=node
 """

@@ -108,7 +108,7 @@ def _quote_service_error(store: Store, evidence: Container[Proof]) -> Iterator[F
             continue
         message = record.text[tag.end() :]
         meaning = next(list_meanings(find_software(tag["program"]), message, is_of_agent=False), None)
-        if meaning is None or not (meaning.is_own and meaning.is_deciding) or _is_excused(store, record):
+        if meaning is None or not (meaning.software and meaning.is_deciding) or _is_excused(store, record):
             continue
         if record.proof not in evidence:
             yield _report_meaning(record, tag, meaning)
@@ -125,7 +125,7 @@ def _report_meaning(record: Record, tag: re.Match[str], meaning: LineMeaning) ->
         f"{tag['program']} on {record.node} logged at {clock(record.ts)}: {quote}.",
         at=record.ts,
         evidence=(record.proof,),
-        severity="warning" if find_level(record) == "warning" else "error",
+        severity="error" if meaning.is_own and find_level(record) != "warning" else "warning",  # or a client's fault
         confidence=QUOTE_CONFIDENCE,
         quote=quote,
         explanation="This is a known error of the service, although no operation is shown to have failed by it.",

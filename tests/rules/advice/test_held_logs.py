@@ -6,8 +6,9 @@ import tomllib
 import pytest
 
 from pcmklog.incidents.explain import explain_incidents
-from pcmklog.model import PcmklogError
+from pcmklog.model import Finding, PcmklogError
 from pcmklog.report import render as render_report
+from pcmklog.report.data.advice import READ_PROOF, write_advice_left
 from pcmklog.rules.advice.environment import Environment
 from pcmklog.rules.advice.guard import LOSES_DATA, list_marks
 from pcmklog.rules.advice.next_step import prefix_step
@@ -19,7 +20,8 @@ from tests.support.reports import examine_once, sample_report
 
 HUNG = SAMPLES / "daemons/corosync-hung.tar.xz"
 SENDS_TO_LOG = re.compile(
-    r"(?i)(?<!the )\b(?:read|look|see|check|find out|search|grep|inspect|examine|review|consult)\b(?:(?![.;] ).)*?"
+    r"(?i)(?<!the )\b(?:read|look|see|check|find out|search|grep|inspect|examine|review|consult|compare)\b"
+    r"(?:(?![.;] ).)*?"
     r"(?:(?<!can )(?<!may )(?<!not )(?<!and )(?<!or )\b(?:logs?|syslog|journal|dmesg|traces?|last lines)\b"
     r"|\bwhat [^,.]* (?:logged|printed|reported|wrote)\b)"
 )
@@ -124,3 +126,11 @@ def test_the_views_of_a_finding_search_no_log_of_the_bundle(run):
     assert search not in fencing["advice_left"]
     assert search not in render_report(report, "md")
     assert search not in run("whois", HUNG, fencing["id"]).stdout
+
+
+@pytest.mark.slow
+def test_what_is_left_of_an_advice_does_not_open_with_a_danger():
+    store = examine_once(HUNG).store
+    steps = render_steps("1. [reads: agent] Look.\n2. Danger: force it.", Environment())
+    failure = Finding("pop1", "db failed.", operation="monitor", quote="no seat left", steps=steps)
+    assert write_advice_left(store, failure) == f"1. {READ_PROOF.text}\n2. Danger: force it."

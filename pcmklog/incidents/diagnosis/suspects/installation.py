@@ -58,7 +58,8 @@ def list_missing_software(failure: Failure) -> Iterator[Suspect]:
     results = (event for event in failure.events if "not installed" in event.text.lower())
     result = min(results, key=lambda event: event.ts or 0.0, default=None)
     has_own_words = any(one.meaning.is_own for one in failure.utterances) if result else False
-    if failure.is_operation and failure.operation != "stop" and result and not has_own_words:
+    is_denied = "denied program" in failure.finding.extra  # then it may only look missing
+    if failure.is_operation and failure.operation != "stop" and result and not (has_own_words or is_denied):
         said = next(filter(NO_PROGRAM.search, failure.errors), failure.finding.quote)
         missing = name_missing(failure.resource, said, is_not_installed=True)
         if missing and not (missing.part == "unit" and failure.has_spoken and not NO_UNIT.search(said)):
