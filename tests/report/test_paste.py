@@ -360,7 +360,8 @@ def test_a_denial_to_the_cluster_is_checked_before_anything_is_installed(paste, 
 
 
 def test_a_program_that_was_denied_is_not_said_to_be_missing(paste):
-    denial = 'kernel: avc:  denied  { execute } for  pid=7 comm="pgsql" scontext=system_u:system_r:cluster_t:s0 x'
+    denial = 'kernel: avc:  denied  { execute } for  pid=7 comm="pgsql" scontext=system_u:system_r:cluster_t:s0 '
+    denial += "tclass=file permissive=0"
     missed = "pgsql(db)[7]: ERROR: Setup problem: couldn't find command: /opt/bin/pg_ctl"
     report = paste(log((0, denial), (0, missed), (0, RESULT.format("start", "not installed"))))
     assert "`getenforce`" in list_steps(report)[0]
@@ -394,3 +395,8 @@ def test_a_cib_tells_since_when_a_resource_runs_again(paste):
     )
     assert "since 12:05:03" in next(row["title"] for row in report["findings"] if row["code"] == "RSC802")
     assert "repair" not in str(list_steps(report))
+
+
+def test_an_empty_node_list_leads_to_the_nodelist(paste):
+    line = "corosync-qnetd[7]: ffsplit: Received empty config node list for client ::ffff:10.0.0.4:4000"
+    assert "nodelist" in list_steps(paste(log((0, line))))[0]

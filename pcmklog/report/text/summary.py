@@ -445,8 +445,8 @@ def _refer_to_steps(incident: Incident, first: Incident) -> Incident:
         return _refer_to_precautions(incident, first)
     shown = incident["actions"][: incident["required_steps"]]
     now, fix = ([step for step in steps if step not in shown] for steps in (incident["now"], incident["fix"]))
-    if (now, fix) == (incident["now"], incident["fix"]):
-        return incident
+    if len(shown) < 2 or (now, fix) == (incident["now"], incident["fix"]):  # one step is read faster than looked up
+        return _refer_to_precautions(incident, first)
     return {
         **incident,
         "now": [f"Take the steps of {first['id']}.", *now],
