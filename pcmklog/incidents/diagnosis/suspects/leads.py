@@ -16,13 +16,7 @@ from typing import Any
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Support, cite
 from pcmklog.incidents.claims.concluded import Concluded
-from pcmklog.incidents.claims.observed import (
-    ConfigurationChanged,
-    Found,
-    HostRecorded,
-    Observed,
-    ProgramLogged,
-)
+from pcmklog.incidents.claims.observed import ConfigurationChanged, Found, HostRecorded, Observed, ProgramLogged
 from pcmklog.incidents.diagnosis.catalogue import Remedy, explains, get_entry, list_patterned, make_remedy
 from pcmklog.incidents.diagnosis.failure import Failure
 from pcmklog.incidents.diagnosis.judge import Condition, judge_condition
