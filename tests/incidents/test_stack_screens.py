@@ -34,13 +34,13 @@ def told_of(name):
     ("name", "opening"),
     [
         ("corosync3-killed-and-fenced", r"corosync\[\d+\] on pcmk-3 terminated .* was fenced"),
-        ("corosync3-exec-failed", "pacemaker-attrd could not be executed on pcmk-3"),
+        ("corosync3-exec-failed", "Pacemaker failed to start on pcmk-3 because pacemaker-attrd could not be executed"),
         ("killed-and-no-forks", ".* was killed .* could not create a process"),
         ("daemon-frozen", "pacemaker-based on beaver did not respond"),
         ("old-release-refused", r"fs-old \(feature set 3.16.1\) was refused .* at 20:30:04\. "),
         ("plugin-v0-with-v1", "node2 could not join"),
         ("unit-without-corosync", "Pacemaker on spool2, .* found no running Corosync and gave up after 15 s"),
-        ("corosync-emptied", "corosync could not be executed on enc3"),
+        ("corosync-emptied", "Corosync failed to start on enc3 because systemd could not execute /usr/sbin/corosync"),
         ("stop-refused-quorum-ignored", "Corosync on web1 refused to stop"),
     ],
 )

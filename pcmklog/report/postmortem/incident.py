@@ -7,7 +7,13 @@ from dataclasses import replace
 from datetime import datetime
 
 from pcmklog.incidents.claims import AnyClaim
-from pcmklog.incidents.claims.concluded import Conclusion, EffectStands, KnownProblem, NotRuledOut, WaitsForAll
+from pcmklog.incidents.claims.concluded import (
+    NOT_RULED_OUT,
+    Conclusion,
+    EffectStands,
+    KnownProblem,
+    WaitsForAll,
+)
 from pcmklog.incidents.claims.observed import (
     Found,
     HostRecorded,
@@ -121,6 +127,7 @@ def _write_parts(
         "failure": [*failure, *(entry.copy() for entry in symptoms), *facts],
         "cause": cause,
         "not_established": _describe_lack(report),
+        "open_question": report.open_question,
         "grounds": [*_write_grounds(report), *_write_open_failures(report), *_write_limit_of_policy(report)],
         "reactions": [*_write_reactions(report)],
         "suspects": [*_write_suspects(report, proof)],
@@ -254,17 +261,17 @@ def _write_limit_of_policy(report: IncidentReport) -> list[Entry]:
 
 
 def _describe_lack(report: IncidentReport) -> str:
-    if report.grade == "cause" or report.diagnosis is None:
+    if report.open_question is None or report.diagnosis is None:
         return ""
     searched = report.diagnosis.nothing_found
-    lack = "Not established for the first failure" if report.second_fault else "Not established"
+    lack = wording.describe_open_question(report.open_question, has_label=True)
     if report.diagnosis.is_incomplete:
         return f"{lack}: the analysis is incomplete."
     return f"{lack}: {describe_claim(searched)}." if searched else f"{lack}."
 
 
 def _rank_suspect(claim: AnyClaim) -> tuple[int, bool]:
-    return SUSPECT_ROLES.index(claim.role or "clue"), isinstance(claim, NotRuledOut | HostRecorded)
+    return SUSPECT_ROLES.index(claim.role or "clue"), claim.family == NOT_RULED_OUT or isinstance(claim, HostRecorded)
 
 
 def _write_suspects(report: IncidentReport, proof: Entry) -> Iterator[Entry]:
@@ -272,7 +279,7 @@ def _write_suspects(report: IncidentReport, proof: Entry) -> Iterator[Entry]:
     suspects = sorted(report.select_graded("suspect"), key=_rank_suspect)
     made = {claim.evidence for claim in suspects if claim.role != "before"}  # a command has the line of its effect
     suspects = [claim for claim in suspects if claim.role != "before" or claim.evidence not in made]
-    usual = sum(isinstance(claim, NotRuledOut) for claim in suspects)
+    usual = sum(claim.family == NOT_RULED_OUT for claim in suspects)
     for claim in suspects[: max(MAX_SUSPECTS, usual)]:
         entry = _make_entry(report, claim, introduce_suspect(claim, report.find_line(claim)), has_line=True)
         test = next((step.text for own, step in report.tests if own == claim), "")

@@ -65,6 +65,7 @@ class Entry(TypedDict):
     for_customer: NotRequired[str]  # its words in `--format postmortem`, where they differ
     brief: NotRequired[str]  # its words on the first screen, where they differ; empty if it `is_omitted`
     is_omitted: NotRequired[bool]  # from short views, to which it adds no fact
+    is_for_engineer: NotRequired[bool]  # it only refers to a command of pcmklog
     is_origin: NotRequired[bool]  # an act or a standing condition, and no event that came of one
     is_exposure: NotRequired[bool]  # under `trigger`: it came after the first failure, and only brought it to light
     needs_proof: NotRequired[bool]  # no summary shows this cause without its line
@@ -287,6 +288,7 @@ class Incident(Steps):
     failure: list[Entry]
     cause: list[Entry]  # all that is known on the cause, of any grade; views show `select_entries`
     not_established: str  # what stands in the place of a cause
+    open_question: NotRequired[str | None]  # of the rules: cause, first failure, or origin of a reported reason
     grounds: NotRequired[list[Entry]]  # how the cause leads to the failure, and the tests that it has passed
     reactions: NotRequired[list[Entry]]  # why the cluster answered a failure as it did
     suspects: list[Entry]
@@ -298,6 +300,7 @@ class Incident(Steps):
     ruled_out: list[Entry]
     state: list[Entry]
     series: NotRequired[list[str]]
+    same_steps_as: NotRequired[str]  # the first incident, if its required steps do all that those of this one do
     steps_of: str | None  # the finding whose advice goes on from the first action
     verification: NotRequired[str]  # the check after the last step, unless a step has it
     steps_remark: NotRequired[str]  # on which nodes the steps can be run
@@ -492,6 +495,7 @@ class Postmortem(TypedDict):
     notes: list[Note]
     configuration: str  # the traps in a few words
     traps: list[str]
+    traps_left_out: NotRequired[int]  # if there are any, the last of `traps` only counts them
     checked: list[str]
     not_covered: list[Entry]
     needed: list[str]
