@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from tests.support.failed_daemons import PACEMAKER, fail_corosync, read_screen
+from tests.support.failed_daemons import PACEMAKER, end_unit, fail_corosync, read_screen
 from tests.support.logs import bundle
 
 pytestmark = pytest.mark.slow
@@ -19,6 +19,14 @@ UNSUPPORTED = """
 00.6 pacemakerd[80]:  notice: This installation does not support the 'cman' cluster infrastructure: terminating
 00.7 systemd[1]: pacemaker.service: Deactivated successfully.
 """
+CYCLE = """
+00.2 systemd[1]: multi-user.target: Found ordering cycle on pacemaker.service/start
+00.2 systemd[1]: multi-user.target: Found dependency on prepare.service/start
+"""
+SILENT_EXIT = f"""00.1 systemd[1]: Starting corosync.service - Corosync Cluster Engine...{end_unit("corosync", 1)}"""
+DENIED = f"""
+00.7 corosync[70]:   [MAIN  ] Denied connection attempt from 189:189
+15.7 pacemakerd[80]:  crit: Could not connect to Corosync CMAP: CS_ERR_ACCESS{end_unit("pacemaker", 69, "15.8")}"""
 
 
 def fail_children(message, *names):
@@ -42,8 +50,22 @@ def fail_children(message, *names):
             fail_corosync(15, "[TOTEM ] it failed: -2", "[KNET  ] udp: Unable to bind: Address already in use"),
             "UDP port",
         ),
+        (BOOT + CYCLE + UP + DONE, "ordering cycle .* prepare.service"),
+        (BOOT + SILENT_EXIT, "an option on its command line"),
+        (PACEMAKER.partition("00.6")[0] + DENIED, "does not run as root(?!.*too early)"),
     ],
-    ids=["left out", "held up", "cycle", "quiet exit", "unreadable library", "no daemon runs", "second line"],
+    ids=[
+        "left out",
+        "held up",
+        "cycle",
+        "quiet exit",
+        "unreadable library",
+        "no daemon runs",
+        "second line",
+        "logged cycle",
+        "old option",
+        "other user",
+    ],
 )
 def test_the_screen_names_where_the_start_diverged(tmp_path, lines, said):
     bundle(tmp_path, {"n1/etc/corosync/corosync.conf": FILE})

@@ -142,7 +142,11 @@ def test_the_invariants_notice_their_breach():
         ("file-size-limit", "SIGXFSZ.* LimitFSIZE.* systemctl start corosync", "was stopped"),
         ("nothing-started", "were not started on web2 by the boot .* masked", "Planned work is unfinished"),
         ("awaited-node-fails", "pacemaker-schedulerd could not be executed .* reinstall", "because wait_for_all"),
-        ("needed-unit-times-out", "because it needs san-ready.service .* timed out", "Not established|No line names"),
+        (
+            "needed-unit-times-out",
+            "because corosync.service needs san-ready.service .* timed out",
+            "Not established|No line names",
+        ),
         ("file-without-node-ids", "because .*corosync.conf lacks .nodeid.* systemctl start corosync", "Do not reload"),
         ("invalid-local-cib", "because the local cib.xml .* requires=.*cib.old", "live-check|stopped its cluster"),
         ("corosync-hung", "pop1 went down uncleanly or hung at", "uncleanly at"),

@@ -10,10 +10,9 @@ from pcmklog.state.divergence.exits import DaemonExit
 from pcmklog.state.divergence.facts import describe_edit
 from pcmklog.state.divergence.jobs import trace_refusal
 from pcmklog.state.divergence.missed_starts import list_bound_stops, list_missed_starts
-from pcmklog.state.divergence.readings import read_troubles
+from pcmklog.state.divergence.readings import load_readings, read_troubles
 from pcmklog.state.divergence.troubles import Trouble
 from pcmklog.state.host.logs.records import LogLine
-from pcmklog.state.host.peers.peer_files import FileDifference, FileLine
 from tests.support.logs import loaded
 
 INVALID = "CIB does not validate with pacemaker-4.0"
@@ -116,10 +115,22 @@ def test_a_refused_start_is_traced_only_to_the_job_that_failed_with_it(before, w
     ("error", "wanted"),
     [
         ('The Knet link mode "x" specified is invalid', 'has "link_mode: x"'),
-        ("/etc/corosync/corosync.conf:2: Line is not opening or closing section", 'has "bindnetaddr: 10.0.0.2"'),
+        ("Nodeid 1 appears twice in corosync.conf", 'has "nodeid: 1"'),
+        ("crypto_cipher requires crypto_hash with value other than none", 'lacks "crypto_hash"'),
         ("Could not open /etc/corosync/authkey: No such file or directory", ""),
     ],
 )
 def test_a_difference_in_the_file_is_blamed_only_if_the_error_names_it(error, wanted):
-    own = FileLine("n2", "link_mode: x", Line(1, 1)), FileLine("n2", "bindnetaddr: 10.0.0.2", Line(1, 2))
-    assert describe_edit(FileDifference("", own, (), None, {}), error) == wanted
+    own = {"totem.link_mode": "x", "totem.interface[0].bindnetaddr": "10.0.0.2", "nodelist.node[1].nodeid": "1"}
+    theirs = {"totem.crypto_hash": "sha1", "totem.interface[0].bindnetaddr": "10.0.0.1", "nodelist.node[1].nodeid": "2"}
+    assert describe_edit(own, theirs, error) == wanted
+
+
+@pytest.mark.parametrize("reading", load_readings(), ids=lambda reading: reading.name)
+def test_each_placeholder_of_a_reading_has_a_source(reading):
+    implied = {"needed": "through how", "other_content": "schema novelty", "LD_LIBRARY_PATH": "setting file"}
+    implied |= {"setting": "file", "other_features": "features", "other_schema": "schema", "same_schema": "schema"}
+    known = {"daemon", "unit", "node", "other", *reading.needs, *re.compile(reading.pattern).groupindex}
+    known |= {name for fact in reading.needs for name in implied.get(fact, "").split()}
+    known |= {"status", "code"} if reading.signals or reading.statuses else set()
+    assert {*re.findall(r"<(\w+)>", reading.because + reading.note + reading.step)} <= known

@@ -30,6 +30,7 @@ class FaultModel(NamedTuple):
     step: str
     result: str = ""
     variant: str | None = None
+    unless: str | None = None
     outcome: str | None = None
     first: Sequence[str] = ()
     within: float = SLACK_S
@@ -104,7 +105,7 @@ def _match_models(report: Report) -> Iterator[tuple[Row, FaultModel]]:
     for finding in facts.get_rows(report, "findings"):
         if finding.get("at") and facts.get_severity(finding) != "info":
             model = load_fault_models().get(str(finding.get("code")))
-            if model and model.variant in (None, finding.get("variant")):
+            if model and model.variant in (None, variant := finding.get("variant") or "") and model.unless != variant:
                 yield finding, model
 
 

@@ -78,7 +78,9 @@ def duplicate_nodeid(store: Store) -> Iterator[Finding]:
     for row in store.rows(SAID):
         said.setdefault(row.node, []).append(row)
     for node, rows in said.items():
-        if node not in nodes:
+        if node not in nodes and (renamed := _find_two_names(store, rows)):
+            yield renamed
+        elif node not in nodes:
             count = f", {times(len(rows))}" if len(rows) > 1 else ""
             yield Finding(
                 node,
@@ -89,6 +91,29 @@ def duplicate_nodeid(store: Store) -> Iterator[Finding]:
                 evidence=tuple(row.id for row in rows[:12]),
             )
     yield from _files_only(store, nodes | {row.node for row in refused})
+
+
+def _find_two_names(store: Store, rows: list[Row]) -> Finding | None:
+    """Return that it is one node, if the files give its id one address but different names."""
+    files = config_files.read_files(store, "corosync.conf")
+    own = [
+        (file.node, entry)
+        for file in files
+        for entry in config_files.list_nodes(file)
+        if entry.nodeid == rows[0].nodeid
+    ]
+    names = {entry.name: node for node, entry in own if entry.name and entry.addresses}
+    if len(names) < 2 or len({entry.addresses for _, entry in own}) > 1:
+        return None
+    where = listing(f"{name} in the corosync.conf of {node}" for name, node in names.items())
+    return Finding(
+        rows[0].node,
+        f"The node with id {rows[0].nodeid} has had two names since {clock(rows[0].ts)}: {where}.",
+        at=rows[0].ts,
+        until=rows[-1].ts,
+        evidence=(*(row.id for row in rows[:12]), *(line for _, entry in own for line in entry.lines)),
+        variant="two-names",
+    )
 
 
 def _ran(store: Store, pair: SharedId) -> Finding:

@@ -22,12 +22,13 @@ it after the fifth try, and the daemons that depend on it exit too.
 
 from __future__ import annotations
 
-from bisect import bisect_left, bisect_right
+from bisect import bisect, bisect_left, bisect_right
 from collections import defaultdict
 from collections.abc import Iterator
 from itertools import dropwhile
 
 from pcmklog.database.near import TimeIndex
+from pcmklog.database.rows import group_rows
 from pcmklog.model import Event, Finding
 from pcmklog.parsers import daemons
 from pcmklog.rule import rule
@@ -47,11 +48,13 @@ KILLED = "child.killed_unresponsive"
 @rule("FRK209", "child-unresponsive", "error", reads=("child.unresponsive", KILLED, "pacemakerd.ready", "child.forked"))
 def child_unresponsive(store: Store) -> Iterator[Finding]:
     """Report daemons that did not respond to pacemakerd, in one finding for each daemon and episode."""
-    kept: dict[tuple[str, str], list[tuple[float, Event]]] = defaultdict(list)
+    kept: dict[tuple[str, str, int], list[tuple[float, Event]]] = defaultdict(list)
+    boots = {node: sorted(row.ts for row in own) for node, own in group_rows(store.table("boot"), "node").items()}
     for event in store.events("child.unresponsive", KILLED):
         if event.node is not None and event.ts is not None:
-            kept[event.node, daemons.get_role(event.fields.get("child", ""))].append((event.ts, event))
-    for (node, role), events in kept.items():
+            boot = bisect(boots.get(event.node, ()), event.ts)
+            kept[event.node, daemons.get_role(event.fields.get("child", "")), boot].append((event.ts, event))
+    for (node, role, _), events in kept.items():
         for group in map(_drop_other_processes, split_series(store, events, EPISODE)):
             kills = [event for event in group if event.kind == KILLED]
             tries = max((parse_leading_number(event.fields.get("tries")) or 1) for event in group)

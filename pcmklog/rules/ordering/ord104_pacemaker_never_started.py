@@ -34,6 +34,7 @@ from pcmklog.database.near import index_by_time
 from pcmklog.database.rows import add_columns, coalesce, make_row
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
+from pcmklog.state.divergence.jobs import list_new_units
 from pcmklog.state.divergence.missed_starts import (
     MissedStart,
     find_end_of_system_log,
@@ -112,7 +113,7 @@ where node = ? and kind = 'plugin.send_failed' and text like '%local.%' and ts b
 @rule("ORD104", "pacemaker-never-started", "error", reads=("corosync.started", "corosync.synced", "plugin.mcp_mode"))
 def pacemaker_never_started(store: Store) -> Iterator[Finding]:
     """Report nodes that ran Corosync without Pacemaker while their peers ran both."""
-    yield from map(_report_missed_start, list_missed_starts(store))
+    yield from (_add_omission(store, _report_missed_start(start)) for start in list_missed_starts(store))
     for run in _waiting(store):
         until = run.until if run.pacemaker is None else run.pacemaker
         alone = until - run.up
@@ -127,7 +128,7 @@ def pacemaker_never_started(store: Store) -> Iterator[Finding]:
         if _unknown(store, run, until, needed) or _was_tried(store, run):
             continue
         if peers and store.one(COVERED, run.node) is not None:
-            yield _finding(store, run, until, f"although it was running on {listing(peers)}")
+            yield _add_omission(store, _finding(store, run, until, f"although it was running on {listing(peers)}"))
         elif not peers and run.stack == "plugin-v1" and run.pacemaker is None:
             untaken = store.one(UNTAKEN, run.node, run.up, until)
             if untaken is not None and untaken.n >= MANY and untaken.last - untaken.first >= needed:
@@ -145,6 +146,19 @@ def _report_missed_start(start: MissedStart) -> Finding:
     model = "the boot before" if start.model == start.node else f"the boot of {start.model}"
     rest = f"unlike {model}" if start.model else "and the node has stayed out of the cluster"
     return replace(finding, title=f"{lead} by the boot at {clock(start.at)}, {rest}.", variant="both-skipped")
+
+
+def _add_omission(store: Store, finding: Finding) -> Finding:
+    """Return the finding on a boot that left the cluster out, with the units that were new in it."""
+    node, at = finding.node or "", finding.at or inf
+    boots = list_boot_spans(store, node, at - QUIET) if finding.variant in ("both-skipped", "skipped-at-boot") else ()
+    boot = next((boot for boot in boots if boot.is_exact and boot.began <= at), None)
+    units = list_new_units(store, node, boot) if boot else ()
+    return (
+        replace(finding, title=f"{finding.title} New in this boot: {listing(units)}.")
+        if 0 < len(units) <= MANY
+        else finding
+    )
 
 
 def _add_wait(finding: Finding, lead: str, awaited: Sequence[UnitChange]) -> Finding:

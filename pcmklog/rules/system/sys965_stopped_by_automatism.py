@@ -56,12 +56,14 @@ def stopped_by_automatism(store: Store) -> Iterator[Finding]:
             resources=tuple(dict.fromkeys(row.resource for row in stop.outages)),
         )
     for end, stopping in list_bound_stops(store):
+        is_job = end.action == "starting"
         yield Finding(
             end.node,
-            f"systemd stopped Pacemaker on {end.node} at {clock(stopping.ts)}, as soon as {end.unit} had ended.",
+            f"systemd stopped Pacemaker on {end.node} at {clock(stopping.ts)}, as soon as {end.unit} had "
+            f"{'begun' if is_job else 'ended'}.",
             at=stopping.ts,
             evidence=(stopping.id, end.proof),
             severity=None if has_pacemaker_started(store, end.node, stopping.ts) else "error",
-            variant="bound",
+            variant="next-unit" if is_job else "bound",
             extra={"place": end.unit},
         )

@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Mapping, Sequence
+from collections import Counter
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from pcmklog.state.config.config_files import read_files
 from pcmklog.state.divergence.attempts import LONGEST_S, Attempt
-from pcmklog.state.divergence.jobs import find_blocker
-from pcmklog.state.divergence.troubles import BEFORE_S, Trouble, describe_blocker
+from pcmklog.state.divergence.troubles import BEFORE_S, Trouble
 from pcmklog.state.host.peers.peer_files import FileDifference, compare_peer_files
 from pcmklog.state.nodes.away import find_last_run
 from pcmklog.state.nodes.failed_starts import find_failed_start
@@ -19,8 +19,6 @@ from pcmklog.words import listing
 
 AT_ONCE_S = 10.0
 CIB_ATTRIBUTES = {"schema": "cib.validate-with", "features": "cib.crm_feature_set"}
-ENVIRONMENT = ("/etc/default/pacemaker", "/etc/sysconfig/pacemaker")
-COROSYNC_CONF = "/etc/corosync/corosync.conf"
 SETTING = r"[\w .,:/#{}=@\"'-]{1,80}"  # that can be quoted in a sentence
 CIB_NAME = r'(?<=<)[\w-]+|\bclass="\w+"|(?<= )[\w-]+=(?=")'  # values may be secret
 MAX_QUOTED = 2
@@ -29,22 +27,19 @@ MAX_QUOTED = 2
 def collect_facts(
     store: Store, node: str, attempt: Attempt, troubles: Sequence[Trouble], variables: Mapping[str, str]
 ) -> dict[str, str]:
-    """Return the facts that hold; `variables` has the errors to which each one of Pacemaker's can lead."""
+    """Return the facts that hold; `variables` has the errors to which each one of the environment can lead."""
     first = troubles[0]
     facts = {attempt.kind: "yes"} | dict.fromkeys(_list_states(store, node, attempt, first), "yes")
-    if dbus := find_blocker(store, node, ["dbus.service"], attempt.at - BEFORE_S, first.line.ts):
-        facts |= describe_blocker(dbus)
     others = [row.name for row in store.table("node") if row.name != node and not find_failed_start(store, row.name)]
     if peer := next((name for name in others if find_running_pacemaker(store, name)), None):
         facts["peer"] = peer
     if other := peer or next(iter(others), None):
         facts |= {"other": other, **_compare_cibs(store, node, other)}
         errors = " ".join(trouble.line.message for trouble in troubles if not trouble.end)
+        facts["edit"] = _compare_corosync_files(store, node, other, errors) if first.unit == "corosync" else ""
         for file in compare_peer_files(store, node):
-            if file.path in ENVIRONMENT and first.unit == "pacemaker":
+            if file.path in (f"/etc/default/{first.unit}", f"/etc/sysconfig/{first.unit}"):
                 facts |= next(_list_variables(file, first.line.message, variables), {})
-            elif file.path == COROSYNC_CONF and first.unit == "corosync":
-                facts["edit"] = describe_edit(file, errors)
     return facts
 
 
@@ -85,27 +80,45 @@ def _read_configuration(store: Store, source: int) -> str:
 
 
 def _list_variables(file: FileDifference, error: str, variables: Mapping[str, str]) -> Iterator[dict[str, str]]:
-    """Yield the settings of Pacemaker's environment that no peer has, and that can lead to an error."""
+    """Yield the settings of a daemon's environment that no peer has, and that can lead to an error."""
     for line in file.only_here:
-        found = re.fullmatch(r"(?:export )?((\w+)=[\w/.,\"'-]+)", line.text)
+        found = re.fullmatch(r"(?:export )?((\w+)=[\w/.,:\"'-]+)", line.text)
         if found and re.search(variables.get(found[2], "(?!)"), error):
-            yield {"setting": found[1], "file": file.path}
+            yield {"setting": found[1], "file": file.path, found[2]: "yes"}
 
 
-def describe_edit(file: FileDifference, errors: str) -> str:
-    """Return what a corosync.conf has or lacks, unlike the others, if Corosync's errors name its line, key or value."""
+def _compare_corosync_files(store: Store, node: str, other: str, errors: str) -> str:
+    """Return what is peculiar to the file of a node, if Corosync's errors name its line, key or value."""
     numbers = {*map(int, re.findall(r"\.conf:(\d{1,9}):", errors))}
+    differences = (file for file in compare_peer_files(store, node) if file.path == "/etc/corosync/corosync.conf")
+    if named := [line.text for file in differences for line in file.only_here if line.proof.line in numbers]:
+        return _quote_settings("has", named)
+    files = {file.node: {path: file.get(path) for path in file.values} for file in read_files(store, "corosync.conf")}
+    return describe_edit(files[node], files[other], errors) if {node, other} <= files.keys() and not numbers else ""
+
+
+def describe_edit(own: Mapping[str, str], theirs: Mapping[str, str], errors: str) -> str:
+    """Return those of the differing settings of two files that the errors name; both have the values by their paths."""
     said = _split_words(errors.replace("No interfaces defined", "nodelist"))
 
-    def is_named(text: str) -> bool:
-        key, _, value = map(_split_words, text.partition(":"))
-        return any(len(words.strip()) > 3 and words in said for words in (key, value))
+    def is_named(*texts: str) -> bool:
+        return any(len(text) > 3 and _split_words(text) in said for text in texts)
 
-    own = [line.text for line in file.only_here if line.proof.line in numbers]
-    own = own or [line.text for line in file.only_here if is_named(line.text)]
-    lacking = (re.split("[: {]", line.text)[0] for line in file.only_on_peers if is_named(line.text))
-    quoted = [f'"{text}"' for text in own or dict.fromkeys(lacking) if re.fullmatch(SETTING, text)]
-    return f"{'has' if own else 'lacks'} {listing(quoted[:MAX_QUOTED])}" if quoted else ""
+    def count_keys(paths: Iterable[str]) -> Counter[str]:
+        return Counter(path.rpartition(".")[2] for path in paths)
+
+    changed = ((path.rpartition(".")[2], value) for path, value in own.items() if theirs.get(path) != value)
+    if named := [f"{key}: {value}" for key, value in changed if is_named(key, value)]:
+        is_double = any(f"{path.rpartition('.')[2]}: {value}" in named for path, value in theirs.items())
+        return _quote_settings("has another" if is_double else "has", named)
+    sections = {path.partition(".")[0] for path in theirs} - {path.partition(".")[0] for path in own}
+    fewer = [*filter(is_named, (*sorted(sections), *(count_keys(theirs) - count_keys(own))))]
+    return _quote_settings("lacks one" if count_keys(own).keys() & fewer else "lacks", fewer)
+
+
+def _quote_settings(verb: str, texts: Iterable[str]) -> str:
+    quoted = [f'"{text}"' for text in dict.fromkeys(texts) if re.fullmatch(SETTING, text)]
+    return f"{verb} {listing(quoted[:MAX_QUOTED])}" if quoted else ""
 
 
 def _split_words(text: str) -> str:

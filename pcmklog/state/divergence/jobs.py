@@ -13,7 +13,8 @@ from typing import Any, NamedTuple
 
 from pcmklog import packaged
 from pcmklog.state.divergence.exits import ROUNDING_S
-from pcmklog.state.host.boots.boot_spans import BootSpan
+from pcmklog.state.host.boots.boot_spans import BootSpan, find_last_boot, list_boot_spans
+from pcmklog.state.host.boots.units import UNIT_NAME, read_unit_changes
 from pcmklog.state.host.logs.lines import LogLine, read_lines
 from pcmklog.store import Store
 
@@ -85,8 +86,33 @@ def _list_reasons(unit: str, lines: Sequence[LogLine]) -> Iterator[tuple[str, Lo
         yield from ((found.expand(how), line) for line in lines if (found := re.match(own, line.message)))
 
 
+def find_cycle(store: Store, node: str, since: float, until: float) -> tuple[list[str], LogLine] | None:
+    """Return the units of the ordering cycles that systemd logged, if the cluster or what it awaits is among them."""
+    table = _get_table()
+    found = [
+        (name, line) for line in read_lines(store, node, since, until) if (name := _match_job(table["cycle"], line))
+    ]
+    names = [*dict.fromkeys(name for name, _ in found)]
+    return (names, found[0][1]) if table["awaited"].keys() & names else None
+
+
+def list_new_units(store: Store, node: str, boot: BootSpan) -> list[str]:
+    """Return the services that a boot started, unlike the boot before or, without one, the last one of a peer."""
+
+    def list_units(name: str, span: BootSpan) -> list[str]:
+        changes = read_unit_changes(store, name, span.began, span.ended + ROUNDING_S)
+        return [change.name for change in changes if change.action == "starting" and not change.is_base_system]
+
+    models = [(node, own) for own in reversed(list_boot_spans(store, node, until=boot.began)) if own.is_exact]
+    peers = (row.name for row in store.table("node") if row.name != node)
+    models += ((peer, last) for peer in peers if (last := find_last_boot(store, peer)))
+    usual = {*list_units(*models[0])} if models else set()
+    own = (name for name in list_units(node, boot) if name_unit(name) not in _get_table()["awaited"])
+    return [name for name in dict.fromkeys(own) if name not in usual] if usual else []
+
+
 def find_late_unit(store: Store, node: str, boot: BootSpan) -> tuple[str, LogLine] | None:
-    """Return a unit that Pacemaker has to wait for, and that itself waited for multi-user.target in a boot.
+    """Return a unit that waited for multi-user.target in a boot, if Pacemaker has to wait for it, or it is new.
 
     That target waits for an enabled Pacemaker, so the three form a cycle.
     """
@@ -97,5 +123,6 @@ def find_late_unit(store: Store, node: str, boot: BootSpan) -> tuple[str, LogLin
     firsts: dict[str, LogLine] = {}
     for line in sorted((line for line in lines if line.file == target.file), key=lambda line: line.proof):
         firsts.setdefault(_match_job(table["begun"], line), line)
-    late = ((name, line) for name, line in firsts.items() if name in table["awaited"] and line.proof > target.proof)
-    return next(((name, line) for name, line in late if line.ts <= min(boot.ended, target.ts + ROUNDING_S)), None)
+    wanted = {*table["awaited"], *filter(UNIT_NAME.fullmatch, list_new_units(store, node, boot))}
+    late = ((name, line) for name, line in firsts.items() if name in wanted and line.proof > target.proof)
+    return next(((name, line) for name, line in late if line.ts <= target.ts + ROUNDING_S), None)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from math import inf
 from typing import Literal, NamedTuple
 
@@ -82,19 +82,31 @@ def find_start_command(store: Store, node: str, since: float, until: float) -> A
 
 
 def list_bound_stops(store: Store) -> Iterator[tuple[UnitChange, Event]]:
-    """Yield the services that ended by themselves, each with the stop of Pacemaker that systemd began at once."""
+    """Yield the services that ended by themselves, each with the stop of Pacemaker that systemd began at once.
+
+    If Pacemaker had only just been started, a service counts too whose own start came between the two.
+    """
     for stop in store.events("unit.stopping"):
         if not (stop.node and stop.ts and stop.ts % 1 and name_service(stop) == "Pacemaker"):
             continue
         changes = read_unit_changes(store, stop.node, stop.ts - EARLY_S, stop.ts)
         ends = [change for change in changes if change.action in ("deactivated", "failed")]
         ends = [end for end in ends if stop.ts - end.ts <= BOUND_S and _is_other_service(end)]
+        ends = ends or _list_interrupting(changes, stop.ts)
         if not ends or sum(change.action == "stopping" for change in changes) > 1:
             continue
         acts = read_activities(store, stop.ts - ASKED_S, stop.ts + ROUNDING_S)
         is_asked = any(is_command_of_kind(act.subject, "stops_cluster", "reboots") for act in acts)
         if not (is_asked or find_host_shutdown(store, stop.node, stop.ts)):
             yield ends[-1], stop
+
+
+def _list_interrupting(changes: Sequence[UnitChange], stopped: float) -> list[UnitChange]:
+    started = (step.ts for step in changes if step.action == "started" and identify_unit(step.name) == "Pacemaker")
+    since = max(started, default=inf)
+    last = {step.name: step for step in changes if step.ts >= since >= stopped - ASKED_S and _is_other_service(step)}
+    running = [step for step in last.values() if step.action == "starting"]
+    return running if len(running) == 1 else []
 
 
 def _is_other_service(change: UnitChange) -> bool:

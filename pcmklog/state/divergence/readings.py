@@ -14,13 +14,14 @@ from pcmklog.parsers import daemons
 from pcmklog.state.divergence.attempts import NEVER_STARTED, find_attempt
 from pcmklog.state.divergence.exits import ROUNDING_S
 from pcmklog.state.divergence.facts import AT_ONCE_S, collect_facts
-from pcmklog.state.divergence.troubles import Trouble, list_job_troubles, list_troubles
+from pcmklog.state.divergence.troubles import Trouble, list_dbus_troubles, list_job_troubles, list_troubles
 from pcmklog.state.host.logs.records import LogLine
 from pcmklog.store import Store
 
 INSTANT_S = 0.5
 NEAR_S = 30.0  # a trouble that came earlier before a failure was survived
 GIVING_UP_S = 3.0  # from a fatal error to the report of an exit
+WAITING, PATIENCE_S = ("ORD103", "CFG706", "FRK209"), 40.0  # these date from the first of several tries
 MIN_REPEATS = 3
 UNPRIVILEGED = {"cib", "attrd", "scheduler", "controller"}  # pacemakerd runs these as hacluster
 CHILD = r"\bpacemaker-[a-z]+"
@@ -74,7 +75,7 @@ class Divergence(NamedTuple):
     def list_words(self) -> DivergenceWords:
         """Return the parts of its sentences by their names."""
         reading = self.reading
-        harm = reading.harm or ("started only in part" if "parent_stays" in self.values else "failed to start")
+        harm = reading.harm or next(words for fact, words in get_table()["harms"].items() if fact in self.values)
         texts = {"harm": f"{self.trouble.unit.capitalize()} {harm}", "because": reading.because, "note": reading.note}
         words = {key: re.sub(r"<(\w+)>", lambda name: self.values[name[1]], text) for key, text in texts.items()}
         line, attempt = self.trouble.line, "startup" if "startup" in self.values else "shutdown"
@@ -131,10 +132,13 @@ def list_near_troubles(store: Store, failure: Finding, is_troubled: Callable[[Lo
     def stands_out(line: LogLine) -> bool:
         return bool(compile_decisive().search(line.message)) or is_troubled(line)
 
-    troubles = list_troubles(store, failure.node, attempt, failure.at, stands_out)
-    if not troubles and failure.until and attempt.kind == "startup":  # a daemon may retry for a while without a word
-        troubles = list_troubles(store, failure.node, attempt, min(failure.until, failure.at + NEAR_S), stands_out)
-    jobs = list_job_troubles(store, failure.node, failure.at) if failure.code in NEVER_STARTED else ()
+    is_waiting = failure.code in WAITING and attempt.kind == "startup"
+    until = failure.at + PATIENCE_S if is_waiting else failure.at
+    troubles = list_troubles(store, failure.node, attempt, until, stands_out)
+    if failure.code in NEVER_STARTED:
+        jobs = list_job_troubles(store, failure.node, failure.at)
+    else:
+        jobs = list_dbus_troubles(store, failure.node, attempt.at, troubles)
     return [*jobs, *(trouble for trouble in troubles if trouble.line.ts >= failure.at - NEAR_S)]
 
 
@@ -176,17 +180,16 @@ def _match_reading(reading: Reading, trouble: Trouble) -> dict[str, str] | None:
 def _describe_trouble(trouble: Trouble, began: float) -> dict[str, str]:
     values = {"daemon": trouble.daemon, "unit": trouble.unit, "node": trouble.line.node or "", **trouble.values}
     values[f"of_{trouble.unit}"] = "yes"
-    values["error"] = re.sub(r"^\[\w+ *\] |parser? error(?: in config)?: ", "", trouble.line.message).rstrip(".! ")
     folder = "/usr/lib*/pacemaker" if re.match(CHILD, trouble.daemon) else "/usr/sbin"
     values["files"] = f"{folder}/{trouble.daemon}"
+    if is_prompt := (trouble.end.at if trouble.end else trouble.line.ts) - began <= AT_ONCE_S:
+        values["at_once"] = "yes"
     if end := trouble.end:
         values["status"] = str(end.status)
         if code := end.decode():
             values |= {"code": code.name, "meaning": code.meaning}
-        is_prompt = end.at - began <= AT_ONCE_S
         signs = {
             "instantly": end.at - began <= INSTANT_S,
-            "at_once": is_prompt,
             "silent": is_prompt and trouble.is_silent,
             "always": is_prompt and (trouble.is_silent or trouble.repeats >= MIN_REPEATS),
             "without_shell": bool(end.unit) or end.daemon.startswith("pacemaker-"),

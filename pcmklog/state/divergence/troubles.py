@@ -12,7 +12,7 @@ from pcmklog.model import Line
 from pcmklog.parsers import daemons
 from pcmklog.state.divergence.attempts import LONGEST_S, Attempt
 from pcmklog.state.divergence.exits import OF_CHILDREN, ROUNDING_S, UNITS, DaemonExit, find_daemon_by_unit, read_exit
-from pcmklog.state.divergence.jobs import Blocker, find_blocker, find_late_unit
+from pcmklog.state.divergence.jobs import Blocker, find_blocker, find_cycle, find_late_unit
 from pcmklog.state.host.boots.boot_spans import list_boot_spans
 from pcmklog.state.host.boots.units import UNIT_NAME
 from pcmklog.state.host.logs.lines import LogLine, read_lines
@@ -22,11 +22,13 @@ from pcmklog.store import Store, once
 from pcmklog.words import listing
 
 BEFORE_S, AFTER_S = 2.0, 3.0  # systemd complains of a unit when it loads it; a finding may date from the start
+LAG_S = 5.0  # rsyslog dates the lines from before its own start by that start
 OVERTAKING_S = 0.5  # by which the report of an end may precede the last words of the process
 SETTLED_S = 3.0  # for which the daemons of a good startup outlive it
 SURVIVED_S = 10.0  # a run that lasts longer has survived the errors of its startup
 NUMBER = compile_lazily(r"\b(?:0x)?[0-9a-f]{6,}\b|\d+")
 UNIT = compile_lazily(r"\b(corosync|pacemaker)\.service\b|\b(Corosync) Cluster Engine|\b(Pacemaker) High Availability")
+WITHOUT_DBUS = compile_lazily(r"Could not connect to DBus|(?:execd|controld)\S* is unresponsive")
 STACK_UNITS = ("corosync.service", "pacemaker.service")
 FAMILIES = ("corosync", "pacemaker", "cman")
 
@@ -55,10 +57,12 @@ def list_troubles(
     store: Store, node: str, attempt: Attempt, failed: float, is_troubled: Callable[[LogLine], bool]
 ) -> list[Trouble]:
     """Return the ends of daemons and the new troubled lines of an attempt, up to its failure; each kind once."""
-    since, until = attempt.at - BEFORE_S, failed + AFTER_S
+    starts = (event.ts or 0.0 for event in store.events("syslog.started", node=node))
+    began = attempt.at - LAG_S if any(abs(ts - attempt.at) <= ROUNDING_S for ts in starts) else attempt.at
+    since, until = began - BEFORE_S, failed + AFTER_S
     lines = read_lines(store, node, since, until)
-    own = [line for line in lines if line.ts >= int(attempt.at) or line.program == "systemd"]
-    ends = [*_list_ends(store, node, attempt.at, until, own)]
+    own = [line for line in lines if line.ts >= int(began) or line.program == "systemd"]
+    ends = [*_list_ends(store, node, began, until, own)]
     usual = read_usual_shapes(store, node, attempt)
     seen, found = {*usual}, []
     reports = [mask_numbers(end.line.message) for end in ends]
@@ -75,13 +79,23 @@ def list_job_troubles(store: Store, node: str, at: float) -> Iterator[Trouble]:
     """Yield the unit for which systemd refused a start at that time, or which was out of order in the boot."""
     blocker = find_blocker(store, node, STACK_UNITS, at - BEFORE_S, at + AFTER_S)
     if blocker and not find_daemon_by_unit(blocker.unit):
-        yield Trouble(blocker.line, find_daemon_by_unit(blocker.blocked), values=describe_blocker(blocker))
-    for boot in list_boot_spans(store, node, at - ROUNDING_S, at + LONGEST_S):
-        if boot.is_exact and boot.began <= at and (late := find_late_unit(store, node, boot)):
-            yield Trouble(late[1], "pacemakerd", values={"late": late[0]})
+        yield Trouble(blocker.line, find_daemon_by_unit(blocker.blocked), values=_describe_blocker(blocker))
+    boots = list_boot_spans(store, node, at - ROUNDING_S, at + LONGEST_S)
+    boot = next((boot for boot in boots if boot.is_exact and boot.began <= at), None)
+    if cycle := find_cycle(store, node, boot.began if boot else at - LAG_S, at + AFTER_S):
+        yield Trouble(cycle[1], "pacemakerd", values={"cycle": listing(cycle[0])})
+    elif boot and (late := find_late_unit(store, node, boot)):
+        yield Trouble(late[1], "pacemakerd", values={"late": late[0]})
 
 
-def describe_blocker(blocker: Blocker) -> dict[str, str]:
+def list_dbus_troubles(store: Store, node: str, since: float, troubles: Sequence[Trouble]) -> Iterator[Trouble]:
+    """Yield the unit that kept D-Bus from starting, if a daemon then missed it."""
+    missed = next((trouble for trouble in troubles if WITHOUT_DBUS.search(trouble.line.message)), None)
+    if missed and (blocker := find_blocker(store, node, ["dbus.service"], since - BEFORE_S, missed.line.ts)):
+        yield Trouble(blocker.line, missed.daemon, values=_describe_blocker(blocker))
+
+
+def _describe_blocker(blocker: Blocker) -> dict[str, str]:
     """Return the values for the placeholders of a reading."""
     through = f" (through {listing(blocker.through)})" if blocker.through else ""
     values = {"needed": blocker.unit, "through": through, "how": blocker.how}

@@ -24,7 +24,9 @@ OVERTAKING_S = 0.1  # by which the report of systemd may precede that error
 ORDER_S = 5.0  # from an order to stop to its begin
 ATTEMPT_S = 2.0  # in which the lines about one failure follow each other
 SAME_ATTEMPT_S = 10.0  # from a start that is reported as good to the exit that still belongs to it
-UNUSABLE = compile_lazily("parser error|No interfaces defined|requires an explicit nodeid")
+UNUSABLE = compile_lazily(
+    "parser error|No interfaces defined|requires an explicit nodeid|appears twice|number of links"
+)
 _index_errors = index_by_time("""
 select id, node, ts, text, kind from event where role = 'messaging' and level in ('error', 'crit', 'alert', 'emerg')
 """)

@@ -17,6 +17,7 @@ from pcmklog.incidents.grades import ACTS, gives_reason, is_root_cause, is_sympt
 from pcmklog.incidents.stuck_nodes import is_given_up
 from pcmklog.model import Finding
 from pcmklog.state.divergence.readings import find_divergence
+from pcmklog.state.nodes.run_index import find_running_pacemaker
 
 
 def explain_divergence(case: Case, failure: Finding, claims: Sequence[AnyClaim]) -> Link | None:
@@ -37,5 +38,7 @@ def explain_divergence(case: Case, failure: Finding, claims: Sequence[AnyClaim])
         step += "\n@goal node-restarted"
     elif step and any(is_given_up(store, fault) for fault in case.findings if fault.node == failure.node):
         step = found.reading.step_if_running or f"{step}\n@goal pacemaker-restarted"
+    elif "shutdown" in found.values and not find_running_pacemaker(store, failure.node):
+        step += "\n@goal node-runs when='When the node is to run again'"
     values = {name: text.replace("`", "'") for name, text in found.values.items()}
     return Link((claim,), remedies=(Remedy(failure.node or "", step, values, failure=failure),))
