@@ -13,8 +13,7 @@ from pcmklog.incidents.failures.reasons import OPEN_REASONS, classify_reason
 from pcmklog.model import Finding
 from pcmklog.parsers.software.facts import UNKNOWN
 from pcmklog.parsers.software.meanings import SORTS
-from pcmklog.rules.engine.causes import load_graph
-from pcmklog.rules.engine.titles import has_because
+from pcmklog.rules.engine.causes import load_graph, says_why
 from pcmklog.state.resources.blocked import NODE_GONE
 
 Grade = Literal["cause", "failure", "suspect"]
@@ -76,7 +75,7 @@ def states_reason(finding: Finding) -> bool:
 def reports_reason(finding: Finding) -> bool:
     """Return whether a title says why something failed, although that may be another failure."""
     error = finding.quote
-    if has_because(finding) or _says_what_is_wrong(error) or load_vocabulary("obstacle").search(error):
+    if says_why(finding) or _says_what_is_wrong(error) or load_vocabulary("obstacle").search(error):
         return True
     is_of_agent = bool(finding.operation) or finding.code in load_graph().failed_fencings
     return is_of_agent and bool(load_vocabulary("inability").search(error))

@@ -17,7 +17,7 @@ from itertools import product
 from typing import NamedTuple
 
 from pcmklog import packaged
-from pcmklog.model import GRAVE, SEVERITIES, Finding, Link
+from pcmklog.model import GRAVE, SAYS_WHY, SEVERITIES, Finding, Link
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.engine.identities import BASES, BY_TIME, SHORT_LIVED, find_shared_kinds, list_identities
 from pcmklog.rules.engine.patterns import EventPattern
@@ -107,6 +107,7 @@ class Graph(NamedTuple):
     coincidences: tuple[str, ...]
     symptoms: tuple[str, ...]
     self_explaining: tuple[str, ...]
+    with_reason: tuple[str, ...]
     halting: tuple[str, ...]
     refused_starts: tuple[str, ...]
     service_ends: tuple[str, ...]
@@ -234,6 +235,12 @@ def outlasts_recovery(finding: Finding) -> bool:
 def is_about_bundle(finding: Finding) -> bool:
     """Return whether a finding says what the bundle lacks."""
     return finding.code.startswith(load_graph().about_bundle)
+
+
+def says_why(finding: Finding) -> bool:
+    """Return whether the rule declares that the title gives a reason, or the program that it quotes gives one."""
+    is_listed = not {finding.code, finding.variant}.isdisjoint(load_graph().with_reason)
+    return is_listed or SAYS_WHY in finding.extra or " because " in finding.quote
 
 
 def restates_cause(code: str, severity: str | None, caused_by: Sequence[str]) -> bool:

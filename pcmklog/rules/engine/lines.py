@@ -16,7 +16,7 @@ from itertools import chain
 from typing import NamedTuple
 
 from pcmklog.ingest.files.excerpts import is_excerpt
-from pcmklog.model import Event, Finding
+from pcmklog.model import SAYS_WHY, Event, Finding
 from pcmklog.parsers.resource_names import parse_operation_key
 from pcmklog.parsers.user_patterns import compile_pattern
 from pcmklog.rules.engine.candidates import Candidate, MergeRule, Origin
@@ -162,6 +162,9 @@ def _build_finding(entry: LineEntry, episode: Sequence[_Line], severity: str | N
     pid = fields.get("pid", "")
     variants = (name for name, text in entry.variant_by_text.items() if compile_pattern(text).search(first.text))
     lead, has_quote, rest = entry.title.partition("{text}")
+    extra = {name: fields[name] for name in entry.extra if name in fields}
+    if entry.says_why:
+        extra[SAYS_WHY] = ""
     return Finding(
         None if entry.witness else node,
         f"{entry.title.format_map(words)}{f' ({times(count)})' if count > 1 else ''}.",
@@ -173,7 +176,7 @@ def _build_finding(entry: LineEntry, episode: Sequence[_Line], severity: str | N
         advice=entry.advice,
         severity=severity,
         confidence=QUOTE_CONFIDENCE if entry.only_quotes else CONFIDENCE,
-        extra={name: fields[name] for name in entry.extra if name in fields},
+        extra=extra,
         resources=tuple(dict.fromkeys(resource for resource, _ in operations if resource)),
         operation=entry.operation or operations[0][1],
         daemon=daemon,

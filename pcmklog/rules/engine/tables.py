@@ -32,7 +32,7 @@ TABLE_KEYS = frozenset({"code", "rule", "line", "status", "impact"})
 LOWEST_RANK = 1_000_000
 CLAIMING_KEYS = (
     "title", "why", "advice", "extra", "variant", "variant_by_text", "operation", "daemon", "node_field", "witness",
-    "peer_only", "superseded_by", "fallback",
+    "peer_only", "superseded_by", "fallback", "says_why",
 )  # fmt: skip
 """The keys of a `[[line]]` entry that say what its line means; one with a `subject` has none."""
 
@@ -62,6 +62,7 @@ class LineEntry(NamedTuple):
     min_burst: int
     superseded_by: tuple[str, ...]
     fallback: bool
+    says_why: bool = False
 
     @property
     def only_quotes(self) -> bool:
@@ -319,6 +320,7 @@ def _read_line(code: str, entry: Section, default_scope: str) -> LineEntry:
         min_burst=entry.get("min_burst", 1),
         superseded_by=entry.strings("superseded_by"),
         fallback=entry.flag("fallback"),
+        says_why=entry.flag("says_why"),
     )
     if "subject" not in entry.data:
         entry.require("title")

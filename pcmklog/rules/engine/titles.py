@@ -44,11 +44,6 @@ def complete_title(finding: Finding, proofs: EvidenceEvents) -> Finding:
     )
 
 
-def has_because(finding: Finding) -> bool:
-    """Return whether a title says why; rules declare that in no other way."""
-    return " because " in finding.title
-
-
 def date_other_days(finding: Finding, written: Mapping[str, set[str]]) -> Finding:
     """Add the date to each time in a finding that is of another day; `written` is the result of `record_times`.
 

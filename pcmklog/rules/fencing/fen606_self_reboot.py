@@ -20,7 +20,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from pcmklog.model import Finding
+from pcmklog.model import SAYS_WHY, Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_REPEATS
 from pcmklog.state.disruptions import split_episodes
@@ -58,6 +58,7 @@ def self_reboot(store: Store) -> Iterator[Finding]:
         yield Finding(
             node,
             f"{who} on {node} rebooted the node at {clock(group[0].ts)}{because}.",
+            extra={SAYS_WHY: ""} if because else {},
             at=group[0].ts,
             evidence=tuple(event.id for event in group[:MAX_REPEATS]),
         )

@@ -31,7 +31,7 @@ from dataclasses import replace
 from math import inf
 
 from pcmklog.ingest.files.excerpts import is_excerpt
-from pcmklog.model import Finding
+from pcmklog.model import SAYS_WHY, Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rule import rule
 from pcmklog.rules.engine.tables import get_advice
@@ -171,7 +171,14 @@ def _report_left_out(one: LeftOut) -> Finding:
     advice = get_advice("MEM414", entry)
     title = f"{one.node} cannot take over: {what.format(at=clock(one.since))}."
     return Finding(
-        one.node, title, at=one.since, evidence=(one.event,), severity="warning", advice=advice, variant="left-out"
+        one.node,
+        title,
+        at=one.since,
+        evidence=(one.event,),
+        severity="warning",
+        advice=advice,
+        variant="left-out",
+        extra={SAYS_WHY: ""} if one.reason in ("disabled", "start state") else {},
     )
 
 

@@ -133,7 +133,7 @@ def _build_finding(store: Store, node: str, episode: Sequence[Stated]) -> Findin
         quote=reason,
         lead=f"{lead}." if reason else "",
     )
-    if first.action == "probe" and "invalid parameter" in results and _has_failed_everywhere(store, first):
+    if any(is_rejected_everywhere(store, fact) for fact in episode):
         return replace(finding, variant="rejected-everywhere")
     if first.action == "start" and all(_runs_again(store, fact) for fact in episode):
         title = f"{finding.title} It runs again there{_date_restart(store, episode)}, according to {first.tool}."
@@ -141,8 +141,10 @@ def _build_finding(store: Store, node: str, episode: Sequence[Stated]) -> Findin
     return mark_declared(finding, f"{when}{count}") if is_declared(first) else advise_on_denial(store, finding)
 
 
-def _has_failed_everywhere(store: Store, failure: Stated) -> bool:
-    """Return whether the output that lists a failure has one of that resource for each node that is online."""
+def is_rejected_everywhere(store: Store, failure: Stated) -> bool:
+    """Return whether a probe refused a parameter, and the output has a failure of it for each node that is online."""
+    if failure.action != "probe" or failure.said.lower() != "invalid parameter":
+        return False
     online = {one.name for one in facts_about(store, "node", "online") if one.snapshot == failure.snapshot}
     listed = (one for one in facts_about(store, "operation") if one.snapshot == failure.snapshot)
     return bool(online) and online <= {one.node for one in listed if one.name == failure.name}

@@ -40,7 +40,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from math import inf
 
-from pcmklog.model import Event, Finding
+from pcmklog.model import SAYS_WHY, Event, Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_REPEATS
@@ -50,6 +50,7 @@ from pcmklog.rules.resources._blocked import (
     report_unmanaged_deaths,
     report_unnoticed_deaths,
 )
+from pcmklog.rules.resources._status import is_rejected_everywhere
 from pcmklog.rules.resources._stranded import report_stranding
 from pcmklog.state.config.changes import read_changes
 from pcmklog.state.resources.blocked import NODE_AWAY, UNREQUESTED, find_blockages, find_short_blockage
@@ -188,30 +189,42 @@ def _report_status(store: Store, told: set[str]) -> Iterator[Finding]:
             was = "was" if len(names) == 1 else "were"
             at = new[0].taken
             when = f" at {clock(at)}" if at is not None else ""
+            why, is_reason = _describe_obstacle(facts)
+            suspicion = "" if why else _describe_rejected(store, facts)
             yield Finding(
                 None,
-                f"{listing([*names[:NAMED], *more])} {was} not running on any node{when}{_why(facts)}, "
-                f"according to {new[0].tool}.",
+                f"{listing([*names[:NAMED], *more])} {was} not running on any node{when}{why}, "
+                f"according to {new[0].tool}{suspicion}.",
                 at=at,
                 evidence=tuple(fact.proof for fact in new),
-                extra={"resource": names[0]},
+                extra={"resource": names[0]} | ({SAYS_WHY: ""} if is_reason else {}),
                 resources=tuple(names),
             )
 
 
-def _why(facts: list[Stated]) -> str:
-    """What in the same output keeps resources from running."""
+def _describe_obstacle(facts: list[Stated]) -> tuple[str, bool]:
+    """Return what in the same output keeps resources from running, and whether that is why they are down."""
     if facts[0].tool == CIB_TOOL:  # what does so in a CIB is a blockage
-        return ""
+        return "", False
     said = {(fact.subject, fact.name, fact.state) for fact in facts}
     nodes = {fact.state for fact in facts if fact.subject == "node" and fact.action != "guest"}
     if ("quorum", "", "no") in said:
-        return " because the partition had no quorum"
+        return " because the partition had no quorum", True
     if ("warning", "maintenance mode", "on") in said:
-        return " while the cluster was in maintenance mode"
+        return " while the cluster was in maintenance mode", False
     if nodes and not nodes & {"online", "unclean"}:
-        return f" because no node could run resources ({listing(sorted(nodes))})"
-    return ""
+        return f" because no node could run resources ({listing(sorted(nodes))})", True
+    return "", False
+
+
+def _describe_rejected(store: Store, facts: list[Stated]) -> str:
+    """Return a remark on the resources that no node may run; a status does not show what depends on them."""
+    running = {strip_instance(fact.name) for fact in facts if fact.subject == "resource" and fact.state not in DOWN}
+    rejected = {strip_instance(fact.name) for fact in facts if is_rejected_everywhere(store, fact)}
+    if not (names := sorted(rejected - running)[:NAMED]):
+        return ""
+    was, it = ("were", "them") if names[1:] else ("was", "it")
+    return f"; {listing(names)} {was} rejected on every node, which holds back whatever depends on {it}"
 
 
 def _unrecovered(store: Store) -> Iterator[Finding]:
