@@ -102,6 +102,7 @@ def test_a_resource_that_all_nodes_reject_is_one_incident(paste):
     (incident,) = report["incidents"]
     assert [one["code"] for one in report["findings"] if one["id"] == incident["root"]] == ["RSC803"]
     assert "<agent>" not in render(report, "text")
+    assert "gate was rejected on every node" in " ".join(render(report, "text").split())
 
 
 def test_a_failed_start_of_what_runs_again_is_cleaned_up(paste):
@@ -315,6 +316,23 @@ def test_only_a_shutdown_that_the_dc_expected_excuses_a_loss(paste, text, is_cle
 def test_a_line_with_many_readings_gets_a_request_and_no_guess(statement):
     (implied,) = list_implications([statement])
     assert (implied.text, bool(implied.request)) == ("", True)
+
+
+def test_a_join_that_was_put_off_gets_a_request_for_its_timeout():
+    (implied,) = list_implications(["join.delayed|crmd: Delaying join-4 finalization while transition in progress"])
+    assert "join-finalization-timeout" in implied.request
+
+
+def test_a_volume_that_was_not_released_explains_only_a_later_refusal(paste):
+    said = (
+        "Unable to deactivate shop/db",
+        "Someone else owns this logical volume",
+        "Removing ownership tag (oak) from shop/db",
+    )
+    held, refused, released = (f"|rgmanager: {text}" for text in said)
+    report = paste(log(*((0, f"rgmanager[4]: [lvm] {text}") for text in said[:2])))
+    assert "shop/db" in report["postmortem"]["paste"]["implies"][0]
+    assert list_implications([refused, held]) == list_implications([held, released, refused]) == []
 
 
 def test_a_start_that_is_not_configured_bars_all_nodes():

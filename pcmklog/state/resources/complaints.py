@@ -60,6 +60,7 @@ with output as (
     bool_and(fields->>'rsc' is null) as unnamed, arg_max(coalesce(fields->>'task', ''), id) as task, false as is_bare
   from event where kind = 'agent.complained' and node is not null and level <> 'warning'
     and not contains(text, 'trying cleanup with TERM')   -- the first of several tries
+    and coalesce(fields->>'rsc', fields->>'agent') is not null   -- else it is not known what failed
   group by all
   union all  -- exit reasons, and what the commands of an agent print; in a whole log monitors do so that succeed
   select node, rsc, if(bool_or(is_repeated or said like 'ocf-exit-reason:%'), max(id),
