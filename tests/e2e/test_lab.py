@@ -4,7 +4,6 @@ import json
 
 import pytest
 
-from tests.support.consistency import list_muddled_answers
 from tests.support.down_invariants import list_untold_true_outages
 from tests.support.paths import SAMPLES
 from tests.support.reports import sample_report
@@ -30,7 +29,6 @@ def test_a_case_fails_exactly_the_checks_that_are_listed_for_it(case):
     truth = load_truth(case)
     output = render_output(sample_report(*list_bundles(case, truth)))
     assert "It failed:" not in json.dumps(output.report["unread"])
-    assert list_muddled_answers(output.report) == []
     assert len(list_untold_true_outages(output.report, truth)) == (case.name in UNSEEN_OUTAGES)
     missed = set(list_misses(truth, output.report, answers.judge(truth, output, case.name)))
     listed = set(MISSES.get(case.name, []))

@@ -9,7 +9,6 @@ from pcmklog.pipeline import examine
 from pcmklog.report import use_report_zone
 from pcmklog.report.markdown import postmortem
 from pcmklog.state.procedures.work import list_work
-from tests.support.consistency import list_contradictions
 from tests.support.paths import SAMPLES
 from tests.support.reports import sample_report
 from tools.golden import render_screen
@@ -21,7 +20,6 @@ SAME_FILE = "Goal: Corosync runs with the same corosync.conf"
 
 def read(name):
     report = sample_report(SAMPLES / f"procedures/{name}.tar.xz")
-    assert not [*list_contradictions(report)]
     return report, " ".join(render_screen(report).split())
 
 

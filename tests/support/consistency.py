@@ -16,7 +16,9 @@ LAST_LINE_S = 4.0
 PAUSES = (None, "machine", "all-silent", "corosync-alone")
 DATED_BY_ITS_END = {*(("MEM405", variant) for variant in PAUSES), ("SYS960", "crash-dump")}
 """Codes and variants whose title says that their time is when they were over: a pause, and the saving of a dump."""
-ASKED_LOGS = re.compile(r"the logs of (?P<nodes>.+?)(?: from (?P<since>[\d-]+ [\d:]+) to (?P<until>[\d:]+))?")
+ASKED_LOGS = re.compile(
+    r"the logs of (?P<nodes>.+?)(?: from (?P<since>(?:[\d-]+|\w{3} \d+) [\d:]+) to (?P<until>[\d:]+))?"
+)
 OF_OPERATIONS = ("RSC801", "RSC802", "RSC803", "RSC804")
 POINT_ELSEWHERE = ("timeout", "missing device", "busy")  # classes of errors that leave the cause open
 ACT = re.compile(r"\bran:|changed the configuration|was asked to")
@@ -43,6 +45,12 @@ def list_contradictions(report):
         list_muddled_answers,
     )
     return [text for check in checks for text in check(report)]
+
+
+def require_consistent(report):
+    """Return a report, unless it contradicts itself."""
+    assert not (found := list_contradictions(report)), found
+    return report
 
 
 def list_muddled_answers(report):

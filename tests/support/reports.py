@@ -1,4 +1,4 @@
-"""Reports of the shipped samples, each analysed once for all tests."""
+"""Reports of the shipped samples, each analysed and checked for contradictions once for all tests."""
 
 import base64
 import json
@@ -14,6 +14,7 @@ from pcmklog.pipeline import examine
 from pcmklog.query.cache.session import CacheSession
 from pcmklog.report import SUFFIXES, use_report_zone
 from pcmklog.report.text import summary
+from tests.support.consistency import require_consistent
 from tests.support.paths import RULE_SAMPLES, SAMPLES
 from tests.support.rule_samples import examine_sample
 from tests.support.selection import WANTS_ALL
@@ -36,8 +37,8 @@ def sample_report(*paths):
 @shared
 def _analyze_once(*paths):
     if len(paths) == 1 and paths[0].parent == BUNDLES:
-        return build_report(_examine_with_cache(*paths))
-    return analyze(paths, jobs=1, page=not any(map(paths[0].is_relative_to, WITHOUT_PAGE)))
+        return require_consistent(build_report(_examine_with_cache(*paths)))
+    return require_consistent(analyze(paths, jobs=1, page=not any(map(paths[0].is_relative_to, WITHOUT_PAGE))))
 
 
 def examine_once(path):

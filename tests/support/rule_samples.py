@@ -5,6 +5,7 @@ from typing import NamedTuple
 from pcmklog import analyze, pipeline
 from pcmklog.rule import rules
 from pcmklog.store import Store
+from tests.support.consistency import require_consistent
 from tests.support.paths import RULE_SAMPLES
 from tests.support.selection import WANTS_ALL
 from tests.support.shared import shared
@@ -44,7 +45,7 @@ def examine_sample(code, sample):
     report = None
     if sample.startswith("bad"):
         done = pipeline.examine([RULE_SAMPLES / code / sample], jobs=1, with_tables=WANTS_ALL)
-        store, findings, report = done.store, done.findings, analyze.build_report(done, page=False)
+        store, findings, report = done.store, done.findings, require_consistent(analyze.build_report(done, page=False))
     else:
         store = load_sample(code, sample)
         findings = analyze.find(store, [*RULES.values()])

@@ -73,6 +73,7 @@ FILES = re.compile(
     r"(?:^|[-_.])"
     r"(?:sysinfo\.txt|rpm\.txt|installed-(?:rpms|debs)|dpkg[-_]-?l.*|rpm[-_].*qa.*|package-data|packages\.txt)$"
 )
+DIFF_HEADER = re.compile(r"(?:---|\+\+\+) (?:\S*/)?(?P<node>[^/\s]+)/sysinfo\.txt(?!\S)")
 DPKG = re.compile(rb"(?:Desired=Unknown/|\|\|/ Name |ii  [a-z0-9])")
 RPM = re.compile(rb"[\w.+-]+-[^-\s]+-[^-\s]+\.(?:" + ARCH.encode() + rb")(?:\s|$)")
 
@@ -103,6 +104,31 @@ def list_versions(lines: Iterable[str], package: str) -> set[str]:
     own = (line.strip() for line in lines if package in line)
     matches = (next(filter(None, (shape.match(line) for shape in shapes)), None) for line in own)
     return {match["version"] for match in matches if match}
+
+
+def read_differences(lines: Iterable[str]) -> dict[str, dict[str, str]]:
+    """Return the versions by package and node from `analysis.txt`, which has diffs against one node's `sysinfo.txt`."""
+    sides: dict[str, str] = {}  # the nodes behind `-` and `+`
+    compared: dict[str, str] = {}
+    versions: dict[str, dict[str, str]] = {}
+    changed: set[tuple[str, str]] = set()
+    for line in lines:
+        sign = line[:1]
+        if header := DIFF_HEADER.match(line):
+            sides[sign] = header["node"]
+            if sign == "+" and "-" in sides:
+                compared[sides["+"]] = sides["-"]
+        elif line.startswith(("--- ", "+++ ", "Diff ")):
+            sides.clear()
+        elif sign in sides and "+" in sides and (release := _listed(line[1:].strip()) or _banner(line[1:].strip())):
+            package, version = release
+            versions.setdefault(package, {}).setdefault(sides[sign], version)
+            changed.add((package, sides["+"]))
+    for package, own in versions.items():
+        for node, first in compared.items():
+            if first in own and (package, node) not in changed:
+                own[node] = own[first]
+    return versions
 
 
 def _compile_shapes(name: str) -> list[re.Pattern[str]]:

@@ -2,9 +2,14 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+
 from pcmklog.model import Section
+from pcmklog.parsers.config.packages import read_differences
 from pcmklog.store import Query, Store
 
+ANALYSIS = "analysis.txt"
+MAX_DIFF_LINES = 5000  # the diffs come first, then the errors of the logs
 MOST = 400  # values; those that differ stand first
 # What is configured, and what is installed.  Of the CIB the options of the cluster: its resources are no setting of a
 # node.  Passwords are shown to nobody.
@@ -34,6 +39,11 @@ def list_settings(store: Store) -> list[Section]:
     for row in store.rows(SETTINGS):
         having.setdefault(row.file, set()).add(row.node)
         values.setdefault((row.file, row.path), {}).setdefault(row.node, row.value)  # of two equal files the first
+    if having.get("packages") == {""}:  # crm report may keep one list although the nodes had different ones
+        for package, versions in _list_reported_versions(store):
+            values.pop(("packages", package), None)
+            values[ANALYSIS, package] = versions
+            having.setdefault(ANALYSIS, set()).update(versions)
     found = [
         {"file": file, "path": path, "values": own, "differs": len({*own.values()}) > 1 or len(own) < len(having[file])}
         for (file, path), own in values.items()
@@ -42,3 +52,11 @@ def list_settings(store: Store) -> list[Section]:
         kept = {id(row) for row in sorted(found, key=lambda row: not row["differs"])[:MOST]}
         found = [row for row in found if id(row) in kept]
     return found
+
+
+def _list_reported_versions(store: Store) -> Iterator[tuple[str, dict[str, str]]]:
+    """Yield the packages of which the collector saw different versions, with the version of each node."""
+    for source in store.sources:
+        if source.node is None and source.path.rpartition("/")[2] == ANALYSIS:
+            reported = read_differences(store.raw_lines(source.id, 1, min(source.lines, MAX_DIFF_LINES)))
+            yield from ((package, own) for package, own in reported.items() if len({*own.values()}) > 1)

@@ -11,7 +11,12 @@ from pcmklog.report.facts import Report, Row
 COLUMNS = 6
 """With more nodes than this the values stand with the nodes that have them."""
 
-NAMES = {"packages": "Installed packages", "cib.xml": "Cluster properties (cib.xml)", "pacemaker.env": "Environment"}
+NAMES = {
+    "packages": "Installed packages",
+    "cib.xml": "Cluster properties (cib.xml)",
+    "pacemaker.env": "Environment",
+    "analysis.txt": "Packages that differ (analysis.txt)",
+}
 WHOLE = "the cluster"
 
 

@@ -51,7 +51,8 @@ def find_unready_secondary(case: Case, _question: WhyNoTakeover) -> Link | None:
     """Return what barred the secondary: the cause if it held before the primary failed, else a candidate."""
     for lapse in (one for one in case.by_id.values() if one.variant.startswith(VARIANTS)):
         if ruling := max(filter(None, _list_rulings(case, lapse)), key=lambda one: one is PROVEN, default=None):
-            claims = [replace(claim, role=None) for claim in list_stated(case.store, lapse, "cause")]
+            dated = replace(lapse, at=None) if _is_only_shown(lapse) else lapse  # a status does not say since when
+            claims = [replace(claim, role=None) for claim in list_stated(case.store, dated, "cause")]
             if claims and lapse.id != case.incident.root:
                 fix = _make_remedy(case.store, lapse)
                 return link_suspect(Suspect(ruling, claims, fix=[fix], test=[replace(fix, is_proven=False)]))
