@@ -45,10 +45,13 @@ def test_a_file_with_one_copy_is_not_said_to_be_equal_on_all_nodes():
 
 
 @pytest.mark.slow
-def test_packages_differ_if_the_collector_says_so_but_kept_one_list(tmp_path):
+@pytest.mark.parametrize("is_linked", [False, True])
+def test_packages_differ_if_the_collector_says_so_but_kept_one_list(tmp_path, is_linked):
     for node in ("oak", "elm", "ash"):
         (tmp_path / node).mkdir()
         (tmp_path / node / "ha-log.txt").write_text(f"Jun  2 12:00:00 {node} crmd[4]: notice: Quorum acquired\n")
+        if is_linked:
+            (tmp_path / node / "sysinfo.txt").symlink_to("../sysinfo.txt")
     (tmp_path / "sysinfo.txt").write_text("sbd 1.4-1 x86_64\npcs 0.9-1 x86_64\n")
     diff = "--- /r/oak/sysinfo.txt\t2026\n+++ /r/{}/sysinfo.txt\t2026\n@@ -1 +1 @@\n-{} x86_64\n+{} x86_64\n"
     diffs = diff.format("elm", "sbd 1.4-1", "sbd 1.4-2") + diff.format("ash", "pcs 0.9-1", "pcs 0.9-3")

@@ -39,7 +39,7 @@ def list_settings(store: Store) -> list[Section]:
     for row in store.rows(SETTINGS):
         having.setdefault(row.file, set()).add(row.node)
         values.setdefault((row.file, row.path), {}).setdefault(row.node, row.value)  # of two equal files the first
-    if having.get("packages") == {""}:  # crm report may keep one list although the nodes had different ones
+    if "" in having.get("packages", ()):  # crm report may link all nodes to one list although theirs differed
         for package, versions in _list_reported_versions(store):
             values.pop(("packages", package), None)
             values[ANALYSIS, package] = versions
