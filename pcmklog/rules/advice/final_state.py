@@ -126,14 +126,16 @@ def read_final_state(store: Store) -> FinalState:
         started,
         lambda node: detect_environment(store, Finding(node, "")),
         lambda: list_strays(store, find_places(store)),
-        given_up={event.node for event in store.events("child.respawn_limit") if _is_of_lasting_run(store, event)},
+        given_up={
+            event.node or "" for event in store.events("child.respawn_limit") if _is_of_lasting_run(store, event)
+        },
         find_places=lambda: find_places(store),
     )
 
 
 def _is_of_lasting_run(store: Store, event: Event) -> bool:
     """Return whether the pacemakerd that logged a line still runs, and was not asked to stop."""
-    run = find_last_run(store, event.node, MCP, inf)
+    run = find_last_run(store, event.node or "", MCP, inf)
     if run is None or run.how != "running" or run.stopping is not None or event.ts is None:
         return False
     return run.began is None or run.began <= event.ts

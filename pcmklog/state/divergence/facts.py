@@ -61,7 +61,7 @@ def _compare_cibs(store: Store, node: str, other: str) -> dict[str, str]:
     files = {file.node: file for file in read_files(store, "cib.xml")}
     if node not in files or other not in files:
         return {}
-    facts = {}
+    facts: dict[str, str] = {}
     for key, path in CIB_ATTRIBUTES.items():
         if (own := files[node].get(path)) and (theirs := files[other].get(path)):
             facts |= {key: own, f"same_{key}" if own == theirs else f"other_{key}": theirs}
