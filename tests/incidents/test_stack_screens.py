@@ -149,6 +149,7 @@ def test_the_invariants_notice_their_breach():
         ),
         ("file-without-node-ids", "because .*corosync.conf lacks .nodeid.* systemctl start corosync", "Do not reload"),
         ("invalid-local-cib", "because the local cib.xml .* requires=.*cib.old", "live-check|stopped its cluster"),
+        ("daemon-reaped", "Kill only pacemakerd on etl-s.* --kill-who=main", "systemctl restart"),
         ("corosync-hung", "pop1 went down uncleanly or hung at", "uncleanly at"),
         ("remounted-noexec", "because /opt/lb was remounted with noexec .* remount,exec /opt/lb", "namei"),
         ("older-program-restored", "was overwritten .* ops ran: rsync .* reinstall its package", "whether the change"),

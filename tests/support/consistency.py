@@ -144,9 +144,10 @@ def _needless_requests(report):
             yield f"asks for {lack['what']}, but has those of {', '.join(sorted(there))}"
     for incident in report["incidents"]:
         quoted = any(said["role"] == "cause" for said in (incident["diagnosis"] or {}).get("statements", ()))
+        unlogged = [f" on {node['name']} " for node in report["nodes"] if node["name"] not in logged]
         if quoted and len(report["incidents"]) == 1:
             for unknown in report["verdict"]["unknown"]:
-                if "what the agent printed" in unknown:
+                if "what the agent printed" in unknown and not any(place in unknown for place in unlogged):
                     yield f"quotes the cause, but does not know {unknown}"
 
 

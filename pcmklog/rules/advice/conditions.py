@@ -141,7 +141,7 @@ def _list_moving(goal: Goal, state: FinalState) -> Collection[str]:
 
 def needs_respawn(goal: Goal, state: FinalState) -> bool:
     """Return whether a restart of Pacemaker on one node could hang, and a new pacemakerd would bring its daemons up."""
-    if goal.name != PACEMAKER_RESTARTED or goal.form == WITHOUT_CIB or len(goal.nodes) != 1:
+    if goal.name != PACEMAKER_RESTARTED or goal.form == WITHOUT_CIB or len(goal.nodes) != 1 or state.placement is None:
         return False
     if goal.node not in state.without_attrd or goal.node not in state.given_up:
         return False
