@@ -6,6 +6,7 @@ from dataclasses import dataclass, field
 from math import inf
 
 from pcmklog.database.near import TimeIndex, index_by_time
+from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Event
 from pcmklog.parsers.result_codes import find_code
 from pcmklog.store import Store
@@ -143,7 +144,7 @@ def _was_starting(failure: UnitFailure, starts: list[Event]) -> bool:
 def _is_explained(store: Store, failure: UnitFailure) -> bool:
     at, last = failure.at, failure.events[-1].ts
     if failure.events[0].kind == "stack.unsupported":
-        return False
+        return is_excerpt(store)  # there, VER309 reports that line
     commands = (event for event in store.events("unit.control_exited", node=failure.node) if name_service(event))
     if not failure.starting and any(
         abs((own.ts or inf) - (at or 0.0)) <= 5 and "/EXEC" in own.text for own in commands
