@@ -27,6 +27,11 @@ SILENT_EXIT = f"""00.1 systemd[1]: Starting corosync.service - Corosync Cluster 
 DENIED = f"""
 00.7 corosync[70]:   [MAIN  ] Denied connection attempt from 189:189
 15.7 pacemakerd[80]:  crit: Could not connect to Corosync CMAP: CS_ERR_ACCESS{end_unit("pacemaker", 69, "15.8")}"""
+MASKED = f"""
+00.5 systemd[1]: Started pacemaker.service - Pacemaker High Availability Cluster Manager.
+15.7 pacemakerd[80]:  crit: Could not connect to Corosync CMAP: CS_ERR_LIBRARY{end_unit("pacemaker", 69, "15.8")}
+16.9 systemd[1]: pacemaker.service: Failed to schedule restart job: Unit corosync.service is masked.
+"""
 
 
 def fail_children(message, *names):
@@ -53,6 +58,7 @@ def fail_children(message, *names):
         (BOOT + CYCLE + UP + DONE, "ordering cycle .* prepare.service"),
         (BOOT + SILENT_EXIT, "an option on its command line"),
         (PACEMAKER.partition("00.6")[0] + DENIED, "does not run as root(?!.*too early)"),
+        (BOOT + MASKED, "because corosync.service is masked.*unmask corosync"),
     ],
     ids=[
         "left out",
@@ -65,6 +71,7 @@ def fail_children(message, *names):
         "logged cycle",
         "old option",
         "other user",
+        "masked Corosync",
     ],
 )
 def test_the_screen_names_where_the_start_diverged(tmp_path, lines, said):

@@ -19,6 +19,7 @@ from tests.support.shop import (
     join,
     result,
     start_shop,
+    startup,
     stop,
 )
 
@@ -303,3 +304,8 @@ def test_without_a_cib_a_slow_stop_may_have_reached_its_unit_late(analyze):
     lines = *stop(100, "n1", "db", 10), unit, result(130, "n2", "start", "db")
     (row,) = get_service(analyze(*lines, more={"n2/cib.xml": ""}))["outages"]
     assert (row["down_earliest"][11:19], row["down_latest"][11:19]) == ("10:01:40", "10:01:48")
+
+
+def test_a_member_whose_own_log_has_only_corosync_is_not_known_to_run_pacemaker(tmp_path):
+    done = examine_shop(tmp_path, *LOST, *join(400, 13), start=startup(0, "n2"))
+    assert find_node_states(done.store)["n1"].is_pacemaker_unseen

@@ -61,6 +61,13 @@ def find_attempt(store: Store, failure: Finding) -> Attempt | None:
     return attempt
 
 
+def find_next_stop(store: Store, node: str, at: float) -> float:
+    """Return when the cluster of a node was next to stop; what follows belongs to another start."""
+    signs = map_attempts(store).get(node, [])
+    later = signs[bisect_right(signs, at, key=lambda sign: sign.at) :]
+    return next((sign.at for sign in later if sign.kind == "shutdown"), inf)
+
+
 def is_in_startup(store: Store, failure: Finding) -> bool:
     """Return whether something failed while its node was to start."""
     attempt = find_attempt(store, failure) if failure.severity in GRAVE else None

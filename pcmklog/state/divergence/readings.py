@@ -11,7 +11,7 @@ from pcmklog import packaged
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Finding
 from pcmklog.parsers import daemons
-from pcmklog.state.divergence.attempts import NEVER_STARTED, find_attempt
+from pcmklog.state.divergence.attempts import NEVER_STARTED, find_attempt, find_next_stop
 from pcmklog.state.divergence.exits import ROUNDING_S
 from pcmklog.state.divergence.facts import AT_ONCE_S, collect_facts
 from pcmklog.state.divergence.troubles import Trouble, list_dbus_troubles, list_job_troubles, list_troubles
@@ -133,7 +133,7 @@ def list_near_troubles(store: Store, failure: Finding, is_troubled: Callable[[Lo
         return bool(compile_decisive().search(line.message)) or is_troubled(line)
 
     is_waiting = failure.code in WAITING and attempt.kind == "startup"
-    until = failure.at + PATIENCE_S if is_waiting else failure.at
+    until = min(failure.at + PATIENCE_S, find_next_stop(store, failure.node, failure.at)) if is_waiting else failure.at
     troubles = list_troubles(store, failure.node, attempt, until, stands_out)
     if failure.code in NEVER_STARTED:
         jobs = list_job_troubles(store, failure.node, failure.at)

@@ -101,11 +101,11 @@ def _find_failed_pacemaker(store: Store, corosync: DaemonRunRow | None) -> float
 
 
 def _is_pacemaker_unseen(store: Store, node: str, rejoined: float) -> bool:
-    """Return whether the logs of a node end before it rejoined, and no peer has heard of its Pacemaker since."""
+    """Return whether the logs of a node end before it rejoined or lack Pacemaker, and no peer has heard of that."""
     since = rejoined - SLACK_S
-    if coalesce(find_coverage(store).find_end(node), -inf) >= since or is_pacemaker_seen_by_peer(
-        store, node, since, inf
-    ):
+    hosts = {run.node for run in read_runs(store) if run.role in ("mcp", "controller")}
+    is_logged = coalesce(find_coverage(store).find_end(node), -inf) >= since and (node in hosts or not hosts)
+    if is_logged or is_pacemaker_seen_by_peer(store, node, since, inf):
         return False
     has_worked = any(row.node == node and row.ts >= since for row in read_witnesses(store).operations)
     return not has_worked and not store.rows(GREETINGS, node, since)
