@@ -20,7 +20,7 @@ from pcmklog.state.membership.retired import find_retired_nodes
 from pcmklog.state.nodes.absences import Absence
 from pcmklog.state.nodes.away import list_quorum_losses
 from pcmklog.state.nodes.history import read_node_histories
-from pcmklog.state.nodes.presence import NodeState, find_node_states, lacks_pacemaker
+from pcmklog.state.nodes.presence import NodeState, find_node_states, is_being_fenced, lacks_pacemaker
 from pcmklog.state.resources.places import Place, find_places, find_requested_stops
 from pcmklog.state.resources.tables import NO_SERVICES
 from pcmklog.state.sequences.coverage import find_coverage
@@ -98,7 +98,7 @@ def _list_nodes(store: Store, incidents: Sequence[Incident], by_id: Mapping[str,
             or _has_left_in(state, incident)
             or (_has_cost_quorum(state, losses, incident, by_id) and node not in find_retired_nodes(store))
         )
-        if own and state.state != "unknown":
+        if own and state.state != "unknown" and not (node not in lasting and is_being_fenced(store, state)):
             yield NodeEndState(
                 name=node,
                 state=_mark_failed(state, [by_id[name] for name in lasting.get(node, ())]),

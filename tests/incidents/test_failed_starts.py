@@ -32,6 +32,19 @@ MASKED = f"""
 15.7 pacemakerd[80]:  crit: Could not connect to Corosync CMAP: CS_ERR_LIBRARY{end_unit("pacemaker", 69, "15.8")}
 16.9 systemd[1]: pacemaker.service: Failed to schedule restart job: Unit corosync.service is masked.
 """
+REFUSED = "00.0 systemd[1]: corosync.service: Service has no ExecStart=. Refusing.\n"
+CRASH = "00.9 pacemakerd[80]:  error: pacemaker-fenced[85] terminated with signal 11 (Segmentation fault)\n"
+ASSERTED = "30.0 pacemaker-controld[86]:  error: cache: Triggered fatal assertion at controld_metadata.c:127 : rsc\n"
+FAILED_STOP = """
+40.0 systemd[1]: Stopping pacemaker.service - Pacemaker High Availability Cluster Manager...
+40.1 pacemakerd[80]:  notice: Shutting down Pacemaker
+41.0 pacemakerd[80]:  info: pacemaker-based[81] exited with status 0 (OK)
+41.1 pacemakerd[80]:  notice: Shutdown complete
+42.0 systemd[1]: Stopping corosync.service - Corosync Cluster Engine...
+42.3 systemd[1]: corosync.service: Control process exited, code=killed, status=11/SEGV
+43.0 corosync[70]:   [MAIN  ] Corosync Cluster Engine exiting normally
+43.1 systemd[1]: corosync.service: Failed with result 'signal'.
+"""
 
 
 def fail_children(message, *names):
@@ -59,6 +72,10 @@ def fail_children(message, *names):
         (BOOT + SILENT_EXIT, "an option on its command line"),
         (PACEMAKER.partition("00.6")[0] + DENIED, "does not run as root(?!.*too early)"),
         (BOOT + MASKED, "because corosync.service is masked.*unmask corosync"),
+        (REFUSED + (BOOT + UP + DONE).replace("\n0", "\n5"), "because systemd refuses corosync.service"),
+        (fail_children("{}[{}] exited with status 127 (x)", "based", "attrd") + CRASH, "^(?!.*only root).*library"),
+        (PACEMAKER + ASSERTED, "^(?!.*crashed).*failed assertion"),
+        (PACEMAKER + FAILED_STOP, "Corosync did not stop in order on n1 because .*ExecStop"),
     ],
     ids=[
         "left out",
@@ -72,6 +89,10 @@ def fail_children(message, *names):
         "old option",
         "other user",
         "masked Corosync",
+        "refused before the boot",
+        "root fails too",
+        "survived assertion",
+        "crashed stop command",
     ],
 )
 def test_the_screen_names_where_the_start_diverged(tmp_path, lines, said):

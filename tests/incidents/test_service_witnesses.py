@@ -16,6 +16,7 @@ from tests.support.shop import (
     controller,
     corosync,
     examine_shop,
+    fence,
     join,
     result,
     start_shop,
@@ -309,3 +310,8 @@ def test_without_a_cib_a_slow_stop_may_have_reached_its_unit_late(analyze):
 def test_a_member_whose_own_log_has_only_corosync_is_not_known_to_run_pacemaker(tmp_path):
     done = examine_shop(tmp_path, *LOST, *join(400, 13), start=startup(0, "n2"))
     assert find_node_states(done.store)["n1"].is_pacemaker_unseen
+
+
+def test_a_node_is_not_called_a_member_while_it_is_being_fenced(analyze):
+    assert "member again" in render(analyze(*LOST, *join(400, 13), nodes=("n2",)), "postmortem")
+    assert "member again" not in render(analyze(*LOST, *join(400, 13), fence(980)[0], nodes=("n2",)), "postmortem")

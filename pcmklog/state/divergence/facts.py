@@ -22,6 +22,7 @@ CIB_ATTRIBUTES = {"schema": "cib.validate-with", "features": "cib.crm_feature_se
 SETTING = r"[\w .,:/#{}=@\"'-]{1,80}"  # that can be quoted in a sentence
 CIB_NAME = r'(?<=<)[\w-]+|\bclass="\w+"|(?<= )[\w-]+=(?=")'  # values may be secret
 MAX_QUOTED = 2
+IMPLIED_KEYS = {"No interfaces defined": "nodelist", "failed to parse": "ip_version"}  # by errors of Corosync
 
 
 def collect_facts(
@@ -99,7 +100,7 @@ def _compare_corosync_files(store: Store, node: str, other: str, errors: str) ->
 
 def describe_edit(own: Mapping[str, str], theirs: Mapping[str, str], errors: str) -> str:
     """Return those of the differing settings of two files that the errors name; both have the values by their paths."""
-    said = _split_words(errors.replace("No interfaces defined", "nodelist"))
+    said = _split_words(" ".join([errors, *(key for text, key in IMPLIED_KEYS.items() if text in errors)]))
 
     def is_named(*texts: str) -> bool:
         return any(len(text) > 3 and _split_words(text) in said for text in texts)

@@ -96,6 +96,12 @@ def find_cycle(store: Store, node: str, since: float, until: float) -> tuple[lis
     return (names, found[0][1]) if table["awaited"].keys() & names else None
 
 
+def list_invalid_units(store: Store, node: str, since: float, until: float) -> Iterator[tuple[str, LogLine]]:
+    """Yield the units that systemd refused to load.  At a boot, it says so before syslog runs."""
+    pattern = _get_table()["invalid"]
+    yield from ((name, line) for line in read_lines(store, node, since, until) if (name := _match_job(pattern, line)))
+
+
 def list_new_units(store: Store, node: str, boot: BootSpan) -> list[str]:
     """Return the services that a boot started, unlike the boot before or, without one, the last one of a peer."""
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Mapping, Sequence
 from functools import cache
+from signal import SIGSEGV
 from typing import Any, NamedTuple
 
 from pcmklog import packaged
@@ -167,6 +168,7 @@ def _count_alike(reading: Reading, troubles: Sequence[Trouble]) -> dict[str, str
     roles = {daemons.get_role(name) for message in alike for name in re.findall(CHILD, message)}
     if len(roles) <= 1:
         return {"alone": "yes"} if roles else {}
+    roles |= {daemons.get_role(own.daemon) for own in troubles if own.end and own.end.signal == SIGSEGV}
     return {"several": "yes", "unprivileged": "yes"} if roles <= UNPRIVILEGED else {"several": "yes"}
 
 

@@ -10,9 +10,10 @@ from pcmklog.database.near import TimeIndex
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Line
 from pcmklog.parsers import daemons
-from pcmklog.state.divergence.attempts import LONGEST_S, Attempt
+from pcmklog.state.divergence.attempts import LONGEST_S, SAME_ATTEMPT_S, Attempt, map_attempts
 from pcmklog.state.divergence.exits import OF_CHILDREN, ROUNDING_S, UNITS, DaemonExit, find_daemon_by_unit, read_exit
-from pcmklog.state.divergence.jobs import Blocker, find_blocker, find_cycle, find_late_unit
+from pcmklog.state.divergence.jobs import Blocker, find_blocker, find_cycle, find_late_unit, list_invalid_units
+from pcmklog.state.divergence.missed_starts import REBOOT_S
 from pcmklog.state.host.boots.boot_spans import list_boot_spans
 from pcmklog.state.host.boots.units import UNIT_NAME
 from pcmklog.state.host.logs.lines import LogLine, read_lines
@@ -80,6 +81,10 @@ def list_job_troubles(store: Store, node: str, at: float) -> Iterator[Trouble]:
     blocker = find_blocker(store, node, STACK_UNITS, at - BEFORE_S, at + AFTER_S)
     if blocker and not find_daemon_by_unit(blocker.unit):
         yield Trouble(blocker.line, find_daemon_by_unit(blocker.blocked), values=_describe_blocker(blocker))
+    starts = (sign.at for sign in map_attempts(store).get(node, ()) if sign.kind == "startup")
+    since = max([at - REBOOT_S, *(ts for ts in starts if ts < at - SAME_ATTEMPT_S)])
+    invalid = list_invalid_units(store, node, since, at)
+    yield from (Trouble(line, find_daemon_by_unit(unit)) for unit, line in invalid if unit in STACK_UNITS)
     boots = list_boot_spans(store, node, at - ROUNDING_S, at + LONGEST_S)
     boot = next((boot for boot in boots if boot.is_exact and boot.began <= at), None)
     if cycle := find_cycle(store, node, boot.began if boot else at - LAG_S, at + AFTER_S):

@@ -6,6 +6,7 @@ from math import inf
 from typing import Literal, NamedTuple
 
 from pcmklog.database.rows import coalesce, group_rows
+from pcmklog.state.fencing.requests import read_fencings
 from pcmklog.state.membership.members import map_node_ids
 from pcmklog.state.nodes.absences import REBOOT_S, Absence, read_absences
 from pcmklog.state.nodes.failed_starts import find_failed_start
@@ -30,6 +31,7 @@ select id from event where kind = 'node.state' and role in ('cib', 'fencer', 'at
   and (fields->>'state') = 'member' and (fields->>'node') = ? and ts >= ? limit 1
 """
 SLACK_S = 2.0
+FENCING_S = 60.0  # the default of stonith-timeout
 
 
 class NodeState(NamedTuple):
@@ -120,6 +122,14 @@ def find_lasting_start(store: Store, node: str) -> float | None:
     return (
         run.began if any(row.outcome == "complete" and (row.ended or -inf) >= run.began for row in startups) else None
     )
+
+
+def is_being_fenced(store: Store, state: NodeState) -> bool:
+    """Return whether the logs end during the fencing of a member, which may be gone already."""
+    last = next((row for row in reversed(read_fencings(store)) if row.target == state.node), None)
+    if state.state != "member" or last is None or last.is_done or last.outcome == "failed":
+        return False
+    return last.returned is None and (last.wanted or -inf) >= (find_coverage(store).find_end() or inf) - FENCING_S
 
 
 def lacks_pacemaker(store: Store, absence: Absence) -> bool:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, field
-from math import inf
 
 from pcmklog.database.near import TimeIndex, index_by_time
 from pcmklog.ingest.files.excerpts import is_excerpt
@@ -31,9 +30,10 @@ EXPLANATIONS = """
 select id, node, ts from event
 where kind in ('corosync.config_error', 'corosync.duplicate', 'corosync.failed', 'pacemakerd.gave_up',
     'pacemakerd.duplicate', 'pacemakerd.start_failed', 'pacemakerd.no_messaging', 'pacemakerd.needs_plugin_v1',
-    'pacemakerd.respawn_inhibited', 'child.fatal', 'child.exited', 'child.signalled', 'unit.timed_out', 'unit.killing',
+    'pacemakerd.respawn_inhibited', 'child.fatal', 'child.signalled', 'unit.timed_out', 'unit.killing',
     'pacemaker.messaging_lost', 'pacemakerd.lost_messaging', 'unit.oom_killed', 'kernel.oom_killed', 'kernel.segfault',
     'sbd.watchdog_refused')
+  or kind = 'child.exited' and coalesce(fields->>'status', fields->>'rc', '') <> '0'
   or kind = 'unit.main_exited' and fields->>'code' in ('killed', 'dumped')
 """
 _index_explanations = index_by_time(EXPLANATIONS)
@@ -145,9 +145,4 @@ def _is_explained(store: Store, failure: UnitFailure) -> bool:
     at, last = failure.at, failure.events[-1].ts
     if failure.events[0].kind == "stack.unsupported":
         return is_excerpt(store)  # there, VER309 reports that line
-    commands = (event for event in store.events("unit.control_exited", node=failure.node) if name_service(event))
-    if not failure.starting and any(
-        abs((own.ts or inf) - (at or 0.0)) <= 5 and "/EXEC" in own.text for own in commands
-    ):
-        return False  # its ExecStop= failed; the ends of the daemons before that were orderly
     return at is not None and bool(_index_explanations(store).between([failure.node], at - BEFORE_S, (last or at) + 5))

@@ -102,7 +102,7 @@ def _compare_with_members(store: Store, file: ConfigFile, at: float) -> Iterator
     known = {node.id: node.name for node in cib.nodes.values() if node.kind == "cluster"} if cib else {}
     if not any(known.get(key) == entry.name for key, entry in listed.items()):
         return
-    names = {entry.name for entry in listed.values()}
+    names = {entry.name for entry in list_nodes(file)}  # two may have the same id
     for key, entry in listed.items():
         if entry.name and entry.name not in known.values():
             yield WorkStep(
@@ -161,8 +161,8 @@ def compare_versions(old: ConfigFile, new: ConfigFile, at: float) -> Iterator[Wo
         kinds = (kind for kind, entry in load_step_kinds().items() if fullmatch(entry.get("setting", ""), path))
         yield from (step._replace(kind=kind) for kind in kinds)
     before, after = ({entry.nodeid or entry.name: entry for entry in list_nodes(file)} for file in (old, new))
-    for kind, own, other in (("node-added", after, before), ("node-removed", before, after)):
-        names = {entry.name for entry in other.values()}
+    for kind, own, other, file in (("node-added", after, before, old), ("node-removed", before, after, new)):
+        names = {entry.name for entry in list_nodes(file)}
         entries = (entry for key, entry in own.items() if other and key not in other and entry.name not in names)
         yield from (WorkStep(at, kind, entry.lines[0], entry.name) for entry in entries)
     for key in sorted(before.keys() & after.keys()):
