@@ -34,9 +34,7 @@ def test_the_rows_of_trials_have_their_results(name, subject):
     assert {*re.findall(r"\d{4,}", ROWS[f"cause: {subject}"]["command or method"])} == seeds
 
 
-def test_the_readme_has_the_range_of_right_and_of_wrong_causes():
-    causes = [row for measure, row in ROWS.items() if measure.startswith("cause: ")]
-    right, wrong = ([round(100 * int(row[key]) / int(row["cases"])) for row in causes] for key in ("right", "wrong"))
-    readme = (ROOT / "README.md").read_text("utf-8")
-    assert f"{min(right)} to {max(right)} %" in readme
-    assert f"up to {max(wrong)} %" in readme
+@pytest.mark.parametrize("subject", ["a failed start or stop", "other new faults", "a large model names"])
+def test_the_readme_has_the_figure_of_the_table(subject):
+    (row,) = (row for measure, row in ROWS.items() if subject in measure)
+    assert f"{row['right']} of {row['cases']}" in (ROOT / "README.md").read_text("utf-8")

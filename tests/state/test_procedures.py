@@ -9,9 +9,12 @@ from pcmklog.incidents.work_sentences import name_work
 from pcmklog.model import Finding
 from pcmklog.pipeline import load_rules
 from pcmklog.rules.engine.planned_work import list_normal_codes
+from pcmklog.state.config.config_files import read_files
 from pcmklog.state.procedures.deviations import CHECKS
 from pcmklog.state.procedures.model import Misstep, WorkStep, load_procedures, load_step_kinds
 from pcmklog.state.procedures.recognition import recognise_work
+from pcmklog.state.procedures.witnesses.corosync_files import compare_versions
+from tests.support.logs import loaded
 
 DAY = 86400
 
@@ -92,3 +95,13 @@ def test_a_maintenance_long_after_a_stop_was_not_meant_for_that():
     stop = step(0, "stop", "a", DAY)
     assert recognise(stop, step(30, "maintenance", until=90)) == ["restart-node"]
     assert recognise(stop, step(3600, "maintenance", until=3700)) == ["restart-node", "maintenance"]
+
+
+def test_two_nodes_with_one_id_are_no_removal(tmp_path):
+    def write_nodes(*ids):
+        nodes = (f"node {{\n name: n{at}\n nodeid: {own}\n}}\n" for at, own in enumerate(ids))
+        return f"totem {{\n version: 2\n}}\nnodelist {{\n{''.join(nodes)}}}\n"
+
+    store = loaded(tmp_path, {"n0/corosync.conf": write_nodes(1, 2, 3), "n1/corosync.conf": write_nodes(1, 3, 3)})
+    old, new = read_files(store, "corosync.conf")
+    assert "node-removed" not in {own.kind for own in compare_versions(old, new, 0.0)}
