@@ -31,7 +31,7 @@ from __future__ import annotations
 from collections.abc import Container, Iterator
 from dataclasses import replace
 from itertools import pairwise, takewhile
-from typing import NamedTuple
+from typing import Literal, NamedTuple
 
 from pcmklog.model import ONLY_QUOTED, Finding
 from pcmklog.rule import rule
@@ -57,14 +57,12 @@ NEEDED_THEN = (
     "Fencing failed while this device could not be used; services of the node to be fenced stay down until it succeeds."
 )
 ONLY_OUTPUT = "The fencer logs what an agent writes to stderr also if it succeeds. No failure of it is in these logs."
-DISK = "its sbd disk"
 NO_SBD = "Where sbd is enabled, systemd does not start Pacemaker without it, so the node runs no resources."
 WAITED = "The disk came late, but within the time that sbd waits for it."
 SBD_UNIT = ("sbd.service", "Shared-storage based fencing")
 FAILED_START = ("unit.start_failed", "unit.timed_out")
 SBD_START_S = 150.0  # by default sbd waits 120 s for its disk
 SBD_WAIT_S = 120.0
-WATCHDOG = "the watchdog of sbd"
 UNUSED_SBD = "The cluster fences with other devices, and is not set to use sbd. Its fencing is not affected."
 OTHERS = Query(
     requires="fencing.* | sbd.* | drbd.fencing_failed | pve.watchdog_missing | ha.watchdog_failed",
@@ -87,8 +85,18 @@ where kind in ('fencing.device_doubted', 'fencing.device_rejected', 'fencing.age
 order by ts nulls first, id
 """,
 )
-OF_PROXMOX = "the watchdog of Proxmox HA"
 AT_ONCE = 2.0  # seconds between the words of an agent and the failure of its device
+Part = Literal["agent", "device", "unnamed-device", "sbd-disk", "sbd-watchdog", "proxmox-watchdog", "drbd-handler"]
+PARTS: dict[Part, str] = {
+    "agent": "the fence agent {name}",
+    "device": "the fencing device {name}",
+    "unnamed-device": "a fencing device",
+    "sbd-disk": "its sbd disk",
+    "sbd-watchdog": "the watchdog of sbd",
+    "proxmox-watchdog": "the watchdog of Proxmox HA",
+    "drbd-handler": "the fence-peer handler of DRBD",
+}
+SBD_PARTS = ("sbd-disk", "sbd-watchdog")
 
 
 class DeviceError(NamedTuple):
@@ -97,12 +105,16 @@ class DeviceError(NamedTuple):
     event: int
     ts: float | None
     node: str
-    what: str
+    part: Part
     why: str
-    disk: str
-    is_of_agent: bool = False
-    is_of_device: bool = False  # of one whose name is known
+    disk: str = ""
+    name: str = ""  # of the agent or device
     is_bare: bool = False  # output on stderr that does not say that the agent failed
+
+    @property
+    def what(self) -> str:
+        """The part that failed, in words."""
+        return PARTS[self.part].format(name=self.name)
 
 
 @rule(
@@ -116,12 +128,12 @@ def fencing_device_unavailable(store: Store) -> Iterator[Finding]:
     busy = [(op.began, op.rows[-1].ts) for op in known if op.successes or op.failures]  # FEN601 and FEN602 report these
     failed = [ts for op in known if not op.successes and (ts := (op.failures or op.rows)[0].ts) is not None]
     yield from _second_choice(known)
-    groups: dict[tuple[str, str, bool], list[list[DeviceError]]] = {}
+    groups: dict[tuple[str, Part, str, bool], list[list[DeviceError]]] = {}
     for trouble in _with_devices([*_troubles(store)]):
         if any(a is not None and b is not None and trouble.ts is not None and a - 1 <= trouble.ts <= b + 2
                for a, b in busy):  # fmt: skip
             continue
-        mine = groups.setdefault((trouble.node, trouble.what, _has_only_waited(store, trouble)), [])
+        mine = groups.setdefault((trouble.node, trouble.part, trouble.name, _has_only_waited(store, trouble)), [])
         if mine and (trouble.ts or 0.0) - (mine[-1][-1].ts or 0.0) < EPISODE:
             mine[-1].append(trouble)
         else:
@@ -130,21 +142,23 @@ def fencing_device_unavailable(store: Store) -> Iterator[Finding]:
         for group in found:
             is_bare = all(one.is_bare for one in group) and not _was_needed(group, failed)
             finding = _quote_output(group) if is_bare else _finding(store, group, failed)
-            if group[0].what == WATCHDOG and _is_sbd_unused(store, group[0].node):
+            if group[0].part == "sbd-watchdog" and _is_sbd_unused(store, group[0].node):
                 finding = replace(
                     finding, severity="info", explanation=UNUSED_SBD, advice=get_advice("FEN608", "sbd-not-used")
                 )
             elif _has_only_waited(store, group[0]):
                 title = f"sbd on {finding.node} had to wait for its disk at {clock(finding.at)}, and then started."
                 finding = replace(finding, severity="info", title=title, explanation=WAITED)
-            elif group[0].what in (DISK, WATCHDOG):
+            elif group[0].part in SBD_PARTS:
                 finding = _add_failed_start(store, finding, group)
             yield finding
 
 
 def _has_only_waited(store: Store, error: DeviceError) -> bool:
     """Return whether an error is a retry at the start of sbd, which then used that disk."""
-    used = store.events("sbd.monitoring", node=error.node) if error.what == DISK and ". Trying" in error.why else ()
+    if error.part != "sbd-disk" or ". Trying" not in error.why:
+        return False
+    used = store.events("sbd.monitoring", node=error.node)
     waits = ((one.ts or 0.0) - (error.ts or 0.0) for one in used if one.fields.get("device") == error.disk)
     return any(0 <= seconds < SBD_WAIT_S for seconds in waits)
 
@@ -184,46 +198,43 @@ def _second_choice(known: list[FencingEpisode]) -> Iterator[Finding]:
 def _troubles(store: Store) -> Iterator[DeviceError]:
     for said in list_agent_errors(store):
         if said.node is not None:
-            what = f"the fence agent {said.agent}"
-            yield DeviceError(
-                said.event, said.ts, said.node, what, said.text, "", is_of_agent=True, is_bare=said.is_bare
-            )
+            yield DeviceError(said.event, said.ts, said.node, "agent", said.text, name=said.agent, is_bare=said.is_bare)
     for row in store.rows(OTHERS):
         if row.node is None:
             continue
         if row.kind == "kernel.io_error":
-            yield DeviceError(row.id, row.ts, row.node, DISK, row.text, f"/dev/{row.device}")
+            yield DeviceError(row.id, row.ts, row.node, "sbd-disk", row.text, f"/dev/{row.device}")
         elif row.kind.startswith("sbd."):
             disk = next((name for name in (row.device, row.servant) if name and name.startswith("/")), "")
-            what = WATCHDOG if row.kind.startswith("sbd.watchdog") else DISK
-            yield DeviceError(row.id, row.ts, row.node, what, row.text, disk)
+            part: Part = "sbd-watchdog" if row.kind.startswith("sbd.watchdog") else "sbd-disk"
+            yield DeviceError(row.id, row.ts, row.node, part, row.text, disk)
         elif row.kind.startswith(("ha.", "pve.")):
-            yield DeviceError(row.id, row.ts, row.node, OF_PROXMOX, row.text, "")
+            yield DeviceError(row.id, row.ts, row.node, "proxmox-watchdog", row.text)
         elif row.kind == "drbd.fencing_failed":
-            yield DeviceError(row.id, row.ts, row.node, "the fence-peer handler of DRBD", f"it returned {row.rc}", "")
+            yield DeviceError(row.id, row.ts, row.node, "drbd-handler", f"it returned {row.rc}")
         else:
-            name = row.device or row.agent
-            what = f"the fencing device {name}" if name else "a fencing device"
+            name = row.device or row.agent or ""
+            part = "device" if name else "unnamed-device"
             returned = f"its {row.action} returned {row.rc}" if row.rc else row.text
             reason = row.reason if row.reason and row.reason != "error" else returned
-            yield DeviceError(row.id, row.ts, row.node, what, strip_log_prefix(reason), "", is_of_device=bool(name))
+            yield DeviceError(row.id, row.ts, row.node, part, strip_log_prefix(reason), name=name)
 
 
 def _with_devices(troubles: list[DeviceError]) -> Iterator[DeviceError]:
     """What an agent says in the seconds in which its device failed is said of the device."""
-    devices = [trouble for trouble in troubles if trouble.is_of_device]
+    devices = [trouble for trouble in troubles if trouble.part == "device"]
     for trouble in sorted(troubles, key=lambda one: (one.ts or 0.0, one.event)):
-        device = trouble.what
-        if trouble.is_of_agent and trouble.ts is not None:
-            near = (d.what for d in devices if d.node == trouble.node and abs((d.ts or 0.0) - trouble.ts) <= AT_ONCE)
-            device = next(near, trouble.what)
-        yield trouble._replace(what=device)
+        subject = trouble
+        if trouble.part == "agent" and trouble.ts is not None:
+            near = (d for d in devices if d.node == trouble.node and abs((d.ts or 0.0) - trouble.ts) <= AT_ONCE)
+            subject = next(near, trouble)
+        yield trouble._replace(part=subject.part, name=subject.name)
 
 
 def _is_only_device(store: Store, error: DeviceError) -> bool:
     """Return whether the logs name no other disk of sbd, or no other fencing device."""
-    events = store.events("sbd.*" if error.what == DISK else "fencing.device_*")
-    return error.what == WATCHDOG or len({event.fields.get("device") for event in events} - {None}) <= 1
+    events = store.events("sbd.*" if error.part == "sbd-disk" else "fencing.device_*")
+    return error.part == "sbd-watchdog" or len({event.fields.get("device") for event in events} - {None}) <= 1
 
 
 def _is_sbd_unused(store: Store, node: str) -> bool:
@@ -280,13 +291,13 @@ def _finding(store: Store, group: list[DeviceError], failed: list[float]) -> Fin
         at=at,
         until=last.ts if last.ts != at else None,
         evidence=tuple(one.event for one in group[:MAX_COURSE_LINES]),
-        severity="error" if needed or is_lasting or first.what == OF_PROXMOX else None,
+        severity="error" if needed or is_lasting or first.part == "proxmox-watchdog" else None,
         explanation=NEEDED_THEN if needed else "",
         advice=_choose_advice(group, has_start_failed=False),
         confidence=0.9 if len(group) > 1 else 0.7,
         extra={"device": disk} if disk else {},
-        daemon="sbd" if first.what in (DISK, WATCHDOG) else "",
-        variant="unfenceable" if is_lasting and not needed and first.what == DISK else "",
+        daemon="sbd" if first.part in SBD_PARTS else "",
+        variant="unfenceable" if is_lasting and not needed and first.part == "sbd-disk" else "",
     )
 
 
@@ -320,6 +331,6 @@ def _choose_advice(group: list[DeviceError], *, has_start_failed: bool) -> str:
     """Return the advice for a part of sbd; nothing where that of the page holds."""
     if "fencing message" in _choose_reason(group):
         return get_advice("FEN608", "old-message")
-    if group[0].what == DISK:
+    if group[0].part == "sbd-disk":
         return get_advice("FEN608", "no-disk-at-start" if has_start_failed else "disk-lost")
-    return get_advice("FEN608", "no-watchdog") if group[0].what == WATCHDOG else ""
+    return get_advice("FEN608", "no-watchdog") if group[0].part == "sbd-watchdog" else ""

@@ -47,10 +47,10 @@ where stage = 'result' and task = 'stop' and kind in ('resource.failed', 'resour
 """,
 )
 _index_failed_stops = index_by_time(FAILED_STOPS)
-UNASKED, IN_SHUTDOWN = "went down uncleanly", "terminated during its shutdown"
-EITHER = f"either it {UNASKED}, or the node or only its Corosync hung"
+EITHER = "either it went down uncleanly, or the node or only its Corosync hung"
 UNSEEN_KILL = " or crashed, as its daemons lost their connection while Corosync ran on"
 OR_CUT_OFF = "it was cut off, hung or down"  # a remote node has no Corosync that would log a lost link
+Ending = Literal["unasked", "unasked-or-hung", "silent", "silent-remote", "in-shutdown", "reset-in-shutdown"]
 
 
 class UncleanStop(NamedTuple):
@@ -63,15 +63,19 @@ class UncleanStop(NamedTuple):
     how: str
     proofs: tuple[int | Line, ...]
     when: str = ""  # `at` in words, which show whether it was seen or is assumed
-    ended: str = UNASKED
+    ending: Ending = "unasked"
     last: float | None = None  # the last line before it, where `at` is later
-    may_have_hung: bool = False  # it fell silent, and nothing shows that it was down before its fencing
     stopping: str = ""  # the resource whose stop was under way
 
     @property
     def since(self) -> float:
         """When the cluster's daemons logged last."""
         return self.at if self.last is None else self.last
+
+    @property
+    def may_have_hung(self) -> bool:
+        """Whether it fell silent, and nothing shows that it was down before its fencing."""
+        return self.ending in ("unasked-or-hung", "silent", "silent-remote")
 
 
 def find_node_breaks(store: Store) -> list[UncleanStop]:
@@ -124,21 +128,21 @@ def _date_break(store: Store, found: UncleanStop) -> UncleanStop:
         found = found._replace(at=at, when=f"at {clock(at)}")
         is_of_cluster = onset.sign == "last line" and at - last <= NEAR  # no other program fell silent with it
         may_have_hung = is_of_cluster and _was_fenced_in_silence(store, found, back)
-        return found._replace(ended=f"{UNASKED} or hung", may_have_hung=True) if may_have_hung else found
+        return found._replace(ending="unasked-or-hung") if may_have_hung else found
     if onset.sign == "no response":
         missed = min(onset.latest, back - EARLY_LINES_S, coalesce(loss.silent_by, onset.ts) + NEAR)
         last_line = _read_last_time(store, found.node, earliest, max(onset.ts, missed))
         return _mark_silence(store, found._replace(at=onset.ts), last_line, onset.latest)
     found = _date_within(store, found, onset, earliest)
     if found.node in find_remote_nodes(store) and _was_fenced_first(store, found, onset.latest):
-        return found._replace(ended="stopped responding", how=OR_CUT_OFF, may_have_hung=True)
+        return found._replace(ending="silent-remote", how=OR_CUT_OFF)
     return found
 
 
 def _was_fenced_first(store: Store, found: UncleanStop, missed: float) -> bool:
     """Return whether a silent node was fenced before it booted, so that it may have run until then."""
     fencing = _index_fencings(store).first(found.node, found.at, coalesce(found.back, missed + FENCING_S))
-    if found.ended != UNASKED or fencing is None:
+    if found.ending != "unasked" or fencing is None:
         return False
     return not read_returns(store)[found.node].find_first(["boot"], found.at, fencing.ts)
 
@@ -186,7 +190,7 @@ def _read_last_time(store: Store, node: str, since: float, until: float) -> floa
 def _was_fenced_in_silence(store: Store, found: UncleanStop, missed: float) -> bool:
     """Return whether the absence in which a node was missed has a fencing, and no boot before that."""
     absence = find_absence(store, found.node, missed + NEAR)
-    if found.ended != UNASKED or absence is None or absence.fenced is None:
+    if found.ending != "unasked" or absence is None or absence.fenced is None:
         return False
     return not read_returns(store)[found.node].find_first(["boot"], found.at, absence.fenced)
 
@@ -196,7 +200,7 @@ def _mark_silence(store: Store, found: UncleanStop, last_line: float, missed: fl
     when = f"at about {clock(found.at)} (last log line: {clock(last_line)})"
     if _was_fenced_in_silence(store, found, missed):
         when = f"{when} and was then fenced"
-        return found._replace(ended="stopped responding", when=when, how=EITHER, may_have_hung=True)
+        return found._replace(ending="silent", when=when, how=EITHER)
     return found._replace(when="", how=f"it stopped responding {when}")
 
 
@@ -209,8 +213,8 @@ def _mark_shutdown(store: Store, found: UncleanStop) -> UncleanStop:
     failed = _index_failed_stops(store).first(found.node, found.at - FENCING_S, found.at + NEAR)
     if failed and found.what == "node" and not find_coverage(store).covers(found.at, FENCING_S, but=found.node):
         how = f"a stop had failed at {clock(failed.ts)}, so it was probably fenced"
-        return found._replace(ended="was reset during its shutdown", how=how, proofs=(*found.proofs, failed.id))
-    return found._replace(ended=IN_SHUTDOWN)
+        return found._replace(ending="reset-in-shutdown", how=how, proofs=(*found.proofs, failed.id))
+    return found._replace(ending="in-shutdown")
 
 
 @once
@@ -250,7 +254,7 @@ def find_pacemakerd_breaks(store: Store, gone: list[UncleanStop]) -> Iterator[Un
             elif coalesce(row.stopping, inf) > row.moment:
                 yield one
             else:  # a logged signal ended it, whatever came afterwards
-                yield one._replace(ended=IN_SHUTDOWN) if row.how == "killed" else _mark_shutdown(store, one)
+                yield one._replace(ending="in-shutdown") if row.how == "killed" else _mark_shutdown(store, one)
     for row in sort_rows(_speechless(store), "moment"):
         if not any(n.node == row.node and n.since <= row.moment + 5 for n in gone):
             begun = row.moment if row.stopping is None else row.stopping

@@ -37,12 +37,20 @@ from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.tables import get_advice
 from pcmklog.rules.known.lines import is_short_input
-from pcmklog.rules.ordering._breaks import OR_CUT_OFF, UncleanStop, find_node_breaks, find_pacemakerd_breaks
+from pcmklog.rules.ordering._breaks import Ending, UncleanStop, find_node_breaks, find_pacemakerd_breaks
 from pcmklog.state.host.logs.lines import read_lines
 from pcmklog.state.nodes.absences import read_absences
 from pcmklog.store import Store
 from pcmklog.words import clock
 
+ENDINGS: dict[Ending, str] = {
+    "unasked": "went down uncleanly",
+    "unasked-or-hung": "went down uncleanly or hung",
+    "silent": "stopped responding",
+    "silent-remote": "stopped responding",
+    "in-shutdown": "terminated during its shutdown",
+    "reset-in-shutdown": "was reset during its shutdown",
+}
 FLUSH_S = 35.0  # in which the lines of a node that is only cut off reach its disk
 LAST_LINE_S = 120.0
 MOST_AROUND = 200  # ends whose surroundings are looked up
@@ -91,12 +99,12 @@ def unclean_stop(store: Store) -> Iterator[Finding]:
         subject = f"Node {found.node}" if is_of_node else f"pacemakerd on {found.node}"
         yield Finding(
             found.node,
-            f"{subject} {found.ended}{found.when and ' '}{found.when}{found.how and ': '}{found.how}.",
+            f"{subject} {ENDINGS[found.ending]}{found.when and ' '}{found.when}{found.how and ': '}{found.how}.",
             at=found.at,
             until=found.back if found.back is not None and found.back > found.at else None,
             evidence=tuple(dict.fromkeys((*found.proofs, *around.get(place, ())))),
             extra={"stopping": found.stopping} if found.stopping else {},
-            advice=get_advice("ORD109", "cut-off") if found.how == OR_CUT_OFF else "",
+            advice=get_advice("ORD109", "cut-off") if found.ending == "silent-remote" else "",
             variant="crashed-or-hung" if found.may_have_hung else "" if is_of_node else "pacemakerd",
         )
     yield from _report_silent(store, {end.node for end in ends})
