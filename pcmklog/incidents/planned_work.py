@@ -13,7 +13,7 @@ from pcmklog.incidents.grades import ACTS
 from pcmklog.incidents.grouping import Incident
 from pcmklog.state.host.commands.kinds import is_command_of_kind
 from pcmklog.state.nodes.absences import Absence, list_absences, read_absences
-from pcmklog.state.nodes.away import find_last_run
+from pcmklog.state.nodes.run_index import find_last_run
 from pcmklog.state.nodes.shutdowns import find_shutdown
 from pcmklog.state.resources.tables import NO_SERVICES, Outage, list_outages
 from pcmklog.state.sequences.daemon_run import MCP

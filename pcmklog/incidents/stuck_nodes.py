@@ -9,9 +9,9 @@ from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import GRAVE, Finding
 from pcmklog.parsers import daemons
 from pcmklog.rules.engine.causes import load_graph
-from pcmklog.state.nodes.away import find_last_run
 from pcmklog.state.nodes.failed_starts import find_failed_start
 from pcmklog.state.nodes.presence import NodeState, find_node_states
+from pcmklog.state.nodes.run_index import find_last_run
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.state.sequences.daemon_run import MCP
 from pcmklog.store import Store

@@ -9,7 +9,7 @@ from pcmklog.database.near import TimeIndex
 from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.engine.causes import Aftermath, load_graph
-from pcmklog.state.nodes.away import find_last_run
+from pcmklog.state.nodes.run_index import find_last_run
 from pcmklog.store import Store
 
 BEFORE_S, AFTER_S = 2.0, 10.0  # around a finding

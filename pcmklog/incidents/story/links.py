@@ -46,8 +46,8 @@ from pcmklog.state.config.changes import read_changes
 from pcmklog.state.config.origins import find_next_change
 from pcmklog.state.host.commands.kinds import is_command_of_kind
 from pcmklog.state.nodes.absences import Absence
-from pcmklog.state.nodes.away import find_last_run
 from pcmklog.state.nodes.returns import read_returns
+from pcmklog.state.nodes.run_index import find_last_run
 from pcmklog.state.procedures.work import list_work
 from pcmklog.state.resources.tables import NO_WRITES, list_outages
 from pcmklog.state.sequences.daemon_run import MCP

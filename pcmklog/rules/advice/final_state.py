@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property
-from math import inf
 from typing import TYPE_CHECKING
 
 from pcmklog.model import Event, Finding
@@ -13,7 +12,6 @@ from pcmklog.parsers.software.facts import find_software
 from pcmklog.rules.advice.environment import Environment, detect_environment
 from pcmklog.state.config.corosync import CorosyncConfig, read_corosync_configs
 from pcmklog.state.hazards import Hazard, list_hazards, list_hazards_in_cib, list_unseen, list_unsettled_settings
-from pcmklog.state.nodes.away import find_last_run
 from pcmklog.state.nodes.presence import find_lasting_start, find_node_states
 from pcmklog.state.nodes.roster import (
     WITH_COROSYNC,
@@ -23,6 +21,7 @@ from pcmklog.state.nodes.roster import (
     map_cib_states,
     map_last_states,
 )
+from pcmklog.state.nodes.run_index import find_running_pacemaker
 from pcmklog.state.placement.consequences import list_taken
 from pcmklog.state.placement.needs import map_tied
 from pcmklog.state.resources.outside.strays import Stray, list_strays
@@ -135,8 +134,8 @@ def read_final_state(store: Store) -> FinalState:
 
 def _is_of_lasting_run(store: Store, event: Event) -> bool:
     """Return whether the pacemakerd that logged a line still runs, and was not asked to stop."""
-    run = find_last_run(store, event.node or "", MCP, inf)
-    if run is None or run.how != "running" or run.stopping is not None or event.ts is None:
+    run = find_running_pacemaker(store, event.node, MCP)
+    if run is None or run.stopping is not None or event.ts is None:
         return False
     return run.began is None or run.began <= event.ts
 

@@ -27,8 +27,8 @@ from dataclasses import replace
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.state.nodes.absences import read_absences
-from pcmklog.state.nodes.away import find_last_run
 from pcmklog.state.nodes.ends.pauses import Pause, find_pauses
+from pcmklog.state.nodes.run_index import find_last_run
 from pcmklog.state.sequences.daemon_run import MESSAGING
 from pcmklog.state.virtual_time import get_real_time
 from pcmklog.store import Store

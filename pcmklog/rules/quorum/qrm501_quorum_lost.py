@@ -32,8 +32,7 @@ from pcmklog.rules.engine.status import facts_about, status_candidate, status_fi
 from pcmklog.state.config.properties import find_change
 from pcmklog.state.membership.member_losses import PlannedStops, list_unexpected_losses
 from pcmklog.state.membership.members import map_node_ids
-from pcmklog.state.nodes.away import find_last_run
-from pcmklog.state.nodes.run_index import RunIndex
+from pcmklog.state.nodes.run_index import RunIndex, find_last_run
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.state.sequences.daemon_run import read_runs
 from pcmklog.state.sequences.readiness import is_quorum_ignored

@@ -25,8 +25,7 @@ from pcmklog.database.rows import add_columns, coalesce
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.state.membership.isolation import SLACK_S, find_isolation, find_last_membership
-from pcmklog.state.nodes.away import find_last_run
-from pcmklog.state.nodes.run_index import list_started_runs
+from pcmklog.state.nodes.run_index import find_last_run, list_started_runs
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, duration, listing
 

@@ -22,7 +22,7 @@ from pcmklog.state.host.commands.effects import list_effects
 from pcmklog.state.host.logs.lines import read_lines
 from pcmklog.state.host.logs.marked_lines import find_in_system_logs, select_system_chunks
 from pcmklog.state.host.peers.peer_files import read_etc_files
-from pcmklog.state.nodes.away import find_last_run
+from pcmklog.state.nodes.run_index import find_last_run
 from pcmklog.state.sequences.daemon_run import MESSAGING
 from pcmklog.store import Store
 

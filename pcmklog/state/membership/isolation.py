@@ -7,8 +7,8 @@ from typing import NamedTuple
 
 from pcmklog.database.rows import coalesce
 from pcmklog.state.nodes.absences import read_absences
-from pcmklog.state.nodes.away import find_last_run
 from pcmklog.state.nodes.intervals import group_intervals, select_intervals
+from pcmklog.state.nodes.run_index import find_last_run
 from pcmklog.state.sequences.daemon_run import MESSAGING, read_runs
 from pcmklog.store import Store
 

@@ -7,13 +7,13 @@ from itertools import pairwise
 from math import inf
 from typing import Literal, NamedTuple
 
-from pcmklog.database.rows import coalesce, group_rows
+from pcmklog.database.rows import coalesce
 from pcmklog.state.nodes.absences import Absence, read_absences
 from pcmklog.state.nodes.failed_starts import FailedStart, find_failed_start
 from pcmklog.state.nodes.intervals import group_intervals
 from pcmklog.state.nodes.node_losses import date_absence
-from pcmklog.state.sequences.daemon_run import NO_START, DaemonRunRow, read_runs
-from pcmklog.store import Store, once
+from pcmklog.state.nodes.run_index import find_last_run, group_runs
+from pcmklog.store import Store
 
 How = Literal["stopped", "not started", "lost", "separated", "no pacemaker", "failed to start", "not joined"]
 """It was shut down in order; it booted without the cluster; it failed or was fenced; its Corosync started and did not
@@ -78,25 +78,14 @@ def _describe_absence(store: Store, absence: Absence, at: float) -> Away:
 
 
 def _list_without_pacemaker(store: Store, at: float) -> Iterator[Away]:
-    for node in sorted({node for node, _ in _group_runs(store)}):
+    for node in sorted({node for node, _ in group_runs(store)}):
         controller, corosync = (find_last_run(store, node, role, at) for role in ("controller", "messaging"))
         if controller is None or controller.ended is None or controller.ended > at:
             continue
-        is_lasting = controller is _group_runs(store)[node, "controller"][-1]
+        is_lasting = controller is group_runs(store)[node, "controller"][-1]
         if corosync is None or coalesce(corosync.ended, inf) > at:
             restarted = corosync.began if corosync and coalesce(corosync.began, -inf) > controller.ended else None
             yield Away(node, "no pacemaker", controller.ended, controller.ended_event, restarted, is_lasting)
         else:
             how: How = "stopped" if corosync.how == "stopped" else "lost"
             yield Away(node, how, controller.ended, controller.ended_event, None, is_lasting)
-
-
-def find_last_run(store: Store, node: str, role: str, at: float) -> DaemonRunRow | None:
-    """Return the last run of a daemon that had begun at a time; a start that was refused or left no trace is none."""
-    runs = _group_runs(store).get((node, role), ())
-    return next((run for run in reversed(runs) if coalesce(run.began, -inf) <= at), None)
-
-
-@once
-def _group_runs(store: Store) -> dict[tuple[str, str], list[DaemonRunRow]]:
-    return dict(group_rows((run for run in read_runs(store) if run.how not in NO_START), "node", "role"))

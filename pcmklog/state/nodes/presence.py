@@ -5,16 +5,16 @@ from __future__ import annotations
 from math import inf
 from typing import Literal, NamedTuple
 
-from pcmklog.database.rows import coalesce, group_rows
+from pcmklog.database.rows import coalesce
 from pcmklog.state.membership.members import map_node_ids
 from pcmklog.state.nodes.absences import REBOOT_S, Absence, read_absences
 from pcmklog.state.nodes.failed_starts import find_failed_start
 from pcmklog.state.nodes.history import read_node_histories
 from pcmklog.state.nodes.intervals import NO_VALUE, group_intervals
-from pcmklog.state.nodes.run_index import find_running_pacemaker
+from pcmklog.state.nodes.run_index import find_last_run, find_running_pacemaker, group_runs
 from pcmklog.state.resources.witnesses import read_witnesses
 from pcmklog.state.sequences.coverage import find_coverage
-from pcmklog.state.sequences.daemon_run import NO_START, DaemonRunRow, read_runs
+from pcmklog.state.sequences.daemon_run import DaemonRunRow, read_runs
 from pcmklog.state.sequences.readiness import is_pacemaker_seen_by_peer
 from pcmklog.state.status.status_facts import list_status_facts
 from pcmklog.store import Store, once
@@ -48,15 +48,14 @@ class NodeState(NamedTuple):
 def find_node_states(store: Store) -> dict[str, NodeState]:
     """Return the states of the nodes that left the cluster at some time, or whose Pacemaker is down."""
     absences = {absence.node: absence for absence in read_absences(store)}
-    runs = group_rows((run for run in read_runs(store) if run.how not in NO_START), "node", "role")
     shown = {fact.name: fact for fact in list_status_facts(store) if fact.subject == "node" and fact.taken is not None}
     logged = {node.name for node in store.table("node") if node.has_logs}
     found = {}
     doubles = {node for node, absence in absences.items() if _may_have_name(store, absence)}
     for node in sorted({*absences, *logged} - doubles):
         absence, fact = absences.get(node), shown.get(node)
-        layers = runs[node, "messaging"] or runs[node, "heartbeat"], runs[node, "mcp"]
-        corosync, pacemaker = (own[-1] if own else None for own in layers)
+        corosync = find_last_run(store, node, "messaging", inf) or find_last_run(store, node, "heartbeat", inf)
+        pacemaker, controllers = find_last_run(store, node, "mcp", inf), group_runs(store).get((node, "controller"), [])
         if absence and absence.rejoined is None:
             is_online = fact is not None and fact.state in ONLINE
             is_later = fact and coalesce(fact.taken, -inf) > coalesce(absence.fenced, absence.left) + REBOOT_S
@@ -66,10 +65,10 @@ def find_node_states(store: Store) -> dict[str, NodeState]:
                 found[node] = NodeState(node, "member", absence)
             else:
                 found[node] = _describe_absent(store, absence, corosync, pacemaker)
-        elif (ended := _find_pacemaker_end(corosync, pacemaker, runs[node, "controller"], absence)) is not None:
+        elif (ended := _find_pacemaker_end(corosync, pacemaker, controllers, absence)) is not None:
             if state := _describe_ended(store, node, absence, ended):
                 found[node] = state
-        elif not (pacemaker or runs[node, "controller"]) and (failed := _find_failed_pacemaker(store, corosync)):
+        elif not (pacemaker or controllers) and (failed := _find_failed_pacemaker(store, corosync)):
             found[node] = NodeState(node, "no pacemaker", absence, failed)
         elif absence:
             rejoined = coalesce(absence.rejoined, inf)

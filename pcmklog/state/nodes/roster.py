@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING
 from pcmklog.ingest.identity.host_keys import get_host_keys
 from pcmklog.state.membership.isolation import find_isolation
 from pcmklog.state.membership.retired import find_retired_nodes
-from pcmklog.state.nodes.away import find_last_run
 from pcmklog.state.nodes.presence import find_node_states
+from pcmklog.state.nodes.run_index import find_last_run
 from pcmklog.state.placement.history import find_input, list_inputs, load_placement
 from pcmklog.state.sequences.daemon_run import MESSAGING
 from pcmklog.state.status.status_facts import list_status_facts

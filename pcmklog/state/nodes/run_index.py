@@ -13,8 +13,8 @@ from itertools import accumulate
 from math import inf
 
 from pcmklog.database.near import TimeIndex
-from pcmklog.database.rows import add_columns, make_row, sort_rows
-from pcmklog.state.sequences.daemon_run import DaemonRunRow, read_runs
+from pcmklog.database.rows import add_columns, coalesce, group_rows, make_row, sort_rows
+from pcmklog.state.sequences.daemon_run import NO_START, DaemonRunRow, read_runs
 from pcmklog.state.sequences.run_tracker import TRAILING_LINES_S
 from pcmklog.store import Row, Store, once
 
@@ -97,13 +97,20 @@ def has_pacemaker_started(store: Store, node: str | None, after: float | None) -
 
 def find_running_pacemaker(store: Store, node: str | None, role: str = "controller") -> DaemonRunRow | None:
     """Return the run of the controller, or of pacemakerd, that goes on when the logs of a node end."""
-    run = _map_last_runs(store).get((node, role))
+    run = find_last_run(store, node or "", role, inf)
     return run if run and run.how == "running" else None
 
 
+def find_last_run(store: Store, node: str, role: str, at: float) -> DaemonRunRow | None:
+    """Return the last run of a daemon that had begun at a time; a start that was refused or left no trace is none."""
+    runs = group_runs(store).get((node, role), ())
+    return next((run for run in reversed(runs) if coalesce(run.began, -inf) <= at), None)
+
+
 @once
-def _map_last_runs(store: Store) -> dict[tuple[str | None, str], DaemonRunRow]:
-    return {(run.node, run.role): run for run in read_runs(store) if run.how not in ("refused", "unknown")}
+def group_runs(store: Store) -> dict[tuple[str, str], list[DaemonRunRow]]:
+    """Return the runs by node and role, without the starts that were refused or left no trace."""
+    return dict(group_rows((run for run in read_runs(store) if run.how not in NO_START), "node", "role"))
 
 
 @once

@@ -13,8 +13,8 @@ from typing import Literal, NamedTuple
 from pcmklog.database.rows import coalesce
 from pcmklog.state.dc_activity import read_dc_activity
 from pcmklog.state.nodes.absences import find_absence
-from pcmklog.state.nodes.away import find_last_run
 from pcmklog.state.nodes.intervals import get_value_at, group_intervals, select_intervals
+from pcmklog.state.nodes.run_index import find_last_run
 from pcmklog.state.nodes.shutdowns import FOLLOWING_S, find_shutdown
 from pcmklog.state.resources.places import find_places
 from pcmklog.state.resources.tables import NO_SERVICES, Outage, group_by_service, list_outages

@@ -18,7 +18,7 @@ from pcmklog.state.attributes.history import find_last_change, get_time
 from pcmklog.state.attributes.setters import is_maintained
 from pcmklog.state.attributes.witnesses import Assignment
 from pcmklog.state.config.changes import WORD
-from pcmklog.state.nodes.away import find_last_run
+from pcmklog.state.nodes.run_index import find_last_run
 from pcmklog.state.placement.history import find_input, load_cib
 from pcmklog.state.resources.blocked import Blockage
 from pcmklog.state.sequences.daemon_run import MCP

@@ -58,8 +58,9 @@ from pcmklog.state.config.origins import find_origin
 from pcmklog.state.history.change import Change
 from pcmklog.state.membership.retired import find_node_removals, find_retired_nodes, was_purged
 from pcmklog.state.nodes.absences import read_absences
-from pcmklog.state.nodes.away import Away, find_last_run, list_nodes_away, list_quorum_losses
+from pcmklog.state.nodes.away import Away, list_nodes_away, list_quorum_losses
 from pcmklog.state.nodes.left_out import is_left_out_by_boot
+from pcmklog.state.nodes.run_index import find_last_run
 from pcmklog.state.nodes.switched_off import find_standing_mask
 from pcmklog.state.placement.history import find_input, load_cib
 from pcmklog.state.replication.signs import index_signs

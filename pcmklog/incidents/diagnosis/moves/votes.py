@@ -20,8 +20,9 @@ from pcmklog.state.divergence.attempts import is_in_startup
 from pcmklog.state.host.boots.units import UnitChange, read_unit_changes
 from pcmklog.state.membership.awaited import map_awaited_nodes
 from pcmklog.state.membership.retired import RetiredNode
-from pcmklog.state.nodes.away import Away, find_last_run
+from pcmklog.state.nodes.away import Away
 from pcmklog.state.nodes.intervals import group_intervals
+from pcmklog.state.nodes.run_index import find_last_run
 from pcmklog.state.sequences.daemon_run import MESSAGING
 from pcmklog.words import listing
 

@@ -10,8 +10,8 @@ from pcmklog.model import Line
 from pcmklog.state.config.changes import WORD
 from pcmklog.state.config.shared_settings import get_shared_value, read_shared_settings
 from pcmklog.state.membership.isolation import find_isolation
-from pcmklog.state.nodes.away import find_last_run
 from pcmklog.state.nodes.intervals import group_intervals, select_intervals
+from pcmklog.state.nodes.run_index import find_last_run
 from pcmklog.state.procedures.deviations.inspection import Inspection
 from pcmklog.state.procedures.model import SETTLING_S, SLACK_S, Misstep, WorkStep
 from pcmklog.state.procedures.witnesses.commands import list_commands

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 from math import inf
 
 from pcmklog.state.nodes.absences import read_absences
-from pcmklog.state.nodes.away import find_last_run
+from pcmklog.state.nodes.run_index import find_last_run
 from pcmklog.state.procedures.deviations.inspection import Inspection
 from pcmklog.state.procedures.model import MAINTENANCES, SLACK_S, Misstep, WorkStep
 from pcmklog.state.procedures.witnesses.commands import add_command

@@ -8,8 +8,8 @@ from math import inf
 from pcmklog.database.rows import group_rows
 from pcmklog.state.fencing.episodes import list_fencing_episodes
 from pcmklog.state.nodes.absences import Absence, read_absences, select_departures
-from pcmklog.state.nodes.away import find_last_run
 from pcmklog.state.nodes.left_out import BOOTS
+from pcmklog.state.nodes.run_index import find_last_run
 from pcmklog.state.nodes.shutdown_requests import index_shutdown_requests
 from pcmklog.state.placement.history import list_inputs, load_cib
 from pcmklog.state.procedures.model import SLACK_S, WorkStep
