@@ -10,7 +10,11 @@ from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Ground, Role
 from pcmklog.incidents.diagnosis.catalogue import Remedy
 from pcmklog.incidents.diagnosis.citations import cite_activity
-from pcmklog.incidents.diagnosis.questions import Link, Question
+from pcmklog.incidents.diagnosis.questions import Case, Link, Question
+from pcmklog.incidents.diagnosis.utterances import Utterance
+from pcmklog.incidents.failures.reasons import classify_reason
+from pcmklog.parsers.software.meanings import NO_PROGRAM, NO_UNIT
+from pcmklog.rules.known.lines import match_lines, resolve_proof
 from pcmklog.state.host.actions.activity import Activity
 
 
@@ -66,3 +70,16 @@ def select_links(links: Sequence[Link], *, is_explained: bool = False) -> list[L
         links = [Link(link.residue) if link.is_fallback else link for link in links]
     is_proven = is_explained or any(link.has_role("cause") for link in links)
     return [link for link in links if not (is_proven and link.has_role("candidate"))]
+
+
+def is_known_otherwise(case: Case, said: Utterance, *, has_class: bool) -> bool:
+    """Return whether a class of errors, the missing program or a known problem says more than a form of wording."""
+    meaning, reason = said.meaning, classify_reason(said.text) if has_class else None
+    if meaning.is_own:
+        return False
+    is_classed = reason is not None and not (meaning.means == "setting" and reason.name == "syntax")
+    if meaning.entry.get("anywhere") or is_classed or NO_PROGRAM.search(said.text) or NO_UNIT.search(said.text):
+        return True
+    proofs = [] if said.proof is None else [resolve_proof(case.store, said.proof)]
+    problems = [one for one in match_lines(case.store, proofs) if one.problem.kind != "harmless"]
+    return any(one.confirmation or meaning.means != "refusal" for one in problems)  # a mere candidate has no warning

@@ -21,6 +21,8 @@ SORTS: Mapping[Sort, str] = {
     "noise": "noise, which says nothing about a failure",
     "error": "an error of the service itself",
 }
+NO_UNIT = re.compile(r"systemd unit (\S+) not found")  # Pacemaker's library of services
+NO_PROGRAM = re.compile(r"couldn't find command: (\S+)")  # check_binary of resource-agents
 PREFIX = compile_lazily(r"(?:ocf-exit-reason:|(?:ERROR|CRIT|WARNING|INFO|DEBUG): *)*")
 MAX_CHARS = 1000  # of a line that are searched
 

@@ -14,18 +14,15 @@ from pcmklog.incidents.diagnosis.log_limits import SYSTEM_LOG, has_service_log
 from pcmklog.incidents.diagnosis.meaning_steps import SIGNS, describe_value, fill_cause, write_step, write_test
 from pcmklog.incidents.diagnosis.questions import Case, Link, WhoSet, WhyFound
 from pcmklog.incidents.diagnosis.ruled_out import has_system_log
-from pcmklog.incidents.diagnosis.rulings import POSSIBLE, PROVEN, Suspect, link_suspect
-from pcmklog.incidents.diagnosis.suspects.installation import name_missing
+from pcmklog.incidents.diagnosis.rulings import POSSIBLE, PROVEN, Suspect, is_known_otherwise, link_suspect
 from pcmklog.incidents.diagnosis.utterances import Utterance, list_utterances
 from pcmklog.incidents.failures.agent_lines import name_parameter
-from pcmklog.incidents.failures.reasons import classify_reason
 from pcmklog.incidents.failures.subjects import BLOCKING
 from pcmklog.model import Finding
 from pcmklog.parsers.cib.model import Resource
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.parsers.software.arguments import fill_arguments
 from pcmklog.rules.advice.render import REFERENCE, parse_reference
-from pcmklog.rules.known.lines import match_lines, resolve_proof
 from pcmklog.state.config.origins import find_origin
 from pcmklog.words import NOBODY
 
@@ -35,7 +32,7 @@ def list_stated_causes(failure: Failure) -> Iterator[Suspect]:
     said = next((one for one in failure.utterances if one.meaning.is_deciding), None)
     is_sure = said and said.meaning.is_own and not said.meaning.entry.get("is_likely")
     is_first = said and (is_sure or not failure.reason or said.text == failure.errors[0])
-    if said and is_first and not _is_known_otherwise(failure.case, said, has_class=bool(failure.reason)):
+    if said and is_first and not is_known_otherwise(failure.case, said, has_class=bool(failure.reason)):
         suspect = suspect_line(failure.finding, failure.resource, said)
         yield replace(suspect, questions=[*_ask_who_set(failure, said)])
 
@@ -48,7 +45,7 @@ def explain_undated_line(case: Case, question: WhyFound) -> Link | None:
     cib = case.load_cib()
     resource = cib.resources.get(strip_instance(finding.resources[0])) if cib else None
     for said in list_utterances(case.store, finding, ()):
-        if said.meaning.is_deciding and not _is_known_otherwise(case, said, has_class=False):
+        if said.meaning.is_deciding and not is_known_otherwise(case, said, has_class=False):
             return link_suspect(suspect_line(finding, resource, said))
     return None
 
@@ -81,19 +78,6 @@ def _only_reads_logs(step: str) -> bool:
     """Return whether a step begins with the logs of the node, which were searched already if the bundle has them."""
     first = REFERENCE.search(step)
     return first is not None and parse_reference(first[1]).name in (*SYSTEM_LOG, "read-agent-output")
-
-
-def _is_known_otherwise(case: Case, said: Utterance, *, has_class: bool) -> bool:
-    """Return whether a class of errors, the missing program or a known problem says more than a form of wording."""
-    meaning, reason = said.meaning, classify_reason(said.text) if has_class else None
-    if meaning.is_own:
-        return False
-    is_classed = reason is not None and not (meaning.means == "setting" and reason.name == "syntax")
-    if meaning.entry.get("anywhere") or is_classed or name_missing(None, said.text, is_not_installed=False):
-        return True
-    proofs = [] if said.proof is None else [resolve_proof(case.store, said.proof)]
-    problems = [one for one in match_lines(case.store, proofs) if one.problem.kind != "harmless"]
-    return any(one.confirmation or meaning.means != "refusal" for one in problems)  # a mere candidate has no warning
 
 
 def suspect_line(finding: Finding, resource: Resource | None, said: Utterance) -> Suspect:

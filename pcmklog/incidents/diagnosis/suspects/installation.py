@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator
 from typing import TYPE_CHECKING, NamedTuple
 
@@ -14,6 +13,7 @@ from pcmklog.incidents.diagnosis.rulings import PROVEN, Suspect
 from pcmklog.incidents.diagnosis.undo.guard import Undo, make_undo
 from pcmklog.incidents.failures.footprints import find_agent_file
 from pcmklog.model import Event, Finding
+from pcmklog.parsers.software.meanings import NO_PROGRAM, NO_UNIT
 from pcmklog.state.placement.history import load_placement
 from pcmklog.state.resources.blocked import Blockage
 from pcmklog.state.resources.tables import list_runs
@@ -24,8 +24,6 @@ if TYPE_CHECKING:
     from pcmklog.parsers.cib.model import Resource
     from pcmklog.state.placement.explain import Reason
 
-NO_UNIT = re.compile(r"systemd unit (\S+) not found")  # Pacemaker's library of services
-NO_PROGRAM = re.compile(r"couldn't find command: (\S+)")  # check_binary of resource-agents
 NO_FILE = "No such file or directory"  # alone or behind the agent's name, it is the executor's word on the agent
 UNIT_SUFFIXES = (".service", ".socket", ".mount", ".timer", ".path", ".target")
 
@@ -106,9 +104,8 @@ def advise_installation(store: Store, blockage: Blockage, reason: Reason) -> Rem
         return None
     for failure in (one for one in placement.resources[name].failures if one.node == reason.node):
         said = failure.entry.element.attributes.get("exit-reason", "")
-        if missing := name_missing(
-            placement.cib.resources[name], said, is_not_installed=failure.entry.rc == NOT_INSTALLED
-        ):
+        is_not_installed = failure.entry.rc == NOT_INSTALLED
+        if missing := name_missing(placement.cib.resources[name], said, is_not_installed=is_not_installed):
             return _advise(missing, name, reason.node, _find_peer(store, name, reason.node))
     return None
 
