@@ -205,12 +205,23 @@ def listing(names: Iterable[str]) -> str:
     """Join names into an English list: `a`, `a and b`, `a, b and c`.
 
     Names in alphabetical order are put into natural order, node2 before node10, and a long list of them is cut.
+    For a sequence of events, use `join_in_order`.
     """
     known = list(dict.fromkeys(names))
     if known == sorted(known) and all(" " not in name for name in known):
         known.sort(key=natural)
         if len(known) > MANY:
             known = [*known[:NAMED], f"{len(known) - NAMED} more"]
+    return join_in_order(known)
+
+
+def join_in_order(names: Iterable[str]) -> str:
+    """Join names whose order has a meaning into an English list, each once; none is moved or left out.
+
+    >>> join_in_order(["pdu10", "pdu2"]), listing(["pdu10", "pdu2"])
+    ('pdu10 and pdu2', 'pdu2 and pdu10')
+    """
+    known = list(dict.fromkeys(names))
     if len(known) < 2:
         return "".join(known)
     return f"{', '.join(known[:-1])} and {known[-1]}"

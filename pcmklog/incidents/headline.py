@@ -25,7 +25,7 @@ from pcmklog.incidents.outage_sentences import describe_harm
 from pcmklog.incidents.sentences import introduce_claim
 from pcmklog.model import Finding
 from pcmklog.rules.engine.causes import is_late_start, is_mismatch, is_setting, load_graph
-from pcmklog.words import clock, listing, natural
+from pcmklog.words import clock, join_in_order, listing, natural
 
 UNMANAGED_ENDS = {"died-unmanaged": "ended", "stopped-unmanaged": "was stopped"}
 
@@ -190,7 +190,8 @@ def _list_events(report: IncidentReport) -> list[Found]:
 def _describe_series(kills: Sequence[Finding]) -> str:
     if not kills:
         return ""
-    by_node = (f"{listing(kill.daemon for kill in own)} on {node}" for node, own in group_rows(kills, "node").items())
+    groups = group_rows(kills, "node")
+    by_node = (f"{join_in_order(kill.daemon for kill in own)} on {node}" for node, own in groups.items())
     return f"Killed from {clock(kills[0].at)} to {clock(kills[-1].at)}: {'; '.join(by_node)}."
 
 
@@ -233,9 +234,8 @@ def _describe_occasion(report: IncidentReport) -> str:
     nodes = (one for one in report.state if isinstance(one, NodeEndState) and not one.has_failed)
     stopped = [one.name for one in nodes if has_left_service(one.state, report.incident)]
     is_barred = any(isinstance(one, NoPlace) for one in report.select_graded("cause"))
-    return (
-        f"{listing(stopped)} {'were' if stopped[1:] else 'was'} taken out of service." if stopped and is_barred else ""
-    )
+    verb = "were" if stopped[1:] else "was"
+    return f"{listing(stopped)} {verb} taken out of service." if stopped and is_barred else ""
 
 
 def _describe_change(report: IncidentReport, change: AnyClaim) -> str:

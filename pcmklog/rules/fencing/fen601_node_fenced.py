@@ -42,7 +42,7 @@ from pcmklog.state.nodes.intervals import get_value_at, group_intervals
 from pcmklog.state.nodes.run_index import index_messaging_runs
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Store, once
-from pcmklog.words import clock, duration, listing
+from pcmklog.words import clock, duration, join_in_order
 
 RESULT = 30.0  # seconds of log behind the last word on a fencing in which its result would stand
 
@@ -112,8 +112,8 @@ def _special(store: Store, episode: FencingEpisode) -> FencingRemark:
 
 
 def _describe_power(power: PowerFailure) -> str:
-    all_the_same = f"{listing(power.worked)} did" if power.worked else "it booted"
-    return f"{listing(power.failed)} failed to switch it on again, but {all_the_same}."
+    all_the_same = f"{join_in_order(power.worked)} did" if power.worked else "it booted"
+    return f"{join_in_order(power.failed)} failed to switch it on again, but {all_the_same}."
 
 
 def _explain_occasion(store: Store, episode: FencingEpisode) -> FencingRemark:
@@ -221,10 +221,10 @@ def _how(episode: FencingEpisode) -> str:
 def _by(episode: FencingEpisode) -> str:
     if episode.is_confirmed:
         return ""
-    used = listing(dict.fromkeys(row.device for row in episode.successes if row.device and row.rc is not None))
+    used = join_in_order(row.device for row in episode.successes if row.device and row.rc is not None)
     if used:  # nobody but the device says so
         return f" with {used}"
-    by = listing(row.device for row in episode.successes if row.device)
+    by = join_in_order(row.device for row in episode.successes if row.device)
     hand = ", requested by hand," if episode.manual_command else ""
     return f" by {by}{hand}" if by else hand
 

@@ -23,7 +23,7 @@ from pcmklog.state.resources.blocked import find_blockages
 from pcmklog.state.resources.failures import DECLARED, Failure, find_bare_output, find_failures
 from pcmklog.state.resources.mounts import can_be_busy
 from pcmklog.store import Store
-from pcmklog.words import NOBODY, clock, duration, listing, times
+from pcmklog.words import NOBODY, clock, duration, join_in_order, listing, times
 
 READS = (
     "resource.ok",
@@ -191,7 +191,7 @@ class Episode(NamedTuple):
                 f"the fence device {name}" if at and name in self.devices else name for at, name in enumerate(names)
             ]
         more = [f"{len(names) - NAMED} more"] if len(names) > NAMED + 1 else names[NAMED:]
-        what = listing([*names[:NAMED], *more])
+        what = join_in_order([*names[:NAMED], *more])
         tasks = list(dict.fromkeys(f.task for f in self.failures))
         place = PLACES.get(tasks[0], "on")
         if all(f.timed_out for f in self.failures):
