@@ -4,42 +4,54 @@ from __future__ import annotations
 
 import io
 import shutil
-import subprocess
 import tempfile
+from contextlib import closing
 from pathlib import Path
+from typing import NamedTuple
 
 from PIL import Image
 
 from pcmklog.analyze import picture
 from pcmklog.query.timeline import Wanted
+from tests.support.browser import Reader
 
 ROOT = Path(__file__).parent.parent
 BUNDLE = ROOT / "sample_logs/bundles/corosync3-killed-and-fenced.tar.gz"
 GALLERY = ROOT / "reports/gallery"
-WIDTH_PIXELS = 1400
-SHOTS = {"report.png": ("webproxy-report.html", 900), "order.png": ("late-database.html", 900)}
-"""The page of each picture, and how many pixels of its top are shown."""
-BROWSER = ("--headless", "--no-sandbox", "--disable-gpu", "--no-first-run", "--hide-scrollbars")
 
 
-def shot(page: Path, view: tuple[int, int]) -> Image.Image:
-    """What a browser shows of a page."""
-    program = shutil.which("chromium") or shutil.which("chromium-headless-shell")
-    assert program, "the gallery needs chromium"
-    with tempfile.TemporaryDirectory() as folder:
-        target = Path(folder) / "shot.png"
-        size = f"--window-size={view[0]},{view[1]}"
-        command = [program, *BROWSER, f"--user-data-dir={folder}", size, "--virtual-time-budget=4000"]
-        subprocess.run([*command, f"--screenshot={target}", page.as_uri()], capture_output=True, check=True)  # noqa: S603
-        return Image.open(io.BytesIO(target.read_bytes())).convert("RGB")
+class Shot(NamedTuple):
+    """A page, the size of the window, and the end of a citation that is clicked."""
+
+    page: str
+    size: tuple[int, int]
+    citation: str = ""
+
+
+SHOTS = {
+    "report.png": Shot("webproxy-report.html", (1400, 900)),
+    # The narrowest window that has the log beside the story: a README shrinks a picture to some 850 pixels.
+    "order.png": Shot("late-database.html", (1100, 666), "app2/var/log/syslog:688"),
+}
+
+
+def take_shot(reader: Reader, shot: Shot) -> Image.Image:
+    """Return what a browser shows of a page."""
+    reader.open((GALLERY.parent / shot.page).read_text("utf-8"), size=shot.size)
+    if shot.citation:
+        reader.click(f'.chosen [data-place$="{shot.citation}"]')
+    return Image.open(io.BytesIO(reader.take_screenshot())).convert("RGB")
 
 
 def main() -> None:
     """Write the pictures, in few colours, so that they stay small."""
+    program = shutil.which("chromium-headless-shell") or shutil.which("chromium")
+    assert program, "the gallery needs chromium"
     GALLERY.mkdir(exist_ok=True)
-    for name, (page, height) in SHOTS.items():
-        image = shot(GALLERY.parent / page, (WIDTH_PIXELS, height))
-        image.quantize(256, dither=Image.Dither.NONE).save(GALLERY / name, optimize=True)
+    with tempfile.TemporaryDirectory() as folder, closing(Reader(program, Path(folder))) as reader:
+        for name, shot in SHOTS.items():
+            image = take_shot(reader, shot)
+            image.quantize(256, dither=Image.Dither.NONE).save(GALLERY / name, optimize=True)
     (GALLERY / "timeline.png").write_bytes(picture([BUNDLE], Wanted(), "png"))
 
 
