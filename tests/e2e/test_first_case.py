@@ -3,9 +3,11 @@
 import re
 import shlex
 import shutil
+from pathlib import Path
 
 import pytest
 
+from tests.support.page import ROWS
 from tests.support.paths import ROOT, SAMPLES, unpack_sample
 from tools.golden import drop_rule_set
 
@@ -54,7 +56,7 @@ def results(run, folder):
 def test_the_page_follows_the_bundle_of_its_example_report_and_reads_it_once():
     assert f"cp {CASE} ." in PAGE
     assert len(SHOWN_OUTPUT) == PAGE.count("\n$ ")
-    assert [command for command in SHOWN_OUTPUT if ".tar.gz" in command] == [ANALYSIS]
+    assert [command for command in SHOWN_OUTPUT if Path(CASE).name in command] == [ANALYSIS]
 
 
 @pytest.mark.parametrize("command", SHOWN_OUTPUT, ids=lambda command: command.split()[0])
@@ -62,6 +64,45 @@ def test_a_command_prints_what_the_page_shows(results, command):
     done = results[command]
     assert (done.returncode, done.stderr) == (int(command.startswith(("analyze", "check"))), "")
     assert is_shown_truly(SHOWN_OUTPUT[command], done.stdout), done.stdout
+
+
+@pytest.mark.usefixtures("results")
+def test_the_steps_for_the_open_cause_work_in_a_browser(reader, folder):
+    opening, leads, suspect, search, setting, notes = re.split(r"(?m)^\d\. \*\*.*?\*\*", PAGE)
+
+    def find_typed(step):
+        return re.findall(r"`([^`\n]+)`", step)[-1]
+
+    def find_labels(step):
+        return re.findall(r"\*(.+?)\*", step)
+
+    def check_quotations(step):
+        (pane,) = reader.read("#pane")
+        assert {words in pane for words in re.findall(r'"(.+?)"', step)} == {True}, pane
+
+    reader.open((folder / find_typed(opening)).read_text("utf-8"))
+    check_quotations(leads)
+
+    reader.click(".chosen [data-place]", find_typed(suspect))
+    check_quotations(suspect)
+    reader.click("#line button", find_labels(suspect)[-1])
+
+    reader.press("/")
+    reader.fill(":focus", find_typed(search))
+    for shown, row in zip(re.findall(r"(?m)^ +(\d\d:.*)", search), reader.read(ROWS), strict=True):
+        assert " ".join(row.split()).startswith(shown)
+
+    for label in find_labels(setting):
+        reader.click("#pane button", label)
+    check_quotations(setting)
+
+    tab, *buttons = find_labels(notes)
+    reader.click("#pane button", tab)
+    reader.fill("#notes-cause", cause := find_typed(notes))
+    for label, button in zip(buttons, ("#notes-page", "#notes-save"), strict=True):
+        assert reader.read(button) == [label]
+        saved = reader.download(button)
+        assert (cause in saved, "Loading RDB" in saved, "monotonic clock" in saved) == (True, True, False)
 
 
 @pytest.mark.usefixtures("results", "read_once")
