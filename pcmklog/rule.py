@@ -121,9 +121,17 @@ class Rule:
 
     def findings(self, store: Store) -> Iterator[Finding]:
         """The findings with code, name, default severity, explanation and advice filled in."""
-        every = [*self.find(store)]
+        every = [*map(self.check_fields, self.find(store))]
         proofs = EvidenceEvents(store, every)
         yield from (self.complete(store, found, proofs) for found in every)
+
+    def check_fields(self, found: Finding) -> Finding:
+        """Return a finding that this rule has made; raise PcmklogError if a user's has a field of the wrong type."""
+        if not self.find.__module__.startswith(USERS):
+            return found
+        from pcmklog.rules.engine.user_findings import check_finding  # noqa: PLC0415 - most runs have no such rule
+
+        return check_finding(found)
 
     def complete(self, store: Store, found: Finding, proofs: EvidenceEvents | None = None) -> Finding:
         """The finding with what the rule says of it, for the stack of its nodes; `proofs` are its own and others'."""

@@ -204,6 +204,6 @@ class _Run:
 
 def _labelled(candidate: Candidate, check: Rule) -> Candidate:
     """Give a candidate the code and the default severity of its rule, by which it is merged."""
-    finding = candidate.finding
+    finding = check.check_fields(candidate.finding)
     default = "error" if finding.is_only_quoted and check.severity == "critical" else check.severity
     return candidate._replace(finding=replace(finding, code=check.code, severity=finding.severity or default))
