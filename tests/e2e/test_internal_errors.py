@@ -1,5 +1,6 @@
 """A failure inside pcmklog is told first in every view.  It is never an all-clear, nor a fact about the cluster."""
 
+import json
 import os
 import re
 import shutil
@@ -156,3 +157,29 @@ def test_each_command_warns_of_a_users_rule_that_raises(run, tmp_path, words, st
     assert "Tr0ub4dor" not in done.stdout + done.stderr
     assert not ALL_CLEAR.search(done.stdout)
     assert "usr001.py" in run(*words, HEALTHY, "--rules", tmp_path, "--debug").stderr
+
+
+def test_a_users_finding_with_a_wrong_field_costs_only_its_rule(run, tmp_path):
+    faulty = 'from pcmklog.model import Finding; yield Finding(None, "Wrong.", until="Tr0ub4dor", confidence="high")'
+    (tmp_path / "usr001.py").write_text(USERS_RULE.partition("raise")[0] + faulty)
+    done = run("analyze", SAMPLES / "rules/ORD101/bad", "--rules", tmp_path, "--format", "json", "-o", "-")
+    assert (done.returncode, "USR001" in done.stderr, "`until`" in done.stderr) == (1, True, True)
+    assert "ORD101" in {finding["code"] for finding in json.loads(done.stdout)["findings"]}
+    assert "Tr0ub4dor" not in done.stdout + done.stderr
+
+
+@pytest.mark.parametrize(
+    ("rule", "part"),
+    [(USERS_RULE, "rule USR001"), (USERS_RULE.partition("raise")[0] + "import os; os._exit(9)", "the whole analysis")],
+    ids=["raises", "ends-its-process"],
+)
+def test_watch_tells_its_stream_and_its_command_of_a_failed_part(run, tmp_path, rule, part):
+    (tmp_path / "usr001.py").write_text(rule)
+    log = (SAMPLES / "rules/RSC802/bad/node3/pacemaker.log").read_text()
+    options = "--rules", tmp_path, "--state", "state", "--format", "json", "--exec", "sh -c 'cat >> alerts'"
+    done = run("watch", "-", *options, input=log, cwd=tmp_path, fresh=True)
+    notice, *incidents = map(json.loads, done.stdout.splitlines())
+    assert (notice["event"], notice["failed_parts"]) == ("incomplete", [part])
+    assert all(event["event"] == "new" and event.keys() < notice.keys() for event in incidents)
+    assert notice in map(json.loads, (tmp_path / "alerts").read_text().splitlines())
+    assert "Tr0ub4dor" not in done.stdout

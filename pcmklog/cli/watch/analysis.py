@@ -19,13 +19,14 @@ from dataclasses import replace
 from multiprocessing.connection import Connection
 from pathlib import Path
 from time import time
-from typing import Any, NamedTuple, TypeVar
+from typing import Any, Generic, NamedTuple, TypeVar
 
 from pcmklog import analyze, pipeline
 from pcmklog.analyze import Examined, Options
 from pcmklog.bundle.entries import Entry
 from pcmklog.bundle.machine import read_hostname, read_machine_config
 from pcmklog.cli.watch.losses import SHIFT_S, STAGES, LossStage, NodeLoss, find_losses
+from pcmklog.database.internal_errors import list_failed_parts
 from pcmklog.incidents.findings.evidence import build_evidence_row
 from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.headline import write_headline
@@ -35,7 +36,7 @@ from pcmklog.ingest.files.workers import can_fork, count_threads
 from pcmklog.model import SEVERITIES, Finding, Line, PcmklogError
 from pcmklog.report.data.incidents import build_incident_row
 from pcmklog.store import Store
-from pcmklog.words import natural, shown_in
+from pcmklog.words import format_iso, listing, natural, shown_in
 
 Details = dict[str, Any]
 Result = TypeVar("Result")
@@ -86,7 +87,20 @@ class LogExcerpt(NamedTuple):
     text: bytes
 
 
-def detect_incidents(logs: Sequence[LogExcerpt], options: Options, *, root: Path | None) -> list[DetectedIncident]:
+class AnalysisOutcome(NamedTuple, Generic[Result]):
+    """The results of an analysis, and its parts that have raised."""
+
+    results: list[Result]
+    failed_parts: list[str]
+
+
+class AnalysisCrashedError(PcmklogError):
+    """An analysis has no result, and its input is not known to be the reason."""
+
+
+def detect_incidents(
+    logs: Sequence[LogExcerpt], options: Options, *, root: Path | None
+) -> AnalysisOutcome[DetectedIncident]:
     """Return the incidents in some logs; with a `root`, the configuration of that machine is read too.
 
     Raises PcmklogError for what cannot be analysed.
@@ -94,7 +108,7 @@ def detect_incidents(logs: Sequence[LogExcerpt], options: Options, *, root: Path
     return run_analysis(lambda: _analyze_logs(logs, options, root=root))
 
 
-def run_analysis(analysis: Callable[[], list[Result]]) -> list[Result]:
+def run_analysis(analysis: Callable[[], Result]) -> Result:
     """Run an analysis, in a forked process where that is possible, and return its results."""
     if not can_fork() or count_threads() > 1:
         return analysis()
@@ -104,9 +118,9 @@ def run_analysis(analysis: Callable[[], list[Result]]) -> list[Result]:
     process.start()
     theirs.close()
     try:
-        found = ours.recv()
+        found: Result | Exception = ours.recv()
     except EOFError:
-        found = PcmklogError("The analysis ended without a result; there may be too little memory for it.")
+        found = AnalysisCrashedError("The analysis ended without a result; there may be too little memory for it.")
     except BaseException:
         process.kill()
         raise
@@ -115,7 +129,7 @@ def run_analysis(analysis: Callable[[], list[Result]]) -> list[Result]:
         ours.close()
     if isinstance(found, Exception):
         raise found
-    return list(found)
+    return found
 
 
 def _analyze_in_child(pipe: Connection, analysis: Callable[[], object]) -> None:
@@ -126,14 +140,17 @@ def _analyze_in_child(pipe: Connection, analysis: Callable[[], object]) -> None:
     try:
         found: object = analysis()
     except Exception as error:  # noqa: BLE001 - it is raised where the result is asked for
-        found = error if isinstance(error, PcmklogError) else PcmklogError(f"{type(error).__name__}: {error}")
+        found = error if isinstance(error, PcmklogError) else AnalysisCrashedError(f"{type(error).__name__}: {error}")
     pipe.send(found)
 
 
-def _analyze_logs(logs: Sequence[LogExcerpt], options: Options, *, root: Path | None) -> list[DetectedIncident]:
+def _analyze_logs(
+    logs: Sequence[LogExcerpt], options: Options, *, root: Path | None
+) -> AnalysisOutcome[DetectedIncident]:
     done = examine_files(logs, read_machine_config(root) if root else (), options, root)
     with shown_in(done.store.zone):
-        return _collect_incidents(done, secrets=options.get("secrets", False))
+        incidents = _collect_incidents(done, secrets=options.get("secrets", False))
+    return AnalysisOutcome(incidents, list_failed_parts(done.store))
 
 
 def examine_files(logs: Sequence[LogExcerpt], files: Iterable[Entry], options: Options, root: Path | None) -> Examined:
@@ -219,6 +236,25 @@ def describe_incident(report: IncidentReport) -> Details:
         "services": row["services"],
         "codes": list(dict.fromkeys(finding.code for finding in report.findings)),
         "log": _quote_lines(report, [*headline.evidence[:1], *report.root.evidence[:1], *headline.evidence[1:]]),
+    }
+
+
+def describe_failed_parts(parts: Sequence[str]) -> Details:
+    """Return what an event says about an internal error.  It has all keys of an incident, for users' scripts."""
+    title = f"The analysis is incomplete: {listing(parts)} failed, so incidents or their causes may be missed."
+    return {
+        "severity": "warning",
+        "began": format_iso(time()),
+        "ended": None,
+        "title": title,
+        "sentences": [title],
+        "diagnosis": None,
+        "grade": "failure",
+        "open_question": None,
+        "next": "Read the error on the standard error of `pcmklog watch`.",
+        "read": "recent lines",
+        "failed_parts": [*parts],
+        **{key: [] for key in ("nodes", "brief", "services", "codes", "log", "away")},
     }
 
 

@@ -12,9 +12,17 @@ from pathlib import Path
 from pcmklog import analyze, pipeline
 from pcmklog.analyze import Examined, Options
 from pcmklog.bundle.machine import select_machine_files
-from pcmklog.cli.watch.analysis import Details, LogExcerpt, describe_incident, examine_files, mark_finding
+from pcmklog.cli.watch.analysis import (
+    AnalysisOutcome,
+    Details,
+    LogExcerpt,
+    describe_incident,
+    examine_files,
+    mark_finding,
+)
 from pcmklog.cli.watch.history import UPDATE, IncidentEvent, is_near
 from pcmklog.cli.watch.losses import SHIFT_S, STAGES
+from pcmklog.database.internal_errors import list_failed_parts
 from pcmklog.incidents.explain import explain_incident
 from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.incident_report import IncidentReport
@@ -28,7 +36,7 @@ HEADLINE_KEYS = ("title", "log")
 
 def diagnose_events(
     events: Sequence[IncidentEvent], logs: Sequence[LogExcerpt], options: Options, root: Path
-) -> list[IncidentEvent]:
+) -> AnalysisOutcome[IncidentEvent]:
     """Return the events with the diagnoses of the machine's files; the recent `logs` replace files that are too large.
 
     An event whose incident the files do not show is returned as it is.
@@ -49,7 +57,7 @@ def diagnose_events(
                 diagnosed.append(event._replace(details=event.details | (clean(details) if clean else details)))
             else:
                 diagnosed.append(event)
-    return diagnosed
+    return AnalysisOutcome(diagnosed, list_failed_parts(done.store))
 
 
 def _match_incident(event: IncidentEvent, done: Examined) -> Incident | None:

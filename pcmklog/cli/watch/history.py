@@ -33,6 +33,7 @@ MAX_INCIDENTS = 500  # incidents that are remembered
 QUIET_S = 3600.0  # seconds after which a failure that returns is news
 
 NEW, REPEATED, UPDATE, RESOLVED = "new", "repeated", "update", "resolved"
+INCOMPLETE = "incomplete"  # the event of an internal error, which belongs to no incident
 
 
 class IncidentEvent(NamedTuple):

@@ -11,10 +11,17 @@ from time import monotonic, sleep, time
 from typing import Protocol
 
 from pcmklog.analyze import load_messages, load_rules
-from pcmklog.cli.watch.analysis import DetectedIncident, LogExcerpt, detect_incidents, run_analysis
+from pcmklog.cli.watch.analysis import (
+    AnalysisCrashedError,
+    DetectedIncident,
+    LogExcerpt,
+    describe_failed_parts,
+    detect_incidents,
+    run_analysis,
+)
 from pcmklog.cli.watch.diagnosis import diagnose_events
 from pcmklog.cli.watch.folders import FolderScan
-from pcmklog.cli.watch.history import IncidentEvent, IncidentHistory
+from pcmklog.cli.watch.history import INCOMPLETE, IncidentEvent, IncidentHistory
 from pcmklog.cli.watch.logfile import FollowedFile
 from pcmklog.cli.watch.losses import LossStage
 from pcmklog.cli.watch.recent import RecentLines
@@ -62,6 +69,7 @@ class Watcher:
         self._reader = LineReader(load_messages(own), "ahocorasick")  # made in a tenth of the time of the other engine
         self._recent: dict[str, RecentLines] = {}
         self._warnings: set[str] = set()
+        self._failed_parts: set[str] = set()
         self._schedule = AnalysisSchedule(config.settle, monotonic(), reporter.warn)
         self._again = inf  # when an incident is certain that may have been none
         self._wants_all_lines = config.since is not None  # otherwise, not those from before the watch
@@ -177,10 +185,13 @@ class Watcher:
         if not logs:
             return []
         try:
-            found = detect_incidents(logs, self._config.options, root=self._config.root)
+            found, failed_parts = detect_incidents(logs, self._config.options, root=self._config.root)
         except PcmklogError as error:
             self._warn_once(str(error))
+            if isinstance(error, AnalysisCrashedError):
+                self._report_failed_parts(["the whole analysis"])
             return []
+        self._report_failed_parts(failed_parts)
         for recent in self._recent.values():
             recent.mark_analysed()
         now = time()
@@ -200,13 +211,25 @@ class Watcher:
         if not (events and root and self._config.is_whole_machine and budget.credit > DIAGNOSIS_CREDIT_S):
             return events
         try:
-            return run_analysis(lambda: diagnose_events(events, self._list_excerpts(), self._config.options, root))
+            outcome = run_analysis(lambda: diagnose_events(events, self._list_excerpts(), self._config.options, root))
+            self._report_failed_parts(outcome.failed_parts)
         except PcmklogError as error:
             self._warn_once(f"Causes are sought in the recent lines only: {error}")
+            if isinstance(error, AnalysisCrashedError):
+                self._report_failed_parts(["the diagnosis"])
             return events
         except BaseException:
             self._history.forget(events)
             raise
+        return outcome.results
+
+    def _report_failed_parts(self, parts: Sequence[str]) -> None:
+        """Report each internal error once, also without an incident: silence would pass for an all-clear."""
+        if new := [part for part in parts if part not in self._failed_parts]:
+            self._failed_parts.update(new)
+            details = describe_failed_parts(new)
+            event = IncidentEvent(INCOMPLETE, INCOMPLETE, details, first=details["began"])
+            self._has_listener = self._reporter.report(event) and self._has_listener
 
     def _drop_old_lines(self) -> None:
         """Drop old lines; incidents that look different without them are not reported."""
