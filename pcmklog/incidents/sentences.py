@@ -211,9 +211,10 @@ def state_claim(claim: AnyClaim) -> str:
     """Return a claim as a sentence that begins with its node and time, for a paragraph."""
     if isinstance(claim, observed.Found):
         return describe_claim(claim)
-    if isinstance(claim, concluded.Conclusion):
+    has_node = isinstance(claim, observed.RuleStates) and claim.node in claim.named
+    if isinstance(claim, concluded.Conclusion) or (has_node and claim.at is None):
         return full_stop(capitalize_clause(describe_claim(claim)))
-    place = " ".join(filter(None, (_name_node(claim), "" if claim.at is None else f"at {clock(claim.at)}")))
+    place = f"{'' if has_node else _name_node(claim)} {'' if claim.at is None else f'at {clock(claim.at)}'}".strip()
     return full_stop(f"{capitalize_clause(place)}, {describe_claim(claim)}" if place else describe_claim(claim))
 
 
@@ -254,12 +255,9 @@ def _introduce_event(claim: AnyClaim, time: str, line: Evidence | None, lead: st
     opening, text = f"{lead}{place if lead else capitalize_clause(place)}{', ' * bool(place)}", describe_claim(claim)
     if not isinstance(claim, observed.CommandRun):
         return Sentence(capitalize_clause(f"{opening}{full_stop(text)}"))
-    is_quoted = line is not None and claim.quote in " ".join(line.text.split())
-    return (
-        Sentence(f"{opening}{claim.user} {choose_run_verb(claim.tool)}:", claim.quote)
-        if is_quoted
-        else Sentence(f"{opening}{text}")
-    )
+    if line is not None and claim.quote in " ".join(line.text.split()):
+        return Sentence(f"{opening}{claim.user} {choose_run_verb(claim.tool)}:", claim.quote)
+    return Sentence(f"{opening}{text}")
 
 
 def introduce_causes(

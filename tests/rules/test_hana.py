@@ -129,6 +129,12 @@ def test_the_failure_of_the_database_has_the_reason_as_its_cause(sample, code, c
     assert cause in str(incident["diagnosis"])
 
 
+@pytest.mark.slow
+def test_a_cause_that_names_its_node_is_not_introduced_with_it():
+    (cause,) = sample_report(SAMPLES / "bad-unregistered")["postmortem"]["incidents"][0]["cause"]
+    assert cause["brief"].count("node1") == 1
+
+
 def test_a_healthy_pair_is_said_to_be_ready():
     report = sample_report(SAMPLES / "good")
     assert not report["findings"]

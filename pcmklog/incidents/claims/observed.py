@@ -35,6 +35,7 @@ class RuleStates(Claim):
 
     text: str
     because: str = ""
+    named: tuple[str, ...] = ()  # the values of the placeholders in `text`
 
 
 # ---------------------------------------------------------------------- what programs logged, and people did

@@ -24,7 +24,8 @@ def list_stated(store: Store, finding: Finding, role: Role) -> Iterator[AnyClaim
         text, because = (
             PLACEHOLDER.sub(lambda found: values.get(found[1], found[0]), part) for part in (entry.text, entry.because)
         )
-        state = partial(RuleStates, role=role, text=text, because=because)
+        named = tuple(values.get(name, "") for name in PLACEHOLDER.findall(entry.text))
+        state = partial(RuleStates, role=role, text=text, because=because, named=named)
         if not entry.kinds and finding.evidence:
             yield state(**cite("inferred", finding.evidence[0], finding.at, finding.node))
         elif event := next((events[n] for n in numbers if n in events and events[n].kind in entry.kinds), None):
