@@ -271,13 +271,14 @@ def choose_advice(reasons: Sequence[str], tasks: Sequence[str], *, fences: bool,
 
 
 def advise_on_denial(store: Store, finding: Finding) -> Finding:
-    """Return a failure with the advice for SELinux, if a paste has a denial that its result can come from."""
+    """Return a failure with title and advice for SELinux, if a paste has a denial that its result can come from."""
     if not (finding.quote.lower().startswith(LIKE_DENIED) and is_excerpt(store)):
         return finding
     for record in read_short_input(store):
         if (denial := DENIAL.search(record.text)) and record.node in (None, NOBODY, finding.node):
             extra = {**finding.extra, "denied program": denial["program"]}
-            return replace(finding, advice=get_shared_advice("denied"), extra=extra)
+            title = f"{finding.lead.removesuffix('.')}, perhaps because SELinux denied {denial['program']} an access."
+            return replace(finding, title=title, lead=title, advice=get_shared_advice("denied"), extra=extra)
     return finding
 
 
