@@ -35,14 +35,16 @@ except SystemExit as end:
     print(end.code, *(name for name in heavy if name in sys.modules), file=sys.stderr)
 """
 
-# Its evidence is nothing that the report could show.
+# It fails, and breaks a step without which the analysis cannot go on.
 BROKEN_RULE = """'Fails.'
 from pcmklog.model import Finding
 from pcmklog.rule import rule
+from pcmklog.rules.engine import detect
 
 
 @rule("ZZZ999", "fails", "info")
 def fails(store):
+    detect.save_dropped = None
     yield Finding("node1", "It failed.", at="noon")
 """
 

@@ -12,6 +12,7 @@ from pcmklog.model import SEVERITIES, Finding, Line, Link, PcmklogError
 
 Value = TypeVar("Value")
 MIN_TIME, MAX_TIME = -1e10, 1e11  # the years 1653 and 5138; a time in milliseconds is later
+MAX_PID = 2**31 - 1
 DEFAULTS = Finding(None, "")
 
 
@@ -28,7 +29,7 @@ def check_finding(found: object) -> Finding:
             value = getattr(found, name)
             try:
                 values[name] = getattr(DEFAULTS, name) if value is None and name != "title" else convert(value)
-            except (TypeError, ValueError) as error:
+            except (TypeError, ValueError, OverflowError) as error:
                 raise PcmklogError(f"`{name}` of a finding must be {expected}") from error
     return replace(found, **values)
 
@@ -37,6 +38,12 @@ def _require(kind: type[Value], value: object) -> Value:
     if not isinstance(value, kind):
         raise TypeError
     return value
+
+
+def _require_unset(value: object) -> object:
+    if value not in ((), []):
+        raise ValueError
+    return ()
 
 
 def _convert_each(convert: Callable[[Any], Value], values: Iterable[object]) -> tuple[Value, ...]:
@@ -53,6 +60,12 @@ def _convert_number(value: float) -> float:
 
 def _convert_proof(proof: int | Line) -> int | Line:
     return Line(index(proof.source), index(proof.line)) if isinstance(proof, Line) else index(proof)
+
+
+def _convert_pid(pid: int | str) -> int:
+    if abs(int(pid)) > MAX_PID:
+        raise ValueError
+    return int(pid)
 
 
 def _convert_severity(severity: str) -> str:
@@ -73,10 +86,12 @@ FIELDS: tuple[tuple[tuple[str, ...], Callable[[Any], object], str], ...] = (
     (("confidence",), _convert_number, "a number"),
     (("severity",), _convert_severity, f"one of {', '.join(SEVERITIES)}"),
     (("evidence",), partial(_convert_each, _convert_proof), "a tuple of event ids or Line addresses"),
-    (("nodes", "resources", "spared", "caused_by"), partial(_convert_each, _require_text), "a tuple of strings"),
-    (("pid",), int, "an integer"),
-    (("other_pids",), partial(_convert_each, int), "a tuple of integers"),
+    (("nodes", "resources", "spared"), partial(_convert_each, _require_text), "a tuple of strings"),
+    (("pid",), _convert_pid, "a process id"),
+    (("other_pids",), partial(_convert_each, _convert_pid), "a tuple of process ids"),
     (("extra",), _convert_extra, "a mapping of names to values"),
+    (("names_end",), bool, "True or False"),
     (("link",), partial(_require, Link), "left to the engine"),
+    (("caused_by",), _require_unset, "left to the engine"),
 )
 """The fields that the engine does not overwrite, what converts each, and what a user is told if that fails."""

@@ -19,7 +19,8 @@ WRONG = {
     "resources": ["web", [1]],
     "severity": ["fatal", 2],
     "confidence": ["high"],
-    "pid": ["sshd"],
+    "pid": ["sshd", 2**70],
+    "caused_by": [("f99",)],
     "extra": ["seats", {1: "2"}],
 }
 
