@@ -7,7 +7,7 @@ from math import inf
 
 from pcmklog.model import Finding, Line
 from pcmklog.state.host.actions.activities import read_activities
-from pcmklog.state.nodes.away import find_last_run
+from pcmklog.state.nodes.run_index import find_last_run
 from pcmklog.state.nodes.switched_off import ROLES, SwitchOff, list_switch_offs
 from pcmklog.store import Store
 from pcmklog.words import clock

@@ -28,7 +28,7 @@ from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.tables import get_advice
 from pcmklog.state.disruptions import split_episodes
-from pcmklog.state.nodes.away import find_last_run
+from pcmklog.state.nodes.run_index import find_last_run
 from pcmklog.store import Query, Store
 from pcmklog.words import clock, times
 

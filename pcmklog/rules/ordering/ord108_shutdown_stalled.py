@@ -52,8 +52,7 @@ from pcmklog.rules.ordering._held_stops import (
 )
 from pcmklog.state.host.peers.peer_files import read_etc_files
 from pcmklog.state.nodes.absences import read_absences
-from pcmklog.state.nodes.away import find_last_run
-from pcmklog.state.nodes.run_index import has_pacemaker_started
+from pcmklog.state.nodes.run_index import find_last_run, has_pacemaker_started
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.state.sequences.daemon_run import MESSAGING
 from pcmklog.store import Query, Row, Store

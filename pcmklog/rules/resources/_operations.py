@@ -23,7 +23,7 @@ from pcmklog.state.resources.blocked import find_blockages
 from pcmklog.state.resources.failures import DECLARED, Failure, find_bare_output, find_failures
 from pcmklog.state.resources.mounts import can_be_busy
 from pcmklog.store import Store
-from pcmklog.words import NOBODY, clock, duration, listing, times
+from pcmklog.words import NOBODY, clock, duration, join_in_order, listing, times
 
 READS = (
     "resource.ok",
@@ -191,7 +191,7 @@ class Episode(NamedTuple):
                 f"the fence device {name}" if at and name in self.devices else name for at, name in enumerate(names)
             ]
         more = [f"{len(names) - NAMED} more"] if len(names) > NAMED + 1 else names[NAMED:]
-        what = listing([*names[:NAMED], *more])
+        what = join_in_order([*names[:NAMED], *more])
         tasks = list(dict.fromkeys(f.task for f in self.failures))
         place = PLACES.get(tasks[0], "on")
         if all(f.timed_out for f in self.failures):
@@ -271,13 +271,14 @@ def choose_advice(reasons: Sequence[str], tasks: Sequence[str], *, fences: bool,
 
 
 def advise_on_denial(store: Store, finding: Finding) -> Finding:
-    """Return a failure with the advice for SELinux, if a paste has a denial that its result can come from."""
+    """Return a failure with title and advice for SELinux, if a paste has a denial that its result can come from."""
     if not (finding.quote.lower().startswith(LIKE_DENIED) and is_excerpt(store)):
         return finding
     for record in read_short_input(store):
         if (denial := DENIAL.search(record.text)) and record.node in (None, NOBODY, finding.node):
             extra = {**finding.extra, "denied program": denial["program"]}
-            return replace(finding, advice=get_shared_advice("denied"), extra=extra)
+            title = f"{finding.lead.removesuffix('.')}, perhaps because SELinux denied {denial['program']} an access."
+            return replace(finding, title=title, lead=title, advice=get_shared_advice("denied"), extra=extra)
     return finding
 
 

@@ -10,7 +10,7 @@ from typing import Literal, NamedTuple
 from pcmklog.model import GRAVE, Finding
 from pcmklog.state.divergence.exits import ROUNDING_S, UNITS
 from pcmklog.state.host.boots.shutdowns import find_host_shutdown
-from pcmklog.state.nodes.away import find_last_run
+from pcmklog.state.nodes.run_index import find_last_run
 from pcmklog.state.nodes.units import name_service
 from pcmklog.state.sequences.daemon_run import MCP
 from pcmklog.state.sequences.lookup import list_sequences

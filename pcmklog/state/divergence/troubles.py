@@ -20,7 +20,7 @@ from pcmklog.state.host.logs.lines import LogLine, read_lines
 from pcmklog.state.sequences.daemon_run import read_runs
 from pcmklog.state.sequences.lookup import SequenceRow, has_faults, list_sequences
 from pcmklog.store import Store, once
-from pcmklog.words import listing
+from pcmklog.words import join_in_order
 
 BEFORE_S, AFTER_S = 2.0, 3.0  # systemd complains of a unit when it loads it; a finding may date from the start
 LAG_S = 5.0  # rsyslog dates the lines from before its own start by that start
@@ -88,7 +88,7 @@ def list_job_troubles(store: Store, node: str, at: float) -> Iterator[Trouble]:
     boots = list_boot_spans(store, node, at - ROUNDING_S, at + LONGEST_S)
     boot = next((boot for boot in boots if boot.is_exact and boot.began <= at), None)
     if cycle := find_cycle(store, node, boot.began if boot else at - LAG_S, at + AFTER_S):
-        yield Trouble(cycle[1], "pacemakerd", values={"cycle": listing(cycle[0])})
+        yield Trouble(cycle[1], "pacemakerd", values={"cycle": join_in_order(cycle[0])})
     elif boot and (late := find_late_unit(store, node, boot)):
         yield Trouble(late[1], "pacemakerd", values={"late": late[0]})
 
@@ -102,7 +102,7 @@ def list_dbus_troubles(store: Store, node: str, since: float, troubles: Sequence
 
 def _describe_blocker(blocker: Blocker) -> dict[str, str]:
     """Return the values for the placeholders of a reading."""
-    through = f" (through {listing(blocker.through)})" if blocker.through else ""
+    through = f" (through {join_in_order(blocker.through)})" if blocker.through else ""
     values = {"needed": blocker.unit, "through": through, "how": blocker.how}
     return values | ({"is_named": "yes"} if UNIT_NAME.fullmatch(blocker.unit) else {})
 
