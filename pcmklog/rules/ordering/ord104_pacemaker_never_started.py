@@ -153,12 +153,15 @@ def _add_omission(store: Store, finding: Finding) -> Finding:
     node, at = finding.node or "", finding.at or inf
     boots = list_boot_spans(store, node, at - QUIET) if finding.variant in ("both-skipped", "skipped-at-boot") else ()
     boot = next((boot for boot in boots if boot.is_exact and boot.began <= at), None)
-    units = list_new_units(store, node, boot) if boot else ()
-    return (
-        replace(finding, title=f"{finding.title} New in this boot: {listing(units)}.")
-        if 0 < len(units) <= MANY
-        else finding
-    )
+    if boot is None:
+        return finding
+    since = max((own.ended for own in list_boot_spans(store, node, until=boot.began) if own.is_exact), default=inf)
+    effects = (effect for effect in read_effects(store) if (effect.node, effect.kind) == (node, ENABLED))
+    if enabled := listing(effect.target for effect in effects if since < effect.ts < at):
+        return replace(finding, title=f"{finding.title} Between these boots, a command enabled {enabled}.")
+    if 0 < len(units := list_new_units(store, node, boot)) <= MANY:
+        return replace(finding, title=f"{finding.title} New in this boot: {listing(units)}.")
+    return finding
 
 
 def _add_wait(finding: Finding, lead: str, awaited: Sequence[UnitChange]) -> Finding:
@@ -215,13 +218,9 @@ def _find_better_boot(store: Store, run: Row) -> BootSpan | None:
     return None if any(change.name.lower().startswith("pacemaker") for change in changes) else before
 
 
-def _describe_boot(store: Store, run: Row, before: BootSpan) -> str:
-    """Return that a boot left Pacemaker out, with the units that were new in it."""
-    own = (effect for effect in read_effects(store) if (effect.node, effect.kind) == (run.node, ENABLED))
-    units = listing(effect.target for effect in own if before.ended < effect.ts < run.began)
+def _describe_boot(run: Row) -> str:
     later = f"; it was started {duration(run.pacemaker - run.up)} later" if run.pacemaker else ""
-    title = f"Pacemaker was not started on {run.node} by the boot at {clock(run.up)}, unlike the boot before{later}."
-    return f"{title} Between these boots, a command enabled {units}." if units else title
+    return f"Pacemaker was not started on {run.node} by the boot at {clock(run.up)}, unlike the boot before{later}."
 
 
 def _ran(store: Store, node: str, begun: float, until: float) -> Iterator[str]:
@@ -256,8 +255,8 @@ def _finding(store: Store, run: Row, until: float, meanwhile: str) -> Finding:
     mask = find_standing_mask(store, run.node)
     is_masked = mask is not None and mask.target == "pacemaker" and mask.ts < run.up
     variant = "unit-masked" if is_masked else "" if _may_be_disabled(store, run) else "by-hand"
-    if not is_masked and (before := _find_better_boot(store, run)):
-        title, variant = _describe_boot(store, run, before), "skipped-at-boot"
+    if not is_masked and _find_better_boot(store, run):
+        title, variant = _describe_boot(run), "skipped-at-boot"
     elif open_end and not variant and _is_first_boot(store, run):
         variant = "skipped-at-boot"
     finding = Finding(
