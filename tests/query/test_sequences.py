@@ -94,6 +94,14 @@ def test_a_command_asks_only_the_nodes_that_it_names(words, nodes):
     assert [node for node in "ab" if is_aimed_at(Command(0, "a", "", words, None), node)] == [*nodes]
 
 
+@pytest.mark.parametrize(("last", "missing"), [("shutdown", ["startup"]), ("startup", [])])
+def test_a_start_that_no_daemon_logged_is_listed_as_missing(last, missing):
+    sequence = {"node": "a", "kind": last, "began": "2026-03-01T10:00:00.000Z"}
+    finding = {"id": "f1", "code": "ORD113", "node": "a", "at": "2026-03-01T10:05:00.000Z"}
+    entries = list_sequence_entries([], {"sequences": [sequence], "findings": [finding]})
+    assert [entry["kind"] for entry in entries] == missing
+
+
 def test_a_crash_and_its_fencing_are_one_missing_shutdown():
     (entry,) = list_sequence_entries([], sample_report(SAMPLES / "bundles" / "corosync3-killed-and-fenced.tar.gz"))
     assert (entry["node"], entry["kind"], entry["outcome"]) == ("pcmk-3", "shutdown", "missing")
