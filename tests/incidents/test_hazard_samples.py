@@ -4,7 +4,8 @@ import re
 
 import pytest
 
-from tests.support.paths import RULE_SAMPLES
+from tests.support.failed_daemons import summarise
+from tests.support.paths import RULE_SAMPLES, unpack_sample
 from tests.support.reports import sample_report
 
 pytestmark = pytest.mark.slow
@@ -81,3 +82,10 @@ def test_the_conditions_of_a_runbook_are_read_from_the_bundle(name, in_order, ab
     plans, _ = read_advice(name)
     assert re.search(in_order, plans, re.DOTALL)
     assert absent not in plans
+
+
+def test_a_like_rule_on_another_node_is_named_before_the_start(tmp_path):
+    unpack_sample(RULE_SAMPLES.parent / "hazards/rule-on-two-nodes.tar.xz", tmp_path)
+    (log,) = tmp_path.rglob("elm/var/log/auth.log")
+    log.write_text(log.read_text().replace("-j DROP", "-p udp -j DROP"))
+    assert re.search("iptables -D.*was added on ash.*Power on fir", summarise(tmp_path))

@@ -20,7 +20,7 @@ from pcmklog.state.host.changes.gather import read_sessions
 from pcmklog.state.host.commands.effects import list_commands, list_undoing_kinds
 from pcmklog.state.host.commands.kinds import is_command_of_kind
 from pcmklog.state.host.commands.logged import changes_cluster
-from pcmklog.state.host.filters.rules import Edit
+from pcmklog.state.host.filters.rules import Edit, list_dropped
 from pcmklog.state.nodes.absences import read_absences
 from pcmklog.store import Store, once
 
@@ -84,6 +84,12 @@ class ChangeHistory:
         near = self.undated if is_undated else self.list_between(change.ts - TWIN_S, change.ts + TWIN_S)
         alike = (one for one in near if one.node != change.node and one.is_like(change))
         return [one for one in alike if not is_undated or self.is_among_last(one)]
+
+    def list_like_filters(self, change: Change) -> list[Change]:
+        """Return the firewall changes still in force that repeat one, or drop the same address or port."""
+        dropped, filters = list_dropped(change.edits), (other for other in self.dated if other.kind == "filtered")
+        alike = (other for other in filters if other.call == change.call or dropped & list_dropped(other.edits))
+        return [other for other in alike if self.find_end(other).at == inf]
 
     def has_session(self, node: str | None, since: float, until: float) -> bool:
         """Return whether something may have been typed on a node that no log has with its time."""

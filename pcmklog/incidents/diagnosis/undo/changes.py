@@ -155,13 +155,14 @@ def _undo_network(
     if len({one.call for one in standing}) == 1:
         undo = invert_network_change(standing[0], entry)
         history = read_change_history(store)  # a rule that stays on one node would leave the links half open
-        twins = (twin for twin in history.dated if twin.kind == "filtered" and twin.call == standing[0].call)
-        standing += [twin for twin in twins if history.find_end(twin).at == inf]
+        alike = history.list_like_filters(standing[0])
+        standing += [twin for twin in alike if twin.call == standing[0].call]
+        values = values | {"others": listing(sorted({twin.node or "" for twin in alike if twin not in standing}))}
         place = listing(sorted({one.node or "" for one in standing}))
         if is_exact(undo, values | {"place": place}):
-            return replace(
-                make_undo(undo, about, values | {"place": place}), look=get_entry(standing[0].kind).get("look", "")
-            )
+            remedy = make_undo(undo, about, values | {"place": place})
+            step = f"{remedy.step}\n{get_step('like-filter')}" if values["others"] else remedy.step
+            return replace(remedy, step=step, look=get_entry(standing[0].kind).get("look", ""))
     return make_remedy(entry, about, values)
 
 

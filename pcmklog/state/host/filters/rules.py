@@ -231,3 +231,9 @@ def is_in_network(address: str, network: str) -> bool:
         return ip_address(address) in ip_network(network, strict=False)
     except ValueError:
         return False
+
+
+def list_dropped(edits: Iterable[Edit]) -> set[tuple[Span, ...]]:
+    """Return the addresses and ports against which edits add a rule."""
+    rules = (edit.rule for edit in edits if edit.action in ADDITIONS and edit.rule.verdict == DROP)
+    return {match.spans for rule in rules for match in rule.matches if match.spans and not match.is_negated}
