@@ -38,6 +38,7 @@ QUOTES = (
 )  # fmt: skip
 QUOTED = re.compile(b"|".join(rb"(?<!\w)%s([^\n]{%d,400}?)%s(?!\w)" % (begin, SHORTEST, end) for begin, end in QUOTES))
 COLON = re.compile(rb"[\w\x80-\xff)]: +|\xef\xbc\x9a *")
+CATCH_ALL = re.compile(r"[\w' ]{0,10}<what>")  # a template such as "Failed to <what>" fits the errors of any program
 MAX_COLONS = 5
 MOST_LINES = 5  # one in so many is a statement where a program is shown
 FARTHEST = 40  # bytes of marks before a time
@@ -210,7 +211,7 @@ def _split_time(line: bytes) -> tuple[Time | None, bytes]:
 
 def _guess_program(template: Template | None, text: bytes) -> bytes:
     """Return who logs a message: a cluster daemon, or systemd and the kernel where they speak of one."""
-    if template is None:
+    if template is None or CATCH_ALL.fullmatch(template.text):
         return b""
     spoken_of = OF_CLUSTER.search(text) or template.kind.startswith(UNSIGNED)
     fits = (name for name in template.emitter if spoken_of or daemons.get_family(name) not in SYSTEM_FAMILIES)

@@ -85,6 +85,7 @@ def test_a_message_in_a_sentence_is_read(text, program, message):
         'He asked "what does fencing mean here?" and I had no answer.',
         "It was logged as\nsshd.service: Failed with result 'exit-code'.",
         "Failed with result 'exit-code'.",
+        "260304 10:00:01 [ERROR] Can't start server: Bind on TCP/IP port: Address already in use",
         "The manual says 'not running' where a resource is stopped.",
         "A node whose state is unknown will be fenced, and a resource that failed is recovered elsewhere.",
         'if (lost) {\n    crm_err("Quorum lost");\n    return FALSE;\n}\n',
