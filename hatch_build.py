@@ -1,4 +1,4 @@
-"""Adds the manual page to the wheel; `pcmklog man` makes it from the help of the commands."""
+"""Adds to the wheel what is generated: the manual page, and the precompiled tables and templates."""
 
 from __future__ import annotations
 
@@ -11,20 +11,24 @@ from typing import Any
 
 from hatchling.builders.hooks.plugin.interface import BuildHookInterface
 
-COMMAND = [sys.executable, "-m", "pcmklog", "man"]
 
-
-class ManualPage(BuildHookInterface):
+class GeneratedFiles(BuildHookInterface):
     """The hook that hatchling looks for in this file."""
 
-    def initialize(self, _version: str, build_data: dict[str, Any]) -> None:
+    def initialize(self, version: str, build_data: dict[str, Any]) -> None:
         self._folder = tempfile.TemporaryDirectory()
         page = Path(self._folder.name, "pcmklog.1")
-        path = os.pathsep.join([self.root, *sys.path])  # what the build has installed is only there
-        environment = os.environ | {"PYTHONPATH": path, "PCMKLOG_CONFIG": os.devnull}
-        with page.open("wb") as source:
-            subprocess.run(COMMAND, stdout=source, env=environment, check=True)  # noqa: S603
+        page.write_bytes(self._run_module("pcmklog", "man"))
         build_data["shared_data"][str(page)] = "share/man/man1/pcmklog.1"
+        if version != "editable":
+            precompiled = Path(self._folder.name, "precompiled.marshal")
+            self._run_module("tools.precompile", str(precompiled))
+            build_data["force_include"][str(precompiled)] = f"pcmklog/{precompiled.name}"
 
     def finalize(self, _version: str, _build_data: dict[str, Any], _artifact: str) -> None:
         self._folder.cleanup()
+
+    def _run_module(self, *arguments: str) -> bytes:
+        path = os.pathsep.join([self.root, *sys.path])  # what the build has installed is only there
+        environment = os.environ | {"PYTHONPATH": path, "PCMKLOG_CONFIG": os.devnull}
+        return subprocess.check_output([sys.executable, "-m", *arguments], env=environment, cwd=self.root)  # noqa: S603

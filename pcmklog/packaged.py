@@ -1,7 +1,8 @@
 """Load the TOML tables of the package through a cache on disk.
 
-Parsing them takes a fifth of a small analysis.  The parsed values are cached until the file changes: beside the
-bytecode, or in the user's cache folder where none is written.
+Parsing them takes a fifth of a small analysis.  A wheel brings the parsed values along (`tools/precompile.py`).  Those
+of other or edited files are cached until the file changes: beside the bytecode, or in the user's cache folder where
+none is written.
 
 A cache file is `marshal` of `(key, values)`, followed by the CRC-32 of that.  A damaged one is made anew.
 """
@@ -12,8 +13,9 @@ import marshal
 import os
 import sys
 from collections.abc import Callable, Iterator, Sequence
-from contextlib import suppress
+from contextlib import contextmanager, suppress
 from functools import lru_cache
+from hashlib import sha256
 from importlib.resources import files
 from importlib.resources.abc import Traversable
 from importlib.util import cache_from_source
@@ -23,44 +25,90 @@ from typing import Any
 from zlib import crc32
 
 CHECKSUM_BYTES = 4
+PRECOMPILED = "precompiled.marshal"
+PORTABLE_MARSHAL = 4
+"""The version of the format that each Python since 3.4 reads; a wheel may be built with a newer one than runs it."""
 USER_TOML, USER_ENCODING = "*.[tT][oO][mM][lL]", "utf-8-sig"
 """The names and the encoding of users' files: Windows tools write capitals and a byte order mark."""
 filled_caches: list[Path] = []
 """The caches whose values this process had to build."""
+_recordings: list[dict[str, Any]] = []
 _find_folder = lru_cache(None)(files)
 
 
 def table(package: str, name: str) -> dict[str, Any]:
     """Return the content of the TOML file `name` of a package."""
-    file = _find_folder(package).joinpath(name)
-    if not isinstance(file, Path):  # in a zip
-        return _parse_toml(file)
-    stat = file.stat()
-    cache = Path(cache_from_source(str(file))).with_suffix(".table")
-    found: dict[str, Any] = load_cached(cache, (stat.st_mtime_ns, stat.st_size), lambda: _parse_toml(file))
+    return read_table(_find_folder(package).joinpath(name))
+
+
+def read_table(file: Traversable) -> dict[str, Any]:
+    """Return the content of a TOML file of the package."""
+    found: dict[str, Any] = derive_cached([file], ".table", lambda: _parse_toml(file))
     return found
 
 
 def read_folder(package: str, name: str) -> dict[str, dict[str, Any]]:
     """Return the content of the TOML files in the subfolders of a package's folder, by their names; with one cache."""
     folder = _find_folder(package).joinpath(name)
-    found = [file for own in folder.iterdir() if own.is_dir() for file in own.iterdir() if file.name.endswith(".toml")]
-
-    def parse_all() -> dict[str, dict[str, Any]]:
-        return {file.name: _parse_toml(file) for file in found}
-
-    if not isinstance(folder, Path):  # in a zip
-        return parse_all()
-    key = sorted((file.name, (stat := os.stat(str(file))).st_mtime_ns, stat.st_size) for file in found)  # noqa: PTH116
-    cache = Path(cache_from_source(f"{folder}.py")).with_suffix(".table")
-    tables: dict[str, dict[str, Any]] = load_cached(cache, key, parse_all)
+    listed = (file for own in folder.iterdir() if own.is_dir() for file in own.iterdir())
+    found = sorted((file for file in listed if file.name.endswith(".toml")), key=lambda file: file.name)
+    tables: dict[str, dict[str, Any]] = derive_cached(
+        found, ".tables", lambda: {file.name: _parse_toml(file) for file in found}
+    )
     return tables
 
 
 def derive_cached(sources: Sequence[Traversable], suffix: str, build: Callable[[], Any]) -> Any:
     """Return what is built from files of the package, cached until one changes; the first one names the cache."""
+    if (values := _derive_precompiled(sources, suffix, build)) is not None:
+        return values
     key = [(file.name, *_fingerprint_file(file)) for file in sources]
     return load_cached(Path(cache_from_source(str(sources[0]))).with_suffix(suffix), key, build)
+
+
+def _derive_precompiled(sources: Sequence[Traversable], suffix: str, build: Callable[[], Any]) -> Any:
+    """Return what the wheel has for these files as they are now, or None; while one is built, record it."""
+    if not (_recordings or _load_precompiled()):
+        return None
+    name = name_precompiled(suffix.encode(), *(part for file in sources for part in _identify_file(file)))
+    if _recordings:
+        return _recordings[-1].setdefault(name, build())
+    return read_precompiled(name)
+
+
+def _identify_file(file: Traversable) -> tuple[bytes, bytes]:
+    return file.name.encode(), file.read_bytes()
+
+
+def name_precompiled(*parts: bytes) -> str:
+    """Return the name of a precompiled value, from all that it depends on; installing changes the times of files."""
+    return sha256(b"\0".join(parts)).hexdigest()
+
+
+def read_precompiled(name: str) -> Any:
+    """Return a value that came with the wheel; None if there is none."""
+    content = _load_precompiled().get(name)
+    return None if content is None else marshal.loads(content)  # noqa: S302 - a file of the package
+
+
+@lru_cache(1)
+def _load_precompiled() -> dict[str, bytes]:
+    with suppress(OSError, EOFError, ValueError, TypeError):
+        return dict(_decode(Path(__file__).with_name(PRECOMPILED).read_bytes()))
+    return {}
+
+
+@contextmanager
+def record_precompiled(file: Path) -> Iterator[dict[str, Any]]:
+    """Write to a file all that `derive_cached` builds within the block, and what is added to the yielded values."""
+    _recordings.append(values := {})
+    try:
+        yield values
+    finally:
+        _recordings.pop()
+    each = {name: marshal.dumps(value, PORTABLE_MARSHAL) for name, value in sorted(values.items())}
+    content = marshal.dumps(each, PORTABLE_MARSHAL)
+    file.write_bytes(content + _checksum(content))
 
 
 def _fingerprint_file(file: Traversable) -> tuple[int, int]:

@@ -3,6 +3,7 @@
 import os
 import re
 import shutil
+import subprocess
 import sys
 
 import pytest
@@ -12,6 +13,7 @@ from tests.support.paths import ROOT
 
 pytestmark = pytest.mark.slow
 
+NO_CACHES = shutil.ignore_patterns("__pycache__")
 LINE = "zebra7| Nov  2 10:15:0{} okapi9 corosync[5]:   [TOTEM ] A processor failed, forming new configuration.\n"
 SECRET = "zebra7| Nov  2 10:15:09 okapi9 sudo[7]: COMMAND=/usr/sbin/pcs stonith update st passwd=Tapir+4711x\n"  # noqa: S105
 
@@ -70,7 +72,7 @@ def test_a_cache_file_with_any_flipped_bit_is_made_anew(tmp_path, home):
 
 
 def test_a_second_command_says_the_same_and_no_word_of_the_bundle_is_kept(tmp_path, home, run):
-    shutil.copytree(ROOT / "pcmklog", tmp_path / "pcmklog", ignore=shutil.ignore_patterns("__pycache__"))
+    shutil.copytree(ROOT / "pcmklog", tmp_path / "pcmklog", ignore=NO_CACHES)
     (tmp_path / "log").write_text("".join(map(LINE.format, range(5))) + SECRET)
     how = {"cwd": tmp_path, "env": os.environ | {"PYTHONDONTWRITEBYTECODE": "1"}}
     first, second = (run("analyze", "log", "--redact", "--format", "json", "-o", "-", **how) for _ in range(2))
@@ -81,7 +83,7 @@ def test_a_second_command_says_the_same_and_no_word_of_the_bundle_is_kept(tmp_pa
 
 
 def test_damaged_caches_change_nothing_in_the_page(tmp_path, home, run):
-    shutil.copytree(ROOT / "pcmklog", tmp_path / "pcmklog", ignore=shutil.ignore_patterns("__pycache__"))
+    shutil.copytree(ROOT / "pcmklog", tmp_path / "pcmklog", ignore=NO_CACHES)
     (temporary := tmp_path / "tmp").mkdir()
     variables = {"PYTHONDONTWRITEBYTECODE": "1", "TMPDIR": str(temporary)}
     how = {"cwd": tmp_path, "env": os.environ | variables}
@@ -94,3 +96,41 @@ def test_damaged_caches_change_nothing_in_the_page(tmp_path, home, run):
     second = run(*arguments, **how)
     assert "<section" in first.stdout
     assert (second.stdout, second.stderr) == (first.stdout, "")
+
+
+@pytest.fixture(scope="module")
+def installed(tmp_path_factory):
+    """The package as a wheel has it; like a build, the precompiling lacks the large libraries."""
+    folder = tmp_path_factory.mktemp("installed")
+    shutil.copytree(ROOT / "pcmklog", folder / "pcmklog", copy_function=shutil.copy, ignore=NO_CACHES)
+    lacking = "import runpy, sys; sys.modules |= dict.fromkeys(['duckdb', 'numpy', 'zstandard', 'hyperscan']); "
+    script = f"{lacking}runpy.run_module('tools.precompile', run_name='__main__')"
+    subprocess.run([sys.executable, "-c", script, folder / "pcmklog" / packaged.PRECOMPILED], cwd=ROOT, check=True)
+    return folder
+
+
+def test_the_first_run_of_a_wheel_parses_and_compiles_nothing(installed, home, run):
+    arguments = ("analyze", ROOT / "sample_logs/rules/FEN601/bad", "--format", "html", "-o", "-")
+    first = run(*arguments, cwd=installed, env=os.environ | {"PYTHONDONTWRITEBYTECODE": "1"})
+    assert [*home.glob("*")] == []
+    assert "<section" in first.stdout
+    assert first.stdout == run(*arguments).stdout
+
+
+def test_an_edited_table_or_a_damaged_file_of_a_wheel_is_not_taken_from_it(installed, home):
+    def read_table():
+        script = "from pcmklog import packaged; print(packaged.table('pcmklog.rules.engine', 'causes.toml'))"
+        return subprocess.check_output([sys.executable, "-B", "-c", script], cwd=installed, text=True)
+
+    table, precompiled = installed / "pcmklog/rules/engine/causes.toml", installed / "pcmklog" / packaged.PRECOMPILED
+    before, intact = read_table(), {file: file.read_bytes() for file in (table, precompiled)}
+    try:
+        table.write_bytes(b"edited = true\n" + intact[table])
+        assert "edited" in read_table()
+        table.write_bytes(intact[table])
+        precompiled.write_bytes(intact[precompiled].replace(b"RSC802", b"RSC902"))
+        assert read_table() == before
+        assert [file.suffix for file in home.iterdir()] == [".table"]
+    finally:
+        for file, content in intact.items():
+            file.write_bytes(content)

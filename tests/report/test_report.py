@@ -14,6 +14,7 @@ import pytest
 from pcmklog import report as reports
 from pcmklog.report import facts, json_view, node_states, order, wording
 from pcmklog.report.html import page as html
+from pcmklog.report.html.environment import make_anchor
 from pcmklog.report.markdown import ticket
 from pcmklog.report.picture import timeline
 from pcmklog.report.text import summary
@@ -82,8 +83,8 @@ def test_page_asks_for_nothing_from_elsewhere(make: Callable[[], Report]) -> Non
 
 
 def test_key_of_a_finding_is_its_address() -> None:
-    assert html.make_anchor({"id": "f1", "key": "ORD101-a96e2c11"}) == "ORD101-a96e2c11"
-    assert html.make_anchor({"id": "f1<", "key": None}) == "finding-f1_3c_"
+    assert make_anchor({"id": "f1", "key": "ORD101-a96e2c11"}) == "ORD101-a96e2c11"
+    assert make_anchor({"id": "f1<", "key": None}) == "finding-f1_3c_"
 
 
 @pytest.mark.slow

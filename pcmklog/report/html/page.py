@@ -9,12 +9,11 @@ from __future__ import annotations
 
 import base64
 import hashlib
-import re
 from collections.abc import Callable, Hashable
 from functools import cache, partial
 from typing import Any, NamedTuple, TypeVar, cast
 
-from jinja2 import Environment, PackageLoader, StrictUndefined
+from jinja2 import Environment
 from markupsafe import Markup
 
 from pcmklog.report import (
@@ -33,20 +32,15 @@ from pcmklog.report.excerpts import EVIDENCE, Excerpt, estimate_html_bytes, list
 from pcmklog.report.facts import Report, Row
 from pcmklog.report.html import chapters, durations, embedded_lines, node_cards, settings, span
 from pcmklog.report.html.added_rows import list_marked_events
+from pcmklog.report.html.environment import make_environment
 from pcmklog.report.html.layout import BAR, lay_out_picture
 from pcmklog.report.html.moments import list_intervals
 from pcmklog.report.html.notes_form import build_notes_form
 from pcmklog.report.html.prose import (
-    format_command,
-    format_file_name,
-    format_inline_code,
     format_line_link,
-    format_path,
-    format_prose,
     format_time,
 )
 from pcmklog.report.html.scripts import link_modules, read_asset
-from pcmklog.report.html.template_cache import TemplateCache
 from pcmklog.report.order import CausalChain
 from pcmklog.report.picture import drawing, svg, timeline
 from pcmklog.report.picture.sources import BarSources, list_bar_sources
@@ -234,17 +228,8 @@ def build_security_policy(scripts: list[str]) -> str:
 
 @cache
 def make_jinja_environment() -> Environment:
-    """Return the Jinja environment, which autoescapes, rejects undefined names and escapes invisible characters."""
-    env = Environment(
-        loader=PackageLoader("pcmklog.report.html", "templates"),
-        bytecode_cache=TemplateCache(),
-        autoescape=True,
-        undefined=StrictUndefined,
-        finalize=_printed,
-        trim_blocks=True,
-        lstrip_blocks=True,
-        keep_trailing_newline=True,
-    )
+    """Return the Jinja environment with the modules and functions that the templates call."""
+    env = make_environment()
     env.globals |= {module.__name__.rpartition(".")[2]: module for module in WORDS}
     env.globals |= {
         "EVIDENCE": EVIDENCE,
@@ -260,31 +245,7 @@ def make_jinja_environment() -> Environment:
         "PLACES": PLACES,
         "SENTENCE": SENTENCE,
     }
-    env.filters |= {
-        "anchor": make_anchor,
-        "coded": format_inline_code,
-        "command": format_command,
-        "file": format_file_name,
-        "path": format_path,
-        "prose": format_prose,
-    }
-    env.filters |= {"stamp": wording.format_timestamp, "duration": wording.format_exact_duration}
     return env
-
-
-def make_anchor(finding: Row) -> str:
-    """Return a URL-safe HTML id for a finding, from its stable key or else from its id."""
-    key = finding.get("key") or f"finding-{finding.get('id')}"
-    return re.sub(r"[^A-Za-z0-9-]", lambda char: f"_{ord(char[0]):x}_", str(key))
-
-
-def _printed(value: Any) -> Any:
-    """Print None as the dash of tables, and text without what hides in it."""
-    if type(value) is str:
-        return value if value.isascii() and value.isprintable() else wording.escape_controls(value)
-    if value is None:
-        return wording.UNKNOWN
-    return value if isinstance(value, Markup) or not isinstance(value, str) else wording.escape_controls(value)
 
 
 def _shown(told: list[CausalChain], limits: PageLimits) -> list[CausalChain]:

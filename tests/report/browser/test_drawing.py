@@ -11,6 +11,7 @@ from typing import Any
 import pytest
 
 from pcmklog.report.html import page as html
+from pcmklog.report.html.environment import make_anchor
 from tests.support.browser import Browser
 from tests.support.paths import ROOT
 from tests.support.report_large import vast
@@ -247,5 +248,5 @@ def test_browser_goes_to_the_finding_of_a_mark(browser: Browser) -> None:
     )
     dom, console = browser.load(page.replace("</body>", driver + "</body>"))
     assert console == ""
-    assert f'data-active="{html.make_anchor({"id": "f4"})}"' in dom
+    assert f'data-active="{make_anchor({"id": "f4"})}"' in dom
     assert 'data-seen="true"' in dom
