@@ -11,7 +11,7 @@ from pcmklog.model import GRAVE, Finding
 from pcmklog.state.divergence.exits import ROUNDING_S, UNITS
 from pcmklog.state.host.boots.shutdowns import find_host_shutdown
 from pcmklog.state.nodes.run_index import find_last_run
-from pcmklog.state.nodes.units import name_service
+from pcmklog.state.nodes.units import list_service_events
 from pcmklog.state.sequences.daemon_run import MCP
 from pcmklog.state.sequences.lookup import list_sequences
 from pcmklog.store import Store, once
@@ -42,8 +42,8 @@ def _list_signs(store: Store) -> Iterator[tuple[str, Attempt]]:
     for row in list_sequences(store):
         if row.kind == "startup":  # a shutdown may be what a failed start ends in
             yield row.node, Attempt(row.began, row.kind)
-    for event in store.events("unit.starting", "unit.started", "unit.start_failed", "unit.stopping"):
-        if event.node and event.ts is not None and name_service(event):
+    for event in list_service_events(store, "unit.starting", "unit.started", "unit.start_failed", "unit.stopping"):
+        if event.node and event.ts is not None:
             yield event.node, Attempt(event.ts, "shutdown" if event.kind == "unit.stopping" else "startup")
 
 

@@ -15,7 +15,15 @@ from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Event
 from pcmklog.state.config.config_files import ConfigFile
 from pcmklog.state.host.boots.units import UnitChange, read_unit_changes
-from pcmklog.state.nodes.units import FAILURE_KINDS, STARTUP_S, UnitFailure, identify_unit, is_severe, name_service
+from pcmklog.state.nodes.units import (
+    FAILURE_KINDS,
+    STARTUP_S,
+    UnitFailure,
+    identify_unit,
+    is_severe,
+    list_service_events,
+    name_service,
+)
 from pcmklog.state.sequences.daemon_run import MESSAGING, DaemonRunRow, read_runs
 from pcmklog.store import Row, Store, once
 
@@ -107,7 +115,7 @@ def _list_failed_starts(store: Store) -> list[FailedStart]:
             elif run.how == "failed":
                 found.append(FailedStart(run.node, "Corosync", run.ended, run.ended_event))
     last_up: dict[tuple[str | None, str | None], float] = {}
-    events = store.events("unit.starting", "unit.started", "unit.dependency_failed", *FAILURE_KINDS)
+    events = list_service_events(store, "unit.starting", "unit.started", "unit.dependency_failed", *FAILURE_KINDS)
     for event in sorted(events, key=lambda one: one.ts or 0.0):
         if event.node is None or event.ts is None or (name := name_service(event)) is None:
             continue

@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
+import re
 from dataclasses import dataclass, field
 
 from pcmklog.database.near import TimeIndex, index_by_time
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Event
 from pcmklog.parsers.result_codes import find_code
-from pcmklog.store import Store
+from pcmklog.store import Store, once
 from pcmklog.words import clock
 
 UNIT_NAMES = {
@@ -92,7 +93,7 @@ def find_unit_failures(store: Store) -> list[UnitFailure]:
         known[-1].events.append(event)
     if not found:
         return []
-    starts = [event for event in store.events("unit.starting", "unit.started") if name_service(event)]
+    starts = list_service_events(store, "unit.starting", "unit.started")
     every = [failure for known in found.values() for failure in known]
     database = TimeIndex(store.events("pmxcfs.database_failed"))
     for failure in every:
@@ -100,6 +101,19 @@ def find_unit_failures(store: Store) -> list[UnitFailure]:
         if failure.events[0].kind == "pmxcfs.failed" and failure.at is not None:
             failure.events[:0] = database.between([failure.node], failure.at - 1, failure.at)[:1]
     return [failure for failure in every if not _is_explained(store, failure)]
+
+
+def list_service_events(store: Store, *kinds: str) -> list[Event]:
+    """Return the events of some kinds that are about a cluster service, in order of time."""
+    return [event for event in _read_service_events(store) if event.kind in kinds]
+
+
+@once
+def _read_service_events(store: Store) -> list[Event]:
+    """SQL leaves out the other units: the timers of a month start tens of thousands."""
+    names = "|".join(re.escape(name[:MIN_PREFIX_LENGTH]) for name in UNIT_NAMES)
+    condition = "kind in ('pmxcfs.failed', 'stack.unsupported') or kind like 'unit.%' and regexp_matches(fields, ?)"
+    return [event for event in store.events_where(condition, names) if name_service(event)]
 
 
 def name_service(event: Event) -> str | None:
