@@ -59,8 +59,9 @@ class PageData:
         store, evidence = self._done.store, None if self._application_lines else _list_cited(report)
         with shown_in(store.zone):
             cited = evidence or _list_cited({"findings": report["findings"], "incidents": []})
-            raw, masked_lines = self._prepared.get("lines") or self._collect_lines(cited)
+            # The events first: their queries need memory that the lines would still hold.
             masked_events, transitions = self._prepared.get("events") or self._collect_events()
+            raw, masked_lines = self._prepared.get("lines") or self._collect_lines(cited)
             data: Section = {"origins": map_origins(store, report["findings"]), "transitions": transitions}
             data |= pane.collect_incident_keys(self._done, report | data, reports, application_lines=evidence is None)
             documents, cited_rows = pane.collect_documents(self._done, report | data, raw, self._clean, evidence)

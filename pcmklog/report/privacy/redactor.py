@@ -112,10 +112,10 @@ class Redactor:
         """Return the values with a secret in flat rows, such as those of the files; None if each row needs a look."""
         if self._redaction or not TELLING_KEYS.isdisjoint(chain.from_iterable(rows)):
             return None
-        values = [*chain.from_iterable(map(dict.values, rows))]
-        if not {*map(type, values)} <= NO_TEXT | {str}:
+        if not {*map(type, chain.from_iterable(map(dict.values, rows)))} <= NO_TEXT | {str}:
             return None
-        return self._masker.find_changed([value for value in {*values} if isinstance(value, str)])
+        values = {*chain.from_iterable(map(dict.values, rows))}
+        return self._masker.find_changed([value for value in values if isinstance(value, str)])
 
     def _keys(self, told: dict[Any, Any]) -> dict[Any, Any]:
         """The same under other keys where these are names of nodes, and not those of the report itself."""
