@@ -20,7 +20,8 @@ from pcmklog.query.options import Options, warn_of_unknown_options
 from pcmklog.report.data.types import Report
 
 if TYPE_CHECKING:
-    from pcmklog.query.evidence.select import EvidenceLists
+    from pcmklog.query.evidence.kept import EvidenceAnswer
+    from pcmklog.query.evidence.types import EvidenceLists
     from pcmklog.query.examined import Examined
     from pcmklog.query.export import ExportSource
     from pcmklog.query.quick_open import SavedAnalysis
@@ -126,9 +127,24 @@ def evidence(
     **options: Unpack[Options],
 ) -> EvidenceLists:
     """List what changed, differs, is new and stands: for an incident or finding, a time range, or the most urgent."""
+    return answer_evidence(paths, options, name, wanted, summary=summary, question=question).lists
+
+
+def answer_evidence(
+    paths: Sequence[Path], options: Options, name: str | None, wanted: Wanted | None, *, summary: bool, question: str
+) -> EvidenceAnswer:
+    """Return what `evidence` does, with the display zone; from the cache if the same was asked before."""
+    from pcmklog.query.evidence.kept import EvidenceAnswer, keep_answer, load_answer, name_answer
+
+    key = name_answer(options, name, wanted, summary, question)
+    if key and (kept := load_answer(paths, options, key)):
+        return kept
     done = _run_pipeline(paths, **options)
     with closing(done.store):
-        return collect_evidence(done, options, name, wanted, summary=summary, question=question)
+        found = collect_evidence(done, options, name, wanted, summary=summary, question=question)
+        if key:
+            keep_answer(done.store, key, found)
+    return EvidenceAnswer(found, done.store.zone)
 
 
 def collect_evidence(

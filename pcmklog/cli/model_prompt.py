@@ -7,8 +7,9 @@ from typing import NamedTuple, cast
 from pcmklog import pipeline
 from pcmklog.analyze import SUMMARY_WIDTH
 from pcmklog.model import Section
-from pcmklog.query.evidence.select import EvidenceLists, choose_subject, write_evidence
+from pcmklog.query.evidence.select import choose_subject, write_evidence
 from pcmklog.query.evidence.text import fit_evidence, render_evidence
+from pcmklog.query.evidence.types import EvidenceLists
 from pcmklog.query.examined import Examined
 from pcmklog.query.notes import disclosure
 from pcmklog.query.notes.draft import write_prompt

@@ -29,10 +29,10 @@ class SavedAnalysis(NamedTuple):
     incidents: Sequence[Incident] = ()  # not loaded: a question that names one runs the pipeline
 
 
-def open_if_cached(paths: Sequence[Path], options: Options) -> SavedAnalysis | None:
-    """Open a bundle from the cache, if that has its findings for these options."""
+def open_if_cached(paths: Sequence[Path], options: Options, needed: str = FINDINGS) -> SavedAnalysis | None:
+    """Open a bundle from the cache, if that has its findings for these options, and the `needed` result."""
     cached = cache.locate(paths, options) if (cache := options.get("cache")) else None
-    if not (cached and FINDINGS in cached.results and (found := cached.open())):
+    if not (cached and {FINDINGS, needed} <= cached.results.keys() and (found := cached.open())):
         return None
     store, bundle = found
     store.zone = display.choose_display_zone(store, options.get("display_tz"))

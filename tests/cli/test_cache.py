@@ -1,6 +1,7 @@
 """A bundle is read once; the answers are the same, never stale, and trouble with the cache costs only time."""
 
 import os
+import re
 import shlex
 import shutil
 import signal
@@ -147,6 +148,24 @@ def test_evidence_is_ranked_once_for_each_subject(run, real_cache, folder):
     assert first == [answer(run("evidence", BUNDLE, *words, "--no-cache")) for words in subjects]
     (results,) = entry.glob("results-*")
     assert sum(name.startswith("evidence ") for name in read_results(results)) == 2
+
+
+def test_a_repeated_evidence_loads_no_rule_and_no_reader(run, real_cache, folder):
+    copy_entry(real_cache, folder)
+    words = ("evidence", BUNDLE, "--display-tz", "+08:00")
+    first = run(*words)
+    again = run(*words, fresh=True, env=os.environ | {"PYTHONPROFILEIMPORTTIME": "1"})
+    assert again.stdout == first.stdout == run(*words, "--no-cache").stdout
+    assert "pcmklog.query.evidence.text" in again.stderr
+    assert not re.search(r"pcmklog\.(pipeline|rules\.resources|ingest\.files\.read)", again.stderr)
+
+
+@pytest.mark.usefixtures("folder")
+def test_a_kept_answer_with_secrets_is_not_given_to_who_did_not_ask_for_them(run, tmp_path):
+    typed = (85, "n1", f"{STOPPED_BY_HAND} --password=Tapir+4711x")
+    logs = write_shop(tmp_path / "logs", *FAILED, *ORDERS, typed)
+    shown = ["Tapir+4711x" in run("evidence", logs, *words).stdout for words in [("--show-secrets",), ()] * 2]
+    assert shown == [True, False, True, False]
 
 
 @pytest.mark.parametrize(("lines", "count"), [([(85, "n1", STOPPED_BY_HAND)], 1), ([], 2)])

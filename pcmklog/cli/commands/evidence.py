@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import shlex
-from contextlib import closing
 from enum import StrEnum
 from typing import Annotated
 
@@ -48,7 +47,7 @@ def evidence(  # noqa: PLR0913 - one parameter an option
     Exit status: 0 done, 2 the bundle cannot be analysed or an option is wrong.
     """
     with report_errors(debug=reading.debug):
-        from pcmklog import analyze, pipeline
+        from pcmklog import analyze
         from pcmklog.query.evidence import text
         from pcmklog.query.notes.draft import write_prompt
         from pcmklog.report import json_view
@@ -65,11 +64,11 @@ def evidence(  # noqa: PLR0913 - one parameter an option
             raise PcmklogError("--prompt writes text, and cannot be used with --format json.")
         with prepare_analysis(reading, bundles) as options:
             name, wanted = next(iter(names), None), build_time_selection(window)
-            done = pipeline.examine(bundles, **options)
-            with closing(done.store):
-                found = analyze.collect_evidence(done, options, name, wanted, summary=not no_summary, question=question)
+            found, zone = analyze.answer_evidence(
+                bundles, options, name, wanted, summary=not no_summary, question=question
+            )
         named = "BUNDLE" if reading.redact or prompt or len(bundles) > 1 else shlex.quote(str(bundles[0]))
-        with shown_in(done.store.zone):
+        with shown_in(zone):
             if fmt is OutputFormat.JSON:
                 content = json_view.render(found if size is None else text.fit_evidence(found, size, named))
             else:

@@ -8,7 +8,7 @@ from hashlib import sha256
 from itertools import groupby
 from math import inf
 from operator import itemgetter
-from typing import TYPE_CHECKING, Literal, NamedTuple, TypedDict
+from typing import TYPE_CHECKING, NamedTuple
 
 from pcmklog.database.internal_errors import list_failed_parts
 from pcmklog.database.results import pickle_value, unpickle_value
@@ -23,12 +23,12 @@ from pcmklog.incidents.leads.lead import Lead
 from pcmklog.incidents.leads.wording import describe_limit
 from pcmklog.incidents.sentences import describe_claim
 from pcmklog.model import SEVERITIES, Finding, PcmklogError
+from pcmklog.query.evidence.types import EvidenceLists, ListName
 from pcmklog.query.examined import Examined
 from pcmklog.query.incident_names import choose_moment, find_incident, names_incident
 from pcmklog.query.timeline import Wanted, resolve_time_range
 from pcmklog.report.leads import write_lead_rows
 from pcmklog.report.postmortem.anchors import write_heading
-from pcmklog.report.postmortem.types import LeadRow
 from pcmklog.state.config.changes import read_changes
 from pcmklog.state.history.changes import read_change_history
 from pcmklog.state.host.collected.unread import describe_incompleteness
@@ -40,37 +40,10 @@ from pcmklog.words import clock, format_iso, join_first, listing, natural, told_
 if TYPE_CHECKING:
     from pcmklog.store import Store
 
-ListName = Literal["changed", "differs", "new", "stands"]
 END_S = 60.0  # before the end of the logs, which is the focus where nothing was found
 AFTERWARDS_S = 600.0
 RESTORING = ("clears_failures", "reboots", "starts_or_stops_unit", "fences")  # kinds of commands
 MAX_NAMED = 5
-
-
-class EvidenceLists(TypedDict):
-    """The evidence for an incident, a finding or a span of time; each list has its best entry first.
-
-    `about` is the id of the incident or finding, "span" for a time range that was asked for, and "end" for the end of
-    the logs.  `left_out` counts the entries that had no room, and `limits` say what was not looked at.
-    """
-
-    about: str
-    heading: str  # under which notes are about the same; empty for a time range
-    at: str | None
-    until: str | None
-    zone: str
-    question: str  # the user's, masked and redacted like the rest
-    summary: str
-    unread: str  # which logs could not be read
-    other_incidents: list[str]
-    changed: list[LeadRow]
-    differs: list[LeadRow]
-    new: list[LeadRow]
-    stands: list[LeadRow]
-    afterwards: list[str]  # what was done after the failure
-    ruled_out: list[str]  # changes near the harm, each with the test that it failed
-    left_out: dict[ListName, int]
-    limits: list[str]
 
 
 class Choice(NamedTuple):

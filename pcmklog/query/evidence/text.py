@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import get_args
 
-from pcmklog.query.evidence.select import EvidenceLists, ListName
+from pcmklog.query.evidence.types import EvidenceLists, ListName
 from pcmklog.report.postmortem.types import LeadRow
 from pcmklog.report.wording import flatten_text, format_timestamp
 from pcmklog.words import list_first

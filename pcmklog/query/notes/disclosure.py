@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator
 
 from pcmklog.model import Line, Section
-from pcmklog.query.evidence.select import EvidenceLists
 from pcmklog.query.evidence.text import LISTS
+from pcmklog.query.evidence.types import EvidenceLists
 from pcmklog.report.data.lines.applications import list_evidence, list_quoted_lines, name_application
 from pcmklog.report.postmortem.types import LeadRow
 from pcmklog.report.privacy.identity.replace import WordReplacer

@@ -1,0 +1,35 @@
+"""The answer of `pcmklog evidence`."""
+
+from __future__ import annotations
+
+from typing import Literal, TypedDict
+
+from pcmklog.report.postmortem.types import LeadRow
+
+ListName = Literal["changed", "differs", "new", "stands"]
+
+
+class EvidenceLists(TypedDict):
+    """The evidence for an incident, a finding or a span of time; each list has its best entry first.
+
+    `about` is the id of the incident or finding, "span" for a time range that was asked for, and "end" for the end of
+    the logs.  `left_out` counts the entries that had no room, and `limits` say what was not looked at.
+    """
+
+    about: str
+    heading: str  # under which notes are about the same; empty for a time range
+    at: str | None
+    until: str | None
+    zone: str
+    question: str  # the user's, masked and redacted like the rest
+    summary: str
+    unread: str  # which logs could not be read
+    other_incidents: list[str]
+    changed: list[LeadRow]
+    differs: list[LeadRow]
+    new: list[LeadRow]
+    stands: list[LeadRow]
+    afterwards: list[str]  # what was done after the failure
+    ruled_out: list[str]  # changes near the harm, each with the test that it failed
+    left_out: dict[ListName, int]
+    limits: list[str]
