@@ -17,7 +17,7 @@ BUNDLE = ROOT / "sample_logs/rules/FEN601/bad"
 
 
 @pytest.mark.parametrize(
-    "name", ["0.1.0/baseline.toml", *(f"0.{minor}.0/baseline.json.gz" for minor in (1, 4, 5, 6, 7))]
+    "name", ["0.1.0/baseline.toml", *(f"0.{minor}.0/baseline.json.gz" for minor in (1, 4, 5, 6, 7, 8))]
 )
 def test_a_baseline_still_accepts_its_finding(tmp_path, name):
     content, path = (STORED / name).read_bytes(), tmp_path / Path(name).name.removesuffix(".gz")
@@ -38,6 +38,14 @@ def test_a_service_file_still_opens_whole(run):
     done = run("explain", "shopd", "--rules", STORED / "0.6.0/services")
     assert (done.returncode, done.stderr) == (0, "")
     assert all(text in done.stdout for text in ("/var/lib/shopd", "has no index", "till count", "is sold out"))
+
+
+def test_a_service_file_still_recognises_a_paste_of_its_log(run):
+    paste = "20270103-091500 till#7 opening\n20270103-091502 till#7 drawer 4 is jammed\n"
+    done = run("analyze", "-", "--rules", STORED / "0.8.0/services", "--format", "json", "--output", "-", input=paste)
+    report = json.loads(done.stdout)
+    assert (done.stderr, report["postmortem"]["paste"]["service"]) == ("", "tilld")
+    assert [(one["code"], one["evidence"][0]["line"]) for one in report["findings"]] == [("SYS966", 2)]
 
 
 def check_notes(notes):
@@ -69,7 +77,7 @@ def test_notes_still_open_whole(run):
     check_notes(json.loads(run("analyze", BUNDLE, *options).stdout)["case_notes"])
 
 
-@pytest.mark.parametrize("release", ["0.4.0", "0.5.0", "0.6.0", "0.7.0"])
+@pytest.mark.parametrize("release", ["0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0"])
 def test_a_fleet_archive_still_has_its_notes(run, tmp_path, release):
     unpack_sample(STORED / release / "fleet.tar.gz", tmp_path)
     question = "select case_notes from bundles where case_notes is not null"

@@ -85,7 +85,7 @@ def test_a_masked_unit_is_not_like_a_missing_certificate(archive, run):
     assert "like the cited ones" not in text
 
 
-@pytest.mark.parametrize("release", ["0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0"])
+@pytest.mark.parametrize("release", ["0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0"])
 def test_an_earlier_archive_takes_additions_and_keeps_its_rows(release, certificate, tmp_path):
     unpack_sample(STORED / release / "fleet.tar.gz", tmp_path)
     old = Archive(tmp_path / "fleet")
