@@ -101,7 +101,8 @@ def _load_precompiled() -> dict[str, bytes]:
 @contextmanager
 def record_precompiled(file: Path) -> Iterator[dict[str, Any]]:
     """Write to a file all that `derive_cached` builds within the block, and what is added to the yielded values."""
-    _recordings.append(values := {})
+    values: dict[str, Any] = {}
+    _recordings.append(values)
     try:
         yield values
     finally:
