@@ -5,6 +5,8 @@ import re
 import shutil
 import subprocess
 import sys
+import tomllib
+from importlib.metadata import packages_distributions
 
 import pytest
 
@@ -100,13 +102,22 @@ def test_damaged_caches_change_nothing_in_the_page(tmp_path, home, run):
 
 @pytest.fixture(scope="module")
 def installed(tmp_path_factory):
-    """The package as a wheel has it; like a build, the precompiling lacks the large libraries."""
+    """The package as a wheel has it, built from a fresh clone; `imports` are those of the build."""
     folder = tmp_path_factory.mktemp("installed")
     shutil.copytree(ROOT / "pcmklog", folder / "pcmklog", copy_function=shutil.copy, ignore=NO_CACHES)
-    lacking = "import runpy, sys; sys.modules |= dict.fromkeys(['duckdb', 'numpy', 'zstandard', 'hyperscan']); "
-    script = f"{lacking}runpy.run_module('tools.precompile', run_name='__main__')"
-    subprocess.run([sys.executable, "-c", script, folder / "pcmklog" / packaged.PRECOMPILED], cwd=ROOT, check=True)
+    command = [sys.executable, "-B", "-Ximporttime", "-m", "tools.precompile", f"pcmklog/{packaged.PRECOMPILED}"]
+    variables = os.environ | {"PYTHONPATH": str(ROOT), "XDG_CACHE_HOME": str(folder / "cache")}
+    with (folder / "imports").open("w") as imports:
+        subprocess.run(command, cwd=folder, env=variables, stderr=imports, check=True)
     return folder
+
+
+def test_the_build_requires_each_library_that_precompiling_imports(installed):
+    required = tomllib.loads((ROOT / "pyproject.toml").read_text())["build-system"]["requires"]
+    imported = {*re.findall(r"\| +(\w+)$", (installed / "imports").read_text().partition("| site\n")[2], re.MULTILINE)}
+    libraries = (imported & packages_distributions().keys()) - {"pcmklog", "markupsafe"}  # that comes with Jinja
+    assert "jinja2" in libraries
+    assert libraries <= {re.match(r"\w+", name)[0] for name in required}
 
 
 def test_the_first_run_of_a_wheel_parses_and_compiles_nothing(installed, home, run):
