@@ -31,3 +31,15 @@ def test_the_cause_is_in_the_agent(tmp_path, result, output, cause):
     (incident,) = report["postmortem"]["incidents"]
     assert cause in " ".join(entry["text"] for entry in incident["cause"])
     assert not incident["suspects"]
+
+
+@pytest.mark.slow
+def test_a_denied_agent_may_have_its_mode_and_lie_on_a_noexec_mount(tmp_path):
+    log = (
+        "Nov  2 10:00:00 a pacemaker-execd[63]: error: Unable to execute ip_monitor_0: Permission denied\n"
+        f"{HEADER} Result of probe operation for ip on a: Error (Child process was unable to execute file)\n"
+    )
+    report = analyze([bundle(tmp_path, {"a/messages": log, "a/cib.xml": cib(RESOURCE)})], jobs=1)
+    steps = " ".join(report["postmortem"]["incidents"][0]["actions"])
+    assert f"chmod +x {AGENT}" in steps
+    assert "findmnt -O +noexec" in steps

@@ -13,7 +13,7 @@ from pcmklog.model import PcmklogError
 from pcmklog.query.sequences.answer import ask_sequences
 from pcmklog.query.sequences.profile import build_sequence_profile
 from pcmklog.query.sequences.requests import is_aimed_at
-from pcmklog.query.sequences.views import render_sequences
+from pcmklog.query.sequences.views import describe_outcome, render_sequences
 from pcmklog.query.timeline import Wanted
 from pcmklog.report.sequences.comparison import compare_with_good
 from pcmklog.report.sequences.listing import list_sequence_entries
@@ -135,6 +135,20 @@ def test_the_shutdown_of_pacemaker_does_not_hide_the_crash_of_corosync_that_caus
     crash = {"id": "f1", "code": "FRK203", "node": "a", "daemon": "corosync", "at": at}
     (entry,) = list_sequence_entries([], {"sequences": [shutdown], "findings": [crash]})
     assert entry["problem"] == "corosync terminated"
+
+
+@pytest.mark.parametrize(
+    ("outcome", "findings", "word"),
+    [
+        ("complete", ["f1"], "faulty"),
+        ("cut off", ["f1"], "faulty"),
+        ("failed", ["f1"], "failed"),
+        ("cut off", [], "cut off"),
+    ],
+)
+def test_a_sequence_with_a_finding_is_not_called_complete_or_cut_off(outcome, findings, word):
+    entry = {"outcome": outcome, "problem": "joined: not reached", "findings": findings}
+    assert describe_outcome(entry) == f"{word} (joined: not reached)"
 
 
 def test_a_restart_loop_is_one_row_with_the_reason_of_each_turn(tmp_path):

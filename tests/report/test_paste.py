@@ -256,6 +256,10 @@ def test_an_error_in_the_own_log_of_a_service_is_a_finding(paste, service, line)
     assert [row["severity"] for row in report["findings"]] == ["error"]
 
 
+def test_the_finding_of_an_explained_line_does_not_call_it_unknown(paste):
+    assert [row["explanation"] for row in paste(REDIS)["findings"] if "No known problem" in row["explanation"]] == []
+
+
 def test_the_own_log_of_a_service_can_be_left_out(paste):
     assert "Server initialized" not in str(paste(REDIS, application_lines=False))
 

@@ -21,6 +21,7 @@ LIST_COLUMNS = (
     "asked_by",
 )  # fmt: skip
 STEP_COLUMNS = ("step", "at", "seconds", "state", "remark", "good_at", "good_seconds", "file", "line", "text")
+HARMLESS_OUTCOMES = ("complete", "cut off")
 MARKS = {"done": "", "wrong": "✗", "unknown": "?"}
 MAX_RUNS = 2  # of one daemon that are named
 NARROWEST, SHORTEST_QUOTE = 40, 20
@@ -49,8 +50,9 @@ def describe_software(entry: Row) -> str:
 
 
 def describe_outcome(entry: Row) -> str:
-    """Return how a sequence ended, with the first steps that went wrong."""
-    return f"{entry['outcome']} ({entry['problem']})" if entry["problem"] else str(entry["outcome"])
+    """Return the outcome with the steps that went wrong; one that sounds harmless is "faulty" beside a finding."""
+    outcome = "faulty" if entry["findings"] and entry["outcome"] in HARMLESS_OUTCOMES else str(entry["outcome"])
+    return f"{outcome} ({entry['problem']})" if entry["problem"] else outcome
 
 
 def _format_clock(at: str, after: str | None = None) -> str:

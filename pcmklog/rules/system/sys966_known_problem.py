@@ -79,9 +79,10 @@ def _quote_unknown(store: Store, evidence: Container[Proof]) -> Iterator[Finding
     if error and (find_level(error) == "error" or not matched) and not _is_excused(store, error):
         quote = shorten_quote(find_exception(error) or TRACE_HEADER.sub("", " ".join(error.text.split())))
         lead = "The output ends in an exception" if find_exception(error) else "The output reports"
-        advice = "send-output"
+        advice, explanation = "send-output", "No known problem fits this line."
         if line := read_service_line(error.text):
             lead, advice = f"The log of {line.software.name} reports", "send-cluster-log"
+            explanation = "The log of a service does not show whether an operation of the cluster failed by this."
             quote = shorten_quote(" ".join(line.message.split()))
         yield Finding(
             error.node,
@@ -91,7 +92,7 @@ def _quote_unknown(store: Store, evidence: Container[Proof]) -> Iterator[Finding
             severity=find_level(error) or "error",
             confidence=QUOTE_CONFIDENCE,
             quote=quote,
-            explanation="No known problem fits this line.",
+            explanation=explanation,
             advice=get_advice("SYS966", advice),
             variant=KNOWN_LINE,
         )

@@ -88,6 +88,8 @@ def test_passwords_are_hidden_and_what_stands_beside_them_stays(line):
         "passwd:     files sss systemd",
         "PWD=/root",
         "Passwords do not match",
+        "Access denied for user 'report'@'10.1.1.9' (using password: YES)",
+        "Access denied for user 'report'@'10.1.1.9' (using password: NO)",
         "journalctl -u corosync -p err",
         "ssh -l root -p 22 node1",
         "/usr/sbin/ntpd -p /var/run/ntpd.pid -u ntp:ntp",

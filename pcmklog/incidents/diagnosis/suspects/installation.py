@@ -87,7 +87,7 @@ def _suspect_agent_file(failure: Failure, event: Event, path: str) -> Suspect:
     error = event.fields.get("reason", "")
     support = cite("logged", event.id, event.ts, event.node)
     claim = conclude("AgentNotRun", support, resource=failure.name, path=path, error=error)
-    undo = Undo("not-executable", "invert-not-executable") if "denied" in error else Undo("restore-agent")
+    undo = Undo("not-executable", "invert-denied-agent") if "denied" in error else Undo("restore-agent")
     nodes = (
         one.node for one in list_execution_errors(failure.store, failure.name) if one.fields.get("reason") == error
     )

@@ -56,8 +56,9 @@ KEY_ENDS = r"-----END|Private-MAC:"
 OPERATION = r"\S+_(?:monitor|start|stop|promote|demote|notify|reload|migrate_to|migrate_from|last|last_failure)_\d+"
 
 MEANS_NOTHING = frozenset(
-    ("(null)", "(none)", "(unset)", "%s", "true", "false", "yes", "no", "on", "off", "none", "null")
-)
+    ("(null)", "(none)", "(unset)", "%s", "true", "false", "yes", "no", "on", "off", "none", "null",
+     "yes)", "no)")  # MySQL's "(using password: YES)"
+)  # fmt: skip
 LEVELS = frozenset(("emerg", "alert", "crit", "err", "error", "warning", "notice", "info", "debug"))
 # What stands behind "password:" or "password is" in sentences, also in ours, and in nsswitch.conf.
 PROSE = frozenset(
