@@ -48,6 +48,7 @@ SAID = {  # where the samples of the messages do not say what makes a fault of t
         "Source=/var/lib/pacemaker/pengine/pe-input-1710.bz2): Terminated"
     ): "crmd",
     "Triggered assert at xml.c:594 : data != NULL": "cib",
+    "Triggered fatal assertion at xml.c:594 : data != NULL": "pacemaker-based",
     "Forked child 2143 to record non-fatal assert at logging.c:73 : Source ID 37 was not found": "crmd",
     "db_monitor_10000:2143:stderr [ ERROR: the database does not answer ]": "lrmd",
     "Action 7 (db_monitor_0) on node2 failed (target: 7 vs. rc: 5): Error": "crmd",
