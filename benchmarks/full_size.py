@@ -15,7 +15,7 @@ from benchmarks.case import write_line
 from benchmarks.make_sosreports import Amounts, make_sosreports
 from benchmarks.measure import Usage, paired, run, show, show_pair
 from benchmarks.peer_lnav import OURS
-from benchmarks.sosreports import prepare_trees, read_answer
+from benchmarks.sosreports import build_parser, prepare_trees, read_answer
 
 FAULTS = ("reset", "standby", "old-deletion")
 LOGS = "*/var/log/messages* */var/log/pacemaker/* */var/log/corosync/*"
@@ -35,8 +35,12 @@ def measure_peers(archives: Path, folder: Path) -> dict[str, Usage]:
 
 
 def main() -> None:
-    with prepare_trees(__doc__) as (commit, inputs, *trees):
-        for fault in FAULTS:
+    arguments = build_parser(__doc__)
+    arguments.add_argument("--fault", choices=FAULTS, help="only this one")
+    wanted = arguments.parse_args()
+    faults = [wanted.fault] if wanted.fault else FAULTS
+    with prepare_trees(wanted) as (commit, inputs, *trees):
+        for fault in faults:
             if not (inputs / fault).exists():
                 make_sosreports(inputs / fault, Amounts(), fault=fault)
 
@@ -52,17 +56,17 @@ def main() -> None:
         small = write_pair("analyze", str(inputs / "bare"), "--output", "out", "--no-cache")
         show_pair("a small sosreport", paired(*small, rounds=5), commit)
         differing = []
-        for fault in FAULTS:
+        for fault in faults:
             first, before = map(run, write_pair("analyze", str(inputs / fault), "--output", "out"))
             ratio = Usage(*(ours / other for ours, other in zip(first, before, strict=True)))
             show_pair(f"first analysis, {fault}", (first, before, ratio), commit)
             ours, other = (read_answer(tree / f"out/{fault}.json") for tree in trees)
             differing += [f"The answer on {fault} is not that of {commit}:\n{ours}\n{other}"] if ours != other else []
-        evidence = write_pair("evidence", str(inputs / FAULTS[-1]))
+        evidence = write_pair("evidence", str(inputs / faults[-1]))
         run(evidence[0])
         show_pair("a repeated evidence", paired(*evidence), commit)
-        for name, usage in measure_peers(inputs / FAULTS[-1], trees[0].parent / "unpacked").items():
-            show(name, usage)
+        for name, usage in measure_peers(inputs / faults[-1], trees[0].parent / "unpacked").items():
+            show(f"{name}; we take {first.wall / usage.wall:.2f} times as long", usage)
     if differing:
         sys.exit("\n".join(differing))
 

@@ -41,13 +41,16 @@ def show_ratio(name: str, pair: Iterable[Usage]) -> None:
     show("  against", other)
 
 
-@contextmanager
-def prepare_trees(description: str | None) -> Iterator[tuple[str, Path, Path, Path]]:
-    """Read the command line; yield the commit, the folder of inputs, and copies of the package of now and then."""
+def build_parser(description: str | None) -> argparse.ArgumentParser:
     arguments = argparse.ArgumentParser(description=description)
     arguments.add_argument("commit")
     arguments.add_argument("folder", type=Path)
-    wanted = arguments.parse_args()
+    return arguments
+
+
+@contextmanager
+def prepare_trees(wanted: argparse.Namespace) -> Iterator[tuple[str, Path, Path, Path]]:
+    """Yield the commit, the folder of inputs, and copies of the package of now and then."""
     (bare := wanted.folder / "bare").mkdir(parents=True, exist_ok=True)
     for archive in SAMPLE.glob("sosreport-*.tar.xz"):
         shutil.copy(archive, bare)
@@ -60,7 +63,7 @@ def prepare_trees(description: str | None) -> Iterator[tuple[str, Path, Path, Pa
 
 
 def main() -> None:
-    with prepare_trees(__doc__) as (commit, inputs, now, earlier):
+    with prepare_trees(build_parser(__doc__).parse_args()) as (commit, inputs, now, earlier):
         for name, scale in SCALES.items():
             if not (inputs / name).exists():
                 make_sosreports(inputs / name, Amounts().scale(scale))
