@@ -34,7 +34,7 @@ def test_the_rows_of_trials_have_their_results(name, subject):
     assert {*re.findall(r"\d{4,}", ROWS[f"cause: {subject}"]["command or method"])} == seeds
 
 
-@pytest.mark.parametrize("subject", ["a failed start or stop", "other new faults", "a large model names"])
+@pytest.mark.parametrize("subject", ["a failed startup or shutdown", "other new faults", "a large model names"])
 def test_the_readme_has_the_figure_of_the_table(subject):
     (row,) = (row for measure, row in ROWS.items() if subject in measure)
     assert f"{row['right']} of {row['cases']}" in (ROOT / "README.md").read_text("utf-8")

@@ -15,6 +15,7 @@ from pcmklog import report as reports
 from pcmklog.report import facts, json_view, node_states, order, wording
 from pcmklog.report.html import page as html
 from pcmklog.report.html.environment import make_anchor
+from pcmklog.report.html.prose import format_prose
 from pcmklog.report.markdown import ticket
 from pcmklog.report.picture import timeline
 from pcmklog.report.text import summary
@@ -145,10 +146,10 @@ def test_findings_of_one_incident_do_not_hang_beneath_those_of_another() -> None
 
 
 def test_steps_are_numbered_and_commands_stand_alone() -> None:
-    said = html.format_prose("1. Look `here`.\n   `ls -l | wc`\n2. Then <there>.\n   `cat '<a>'`")
+    said = format_prose("1. Look `here`.\n   `ls -l | wc`\n2. Then <there>.\n   `cat '<a>'`")
     assert said.startswith('<ol><li>Look <code>here</code>.<div class="command"><code>ls -l | wc</code>')
     assert "<li>Then &lt;there&gt;.<div" in said
-    assert html.format_prose("Read it.\n`ls`").startswith('<p>Read it.</p><div class="command"><code>ls</code>')
+    assert format_prose("Read it.\n`ls`").startswith('<p>Read it.</p><div class="command"><code>ls</code>')
 
 
 def test_tells_each_finding_once_even_in_circles() -> None:
