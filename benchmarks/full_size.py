@@ -6,6 +6,7 @@ machine.  It fails if the findings, causes or steps differ.
 
 from __future__ import annotations
 
+import argparse
 import shutil
 import sys
 from pathlib import Path
@@ -34,10 +35,14 @@ def measure_peers(archives: Path, folder: Path) -> dict[str, Usage]:
     return peers
 
 
-def main() -> None:
+def parse_arguments() -> argparse.Namespace:
     arguments = build_parser(__doc__)
     arguments.add_argument("--fault", choices=FAULTS, help="only this one")
-    wanted = arguments.parse_args()
+    return arguments.parse_args()
+
+
+def main() -> None:
+    wanted = parse_arguments()
     faults = [wanted.fault] if wanted.fault else FAULTS
     with prepare_trees(wanted) as (commit, inputs, *trees):
         for fault in faults:
