@@ -110,6 +110,38 @@ def test_the_only_spare_node_is_missed_after_ten_minutes(analyze, lines):
     assert [(row["node"], row["severity"]) for row in select(analyze(*lines, *later), "MEM414")] == [("n2", "warning")]
 
 
+FORCED = controller(60, "n2", "Forcing node n2 to join in standby state per configured environment")
+ENDED = "Transition 9 aborted by nodes-2-standby doing modify standby=off: Configuration change"
+NODE_IDS = "nodelist {\nnode {\nname: n1\nnodeid: 1\n}\nnode {\nname: n2\nnodeid: 2\n}\n}\n"
+SHOWN = """Cluster Summary:
+  * Stack: corosync
+  * Current DC: n1 (version 2.1.5-a3f44794f94) - partition with quorum
+  * Last updated: Mon Nov  2 10:08:00 2026
+  * 2 nodes configured
+
+Node List:
+{}
+"""
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("later", "nodes", "told"),
+    [
+        ([], "", ["n2 may be unable to take over"]),
+        ([], "  * Node n2: standby\n  * Online: [ n1 ]", ["n2 cannot take over"]),
+        ([], "  * Online: [ n1 n2 ]", []),
+        ([controller(200, "n1", ENDED)], "", []),
+        ([*stop_shop(200), *start_shop(210, "n2")], "", []),
+    ],
+    ids=["no end", "shown in standby", "shown online", "ended", "has taken over"],
+)
+def test_a_join_in_standby_is_told_without_the_lines_of_the_scheduler(analyze, later, nodes, told):
+    status = {"n1/crm_mon.txt": SHOWN.format(nodes)} if nodes else {}
+    report = analyze(FORCED, *later, more={"n1/corosync.conf": NODE_IDS, **status})
+    assert [row["title"].partition(":")[0] for row in select(report, "MEM414")] == told
+
+
 @pytest.mark.slow
 def test_a_move_is_not_planned_if_an_incident_begins_with_it(analyze):
     assert list_planned(analyze(MOVED, *MOVE, result(110, "n2", "monitor", "db", 7))) == []

@@ -6,10 +6,11 @@ import pytest
 
 from pcmklog.model import Line
 from pcmklog.state.divergence.attempts import Attempt, select_attempt
+from pcmklog.state.divergence.bound_stops import list_bound_stops
 from pcmklog.state.divergence.exits import DaemonExit
 from pcmklog.state.divergence.facts import describe_edit
 from pcmklog.state.divergence.jobs import trace_refusal
-from pcmklog.state.divergence.missed_starts import list_bound_stops, list_missed_starts
+from pcmklog.state.divergence.missed_starts import list_missed_starts
 from pcmklog.state.divergence.readings import load_readings, read_troubles
 from pcmklog.state.divergence.troubles import Trouble
 from pcmklog.state.host.logs.records import LogLine
@@ -62,15 +63,47 @@ def test_the_turns_of_a_restart_loop_are_one_attempt(at, began):
     assert (found and found.at) == began
 
 
-def load(tmp_path, *lines):
-    return loaded(tmp_path, {"n1/syslog": "".join(f"2026-03-12T14:{at}+00:00 n1 {text}\n" for at, text in lines)})
+def load(tmp_path, *lines, files=None):
+    syslog = "".join(f"2026-03-12T14:{at}+00:00 n1 {text}\n" for at, text in lines)
+    return loaded(tmp_path, {"n1/syslog": syslog, **(files or {})})
 
 
-@pytest.mark.parametrize(("ended", "count"), [("10:05.100000", 1), ("10:04.100000", 0)])
-def test_a_stop_is_bound_only_to_a_unit_that_has_just_ended(tmp_path, ended, count):
-    stop = "10:05.101000", "systemd[1]: Stopping pacemaker.service - Pacemaker High Availability Cluster Manager..."
-    store = load(tmp_path, (ended, "systemd[1]: prepare.service: Deactivated successfully."), stop)
+STOPPING = "systemd[1]: Stopping pacemaker.service - Pacemaker High Availability Cluster Manager..."
+ENDED = "systemd[1]: {}: Deactivated successfully."
+FAILED = "systemd[1]: vpn.service: Failed with result 'exit-code'."
+
+
+@pytest.mark.parametrize(
+    ("ended", "unit", "count"),
+    [
+        ("10:05.100000", "prepare.service", 1),
+        ("10:04.100000", "prepare.service", 0),
+        ("10:05.100000", "srv-data.mount", 1),
+        ("10:05.100000", "run-user-0.mount", 0),
+    ],
+)
+def test_a_stop_is_bound_only_to_a_unit_that_has_just_ended(tmp_path, ended, unit, count):
+    store = load(tmp_path, (ended, ENDED.format(unit)), ("10:05.101000", STOPPING))
     assert len([*list_bound_stops(store)]) == count
+
+
+@pytest.mark.parametrize(
+    ("lines", "bound", "count"),
+    [
+        ([("10:05", FAILED), ("10:05", STOPPING)], "", 1),
+        ([("10:05", STOPPING), ("10:05", FAILED)], "", 0),
+        ([("09:35", FAILED), ("10:05", FAILED), ("10:05", STOPPING)], "", 0),
+        ([("10:05", ENDED.format("vpn.service")), ("10:05", STOPPING)], "", 0),
+        ([("10:04", ENDED.format("vpn.service")), ("10:05", STOPPING)], "pacemaker", 1),
+        ([("10:04", ENDED.format("vpn.service")), ("10:05", STOPPING)], "corosync", 1),
+        ([("10:04", ENDED.format("vpn.service")), ("10:05", STOPPING)], "nginx", 0),
+        ([("10:02", ENDED.format("vpn.service")), ("10:05", STOPPING)], "pacemaker", 0),
+    ],
+    ids=["failed", "failed later", "fails often", "ended", "declared", "by corosync", "by another", "ended before"],
+)
+def test_whole_seconds_need_a_rare_failure_or_the_binding_in_a_unit_file(tmp_path, lines, bound, count):
+    files = {f"n1/etc/systemd/system/{bound}.service.d/bind.conf": "[Unit]\nBindsTo=vpn.service\n"} if bound else {}
+    assert len([*list_bound_stops(load(tmp_path, *lines, files=files))]) == count
 
 
 def test_a_boot_waits_for_the_unit_that_has_not_finished(tmp_path):

@@ -1,4 +1,4 @@
-"""The properties that order systemd's units: from unit files, `systemctl show` and `systemd-analyze dump`.
+"""The properties that order and bind systemd's units: from unit files, `systemctl show` and `systemd-analyze dump`.
 
     [Unit]                    Id=db.service                -> Unit db.service:
     After=a.service b.mount   After=a.service b.mount          After: a.service (origin-file)
@@ -14,7 +14,7 @@ from typing import NamedTuple
 
 from pcmklog.parsers.inventory.network import Lines
 
-NAMES = ("After", "Before", "Wants", "Requires", "Description", "ActiveState")
+NAMES = ("After", "Before", "Wants", "Requires", "BindsTo", "Description", "ActiveState")
 DUMPED_NAMES = {name: name for name in NAMES} | {"Unit Active State": "ActiveState"}
 
 

@@ -9,10 +9,10 @@ an error.
 Running services that status output shows as unmanaged, frozen by rgmanager or ignored by Proxmox HA. Without any log,
 these and the maintenance mode of the whole cluster are a warning.
 
-From logs, as a warning: a node that was rebooted in order and has not started the cluster after a minute, and the only
-spare node if it has been stopped or in standby for ten minutes when the logs end; and the maintenance mode of the whole
-cluster, if the logs show it set and not ended. That is only information if RSC810 reports a service that is still down
-because of it.
+From logs, as a warning: a node that was rebooted in order and has not started the cluster after a minute; one that
+`PCMK_node_start_state` made join in standby; the only spare node if it has been stopped or in standby for ten minutes
+when the logs end; and the maintenance mode of the whole cluster, if the logs show it set and not ended. That is only
+information if RSC810 reports a service that is still down because of it.
 
 ## Why it matters
 The cluster runs no resources there, so after another failure there may be no node left to run them. In maintenance mode
@@ -53,13 +53,16 @@ WORDS = {
 ADVICE_BY_STATE = {"standby": "in-standby", "maintenance": "node-in-maintenance"}
 GONE = ("offline", "pending")
 NAMED = 4  # resources in a title
+JOINED = "it joined in standby at {at}, because PCMK_node_start_state is set there"
 LEFT_OUT = {
     "not started": ("it booted at {at}, and the cluster was not started there", "left-out-by-boot"),
     "disabled": ("it booted at {at} without the cluster, because a command had disabled its units", "left-out-by-boot"),
     "stopped": ("its Pacemaker was shut down at {at}, and not started again", "left-stopped"),
     "standby": ("it has been in standby since {at}", "left-in-standby"),
-    "start state": ("it joined in standby at {at}, because PCMK_node_start_state is set there", "joined-in-standby"),
+    "start state": (JOINED, "joined-in-standby"),
+    "unconfirmed start state": (f"{JOINED}, and these logs do not show that this ended", "joined-in-standby"),
 }
+START_STATES = ("start state", "unconfirmed start state")
 
 ERRORS = "select 1 as one from event where level in ('emerg', 'alert', 'crit', 'error') limit 1"
 STACK = ("corosync", "pacemaker", "cman", "heartbeat")
@@ -72,7 +75,7 @@ def member_not_active(store: Store) -> Iterator[Finding]:
     left_out = find_left_out(store)
     missed = {start.node for start in list_missed_starts(store)} if left_out else set()  # ORD104 reports these
     yield from (_report_left_out(one) for one in left_out if one.node not in missed)
-    told = {(one.node, "standby" if one.reason in ("standby", "start state") else "offline") for one in left_out}
+    told = {(one.node, "standby" if one.reason in ("standby", *START_STATES) else "offline") for one in left_out}
     facts = list_status_facts(store)
     if maintenance := _report_maintenance(store):
         yield maintenance
@@ -169,7 +172,8 @@ def _keeps_service_down(store: Store, since: float) -> bool:
 def _report_left_out(one: LeftOut) -> Finding:
     what, entry = LEFT_OUT[one.reason]
     advice = get_advice("MEM414", entry)
-    title = f"{one.node} cannot take over: {what.format(at=clock(one.since))}."
+    verb = "may be unable to" if one.reason == "unconfirmed start state" else "cannot"
+    title = f"{one.node} {verb} take over: {what.format(at=clock(one.since))}."
     return Finding(
         one.node,
         title,
@@ -178,7 +182,7 @@ def _report_left_out(one: LeftOut) -> Finding:
         severity="warning",
         advice=advice,
         variant="left-out",
-        extra={SAYS_WHY: ""} if one.reason in ("disabled", "start state") else {},
+        extra={SAYS_WHY: ""} if one.reason in ("disabled", *START_STATES) else {},
     )
 
 

@@ -5,7 +5,8 @@ A service that was stopped in order without a typed command, because the cluster
 job of cron or a timer, by an upgrade of its package, or by a program that logged so just before. Also a job whose
 script disables, moves or restarts the service. It is an error if the service is still down, or the same happened on
 another node at that time. A job of which it is only known that it ran is named, but not as the cause.
-Also a stop of Pacemaker that systemd began within 20 ms of the end of another service, as with `BindsTo=`.
+Also a stop of Pacemaker that systemd began within 20 ms of the end of another service or a mount, as with `BindsTo=`.
+In a log of whole seconds, that unit must have failed, or a unit file of the cluster must be bound to it.
 
 ## Why it matters
 Such a stop is not supervised, and it recurs. A restart of Corosync restarts Pacemaker, which stops all resources of
@@ -22,7 +23,7 @@ from collections.abc import Iterator
 
 from pcmklog.model import Finding
 from pcmklog.rule import rule
-from pcmklog.state.divergence.missed_starts import list_bound_stops
+from pcmklog.state.divergence.bound_stops import list_bound_stops
 from pcmklog.state.nodes.run_index import has_pacemaker_started
 from pcmklog.state.unexplained import find_automatic_stops
 from pcmklog.store import Store

@@ -1,15 +1,15 @@
-"""Starts of the cluster that systemd never made, or took back because another unit ended."""
+"""Starts of the cluster that systemd never made."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 from math import inf
 from typing import Literal, NamedTuple
 
 from pcmklog.ingest.files.excerpts import is_excerpt
-from pcmklog.model import Event, Line
+from pcmklog.model import Line
 from pcmklog.state.divergence.attempts import map_attempts
-from pcmklog.state.divergence.exits import ROUNDING_S, find_daemon_by_unit
+from pcmklog.state.divergence.exits import ROUNDING_S
 from pcmklog.state.host.actions.activities import Activity, read_activities
 from pcmklog.state.host.boots.boot_spans import BootSpan, list_boot_spans
 from pcmklog.state.host.boots.shutdowns import find_host_shutdown
@@ -25,8 +25,6 @@ from pcmklog.store import Store
 
 WAIT_S = 60.0  # after which a start is no longer just slow
 REBOOT_S = 600.0
-BOUND_S = 0.02  # from the end of a unit to the stop of one that is bound to it
-ASKED_S = 5.0  # from a command to the stop
 EARLY_S = 10.0  # by which the lines of a boot may precede the start of syslog
 
 
@@ -79,38 +77,6 @@ def find_start_command(store: Store, node: str, since: float, until: float) -> A
     own = (act for act in read_activities(store, since, until) if (act.node, act.kind) == (node, "command"))
     typed = (act for act in own if act.subject.startswith("systemctl "))
     return next((act for act in typed if is_command_of_kind(act.subject, "starts_cluster")), None)
-
-
-def list_bound_stops(store: Store) -> Iterator[tuple[UnitChange, Event]]:
-    """Yield the services that ended by themselves, each with the stop of Pacemaker that systemd began at once.
-
-    If Pacemaker had only just been started, a service counts too whose own start came between the two.
-    """
-    for stop in store.events("unit.stopping"):
-        if not (stop.node and stop.ts and stop.ts % 1 and name_service(stop) == "Pacemaker"):
-            continue
-        changes = read_unit_changes(store, stop.node, stop.ts - EARLY_S, stop.ts)
-        ends = [change for change in changes if change.action in ("deactivated", "failed")]
-        ends = [end for end in ends if stop.ts - end.ts <= BOUND_S and _is_other_service(end)]
-        ends = ends or _list_interrupting(changes, stop.ts)
-        if not ends or sum(change.action == "stopping" for change in changes) > 1:
-            continue
-        acts = read_activities(store, stop.ts - ASKED_S, stop.ts + ROUNDING_S)
-        is_asked = any(is_command_of_kind(act.subject, "stops_cluster", "reboots") for act in acts)
-        if not (is_asked or find_host_shutdown(store, stop.node, stop.ts)):
-            yield ends[-1], stop
-
-
-def _list_interrupting(changes: Sequence[UnitChange], stopped: float) -> list[UnitChange]:
-    started = (step.ts for step in changes if step.action == "started" and identify_unit(step.name) == "Pacemaker")
-    since = max(started, default=inf)
-    last = {step.name: step for step in changes if step.ts >= since >= stopped - ASKED_S and _is_other_service(step)}
-    running = [step for step in last.values() if step.action == "starting"]
-    return running if len(running) == 1 else []
-
-
-def _is_other_service(change: UnitChange) -> bool:
-    return change.unit.endswith(".service") and not (change.is_base_system or find_daemon_by_unit(change.unit))
 
 
 def _is_kept_off(store: Store, node: str, since: float) -> bool:

@@ -7,6 +7,8 @@ from math import inf
 from typing import Literal, NamedTuple
 
 from pcmklog.model import Line
+from pcmklog.parsers.cib.values import parse_bool
+from pcmklog.state.attributes.history import find_last_change, get_time
 from pcmklog.state.config.start_states import JOINED, WRITE_S
 from pcmklog.state.host.boots.boot_spans import BOOT_S
 from pcmklog.state.nodes.absences import read_absences
@@ -14,15 +16,17 @@ from pcmklog.state.nodes.away import Away
 from pcmklog.state.nodes.intervals import group_intervals, select_intervals
 from pcmklog.state.nodes.presence import NodeState, find_node_states
 from pcmklog.state.nodes.switched_off import find_standing_mask, list_switch_offs
+from pcmklog.state.resources.tables import list_runs
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.state.sequences.daemon_run import MCP, read_runs
+from pcmklog.state.status.observations import list_observations
 from pcmklog.store import Store
 
 STARTUP_S = 60.0  # after a boot, in which the cluster is usually started
 MAINTENANCE_S = 600.0  # for which a node may be out before that is worth a word
 LATE_LINE_S = 5.0  # by which the line of a boot may follow the start of Corosync
 BOOTS = ("kernel.booted", "system.booted", "syslog.started")
-Reason = Literal["not started", "disabled", "stopped", "standby", "start state"]
+Reason = Literal["not started", "disabled", "stopped", "standby", "start state", "unconfirmed start state"]
 
 
 class LeftOut(NamedTuple):
@@ -41,11 +45,7 @@ def find_left_out(store: Store) -> list[LeftOut]:
     found = [one for state in states.values() for one in _examine_absent(store, state)]
     found += (one for name in sorted(members) for one in _examine_member(store, name))
     active = members - {one.node for one in found}
-    return [
-        one
-        for one in found
-        if len(active) == 1 or (active and one.reason in ("not started", "disabled", "start state"))
-    ]
+    return [one for one in found if len(active) == 1 or (active and one.reason not in ("stopped", "standby"))]
 
 
 def _examine_absent(store: Store, state: NodeState) -> Iterator[LeftOut]:
@@ -76,13 +76,36 @@ def _examine_absent(store: Store, state: NodeState) -> Iterator[LeftOut]:
 
 
 def _examine_member(store: Store, node: str) -> Iterator[LeftOut]:
-    for last in select_intervals(group_intervals(store, "standby")[node], -inf, inf)[-1:]:
-        has_left = any(one.node == node and one.left > last.since for one in read_absences(store))  # may have ended it
-        forced = [event for event in store.events(JOINED, node=node) if abs((event.ts or inf) - last.since) <= WRITE_S]
-        if last.value == "yes" and not has_left and forced:
+    joins = [(event.ts, event) for event in store.events(JOINED, node=node) if event.ts]
+    logged = select_intervals(group_intervals(store, "standby")[node], -inf, inf)[-1:]
+    for last in logged:
+        if last.value != "yes" or _has_left(store, node, last.since):
+            continue
+        if forced := [event for at, event in joins if abs(at - last.since) <= WRITE_S]:
             yield LeftOut(node, "start state", last.since, forced[-1].id)
-        elif last.value == "yes" and not has_left and find_coverage(store).covers(last.since, MAINTENANCE_S, node):
+        elif find_coverage(store).covers(last.since, MAINTENANCE_S, node):
             yield LeftOut(node, "standby", last.since, last.proof)
+    for at, event in [] if logged else joins[-1:]:  # the scheduler logs a standby as info, which syslog lacks
+        if event.fields["state"].lower() == "standby" and not _has_left(store, node, at):
+            is_on = _is_still_in_standby(store, node, at)
+            if is_on is not False:
+                yield LeftOut(node, "start state" if is_on else "unconfirmed start state", at, event.id)
+
+
+def _has_left(store: Store, node: str, since: float) -> bool:
+    """Return whether the node has been away since, which may have ended its standby."""
+    return any(one.node == node and one.left > since for one in read_absences(store))
+
+
+def _is_still_in_standby(store: Store, node: str, joined: float) -> bool | None:
+    """Return what later changes, starts of resources and status output say of a standby; None if they are silent."""
+    written, change = joined + WRITE_S, find_last_change(store, "standby", node, inf)
+    if change and get_time(change) > written and not parse_bool(change.value):
+        return False
+    if any(run.node == node and (run.since or -inf) > written for run in list_runs(store)):
+        return False
+    shown = [one.nodes[node] for one in list_observations(store) if node in one.nodes and one.ts > written]
+    return shown[-1] == "standby" if shown else None
 
 
 def is_left_out_by_boot(store: Store, away: Away) -> bool:

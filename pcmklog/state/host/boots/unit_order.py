@@ -52,6 +52,7 @@ class UnitOrder:
     def __init__(self, properties: Iterable[UnitProperty] = ()) -> None:
         self._earlier: dict[str, list[str]] = defaultdict(list)
         self._described: dict[str, set[str]] = defaultdict(set)
+        self._bindings: dict[str, set[str]] = defaultdict(set)
         self._started = {COROSYNC, PACEMAKER, AGENT_NEEDS}
         for unit, others in PACKAGED_ORDER.items():
             self._earlier[unit] = [*others]
@@ -63,6 +64,8 @@ class UnitOrder:
             self._described[value].add(unit)
         elif name == "ActiveState":
             self._started |= {unit} if value == "active" else set()
+        elif name == "BindsTo":
+            self._bindings[unit].update(value.split())
         else:
             for other in value.split():
                 if name == "Before":
@@ -78,6 +81,10 @@ class UnitOrder:
     def get_earlier(self, unit: str) -> Collection[str]:
         """Return the units after which a unit is ordered directly."""
         return self._earlier.get(unit, ())
+
+    def get_bindings(self, unit: str) -> Collection[str]:
+        """Return the units with whose end systemd stops a unit."""
+        return self._bindings.get(unit, ())
 
     def find_chain(self, later: str, goals: Collection[str], *, only_started: bool = False) -> tuple[str, ...]:
         """Return the shortest chain of units from one to a goal in which each starts after the next; empty if none."""
