@@ -24,7 +24,10 @@ PIP := $(BIN)/python -m pip --disable-pip-version-check --quiet install --retrie
 install = $(BIN)/uv pip install --quiet --python $(BIN)/python $(1) || $(PIP) $(1)
 # DuckDB plans a statement in thousands of small allocations; with jemalloc a small analysis takes a seventh less.
 JEMALLOC := $(firstword $(wildcard /usr/lib/$(shell uname -m)-linux-gnu/libjemalloc.so.2 /usr/lib64/libjemalloc.so.2))
-PYTEST := $(if $(JEMALLOC),LD_PRELOAD=$(JEMALLOC)) $(BIN)/python -m pytest --numprocesses auto --dist loadscope --no-loadscope-reorder -rfEs
+# It and DuckDB's own copy keep their freed pages and large blocks for the next analysis, which saves another 4 %.
+KEEP_PAGES := dirty_decay_ms:-1,tcache_max:8388608,oversize_threshold:0
+ALLOCATORS := $(if $(JEMALLOC),LD_PRELOAD=$(JEMALLOC) MALLOC_CONF=dirty_decay_ms:-1) DUCKDB_JE_MALLOC_CONF=$(KEEP_PAGES)
+PYTEST := $(ALLOCATORS) $(BIN)/python -m pytest --numprocesses auto --dist loadscope --no-loadscope-reorder -rfEs
 
 LOWEST := .venv-lowest
 # Runs a program as on a processor without AVX2 and SSE4.2, where that can be emulated.

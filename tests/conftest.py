@@ -38,8 +38,8 @@ MARKERS = (
 )
 ALL_SLOW = re.compile(r"^pytestmark = .*\bpytest\.mark\.slow\b", re.MULTILINE)
 SHARD = pytest.StashKey[Shard]()
-PRELOAD = {name: os.environ[name] for name in ["LD_PRELOAD"] if name in os.environ}
-"""The faster allocator of `.ci/run`: for workers and the fork server, while new processes run as they do for users."""
+PRELOAD = {name: os.environ[name] for name in {"LD_PRELOAD", "MALLOC_CONF", "DUCKDB_JE_MALLOC_CONF"} & {*os.environ}}
+"""The faster allocators of the Makefile: for workers and the fork server, while new processes run as they do for users."""
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
@@ -57,7 +57,8 @@ def pytest_configure(config: pytest.Config) -> None:
     if (shard := config.getoption("--shard")) is not None:
         config.stash[SHARD] = parse_shard(shard)
     if is_worker(config):
-        os.environ.pop("LD_PRELOAD", None)
+        for name in PRELOAD:
+            del os.environ[name]
 
 
 def is_worker(config: pytest.Config) -> bool:

@@ -3,7 +3,7 @@
 import re
 from collections.abc import Callable, Iterator
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from datetime import UTC, datetime, tzinfo
 from heapq import merge
 
@@ -35,6 +35,8 @@ class Calendar:
     since: float
     until: float
     is_zone_known: bool = True
+    _seconds: dict[object, datetime | None] = field(default_factory=dict, init=False, repr=False, compare=False)
+    """The readings so far: most lines share their second with others."""
 
     def read_line_time(self, line: str) -> float | None:
         """Return the time of a line, in seconds since 1970."""
@@ -66,8 +68,14 @@ class Calendar:
 
     def _read(self, found: re.Match[str]) -> datetime | None:
         """Return the reading of a timestamp that is nearest to the trial, in the zone that it was written in."""
-        nearest = min(self._list_readings(found.groupdict()), key=self._measure_distance, default=None)
-        reach = 0 if found.re is TIME_OF_DAY else REACH_S
+        fields = found.groupdict() | {"fraction": ""}
+        key = found.re, *fields.values()
+        if key not in self._seconds:
+            self._seconds[key] = self._choose_reading(fields, 0 if found.re is TIME_OF_DAY else REACH_S)
+        return self._seconds[key]
+
+    def _choose_reading(self, fields: dict[str, str], reach: float) -> datetime | None:
+        nearest = min(self._list_readings(fields), key=self._measure_distance, default=None)
         return nearest if nearest and self._measure_distance(nearest) <= reach else None
 
     def _measure_distance(self, shown: datetime) -> float:

@@ -157,8 +157,9 @@ def test_axe_finds_no_fault_in_any_tab_or_the_story(reader, dark):
     reader.evaluate((files("axe_core_python") / "axe.min.js").read_text("utf-8"))
     reader.click(ROWS)
     reader.press("p")
+    only = "runOnly: ['color-contrast']" if dark else ""  # in the dark only the colours are others
     for tab, part in (("log", "html"), ("leads", "#pane"), ("files", "#pane"), ("notes", "#pane")):
         reader.click(f"#{tab}-open")
-        script = f"""axe.run('{part}', {{ resultTypes: ['violations'] }}).then(({{ violations }}) =>
+        script = f"""axe.run('{part}', {{ resultTypes: ['violations'], {only} }}).then(({{ violations }}) =>
           violations.map((one) => [one.id, ...one.nodes.slice(0, 3).map((node) => node.target.join(' '))]))"""
         assert reader.evaluate(script) == [], tab
