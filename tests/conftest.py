@@ -39,7 +39,7 @@ MARKERS = (
 ALL_SLOW = re.compile(r"^pytestmark = .*\bpytest\.mark\.slow\b", re.MULTILINE)
 SHARD = pytest.StashKey[Shard]()
 PRELOAD = {name: os.environ[name] for name in {"LD_PRELOAD", "MALLOC_CONF", "DUCKDB_JE_MALLOC_CONF"} & {*os.environ}}
-"""The faster allocators of the Makefile: for workers and the fork server, while new processes run as they do for users."""
+"""The faster allocators of the Makefile: for workers and the fork server; new processes run as they do for users."""
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
