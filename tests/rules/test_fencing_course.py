@@ -66,6 +66,16 @@ def lose(at, number):
 # ---------------------------------------------------------------- its time
 
 
+@pytest.mark.parametrize("is_lost_again", [True, False])
+def test_a_second_result_is_another_fencing_only_after_a_return_and_a_new_loss(tmp_path, is_lost_again):
+    def seen(at, state):
+        return daemon(at, "controld", f"Node node2 state is now {state}")
+
+    logs = [seen(10, "member"), seen(58, "lost"), *request(60), *result(62), seen(120, "member")]
+    logs += [seen(150, "lost")] if is_lost_again else []
+    assert len(of(report(tmp_path, [*logs, *result(155)]), "FEN601")) == 1 + is_lost_again
+
+
 def test_a_fencing_is_dated_by_the_device_that_did_it(tmp_path):
     logs = [*healthy(), started(30, "node2"), *request(60, client="stonith_admin.9"), *device(62, "broken", rc=1)]
     logs += [*device(64, "pdu"), *ring(107, "node1", "d", ["node1"]), *result(107.1), started(108, "node1")]

@@ -7,6 +7,8 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from functools import cached_property
 
+from pcmklog.database.near import TimeIndex
+from pcmklog.database.rows import make_row
 from pcmklog.ingest.identity.host_keys import is_same_host
 from pcmklog.state.fencing.lines import FencingLine
 from pcmklog.state.fencing.requests import (
@@ -122,7 +124,8 @@ def list_fencing_episodes(store: Store) -> list[FencingEpisode]:
     for request in list_requests(store):
         groups = by_target.setdefault(request.target, [])
         first = request.rows[0]
-        if groups and _is_same_episode(groups[-1], first) and not was_withdrawn(store, groups[-1][-1], first):
+        is_near = bool(groups) and _is_same_episode(groups[-1], first)
+        if is_near and not (was_withdrawn(store, groups[-1][-1], first) or _was_lost_again(store, groups[-1], first)):
             groups[-1].append(request)
         else:
             groups.append([request])
@@ -139,6 +142,20 @@ def _is_same_episode(requests: Sequence[Request], first: FencingLine) -> bool:
     if done and first.kind in REQUEST_KINDS:
         return first.ts - min(done) < SAME_SECOND_S
     return first.ts - last < MAX_GAP_S
+
+
+def _was_lost_again(store: Store, requests: Sequence[Request], first: FencingLine) -> bool:
+    """Return whether a fenced node came back and was lost once more, so that a line is no late news of that fencing."""
+    back = next((request for request in requests if request.returned is not None), None)
+    if back is None or back.returned is None or first.ts is None:
+        return False
+    return _index_losses(store).has(back.target, back.returned, first.ts)
+
+
+@once
+def _index_losses(store: Store) -> TimeIndex:
+    losses = (event for event in store.events("node.state") if event.fields.get("state") == "lost")
+    return TimeIndex(make_row(id=event.id, node=event.fields["node"], ts=event.ts) for event in losses)
 
 
 def find_race_loser(store: Store, target: str, at: float | None) -> str | None:
