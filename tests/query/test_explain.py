@@ -107,3 +107,20 @@ def test_a_code_gets_the_page_of_its_rule(run):
 )
 def test_help_and_rules_need_no_further_word(typed, taken):
     assert normalize_arguments(typed.split(), ["rules"]) == taken.split()
+
+
+@pytest.mark.parametrize(
+    ("command", "words"),
+    [
+        ("bin/systemctl stop pacemaker", "stops Pacemaker first"),
+        ("bin/systemctl restart nginx corosync.service", "stops Pacemaker first"),
+        ("bin/systemctl start corosync pacemaker", "start the cluster"),
+        ("sbin/shutdown -r now", "orderly shutdown"),
+        ("sbin/pcs resource move web n2", "location constraint"),
+        ("bin/systemctl stop corosync-qdevice", "not recognised"),
+        ("sbin/shutdown -c", "not recognised"),
+    ],
+)
+def test_a_command_in_a_line_of_sudo_is_explained(run, command, words):
+    line = f"Mar  3 08:14:01 oak sudo[4410]: jana : PWD=/ ; USER=root ; COMMAND=/usr/{command}"
+    assert words in " ".join(run("explain", line).stdout.split())
