@@ -17,6 +17,7 @@ from pcmklog.query.sequences.views import describe_outcome, render_sequences
 from pcmklog.query.timeline import Wanted
 from pcmklog.report.sequences.comparison import compare_with_good
 from pcmklog.report.sequences.listing import list_sequence_entries
+from pcmklog.report.sequences.timing import TimedSequence
 from pcmklog.report.text import summary
 from pcmklog.state.host.commands.logged import Command
 from tests.support.logs import COROSYNC_START, bundle, corosync, pacemaker_start, text
@@ -177,3 +178,8 @@ def test_a_startup_that_the_summary_marks_has_its_finding_and_its_line():
     assert "api" in profile.facts["Diverged at"]
     assert "RSC802" in profile.chapters["Findings"][0].text
     assert any(step.text.startswith("✗ start of api") for step in profile.chapters["Steps"])
+
+
+def test_the_page_does_not_call_a_sequence_with_a_fault_complete():
+    walk = TimedSequence({"outcome": "complete", "faults": [{"finding": "f1"}]}, (), (), None, skewed=False, well=False)
+    assert walk.outcome == "faulty"

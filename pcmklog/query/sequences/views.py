@@ -13,7 +13,7 @@ from pcmklog.report.facts import Row
 from pcmklog.report.markdown.markup import escape_markdown, format_table
 from pcmklog.report.quotations import format_message
 from pcmklog.report.sequences.process_tree import ProcessBranch, build_process_trees
-from pcmklog.report.sequences.timing import format_offset, format_seconds
+from pcmklog.report.sequences.timing import format_offset, format_seconds, name_outcome
 from pcmklog.report.text.cells import measure_width, pad_to_width, shorten_to_width, wrap_words
 
 LIST_COLUMNS = (
@@ -21,7 +21,6 @@ LIST_COLUMNS = (
     "asked_by",
 )  # fmt: skip
 STEP_COLUMNS = ("step", "at", "seconds", "state", "remark", "good_at", "good_seconds", "file", "line", "text")
-HARMLESS_OUTCOMES = ("complete", "cut off")
 MARKS = {"done": "", "wrong": "✗", "unknown": "?"}
 MAX_RUNS = 2  # of one daemon that are named
 NARROWEST, SHORTEST_QUOTE = 40, 20
@@ -50,8 +49,8 @@ def describe_software(entry: Row) -> str:
 
 
 def describe_outcome(entry: Row) -> str:
-    """Return the outcome with the steps that went wrong; one that sounds harmless is "faulty" beside a finding."""
-    outcome = "faulty" if entry["findings"] and entry["outcome"] in HARMLESS_OUTCOMES else str(entry["outcome"])
+    """Return the outcome with the steps that went wrong."""
+    outcome = name_outcome(entry["outcome"], entry["findings"])
     return f"{outcome} ({entry['problem']})" if entry["problem"] else outcome
 
 

@@ -46,7 +46,7 @@ from pcmklog.report.picture import drawing, svg, timeline
 from pcmklog.report.picture.sources import BarSources, list_bar_sources
 from pcmklog.report.postmortem import tables
 from pcmklog.report.postmortem.types import LABELS, list_closing_checks, list_stop_sections, name_basis
-from pcmklog.report.sequences import comparison, listing, process_tree
+from pcmklog.report.sequences import comparison, listing, process_tree, timing
 from pcmklog.report.sequences.timing import TimedSequence, list_timed_sequences
 from pcmklog.report.text import commands
 
@@ -74,6 +74,7 @@ WORDS = (
     services,
     comparison,
     listing,
+    timing,
     node_cards,
     actions,
     facts,

@@ -86,8 +86,13 @@ class TimedSequence(NamedTuple):
     def outcome(self) -> str:
         """How it ended, and how far it was from its model."""
         number = len(self.sequence.get("deviations") or ())
-        told = str(self.sequence.get("outcome") or "unknown")
+        told = name_outcome(self.sequence.get("outcome"), facts.get_rows(self.sequence, "faults"))
         return f"{told}, {wording.format_count(number, 'deviation')}" if number else told
+
+
+def name_outcome(outcome: str | None, faults: Sequence[object]) -> str:
+    """Return the outcome of a sequence for a reader: one that sounds harmless is "faulty" beside a fault."""
+    return "faulty" if faults and outcome in ("complete", "cut off") else outcome or "unknown"
 
 
 def list_timed_sequences(report: Report) -> list[TimedSequence]:
