@@ -14,6 +14,7 @@ def case(root):
     return Analysis(root / "sample_logs/bundles/corosync3-killed-and-fenced.tar.gz")
 
 
+@pytest.mark.slow
 def test_findings_are_those_of_the_report(case):
     assert [*case.findings.code] == [finding["code"] for finding in case.report["findings"]]
     fenced = case.findings.set_index("code").loc["FEN601"]

@@ -13,6 +13,7 @@ from tests.support.shards import Shard, parse_shard
 FEW_MODULES = ("tests/lint/test_repository.py", "tests/test_lazy_regex.py")  # one for each of two shards
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("total", [1, 2, 4, 7])
 def test_each_test_of_this_run_is_in_exactly_one_shard(request, total):
     shards = [Shard(number, total) for number in range(1, total + 1)]

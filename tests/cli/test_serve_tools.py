@@ -71,6 +71,7 @@ def test_a_search_confirms_no_secret(tools, guess):
     assert [*tools.lines(guess)] == []
 
 
+@pytest.mark.slow
 def test_every_part_of_a_shown_line_finds_it(tools):
     lines = [line for word in ("backup", "mysqldump", "KÖLN", "bind_with", "TOTEM") for line in tools.lines(word)]
     assert len(lines) == 5

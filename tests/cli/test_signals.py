@@ -2,6 +2,8 @@
 
 import signal
 
+import pytest
+
 from tests.support.paths import SAMPLES
 
 INTERRUPT_CLASS = """
@@ -26,6 +28,7 @@ sys.addaudithook(interrupt)
 """
 
 
+@pytest.mark.slow
 def test_sigterm_in_generated_code_is_not_reported_as_ctrl_c(run, tmp_path):
     """Each import of a dataclass or a named tuple runs such code."""
     (tmp_path / "own.py").write_text("import signal\nexec('signal.raise_signal(signal.SIGTERM)')\n")

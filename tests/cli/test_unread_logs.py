@@ -66,6 +66,7 @@ def test_there_is_no_all_clear(report):
     assert report["verdict"]["summary"].startswith(f"{SENTENCE} {report['postmortem']['result']}.")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("lines", [[], FAILED], ids=["healthy", "incident"])
 def test_each_view_begins_with_it(lines, tmp_path):
     found = analyze.analyze([write_with_unreadable_log(tmp_path, *lines)])

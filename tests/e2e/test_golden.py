@@ -45,6 +45,7 @@ def test_the_first_screen_is_the_golden_one(sample):
     assert drop_rule_set(render_screen(report), ".txt") == read_golden(name, ".txt")
 
 
+@pytest.mark.slow
 def test_a_new_rule_that_finds_nothing_changes_no_golden_report(tmp_path):
     (tmp_path / "new.py").write_text(NEW_RULE)
     report = analyze([SAMPLES[0]], rules=[tmp_path])

@@ -98,6 +98,7 @@ def summarize(report):
     return " ".join(render(report, "text").split())
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", PASTES)
 def test_a_paste_is_answered(tmp_path, name):
     text, wanted = PASTES[name]
@@ -107,6 +108,7 @@ def test_a_paste_is_answered(tmp_path, name):
     assert "start corosync" not in summary
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("name", "cause", "version"),
     [

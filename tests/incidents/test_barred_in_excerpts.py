@@ -64,6 +64,7 @@ def test_a_last_plan_that_takes_services_down_is_the_impact_and_the_ban_is_told(
     assert "mail can no longer run on elm" in str([entry["text"] for entry in told["failure"]])
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "lines",
     [

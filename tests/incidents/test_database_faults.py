@@ -151,6 +151,7 @@ def test_a_stop_that_timed_out_names_the_work_that_it_had_not_finished(report_of
     assert ("final RDB snapshot" in list_causes(report)) == (not later)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("role", ["monitor", "shop"])
 def test_the_server_says_why_it_refused_the_login_of_the_agent(report_of, role):
     pairs = '<nvpair id="u" name="monitor_user" value="monitor"/><nvpair id="w" name="monitor_password" value="x"/>'

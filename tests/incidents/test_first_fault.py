@@ -53,6 +53,7 @@ def test_the_lock_that_a_failure_left_is_not_its_cause(tmp_path):
     ]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("said", "more", "worse"),
     [
@@ -74,6 +75,7 @@ def test_an_older_fault_that_the_failure_only_exposed_is_the_cause(tmp_path):
     assert "max_conections" in read(report, "cause")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "empty", [made.EMPTY, "ERROR: output was: ''", "ERROR: stderr from command 'dbstate --all' is ''"]
 )
@@ -91,6 +93,7 @@ def test_the_complaint_of_a_monitor_is_not_the_reason_of_the_start_after_it(tmp_
 # ---------------------------------------------------------------------- what is found is concluded
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("text", ["Couldn't unmount /srv/db: target is busy.", "umount: /srv/db: device is busy."])
 def test_a_busy_mount_that_may_not_be_forced_has_a_cause(tmp_path, text):
     report = tell(tmp_path, *made.busy_stop(text), cib=made.MOUNTS)
@@ -134,6 +137,7 @@ def test_many_failed_containers_are_one_fault_with_what_they_share(tmp_path, eng
 # ---------------------------------------------------------------------- the subject of the error
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "error",
     [
@@ -156,6 +160,7 @@ def test_an_edit_that_may_lead_to_the_connection_stays(tmp_path, edit):
     assert "my.cnf was changed" in read(report, "cause") + read(report, "suspects")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("job", ["df -h > /var/log/df.txt", "/usr/local/bin/report-usage"])
 def test_a_job_without_a_known_effect_is_only_a_suspect(tmp_path, job):
     report = tell(tmp_path, *made.run_job(job, 90, 390), *made.fail_twice())
@@ -191,6 +196,7 @@ def test_a_unit_that_the_boot_left_out_is_the_cause(tmp_path):
     assert "systemctl enable slapd.service" in first(report)["now"][0]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("started", "is_cause"), [(215, True), (204, False)])
 def test_the_boot_of_the_machine_that_the_error_names_is_asked(tmp_path, started, is_cause):
     boot = [*made.reboot("n1", 170)[:2], *made.run_unit(started, "n1", "redis", "redis"), made.finish_boot(218, "n1")]
@@ -242,6 +248,7 @@ def test_no_step_asks_to_read_a_log_that_the_bundle_has(tmp_path):
     assert first(tell(tmp_path, *move(), cib=made.MOUNTS))["actions"] == []
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("has_log", [False, True])
 def test_the_log_of_a_service_is_asked_for_only_if_it_is_missing(tmp_path, has_log):
     log = {"n1/var/log/mysql/mysqld.log": "2026-11-02 10:00:05 0 [Note] mysqld: ready for connections.\n"}
@@ -263,6 +270,7 @@ IN_USE = fail_action("files_start_0", "'unknown error' (1)", "bind() to 0.0.0.0:
 LSOF = "# lsof\nCOMMAND PID USER FD TYPE DEVICE SIZE/OFF NODE NAME\n"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("failed", "listing", "culprit"),
     [

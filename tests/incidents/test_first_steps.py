@@ -30,6 +30,7 @@ def write_cib(attributes, constraints):
     return cib.replace("</cib>", f"<status>{ONLINE.format(1)}{ONLINE.format(2)}</status></cib>")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("attributes", "constraints", "lines", "is_way"),
     [

@@ -152,6 +152,7 @@ def test_a_move_beside_an_incident_is_told_all_the_same(analyze):
     assert [entry["text"][:4] for entry in report["postmortem"]["other_stops"]] == ["shop"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("state", "count"), [("S_IDLE", 1), ("S_POLICY_ENGINE", 0)])
 def test_a_late_takeover_after_a_shutdown_is_an_outage_if_the_cluster_sat_idle(analyze, state, count):
     resting = controller(306, "n2", f"State transition S_TRANSITION_ENGINE -> {state}")
@@ -397,6 +398,7 @@ def test_a_node_that_left_without_a_token_timeout_did_not_crash_although_its_lin
     assert select(report, "ORD109") == []
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("reaction", "count"), [([], 1), (stop(210, "n1", "db"), 0)])
 def test_without_a_cib_the_unnoticed_failure_of_a_unit_of_the_cluster_is_no_all_clear(analyze, reaction, count):
     lines = [

@@ -98,6 +98,7 @@ def test_a_command_to_promote_is_enough_for_care_but_proves_no_promotion(report_
     assert_in_order(tell(report), "the logs do not show its result", "pg_dumpall", GUIDE)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("cib", "refusal"), [(PGSQL, LOCK), (HANA, UNREGISTERED)], ids=["pgsql", "HANA"])
 def test_a_copy_that_has_started_since_its_refusal_is_not_to_be_rebuilt(report_of, cib, refusal):
     failback = ("10:14:00", "node1", "start"), ("10:17:00", "node2", "demote"), ("10:17:01", "node2", "stop")

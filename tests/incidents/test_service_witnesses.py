@@ -139,6 +139,7 @@ def test_without_a_cib_what_waits_for_a_failed_resource_is_part_of_its_outage(an
 BY_HAND = "sudo[7]:      ops : PWD=/ ; USER=root ; COMMAND=/usr/bin/mysqladmin shutdown"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("said", "nodes"),
     [
@@ -159,6 +160,7 @@ def test_a_run_ends_with_the_command_that_stopped_the_service(analyze):
     assert service["runs"][0]["until"][11:19] == service["outages"][0]["down"][11:19] == "10:01:23"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("times", "expected"),
     [
@@ -215,6 +217,7 @@ TAKEN_OVER = [confirm(10, "start", "db"), *LOST[:4], result(326, "n2", "start", 
 OTHER_DC = controller(401, "n2", "Another DC detected: n1 (op=noop)")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("later", "causes"),
     [
@@ -235,6 +238,7 @@ def test_nothing_but_a_fencing_or_a_boot_shows_that_a_silent_node_ended_its_serv
     assert "(perhaps not at all if n1 ran on)" in text
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "doom",
     [stop(100, "n1", "vip", rc=1), [controller(100, "n1", "Requesting fencing (reboot) of node n1")]],

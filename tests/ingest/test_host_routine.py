@@ -31,6 +31,7 @@ def read_rows(reader, text, *, is_sorted):
     return reader.read(twins.block, hits, twins.starts, twins.ends, kinds=kinds).columns
 
 
+@pytest.mark.slow
 def test_every_message_in_every_format_is_read_as_without_the_kinds_of_the_lines(reader):
     samples = [one for one in catalog().templates if one.sample and "ession" not in one.sample]
     writers = ("backup", "/usr/sbin/corosync", "kernel", "pgsql(db)")

@@ -64,6 +64,7 @@ def write_syslog(lines):
     return "".join(f"2026-11-02T10:00:{at:09.6f}+00:00 n1 {text}\n" for at, text in lines)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("own_second", [None, 30, 28, 10], ids="own log at {}".format)
 @pytest.mark.parametrize("end", [[(30.83, RSYSLOG)], [(30.84, BOOTED), (30.85, RSYSLOG)]], ids=["booting", "booted"])
 def test_the_lines_that_waited_for_rsyslog_are_one_start_and_no_crash(tmp_path, own_second, end):

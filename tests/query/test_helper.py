@@ -21,6 +21,7 @@ print(store.results.get("x", lambda: "computed here"))
 """
 
 
+@pytest.mark.slow
 @pytest.mark.skipif(count_processors() < 2, reason="a helper needs a second core")
 @pytest.mark.parametrize(
     ("work", "result"),

@@ -242,6 +242,7 @@ def test_notes_on_one_incident_leave_another_all_its_steps(tmp_path):
     assert report["postmortem"]["incidents"][1]["prevention"] == first["prevention"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("notes", "is_clear"), [("Cause: A lock.", False), ("Summary: Nothing failed.", True)])
 def test_a_cause_in_the_notes_has_no_all_clear_beside_it(notes, is_clear):
     done = pipeline.explain(analyze.examine([SAMPLES / "bundles/corosync3-healthy.tar.gz"]))

@@ -82,6 +82,7 @@ def ask_with_all_text(store, question):
     return ask(session, question)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("question", BLIND)
 def test_no_line_is_masked_for_a_query_that_cannot_see_it(store, question):
     masked = []
@@ -90,6 +91,7 @@ def test_no_line_is_masked_for_a_query_that_cannot_see_it(store, question):
     assert not any("backup" in text or "order" in text for text in masked)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("before", ["", "select count(*) from log;"])
 @pytest.mark.parametrize("question", SEEING)
 def test_a_query_that_can_see_the_text_gets_it_masked(store, before, question):
@@ -108,6 +110,7 @@ def test_a_range_without_lines_has_no_rows(store):
     assert ask(BundleSession(store, None), "select node, file from log where time < '2001-01-01'") == []
 
 
+@pytest.mark.slow
 def test_lines_are_the_same_without_their_text(monkeypatch):
     monkeypatch.setattr(log_rows, "BATCH_LINES", 100)
     store = open_store(ROOT / "sample_logs/bundles/corosync3-killed-and-fenced.tar.gz")

@@ -67,6 +67,7 @@ def test_every_line_of_every_log_is_embedded_with_its_place(examined):
     assert f"covers all {raw['total']:,} lines" in unpack_lines(page)["scope"]
 
 
+@pytest.mark.slow
 def test_trouble_rare_lines_and_logins_are_marked_and_routine_is_not(examined):
     raw = build_report(examined)["raw_lines"]
     expected = {

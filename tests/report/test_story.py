@@ -177,6 +177,7 @@ def test_the_table_does_not_call_a_service_down_of_which_instances_may_run(done,
     assert (row["what"], row["state"], row["is_down"]) == (what, state, state == "open")
 
 
+@pytest.mark.slow
 def test_the_table_does_not_give_the_name_of_a_rule_as_a_cause():
     done = pipeline.explain(examine_once(ROOT / "sample_logs/outages/three-silent-outages.tar.xz"))
     finding = next(finding for finding in done.findings if finding.variant == "in-maintenance")

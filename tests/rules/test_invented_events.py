@@ -17,6 +17,7 @@ def list_titles(report, code):
     return [row["title"] for row in report["findings"] if row["code"] == code]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("uptime", "reason", "may_have_hung"),
     [(301, "Fatal exception", False), (90000, "Fatal exception", True), (323, "NMI: Not continuing", True)],

@@ -61,6 +61,7 @@ def test_kills_and_crashes_of_other_programs_are_information(tmp_path):
     assert {"SYS951", "SYS952"} <= {finding["code"] for finding in report["findings"]}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("days", "operation", "is_fault"), [(3, "start", False), (2, "start", True), (3, "monitor", True)]
 )

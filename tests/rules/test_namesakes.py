@@ -17,6 +17,7 @@ def rename(text):
     return text
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("sample", ["CFG713/bad", "CFG713/good", "CFG702/bad-nodename-copied"])
 def test_a_copied_node_name_is_found_among_namesakes_too(tmp_path, sample):
     folder = RULE_SAMPLES / sample

@@ -55,6 +55,7 @@ def select_stale(report):
     return [one for one in report["findings"] if "stale copy" in one["title"]]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("lines", "impact"),
     [
@@ -91,6 +92,7 @@ def test_the_impact_says_which_copy_lacks_what(lines, impact, tmp_path):
     assert not [text for text in ("discard-my-data", "no fencing policy", "systemctl start") if text in told]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "lines",
     [
@@ -108,6 +110,7 @@ def test_other_promotions_without_the_peer_are_not_stale(lines, tmp_path):
     assert {one["code"] for one in report["findings"] if one["code"].startswith("RSC")} == {"RSC812"}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("lines", "count"),
     [(PROMOTED, 1), ([*PROMOTED, f"10:02 b {CONTROLLER} Node a state is now lost"], 0), (MOVED, 1), (MOVED[:-1], 0)],
@@ -182,6 +185,7 @@ COPIES = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", COPIES)
 def test_with_a_third_copy_or_quorum_only_a_split_brain_shows_a_stale_copy(tmp_path, name):
     lines, more, count = COPIES[name]

@@ -64,6 +64,7 @@ FAULTY = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("case", FAULTY)
 def test_a_standing_fault_of_any_stack_is_no_all_clear(report_on, case):
     text, code = FAULTY[case]

@@ -10,6 +10,7 @@ STOPS = [*stop(100, "n1", "vip", 10), *stop(110, "n1", "db", 40)]
 MOVE = [*STOPS, *start_shop(155, "n2")]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("cib", "at", "line", "seconds"),
     [
@@ -29,6 +30,7 @@ def test_a_service_is_up_until_its_stop_reaches_it(tmp_path, cib, at, line, seco
     assert outage.ended - date_by_request(store, outage).began == 57
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("at", "node", "is_tied"), [(120, "n1", True), (120, "n2", False), (152, "n1", False)])
 def test_a_fault_of_the_machine_has_the_outage_of_the_stop_that_it_met(tmp_path, at, node, is_tied):
     report = analyze_shop(tmp_path, *MOVE, (at, node, "kernel: EXT4-fs (sda): Remounting filesystem read-only"))

@@ -104,6 +104,7 @@ def test_a_second_attempt_is_another_request(tmp_path):
     ]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("line", "began"),
     [

@@ -54,6 +54,7 @@ def load(folder, messages, files=None):
     return loaded(folder, {"n2/var/log/messages": "".join(lines)} | (files or {}))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("messages", "expected"), CASES.values(), ids=CASES)
 def test_changes(tmp_path, messages, expected):
     store = load(tmp_path, messages)

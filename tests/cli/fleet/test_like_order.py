@@ -23,6 +23,7 @@ def twice(tmp_path_factory):
         yield done
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("noted", ["i1", "i2"])
 def test_of_equally_like_incidents_the_one_with_notes_is_shown(twice, noted, tmp_path):
     plain = build_tables(twice)

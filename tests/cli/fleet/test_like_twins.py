@@ -15,6 +15,7 @@ def make_tables(name, root, title="", **cause):
     return add_bundle_id(name, {"bundles": [{"name": name}], "incidents": [incident], "findings": [finding]})
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("given", "twin", "first"),
     [

@@ -77,6 +77,7 @@ def steps(report):
 # ---------------------------------------------------------------------- one file, no Python
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("line", [say("catalogue spring lost its index"), "shopd[77]: catalogue spring lost its index"])
 def test_the_error_of_a_taught_service_is_the_cause_in_the_headline(tell, line):
     report = tell(*move(line))
@@ -93,6 +94,7 @@ def test_the_removal_of_a_taught_folder_is_blamed(tell):
     assert "parameter folders" not in str(report)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("engine", ["docker", "podman"])
 def test_a_step_that_container_engines_share_names_the_right_one(tell, engine):
     line = say(f"Newly created {engine} container exited after start", agent=engine)
@@ -185,6 +187,7 @@ def test_a_wrong_file_is_refused_in_one_sentence(tmp_path, text, problem):
 # ---------------------------------------------------------------------- any agent
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("text", "name"), [("Invalid OCF_RESKEY_lanes [many]", "lanes"), ("Required parameter depot is not set", "depot")]
 )
@@ -212,6 +215,7 @@ def test_only_the_lines_of_the_agent_that_failed_are_loaded(tmp_path, monkeypatc
     assert [name for package, name in loaded if package == facts.PACKAGE] == ["mysql.toml"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("line", "cause"),
     [
@@ -249,6 +253,7 @@ def print_lines(*lines):
     return [f"pacemaker-controld[65]:  notice: db_start_0@n2 output [ {text} ]" for text in lines]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "printed", [USAGE, [f"#011{text}" for text in USAGE], [r"\n".join(USAGE)]], ids=["plain", "indented", "joined"]
 )
@@ -260,6 +265,7 @@ def test_a_usage_text_is_no_error(tell, printed):
     assert not re.search(r"logged at \S+ fail-over", read_screen(report))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "error", ["ocf-exit-reason:Required parameter lanes is not set", "shopctl: error: parameter lanes is required"]
 )

@@ -52,6 +52,7 @@ def test_a_relative_path_of_audit_lies_in_its_folder(tmp_path):
     assert "/srv/shop/data/control was removed" in str(told.said("cause"))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("device", "typed", "cause"),
     [("eth0", (), "NetworkManager"), ("eth0", [ran(994, "nmcli con down lan")], "ops ran"), ("eth1", (), "")],
@@ -70,6 +71,7 @@ SHARED = "IDTYPE=mpath_uuid IDNAME=mpath-36001 DEVNAME=/dev/mapper/mpatha PVID=s
 ONLINE = line(50, "lvm[5]: PV /dev/mapper/mpatha online, VG vgweb is complete.", "n1")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("lines", "own", "settings", "roles"),
     [

@@ -134,6 +134,7 @@ def lose_link(*commands, is_back=True):
     return lines
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "commands",
     [

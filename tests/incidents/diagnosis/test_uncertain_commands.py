@@ -52,6 +52,7 @@ def test_an_undated_command_stays_a_suspect(tmp_path):
     assert "was removed" not in " ".join(told.said("cause"))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("history", "written"),
     [(REMOVAL, 50), (REMOVAL, -500 * 86400), (f"{REMOVAL}\n#{BEGIN + 50}\nls", 2000)],
@@ -62,6 +63,7 @@ def test_an_undated_command_is_no_later_than_its_file_shows(tmp_path, history, w
     assert REMOVAL not in str(fail(tmp_path, error=MISSING).statements)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("arguments", "error"),
     [
@@ -105,6 +107,7 @@ def test_a_removal_that_no_error_confirms_leads_to_the_test_alone(tmp_path):
     assert "from a backup" not in steps
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("later", "login", "role"), [(0, 900, "cause"), (5, 900, "candidate"), (0, 20, "candidate")])
 def test_an_undated_command_is_the_cause_only_as_a_last_one_and_with_an_open_shell(tmp_path, later, login, role):
     write_history(tmp_path, "\n".join([REMOVAL, *(f"mkdir /root/notes{n}" for n in range(later))]))

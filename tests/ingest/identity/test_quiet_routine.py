@@ -68,6 +68,7 @@ def load_both(tmp_path, monkeypatch):
     return load
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("lines", [CHECK, LOGIN, ("chronyd[8]: Selected source 10.0.0.{n}",) * 3])
 def test_quiet_days_add_two_events_an_hour_however_much_routine_they_have(tmp_path, lines):
     def count(days):
@@ -105,6 +106,7 @@ def test_the_last_run_and_the_last_sign_of_life_stay_however_long_ago(load_both)
     )
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "line",
     [

@@ -44,6 +44,7 @@ def find_again(store):
     return collect_secrets(store)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("jobs", [1, 2])
 def test_secrets_are_known_without_reading_the_text_again(tmp_path, monkeypatch, jobs):
     monkeypatch.setattr(scan, "MIN_BLOCKS_FOR_WORKERS", 0)

@@ -79,6 +79,7 @@ def test_a_runbook_names_only_known_checks_hazards_and_runbooks():
     assert {*KINDS} == load_words()["hazard"].keys()
 
 
+@pytest.mark.slow
 def test_only_a_runbook_recovers(cases):
     steps = (action.step for *_, plan in cases for action in plan.actions if action.stage != Stage.RUNBOOK)
     assert not any(load_commands()[name].default.recovers for step in steps for name in step.commands)
@@ -117,6 +118,7 @@ def test_copies_are_backed_up_before_any_repair_in_each_view(cases):
         assert not plan.actions or "REPAIR" not in plan.next_step.text or "Back up" in plan.next_step.text
 
 
+@pytest.mark.slow
 def test_a_screen_has_the_first_steps_without_a_gap_and_all_that_recover(cases):
     report, dice = sample_report(RULE_SAMPLES / "RSC819/good"), random.Random(1)
     for plan in (plan for *_, plan in cases[:150] if plan.actions):

@@ -54,6 +54,7 @@ def judge_list(trial, count):
     return True if strength >= Strength.BREAKS else False if strength is Strength.CANNOT else None
 
 
+@pytest.mark.slow
 def test_no_verdict_differs_from_that_of_the_kernel_after_any_command():
     wrong = [
         (trial["seed"], trial["commands"][:count], blocked)

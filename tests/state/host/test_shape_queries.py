@@ -91,6 +91,7 @@ def test_only_days_without_trouble_make_a_line_routine(store):
     assert find_routine(store, daily, FAULT, HOURS[::48]) == set()
 
 
+@pytest.mark.slow
 def test_a_saved_database_answers_without_secrets_and_names(folder, run, tmp_path):
     database = tmp_path / "case.db"
     report = run("analyze", folder, "--database", database, "--format", "md", "--output", "-").stdout

@@ -65,6 +65,7 @@ def list_gaps(folder, logs, node="node2"):
     return [(round(gap.until - gap.began), *(one.kind for one in gap.witnesses)) for gap in gaps]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("kind", "name", "said"),
     [

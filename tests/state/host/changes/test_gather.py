@@ -36,6 +36,7 @@ def test_nothing_is_unpacked_without_such_lines(tmp_path, monkeypatch):
     assert not read_messages(tmp_path, "sshd[5]: Accepted publickey for anna from 192.0.2.7 port 1 ssh2")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "message",
     [
