@@ -112,6 +112,7 @@ def test_the_only_spare_node_is_missed_after_ten_minutes(analyze, lines):
 
 FORCED = controller(60, "n2", "Forcing node n2 to join in standby state per configured environment")
 ENDED = "Transition 9 aborted by nodes-2-standby doing modify standby=off: Configuration change"
+EARLIER_STANDBY = [*((at - 40, node, text) for at, node, text in STANDBY), (30, *STANDBY[1][1:])]
 NODE_IDS = "nodelist {\nnode {\nname: n1\nnodeid: 1\n}\nnode {\nname: n2\nnodeid: 2\n}\n}\n"
 SHOWN = """Cluster Summary:
   * Stack: corosync
@@ -131,10 +132,11 @@ Node List:
         ([], "", ["n2 may be unable to take over"]),
         ([], "  * Node n2: standby\n  * Online: [ n1 ]", ["n2 cannot take over"]),
         ([], "  * Online: [ n1 n2 ]", []),
+        (EARLIER_STANDBY, "", ["n2 may be unable to take over"]),
         ([controller(200, "n1", ENDED)], "", []),
         ([*stop_shop(200), *start_shop(210, "n2")], "", []),
     ],
-    ids=["no end", "shown in standby", "shown online", "ended", "has taken over"],
+    ids=["no end", "shown in standby", "shown online", "an earlier one has ended", "ended", "has taken over"],
 )
 def test_a_join_in_standby_is_told_without_the_lines_of_the_scheduler(analyze, later, nodes, told):
     status = {"n1/crm_mon.txt": SHOWN.format(nodes)} if nodes else {}

@@ -43,7 +43,9 @@ def find_left_out(store: Store) -> list[LeftOut]:
     states, names = find_node_states(store), [node.name for node in store.table("node")]
     members = {name for name in names if name not in states or states[name].state == "member"}
     found = [one for state in states.values() for one in _examine_absent(store, state)]
-    found += (one for name in sorted(members) for one in _examine_member(store, name))
+    found += filter(
+        None, (_find_logged_standby(store, name) or _find_forced_join(store, name) for name in sorted(members))
+    )
     active = members - {one.node for one in found}
     return [one for one in found if len(active) == 1 or (active and one.reason not in ("stopped", "standby"))]
 
@@ -75,21 +77,29 @@ def _examine_absent(store: Store, state: NodeState) -> Iterator[LeftOut]:
         yield LeftOut(node, "stopped", last.ended, last.ended_event)
 
 
-def _examine_member(store: Store, node: str) -> Iterator[LeftOut]:
-    joins = [(event.ts, event) for event in store.events(JOINED, node=node) if event.ts]
-    logged = select_intervals(group_intervals(store, "standby")[node], -inf, inf)[-1:]
-    for last in logged:
+def _find_logged_standby(store: Store, node: str) -> LeftOut | None:
+    """Return the standby that the scheduler logged to the end."""
+    for last in select_intervals(group_intervals(store, "standby")[node], -inf, inf)[-1:]:
         if last.value != "yes" or _has_left(store, node, last.since):
-            continue
-        if forced := [event for at, event in joins if abs(at - last.since) <= WRITE_S]:
-            yield LeftOut(node, "start state", last.since, forced[-1].id)
-        elif find_coverage(store).covers(last.since, MAINTENANCE_S, node):
-            yield LeftOut(node, "standby", last.since, last.proof)
-    for at, event in [] if logged else joins[-1:]:  # the scheduler logs a standby as info, which syslog lacks
-        if event.fields["state"].lower() == "standby" and not _has_left(store, node, at):
-            is_on = _is_still_in_standby(store, node, at)
-            if is_on is not False:
-                yield LeftOut(node, "start state" if is_on else "unconfirmed start state", at, event.id)
+            return None
+        forced = [event for event in store.events(JOINED, node=node) if abs((event.ts or inf) - last.since) <= WRITE_S]
+        if forced:
+            return LeftOut(node, "start state", last.since, forced[-1].id)
+        if find_coverage(store).covers(last.since, MAINTENANCE_S, node):
+            return LeftOut(node, "standby", last.since, last.proof)
+    return None
+
+
+def _find_forced_join(store: Store, node: str) -> LeftOut | None:
+    """Return a last join in standby after which the scheduler logged no change of that; syslog lacks those lines."""
+    join = max(store.events(JOINED, node=node), key=lambda event: event.ts or -inf, default=None)
+    if not (join and join.ts) or join.fields["state"].lower() != "standby" or _has_left(store, node, join.ts):
+        return None
+    logged = select_intervals(group_intervals(store, "standby")[node], -inf, inf)
+    is_on = _is_still_in_standby(store, node, join.ts)
+    if is_on is False or any(interval.since >= join.ts for interval in logged):
+        return None
+    return LeftOut(node, "start state" if is_on else "unconfirmed start state", join.ts, join.id)
 
 
 def _has_left(store: Store, node: str, since: float) -> bool:
