@@ -18,7 +18,7 @@ from pcmklog.state.nodes.presence import find_node_states
 from pcmklog.state.nodes.roster import WITH_COROSYNC, load_last_placement, map_last_states, name_node
 from pcmklog.state.nodes.run_index import find_last_run, has_pacemaker_started
 from pcmklog.state.placement.history import find_input
-from pcmklog.state.procedures.witnesses.corosync_files import list_file_steps
+from pcmklog.state.procedures.witnesses.corosync_files import list_file_steps, map_last_files
 from pcmklog.state.replication.copies import CopySet, list_differing_copies, list_differing_in_cib
 from pcmklog.state.sequences.daemon_run import MESSAGING
 from pcmklog.state.status.status_facts import Stated, list_status_facts
@@ -78,10 +78,17 @@ def list_unseen(store: Store) -> list[str]:
     has_peers = sum(bool(row.has_logs) for row in store.table("node")) > 1
     if not (has_status or (has_peers and (placement is not None or not is_excerpt(store)))):
         unseen |= {"unfenced", "partition", "no-quorum"}
-    if not read_corosync_configs(store, with_cman=True):
+    if not read_corosync_configs(store, with_cman=True) or _is_edit_uncompared(store):
         unseen.add("nodelists")
     unseen -= {hazard.kind for hazard in list_hazards(store)}
     return [kind for kind in KINDS if kind in unseen]
+
+
+def _is_edit_uncompared(store: Store) -> bool:
+    """Return whether a corosync.conf was edited in the time of the logs, and that of a running node is missing."""
+    files = map_last_files(store)
+    running = {node for node, state in map_last_states(store).items() if state in WITH_COROSYNC}
+    return any(version.written for version in files.values()) and not running <= files.keys()
 
 
 @once

@@ -89,3 +89,22 @@ def test_a_like_rule_on_another_node_is_named_before_the_start(tmp_path):
     (log,) = tmp_path.rglob("elm/var/log/auth.log")
     log.write_text(log.read_text().replace("-j DROP", "-p udp -j DROP"))
     assert re.search("iptables -D.*was added on ash.*Power on fir", summarise(tmp_path))
+
+
+@pytest.mark.parametrize(
+    ("name", "lacking", "in_order", "absent"),
+    [
+        ("transport-on-one", "/(ash|elm)/", "Goal:.*does not show whether node lists", "cfgtool -R"),
+        ("failed-stop-without-fencing", "/(ash|fir)/", "fuser.*would fence ash", "--update true"),
+        ("hold-overridden", "/node1/", "node1 may have been a primary.*Back up", "Power on"),
+        ("remote-in-maintenance", "cib|pengine|crm_mon", "start pacemaker_remote", "start corosync"),
+    ],
+)
+def test_missing_files_do_not_bring_the_harmful_step_back(tmp_path, name, lacking, in_order, absent):
+    unpack_sample(RULE_SAMPLES.parent / "hazards" / f"{name}.tar.xz", tmp_path)
+    for file in [*tmp_path.rglob("*")]:
+        if file.is_file() and re.search(lacking, f"/{file.relative_to(tmp_path)}"):
+            file.unlink()
+    screen = summarise(tmp_path)
+    assert re.search(in_order, screen)
+    assert absent not in screen

@@ -24,6 +24,7 @@ from pcmklog.state.nodes.roster import (
 from pcmklog.state.nodes.run_index import find_running_pacemaker
 from pcmklog.state.placement.consequences import list_taken
 from pcmklog.state.placement.needs import map_tied
+from pcmklog.state.releases.installed import find_remote_nodes
 from pcmklog.state.resources.outside.strays import Stray, list_strays
 from pcmklog.state.resources.places import Place, find_places, read_service_history
 from pcmklog.state.resources.untried import list_untried
@@ -61,6 +62,7 @@ class FinalState:
     without_attrd: Collection[str | None] = ()  # the nodes on which that daemon has failed
     given_up: Collection[str] = ()  # the nodes whose pacemakerd runs on, and no longer respawns some daemon
     find_places: Callable[[], Mapping[str, Place]] = dict  # where the resources run
+    remotes: Collection[str] = ()  # the remote and guest nodes, for those that no CIB lists
 
     @property
     def running(self) -> list[str]:
@@ -81,7 +83,8 @@ class FinalState:
         """Return the environment of a node, or that of the cluster."""
         found = self.find_environment(node) if node and self.find_environment else self.environment
         configured = self.placement.nodes.get(node or "") if self.placement else None
-        return found.with_facts(stack="remote") if configured and configured.kind != "cluster" else found
+        is_remote = configured.kind != "cluster" if configured else node in self.remotes
+        return found.with_facts(stack="remote") if is_remote else found
 
     def list_tied(self, resource: str) -> frozenset[str]:
         """Return the primitives that a change of a resource can reach; none if that is not known."""
@@ -129,6 +132,7 @@ def read_final_state(store: Store) -> FinalState:
             event.node or "" for event in store.events("child.respawn_limit") if _is_of_lasting_run(store, event)
         },
         find_places=lambda: find_places(store),
+        remotes=find_remote_nodes(store),
     )
 
 

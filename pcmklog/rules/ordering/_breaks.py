@@ -13,7 +13,6 @@ from pcmklog.database.stamps import load_event_times
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Line
 from pcmklog.parsers import daemons
-from pcmklog.rules.ordering._held_stops import find_running_stop
 from pcmklog.state.fencing.requests import read_fencings
 from pcmklog.state.host.logs.reset_marks import find_reset_mark
 from pcmklog.state.nodes.absences import find_absence, select_departures
@@ -25,6 +24,7 @@ from pcmklog.state.nodes.returns import (
 from pcmklog.state.nodes.run_index import index_starts, list_started_runs
 from pcmklog.state.onset import Onset
 from pcmklog.state.releases.installed import find_remote_nodes
+from pcmklog.state.resources.held_stops import find_running_stop
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.state.sequences.daemon_run import DaemonRunRow, read_runs
 from pcmklog.state.sequences.endings import is_in_gap

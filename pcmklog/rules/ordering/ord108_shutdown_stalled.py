@@ -42,17 +42,16 @@ from pcmklog.rules.engine.status import FIRST, facts_about, status_candidate, st
 from pcmklog.rules.engine.tables import get_advice
 from pcmklog.rules.forks._endings import split_series
 from pcmklog.rules.forks._failed_units import detect_failed_units
-from pcmklog.rules.ordering._held_stops import (
+from pcmklog.state.host.peers.peer_files import read_etc_files
+from pcmklog.state.nodes.absences import read_absences
+from pcmklog.state.nodes.run_index import find_last_run, has_pacemaker_started
+from pcmklog.state.resources.held_stops import (
     HeldStop,
     find_failed_stop,
-    find_listed_stop,
     find_running_stop,
     is_fenced,
     is_given_up,
 )
-from pcmklog.state.host.peers.peer_files import read_etc_files
-from pcmklog.state.nodes.absences import read_absences
-from pcmklog.state.nodes.run_index import find_last_run, has_pacemaker_started
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.state.sequences.daemon_run import MESSAGING
 from pcmklog.store import Query, Row, Store
@@ -296,10 +295,16 @@ def detect_status(store: Store) -> Iterator[Candidate]:
         if fact.name != "pacemaker":
             continue
         since = -inf if fact.at is None or is_excerpt(store) else fact.at - EPISODE_S
-        held = find_failed_stop(store, fact.host, since) or find_listed_stop(store, fact.host)
+        held = find_failed_stop(store, fact.host, since) or _find_listed_stop(store, fact.host)
         if held and not has_pacemaker_started(store, held.node, held.ts):
             # The time of the failure is on the clock of the logs; that of the unit may be in another zone.
             found = replace(status_finding(fact, held.node, ""), at=held.ts or fact.at)
             found = _report_failed_stop(found, held, f", according to {fact.tool}", is_over=False)
             candidate = status_candidate(store, fact, found, stage=FIRST)
             yield candidate._replace(merge=candidate.merge._replace(any_zone=True))
+
+
+def _find_listed_stop(store: Store, node: str | None) -> HeldStop | None:
+    """Return a failed stop that status output lists."""
+    facts = (fact for fact in facts_about(store, "operation") if fact.action == "stop" and node in (None, fact.node))
+    return next((HeldStop(fact.name, fact.node, fact.at, fact.proof) for fact in facts), None)

@@ -14,6 +14,7 @@ from pcmklog.state.hana.takeover import list_lapses
 from pcmklog.state.membership.retired import find_retired_nodes
 from pcmklog.state.nodes.presence import find_node_states
 from pcmklog.state.placement.history import find_input, load_cib, load_placement
+from pcmklog.state.releases.installed import find_remote_nodes
 from pcmklog.state.replication.databases import index_databases
 from pcmklog.state.replication.lags import SETTLING_S, list_behind, list_lags
 from pcmklog.state.replication.primaries import list_manual_promotions
@@ -143,7 +144,7 @@ def _list_copies(store: Store, name: str, software: Software) -> list[Copy]:
     newest = find_input(store)
     placement = load_placement(store, newest.source) if newest else None
     witnessed = (
-        *(Copy(node, "unknown") for node in _list_failed_nodes(store, name)),
+        *(Copy(node, "unknown") for node in (*_list_failed_nodes(store, name), *_list_replaced_nodes(store, name))),
         *(copy for copy in (_read_cib(placement, name) if placement else ()) if copy.standing == "unknown"),
         *(Copy(node, "secondary" if place.promoted else "unknown") for node in place.nodes),
         *(Copy(node, "primary") for node in place.promoted),
@@ -180,6 +181,16 @@ def _list_failed_nodes(store: Store, name: str) -> Iterator[str]:
     yield from (row.node for row in starts if row.result and not row.ok)
     shown = (fact for fact in list_status_facts(store) if (fact.subject, fact.name) == ("operation", name))
     yield from (fact.node for fact in shown if fact.node)
+
+
+def _list_replaced_nodes(store: Store, name: str) -> Iterator[str]:
+    """Yield the nodes that are out since before the first logged promotion, which may have replaced them."""
+    reigns = [run for run in read_service_history(store).runs.get(name, ()) if run.role == "promoted"]
+    first = min((coalesce(run.since, -inf) for run in reigns), default=-inf)
+    for node, state in find_node_states(store).items():
+        is_out = state.absence is not None and state.absence.rejoined is None and state.absence.left <= first
+        if is_out and node not in find_remote_nodes(store):
+            yield node
 
 
 def _follow_runs(store: Store, name: str, place: Place) -> Iterator[Copy]:

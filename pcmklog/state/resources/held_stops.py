@@ -1,4 +1,4 @@
-"""The resource for which the shutdown of a node waits: its stop failed and nothing ended that, or it still runs."""
+"""The stops of resources that are still open: they failed and nothing ended that, or they still run."""
 
 from __future__ import annotations
 
@@ -7,7 +7,6 @@ from typing import NamedTuple
 
 from pcmklog.model import Line
 from pcmklog.parsers.resource_names import strip_instance
-from pcmklog.rules.engine.status import facts_about
 from pcmklog.state.fencing.episodes import list_fencing_episodes
 from pcmklog.state.fencing.requests import ATTEMPT_KINDS
 from pcmklog.state.resources.failures import find_failures
@@ -46,12 +45,6 @@ def is_given_up(store: Store, node: str, since: float) -> bool:
     lines = store.events("resource.unrecoverable")
     held = find_failed_stop(store, node, since) if lines else None
     return held is not None and any(line.fields.get("rsc") == held.resource for line in lines)
-
-
-def find_listed_stop(store: Store, node: str | None) -> HeldStop | None:
-    """Return a failed stop that status output lists."""
-    facts = (fact for fact in facts_about(store, "operation") if fact.action == "stop" and node in (None, fact.node))
-    return next((HeldStop(fact.name, fact.node, fact.at, fact.proof) for fact in facts), None)
 
 
 def find_running_stop(store: Store, node: str, since: float, until: float) -> HeldStop | None:
