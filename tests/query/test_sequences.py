@@ -16,6 +16,7 @@ from pcmklog.query.sequences.requests import is_aimed_at
 from pcmklog.query.sequences.views import describe_outcome, render_sequences
 from pcmklog.query.timeline import Wanted
 from pcmklog.report.sequences.comparison import compare_with_good
+from pcmklog.report.sequences.faults import map_faults
 from pcmklog.report.sequences.listing import list_sequence_entries
 from pcmklog.report.sequences.timing import TimedSequence
 from pcmklog.report.text import summary
@@ -101,6 +102,15 @@ def test_a_start_that_no_daemon_logged_is_listed_as_missing(last, missing):
     finding = {"id": "f1", "code": "ORD113", "node": "a", "at": "2026-03-01T10:05:00.000Z"}
     entries = list_sequence_entries([], {"sequences": [sequence], "findings": [finding]})
     assert [entry["kind"] for entry in entries] == missing
+
+
+@pytest.mark.parametrize(("outcome", "steps"), [("failed", ["Corosync ready"]), ("complete", [])])
+def test_a_blocked_pacemaker_marks_the_startup_in_which_corosync_failed(outcome, steps):
+    at = "2026-03-01T10:00:00.000Z"
+    sequence = {"id": "s1", "node": "a", "kind": "startup", "began": at, "ended": at, "outcome": outcome}
+    finding = {"id": "f1", "code": "ORD113", "severity": "error", "node": "a", "at": at}
+    faults = map_faults({"sequences": [sequence], "findings": [finding]})
+    assert [fault["step"] for fault in faults.get("s1", ())] == steps
 
 
 def test_a_crash_and_its_fencing_are_one_missing_shutdown():
