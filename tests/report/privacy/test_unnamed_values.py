@@ -115,6 +115,8 @@ def test_a_value_is_hidden_by_its_place(form):
         "echo c > /proc/sysrq-trigger",
         "sudo:  ops : (command continued) timeout=30s /etc/shop/db.inc",
         "system/getty@tty1.service nfs/n1.example.org@EXAMPLE.ORG library/redis@sha256:0a rpool/data/vm@daily",
+        "n1/system@000663af4c5f11ef-73c511399fbf0325.journal~:379",
+        "n1/user-1000@d189d5e61f16962404e69b094d890048-0000000000000001-000663af4c5f11ef.journal",
         "echo finished >&2",
         "no echo reply from gateway -> giving up",
         'Do this:\n`echo "After=shop" > /etc/shop/order.conf`',

@@ -10,8 +10,11 @@ from pcmklog.state.host.peers.plain_values import Span
 SIGN = compile_lazily(r"@(?<=[^\s\[/]@)[\w(/$]")
 """Part of each logon, and not of the paths in a change of the CIB."""
 PRINCIPAL = r"(?i:host|nfs|http|ldap|cifs|krbtgt)/"  # of Kerberos
-NO_DATABASE = r"sha256:|v?\d+\.\d+\.\d+(?![.\d])|[\w.:\\-]{0,200}\.(?:service|socket|target|timer|slice|mount)\b"
-"""The digest of an image, the version of a module, or the instance of a unit."""
+NO_DATABASE = (
+    r"sha256:|v?\d+\.\d+\.\d+(?![.\d])|[\w.:\\-]{0,200}\.(?:service|socket|target|timer|slice|mount)\b"
+    r"|[\da-f-]{33,66}\.journal\b"
+)
+"""The digest of an image, the version of a module, the instance of a unit, or an archived journal."""
 LOGON = compile_lazily(
     rf"(?<![\w./@\\-])(?!{PRINCIPAL})[A-Za-z][\w$#]{{0,63}}/"
     rf"""(?P<password>\\?"[^"\n]{{1,99}}"|[^\s/:,'"\[]{{1,99}})@(?!{NO_DATABASE})[\w(/$]"""
