@@ -43,7 +43,10 @@ def _select_lasting(store: Store, state: NodeState, own: Sequence[Finding]) -> I
         codes = *(graph.of_forks if is_unjoined else graph.daemon_ends), *graph.fatal_stops
         yield from (one for one in own if one.code in codes and (is_given_up(store, one) or has_aborted(store, one)))
     elif state.state == "no pacemaker":
+        run = find_last_run(store, state.node, MCP, inf)
+        began = min((run and run.began) or inf, since)
         yield from (one for one in own if not one.resources and _get_end(one) >= since)
+        yield from (one for one in own if one.code in graph.fatal_stops and _get_end(one) >= began)
     elif state.state == "stopped":
         # Its shutdown may take long.  With the plugin, Corosync is the parent of the daemons.
         run = find_last_run(store, state.node, MCP, inf) or find_last_run(store, state.node, "messaging", inf)

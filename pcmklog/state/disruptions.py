@@ -29,7 +29,7 @@ from pcmklog.state.resources.failures import find_failures
 from pcmklog.state.resources.places import ServiceHistory, find_places
 from pcmklog.state.resources.stranded import find_stranded
 from pcmklog.state.resources.tables import NO_SERVICES, NO_WRITES, Outage, list_outages
-from pcmklog.state.sequences.daemon_run import read_runs
+from pcmklog.state.sequences.daemon_run import MCP, read_runs
 from pcmklog.store import Store, once
 
 Item = TypeVar("Item")
@@ -284,9 +284,14 @@ def _list_node_harms(store: Store) -> Iterator[tuple[str, Harm]]:
 def _list_daemon_harms(store: Store) -> Iterator[tuple[str, Harm]]:
     """Yield the times in which a node lacked a daemon.  Of a next run whose start is not logged, no delay is known."""
     gone = TimeIndex(make_row(id=0, node=one.node, ts=_find_handling(one)) for one in read_absences(store))
+    fatal = TimeIndex(store.events("child.fatal"))
     for runs in group_rows(read_runs(store), "node", "role").values():
         for run, later in zip_longest(runs, runs[1:]):
-            if run.how not in ("killed", "exited", "failed") or run.ended is None:
+            if run.ended is None:
+                continue
+            # pacemakerd then shuts down in order, and only systemd logs its exit status.
+            has_given_up = run.role == MCP and fatal.has(run.node, coalesce(run.began, -inf), run.ended)
+            if run.how not in ("killed", "exited", "failed") and not has_given_up:
                 continue
             again = coalesce(later.began, later.ready, run.ended) if later else inf
             left = gone.first(run.node, run.ended)

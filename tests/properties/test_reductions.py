@@ -6,7 +6,7 @@ from tests.corpus import scoring
 from tests.properties.reductions import REDUCTIONS, list_gains, list_paths, list_samples, reduce_logs
 from tests.properties.trial import load_bundle, try_reduction
 from tests.properties.variations import read_files
-from tests.support.paths import corpus_folder
+from tests.support.paths import SAMPLES, corpus_folder
 from tests.support.selection import thin_out
 
 pytestmark = pytest.mark.slow
@@ -40,7 +40,10 @@ def list_all_gains(bundle):
     return [f"{reduction}: {text}" for reduction in REDUCTIONS for text in try_reduction(files, before, reduction)]
 
 
-@pytest.mark.parametrize("sample", thin_out([*list_samples()], 3), ids=lambda path: f"{path.parent.name}/{path.name}")
+SAMPLES_TO_REDUCE = dict.fromkeys((*thin_out([*list_samples()], 3), SAMPLES / "bundles/corosync3-exec-failed.tar.bz2"))
+
+
+@pytest.mark.parametrize("sample", SAMPLES_TO_REDUCE, ids=lambda path: f"{path.parent.name}/{path.name}")
 def test_a_reduced_sample_gains_no_error(sample):
     assert list_all_gains(sample) == []
 
