@@ -3,6 +3,7 @@
 import re
 from bisect import bisect_left
 from datetime import datetime
+from itertools import pairwise
 
 from tests.properties.stamps import read_stamp, shift_stamps
 from tests.properties.variations import HEADER, SYSLOG, list_logs
@@ -32,6 +33,7 @@ SUDO = "sudo:      zoe : TTY=pts/7 ; PWD=/srv/zoe ; USER=root ; COMMAND="
 LEAD_S = 8  # by which a decoy comes before a fault, at most
 PERIOD_S, AROUND_S = 180, 1800  # of the frequent job, and how long before and after a fault it runs
 BOOTING = re.compile(rb"(?:kernel|r?syslogd?|syslog-ng|systemd[\w-]*)\b")
+NOT_SCHEDULED = re.compile(rb"was not scheduled .*?for (\d+)")
 
 
 def _run_job(at, name, pid):
@@ -53,11 +55,23 @@ def _list_decoys(faults, random):
     return decoys
 
 
+def _list_pauses(lines, dated):
+    """Return the time ranges in which Corosync did not run, and the log has no line: the machine stood still."""
+    pauses = (
+        (before, at)
+        for (before, _), (at, place) in pairwise(dated)
+        if (found := NOT_SCHEDULED.search(b"".join(lines[place : place + 5]))) and at - before >= int(found[1]) // 1000
+    )
+    return [*pauses]
+
+
 def _mix(lines, faults, near, random):
-    """Put each decoy between two lines of one host; not before a boot, for the host may have been off by then."""
+    """Put each decoy between two lines of one host; not before a boot or in a pause, when the host could not log."""
     dated = [(at, place) for place, line in enumerate(lines) if HEADER.match(line) and (at := read_stamp(line, near))]
-    added = {}
+    added, pauses = {}, _list_pauses(lines, dated)
     for at, text in sorted(_list_decoys(faults, random)):
+        if any(since <= at < until for since, until in pauses):
+            continue
         after = bisect_left(dated, (at + 1,))
         if 0 < after < len(dated) and dated[after - 1][0] <= at < dated[after][0]:
             (earlier, before), (_, place) = dated[after - 1 : after + 1]

@@ -62,8 +62,10 @@ def outline_diagnoses(report):
 @pytest.mark.parametrize("group", GROUPS)
 def test_decoys_are_not_blamed(group):
     for bundle, before, mixed in pick_distinct(mix_decoys(GROUPS[group]), lambda trial: outline_diagnoses(trial[1])):
-        after = analyze_files(mixed, datetime.fromisoformat(before["bundle"]["span"][1]).timestamp())
-        assert summarize(after) == summarize(before), bundle
+        end = datetime.fromisoformat(before["bundle"]["span"][1]).timestamp()
+        if (after := summarize(analyze_files(mixed, end))) != summarize(before):
+            # The copy lacks the times of the files, on which a cause may rest.
+            assert after == summarize(analyze_files(load_bundle(bundle)[0], end)), bundle
 
 
 def test_the_demo_gets_decoys_of_every_kind():

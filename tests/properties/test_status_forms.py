@@ -78,6 +78,9 @@ class State:
     def _write_node(self, node):
         agents = {"pdu": 'class="stonith" type="fence_apc"', "db": 'class="ocf" provider="pacemaker" type="Stateful"'}
         plain = 'class="ocf" provider="heartbeat" type="Dummy"'
+        if self.lost.get(node) == "down":  # whichever other fault was drawn, Pacemaker has erased these
+            self.histories.pop(node, None)
+            self.attributes.pop(node, None)
         histories = "".join(
             f'<lrm_resource id="{name}" {agents.get(name, plain)}>{"".join(entries)}</lrm_resource>'
             for name, entries in self.histories.get(node, {}).items()
@@ -154,7 +157,6 @@ def put_in_standby(state):
 
 def shut_down_node(state):
     state.lost[state.nodes[-1]] = "down"
-    del state.histories[state.nodes[-1]], state.attributes[state.nodes[-1]]
 
 
 def lose_node(state):
