@@ -289,12 +289,13 @@ def _list_daemon_harms(store: Store) -> Iterator[tuple[str, Harm]]:
         for run, later in zip_longest(runs, runs[1:]):
             if run.ended is None:
                 continue
-            # pacemakerd then shuts down in order, and only systemd logs its exit status.
+            left = gone.first(run.node, run.ended)
+            # Such a pacemakerd shuts down in order, and only systemd logs its exit status.
             has_given_up = run.role == MCP and fatal.has(run.node, coalesce(run.began, -inf), run.ended)
-            if run.how not in ("killed", "exited", "failed") and not has_given_up:
+            has_stayed = left is None or left.ts > run.ended + SLACK_S  # or else its absence is what counts
+            if run.how not in ("killed", "exited", "failed") and not (has_given_up and has_stayed):
                 continue
             again = coalesce(later.began, later.ready, run.ended) if later else inf
-            left = gone.first(run.node, run.ended)
             ended = min(again, left.ts if left else inf) if run.role in ESSENTIAL_ROLES else run.ended
             yield run.node, Harm(run.ended, run.ended, run.ended, max(ended, run.ended))
 

@@ -45,13 +45,7 @@ from pcmklog.rules.forks._failed_units import detect_failed_units
 from pcmklog.state.host.peers.peer_files import read_etc_files
 from pcmklog.state.nodes.absences import read_absences
 from pcmklog.state.nodes.run_index import find_last_run, has_pacemaker_started
-from pcmklog.state.resources.held_stops import (
-    HeldStop,
-    find_failed_stop,
-    find_running_stop,
-    is_fenced,
-    is_given_up,
-)
+from pcmklog.state.resources.held_stops import HeldStop, find_failed_stop, find_running_stop, is_fenced, is_given_up
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.state.sequences.daemon_run import MESSAGING
 from pcmklog.store import Query, Row, Store
