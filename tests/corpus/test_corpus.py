@@ -12,8 +12,11 @@ from pcmklog.cli.fleet.archive import Archive
 from pcmklog.cli.fleet.like import rank_incidents
 from pcmklog.cli.fleet.rows import add_bundle_id
 from tests.corpus import scoring
+from tests.properties.trial import load_bundle
 from tests.support.paths import corpus_folder
 from tests.support.selection import WANTS_ALL
+from tools.score import campaigns
+from tools.score.cases import load_truth
 
 pytestmark = [pytest.mark.slow, pytest.mark.corpus]
 
@@ -39,6 +42,13 @@ def test_no_figure_falls_below_its_floor(kind: Path):
 @pytest.mark.parametrize("kind", KINDS, ids=[kind.name for kind in KINDS])
 def test_no_report_contradicts_itself(kind: Path):
     assert {case.name: found for case in scoring.cases(kind) if (found := scoring.result(case).contradictions)} == {}
+
+
+def test_each_event_of_a_long_run_is_reported_apart_and_right():
+    case = FOLDER / "campaigns/cts2-by-hand"
+    _, report = load_bundle(case)
+    judgements = [campaigns.judge(test, report) for test in load_truth(case, campaigns.TRUTH_FILE)["tests"]]
+    assert {number: one.problems for number, one in enumerate(judgements) if one.problems} == {}
 
 
 def test_of_ten_findings_with_90_percent_confidence_nine_are_right():
