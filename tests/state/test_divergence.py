@@ -56,6 +56,20 @@ def test_a_trouble_is_read_only_as_far_as_the_facts_go(troubles, facts, name):
     assert not (found and re.search("<[a-z]", str(found.list_words())))
 
 
+@pytest.mark.parametrize(
+    ("facts", "harm", "attempt"),
+    [
+        ((), "Pacemaker failed to start", "startup"),
+        (("parent_stays",), "Pacemaker started only in part", "startup"),
+        (("was_up",), "Pacemaker failed", "run"),
+        (("was_up", "parent_stays"), "Pacemaker failed", "run"),
+    ],
+)
+def test_what_was_up_before_its_trouble_has_not_failed_to_start(facts, harm, attempt):
+    words = read_troubles([end(status=127)], dict.fromkeys(("startup", *facts), "yes"), "FRK205", 0.0).list_words()
+    assert (words.harm, words.attempt) == (harm, attempt)
+
+
 @pytest.mark.parametrize(("at", "began"), [(50, None), (102, 100), (109.5, 110), (130, 110), (900, None)])
 def test_the_turns_of_a_restart_loop_are_one_attempt(at, began):
     signs = [Attempt(100, "shutdown"), *(Attempt(ts, "startup") for ts in (110, 111, 126))]

@@ -76,12 +76,16 @@ class Divergence(NamedTuple):
     def list_words(self) -> DivergenceWords:
         """Return the parts of its sentences by their names."""
         reading = self.reading
-        harm = reading.harm or next(words for fact, words in get_table()["harms"].items() if fact in self.values)
+        harm = reading.harm or self._select_words("harms")
         texts = {"harm": f"{self.trouble.unit.capitalize()} {harm}", "because": reading.because, "note": reading.note}
         words = {key: re.sub(r"<(\w+)>", lambda name: self.values[name[1]], text) for key, text in texts.items()}
-        line, attempt = self.trouble.line, "startup" if "startup" in self.values else "shutdown"
+        line, attempt = self.trouble.line, self._select_words("attempts")
         program = "systemd" if line.program.startswith("(") else line.program  # its child before the exec
         return DivergenceWords(**words, attempt=attempt, program=program, line=line.message.rstrip(". "))
+
+    def _select_words(self, section: str) -> str:
+        table: dict[str, str] = get_table()[section]
+        return next(words for fact, words in table.items() if fact in self.values)
 
 
 @cache
