@@ -34,7 +34,8 @@ class Member:
     `path` is where it stands inside the bundle, with `outer.tar.gz!inner/path` for archives in archives;
     `size` is in bytes (None when not known before reading), `mtime` in seconds since 1970 or None.  `first_line` is
     above 1 for a section of a text (`ha.txt!etc/corosync/corosync.conf`): the number of its first line in that text.
-    `file` is the file itself where it stands on the disk as it is.
+    `file` is the file itself where it stands on the disk as it is.  `is_named` means that the user named this very
+    file, and not a directory or archive that contains it.
     """
 
     path: str
@@ -43,6 +44,7 @@ class Member:
     stream: IO[bytes]
     first_line: int = 1
     file: IO[bytes] | None = None
+    is_named: bool = False
 
 
 IPMI_KEY = "hexadecimal[_-]kg"
@@ -336,6 +338,7 @@ class Finding:
 Section = dict[str, Any]
 """An object of the JSON report."""
 STATUS_FORMAT = "status output"
+UNKNOWN_FORMAT = "The format of this file was not recognised."
 """The format of a source that has the output of commands and no log lines."""
 SEVERITIES = ("info", "warning", "error", "critical")
 GRAVE = frozenset({"error", "critical"})

@@ -310,7 +310,8 @@ class BundleReader:
 
     def _plain(self, stream: Stream, place: FileLocation, size: int | None, mtime: float | None) -> Iterator[Member]:
         with io.BufferedReader(stream, HEAD) as buffered:
-            yield Member(self._register_path(place.path), size, mtime, buffered, place.first_line, stream.file)
+            path = self._register_path(place.path)
+            yield Member(path, size, mtime, buffered, place.first_line, stream.file, is_named=place.given)
 
     def _register_path(self, wanted: str) -> str:
         """Return the path of a new member, which no other has."""

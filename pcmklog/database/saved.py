@@ -28,7 +28,7 @@ from pcmklog.database.statements import IS_DUCKDB_1
 from pcmklog.database.store import Row, Store
 from pcmklog.database.tuning import NO_READ_AHEAD
 from pcmklog.database.upgrade import BACKUP, TableAdditions, read_definitions
-from pcmklog.model import Bundle, Given, Member, Note, PcmklogError
+from pcmklog.model import STATUS_FORMAT, Bundle, Given, Member, Note, PcmklogError
 from pcmklog.write_errors import describe_error
 
 HEADERS = 3 * 4096  # bytes before the first block of a DuckDB file
@@ -447,10 +447,22 @@ def _reread(store: Store, bundle: Bundle, tables: Mapping[str, Relation]) -> Non
     frames = store.frames
     bundle.bytes_total = sum(row.bytes or 0 for row in sources)
     bundle.members = (
-        Member(source.path, source.bytes, source.mtime, _Text(bundle, frames, chunks.get(source.id, []), source.role))  # type: ignore[arg-type]
+        Member(
+            source.path,
+            source.bytes,
+            source.mtime,
+            _Text(bundle, frames, chunks.get(source.id, []), source.role),  # type: ignore[arg-type]
+            is_named=_may_have_been_named(source),
+        )
         for source in sources
     )
     store.use(None)
+
+
+def _may_have_been_named(source: Row) -> bool:
+    """Return whether a saved file was used, and has a path such as those of the files that a user names."""
+    was_used = source.role in ("log", "config") or source.format == STATUS_FORMAT
+    return bool(was_used and source.path.count("/") <= 1)
 
 
 def restore_file_details(store: Store) -> None:

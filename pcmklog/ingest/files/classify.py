@@ -29,6 +29,7 @@ class SourceKind(Enum):
     STATUS = auto()  # output of commands, and no log lines
     OTHER_PROGRAM_LOG = auto()
     UNKNOWN_LOG = auto()  # named like a log, in no known format
+    SOFTWARE = auto()  # source code, test data or documentation
     TEXT = auto()
 
     @property
@@ -49,6 +50,8 @@ ROLES = {
 
 def classify_source(source: Source) -> SourceKind:
     """Return the kind of a file: the first one whose test it passes."""
+    if source.is_software:
+        return SourceKind.SOFTWARE if source.is_text else SourceKind.BINARY
     if source.is_archived_cib:
         return SourceKind.SCHEDULER_INPUT if SCHEDULER_INPUT.search(source.path) else SourceKind.TEXT
     if not source.by_hand and is_generated_table(source.path, source.head) and source.is_text:

@@ -23,7 +23,9 @@ from pcmklog.ingest.catalog import Catalog
 from pcmklog.ingest.files.cibs import CibCollector
 from pcmklog.ingest.files.classify import SourceKind, classify_source
 from pcmklog.ingest.files.command_lines import get_command_lines
+from pcmklog.ingest.files.foreign_files import set_foreign_files_aside
 from pcmklog.ingest.files.journal import JournalStream, is_journal
+from pcmklog.ingest.files.locations import SOFTWARE_NOTE
 from pcmklog.ingest.files.markers import Marker
 from pcmklog.ingest.files.plain_text import PlainTexts, ScannedText
 from pcmklog.ingest.files.scheduler_inputs import parse_root_attributes
@@ -33,6 +35,7 @@ from pcmklog.ingest.shapes.rows import ShapeWriter
 from pcmklog.model import (
     READ_ERROR,
     STATUS_FORMAT,
+    UNKNOWN_FORMAT,
     UNREAD_FILE,
     Block,
     ConfigResult,
@@ -63,6 +66,7 @@ NOTES = {
     SourceKind.QUOTED_MESSAGES: "It has no log lines. The messages of cluster daemons that it quotes were read.",
     SourceKind.OTHER_PROGRAM_LOG: "not read",
     SourceKind.UNKNOWN_LOG: "format not known",
+    SourceKind.SOFTWARE: SOFTWARE_NOTE,
 }
 # The columns of the table `source`, with the values that they have for any plain text.
 TEXT_ROW: dict[str, object] = {
@@ -142,11 +146,14 @@ class _Reader:
         self.digests: dict[str, int] = {}
         self.short_files: list[tuple[Member, bytes]] = []  # of a collector, which wait for their batch
         self.count = 0  # also the id of the source that is being read
+        self.named_paths: set[str] = set()  # of the files that the user named
         self.reason = ""  # why there may be no log
 
     def read(self, member: Member, *, by_hand: bool = False, alone: bool = False) -> None:
         """Read a member; `by_hand` and `alone` are described at `Source`."""
         head = member.stream.read(HEAD_BYTES)
+        if member.is_named:
+            self.named_paths.add(member.path)
         if by_hand or len(head) == HEAD_BYTES or is_journal(head):
             self._read_short_files()
             self._read_file(member, head, by_hand=by_hand, alone=alone)
@@ -271,7 +278,7 @@ class _Reader:
             if kind is not SourceKind.LOG or summary.parsed < summary.lines or summary.layout:
                 self.cibs.add_listing(number, member.path, listing)  # no record of a log is part of one
             if kind is SourceKind.UNKNOWN_LOG:
-                self.notes.append(Note("LOG004", member.path, "The format of this file was not recognised."))
+                self.notes.append(Note("LOG004", member.path, UNKNOWN_FORMAT))
             if name:
                 summary.formats[name] += 1
             self._note_damage(member.path, summary, cib_lines)
@@ -400,6 +407,7 @@ class _Reader:
         rows = zip(self.rows.get("role", ()), self.rows.get("format", ()), strict=True)
         if not any(role in ("log", "config") or form in (STATUS_FORMAT, "scheduler input") for role, form in rows):
             raise NoClusterLogError(self.reason or self._explain_missing_log(bundle))
+        set_foreign_files_aside(self.store, self.named_paths)
 
     def _explain_missing_log(self, bundle: Bundle) -> str:
         """Return the message for a bundle without a cluster log, with the limit or damage that may be the reason."""
@@ -410,6 +418,9 @@ class _Reader:
             return f"There is no cluster log in it, as far as {limit.path} was read. {limit.text}"
         reasons = [note.text for note in bundle.notes if isinstance(note, LimitNote) or note.text.startswith(LEFT_OUT)]
         reasons += filter(None, [summarize_unread_logs(note for note in bundle.notes if note.code == READ_ERROR)])
+        if SOFTWARE_NOTE in (notes := self.rows.get("note", [])):
+            example = self.rows["path"][notes.index(SOFTWARE_NOTE)]
+            reasons.append(f"Source code, test data and documentation, such as {example}, count only if you name them.")
         if self.rows.get("path") == [bundle.name] and cast("int", self.rows["bytes"][0]) > HEAD_BYTES:
             reasons.append(f"Messages quoted in sentences are looked for in its first {format_size(HEAD_BYTES)} only.")
         return " ".join([NO_LOG, *reasons[:1]])
@@ -419,4 +430,6 @@ def _name_format(source: Source, kind: SourceKind, configuration: ConfigResult |
     """Return the format of a source that is no log; empty if it is not known."""
     if kind is SourceKind.CONFIG and configuration is not None:
         return configuration.settings[0].file if configuration.settings else ""
+    if kind is SourceKind.SOFTWARE:
+        return ""
     return FORMATS.get(kind) or (source.known_type if kind.role in ("binary", "text") else "")

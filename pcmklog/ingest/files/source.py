@@ -15,6 +15,7 @@ from pcmklog.bundle.text import is_text_file
 from pcmklog.ingest.files.blocks import BLOCK_BYTES
 from pcmklog.ingest.files.cluster_lines import has_cluster_line
 from pcmklog.ingest.files.journal import Readable
+from pcmklog.ingest.files.locations import is_software_or_documentation
 from pcmklog.ingest.files.other_logs import is_log_of_other_program
 from pcmklog.ingest.scanner.scan import Scanner
 from pcmklog.model import ConfigParser, ConfigResult, Member
@@ -117,6 +118,11 @@ class Source:
         return sha256(content).digest(), (self.member.mtime or 0) // 86400, self.by_hand, self._may_be_copy
 
     @cached_property
+    def is_software(self) -> bool:
+        """Whether it is source code, test data or documentation, whose content is not inspected."""
+        return not self.member.is_named and is_software_or_documentation(self.path)
+
+    @cached_property
     def _may_be_copy(self) -> bool:
         return self.by_hand or not is_collected_non_log(self.path)
 
@@ -168,7 +174,7 @@ class Source:
 
     @cached_property
     def _parser(self) -> ConfigParser | None:
-        if self.is_archived_cib or SCHEDULER_INPUT.search(self.path):
+        if self.is_software or self.is_archived_cib or SCHEDULER_INPUT.search(self.path):
             return None
         return config.find_parser(self.path, self.head)
 
@@ -179,13 +185,13 @@ class Source:
 
     @property
     def _may_have_paste(self) -> bool:
-        return self.by_hand and not self.known_type and self.is_text
+        return self.by_hand and not self.is_software and not self.known_type and self.is_text
 
     @cached_property
     def parsed_cib(self) -> ParsedCib:
         """The CIB in it with its settings and elements; listings are not looked for."""
         is_searched = self.is_cib_file or self._may_have_paste or self.path.endswith("cib.xml")
-        cib = find_cib(self.stream.peek, listings=False) if is_searched else None
+        cib = find_cib(self.stream.peek, listings=False) if is_searched and not self.is_software else None
         if cib is None or (cib.problem and not self.is_cib_file):
             return ParsedCib(cib)
         if not cib.xml:
@@ -210,6 +216,8 @@ class Source:
 
     def peek_listing(self) -> bytes:
         """Return the text in which the output of `crm configure show` or `pcs config` may stand, if there is one."""
+        if self.is_software:
+            return b""
         is_candidate = self._may_have_paste or LISTING_NAME.search(self.path) is not None
         return self._peek_beside_cib(MAX_TEXT_BYTES) if is_candidate and (self.cib is None or self.cib.is_part) else b""
 

@@ -18,6 +18,7 @@ from pcmklog.bundle.files import BULK_PATH
 from pcmklog.database.rows import group_rows, make_row, sort_rows
 from pcmklog.database.speakers import count_events_by_host
 from pcmklog.database.store import IS_BULK
+from pcmklog.ingest.files.locations import UNUSED_NOTES
 from pcmklog.ingest.identity import header_hosts, masked_hosts, renamed_hosts
 from pcmklog.ingest.identity.backups import set_named_backups_aside, set_outranked_files_aside
 from pcmklog.ingest.identity.host_keys import ADDRESS, CHAIN, HostKeys, find_namesakes, get_host_keys
@@ -379,7 +380,7 @@ def _list_node_folders(sources: list[Row], known: set[str], keys: HostKeys) -> l
     parents: dict[str, Counter[str]] = defaultdict(Counter)
     for source in sources:
         path = source.path.replace("!", "/")
-        if source.role == "log" or NODE_FILE.match(path.rpartition("/")[2]):
+        if source.role == "log" or (NODE_FILE.match(path.rpartition("/")[2]) and source.note not in UNUSED_NOTES):
             parts = PurePosixPath(path).parts
             for depth, part in enumerate(parts[:-1]):
                 parents["/".join(parts[:depth])][part] += 1

@@ -4,10 +4,9 @@ from __future__ import annotations
 
 from pcmklog.database.rows import sort_rows
 from pcmklog.incidents.findings.evidence import build_evidence_row
-from pcmklog.ingest.files.other_logs import CLUSTER_LOG
 from pcmklog.ingest.identity.releases import format_release_range
-from pcmklog.model import Line, Section
-from pcmklog.state.host.logs.service_logs import find_service_logs
+from pcmklog.model import UNKNOWN_FORMAT, Line, Section
+from pcmklog.state.host.collected.unknown_formats import list_unknown_logs
 from pcmklog.store import Query, Store
 
 MOST_UNEXPLAINED = 100  # texts
@@ -42,14 +41,10 @@ def build_coverage_keys(store: Store) -> Section:
 
 
 def _list_unread(store: Store) -> list[Section]:
-    """Return the notes on files, but not that the format of a service's log is unknown: that is read near incidents."""
-    read = {log.source.path for log in find_service_logs(store)}
-    notes = store.rows(Query("select path, code, text from note order by path, code, text", requires="note"))
-    return [
-        row._asdict()
-        for row in notes
-        if row.code != "LOG004" or row.path not in read or CLUSTER_LOG.search(row.path.rpartition("/")[2])
-    ]
+    """Return the notes on files, and the logs whose format is not known."""
+    notes = store.rows(Query("select path, code, text from note where code <> 'LOG004'", requires="note"))
+    unknown = [(log.source.path, "LOG004", UNKNOWN_FORMAT) for log in list_unknown_logs(store)]
+    return [{"path": path, "code": code, "text": text} for path, code, text in sorted((*map(tuple, notes), *unknown))]
 
 
 def describe_releases(store: Store, node: str) -> dict[str, Section]:

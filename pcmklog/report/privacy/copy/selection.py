@@ -14,9 +14,9 @@ from typing import NamedTuple
 from pcmklog.bundle import kinds
 from pcmklog.bundle.files import SCHEDULER_INPUT, SECRET_PATH
 from pcmklog.ingest.identity.nodes import NODE_FILE
-from pcmklog.model import STATUS_FORMAT, Line
-from pcmklog.rules.logs.log004_unparsed_format import unparsed_format
+from pcmklog.model import STATUS_FORMAT
 from pcmklog.state.host.collected.files import find_current_logs, find_named_outputs
+from pcmklog.state.host.collected.unknown_formats import list_unknown_logs
 from pcmklog.store import Row, Store
 
 AUTHKEY = re.compile(r"(?:^|/)authkey$")
@@ -104,9 +104,8 @@ def _keep_bundle_layout(sources: list[Row], reasons: dict[int, OmissionReason]) 
 
 def _keep_unread_logs(store: Store) -> dict[int, bytes]:
     """Return placeholders for the logs in an unknown format, which LOG004 reports."""
-    cited = {one.source for found in unparsed_format(store) for one in found.evidence if isinstance(one, Line)}
-    noted = {row.path for row in store.rows("select path from note where code = 'LOG004'")}
-    unread = (source for source in store.table("source") if source.id in cited or source.path in noted)
+    listed = {log.source.id for log in list_unknown_logs(store)}
+    unread = (source for source in store.table("source") if source.id in listed)
     return {source.id: _make_filler(source.lines, f"file {source.same_as or source.id}") for source in unread}
 
 

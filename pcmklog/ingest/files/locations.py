@@ -1,0 +1,64 @@
+"""Decide by its path whether a file can describe the cluster.
+
+A collector copies whole directory trees, which can contain the source code of deployment tools with their templates
+and test data.  Such files look like configuration or status output, but they describe no real cluster.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable
+
+from pcmklog.lazy_regex import compile_lazily
+
+SOFTWARE_NOTE, FOREIGN_NOTE = "source code, test data or documentation", "not used"
+UNUSED_NOTES = (SOFTWARE_NOTE, FOREIGN_NOTE)
+"""The values of `source.note` for the files that do not describe the cluster."""
+
+# Suffixes that are also top-level domains (.py, .pl, .sh, .rs) are not taken from a name with further dots, because
+# log servers name their files after hosts.
+SOURCE_FILE = compile_lazily(r"(?:^|/)[^/.]+\.(?:py|pl|pm|sh|rs)$|\.(?:rb|go|c|h|cpp|java|js|pp|j2|jinja2?|erb|tmpl)$")
+DEVELOPMENT_DIRECTORY = compile_lazily(
+    r"(?:^|/)(?:unit_?tests|test_?data|fixtures|(?:site|dist)-packages|node_modules|\.git|usr/share/(?:doc|man))/"
+)
+"""Directories that never hold the files of a running cluster, wherever they are."""
+INSTALLED_MATERIAL = compile_lazily(
+    r"(?:^|/)(?:etc|usr|opt|snap|var/lib)/(?:[^/]+/){1,12}?"
+    r"(?:(?:tests?|spec|examples?|samples?|templates?|docs?)/|[^/]+\.(?:md|rst|adoc)$|README[^/]*$)"
+)
+"""The tests, examples and documents of installed software.  Elsewhere, a user may have chosen these names."""
+COLLECTED_DIRECTORY = compile_lazily(r"(?:^|/)(?:var/log|sos_commands)/")
+DOUBTFUL_DIRECTORY = compile_lazily(r"(?:^|/)(?:tests|examples?|samples?|templates|docs?)/")
+USUAL_PLACE = compile_lazily(
+    r"[^/]+$|(?:sos_\w+|etc|proc|sys|var/log|run/log|usr/local/(?:etc|var)"
+    r"|var/lib/(?:pacemaker|pengine|heartbeat|corosync|openais|cluster|pcsd|pve-cluster))/"
+)
+"""Where a sosreport has the files of the cluster and its host, relative to its root."""
+SOSREPORT_ROOT = compile_lazily(r"((?:[^/]*/)*?)sos_commands/")
+
+
+def is_software_or_documentation(path: str) -> bool:
+    """Return whether a file is source code, test data, an example or documentation."""
+    path = _flatten(path)
+    if COLLECTED_DIRECTORY.search(path):
+        return False
+    return bool(SOURCE_FILE.search(path) or DEVELOPMENT_DIRECTORY.search(path) or INSTALLED_MATERIAL.search(path))
+
+
+def find_sosreport_roots(paths: Iterable[str]) -> set[str]:
+    """Return the root directory of each sosreport, with a trailing slash unless it is the root of the bundle."""
+    matches = (SOSREPORT_ROOT.match(_flatten(path)) for path in paths if "sos_commands/" in path)
+    return {match[1] for match in matches if match}
+
+
+def is_in_doubtful_place(path: str, sosreport_roots: Collection[str]) -> bool:
+    """Return whether the location of a file leaves open which cluster it describes."""
+    path = _flatten(path)
+    root = max((root for root in sosreport_roots if path.startswith(root)), key=len, default=None)
+    if root is None:
+        return DOUBTFUL_DIRECTORY.search(path) is not None
+    return USUAL_PLACE.match(path.removeprefix(root)) is None
+
+
+def _flatten(path: str) -> str:
+    """Return a path in which nested archives are directories."""
+    return path.replace("!", "/")
