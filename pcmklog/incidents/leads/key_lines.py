@@ -180,7 +180,12 @@ class _Sieve:
             return False  # of the recovery
         if is_of_cluster(line):  # what it only notes after the failure is its reaction
             return subject.is_trouble or line.ts < self._focus.onset
-        return self._is_tied(lead)
+        return self._is_tied(lead) and not self._is_routine_of_peer(subject)
+
+    def _is_routine_of_peer(self, subject: NewLine) -> bool:
+        """Return whether a line reports no trouble, and is from a node on which the resource did not fail."""
+        is_elsewhere = bool(self._focus.nodes) and subject.line.node not in self._focus.nodes
+        return bool(self._focus.resources) and is_elsewhere and not subject.is_trouble
 
     def _is_telling_change(self, lead: Lead) -> bool:
         at = lead.at or inf

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.incidents.leads.lead import ContentDiffers, FileWritten, LinesDiffer, NewLine
+from pcmklog.incidents.leads.lead import ContentDiffers, FileWritten, Lead, LinesDiffer, NewLine
 from pcmklog.incidents.leads.wording import describe_subject
-from pcmklog.model import Finding
+from pcmklog.model import Evidence, Finding
 from pcmklog.report.postmortem.types import Entry, make_entry
 from pcmklog.report.quotations import format_message
 from pcmklog.words import format_iso
@@ -32,4 +32,11 @@ def write_key_lines(report: IncidentReport) -> Iterator[Entry]:
             message = format_message(line.text).split(": ", 1)[-1]  # several logs have it, with other prefixes
             if not any(message.endswith(other) or other.endswith(message) for other in known):
                 known.add(message)
-                yield make_entry("", [line._asdict() | {"node": line.node or lead.node}], at=at)
+                yield make_entry("", [line._asdict() | {"node": _name_writer(lead, line)}], at=at)
+
+
+def _name_writer(lead: Lead, line: Evidence) -> str | None:
+    """Return the node that wrote a line.  A log that combines several nodes is attributed to only one of them."""
+    if isinstance(lead.subject, NewLine):
+        return lead.node or line.node
+    return line.node or lead.node
