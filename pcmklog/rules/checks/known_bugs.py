@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from pcmklog.rules.checks.setup import Setup, Trap, Traps, UndecidedError
 from pcmklog.rules.known.setup import BundleSetup
-from pcmklog.rules.known.table import Problem, list_problems
+from pcmklog.rules.known.table import Condition, Problem, list_problems
 from pcmklog.words import listing
 
 
@@ -31,6 +31,9 @@ def check_known_bugs(setup: Setup) -> Traps:
 
 def _is_used(bundle: BundleSetup, problem: Problem) -> bool:
     """Return whether the bundle shows the agents and settings that a bug needs, and none that rules it out."""
+    agent = problem.releases.agent if problem.releases else ""
+    if agent and (usage := bundle.observe(Condition(agent=agent))) and not usage.holds:
+        return False
     needed = (bundle.observe(one) for one in problem.requires if one.line is None)
     against = (bundle.observe(one) for one in problem.rule_out if one.line is None)
     return all(one and one.holds for one in needed) and not any(one and one.holds for one in against)

@@ -48,6 +48,7 @@ class Releases(NamedTuple):
     since: str = ""
     fixed: str = ""
     only_if_known: bool = False
+    agent: str = ""  # the agent of the package that has the bug
 
     @property
     def product_name(self) -> str:
@@ -172,9 +173,8 @@ def _read_releases(table: Section) -> Releases | None:
         ends = {key: section.get(key, "") for key in ("since", "fixed")}
         if wrong := next((key for key, value in ends.items() if value and not value[0].isdigit()), None):
             raise section.error(f"`{wrong}` must be a release, such as 2.1.5")
-        return Releases(
-            section.choice("product", PRODUCTS), ends["since"], ends["fixed"], section.flag("only_if_known")
-        )
+        product, agent = section.choice("product", PRODUCTS), section.get("agent", "")
+        return Releases(product, ends["since"], ends["fixed"], section.flag("only_if_known"), agent)
 
 
 def _read_symptom(entry: Section) -> Symptom:
