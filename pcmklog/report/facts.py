@@ -247,8 +247,8 @@ def format_product_name(named: str) -> str:
 
 
 def list_members(report: Report) -> list[Row]:
-    """Return the nodes without those that were removed from the cluster."""
-    return [node for node in get_rows(report, "nodes") if not node.get("removed")]
+    """Return the nodes without those that were removed from the cluster, or are only another node's alias."""
+    return [node for node in get_rows(report, "nodes") if not (node.get("removed") or node.get("is_alias"))]
 
 
 def format_releases(report: Report) -> str:

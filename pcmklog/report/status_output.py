@@ -53,6 +53,8 @@ def summarize_snapshot(snapshot: Row) -> str:
     failed = groups.get("Failed operations", [])
     if failed:
         told.append(wording.format_count(len(failed), "failed operation"))
+    if not told and (links := groups.get("Links")):
+        told = [f"{link.name}: {link.state}" for link in links if not link.well][:4] or ["all links are up"]
     return "; ".join(told)
 
 

@@ -60,6 +60,7 @@ from pcmklog.rule import Rule
 from pcmklog.rules.advice.final_state import read_final_state
 from pcmklog.rules.engine.dropped import report_dropped
 from pcmklog.state.host.collected.collection import describe_omissions, map_omissions, summarize_omissions
+from pcmklog.state.membership.missing_members import find_node_aliases
 from pcmklog.state.membership.tenures import date_additions, date_removals
 from pcmklog.state.renames import list_node_renames
 from pcmklog.state.resources.left_down import list_down_services
@@ -356,11 +357,12 @@ def _nodes(store: Store) -> list[Section]:
 
 
 def _describe_tenure(store: Store, node: str) -> Section:
-    """Return the keys that only a node has which was added, removed or renamed in the logs."""
+    """Return the keys that only a node has which was added, removed or renamed, or is another node's alias."""
     keys = {
         "added": format_iso(date_additions(store).get(node)),
         "removed": format_iso(date_removals(store).get(node)),
         "former_names": [rename.old for rename in list_node_renames(store) if rename.new == node],
+        "is_alias": node in find_node_aliases(store),
     }
     return {key: value for key, value in keys.items() if value}
 

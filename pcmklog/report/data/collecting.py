@@ -11,11 +11,11 @@ from typing import Any, NamedTuple
 
 from pcmklog.ingest.time.assumptions import are_zones_known, is_year_assumed
 from pcmklog.ingest.time.local_time import LocalTimes
-from pcmklog.report.data.missing_files import find_node_aliases
 from pcmklog.rules.advice.arguments import is_valid
 from pcmklog.rules.advice.environment import Environment, detect_environment
 from pcmklog.rules.advice.render import describe_place, fill_command
 from pcmklog.rules.advice.table import load_commands
+from pcmklog.state.membership.missing_members import find_node_aliases
 from pcmklog.state.questions.answers import CommandRequest, LogRequest, Request
 from pcmklog.store import Store
 from pcmklog.words import natural

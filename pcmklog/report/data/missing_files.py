@@ -15,14 +15,14 @@ from pcmklog.ingest.time.assumptions import is_year_assumed
 from pcmklog.model import GRAVE, Finding, Section
 from pcmklog.rules.advice.arguments import is_valid
 from pcmklog.rules.engine.identities import BY_TIME
-from pcmklog.rules.logs.log001_node_missing import MISSING
 from pcmklog.state.host.collected.collection import map_collectors
 from pcmklog.state.host.network.bound_addresses import list_own_names
+from pcmklog.state.membership.missing_members import find_node_aliases
 from pcmklog.state.membership.tenures import is_outside_tenure
 from pcmklog.state.nodes.remote_hosts import map_remote_hosts
 from pcmklog.state.questions.answers import LEAD_S, TRAIL_S, CommandRequest, LogRequest, Request
 from pcmklog.state.sequences.coverage import find_coverage
-from pcmklog.store import Query, Store, once
+from pcmklog.store import Query, Store
 from pcmklog.words import clock, day, listing, local, natural
 
 MOST = 12
@@ -159,17 +159,6 @@ def _nodes(store: Store, findings: Sequence[Finding]) -> Iterator[MissingInput]:
         yield MissingInput(
             "cluster logs", f"the cluster logs of {listing(quiet)}", why, LogRequest(tuple(quiet), *span)
         )
-
-
-@once
-def find_node_aliases(store: Store) -> frozenset[str]:
-    """Return the nodes that are only a former or second name of a node whose logs are here."""
-    nodes = store.table("node")
-    with_files = {row.node for row in store.sources if row.role == "log"}
-    mute = {row.name for row in nodes if not row.has_logs} - with_files
-    if not mute or not any(row.has_logs for row in nodes):
-        return frozenset()
-    return frozenset(mute - ({row.name for row in store.rows(MISSING)} - list_own_names(store)))
 
 
 def _format_day(store: Store, ts: float) -> str:

@@ -20,11 +20,13 @@ from pcmklog.model import Finding, Line
 from pcmklog.report.postmortem.types import Entry, WorkEntry, WorkOutcome, make_entry
 from pcmklog.rules.advice.final_state import read_final_state
 from pcmklog.rules.advice.plan import Action, plan_actions
+from pcmklog.state.nodes.unobserved import list_unobserved_periods
 from pcmklog.state.planned import list_interrupted
 from pcmklog.state.procedures.model import SETTLING_S, SLACK_S, Work
 from pcmklog.state.procedures.recognition import NEAR_S
 from pcmklog.state.procedures.work import list_work
 from pcmklog.state.resources.tables import Outage, group_by_service
+from pcmklog.state.sequences.coverage import Span
 from pcmklog.store import Row, Store
 from pcmklog.words import clock, duration, format_iso, list_first, listing, natural, times, told_on
 
@@ -111,13 +113,15 @@ def write_work_entry(store: Store, told: ToldWork) -> WorkEntry:
     """Return the entry of a piece of work."""
     work = told.work
     ended = max([work.ended, *filter(None, (row.ended for row in told.outages))])
+    unobserved = _list_unobserved(store, work)
     with told_on(work.began):
         span = " to ".join(dict.fromkeys((clock(work.began), clock(ended))))
         opening = f"{span}, {name_work(work)}"
-        text = " ".join(("; ".join((opening, *_describe_cost(store, told))) + ".", *_describe_outcome(told)))
+        cost = "; ".join((opening, *_describe_cost(store, told)))
+        text = " ".join((f"{cost}.", *map(_describe_unobserved, unobserved), *_describe_outcome(told)))
         brief = " ".join((f"{opening}.", *_describe_missteps(work)))
         steps = _write_steps(store, work)
-    return {
+    entry: WorkEntry = {
         "procedure": work.procedure.name,
         "text": text,
         "brief": brief,
@@ -132,6 +136,20 @@ def write_work_entry(store: Store, told: ToldWork) -> WorkEntry:
         "deviations": [*map(describe_misstep, work.missteps)],
         "actions": _advise_completion(store, work),
     }
+    if unobserved:
+        entry["unobserved"] = [[format_iso(since) or "", format_iso(until) or ""] for since, until in unobserved]
+    return entry
+
+
+def _list_unobserved(store: Store, work: Work) -> list[Span]:
+    """Return the periods of a piece of work in which no node with logs was a member."""
+    overlaps = ((since, until) for since, until in list_unobserved_periods(store) if since < work.ended)
+    return [(since, until) for since, until in overlaps if until > work.began + SETTLING_S]
+
+
+def _describe_unobserved(period: Span) -> str:
+    since, until = period
+    return f"The logs do not show whether the services ran from {clock(since)} to {clock(until)}."
 
 
 def _describe_cost(store: Store, told: ToldWork) -> Iterator[str]:
@@ -155,7 +173,7 @@ def _describe_cost(store: Store, told: ToldWork) -> Iterator[str]:
         if any(row.earliest is None and row.ended for row in merged):
             when += ", and downtime in that period is not counted"
         yield f"the cluster {'has not watched' if until == inf else 'did not watch'} {what} {when}"
-    elif not (merged or told.incidents or _is_beside_outage(store, told.work)):
+    elif not (merged or told.incidents or _is_beside_outage(store, told.work) or _list_unobserved(store, told.work)):
         yield "no outage is logged"
 
 

@@ -8,10 +8,11 @@ from typing import NamedTuple
 from pcmklog.model import UNREAD_CIB
 from pcmklog.report import facts, wording
 from pcmklog.report.facts import Row, get_rows, get_section
-from pcmklog.words import count_failed_checks
+from pcmklog.words import count_failed_checks, list_first
 
 CLUSTER_FILES = ("corosync.conf", "cluster.conf", "cib.xml", "ha.cf")
 BAD_STARTS = ("skipped-at-boot", "isolated-start")  # variants that are over, but may come again with the next boot
+MAX_NODES = 3
 ALL_CLEAR = "No faults found"
 NO_KNOWN_FAULT = "No known fault found"
 TOO_FEW_LINES = "These few lines show no known fault, and cannot rule one out"
@@ -51,12 +52,28 @@ def decide_result(report: Row, work: Sequence[Row] = (), unlisted: int = 0, past
     if _lacks_cib(report):
         text += ", but a CIB could not be read"
     if mood == "warned" and not is_explained:
-        errors = unlisted + sum(int(row.get("count") or 0) for row in get_rows(report, "open_lines"))
-        unknown = f"{wording.format_count(errors, 'error')} not recognised" if errors else ""
-        text += f": {', '.join(filter(None, (counts, unknown)))}"
+        text += _count_open_items(report, unlisted)
     if (obstacle := _name_obstacle(report)) and not (of_service or any(row["meaning"] for row in pasted)):
         text = f"No result: {obstacle}"
     return Result(text, "warned" if concern or is_incomplete else mood)
+
+
+def _count_open_items(report: Row, unlisted: int) -> str:
+    """Return the end of a result that counts its findings and its unrecognised errors."""
+    errors = unlisted + sum(int(row.get("count") or 0) for row in get_rows(report, "open_lines"))
+    unknown = f"{wording.format_count(errors, 'error')} not recognised" if errors else ""
+    if absent := _list_unlogged_nodes(report):
+        missing = f", but the logs of {list_first(absent, MAX_NODES)} are missing"
+        return f"{missing} ({unknown})" if unknown else missing
+    return f": {', '.join(filter(None, (facts.format_severity_counts(report), unknown)))}"
+
+
+def _list_unlogged_nodes(report: Row) -> list[str]:
+    """Return the nodes without logs if nothing else is a warning, as is usual for the sosreport of one node."""
+    warnings = [row for row in get_rows(report, "findings") if row["severity"] == "warning"]
+    if facts.is_excerpt(report) or any(row["code"] != "LOG001" for row in warnings):
+        return []
+    return [row["node"] for row in warnings]
 
 
 def list_leading_traps(report: Row) -> list[Row]:
@@ -126,6 +143,8 @@ def _name_warnings(report: Row) -> str:
     if "warning" not in facts.count_by_severity(report):
         return NO_KNOWN_FAULT if get_rows(report, "open_lines") else ""
     is_unwatched = any(not row["until"] for row in get_rows(report, "not_observed"))
+    if _list_unlogged_nodes(report) and not is_unwatched:
+        return NO_KNOWN_FAULT
     if is_unwatched or get_rows(report, "open_lines") or any(map(facts.is_only_quoted, findings)):
         return "Warnings found"  # how serious is not known
     if facts.is_excerpt(report):

@@ -290,6 +290,7 @@ class NodeRow(TypedDict):
     added: NotRequired[str]  # to the running cluster
     removed: NotRequired[str]  # when it left for good
     former_names: NotRequired[list[str]]
+    is_alias: NotRequired[bool]  # it is only another name of a node whose logs are in the bundle
 
 
 class GeneratorRow(TypedDict):

@@ -23,7 +23,7 @@ from pcmklog.report.markdown.markup import (
 )
 from pcmklog.report.order import LinkedFinding
 from pcmklog.report.sequences.timing import TimedSequence, list_timed_sequences
-from pcmklog.words import IN_UTC, display_zone, in_utc, join_first
+from pcmklog.words import IN_UTC, display_zone, in_utc, join_first, times
 
 EVIDENCE, LINE, PLACES, PATH = 3, 240, 4, 160
 """Lines that prove a finding, characters of each, pointers to further lines, and characters of a pointer."""
@@ -316,7 +316,8 @@ def _left_out(report: Report) -> Iterator[str]:
 
 def _text(row: Row) -> str:
     place = _at(row.get("evidence") or {})
-    who = f"{row.get('count')} times {row.get('daemon') or wording.UNKNOWN} {row.get('level') or ''}".strip()
+    kind = f"{row.get('daemon') or wording.UNKNOWN} {row.get('level') or ''}".strip()
+    who = f"{kind}, {times(int(row.get('count') or 1))}"
     return f"{escape_markdown(who)}: {format_code_span(wording.shorten(str(row.get('text') or ''), LINE))} ({place})"
 
 

@@ -116,11 +116,11 @@ def build_postmortem(  # noqa: PLR0913 - all but three have a default
 
 
 def _list_actions(report: Report) -> list[str]:
-    """Return the step of a report without an incident; the logs of a gap are asked for once, among what is needed."""
+    """Return the step of a report without an incident; missing logs are asked for once, among what is needed."""
     first = report["verdict"].get("root_causes", [])[:1]
-    gaps = (row for row in facts.get_rows(report, "findings") if row["id"] in first and facts.is_log_gap(row))
-    if any(row["variant"] == "silent" for row in gaps):
-        return []
+    for finding in (row for row in facts.get_rows(report, "findings") if row["id"] in first):
+        if _is_requested(report, finding) or (facts.is_log_gap(finding) and finding["variant"] == "silent"):
+            return []
     return [*filter(None, [report["verdict"]["next"] or _suggest_step(report)])]
 
 

@@ -94,6 +94,7 @@ class WorkEntry(TypedDict):
     steps: list[Entry]
     deviations: list[str]
     actions: list[str]  # that complete it
+    unobserved: NotRequired[list[list[str]]]  # the periods in which no node with logs was a member
 
 
 class LineEntry(Entry):

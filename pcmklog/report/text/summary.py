@@ -211,7 +211,7 @@ class _Screen(ParagraphWriter):
         yield from chain_blocks(THIRD, checked, write_heading("What was checked"))
         yield from self._write_not_covered(FIRST)
         yield from self._write_actions(self.postmortem["actions"])
-        yield from self._write_needed()
+        yield from self._write_needed(SECOND if self.postmortem["actions"] else ALWAYS)
         yield from self._write_background(notes[len(findings) :])
 
     def _write_background(self, notes: Sequence[Note]) -> Iterator[LineBlock]:

@@ -132,7 +132,9 @@ def _find_earlier_report(traps: Sequence[Trap], earlier: Sequence[Result]) -> st
 
 def _ask_rules(setup: Setup, entry: Mapping[str, Any], findings: Sequence[Finding]) -> Traps:
     """Return the findings of the entry's rules as traps.  That there are none counts only if the files were there."""
-    own = [one for one in findings if one.code in entry["codes"] and one.severity != "info"]
+    own = [one for one in findings if one.code in entry["codes"]]
+    if not entry.get("counts_info"):
+        own = [finding for finding in own if finding.severity != "info"]
     for need in () if own else entry["needs"]:
         owners = {row.node or row.source for file in need["files"] for row in setup.store.settings(file)}
         if not owners and setup.has_rgmanager and {*need["files"]} <= NOT_WITH_RGMANAGER:

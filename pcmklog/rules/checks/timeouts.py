@@ -15,13 +15,14 @@ START_TIMEOUT_S = 90  # systemd's DefaultTimeoutStartSec; sbd.service sets none
 def check_consensus(setup: Setup) -> Traps:
     """Find a consensus timeout that is too short for more than two nodes."""
     consensus, token = setup.read_corosync("totem.consensus", 0), setup.token_ms
-    if len(setup.cluster_nodes) <= 2:
+    nodes = len(setup.corosync.nodes or setup.cluster_nodes)  # the CIB can have entries that Corosync does not count
+    if nodes <= 2:
         return None
     # The token grows with each node.  Vendors' tools keep the factor for the token as written, which is a remark.
     least = round(MARGIN * setup.read_corosync("totem.token", token.value / MARGIN).value)
     if not consensus.value or consensus.value >= max(least, token.value):
         return []
-    text = f"consensus is {consensus} ms and the token timeout {token} ms, with {len(setup.cluster_nodes)} nodes."
+    text = f"consensus is {consensus} ms and the token timeout {token} ms, with {nodes} nodes."
     values = {"value": str(ceil(MARGIN * token.value))}
     return [Trap(text, join_proofs([consensus, token]), values=values, is_remark=consensus.value >= least)]
 

@@ -2,7 +2,8 @@
 
 ## What it finds
 Nodes in cib.xml that are not in the configuration of Corosync or CMAN (except Pacemaker Remote nodes), one name with
-two ids, and Pacemaker's messages about a node whose id has changed.
+two ids, and Pacemaker's messages about a node whose id has changed. If corosync.conf has no node names, the node ids
+are compared. An entry that is found by its id is only information while fencing is disabled.
 
 ## Why it matters
 Services may start late: Pacemaker treats the old entry as an offline node and may fence it before it starts anything.
@@ -17,13 +18,14 @@ Services may start late: Pacemaker treats the old entry as an offline node and m
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
 from pcmklog.ingest.identity.host_keys import get_host_keys
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
 from pcmklog.rules.engine.tables import get_advice
 from pcmklog.state.config import config_files
+from pcmklog.state.config.properties import prove_fencing_disabled
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, listing
 
@@ -68,6 +70,15 @@ def stale_node(store: Store) -> Iterator[Finding]:
                     evidence=lines,
                     nodes=(name,),
                 )
+            elif not members and _has_unconfigured_id(store, name, ids):
+                told.add(name)
+                yield Finding(
+                    name,
+                    f"Node {name} is still in the CIB, but corosync.conf has no node with its id, {ids[0]}.",
+                    evidence=lines,
+                    nodes=(name,),
+                    severity="info" if prove_fencing_disabled(store, None) else None,
+                )
     for row in store.rows(CHANGED):
         if row.subject not in told:
             told.add(row.subject)
@@ -90,6 +101,16 @@ def _members(store: Store) -> set[str]:
             return set()
         given |= {get_host_keys(store).shorten(entry.name) for entry in entries}
     return given | names if given else set()
+
+
+def _has_unconfigured_id(store: Store, name: str, ids: Sequence[str]) -> bool:
+    """Return whether a node without logs has a numeric id in the CIB that no nodelist of corosync.conf has."""
+    files = config_files.read_files(store, "corosync.conf")
+    configured = {entry.nodeid for file in files for entry in config_files.list_nodes(file)}
+    if not configured or not all(nodeid.isdigit() for nodeid in (*configured, *ids)):
+        return False
+    has_logs = any(row.name == name and row.has_logs for row in store.table("node"))
+    return bool(ids) and configured.isdisjoint(ids) and not has_logs
 
 
 def _listed(file: config_files.ConfigFile) -> dict[str, list[tuple[str, Row]]]:

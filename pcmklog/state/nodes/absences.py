@@ -213,6 +213,7 @@ def _list_joins(store: Store) -> Iterator[Row]:
                 one for one in group_intervals(store, "quorum")[observer] if one.value == "yes" and one.since >= last
             )
             signs += [(observer, one.since) for one in quorate if not _has_rival(store, observer, one.since)][:1]
+        signs += [(observer, at) for at in _list_starts_before_first_peer(store, observer, own)]
     for node, own in group_intervals(store, "dc").items():  # where the lines of Corosync are missing
         signs += [(node, interval.since) for interval in own if node not in views and interval.value not in NO_VALUE]
     for event in store.events("node.state", "node.status"):
@@ -223,6 +224,16 @@ def _list_joins(store: Store) -> Iterator[Row]:
         ):
             signs.append((get_first_field(event, "node"), event.ts))
     return (make_row(id=number, node=node, ts=ts) for number, (node, ts) in enumerate(signs) if ts is not None)
+
+
+def _list_starts_before_first_peer(store: Store, node: str, views: Sequence[Row]) -> list[float]:
+    """Return when a node got quorum alone in the runs that it stopped before it ever had a peer, as in a setup."""
+    first_peer = min((view.since for view in views if ", " in view.value), default=inf)
+    runs = [run for run in read_runs(store) if (run.node, run.role, run.how) == (node, "messaging", "stopped")]
+    spans = [(run.began, run.ended) for run in runs if run.began and run.ended and run.ended < first_peer]
+    quorate = [state.since for state in group_intervals(store, "quorum")[node] if state.value == "yes"] if spans else []
+    starts = (at for at in quorate if any(began <= at <= ended for began, ended in spans))
+    return [at for at in starts if not _has_rival(store, node, at)]
 
 
 def _has_rival(store: Store, node: str, at: float) -> bool:

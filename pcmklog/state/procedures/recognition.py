@@ -74,7 +74,8 @@ def _find_late_maintenance(own: Sequence[WorkStep], by_kind: ByKind, taken: set[
 
 def _encloses(outer: WorkStep, inner: WorkStep) -> bool:
     """Return whether a step was in force for another: not that of one node or resource for anything else."""
-    if not outer.covers(inner.ts) or inner.ts - outer.ts > SAME_WINDOW_S:
+    is_next_boot = (outer.kind, inner.kind) == ("stop", "reboot")  # however long the node was off
+    if not outer.covers(inner.ts) or (inner.ts - outer.ts > SAME_WINDOW_S and not is_next_boot):
         return False
     if outer.node:
         return inner.kind == "all-stopped" or outer.node in (inner.node, inner.old)

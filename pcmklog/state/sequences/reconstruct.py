@@ -14,6 +14,7 @@ from math import inf
 
 from pcmklog.model import Event
 from pcmklog.parsers import daemons
+from pcmklog.state.sequences.authors import RunAuthors
 from pcmklog.state.sequences.coverage import Coverage
 from pcmklog.state.sequences.daemon_run import MCP, MESSAGING, DaemonRun, parse_int
 from pcmklog.state.sequences.model import StackModel, StepModel, get_child_order, is_version_in
@@ -83,12 +84,12 @@ def reconstruct_sequences(
     sequences.sort(key=lambda w: (w.began, w.kind))
     step_kinds = {kind for step in (*model.startup, *model.shutdown) for kind in step.kinds}
     events = [event for event in events if event.ts is not None and event.kind in step_kinds]
-    turns = _map_turns(runs)
+    turns, authors = _map_turns(runs), RunAuthors(runs)
     for sequence in sequences:
         sequence.version = next((run.version for run in sequence.runs if run.role == MCP and run.version), version)
         steps = model.startup if sequence.kind == "startup" else model.shutdown
         turn = next((turns[run.id] for run in sequence.runs if run.id in turns), (-inf, inf))
-        _match_steps(sequence, steps, events, end_of_log, turn)
+        _match_steps(sequence, steps, events, end_of_log, turn, authors)
         _judge_outcome(sequence, steps)
         if sequence.outcome == "incomplete" and _is_cut_off(sequence, covered):
             sequence.outcome = "cut off"
@@ -208,6 +209,7 @@ def _match_steps(
     events: Sequence[Event],
     end_of_log: float,
     turn: tuple[float, float],
+    authors: RunAuthors,
 ) -> None:
     low = sequence.began - SLACK_S
     high = (sequence.ended if sequence.ended is not None else end_of_log) + SLACK_S
@@ -217,6 +219,8 @@ def _match_steps(
     for event in events[bisect_left(events, low, key=_get_time) : bisect_right(events, high, key=_get_time)]:
         if done is not None and _get_time(event) > done + trail:
             break
+        if authors.is_from_other_run(event, sequence.runs):
+            continue
         for model in models:
             if (done is not None and not (trail and model.late)) or not _is_step(model, event, sequence):
                 continue

@@ -1,0 +1,45 @@
+"""The members of which the bundle has no logs, and the names that only appear to be such members."""
+
+from __future__ import annotations
+
+from pcmklog.state.host.network.bound_addresses import list_own_names
+from pcmklog.store import Query, Store, once
+
+WITHOUT_LOGS = Query(
+    requires="node:without logs",
+    sql="""
+select name from node n
+where not has_logs and exists (select 1 from node where has_logs)  -- a configuration alone is no bundle of logs
+  and not exists (select 1 from source s where s.node = n.name and s.role = 'log')
+  and not exists (  -- another name for a node whose logs are here: the same address under both
+    select 1 from setting a
+    join setting ar on ar.source = a.source and ar.path = replace(a.path, '.name', '.ring0_addr')
+    join setting br on br.value = ar.value and br.path like 'nodelist.node[%].ring0_addr'
+    join setting b on b.source = br.source and b.path = replace(br.path, '.ring0_addr', '.name') and b.value <> a.value
+    join node l on l.name = b.value and l.has_logs
+    where a.file = 'corosync.conf' and br.file = a.file and a.value = n.name and a.path like 'nodelist.node[%].name')
+  and not exists (  -- whom pacemakerd calls a member while its node is alone is that node, under a former name
+    select 1 from event e
+    join state s on s.node = e.node and s.aspect = 'members' and s.value in (e.node, n.name)
+      and e.ts between s.since + 2 and s.until - 2
+    where e.kind = 'node.state' and e.role = 'mcp' and (e.fields->>'state') = 'member' and (e.fields->>'node') = n.name)
+order by name
+""",
+)
+
+
+@once
+def list_members_without_logs(store: Store) -> list[str]:
+    """Return the nodes of which no log is in the bundle under any name."""
+    return [row.name for row in store.rows(WITHOUT_LOGS) if row.name not in list_own_names(store)]
+
+
+@once
+def find_node_aliases(store: Store) -> frozenset[str]:
+    """Return the nodes that are only a former or second name of a node whose logs are in the bundle."""
+    nodes = store.table("node")
+    with_files = {row.node for row in store.sources if row.role == "log"}
+    without_logs = {row.name for row in nodes if not row.has_logs} - with_files
+    if not without_logs or not any(row.has_logs for row in nodes):
+        return frozenset()
+    return frozenset(without_logs - {*list_members_without_logs(store)})
