@@ -46,10 +46,10 @@ demo: .venv/.installed  ## analyse a sample bundle and say where the report is
 	@$(BIN)/pcmklog analyze $(BUNDLE) --output $(OUT) || test $$? -eq 1
 	@echo && echo "Open the .html file of $(OUT) in a browser to see the report."
 
-test: .venv/.dev  ## all tests but the slow ones and those of `make lint`; those that lack a tool are skipped and listed
-	$(PYTEST) -m 'not slow' --ignore tests/lint
+test: .venv/.dev  ## the tests that open no store and start no process, the golden bundles, and a few commands
+	$(PYTEST) --quick --ignore tests/lint
 
-test-all: .venv/.all  ## all tests, with the slow ones: the corpus, variations, large inputs, the browser
+test-all: .venv/.all  ## all tests, including the analyses, the commands, the corpus, variations, large inputs, the browser
 	$(PYTEST)
 
 lowest: .venv/.dev  ## the lowest versions of all dependencies, DuckDB 1 among them, give the same reports

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import gc
 import os
-import re
 import subprocess
 import sys
 from collections import Counter
@@ -24,6 +23,7 @@ from tests.support.duckdb_pool import reuse_instances
 from tests.support.forkserver import ForkServer
 from tests.support.patching import OTHER_PATCHES, WatchedMonkeyPatch
 from tests.support.paths import ROOT, corpus_folder
+from tests.support.quick_tier import QuickTier
 from tests.support.requirements import find_tool
 from tests.support.shards import Shard, parse_shard
 from tests.support.shared import get_shared_folder, share_in, suspend_sharing
@@ -34,15 +34,16 @@ MARKERS = (
     "browser: needs Chromium; every test that uses the fixture `browser` has it",
     "corpus: needs the labelled bundles that PCMKLOG_CORPUS names",
     "needs(*tools): needs these programs or libraries, such as lnav, journalctl or libarchive",
-    "slow: left to `make test-all`: the corpus, variations, large inputs, and what takes longer than a small analysis",
+    "quick: runs in `make test` although it opens a store or starts a process",
+    "slow: `make test` does not start it; only needed for a test that takes long without a store or a process",
 )
-ALL_SLOW = re.compile(r"^pytestmark = .*\bpytest\.mark\.slow\b", re.MULTILINE)
 SHARD = pytest.StashKey[Shard]()
 PRELOAD = {name: os.environ[name] for name in {"LD_PRELOAD", "MALLOC_CONF", "DUCKDB_JE_MALLOC_CONF"} & {*os.environ}}
 """The faster allocators of the Makefile: for workers and the fork server; new processes run as they do for users."""
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
+    parser.addoption("--quick", action="store_true", help="stop the tests that open a store or start a process")
     parser.addoption("--require-tools", action="store_true", help="fail instead of skip where a tool is missing")
     parser.addoption("--shard", metavar="K/N", help="run only the Kth of N parts of the tests")
 
@@ -54,6 +55,8 @@ def pytest_configure(config: pytest.Config) -> None:
         config.addinivalue_line("markers", marker)
     if (folder := corpus_folder()) and not any(folder.glob("*/*/expect.json")):
         raise pytest.UsageError(f"PCMKLOG_CORPUS names {folder}, which holds no labelled bundles")
+    if config.getoption("--quick"):
+        config.pluginmanager.register(QuickTier())
     if (shard := config.getoption("--shard")) is not None:
         config.stash[SHARD] = parse_shard(shard)
     if is_worker(config):
@@ -64,13 +67,6 @@ def pytest_configure(config: pytest.Config) -> None:
 def is_worker(config: pytest.Config) -> bool:
     """Return whether this process is one of those among which xdist shares out the tests."""
     return hasattr(config, "workerinput")
-
-
-def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool | None:
-    """Spare `make test` the files that have only slow tests, and the large libraries that those import."""
-    if config.getoption("markexpr") != "not slow" or not collection_path.match("test_*.py"):
-        return None
-    return True if ALL_SLOW.search(collection_path.read_text("utf-8")) else None
 
 
 @pytest.hookimpl(wrapper=True)

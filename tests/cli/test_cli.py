@@ -55,6 +55,7 @@ def one_line(text):
     return text
 
 
+@pytest.mark.quick
 def test_help_lists_the_commands_in_the_groups_of_the_manual(run, root):
     done = run("--help")
     assert done.returncode == 0
@@ -225,7 +226,7 @@ def test_without_arguments_the_help_is_shown(run):
     assert (done.returncode, done.stdout, done.stderr) == (2, run("--help").stdout, "")
 
 
-@pytest.mark.slow
+@pytest.mark.quick
 def test_a_bundle_without_a_command_is_analysed(run, tmp_path):
     bundle = SAMPLES / "rules/ORD101/bad"
     meant = run("analyze", bundle, "--output", "-")
@@ -251,6 +252,7 @@ def test_the_help_of_a_command_fits_on_a_screen(run, command):
     assert not any(line.endswith("...") for line in lines[1:])  # nothing is cut
 
 
+@pytest.mark.quick
 def test_version_is_the_package_version(run):
     assert run("--version").stdout == f"pcmklog {pcmklog.__version__}\n"
 
@@ -267,6 +269,7 @@ def test_bad_usage_is_one_line_and_exit_2(run, arguments):
     one_line(done.stderr)
 
 
+@pytest.mark.quick
 def test_a_missing_file_is_one_line_and_exit_2(run, tmp_path):
     done = run("analyze", tmp_path / "nothing.tar.gz", "--output", tmp_path / "out")
     assert (done.returncode, done.stdout) == (2, "")
@@ -289,6 +292,7 @@ def test_a_database_that_is_there_is_not_overwritten(run, tmp_path):
     assert kept.read_bytes() == b"mine"
 
 
+@pytest.mark.quick
 def test_every_rule_is_listed_and_has_a_page(run):
     listed = run("rules", "list")
     assert listed.returncode == 0

@@ -12,6 +12,8 @@ from tests.support.paths import ROOT
 from tests.support.reports import sample_report
 from tools.golden import GOLDEN, drop_rule_set, render_screen
 
+pytestmark = pytest.mark.quick
+
 SAMPLES = sorted(path for path in (ROOT / "sample_logs/bundles").iterdir() if path.suffix != ".md")
 HEALTHY = {"corosync3-healthy"}
 NEW_RULE = """from pcmklog.rule import rule
