@@ -90,7 +90,10 @@ def find_cycle(store: Store, node: str, since: float, until: float) -> tuple[lis
     """Return the units of the ordering cycles that systemd logged, if the cluster or what it awaits is among them."""
     table = _get_table()
     found = [
-        (name, line) for line in read_lines(store, node, since, until) if (name := _match_job(table["cycle"], line))
+        (job.removesuffix("/start"), line)
+        for line in read_lines(store, node, since, until)
+        for job in _match_job(table["cycle"], line).split()
+        if job.endswith("/start")
     ]
     names = [*dict.fromkeys(name for name, _ in found)]
     return (names, found[0][1]) if table["awaited"].keys() & names else None
