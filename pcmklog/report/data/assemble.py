@@ -61,6 +61,7 @@ from pcmklog.rules.advice.final_state import read_final_state
 from pcmklog.rules.engine.dropped import report_dropped
 from pcmklog.state.host.collected.collection import describe_omissions, map_omissions, summarize_omissions
 from pcmklog.state.membership.tenures import date_additions, date_removals
+from pcmklog.state.placement.history import summarize_oversized_cibs
 from pcmklog.state.renames import list_node_renames
 from pcmklog.state.resources.left_down import list_down_services
 from pcmklog.state.sequences.coverage import find_coverage
@@ -177,7 +178,7 @@ def build_report_data(  # noqa: PLR0913 - all that was found
         postmortem["summary"][:0] = describe_down_services(down, incidents)
         _add_meanings(postmortem, meanings, incidents, paste)
         _add_omissions(store, readable, postmortem["not_covered"])
-        postmortem["incomplete"] = summarize_omissions(store)
+        postmortem["incomplete"] = _summarize_missing_input(store, has_incidents=bool(incidents))
         postmortem["other_stops"] = [entry for own in stops for entry in describe_others(own)]
         postmortem["reactions"] = []
         with contain_errors(store, "the list of settings"):
@@ -206,6 +207,13 @@ def _explain_excerpt(store: Store, answers: Sequence[LineAnswer], incidents: Seq
 
             return explain_paste(store, answers, incidents)
     return None
+
+
+def _summarize_missing_input(store: Store, *, has_incidents: bool) -> str:
+    """Return the summary's warning about cut files and an oversized CIB."""
+    if not has_incidents:  # the summary then lists the CIB under "Not covered"
+        return summarize_omissions(store)
+    return f"{summarize_omissions(store)} {summarize_oversized_cibs(store)}".strip()
 
 
 def _add_omissions(store: Store, report: Report, not_covered: list[Entry]) -> None:

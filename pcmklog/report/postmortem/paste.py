@@ -43,6 +43,7 @@ from pcmklog.rules.known.lines import read_short_input, resolve_proof
 from pcmklog.rules.known.matching import Proof, Record
 from pcmklog.state.host.commands.logged import SUDO
 from pcmklog.state.host.logs.lines import read_lines
+from pcmklog.state.placement.history import map_oversized_cibs
 from pcmklog.state.status.status_facts import list_status_facts
 from pcmklog.store import Store
 from pcmklog.words import NOBODY, format_iso
@@ -128,7 +129,8 @@ def explain_paste(store: Store, answers: Sequence[LineAnswer], reports: Sequence
     is_service_alone = bool(service) and not status and not any(line.event for line in lines)
     needs_step = is_service_alone or not reports
     step = gravest.of_agent.write_step_lines() if gravest and gravest.of_agent and needs_step else []
-    implied = list_implications([*(one.statement for one in lines if not one.is_apart), *list_status_statements(store)])
+    statements = [*(one.statement for one in lines if not one.is_apart), *list_status_statements(store)]
+    implied = list_implications(statements, has_unread_cib=bool(map_oversized_cibs(store)))
     requests = [one.request for one in implied if one.request]
     if service:
         requests.append(f"which node these lines of {service} are from, and what was last changed there")

@@ -25,13 +25,14 @@ class Implication(NamedTuple):
     request: str
 
 
-def list_implications(statements: Sequence[str]) -> list[Implication]:
+def list_implications(statements: Sequence[str], *, has_unread_cib: bool = False) -> list[Implication]:
     """Return the first entries of the table that apply; it describes the form of the `statements`."""
     statements = [one[:MAX_CHARS] for one in statements]
     by_topic: dict[str, Implication] = {}
     for entry in packaged.table(__package__, TABLE)["implication"]:
         if entry["topic"] not in by_topic and (names := [*dict.fromkeys(_match_entry(entry, statements))]):
-            text, request = (entry.get(key, "").format(name=list_first(names, MAX_NAMES)) for key in ("text", "ask"))
+            ask = "ask_besides_cib" if has_unread_cib and "ask_besides_cib" in entry else "ask"
+            text, request = (entry.get(key, "").format(name=list_first(names, MAX_NAMES)) for key in ("text", ask))
             by_topic[entry["topic"]] = Implication(text, request)
     return sorted(by_topic.values(), key=lambda implied: not implied.text)[:MAX_IMPLICATIONS]
 

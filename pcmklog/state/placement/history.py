@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, NamedTuple
 from pcmklog.database.once import once_per_bundle
 from pcmklog.ingest.files.cib_text import read_cib_text, take_tree
 from pcmklog.model import INCOMPLETE_CIB, UNREAD_CIB, Event, PcmklogError
+from pcmklog.parsers.pasted import cib as cib_text
 from pcmklog.store import Query, Row, Store, once
 from pcmklog.words import natural
 
@@ -126,6 +127,17 @@ def list_cib_notes(store: Store) -> list[Row]:
 @once
 def _list_unread(store: Store) -> dict[str, str]:
     return {note.path: note.text for note in list_cib_notes(store) if note.code == UNREAD_CIB}
+
+
+def map_oversized_cibs(store: Store) -> dict[str, str]:
+    """Return by path the notes on the CIBs that were not read because they exceed the size limit."""
+    oversized = {source.path for source in store.sources if (source.bytes or 0) > cib_text.MAX_CIB_BYTES}
+    return {path: text for path, text in _list_unread(store).items() if path in oversized}
+
+
+def summarize_oversized_cibs(store: Store) -> str:
+    """Return the note on the first CIB that exceeds the size limit; nothing if there is none."""
+    return next((f"{path}: {text}" for path, text in map_oversized_cibs(store).items()), "")
 
 
 def describe_omissions(store: Store, used: Input | None) -> list[str]:
