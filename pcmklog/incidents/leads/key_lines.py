@@ -63,6 +63,7 @@ def choose_key_lines(
     known, sieve = {*cited, *(lead.proof for lead in failure)}, _Sieve(store, leads)
     until = (first.at or inf) + SAME_ACT_S if report.grade == "cause" else inf  # the rest is explained
     lines = [line for lead in leads.new if sieve.is_telling(lead) for line in _split_burst(lead)]
+    lines = [line for line in lines if not sieve.is_routine_of_peer(line)]
     lists = {
         "programs": (lead for lead in lines if not _is_of_cluster(lead)),
         "agent": _list_last_words(store, leads, {lead.proof for lead in lines}),
@@ -180,11 +181,15 @@ class _Sieve:
             return False  # of the recovery
         if is_of_cluster(line):  # what it only notes after the failure is its reaction
             return subject.is_trouble or line.ts < self._focus.onset
-        return self._is_tied(lead) and not self._is_routine_of_peer(subject)
+        return self._is_tied(lead)
 
-    def _is_routine_of_peer(self, subject: NewLine) -> bool:
+    def is_routine_of_peer(self, lead: Lead) -> bool:
         """Return whether a line reports no trouble, and is from a node on which the resource did not fail."""
-        is_elsewhere = bool(self._focus.nodes) and subject.line.node not in self._focus.nodes
+        subject = lead.subject
+        if not isinstance(subject, NewLine) or subject.line.program == "kernel" or is_of_cluster(subject.line):
+            return False
+        failed_on = {finding.node for finding in self._focus.findings if finding.node}
+        is_elsewhere = bool(failed_on) and subject.line.node not in failed_on
         return bool(self._focus.resources) and is_elsewhere and not subject.is_trouble
 
     def _is_telling_change(self, lead: Lead) -> bool:

@@ -71,7 +71,7 @@ def _count_open_items(report: Row, unlisted: int) -> str:
 def _list_unlogged_nodes(report: Row) -> list[str]:
     """Return the nodes without logs if nothing else is a warning, as is usual for the sosreport of one node."""
     warnings = [row for row in get_rows(report, "findings") if row["severity"] == "warning"]
-    if facts.is_excerpt(report) or any(row["code"] != "LOG001" for row in warnings):
+    if facts.is_excerpt(report) or any(row.get("code") != "LOG001" for row in warnings):
         return []
     return [row["node"] for row in warnings]
 
