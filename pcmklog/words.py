@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import codecs
 import re
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from contextvars import ContextVar
 from datetime import UTC, datetime, tzinfo
@@ -14,6 +14,7 @@ NUMBER = re.compile(r"\d+")
 STEP = re.compile(r"\d+\. ")
 ITEM = "- "
 COMMAND = re.compile(r"`[^`]+`")
+PLACEHOLDER = re.compile(r"<([a-z][\w ]*)>")
 MANY, NAMED = 12, 10
 """Names in a sentence: of more than so many the first so many are named, and the rest is counted."""
 RELEASE = re.compile(r"\d+(?:\.\d+)+")
@@ -250,6 +251,28 @@ def natural(name: object) -> tuple[tuple[int, int, str], ...]:
     """Return a key for natural sorting, which puts node2 before node10."""
     parts = re.split(r"([0-9]+)", str(name).lower())
     return tuple((0, int(part), "") if at % 2 else (1, 0, part) for at, part in enumerate(parts) if part)
+
+
+def fill_placeholders(
+    text: str, values: Mapping[str, str] | Callable[[str], str | None], *, needs_all: bool = False
+) -> str:
+    """Replace each `<name>` in a text by its value, which comes from a mapping or from a function.
+
+    The text is read once, so a value that contains `<name>` stays as it is.  A placeholder without a value stays too,
+    or raises KeyError if the text `needs_all` its values.
+
+    >>> fill_placeholders("<node> logged <line> at <time>", {"node": "n1", "line": "bad <node>"})
+    'n1 logged bad <node> at <time>'
+    """
+    look_up = values if callable(values) else values.get
+
+    def fill(found: re.Match[str]) -> str:
+        value = look_up(found[1])
+        if value is None and needs_all:
+            raise KeyError(found[1])
+        return found[0] if value is None else value
+
+    return PLACEHOLDER.sub(fill, text)
 
 
 def full_stop(sentence: str) -> str:

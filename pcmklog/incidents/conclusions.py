@@ -9,12 +9,11 @@ from pcmklog import packaged
 from pcmklog.incidents.claims import concluded
 from pcmklog.incidents.claims.base import Claim
 from pcmklog.incidents.claims.concluded import Conclusion
-from pcmklog.incidents.diagnosis.catalogue import fill_entry, get_entry
+from pcmklog.incidents.diagnosis.catalogue import fill_entry, fill_phrase, get_entry
 from pcmklog.model import Finding
-from pcmklog.rules.advice.render import PLACEHOLDER
 from pcmklog.rules.known.words import describe_match
 from pcmklog.state.config.values import HIDDEN, ValueChange
-from pcmklog.words import NOBODY, clock, duration, listing
+from pcmklog.words import NOBODY, PLACEHOLDER, clock, duration, listing
 
 
 def describe_conclusion(claim: Conclusion) -> str:  # noqa: C901, PLR0911, PLR0912 - one case for each kind
@@ -72,7 +71,7 @@ def describe_conclusion(claim: Conclusion) -> str:  # noqa: C901, PLR0911, PLR09
 def name_concluded(claim: concluded.Concluded) -> str:
     """Return a cause as a short clause to follow "because"; empty if it has none, or a name in it is not known."""
     values = _collect_values(claim)
-    needed = PLACEHOLDER.findall(get_entry(claim.kind).get("because", ""))
+    needed = PLACEHOLDER.findall(get_entry(claim.kind).because)
     if claim.is_derived and (NOBODY in values.values() or not all(map(values.get, needed))):
         return ""
     return fill_entry(claim.kind, "because", values)
@@ -132,10 +131,10 @@ def _describe_wrong_node(claim: concluded.WrongNodeFenced, at: str) -> str:
 def describe_mechanism(claim: Claim) -> str:
     """Return the sentence on how a cause leads to its failure; nothing if the cause says that itself."""
     if not isinstance(claim, concluded.EffectStands):
-        return fill_entry("mechanisms", claim.family, {})
+        return fill_phrase("mechanisms", claim.family, {})
     names = {name: getattr(claim, name) for name in ("target", "user", "need")}
     keys = f"{claim.effect} {claim.user.lower()}", f"{claim.effect} {claim.part}", claim.effect
-    return next(filter(None, (fill_entry("mechanisms", key, names) for key in keys)), "")
+    return next(filter(None, (fill_phrase("mechanisms", key, names) for key in keys)), "")
 
 
 def describe_reactions(findings: Sequence[Finding], decisions: set[str], *, has_outage: bool) -> list[str]:
@@ -154,7 +153,7 @@ def describe_grounds(claim: Claim) -> str:
     sentences, last = [], ""
     for one in claim.grounds:
         values = {"user": "It" if one.user == last else one.user, "node": one.node or "", "time": _format_time(one.at)}
-        sentences.append(fill_entry("grounds", one.kind, values))
+        sentences.append(fill_phrase("grounds", one.kind, values))
         last = one.user
     return " ".join(filter(None, sentences))
 
@@ -162,8 +161,8 @@ def describe_grounds(claim: Claim) -> str:
 def _describe_effect(claim: concluded.EffectStands, at: str, on: str) -> str:
     names = {name: getattr(claim, name) for name in ("target", "detail", "user", "need", "source")}
     names["it"] = "it" if claim.need == claim.target or not claim.need.startswith("/") else claim.need
-    state, part = fill_entry(claim.effect, "text", names), fill_entry("parts", claim.part, names)
-    part = (claim.role == "candidate" and fill_entry("suspicions", claim.effect, names)) or part
+    state, part = fill_entry(claim.effect, "text", names), fill_phrase("parts", claim.part, names)
+    part = (claim.role == "candidate" and fill_phrase("suspicions", claim.effect, names)) or part
     part = "" if claim.target.lower() == claim.user.lower() else part
     text = f' ("{claim.old}" became "{claim.new}")' if claim.old else f' ("{claim.new}" is new)'
     doubt = " (the log shows the request, not its result)" if claim.is_requested and claim.role == "candidate" else ""

@@ -4,10 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from pcmklog.rules.advice.render import PLACEHOLDER
 from pcmklog.state.reactions.matching import load_entries
 from pcmklog.state.reactions.model import Constraint, Decision, OptionValue, Origin, Setting
-from pcmklog.words import clock, duration, listing
+from pcmklog.words import clock, duration, fill_placeholders, listing
 
 RELATIONS = {
     "after": "orders {resource} after {other}",
@@ -35,7 +34,7 @@ def describe_decision(decision: Decision, resources: Sequence[str] = ()) -> str:
     values = {name: str(value) for name, value in reaction._asdict().items()}
     values |= {"resource": listing(resources or [reaction.resource]), "seconds": duration(reaction.seconds)}
     values["settings"] = describe_settings(decision)
-    return PLACEHOLDER.sub(lambda found: values[found[1]], load_entries()[decision.entry]["text"])
+    return fill_placeholders(load_entries()[decision.entry].text, values, needs_all=True)
 
 
 def describe_settings(decision: Decision, *, is_bare: bool = False) -> str:

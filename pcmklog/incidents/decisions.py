@@ -52,7 +52,7 @@ def list_incident_decisions(store: Store, incident: Incident, findings: Sequence
     is_of_stack = bool(incident.absences) or not all(finding.resources for finding in findings)
     found = (each for each in list_decisions(store, *span) if _is_about(each, resources) and _has_decided(each, harm))
     if failed or any(finding.severity == "critical" for finding in findings):
-        found = (each for each in found if not load_entries()[each.entry].get("unless_failed"))
+        found = (each for each in found if not load_entries()[each.entry].unless_failed)
     return [each for each in found if each.reaction.resource or is_of_stack]
 
 
@@ -73,16 +73,16 @@ def _collect_harm(store: Store, span: tuple[float, float], outages: Sequence[Row
 def _has_decided(decision: Decision, harm: _Harm) -> bool:
     """Return whether settings decided the harm, and were no defaults that acted as usual."""
     entry, reaction = load_entries()[decision.entry], decision.reaction
-    need = entry.get("needs")
+    need = entry.needs
     subjects = {reaction.node, reaction.resource, reaction.other if need == "failure" else ""}
     if need and subjects.isdisjoint(harm.subjects[need]):
         return False
-    if is_fallback(decision) or (entry.get("is_wait") and reaction.seconds < MIN_WAIT_SHARE * harm.downtime_s):
+    if is_fallback(decision) or (entry.is_wait and reaction.seconds < MIN_WAIT_SHARE * harm.downtime_s):
         return False
     is_by_group = all(setting.scope == "group" for setting in decision.settings)
-    if entry.get("is_surprise") and not is_by_group:
+    if entry.is_surprise and not is_by_group:
         return True
-    return is_rare(decision) if entry.get("is_beside") else is_unusual(decision)
+    return is_rare(decision) if entry.is_beside else is_unusual(decision)
 
 
 def list_other_decisions(
@@ -140,7 +140,7 @@ def select_decisions(
         resources = (*dict.fromkeys(each.reaction.resource for each in (first, *same)),)
         telling = [*filter(_is_unusual_setting, first.settings)]
         is_new = any(_is_unnamed(setting, named) for setting in telling or first.settings)
-        is_new &= is_unusual(first) or not any(code in codes for code in load_entries()[first.entry].get("told_by", ()))
+        is_new &= is_unusual(first) or not any(code in codes for code in load_entries()[first.entry].told_by)
         is_shown = is_new and shown < MAX_SHOWN and _is_notable(first)
         told.append(ToldDecision(first, resources, is_shown))
         if is_shown:
@@ -151,7 +151,7 @@ def select_decisions(
 
 def is_fallback(decision: Decision) -> bool:
     """Return whether its settings are only rare, and nothing ties them to the reaction."""
-    return bool(load_entries()[decision.entry].get("is_fallback"))
+    return load_entries()[decision.entry].is_fallback
 
 
 def _rank_decision(decision: Decision) -> tuple[bool, float]:
@@ -163,7 +163,7 @@ def _rank_decision(decision: Decision) -> tuple[bool, float]:
 def weigh_decision(decision: Decision) -> float:
     """Return how much a reader needs a decision: by its entry and its wait, and less for usual settings."""
     entry = load_entries()[decision.entry]
-    weight: float = entry["weight"] + (min(decision.reaction.seconds, MAX_WAIT_WEIGHT) if "is_wait" in entry else 0)
+    weight: float = entry.weight + (min(decision.reaction.seconds, MAX_WAIT_WEIGHT) if entry.is_wait else 0)
     if not is_unusual(decision):
         return weight - DEFAULT_PENALTY
     is_common = any(isinstance(each, OptionValue) for each in decision.settings) and not _has_rare_option(decision)
@@ -193,7 +193,7 @@ def _is_unusual_setting(setting: Setting) -> bool:
 
 
 def _is_notable(decision: Decision) -> bool:
-    is_surprise = is_unusual(decision) or load_entries()[decision.entry].get("is_surprise", False)
+    is_surprise = is_unusual(decision) or load_entries()[decision.entry].is_surprise
     return is_surprise and weigh_decision(decision) >= MIN_SHOWN_WEIGHT and not _is_requested(decision)
 
 

@@ -209,7 +209,7 @@ def _belongs_in_headline(report: IncidentReport) -> bool:
     if is_caused_by_change(report) and get_impact(finding.code).text and not finding.resources:
         return True
     kinds = (claim.kind for claim in report.select_graded("cause") if isinstance(claim, concluded.Concluded))
-    return report.root.id == report.headline.finding.id and any(get_entry(kind).get("in_headline") for kind in kinds)
+    return report.root.id == report.headline.finding.id and any(get_entry(kind).in_headline for kind in kinds)
 
 
 def _is_fault_in_move(report: IncidentReport) -> bool:

@@ -204,8 +204,7 @@ class IncidentReport:
         """Whether a change of a file, a unit or a setting is the cause, and no log has it taken back."""
         causes = [one for one in self.select_graded("cause") if one.role == "cause"]
         is_lasting = any(
-            isinstance(one, ParameterChanged)
-            or (isinstance(one, EffectStands) and not get_entry(one.effect).get("is_sudden"))
+            isinstance(one, ParameterChanged) or (isinstance(one, EffectStands) and not get_entry(one.effect).is_sudden)
             for one in causes
         )
         return (

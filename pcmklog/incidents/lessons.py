@@ -8,8 +8,8 @@ from typing import Any
 from pcmklog import packaged
 from pcmklog.incidents.failures.reasons import list_service_reasons
 from pcmklog.model import Finding
-from pcmklog.rules.advice.render import PLACEHOLDER
 from pcmklog.rules.engine.tables import find_table
+from pcmklog.words import PLACEHOLDER, fill_placeholders
 
 
 @cache
@@ -30,7 +30,7 @@ def describe_risk(finding: Finding) -> str:
     """Return a finding's `risk`; of several lines, those for whose placeholders it has values."""
     lines = find_lesson(finding, "risk").splitlines()
     known = (line for line in lines if len(lines) == 1 or all(map(finding.extra.get, PLACEHOLDER.findall(line))))
-    return PLACEHOLDER.sub(lambda found: finding.extra.get(found[1], found[0]), " ".join(known))
+    return fill_placeholders(" ".join(known), finding.extra)
 
 
 def find_reason_lesson(reason: str | None, key: str) -> str:

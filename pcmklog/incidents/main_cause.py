@@ -17,10 +17,9 @@ from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.lessons import find_reason_lesson
 from pcmklog.incidents.open_failures import OF_ONE_RESOURCE
 from pcmklog.parsers.cib.values import STARTED
-from pcmklog.rules.advice.render import PLACEHOLDER
 from pcmklog.rules.engine.causes import is_mismatch
 from pcmklog.state.placement.reasons import Reason
-from pcmklog.words import NOBODY, listing, natural
+from pcmklog.words import NOBODY, PLACEHOLDER, fill_placeholders, listing, natural
 
 LISTS = ("nodes", "missing")  # the fields that a headline enumerates
 CHANGES = (concluded.EffectStands, concluded.ParameterChanged)
@@ -92,7 +91,7 @@ def _name_barriers(reasons: Sequence[Reason]) -> str:
 
 
 def _rank_generality(claim: AnyClaim) -> int:
-    if isinstance(claim, concluded.Concluded) and get_entry(claim.kind).get("is_link"):
+    if isinstance(claim, concluded.Concluded) and get_entry(claim.kind).is_link:
         return 0
     return GENERAL.index(type(claim)) + 1 if isinstance(claim, GENERAL) else -1
 
@@ -161,9 +160,9 @@ def _name_conclusion(claim: AnyClaim) -> str:
     if isinstance(claim, concluded.EffectStands) and claim.nodes[1:]:
         fields["node"] = fields["nodes"]
     entry = claim.effect if isinstance(claim, concluded.EffectStands) else type(claim).__name__
-    if isinstance(claim, concluded.EffectStands) and "because" in get_entry(special := f"{entry}-{claim.user.lower()}"):
+    if isinstance(claim, concluded.EffectStands) and get_entry(special := f"{entry}-{claim.user.lower()}").because:
         entry = special
-    needed = PLACEHOLDER.findall(get_entry(entry).get("because", ""))
+    needed = PLACEHOLDER.findall(get_entry(entry).because)
     return fill_entry(entry, "because", fields) if fields.keys() >= {*needed} and NOBODY not in fields.values() else ""
 
 
@@ -171,6 +170,6 @@ def _name_reason(claim: ProgramLogged) -> str:
     """Return the class of an error in words, with the path that it is about."""
     reason = found.name if (found := classify_reason(claim.quote)) else None
     path = extract_arguments(claim.quote).get("path")
-    of_path = find_reason_lesson(reason, "of_path").replace("<path>", path) if path else ""
+    of_path = fill_placeholders(find_reason_lesson(reason, "of_path"), {"path": path}) if path else ""
     clause = of_path or find_reason_lesson(reason, "cause")
     return clause and clause + f" on {claim.node}" * (claim.node not in (None, NOBODY))

@@ -5,10 +5,9 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import replace
 
-from pcmklog.incidents.diagnosis.catalogue import Remedy, fill_entry, make_remedy
-from pcmklog.rules.advice.render import PLACEHOLDER
+from pcmklog.incidents.diagnosis.catalogue import Remedy, Wording, fill_entry, make_remedy
 from pcmklog.state.procedures.model import Misstep, Work, WorkStep, load_step_kinds
-from pcmklog.words import list_first, natural
+from pcmklog.words import fill_placeholders, list_first, natural
 
 MAX_NAMES = 4
 
@@ -30,7 +29,7 @@ def describe_step(step: WorkStep, key: str = "text") -> str:
     return _fill(load_step_kinds()[step.kind].get(key, ""), values)
 
 
-def describe_misstep(misstep: Misstep, key: str = "fact") -> str:
+def describe_misstep(misstep: Misstep, key: Wording = "fact") -> str:
     """Return a deviation as a clause, or another text of its entry."""
     return fill_entry(misstep.kind, key, misstep.values)
 
@@ -42,10 +41,12 @@ def advise_on_misstep(misstep: Misstep) -> Remedy:
     remedy = make_remedy(misstep.kind, about, {**misstep.values, **targets})
     lines = remedy.step.splitlines()
     copies = (
-        line.replace("<target>", f"<{name}>") for line in lines for name in (targets if "<target>" in line else [""])
+        fill_placeholders(line, {"target": f"<{name}>"})
+        for line in lines
+        for name in (targets if "<target>" in line else [""])
     )
     return replace(remedy, step="\n".join(copies))
 
 
 def _fill(template: str, values: Mapping[str, str]) -> str:
-    return PLACEHOLDER.sub(lambda found: values[found[1]], template).strip()
+    return fill_placeholders(template, values, needs_all=True).strip()

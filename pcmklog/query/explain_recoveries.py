@@ -9,6 +9,7 @@ from pcmklog.rules.advice.environment import Environment
 from pcmklog.rules.advice.hazard_steps import load_words
 from pcmklog.rules.advice.render import render_steps, state_goals
 from pcmklog.rules.advice.runbook import WITH_STOPS, Runbook, load_guides, load_runbooks
+from pcmklog.words import fill_placeholders
 
 Row = tuple[str, str]
 NOT_PLAYED = "We have not played this guide on a cluster, and nothing here is checked against yours."
@@ -59,10 +60,10 @@ def _list_limits(book: Runbook) -> Iterator[Row]:
     """Yield the hazards and the conditions that withhold a runbook, and what else it can bring about."""
     words = load_words()
     yield "tested", f"{PLAYED} {SPELLING}"
-    for kind, hazard in words["hazard"].items():
+    for kind, hazard in words.hazard.items():
         if book.reach.get(kind) == "never" or book.admits.get(kind) == "always":
             continue
-        clause = hazard["clause"]
+        clause = hazard.clause
         if book.reach.get(kind) == "resource":
             clause += ", if that concerns this resource or one tied to it"
         if kind in book.admits:
@@ -72,12 +73,12 @@ def _list_limits(book: Runbook) -> Iterator[Row]:
         yield "not while", clause
     if book.conditions:
         yield "rule out", "Each of these objections also withholds it, where it applies:"
-    yield from (("", f"- {words['unmet'][name]}") for name in book.conditions)
+    yield from (("", f"- {words.unmet[name]}") for name in book.conditions)
     for name in book.announces:
         names = "<resources>" if name in ABOUT_RESOURCES else "<nodes>"
-        yield "effect", words["announcement"][name].replace("<names>", names)
+        yield "effect", fill_placeholders(words.announcement[name], {"names": names})
         if name in WITH_STOPS:
-            yield "", words["caution"]["stop-fences"]
+            yield "", words.caution["stop-fences"]
 
 
 def _list_forms(book: Runbook) -> Iterator[Row]:

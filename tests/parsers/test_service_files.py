@@ -14,9 +14,10 @@ from pcmklog.parsers.software.meanings import list_groups
 from pcmklog.rules.advice.arguments import TYPES
 from pcmklog.rules.advice.environment import Environment
 from pcmklog.rules.advice.guard import list_marks
-from pcmklog.rules.advice.render import PLACEHOLDER, REFERENCE, render_steps
+from pcmklog.rules.advice.render import REFERENCE, render_steps
 from pcmklog.rules.engine.strict_toml import read_section
 from pcmklog.rules.engine.user_services import check_reason, check_service
+from pcmklog.words import PLACEHOLDER
 from tests.support.paths import ROOT
 
 FOLDER = ROOT / "pcmklog/parsers/software/services"

@@ -46,9 +46,9 @@ def test_a_known_problem_and_a_guide_of_one_name_are_both_shown():
 def test_a_runbook_names_only_the_hazards_that_withhold_it_and_its_conditions():
     [(_, rows)], words = describe_recovery("node-runs"), load_words()
     limits = " ".join(text for label, text in rows if label == "not while")
-    named = {kind for kind, hazard in words["hazard"].items() if hazard["clause"] in limits}
+    named = {kind for kind, hazard in words.hazard.items() if hazard.clause in limits}
     assert named == {"unfenced", "copies", "dlm", "partition", "nodelists"}
-    assert words["unmet"]["cannot-act-alone"] in read_page("node-runs")
+    assert words.unmet["cannot-act-alone"] in read_page("node-runs")
 
 
 @pytest.mark.parametrize("name", ["failure-cleared", "maintenance-ended", "resource-restarted"])

@@ -200,18 +200,18 @@ def test_a_delay_explains_a_wait_only_if_it_fits(waited, entries):
         return [OptionValue(scope, name, "30", "0", is_set=True, owner="fence")] if name == "delay" else []
 
     found = match_reaction(Reaction("fenced", node="a", operation="reboot", seconds=waited), look_up)
-    assert [each.entry for each in found if not load_entries()[each.entry].get("is_fallback")] == entries
+    assert [each.entry for each in found if not load_entries()[each.entry].is_fallback] == entries
 
 
 @pytest.mark.parametrize("name", load_entries())
 def test_an_entry_names_only_options_tests_and_events_that_exist(name):
     entry = load_entries()[name]
-    options = (each.split() for each in (*entry.get("options", ()), *entry.get("context", ())))
+    options = (each.split() for each in (*entry.options, *entry.context))
     assert all(option in (*load_options(scope), "*") for scope, option in options)
-    assert entry.get("test", "") in TESTS
-    assert {kind.split()[0] for kind in entry.get("on", ()) if "." in kind} <= KINDS
+    assert entry.test in TESTS
+    assert {kind.split()[0] for kind in entry.on if "." in kind} <= KINDS
     setting = OptionValue("cluster", "stonith-action", "off", "reboot", is_set=True)
-    describe = describe_settings if entry.get("is_fallback") else describe_decision
+    describe = describe_settings if entry.is_fallback else describe_decision
     assert "stonith-action is off (default: reboot)" in describe(Decision(Reaction("stop"), name, (setting,)))
 
 

@@ -5,7 +5,7 @@ from collections.abc import Iterable, Iterator
 from functools import lru_cache
 from typing import NamedTuple
 
-from pcmklog.rules.advice.render import PLACEHOLDER
+from pcmklog.words import PLACEHOLDER
 from tests.support.advised_changes import Answers, PrintedCommand, list_advice, list_changes
 from tests.support.scheduler import (
     ToolError,

@@ -13,9 +13,9 @@ from pcmklog.pipeline import examine
 from pcmklog.query.checks import check_clusters
 from pcmklog.query.transitions.scores import read_input_xml
 from pcmklog.query.why.bundle import ask_bundle
-from pcmklog.rules.advice.render import PLACEHOLDER
 from pcmklog.rules.advice.table import Command, load_commands
 from pcmklog.state.placement.history import find_input
+from pcmklog.words import PLACEHOLDER
 from tests.support.paths import SAMPLES
 from tools.score.cases import TRUTH_FILE, list_bundles, load_truth
 

@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-import tomllib
 from functools import cache
 from importlib.resources import files
 from typing import Any, TypedDict
 
 from jinja2 import Environment, PackageLoader, StrictUndefined
 
+from pcmklog import packaged
 from pcmklog.cli.fleet.archive import Archive, fetch_rows
 
 OVERVIEW = """
@@ -32,9 +32,7 @@ class PageSection(TypedDict):
 @cache
 def load_sections() -> tuple[PageSection, ...]:
     """Load the sections of the fleet page from `sections.toml`."""
-    found: list[PageSection] = tomllib.loads(files("pcmklog.cli.fleet").joinpath("sections.toml").read_text("utf-8"))[
-        "section"
-    ]
+    found: list[PageSection] = packaged.table("pcmklog.cli.fleet", "sections.toml")["section"]
     return tuple(found)
 
 

@@ -222,7 +222,7 @@ Conclusion = (
 def goes_deeper(claim: Claim) -> bool:
     """Return whether a claim is a conclusion that says more than the finding or quotation that it rests on."""
     if isinstance(claim, Concluded):
-        return not get_entry(claim.kind).get("is_circumstance")
+        return not get_entry(claim.kind).is_circumstance
     return isinstance(claim, Conclusion) and not isinstance(claim, KnownProblem | TookOverUnfenced)
 
 

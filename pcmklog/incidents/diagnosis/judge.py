@@ -109,7 +109,7 @@ class _Trial:
         self.made = min(change.ts, harm.at) if self.is_undated else change.ts
         runs = [one for one in harm.shared if change.kind in ON_SHARED_FILES and is_within(change.target, one.folder)]
         is_mounted = any(is_on(change, one.node) and one.since <= self.made <= one.until for one in runs)
-        self.is_shared = is_mounted or change.node is None or self.entry.get("is_shared", False)
+        self.is_shared = is_mounted or change.node is None or self.entry.is_shared
         self.is_there = self.is_shared or (not runs and any(is_on(change, node) for node in harm.nodes))
 
     def judge(self, cuts: Mapping[Change, Cut]) -> Verdict:
@@ -121,7 +121,7 @@ class _Trial:
             return Verdict(self.change, "not needed")
         if hit.strength is Strength.CANNOT or self.history.is_spent(self.change, self.harm.at):
             return Verdict(self.change, "content", hit)
-        acts_later = not self.entry.get("is_sudden") if self.harm.kind == "run" else hit.change.kind in OF_STOPS
+        acts_later = not self.entry.is_sudden if self.harm.kind == "run" else hit.change.kind in OF_STOPS
         starts = () if acts_later else self.harm.starts
         tried = replace(self.harm, successes=(*self.harm.successes, *starts))
         if (good := tried.find_last_good(anywhere=self.is_shared)) and good.at > self.made:
@@ -174,15 +174,15 @@ class _Trial:
         """It was in force; it has a tie if the first use after it failed."""
         harm, fits = self.harm, hit.strength is Strength.FITS
         acted = verdict.load.ts if verdict.load else max(self.made, self.change.activity.until or -inf)
-        is_sudden = self.entry.get("is_sudden", False)
+        is_sudden = self.entry.is_sudden
         if verdict.end.at <= (harm.alive if is_sudden and harm.alive and not self.is_undated else harm.at):
             return verdict._replace(refutation="undone")
         if harm.alive is None:
             followed = bool(harm.find_last_good(anywhere=self.is_shared or hit.strength >= Strength.BREAKS))
             followed |= hit.change.kind in OF_STOPS and any(one.at < self.made for one in harm.starts)
         else:
-            followed = acted >= harm.alive - self.entry.get("delay_s", REACTION_S) * (
-                not is_sudden or "delay_s" in self.entry or (harm.kind, hit.need.part) == ("run", "pid")
+            followed = acted >= harm.alive - (self.entry.delay_s or REACTION_S) * (
+                not is_sudden or self.entry.delay_s is not None or (harm.kind, hit.need.part) == ("run", "pid")
             )
         is_overdue = harm.alive is not None and not followed and (is_sudden or hit.strength < Strength.BREAKS)
         if is_overdue or (hit.strength is Strength.TOUCHES and acted < harm.at - DAY_S):
@@ -234,10 +234,10 @@ class _Trial:
             return verdict._replace(ties=verdict.ties._replace(repaired=end.by is not None and is_prompt))
         is_explained = hit.strength is Strength.FITS or self.history.has_session(self.change.node, harm.at, harm.ended)
         is_renewed = harm.kind == "run" and hit.need.part in ("runtime", "package")  # by the start that followed
-        if self.entry.get("may_repair") and hit.strength < Strength.FITS:
+        if self.entry.may_repair and hit.strength < Strength.FITS:
             if is_explained:
                 return verdict._replace(is_witnessed=False)
-        elif is_explained or is_renewed or self.entry.get("is_sudden") or self.change.kind == "ran":
+        elif is_explained or is_renewed or self.entry.is_sudden or self.change.kind == "ran":
             return verdict._replace(is_witnessed=hit.strength >= Strength.BREAKS or harm.kind == "link")
         return verdict._replace(refutation="not repaired", control=Success(harm.ended, harm.nodes[0]))
 
@@ -251,7 +251,7 @@ class _Trial:
             is_new = good is not None and (good.at < self.made or bool(harm.find_last_good()))
             is_witnessed = ties.fits and verdict.is_witnessed
             return verdict._replace(refutation=None if is_new else "too early", is_witnessed=is_witnessed)
-        if change.activity.tool in LOGS_REQUESTS and not (ties.repaired or self.entry.get("is_sudden")):
+        if change.activity.tool in LOGS_REQUESTS and not (ties.repaired or self.entry.is_sudden):
             accounts = {need.name for need in harm.needs if need.part == "account"}
             is_of_access = hit.change.kind in ("mode", "owner") and harm.reason != "owner or mode"
             is_closed = ties.followed and hit.is_explained and change.kind == "mode" and is_owners_only(change)
@@ -267,7 +267,7 @@ class _Trial:
     def _test_undated(self, verdict: Verdict, hit: Hit) -> Verdict:
         """A shell was open, and it names what failed, was taken back, or is a last one and gives this failure."""
         change, harm, ties = self.change, self.harm, verdict.ties
-        good, is_sudden = harm.find_last_good(anywhere=self.is_shared), self.entry.get("is_sudden", False)
+        good, is_sudden = harm.find_last_good(anywhere=self.is_shared), self.entry.is_sudden
         was_open = self.history.has_session(change.node, harm.alive or (good.at if good else -inf), harm.at)
         is_recent = was_open and self.history.is_among_last(change)
         is_identified = hit.need.part in ("pid", "address") and not hit.need.source and harm.kind == "run"

@@ -8,8 +8,8 @@ from pcmklog.incidents.diagnosis.catalogue import get_entry, get_step
 from pcmklog.parsers.cib.model import Resource
 from pcmklog.parsers.software.facts import Software
 from pcmklog.parsers.software.meanings import LineMeaning
-from pcmklog.rules.advice.render import PLACEHOLDER
 from pcmklog.state.config.values import SECRET
+from pcmklog.words import PLACEHOLDER, fill_placeholders
 
 ALWAYS_KNOWN = ("node", "resource")
 SIGNS = {"refusal": ("error:data guard",), "missing": ("error:missing file",)}
@@ -20,8 +20,8 @@ def fill_cause(meaning: LineMeaning, values: Mapping[str, str]) -> str:
     """Return the clause that follows "because"; empty for a symptom or for noise."""
     cause = str(meaning.entry.get("cause", ""))
     if not cause or not all(name in ALWAYS_KNOWN or values.get(name) for name in PLACEHOLDER.findall(cause)):
-        cause = get_entry(_name_entry(meaning, values)).get("cause", "")
-    return PLACEHOLDER.sub(lambda found: values.get(found[1], found[0]), cause)
+        cause = get_entry(_name_entry(meaning, values)).cause
+    return fill_placeholders(cause, values)
 
 
 def describe_value(resource: Resource | None, name: str, *, if_unset: bool = False) -> str:
@@ -40,11 +40,7 @@ def write_step(meaning: LineMeaning, software: Software, values: Mapping[str, st
     named |= {"name"} if "@set-parameter" in own and "name=" not in own else set()
     if own and (meaning.entry.get("anywhere") or all(values.get(name) for name in named - {*ALWAYS_KNOWN})):
         return own
-    return (
-        write_test(software)
-        if meaning.means == "symptom"
-        else str(get_entry(_name_entry(meaning, values)).get("step", ""))
-    )
+    return write_test(software) if meaning.means == "symptom" else get_entry(_name_entry(meaning, values)).step
 
 
 def write_test(software: Software) -> str:

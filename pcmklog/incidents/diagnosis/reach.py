@@ -86,11 +86,11 @@ def _list_reached(change: Change, harm: Harm) -> Iterator[Need]:
         yield from _list_mentioned(change, harm)
     elif change.kind == "swept":
         yield from (need for need in harm.needs if may_sweep(change, need.name))
-    elif "parts" in entry:
-        yield from (need for need in harm.needs if need.part in entry["parts"] and _is_named(change, need))
+    elif entry.parts:
+        yield from (need for need in harm.needs if need.part in entry.parts and _is_named(change, need))
         if change.kind == "parameter" and change.target != harm.name and _has_old_value(change, harm):
             yield Need("old value", change.old)
-    elif "text" in entry:
+    elif entry.text:
         yield from (need for need in harm.needs if _covers(change, need) or _lies_in(change, need))
 
 
@@ -105,7 +105,7 @@ def _covers(change: Change, need: Need) -> bool:
     if not need.name.startswith("/") or not is_within(need.name, change.target):
         return need.part in BY_FILE_NAME and need.name == posixpath.basename(change.target) and "." in need.name
     depth = need.name.count("/") - change.target.count("/")
-    if get_entry(change.kind).get("below") or change.is_recursive or depth == 0:
+    if get_entry(change.kind).below or change.is_recursive or depth == 0:
         return True
     if change.kind == "mode" and not LETS_ALL_PASS.fullmatch(change.detail):
         return True
@@ -166,14 +166,14 @@ def _gives_error(kind: str, harm: Harm) -> bool:
 
 def _rate(change: Change, need: Need, harm: Harm, siblings: Sequence[Change]) -> Hit:
     entry = get_entry(change.kind)
-    fits = harm.kind in entry.get("hits", OF_OPERATIONS) and _judge_value(change, need, harm, siblings)
+    fits = harm.kind in (entry.hits or OF_OPERATIONS) and _judge_value(change, need, harm, siblings)
     if fits is False or any(contradicts(entry, error) and _is_about(error, change, need) for error in harm.errors[:1]):
         return Hit(Strength.CANNOT, change, need)
-    is_text = entry.get("is_text", False)
+    is_text = entry.is_text
     word = _find_repeated_word(change, need, harm) if is_text else ""
     if is_text and not word and harm.has_spoken and is_beside_subject(change, harm.errors[0]):
         return Hit(Strength.CANNOT, change, need)
-    is_exact = need.part in entry.get("gives", ()) and ANY not in (need.name, change.target)
+    is_exact = need.part in entry.gives and ANY not in (need.name, change.target)
     is_named = is_text and harm.reason in OF_ANY_CHANGE and _names_file(harm, change)
     is_explained = any(explains(entry, error) and _is_about(error, change, need) for error in harm.errors)
     if fits or word or is_exact or is_named or is_explained:
@@ -184,19 +184,19 @@ def _rate(change: Change, need: Need, harm: Harm, siblings: Sequence[Change]) ->
 def _rate_unexplained(change: Change, need: Need, harm: Harm) -> Strength:
     """Return what a change may have done, which no error speaks of."""
     entry = get_entry(change.kind)
-    is_whole = "parts" in entry or change.kind == "swept" or _covers(change, need)
-    is_routine = "parts" not in entry and (OLD_FILE.search(change.target) or "/log/" in change.target)
+    is_whole = entry.parts or change.kind == "swept" or _covers(change, need)
+    is_routine = not entry.parts and (OLD_FILE.search(change.target) or "/log/" in change.target)
     is_anyones = change.kind == "address-added" and all(one.address != need.name for one in harm.endpoints)
     if change.kind == "ran" or is_anyones:
         return Strength.TOUCHES
-    if need.part in entry.get("breaks", ()) and is_whole:
-        return Strength.CANNOT if harm.reason not in (None, *entry.get("allows", ())) else Strength.BREAKS
-    if entry.get("is_text") and not is_routine and (is_whole or CONFIGURATION.search(change.target)):
-        is_other_file = harm.reason == "syntax" and "parts" not in entry and list_absolute_paths(harm.errors[:1])
+    if need.part in entry.breaks and is_whole:
+        return Strength.CANNOT if harm.reason not in (None, *entry.allows) else Strength.BREAKS
+    if entry.is_text and not is_routine and (is_whole or CONFIGURATION.search(change.target)):
+        is_other_file = harm.reason == "syntax" and not entry.parts and list_absolute_paths(harm.errors[:1])
         if harm.reason in OF_ANY_CHANGE and not is_other_file:
             return Strength.MAY_BREAK
         return Strength.TOUCHES if need.part in (*EXECUTED, "unit file") else Strength.CANNOT  # these can do anything
-    return Strength.CANNOT if is_routine or harm.has_spoken or entry.get("needs_error") else Strength.TOUCHES
+    return Strength.CANNOT if is_routine or harm.has_spoken or entry.needs_error else Strength.TOUCHES
 
 
 def _judge_value(change: Change, need: Need, harm: Harm, siblings: Sequence[Change]) -> bool | None:
@@ -275,7 +275,7 @@ def _is_about(error: str, change: Change, need: Need) -> bool:
     paths = list_absolute_paths([error])
     if change.kind in ("uninstalled", "swept"):
         return need.name in paths if change.kind == "swept" else not paths or need.name in error.lower()
-    if "parts" in get_entry(change.kind) or change.kind in ("filled", "unit-written", "key-written"):
+    if get_entry(change.kind).parts or change.kind in ("filled", "unit-written", "key-written"):
         return True
     if need.part == "storage":
         paths += [need.name + path.removeprefix(need.source) for path in paths if is_within(path, need.source)]

@@ -9,9 +9,9 @@ from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Role, cite
 from pcmklog.incidents.claims.observed import RuleStates
 from pcmklog.model import Finding
-from pcmklog.rules.advice.render import PLACEHOLDER
 from pcmklog.rules.engine.tables import find_table
 from pcmklog.store import Store
+from pcmklog.words import PLACEHOLDER, fill_placeholders
 
 
 def list_stated(store: Store, finding: Finding, role: Role) -> Iterator[AnyClaim]:
@@ -21,9 +21,7 @@ def list_stated(store: Store, finding: Finding, role: Role) -> Iterator[AnyClaim
     events = store.known(numbers) if entries else {}
     values = {"node": finding.node or "the node", **finding.extra}
     for entry in entries:
-        text, because = (
-            PLACEHOLDER.sub(lambda found: values.get(found[1], found[0]), part) for part in (entry.text, entry.because)
-        )
+        text, because = fill_placeholders(entry.text, values), fill_placeholders(entry.because, values)
         named = tuple(values.get(name, "") for name in PLACEHOLDER.findall(entry.text))
         state = partial(RuleStates, role=role, text=text, because=because, named=named)
         if not entry.kinds and finding.evidence:

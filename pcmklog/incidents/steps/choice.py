@@ -35,10 +35,10 @@ from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import GRAVE, KNOWN_LINE, AdviceStep, Finding
 from pcmklog.rules.advice.next_step import find_first_safe_step, list_safe_steps, prefix_step
 from pcmklog.rules.advice.plan import Action, Stage
-from pcmklog.rules.advice.render import PLACEHOLDER
 from pcmklog.rules.advice.runbook import STARTS
 from pcmklog.rules.engine import causes
 from pcmklog.store import Store
+from pcmklog.words import PLACEHOLDER
 
 PARAMETERS = ("show-resource", "show-agent")
 AT_BOOT = ("enable-cluster", "enable-service")

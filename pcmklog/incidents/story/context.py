@@ -49,7 +49,7 @@ def _is_response(lead: Lead, at: float, incident: Incident) -> bool:
     """Return whether a command was about what had failed, and ran on one of its nodes before the recovery."""
     is_within = (incident.began or inf) < at <= (incident.recovered or inf) and lead.node in incident.nodes
     effects = list_effects(lead.subject) if is_within and isinstance(lead.subject, Activity) else ()
-    is_harmful = any(get_entry(one.kind).get("gives") for one in effects)  # another fault at the same time
+    is_harmful = any(get_entry(one.kind).gives for one in effects)  # another fault at the same time
     return is_within and not is_harmful and any(one.kind in ("failed", "error", "needed") for one in lead.relations)
 
 

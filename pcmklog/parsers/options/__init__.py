@@ -15,6 +15,7 @@ from typing import Literal, get_args
 
 from pcmklog import packaged
 from pcmklog.parsers.cib.values import BOOLEANS, parse_duration_ms, parse_role, parse_score
+from pcmklog.table_keys import read_record
 
 Scope = Literal[
     "cluster", "node", "resource", "group", "clone", "remote", "operation", "location", "colocation", "order", "set",
@@ -102,8 +103,11 @@ class Option:
 @cache
 def load_options(scope: Scope) -> dict[str, Option]:
     """Return the options of a scope by their names."""
-    entries = packaged.table(__name__, f"{scope}.toml").items()
-    return {name: Option(scope, name, **entry | {"aliases": (*entry.get("aliases", ()),)}) for name, entry in entries}
+    options = {}
+    for name, entry in packaged.table(__name__, f"{scope}.toml").items():
+        keys = entry | {"aliases": tuple(entry.get("aliases", ()))}
+        options[name] = read_record(Option, keys, f"{scope}.toml, [{name}]", scope=scope, name=name)
+    return options
 
 
 def get_option(scope: Scope, name: str) -> Option:

@@ -15,6 +15,7 @@ from typing import Any, NamedTuple
 
 from pcmklog import packaged
 from pcmklog.lazy_regex import compile_lazily, may_match
+from pcmklog.words import fill_placeholders
 
 MAX_LINE_CHARS = 4000  # the rest of a line is not read
 NUMBER = r"(?P<number>-?\d{1,5})(?!\w|[.-]\d)"
@@ -140,7 +141,7 @@ def _load_families() -> dict[str, Any]:
 def _load_contexts() -> list[_Context]:
     return [
         _Context(
-            tuple(compile_lazily(pattern.replace("<n>", NUMBER)) for pattern in entry["patterns"]),
+            tuple(compile_lazily(fill_placeholders(pattern, {"n": NUMBER})) for pattern in entry["patterns"]),
             entry.get("program", ""),
             tuple(entry["families"]),
             entry.get("offset", 0),

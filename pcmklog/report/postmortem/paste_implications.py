@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Sequence
+from functools import cache
 from typing import NamedTuple
 
 from pcmklog import packaged
@@ -11,6 +12,7 @@ from pcmklog.ingest.catalog.meanings import MAX_CHARS
 from pcmklog.model import Line
 from pcmklog.state.host.actions.activity import Activity
 from pcmklog.state.host.commands.effects import list_effects
+from pcmklog.table_keys import read_records
 from pcmklog.words import list_first
 
 TABLE = "paste_implications.toml"
@@ -25,24 +27,46 @@ class Implication(NamedTuple):
     request: str
 
 
+class ImplicationEntry(NamedTuple):
+    """An `[[implication]]` of `paste_implications.toml`, which describes the keys."""
+
+    topic: str
+    when: str
+    then: str = ""
+    unless: str = ""
+    unless_later: str = ""
+    text: str = ""
+    ask: str = ""
+
+
+@cache
+def load_implications() -> list[ImplicationEntry]:
+    """Return the entries in the order of the table."""
+    return read_records(ImplicationEntry, packaged.table(__package__, TABLE), "implication", TABLE)
+
+
 def list_implications(statements: Sequence[str]) -> list[Implication]:
     """Return the first entries of the table that apply; it describes the form of the `statements`."""
     statements = [one[:MAX_CHARS] for one in statements]
     by_topic: dict[str, Implication] = {}
-    for entry in packaged.table(__package__, TABLE)["implication"]:
-        if entry["topic"] not in by_topic and (names := [*dict.fromkeys(_match_entry(entry, statements))]):
-            text, request = (entry.get(key, "").format(name=list_first(names, MAX_NAMES)) for key in ("text", "ask"))
-            by_topic[entry["topic"]] = Implication(text, request)
+    for entry in load_implications():
+        if entry.topic not in by_topic and (names := [*dict.fromkeys(_match_entry(entry, statements))]):
+            text, request = (part.format(name=list_first(names, MAX_NAMES)) for part in (entry.text, entry.ask))
+            by_topic[entry.topic] = Implication(text, request)
     return sorted(by_topic.values(), key=lambda implied: not implied.text)[:MAX_IMPLICATIONS]
 
 
-def _match_entry(entry: Mapping[str, str], statements: Sequence[str]) -> Iterator[str]:
+def _match_entry(entry: ImplicationEntry, statements: Sequence[str]) -> Iterator[str]:
     """Yield the name, or an empty one, of each statement for which the conditions of an entry hold."""
     for at, statement in enumerate(statements):
-        if found := re.search(entry["when"], statement):
+        if found := re.search(entry.when, statement):
             name, later = found.groupdict().get("name") or "", statements[at + 1 :]
-            conditions = ("then", later, True), ("unless", statements, False), ("unless_later", later, False)
-            if all(_has_match(entry[key], name, own) == wanted for key, own, wanted in conditions if key in entry):
+            conditions = (
+                (entry.then, later, True),
+                (entry.unless, statements, False),
+                (entry.unless_later, later, False),
+            )
+            if all(_has_match(pattern, name, lines) == wanted for pattern, lines, wanted in conditions if pattern):
                 yield name
 
 

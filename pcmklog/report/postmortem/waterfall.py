@@ -106,7 +106,7 @@ def _list_needs(incident: IncidentReport) -> Iterator[NeededUnit]:
     for claim in (*incident.cause, *incident.nearby):
         if unit := getattr(claim, "unit", ""):
             yield NeededUnit(unit, getattr(claim, "resource", ""), claim)
-        elif isinstance(claim, Concluded) and (order := get_entry(claim.kind).get("order")):
+        elif isinstance(claim, Concluded) and (order := get_entry(claim.kind).order):
             values = dict(claim.values)
             name, layer = values.get("name", ""), values.get("layer", "")
             yield NeededUnit(name, values["resource"], claim, layer, is_holder=order == "within")

@@ -14,6 +14,8 @@ from pcmklog.report import facts, wording
 from pcmklog.report.facts import Report, Row
 from pcmklog.report.postmortem.types import StepFault
 from pcmklog.state.sequences.model import StepModel, load_stack_model
+from pcmklog.table_keys import read_records
+from pcmklog.words import fill_placeholders
 
 SLACK_S = 1.0  # timestamps of whole seconds
 MAX_STARTUP_S = 900.0  # a startup that never completes has no end; a later fault is no part of it
@@ -42,9 +44,8 @@ class FaultModel(NamedTuple):
 @cache
 def load_fault_models() -> dict[str, FaultModel]:
     """Return the entries by the code of their finding."""
-    return {
-        row["code"]: FaultModel(**row) for row in packaged.table("pcmklog.report.sequences", "faults.toml")["fault"]
-    }
+    table = packaged.table("pcmklog.report.sequences", "faults.toml")
+    return {model.code: model for model in read_records(FaultModel, table, "fault", "faults.toml")}
 
 
 def list_step_models(sequence: Row) -> Sequence[StepModel]:
@@ -152,12 +153,14 @@ def _build_fault(sequence: Row, finding: Row, model: FaultModel) -> StepFault | 
 def _name_step(model: FaultModel, finding: Row, times: Row) -> str | None:
     if "<awaited>" in model.step:
         awaited = _find_awaited(times)
-        return model.step.replace("<awaited>", awaited) if awaited else "Pacemaker stopped"
+        return fill_placeholders(model.step, {"awaited": awaited}) if awaited else "Pacemaker stopped"
     if model.step == "<started>":
         return next((step for step in STARTS if step in times), STARTS[0])
     if "<resource>" in model.step:
-        return model.step.replace("<resource>", finding["resources"][0]) if finding.get("resources") else None
-    return model.step.replace("<daemon>", finding.get("daemon") or "a daemon")
+        return (
+            fill_placeholders(model.step, {"resource": finding["resources"][0]}) if finding.get("resources") else None
+        )
+    return fill_placeholders(model.step, {"daemon": finding.get("daemon") or "a daemon"})
 
 
 def _find_awaited(times: Row) -> str | None:

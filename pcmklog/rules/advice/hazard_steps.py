@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterator, Mapping, Sequence
+from functools import cache
+from typing import TYPE_CHECKING, NamedTuple
 
 from pcmklog import packaged
 from pcmklog.model import AdviceStep
@@ -14,15 +15,45 @@ from pcmklog.rules.advice.guard import DATA_GUARD, continue_sentence
 from pcmklog.rules.advice.next_step import list_safe_steps
 from pcmklog.rules.advice.render import fill_text, render_steps
 from pcmklog.state.hazards import Hazard
-from pcmklog.words import clock, listing
+from pcmklog.table_keys import read_record
+from pcmklog.words import clock, fill_placeholders, listing
 
 if TYPE_CHECKING:
     from pcmklog.state.replication.copies import Copy, CopySet
 
 
-def load_words() -> Mapping[str, Any]:
+class HazardEntry(NamedTuple):
+    """A `[hazard.KIND]` of `hazards.toml`, which describes the keys."""
+
+    clause: str
+    step: str
+    before_repairs: bool = False
+    aim: str = ""
+    guide: str = ""
+    guide_for: Mapping[str, str] = {}
+
+
+class HazardWords(NamedTuple):
+    """The content of `hazards.toml`."""
+
+    hazard: Mapping[str, HazardEntry]
+    replication: Mapping[str, str]
+    standing: Mapping[str, Sequence[str]]
+    unmet: Mapping[str, str]
+    announcement: Mapping[str, str]
+    caution: Mapping[str, str]
+    withheld: Mapping[str, str]
+
+
+@cache
+def load_words() -> HazardWords:
     """Return the sentences on hazards, conditions and announcements."""
-    return packaged.table("pcmklog.rules.advice", "hazards.toml")
+    table = packaged.table("pcmklog.rules.advice", "hazards.toml")
+    hazards = {
+        kind: read_record(HazardEntry, entry, f"hazards.toml, [hazard.{kind}]")
+        for kind, entry in table["hazard"].items()
+    }
+    return read_record(HazardWords, table | {"hazard": hazards}, "hazards.toml")
 
 
 def render_template(template: str, environment: Environment, values: Mapping[str, str]) -> list[AdviceStep]:
@@ -32,7 +63,7 @@ def render_template(template: str, environment: Environment, values: Mapping[str
 
 def write_warning(hazard: Hazard, state: FinalState) -> list[AdviceStep]:
     """Return the steps that tell of a hazard."""
-    template, values = load_words()["hazard"][hazard.kind]["step"], _list_values(hazard)
+    template, values = load_words().hazard[hazard.kind].step, _list_values(hazard)
     if hazard.copies:
         return _warn_of_copies(template, hazard.copies, state)
     without_command = template.rpartition(". ")[0] + "."
@@ -43,17 +74,17 @@ def write_warning(hazard: Hazard, state: FinalState) -> list[AdviceStep]:
 
 def list_aims(hazard: Hazard, state: FinalState) -> Iterator[str]:
     """Yield what is so once a hazard is over, where that is not plain."""
-    if aim := load_words()["hazard"][hazard.kind].get("aim"):
+    if aim := load_words().hazard[hazard.kind].aim:
         yield fill_text(aim, _list_values(hazard).get)
     if hazard.copies and state.nodes and not state.running:
-        yield load_words()["replication"]["stopped"]
+        yield load_words().replication["stopped"]
 
 
 def find_guide(hazard: Hazard) -> str | None:
     """Return the guide that says how to go on."""
-    words = load_words()["hazard"][hazard.kind]
-    own = words["guide_for"].get(hazard.copies.software.provides) if hazard.copies else None
-    return str(own or words.get("guide", "")) or None
+    words = load_words().hazard[hazard.kind]
+    own = words.guide_for.get(hazard.copies.software.provides) if hazard.copies else None
+    return own or words.guide or None
 
 
 def _list_values(hazard: Hazard) -> dict[str, str]:
@@ -64,7 +95,7 @@ def _list_values(hazard: Hazard) -> dict[str, str]:
 
 
 def _warn_of_copies(warning: str, copies: CopySet, state: FinalState) -> list[AdviceStep]:
-    words = {**load_words()["replication"], **copies.software.replication}
+    words = {**load_words().replication, **copies.software.replication}
     off = listing(copy.node for copy in copies.copies if state.nodes.get(copy.node) == "down")
     facts = "; ".join(map(_describe_copy, copies.copies))
     values = {**copies.arguments, "resource": copies.resource, "facts": facts, "off nodes": off}
@@ -85,6 +116,5 @@ def _warn_of_copies(warning: str, copies: CopySet, state: FinalState) -> list[Ad
 
 
 def _describe_copy(copy: Copy) -> str:
-    dated, undated = load_words()["standing"][copy.standing]
-    text: str = undated if copy.since is None else dated.replace("<time>", clock(copy.since))
-    return text.replace("<node>", copy.node)
+    dated, undated = load_words().standing[copy.standing]
+    return fill_placeholders(undated if copy.since is None else dated, {"node": copy.node, "time": clock(copy.since)})

@@ -232,7 +232,7 @@ def _can_set_off(action: Action, hazard: Hazard, state: FinalState) -> bool:
     if is_foreign or ((is_by_hand or step.has_guide) and not action.resources):
         return True
     is_confined = hazard.kind == "nodelists" and bool(action.resources)
-    return bool(load_words()["hazard"][hazard.kind].get("before_repairs")) and not is_confined
+    return load_words().hazard[hazard.kind].before_repairs and not is_confined
 
 
 def _warn(hazards: Iterable[Hazard], state: FinalState) -> list[AdviceStep]:
@@ -248,7 +248,7 @@ def _state_goals(withheld: Sequence[Ruling], hazards: Sequence[Hazard], state: F
     words = load_words()
     sentences = [f"Goal: {'; '.join(dict.fromkeys(aims))}.", *(ruling.reason for ruling in withheld)]
     if kinds := [hazard.kind for ruling in withheld for hazard in ruling.hazards]:
-        sentences.append(name_hazards(words["withheld"]["hazard"], kinds, "and"))
+        sentences.append(name_hazards(words.withheld["hazard"], kinds, "and"))
     guides = [*filter(None, map(find_guide, hazards))] or [own.goal.name for own in withheld if not own.reason]
     sentences.append(refer_to_guides(guides))
     yield AdviceStep(" ".join(filter(None, dict.fromkeys(sentences))), effect="reads")
@@ -268,16 +268,16 @@ def _add_cautions(action: Action, state: FinalState) -> Action:
     if not is_risky(step):
         return action
     if taken := listing(state.list_taken(action.resources)):
-        step = prefix_step(fill_text(load_words()["caution"]["taken"], {"names": taken}.get), step)
+        step = prefix_step(fill_text(load_words().caution["taken"], {"names": taken}.get), step)
     is_of_fencing = _retries_fencing(step) or (fault is not None and fault.code in load_graph().failed_fencings)
     switching = list_switching_devices(state.placement.cib) if state.placement else ()
     if devices := listing(name for name in switching if is_of_fencing or name in action.resources):
-        step = prefix_step(fill_text(load_words()["caution"]["monitor"], {"names": devices}.get), step)
+        step = prefix_step(fill_text(load_words().caution["monitor"], {"names": devices}.get), step)
     is_of_unfencer = any(is_of_fencing or name in action.resources for name in state.unfencers)
     if is_of_unfencer and not any(line for line, _, _ in step.changes):
         step = prefix_step(MAY_UNFENCE, step)
     if is_of_fencing and state.select("partition"):
-        return action._replace(step=prefix_step(load_words()["caution"]["split"], step), stage=Stage.FOLLOW_UP)
+        return action._replace(step=prefix_step(load_words().caution["split"], step), stage=Stage.FOLLOW_UP)
     return action._replace(step=step)
 
 

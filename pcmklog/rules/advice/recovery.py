@@ -26,7 +26,7 @@ from pcmklog.rules.advice.runbook import (
 from pcmklog.rules.advice.table import FAILED_STOP, load_commands
 from pcmklog.state.hazards import Hazard
 from pcmklog.state.nodes.roster import WITHOUT_COROSYNC
-from pcmklog.words import list_first, listing
+from pcmklog.words import fill_placeholders, list_first, listing
 
 MAX_RUNBOOKS = 2
 MAX_NAMED = 4
@@ -117,13 +117,13 @@ class Recovery:
         steps = [] if hazards or reason else [*self._write_steps(goal, notes, is_first=not off.nodes)]
         if not steps:
             self._is_stop_withheld |= goal.name == UNIT_STOPPED  # what follows could start a second copy
-            return Ruling(goal, (), hazards, reason if hazards else reason or load_words()["withheld"]["unspelled"])
+            return Ruling(goal, (), hazards, reason if hazards else reason or load_words().withheld["unspelled"])
         self._given += [] if goal.name in self._given else [goal.name]
         power = _render(book.power, off, notes, state.environment) if off.nodes else []  # the node may join at its boot
         nodes = {**state.nodes, **dict.fromkeys(goal.nodes if goal.name in STARTS else (), "member")}
         self.state = replace(state, nodes=nodes, hazards=[left for left in state.hazards if left.kind not in book.ends])
         fenced = listing(ANNOUNCEMENTS["fencing"](goal, state)) if "fencing" in book.announces else ""
-        checks = render_template(load_words()["caution"]["plug"], state.environment, {"node": fenced}) if fenced else []
+        checks = render_template(load_words().caution["plug"], state.environment, {"node": fenced}) if fenced else []
         return Ruling(goal, steps, power=power, checks=checks)
 
     def _list_unseen(self, goal: Goal) -> list[str]:
@@ -135,19 +135,19 @@ class Recovery:
         book = load_runbooks()[goal.name]
         if book.stops and self._list_unseen(goal) and not self.state.configs:  # its conditions cannot be decided
             return ""
-        unmet = [load_words()["unmet"][name] for name in book.conditions if not CHECKS[name](goal, self.state)]
-        return fill_text(f"{unmet[0]} {load_words()['withheld']['again']}", list_values(goal).get) if unmet else ""
+        unmet = [load_words().unmet[name] for name in book.conditions if not CHECKS[name](goal, self.state)]
+        return fill_text(f"{unmet[0]} {load_words().withheld['again']}", list_values(goal).get) if unmet else ""
 
     def _find_objection(self, goal: Goal) -> str:
         """Return that the facts for a stop are missing, or that the runbook was not played after the earlier ones."""
-        book, words = load_runbooks()[goal.name], load_words()["withheld"]
+        book, words = load_runbooks()[goal.name], load_words().withheld
         if book.stops and (unseen := self._list_unseen(goal)):
             return name_hazards(words["unseen"], unseen, "or")
         is_placed = goal.name not in STARTS or (bool(goal.nodes) and all(map(self.state.nodes.get, goal.nodes)))
         is_played = self._given[-1:] in ([], [goal.name]) or (
             len(self._given) < MAX_RUNBOOKS and self._given[-1] in book.follows
         )
-        return "" if is_played and (is_placed or not book.stops) and not self._is_stop_withheld else str(words["later"])
+        return "" if is_played and (is_placed or not book.stops) and not self._is_stop_withheld else words["later"]
 
     def _write_steps(self, goal: Goal, notes: str, *, is_first: bool) -> Iterator[AdviceStep]:
         """Yield a step for each group of nodes that type it alike."""
@@ -176,11 +176,11 @@ class Recovery:
     def _list_notes(self, goal: Goal) -> Iterator[str]:
         for name in load_runbooks()[goal.name].announces:
             if names := sorted(ANNOUNCEMENTS[name](goal, self.state)):
-                yield load_words()["announcement"][name].replace("<names>", list_first(names, MAX_NAMED))
+                yield fill_placeholders(load_words().announcement[name], {"names": list_first(names, MAX_NAMED)})
                 if name in WITH_STOPS and not _warns_of_failed_stop(goal):
-                    yield load_words()["caution"]["stop-fences" if self.state.environment.may_fence else "stop-blocks"]
+                    yield load_words().caution["stop-fences" if self.state.environment.may_fence else "stop-blocks"]
         if not self._given and (unseen := self._list_unseen(goal)):
-            yield name_hazards(load_words()["withheld"]["unseen-note"], unseen, "or")
+            yield name_hazards(load_words().withheld["unseen-note"], unseen, "or")
 
 
 def _warns_of_failed_stop(goal: Goal) -> bool:
@@ -198,5 +198,5 @@ def _render(template: str, goal: Goal, notes: str, environment: Environment) -> 
 
 def name_hazards(sentence: str, kinds: Iterable[str], conjunction: str) -> str:
     """Return a sentence with the clauses of some hazards."""
-    *first, last = [load_words()["hazard"][kind]["clause"] for kind in dict.fromkeys(kinds)][:MAX_NAMED]
-    return sentence.replace("<clauses>", f"{', '.join(first)}, {conjunction} {last}" if first else last)
+    *first, last = [load_words().hazard[kind].clause for kind in dict.fromkeys(kinds)][:MAX_NAMED]
+    return fill_placeholders(sentence, {"clauses": f"{', '.join(first)}, {conjunction} {last}" if first else last})

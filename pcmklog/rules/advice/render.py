@@ -53,7 +53,7 @@ from pcmklog.rules.advice.runbook import load_runbooks
 from pcmklog.rules.advice.signs import list_signs
 from pcmklog.rules.advice.table import FAILED_STOP, Choice, Spelling, find_by_spelling, load_commands
 from pcmklog.state.nodes.stacks import CMAN, PLUGIN, SYSV
-from pcmklog.words import COMMAND, STEP, laid_out, listing
+from pcmklog.words import COMMAND, PLACEHOLDER, STEP, fill_placeholders, laid_out, listing
 
 Lookup = Callable[[str], str | None]
 """Gives the value of a placeholder, or None."""
@@ -64,7 +64,6 @@ LAID_OUT_GOAL = re.compile(r"\s*`@goal ([^`\n]+)`")
 LAID_OUT_REFERENCE = re.compile(r"(?m)^[ \t]*`(@[^`\n]+)`[ \t]*$")
 UNINDENTED = re.compile(r"(?<=\n)(?=[^\s-])")
 UNQUOTED = re.compile(r"[\w @=<>/.,:-]*")  # `shlex` takes fifty times as long to split it
-PLACEHOLDER = re.compile(r"<([a-z][\w ]*)>")
 CODE = re.compile(r"(`[^`\n]*`)")
 ABOUT_PACEMAKER = re.compile(r"[Pp]acemaker|\b(?:crm_\w+|pcs|stonith_admin|cibadmin|PCMK_\w+)\b")
 STACK_LABELS = {"With CMAN:": CMAN, "With Corosync 1.x:": PLUGIN, "On SysV:": SYSV}
@@ -223,22 +222,24 @@ def _split_reference(line: str) -> Reference:
 def fill_text(text: str, lookup: Lookup, unnamed_node: str = "the node") -> str:
     """Fill the placeholders of a sentence; in backticks only with what is safe in a shell."""
 
-    def fill(found: re.Match[str]) -> str:
-        value = lookup(found[1]) or (unnamed_node if found[1] == "node" else "")
-        return value if value and "`" not in value and "\n" not in value else found[0]
+    def look_up_words(name: str) -> str | None:
+        value = lookup(name) or (unnamed_node if name == "node" else "")
+        return value if value and "`" not in value and "\n" not in value else None
 
     parts = CODE.split(text)
-    return "".join(fill_command(part, lookup) if part[:1] == "`" else PLACEHOLDER.sub(fill, part) for part in parts)
+    return "".join(
+        fill_command(part, lookup) if part[:1] == "`" else fill_placeholders(part, look_up_words) for part in parts
+    )
 
 
 def fill_command(command: str, lookup: Lookup) -> str:
     """Put the values that are known and of the right type in place of the placeholders."""
 
-    def fill(found: re.Match[str]) -> str:
-        value = lookup(found[1])
-        return quote_argument(found[1], value) if value and is_valid(found[1], value) else found[0]
+    def look_up_argument(name: str) -> str | None:
+        value = lookup(name)
+        return quote_argument(name, value) if value and is_valid(name, value) else None
 
-    return PLACEHOLDER.sub(fill, command)
+    return fill_placeholders(command, look_up_argument)
 
 
 def describe_place(on: str, node: str | None, all_nodes: frozenset[str] = frozenset()) -> str:
@@ -300,7 +301,7 @@ def _split_parts(lines: Sequence[str]) -> Iterator[Sequence[str]]:
 def _list_edits(spelling: Spelling, lookup: Lookup) -> Iterator[Edit]:
     """Yield what a command changes in the CIB, and what its sentence has the reader change in corosync.conf."""
     for verb, *words in spelling.edits:
-        arguments = tuple(PLACEHOLDER.sub(lambda found: lookup(found[1]) or found[0], word) for word in words)
+        arguments = tuple(fill_placeholders(word, lambda name: lookup(name) or None) for word in words)
         is_known = all(map(lookup, PLACEHOLDER.findall(" ".join(words))))
         yield Edit(verb, arguments, is_known, (verb, words[0]) == ("set-parameter", "<fence device>"))
     for path, _, value in (pair.partition("=") for pair in (lookup("sets") or "").split()):

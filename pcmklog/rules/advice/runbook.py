@@ -24,6 +24,7 @@ from functools import cache
 from importlib.resources import files
 
 from pcmklog import packaged
+from pcmklog.table_keys import read_record
 
 PACKAGE = "pcmklog.rules.advice.runbooks"
 NODE_RUNS, NODE_RESTARTED, PACEMAKER_RESTARTED = STARTS = ("node-runs", "node-restarted", "pacemaker-restarted")
@@ -58,4 +59,4 @@ def load_guides() -> Mapping[str, Mapping[str, str]]:
 def load_runbooks() -> Mapping[str, Runbook]:
     """Return the runbooks by their goals."""
     names = sorted(file.name for file in files(PACKAGE).iterdir() if file.name.endswith(".toml"))
-    return {name.removesuffix(".toml"): Runbook(**packaged.table(PACKAGE, name)) for name in names}
+    return {name.removesuffix(".toml"): read_record(Runbook, packaged.table(PACKAGE, name), name) for name in names}

@@ -10,6 +10,7 @@ from typing import Any, TypeVar
 
 from pcmklog.model import PcmklogError
 from pcmklog.parsers.user_patterns import limit_pattern
+from pcmklog.table_keys import refuse_unknown_keys
 
 Value = TypeVar("Value")
 TYPE_NAMES = {
@@ -117,5 +118,4 @@ def read_section(data: object, where: str, *, thorough: bool = False) -> Iterato
         raise PcmklogError(f"{where}: this must be a table.")
     section = Section(data, where, thorough=thorough)
     yield section
-    if unknown := sorted(data.keys() - section.known_keys):
-        raise section.error(f"`{unknown[0]}` is not a known key; known are {', '.join(sorted(section.known_keys))}")
+    refuse_unknown_keys(data, section.known_keys, where)

@@ -10,12 +10,14 @@ from typing import Any
 
 from pcmklog.model import PcmklogError
 from pcmklog.parsers.user_patterns import compile_pattern
-from pcmklog.rules.advice.render import PLACEHOLDER
+from pcmklog.rules.engine.cause_entry import CauseEntry
 from pcmklog.rules.engine.strict_toml import read_section
 from pcmklog.rules.engine.user_steps import check_step
+from pcmklog.words import PLACEHOLDER
 
-USER_CAUSES: dict[str, Mapping[str, Any]] = {}
+USER_CAUSES: dict[str, CauseEntry] = {}
 """The entries by their names, which begin with `PREFIX` so that they replace no step of ours."""
+_files: dict[str, Path] = {}
 PREFIX = "user "
 TEXTS = ("text", "because", "step", "test", "prevent", "check", "sample")
 GIVEN = ("node", "resource")  # placeholders that every cause has
@@ -24,24 +26,27 @@ GIVEN = ("node", "resource")  # placeholders that every cause has
 def use_user_causes(files: Iterable[tuple[Path, Mapping[str, Any]]]) -> None:
     """Use the causes of these parsed files in place of those that were given before."""
     USER_CAUSES.clear()
+    _files.clear()
     for path, data in files:
         if not isinstance(data["cause"], dict):
             raise PcmklogError(f"The causes in {path}: write each as a table [cause.NAME].")
         for name, table in data["cause"].items():
-            USER_CAUSES[PREFIX + name] = parse_cause(table, f"The cause {name} in {path}") | {"file": path}
+            USER_CAUSES[PREFIX + name] = parse_cause(table, f"The cause {name} in {path}")
+            _files[PREFIX + name] = path
 
 
 def check_cause_names(known: Mapping[str, Collection[str]]) -> None:
     """Raise PcmklogError if a user's cause has a name that is not `known` under its key: it would never be found."""
     for name, entry in USER_CAUSES.items():
-        for key in known.keys() & entry.keys():
-            if unknown := {*([entry[key]] if key in TEXTS else entry[key])}.difference(known[key]):
+        given = {"harms": entry.harms, "reasons": entry.reasons, "check": [entry.check] if entry.check else []}
+        for key, names in given.items():
+            if unknown := {*names}.difference(known[key]):
                 nearest = ", ".join(get_close_matches(min(unknown), sorted(known[key]), cutoff=0))
-                where = f"The cause {name.removeprefix(PREFIX)} in {entry['file']}"
+                where = f"The cause {name.removeprefix(PREFIX)} in {_files[name]}"
                 raise PcmklogError(f"{where}: `{key}` cannot have {min(unknown)!r}; the nearest are {nearest}.")
 
 
-def parse_cause(data: object, where: str) -> dict[str, Any]:
+def parse_cause(data: object, where: str) -> CauseEntry:
     """Return an entry; raise PcmklogError for a missing, unknown or mistyped key, placeholder or command."""
     with read_section(data, where, thorough=True) as table:
         table.require("text", "step")
@@ -60,4 +65,4 @@ def parse_cause(data: object, where: str) -> dict[str, Any]:
         check_step(entry["test"], where)
         if entry["sample"] and not compile_pattern(entry["pattern"]).search(entry["sample"]):
             raise table.error("its `pattern` does not match its `sample`")
-    return {key: value for key, value in entry.items() if value}
+    return CauseEntry(**entry)

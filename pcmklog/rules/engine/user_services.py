@@ -14,9 +14,9 @@ from pcmklog.model import PcmklogError
 from pcmklog.parsers.software.facts import THINGS, list_software, use_user_software
 from pcmklog.parsers.software.meanings import SORTS, list_groups
 from pcmklog.parsers.user_patterns import compile_pattern
-from pcmklog.rules.advice.render import PLACEHOLDER
 from pcmklog.rules.engine.strict_toml import Section, read_section
 from pcmklog.rules.engine.user_steps import check_step
+from pcmklog.words import PLACEHOLDER
 
 LISTS = (
     "agents",

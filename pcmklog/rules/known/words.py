@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from pcmklog.rules.advice.guard import LOSES_DATA, PROBLEM_CONFIRMED, guard_step, list_marks, strip_marks
-from pcmklog.rules.advice.render import PLACEHOLDER, fill_command
+from pcmklog.rules.advice.render import fill_command
 from pcmklog.rules.known.matching import Match
 from pcmklog.rules.known.table import Problem, Releases
-from pcmklog.words import NOBODY, full_stop
+from pcmklog.words import NOBODY, fill_placeholders, full_stop
 
 MAX_VALUE_CHARS = 80  # of a field that a sentence repeats
 
@@ -59,9 +59,7 @@ def write_remedy(problem: Problem) -> str:
 def write_check(problem: Problem, values: Mapping[str, str]) -> str:
     """Return how to tell that it is this problem, with the command on a line of its own; `values` are of its line."""
     known = {name: value for name, value in values.items() if _is_plain(value)}
-    check = PLACEHOLDER.sub(
-        lambda found: known.get(found[1], found[0]), problem.check.replace("<node>", known.get("node", "the node"))
-    )
+    check = fill_placeholders(problem.check, {"node": "the node", **known})
     if not check and problem.kind == "bug" and problem.releases:
         check = f"Check whether the installed release is affected ({describe_releases(problem.releases)})"
     if not problem.command:

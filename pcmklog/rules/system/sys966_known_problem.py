@@ -26,7 +26,6 @@ from pcmklog.parsers.software.facts import find_software
 from pcmklog.parsers.software.meanings import LineMeaning, list_meanings, read_service_line
 from pcmklog.parsers.status import debug_start
 from pcmklog.rule import rule
-from pcmklog.rules.advice.render import PLACEHOLDER
 from pcmklog.rules.engine.candidates import Candidate, MergeRule, Origin
 from pcmklog.rules.engine.lines import CONFIDENCE, EPISODE_GAP_S, MAX_QUOTED_CHARS, QUOTE_CONFIDENCE, shorten_quote
 from pcmklog.rules.engine.suppress import explain_harmless
@@ -39,7 +38,7 @@ from pcmklog.rules.known.table import Problem
 from pcmklog.rules.known.wording import locate_wording
 from pcmklog.state.resources.complaints import ERROR_WORDS, is_reported_stopped
 from pcmklog.store import Store
-from pcmklog.words import NOBODY, clock
+from pcmklog.words import NOBODY, PLACEHOLDER, clock
 
 HEADER = compile_lazily(r"\d\d:\d\d:\d\d|\[\d+\]:")
 TRACE_HEADER = compile_lazily(r"^\[\d+\]\{.*?\(\d+\) : ")  # of SAP HANA, up to the file and line of its source

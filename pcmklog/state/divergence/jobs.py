@@ -17,6 +17,7 @@ from pcmklog.state.host.boots.boot_spans import BootSpan, find_last_boot, list_b
 from pcmklog.state.host.boots.units import UNIT_NAME, read_unit_changes
 from pcmklog.state.host.logs.lines import LogLine, read_lines
 from pcmklog.store import Store
+from pcmklog.words import fill_placeholders
 
 OWN_LINES_S = 3.0  # before the result of its job, in which a unit says why it failed
 NAMED = r"(?P<name>\S+\.[a-z]+(?= - )|.+?(?=\.*$))"  # by its name, or only by its description
@@ -44,7 +45,7 @@ def name_unit(text: str) -> str:
 
 def _match_job(pattern: str, line: LogLine) -> str:
     is_own = line.program == "systemd" and line.pid in (1, None)
-    found = re.match(pattern.replace("<any>", NAMED), line.message) if is_own else None
+    found = re.match(fill_placeholders(pattern, {"any": NAMED}), line.message) if is_own else None
     return name_unit(found["name"]) if found else ""
 
 
@@ -82,7 +83,7 @@ def _list_reasons(unit: str, lines: Sequence[LogLine]) -> Iterator[tuple[str, Lo
     """Yield what lines say about the failure of a unit, the most exact first."""
     path = "/" + unit.removesuffix(".mount").lstrip("/").replace("-", "/")
     for pattern, how in _get_table()["reasons"].items():
-        own = pattern.replace("<unit>", re.escape(unit)).replace("<path>", re.escape(path))
+        own = fill_placeholders(pattern, {"unit": re.escape(unit), "path": re.escape(path)})
         yield from ((found.expand(how), line) for line in lines if (found := re.match(own, line.message)))
 
 

@@ -18,6 +18,8 @@ from pcmklog.state.divergence.facts import AT_ONCE_S, collect_facts
 from pcmklog.state.divergence.troubles import Trouble, list_dbus_troubles, list_job_troubles, list_troubles
 from pcmklog.state.host.logs.records import LogLine
 from pcmklog.store import Store
+from pcmklog.table_keys import read_record
+from pcmklog.words import fill_placeholders
 
 INSTANT_S = 0.5
 NEAR_S = 30.0  # a trouble that came earlier before a failure was survived
@@ -78,7 +80,7 @@ class Divergence(NamedTuple):
         reading = self.reading
         harm = reading.harm or self._select_words("harms")
         texts = {"harm": f"{self.trouble.unit.capitalize()} {harm}", "because": reading.because, "note": reading.note}
-        words = {key: re.sub(r"<(\w+)>", lambda name: self.values[name[1]], text) for key, text in texts.items()}
+        words = {key: fill_placeholders(text, self.values, needs_all=True) for key, text in texts.items()}
         line, attempt = self.trouble.line, self._select_words("attempts")
         program = "systemd" if line.program.startswith("(") else line.program  # its child before the exec
         return DivergenceWords(**words, attempt=attempt, program=program, line=line.message.rstrip(". "))
@@ -100,7 +102,7 @@ def load_readings() -> list[Reading]:
     steps, rows = get_table()["steps"], get_table()["reading"].items()
     return [
         own._replace(step=steps.get(own.step, own.step), step_if_running=steps.get(f"{own.step}-if-running", ""))
-        for own in (Reading(name, **row) for name, row in rows)
+        for own in (read_record(Reading, row, f"readings.toml, [reading.{name}]", name=name) for name, row in rows)
     ]
 
 

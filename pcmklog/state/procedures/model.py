@@ -11,6 +11,7 @@ from pcmklog import packaged
 from pcmklog.model import Line
 from pcmklog.state.host.actions.activity import Activity
 from pcmklog.state.resources.tables import Outage
+from pcmklog.table_keys import read_record
 
 SLACK_S = 2.0  # timestamps of whole seconds, and what clocks differ by
 SETTLING_S = 30.0  # after a step, in which the cluster reacts to it
@@ -147,7 +148,10 @@ def load_step_kinds() -> dict[str, dict[str, Any]]:
 def load_procedures() -> tuple[Procedure, ...]:
     """Return the procedures, the most specific first."""
     tables = packaged.table(__package__, "procedures.toml")
-    return tuple(Procedure(name, **_freeze_lists(table)) for name, table in tables.items())
+    return tuple(
+        read_record(Procedure, _freeze_lists(table), f"procedures.toml, [{name}]", name=name)
+        for name, table in tables.items()
+    )
 
 
 def _freeze_lists(table: Mapping[str, Any]) -> dict[str, Any]:

@@ -120,9 +120,9 @@ def _identify(decision: Decision) -> tuple[object, ...]:
 def add_origins(store: Store, decision: Decision) -> Decision:
     """Return a decision with the last change of each of its settings."""
     origins = {each: _find_origin(store, each, decision.reaction.ts) for each in decision.settings}
-    if load_entries()[decision.entry].get("needs_origin"):
+    if load_entries()[decision.entry].needs_origin:
         origins = {each: origin for each, origin in origins.items() if origin}
-    if load_entries()[decision.entry].get("is_beside"):  # of those that may matter, a person's last change comes first
+    if load_entries()[decision.entry].is_beside:  # of those that may matter, a person's last change comes first
         origins = dict(sorted(origins.items(), key=lambda pair: -pair[1].ts if pair[1] and pair[1].user else 0.0))
     return decision._replace(settings=(*origins,), origins=(*origins.values(),))
 

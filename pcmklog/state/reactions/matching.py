@@ -2,21 +2,49 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from functools import cache
-from typing import Any, cast
+from typing import NamedTuple, cast
 
 from pcmklog import packaged
 from pcmklog.parsers.cib.values import parse_int
 from pcmklog.parsers.options import Scope, load_options
 from pcmklog.state.config.changes import WORD
 from pcmklog.state.reactions.model import Decision, OptionValue, Reaction
+from pcmklog.table_keys import read_record
 
-Entry = Mapping[str, Any]
 LookUp = Callable[[Reaction, Scope, str], list[OptionValue]]
 """Returns the values that an option had for what a reaction is about."""
 SLACK_S = 3.0
 MIN_SHARE = 0.4  # of a wait, that an option has to account for
+
+
+class Entry(NamedTuple):
+    """An entry of `reactions.toml`, which describes the keys."""
+
+    text: str = ""
+    needs: str = ""
+    weight: int = 0
+    told_by: Sequence[str] = ()
+    is_harm: bool = False
+    is_surprise: bool = False
+    is_wait: bool = False
+    is_beside: bool = False
+    is_fallback: bool = False
+    unless_failed: bool = False
+    needs_origin: bool = False
+    on: Sequence[str] = ()
+    options: Sequence[str] = ()
+    also_default: bool = False
+    values: Sequence[str] = ()
+    test: str = ""
+    context: Sequence[str] = ()
+    operations: Sequence[str] = ()
+    of_operation: str = ""
+    of_all_devices: bool = False
+    min_s: int = 0
+    min_number: int = 0
+    is_always_waited: bool = False
 
 
 def _is_longer(setting: OptionValue) -> bool:
@@ -39,7 +67,8 @@ TESTS: Mapping[str, Callable[[OptionValue, Reaction], bool]] = {
 @cache
 def load_entries() -> dict[str, Entry]:
     """Return the table of reactions."""
-    return packaged.table(__package__, "reactions.toml")
+    table = packaged.table(__package__, "reactions.toml")
+    return {name: read_record(Entry, entry, f"reactions.toml, [{name}]") for name, entry in table.items()}
 
 
 @cache
@@ -47,7 +76,7 @@ def index_entries() -> dict[str, list[str]]:
     """Return the names of the entries for each kind of reaction."""
     index: dict[str, list[str]] = {}
     for name, entry in load_entries().items():
-        for kind in entry.get("on", ()):
+        for kind in entry.on:
             index.setdefault(kind, []).append(name)
     return index
 
@@ -56,32 +85,32 @@ def match_reaction(reaction: Reaction, look_up: LookUp) -> Iterator[Decision]:
     """Yield a decision for each entry that has an option which fits a reaction."""
     for name in index_entries().get(reaction.kind, ()):
         entry = load_entries()[name]
-        if reaction.operation not in entry.get("operations", [reaction.operation]):
+        if entry.operations and reaction.operation not in entry.operations:
             continue
-        asked = reaction._replace(operation=entry.get("of_operation", reaction.operation))
-        asked = asked._replace(other="") if entry.get("of_all_devices") else asked
-        fitting = _list_fitting(entry, asked, look_up) if reaction.number >= entry.get("min_number", 0) else ()
+        asked = reaction._replace(operation=entry.of_operation or reaction.operation)
+        asked = asked._replace(other="") if entry.of_all_devices else asked
+        fitting = _list_fitting(entry, asked, look_up) if reaction.number >= entry.min_number else ()
         settings = sorted(fitting, key=lambda setting: setting.option.is_common)
-        if settings and entry.get("is_always_waited"):
+        if settings and entry.is_always_waited:
             asked = asked._replace(seconds=asked.seconds or max(setting.seconds for setting in settings))
-        if settings and asked.seconds >= entry.get("min_s", 0):
-            yield Decision(asked, name, (*settings, *_list_unusual(entry.get("context", ()), asked, look_up)))
+        if settings and asked.seconds >= entry.min_s:
+            yield Decision(asked, name, (*settings, *_list_unusual(entry.context, asked, look_up)))
 
 
 def _list_fitting(entry: Entry, reaction: Reaction, look_up: LookUp) -> Iterator[OptionValue]:
-    for setting in _list_values(entry["options"], reaction, look_up):
-        has_value = "values" not in entry or any(map(setting.equals, entry["values"]))
+    for setting in _list_values(entry.options, reaction, look_up):
+        has_value = not entry.values or any(map(setting.equals, entry.values))
         is_usual = setting.is_default or (setting.default is None and setting.equals(setting.option.default))
-        is_wanted = not is_usual or (entry.get("also_default") and bool(setting.value))
-        if has_value and is_wanted and TESTS[entry.get("test", "")](setting, reaction):
+        is_wanted = not is_usual or (entry.also_default and bool(setting.value))
+        if has_value and is_wanted and TESTS[entry.test](setting, reaction):
             yield setting
 
 
-def _list_unusual(options: list[str], reaction: Reaction, look_up: LookUp) -> Iterator[OptionValue]:
+def _list_unusual(options: Sequence[str], reaction: Reaction, look_up: LookUp) -> Iterator[OptionValue]:
     return (setting for setting in _list_values(options, reaction, look_up) if not setting.is_default)
 
 
-def _list_values(options: list[str], reaction: Reaction, look_up: LookUp) -> Iterator[OptionValue]:
+def _list_values(options: Sequence[str], reaction: Reaction, look_up: LookUp) -> Iterator[OptionValue]:
     for scope, _, name in (option.partition(" ") for option in options):
         own = cast("Scope", scope)
         for each in _list_uncommon(own) if name == "*" else [name]:

@@ -17,6 +17,7 @@ from pcmklog.parsers import daemons
 from pcmklog.state.sequences.coverage import Coverage
 from pcmklog.state.sequences.daemon_run import MCP, MESSAGING, DaemonRun, parse_int
 from pcmklog.state.sequences.model import StackModel, StepModel, get_child_order, is_version_in
+from pcmklog.words import fill_placeholders
 
 SAME_STARTUP_S = 900.0  # seconds in which Pacemaker's start still belongs to the start of Corosync
 COROSYNC_WAIT_S = 60.0  # seconds that pacemakerd may wait for Corosync before it gives up
@@ -258,7 +259,7 @@ def _is_step(model: StepModel, event: Event, sequence: NodeSequence) -> bool:
 
 
 def _name_step(model: StepModel, event: Event) -> str:
-    return model.step.replace("<child>", event.fields.get("child", ""))
+    return fill_placeholders(model.step, {"child": event.fields.get("child", "")})
 
 
 def _get_pid(event: Event) -> int | None:
@@ -333,7 +334,7 @@ def _check_missing(sequence: NodeSequence, models: Sequence[StepModel], first: d
             if any(step.step.startswith(model.step.split("<")[0]) for step in sequence.steps):
                 roles = {daemons.get_role(step.step.rsplit(" ", 1)[-1]) for step in sequence.steps}
                 sequence.deviations.extend(
-                    Deviation("missing", model.step.replace("<child>", role))
+                    Deviation("missing", fill_placeholders(model.step, {"child": role}))
                     for role in _get_child_order(sequence)
                     if role not in roles
                 )

@@ -10,9 +10,8 @@ from pcmklog.incidents.claims.concluded import conclude, goes_deeper
 from pcmklog.incidents.conclusions import describe_conclusion, name_concluded
 from pcmklog.incidents.diagnosis.catalogue import get_entry, load_derived
 from pcmklog.incidents.diagnosis.suspects.owners.devices import Rejected
-from pcmklog.rules.advice.render import PLACEHOLDER
 from pcmklog.state.divergence.readings import DivergenceWords
-from pcmklog.words import NOBODY, told_on
+from pcmklog.words import NOBODY, PLACEHOLDER, told_on
 from tests.support.paths import ROOT
 
 SUPPORT = cite("inferred", 1, 100.0, "n1")
@@ -41,10 +40,10 @@ def list_needed(entry, text, given):
         if not keyword:
             yield name
             continue
-        choices = entry["case"][name] if keyword == "case" else {...: entry["if"][name]}
+        choices = entry.case[name] if keyword == "case" else {...: entry.if_[name]}
         if isinstance(given.get(name), str):
             choices = {...: choices[given[name]]}
-        for wording in (entry.get("else", {}).get(name, ""), *(choices.values() if name in given else ())):
+        for wording in (entry.else_.get(name, ""), *(choices.values() if name in given else ())):
             yield from list_needed(entry, wording, given)
 
 
@@ -53,7 +52,7 @@ def test_every_entry_has_a_maker_that_fills_its_placeholders():
     assert load_derived() <= {name for name, _ in calls}
     for name, given in calls:
         entry = get_entry(name)
-        assert {*list_needed(entry, entry["text"] + entry.get("because", ""), given)} <= given.keys(), name
+        assert {*list_needed(entry, entry.text + entry.because, given)} <= given.keys(), name
 
 
 def test_a_value_that_looks_like_a_placeholder_stays_text():

@@ -10,9 +10,10 @@ from pcmklog.incidents.claims.observed import HostRecorded, ProgramLogged
 from pcmklog.incidents.diagnosis.catalogue import Remedy, list_patterned, load_catalogue
 from pcmklog.incidents.diagnosis.chain import MOVES
 from pcmklog.incidents.diagnosis.rulings import NOTED, POSSIBLE, PROVEN, Suspect, link_suspect, select_links
-from pcmklog.rules.advice.render import PLACEHOLDER, REFERENCE, parse_reference
+from pcmklog.rules.advice.render import REFERENCE, parse_reference
 from pcmklog.rules.advice.table import load_commands
 from pcmklog.rules.engine.user_causes import GIVEN
+from pcmklog.words import PLACEHOLDER
 
 FIX, TEST = Remedy("shop", "Undo it."), Remedy("shop", "Compare it.")
 STATE = Concluded(kind="key-generated", values=(("node", "n1"),), basis="inferred", evidence=(1,))
@@ -71,16 +72,16 @@ def test_moves_stay_few():
 
 
 def test_each_command_of_the_catalogue_is_in_the_table():
-    steps = (entry.get(key, "") for entry in load_catalogue().values() for key in ("step", "test"))
+    steps = (getattr(entry, key) for entry in load_catalogue().values() for key in ("step", "test"))
     names = {parse_reference(reference).name for step in steps for reference in REFERENCE.findall(step)}
     assert names
     assert names - load_commands().keys() == set()
 
 
-@pytest.mark.parametrize("name", [name for name, entry in list_patterned().items() if "pattern" in entry])
+@pytest.mark.parametrize("name", [name for name, entry in list_patterned().items() if entry.pattern])
 def test_a_pattern_matches_its_sample_and_fills_each_placeholder(name):
     entry = load_catalogue()[name]
-    found = re.search(entry["pattern"], entry["sample"])
-    texts = " ".join(entry.get(key, "") for key in ("text", "because", "step", "test"))
-    given = (*GIVEN, "path") if entry.get("in_file") else GIVEN
+    found = re.search(entry.pattern, entry.sample)
+    texts = " ".join(getattr(entry, key) for key in ("text", "because", "step", "test"))
+    given = (*GIVEN, "path") if entry.in_file else GIVEN
     assert {*PLACEHOLDER.findall(texts)} <= {*given, *(group for group, value in found.groupdict().items() if value)}

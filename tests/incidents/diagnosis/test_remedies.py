@@ -12,7 +12,7 @@ from pcmklog.rules.advice.environment import Environment
 from pcmklog.rules.advice.next_step import find_first_safe_step
 from pcmklog.rules.advice.render import render_steps
 
-ENTRIES = [name for name, entry in load_catalogue().items() if "step" in entry]
+ENTRIES = [name for name, entry in load_catalogue().items() if entry.step]
 HOSTILE = "/x'\"; evil $(evil) `evil`"
 
 
@@ -31,4 +31,4 @@ def test_a_hostile_value_is_text_in_the_sentence_and_stays_out_of_commands(entry
 
 def test_no_two_tables_have_an_entry_of_the_same_name():
     tables = [tomllib.loads(file.read_text()) for file in Path(catalogue.__file__).parent.glob("*.toml")]
-    assert sum(map(len, tables)) == len(load_catalogue())
+    assert sum(map(len, tables)) == len(load_catalogue()) + len(catalogue.PHRASE_MAPS)

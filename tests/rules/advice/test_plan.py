@@ -72,11 +72,11 @@ def list_stages(plan):
 def test_a_runbook_names_only_known_checks_hazards_and_runbooks():
     for book in RUNBOOKS.values():
         assert {*book.conditions, *book.instead, *book.admits.values()} <= CHECKS.keys()
-        assert {*book.conditions} <= load_words()["unmet"].keys()
-        assert {*book.announces} <= ANNOUNCEMENTS.keys() & load_words()["announcement"].keys()
+        assert {*book.conditions} <= load_words().unmet.keys()
+        assert {*book.announces} <= ANNOUNCEMENTS.keys() & load_words().announcement.keys()
         assert {*book.ends} <= {*book.admits} <= {*KINDS} >= {*book.reach}
         assert {*book.follows, *book.instead.values()} <= RUNBOOKS.keys()
-    assert {*KINDS} == load_words()["hazard"].keys()
+    assert {*KINDS} == load_words().hazard.keys()
 
 
 @pytest.mark.slow
@@ -146,7 +146,7 @@ def test_sbd_withholds_a_restart_but_no_cleanup_and_the_repair_comes_first():
 def test_without_the_facts_a_cleanup_names_the_hazard_and_a_stop_is_withheld():
     state = replace(WELL, unseen=KINDS)
     (cleanup,) = plan_actions([make_action("@goal failure-cleared")], state).select(Stage.RUNBOOK)
-    assert load_words()["hazard"]["copies"]["clause"] in cleanup.text
+    assert load_words().hazard["copies"].clause in cleanup.text
     assert list_stages(plan_actions([make_action("@goal pacemaker-restarted")], state)) == [Stage.GOAL]
 
 

@@ -155,5 +155,5 @@ def test_a_step_that_begins_with_its_node_does_not_repeat_it_after_a_caution():
 
 
 def test_a_blacklisted_module_is_also_sought_in_the_files_of_packages():
-    step = get_entry("watchdog-module-blocked")["step"].replace("\n", "\n   ")
+    step = get_entry("watchdog-module-blocked").step.replace("\n", "\n   ")
     assert "/etc/modprobe.d /lib/modprobe.d" in render_advice(f"1. {step}", Environment())

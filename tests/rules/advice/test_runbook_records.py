@@ -22,7 +22,7 @@ RESTART = Typed("beta", "systemctl restart pacemaker", has_caution=True)
 
 
 def announce(kind, names):
-    return load_words()["announcement"][kind].replace("<names>", names)
+    return load_words().announcement[kind].replace("<names>", names)
 
 
 @pytest.mark.parametrize("goal", load_runbooks())

@@ -8,8 +8,9 @@ import pytest
 
 from pcmklog.model import PcmklogError
 from pcmklog.rules.advice.environment import FACTS, PRODUCTS, Environment, stack_environment
-from pcmklog.rules.advice.render import PLACEHOLDER, parse_reference, print_steps, render_advice, render_steps
+from pcmklog.rules.advice.render import parse_reference, print_steps, render_advice, render_steps
 from pcmklog.rules.advice.table import EFFECTS, load_commands
+from pcmklog.words import PLACEHOLDER
 from tests.support.advice import SOURCES, templates
 
 COMMANDS = load_commands()

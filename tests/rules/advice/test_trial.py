@@ -8,8 +8,9 @@ from pcmklog.parsers.cib.document import parse_cib
 from pcmklog.parsers.cib.edits import apply_edits
 from pcmklog.pipeline import examine
 from pcmklog.rules.advice.environment import detect_environment
-from pcmklog.rules.advice.render import PLACEHOLDER, render_steps
+from pcmklog.rules.advice.render import render_steps
 from pcmklog.rules.advice.table import load_commands
+from pcmklog.words import PLACEHOLDER
 from tests.rules.checks.bundles import corosync, write
 from tests.rules.checks.cibs import ban, cib, history, online, primitive
 from tests.support.promotable import FOLLOWERS, colocate, make_cib

@@ -37,7 +37,7 @@ class Outcome:
 
 def list_announced(text: str, *kinds: str) -> set[str]:
     """Return the names in the announcements of some kinds that a text has."""
-    sentences = (re.escape(load_words()["announcement"][kind].removesuffix(".")) + "[.:]" for kind in kinds)
+    sentences = (re.escape(load_words().announcement[kind].removesuffix(".")) + "[.:]" for kind in kinds)
     listings = (found for sentence in sentences for found in re.findall(sentence.replace("<names>", "([^.]+?)"), text))
     return {name for listing in listings for name in re.split(r", | and ", listing)}
 

@@ -19,16 +19,23 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from functools import cache
 from importlib.resources import files
-from typing import Any
+from typing import Any, Literal, NamedTuple
 
 from pcmklog import packaged
 from pcmklog.incidents.failures.reasons import classify_reason
 from pcmklog.model import Finding
 from pcmklog.parsers.user_patterns import compile_pattern
-from pcmklog.rules.advice.render import PLACEHOLDER, REFERENCE, parse_reference
+from pcmklog.rules.advice.render import REFERENCE, parse_reference
+from pcmklog.rules.engine.cause_entry import CauseEntry
 from pcmklog.rules.engine.user_causes import USER_CAUSES
+from pcmklog.table_keys import read_record
+from pcmklog.words import fill_placeholders
 
 LIKE = ("reasons", "error", "unless_reasons", "breaks", "below")
+PHRASE_MAPS = ("grounds", "parts", "mechanisms", "suspicions", "unit-settings")
+"""The tables that are not entries, but map names to phrases."""
+NO_ENTRY = CauseEntry()
+Wording = Literal["text", "because", "fact", "brief", "so"]
 FENCE_DEVICE = "fence device"
 """What a remedy is about if it lets a failed fencing succeed."""
 
@@ -68,14 +75,14 @@ def make_remedy(entry: str, about: str | Finding, values: Mapping[str, str] | No
     table, failure = USER_CAUSES.get(entry) or load_catalogue()[entry], about if isinstance(about, Finding) else None
     return Remedy(
         about=about if isinstance(about, str) else name_subject(about),
-        step=table.get("step", ""),
+        step=table.step,
         values={name: text.replace("`", "'") for name, text in (values or {}).items()},  # backticks mark our commands
-        prevention=table.get("prevent", ""),
+        prevention=table.prevent,
         entries=(entry,),
-        instead_of=tuple(table.get("instead_of", ())),
+        instead_of=tuple(table.instead_of),
         failure=failure,
-        restores=table.get("restores", True),
-        is_proven=not table.get("is_check", False),
+        restores=table.restores,
+        is_proven=not table.is_check,
     )
 
 
@@ -86,49 +93,54 @@ def name_subject(finding: Finding) -> str:
 
 def get_step(entry: str) -> str:
     """Return the template of a step."""
-    return str(load_catalogue()[entry]["step"])
+    return load_catalogue()[entry].step
 
 
-def fill_entry(entry: str, key: str, values: Mapping[str, str]) -> str:
+def fill_entry(entry: str, key: Wording, values: Mapping[str, str]) -> str:
     """Return a text of an entry with its values; empty if it has none."""
     table = get_entry(entry)
 
-    def fill(found: re.Match[str]) -> str:
-        keyword, _, name = found[1].partition(" ")
+    def look_up(placeholder: str) -> str | None:
+        keyword, _, name = placeholder.partition(" ")
         if keyword not in ("if", "case") or not name:
-            return values.get(found[1], found[0])
-        wording = table.get("else", {}).get(name, "")
+            return values.get(placeholder)
+        wording = table.else_.get(name, "")
         if value := values.get(name):
-            wording = table["if"][name] if keyword == "if" else table["case"][name].get(value, wording)
-        return PLACEHOLDER.sub(fill, wording)
+            wording = table.if_[name] if keyword == "if" else table.case[name].get(value, wording)
+        return fill_placeholders(wording, look_up)
 
-    return PLACEHOLDER.sub(fill, table.get(key, ""))
+    return fill_placeholders(getattr(table, key), look_up)
 
 
-def explains(entry: Mapping[str, Any], error: str) -> bool:
+def fill_phrase(phrases: str, key: str, values: Mapping[str, str]) -> str:
+    """Return a phrase from one of the `PHRASE_MAPS` with its values; empty if there is none for the key."""
+    return fill_placeholders(_load_tables().phrases[phrases].get(key, ""), values)
+
+
+def explains(entry: CauseEntry, error: str) -> bool:
     """Return whether an error is of a kind that the cause of an entry leads to."""
-    if (reason := classify_reason(error)) and reason.name in entry.get("reasons", ()):
+    if (reason := classify_reason(error)) and reason.name in entry.reasons:
         return True
-    has_wording = bool(entry.get("error") and compile_pattern(entry["error"], re.IGNORECASE).search(error))
+    has_wording = bool(entry.error and compile_pattern(entry.error, re.IGNORECASE).search(error))
     return has_wording and not contradicts(entry, error)
 
 
-def contradicts(entry: Mapping[str, Any], error: str) -> bool:
+def contradicts(entry: CauseEntry, error: str) -> bool:
     """Return whether an error is one that the cause cannot lead to: by `unless_reasons` or `unless_error`."""
-    if "unless_error" in entry and re.search(entry["unless_error"], error):
+    if entry.unless_error and re.search(entry.unless_error, error):
         return True
-    reason = classify_reason(error) if "unless_reasons" in entry else None
-    return reason is not None and reason.name in entry["unless_reasons"]
+    reason = classify_reason(error) if entry.unless_reasons else None
+    return reason is not None and reason.name in entry.unless_reasons
 
 
-def get_entry(name: str) -> Mapping[str, Any]:
+def get_entry(name: str) -> CauseEntry:
     """Return an entry, which is empty if there is none."""
-    return USER_CAUSES.get(name) or load_catalogue().get(name, {})
+    return USER_CAUSES.get(name) or load_catalogue().get(name, NO_ENTRY)
 
 
-def list_patterned() -> dict[str, Mapping[str, Any]]:
+def list_patterned() -> dict[str, CauseEntry]:
     """Return the entries that recognise their suspects themselves, the user's first."""
-    own = {name: entry for name, entry in load_catalogue().items() if entry.keys() & {"pattern", "check"}}
+    own = {name: entry for name, entry in load_catalogue().items() if entry.pattern or entry.check}
     return USER_CAUSES | {name: entry for name, entry in own.items() if name not in USER_CAUSES}
 
 
@@ -138,12 +150,31 @@ def load_derived() -> frozenset[str]:
     return frozenset(packaged.table(__name__, "derived.toml"))
 
 
-@cache
-def load_catalogue() -> dict[str, Any]:
+def load_catalogue() -> dict[str, CauseEntry]:
     """Return the entries of all tables by their names."""
+    return _load_tables().entries
+
+
+class _Tables(NamedTuple):
+    entries: dict[str, CauseEntry]
+    phrases: dict[str, Mapping[str, str]]
+
+
+@cache
+def _load_tables() -> _Tables:
     names = sorted(file.name for file in files(__name__).iterdir() if file.name.endswith(".toml"))
-    entries = {key: entry for name in names for key, entry in packaged.table(__name__, name).items()}
-    for name, entry in entries.items():
-        alike = {key: value for key, value in entries.get(entry.get("like"), {}).items() if key in LIKE}
-        entries[name] = entries.get(entry.get("extends"), {}) | alike | entry
-    return entries
+    written: dict[str, dict[str, Any]] = {}
+    tables = _Tables({}, {})
+    for file in names:
+        for name, entry in packaged.table(__name__, file).items():
+            if name in PHRASE_MAPS:
+                tables.phrases[name] = entry
+            else:
+                written[name] = entry
+                tables.entries[name] = read_record(CauseEntry, entry, f"catalogue/{file}, [{name}]")
+    for name, entry in tables.entries.items():
+        if entry.extends or entry.like:
+            alike = {key: value for key, value in written.get(entry.like, {}).items() if key in LIKE}
+            written[name] = written.get(entry.extends, {}) | alike | written[name]
+            tables.entries[name] = read_record(CauseEntry, written[name], f"catalogue, [{name}]")
+    return tables

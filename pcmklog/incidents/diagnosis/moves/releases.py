@@ -30,6 +30,7 @@ from pcmklog.state.releases.compatibility import PRODUCT_NAMES, Product
 from pcmklog.state.releases.installed import Mismatch, compare_releases, find_release_change, list_releases
 from pcmklog.state.resources.tables import list_runs
 from pcmklog.store import Store
+from pcmklog.table_keys import read_records
 from pcmklog.words import clock, listing, version_key
 
 ABOUT = "releases"  # of the remedies
@@ -265,8 +266,13 @@ def _cite(finding: Finding) -> Support:
 
 
 def _find_symptom(finding: Finding) -> Symptom | None:
-    symptoms = (Symptom(**entry) for entry in _load_table()["symptom"])
+    symptoms = _load_symptoms()
     return next((one for one in symptoms if finding.code in one.codes and one.variant in (None, finding.variant)), None)
+
+
+@cache
+def _load_symptoms() -> list[Symptom]:
+    return read_records(Symptom, _load_table(), "symptom", "release_symptoms.toml")
 
 
 @cache

@@ -109,7 +109,7 @@ def _make_remedy(finding: Finding, said: Utterance, step: str, values: Mapping[s
         about=name_subject(finding),
         step=step,
         values={name: text.replace("`", "'") for name, text in values.items() if name != "node"},
-        prevention=entry.get("prevent") or get_entry(f"agent-{means}").get("prevent", ""),
+        prevention=entry.get("prevent") or get_entry(f"agent-{means}").prevent,
         failure=finding,
         signs=SIGNS.get(means, ()),
     )

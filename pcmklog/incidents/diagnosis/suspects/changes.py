@@ -11,7 +11,7 @@ from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Ground, Role, Support, cite
 from pcmklog.incidents.claims.concluded import Concluded, EffectStands, ParameterChanged, RuledOut, conclude
 from pcmklog.incidents.claims.observed import observe
-from pcmklog.incidents.diagnosis.catalogue import FENCE_DEVICE, fill_entry, get_entry, get_step
+from pcmklog.incidents.diagnosis.catalogue import FENCE_DEVICE, fill_phrase, get_entry, get_step
 from pcmklog.incidents.diagnosis.citations import cite_activity, cite_change
 from pcmklog.incidents.diagnosis.failure import Failure
 from pcmklog.incidents.diagnosis.harms import describe_link_loss, list_harms
@@ -59,9 +59,9 @@ def explain_harm(case: Case, harm: Harm, failure: Failure | None = None) -> Iter
         remedies = () if place else advise_change(case, harm, own, failure)
         claims, fits = (*_list_claims(store, harm, own),), own[0].ties.fits
         entry = get_entry(own[0].change.kind)
-        role: Role = "trigger" if entry.get("is_sudden") else "before"
+        role: Role = "trigger" if entry.is_sudden else "before"
         acts = tuple(replace(claim, role=role) for claim in claims[1:] if causes and fits)
-        gives_way = not fits or entry.get("gives_way", False)
+        gives_way = not fits or entry.gives_way
         yield Link(claims, remedies=(*remedies,), is_fallback=gives_way, residue=acts)
     yield Link(ruled_out=(*_list_ruled_out(harm, verdicts),))
 
@@ -178,7 +178,7 @@ def _cite_unit_settings(store: Store, change: Change) -> Iterator[AnyClaim]:
 
 def _find_meaning(line: str) -> str:
     name, _, value = line.partition("=")
-    return fill_entry("unit-settings", name if value.isdecimal() else line, {"value": value})
+    return fill_phrase("unit-settings", name if value.isdecimal() else line, {"value": value})
 
 
 def _explain_setting(line: str) -> str:

@@ -22,7 +22,7 @@ def list_harmful_settings(case: Case) -> Iterator[Suspect]:
     fenced = {absence.node for absence in case.incident.absences if absence.fenced}
     for decision in list_incident_decisions(case.store, case.incident, case.findings) if fenced else ():
         reaction, setting = decision.reaction, decision.settings[0]
-        is_harm = load_entries()[decision.entry].get("is_harm") and setting.scope != "node"  # that is a request
+        is_harm = load_entries()[decision.entry].is_harm and setting.scope != "node"  # that is a request
         if is_harm and reaction.node in fenced and is_unusual(decision):
             values = {"settings": describe_settings(decision), "bare": describe_settings(decision, is_bare=True)}
             support = cite("inferred", setting.proof or reaction.proof)

@@ -11,7 +11,6 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import cached_property
 from math import inf
-from typing import Any
 
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Support, cite
@@ -37,6 +36,7 @@ from pcmklog.model import GRAVE, Line
 from pcmklog.parsers.user_patterns import compile_pattern
 from pcmklog.rules.checks.run import run_checks
 from pcmklog.rules.checks.setup import Setup
+from pcmklog.rules.engine.cause_entry import CauseEntry
 from pcmklog.rules.engine.causes import is_seldom_root, load_graph
 from pcmklog.state.config.changes import Change
 from pcmklog.state.host.actions.activity import Activity
@@ -67,9 +67,9 @@ class OpenCase:
         edits = filter(is_dated_by_edit, case.by_id.values())
         self._later_lines = {line for edit in edits if (edit.at or -inf) > (self.at or inf) for line in edit.evidence}
 
-    def fits(self, entry: Mapping[str, Any]) -> bool:
+    def fits(self, entry: CauseEntry) -> bool:
         """Return whether an error or a finding is of a kind that the cause of an entry leads to."""
-        has_harm = any(finding.code in entry.get("harms", ()) for finding in self.case.findings)
+        has_harm = any(finding.code in entry.harms for finding in self.case.findings)
         return has_harm or any(explains(entry, error) for error in self.errors)
 
     @cached_property
@@ -218,9 +218,9 @@ def _list_later_findings(case: Case) -> Iterator[Suspect]:
 # ---------------------------------------------------------------------- with an entry
 
 
-def _list_traps(case: OpenCase, entries: Mapping[str, Mapping[str, Any]]) -> Iterator[Suspect]:
+def _list_traps(case: OpenCase, entries: Mapping[str, CauseEntry]) -> Iterator[Suspect]:
     """Yield the traps of that time; one that names resources or nodes is needed only if it names what failed."""
-    wanted = {entry["check"]: name for name, entry in entries.items() if "check" in entry}
+    wanted = {entry.check: name for name, entry in entries.items() if entry.check}
     results = run_checks(Setup(case.case.store, at=case.at), only=wanted) if wanted else ()
     for name, trap in ((wanted[result.name], trap) for result in results for trap in result.traps[:1]):
         is_needed = not {*trap.ids}.isdisjoint((*case.finding.resources, case.finding.node))
@@ -229,20 +229,20 @@ def _list_traps(case: OpenCase, entries: Mapping[str, Mapping[str, Any]]) -> Ite
         yield _suspect_entry(case, name, ruling, dict(trap.values), support)
 
 
-def _recognise(case: OpenCase, leads: Iterable[Lead], name: str, entry: Mapping[str, Any]) -> Suspect | None:
+def _recognise(case: OpenCase, leads: Iterable[Lead], name: str, entry: CauseEntry) -> Suspect | None:
     """Return the best lead that has the pattern of an entry, in its own line or in one below it."""
-    for lead in leads if "pattern" in entry else ():
-        if entry.get("of_failed") and all(relation.kind != "failed" for relation in lead.relations):
+    for lead in leads if entry.pattern else ():
+        if entry.of_failed and all(relation.kind != "failed" for relation in lead.relations):
             continue
-        if entry.get("in_file") and not isinstance(lead.subject, DIFFERENCES):
+        if entry.in_file and not isinstance(lead.subject, DIFFERENCES):
             continue
         texts = [(None, _get_text(lead)), *_read_lines_below(case, lead).items()]
-        if "unless" in entry and any(re.search(entry["unless"], text) for _, text in texts):
+        if entry.unless and any(re.search(entry.unless, text) for _, text in texts):
             continue
-        for line, found in ((line, compile_pattern(entry["pattern"]).search(text)) for line, text in texts):
+        for line, found in ((line, compile_pattern(entry.pattern).search(text)) for line, text in texts):
             if found is None:
                 continue
-            ruling = case.judge_lead(lead, Strength.FITS, has_control=not entry.get("of_failed"))
+            ruling = case.judge_lead(lead, Strength.FITS, has_control=not entry.of_failed)
             if ruling.role is None:
                 break
             if line and isinstance(lead.subject, DIFFERENCES):
@@ -267,7 +267,7 @@ def _suspect_entry(
     node = support["node"] or case.finding.node or "the node"
     values = {"node": node, "resource": next(iter(case.finding.resources), "the service"), **found}
     claim, fix = Concluded(kind=name, values=tuple(values.items()), **support), make_remedy(name, case.finding, values)
-    test = replace(fix, about=name, step=get_entry(name).get("test", ""), prevention="", failure=None, is_proven=False)
+    test = replace(fix, about=name, step=get_entry(name).test, prevention="", failure=None, is_proven=False)
     return Suspect(ruling, [claim], fix=[fix], test=[test], proofs=sources)
 
 

@@ -9,7 +9,7 @@ from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import MISSTEP, Concluded
 from pcmklog.incidents.claims.observed import HostRecorded
-from pcmklog.incidents.diagnosis.catalogue import get_entry
+from pcmklog.incidents.diagnosis.catalogue import Wording, get_entry
 from pcmklog.incidents.diagnosis.citations import cite_activity
 from pcmklog.incidents.diagnosis.questions import Case, Link
 from pcmklog.incidents.grades import is_dated_by_edit
@@ -19,6 +19,7 @@ from pcmklog.rules.engine.causes import is_fault
 from pcmklog.state.procedures.model import SETTLING_S, SLACK_S, Misstep, Work, WorkStep
 from pcmklog.state.procedures.work import list_work
 
+MISSTEP_WORDINGS: tuple[Wording, ...] = ("fact", "so", "brief")
 WITHIN_S = 180.0  # from a deviation to its harm: the token timeout, or the next monitor
 
 
@@ -47,10 +48,10 @@ def _outranks(work: Work, misstep: Misstep, fault: Finding) -> bool:
 
 
 def _make_link(work: Work, misstep: Misstep) -> Link:
-    values = {key: describe_misstep(misstep, key) for key in ("fact", "so", "brief")}
+    values = {key: describe_misstep(misstep, key) for key in MISSTEP_WORDINGS}
     values |= {"work": name_work(work), "brief": values["brief"] or values["fact"]}
     cause = Concluded(role="cause", kind=MISSTEP, values=(*values.items(),), **cite("inferred", misstep.proof))
-    remedies = () if get_entry(misstep.kind).get("keeps_advice") else (advise_on_misstep(misstep),)
+    remedies = () if get_entry(misstep.kind).keeps_advice else (advise_on_misstep(misstep),)
     return Link((cause, *_cite_trigger(misstep.trigger)), remedies=remedies)
 
 
@@ -62,10 +63,10 @@ def leads_to(misstep: Misstep, fault: Finding, ended: float, began: float | None
     if misstep.kind == "not-reloaded" and is_dated_by_edit(fault):  # the files differed before a reload was due
         return False
     entry, at = get_entry(misstep.kind), fault.at or began
-    latest = max(misstep.at, ended) + entry.get("within_s", WITHIN_S)
+    latest = max(misstep.at, ended) + (WITHIN_S if entry.within_s is None else entry.within_s)
     is_in_time = misstep.is_open if at is None else misstep.at - SLACK_S <= at <= latest
     is_own = not misstep.about or not {fault.node, *fault.nodes, *fault.resources}.isdisjoint(misstep.about)
-    return is_in_time and is_own and fault.code.startswith((*entry.get("leads_to", ()),))
+    return is_in_time and is_own and fault.code.startswith(tuple(entry.leads_to))
 
 
 def _cite_trigger(step: WorkStep | None) -> Iterator[AnyClaim]:

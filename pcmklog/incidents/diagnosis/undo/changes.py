@@ -33,7 +33,7 @@ from pcmklog.state.host.filters.rules import ADDITIONS
 from pcmklog.state.host.peers.named_values import is_edit_shown
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Store
-from pcmklog.words import clock, listing
+from pcmklog.words import clock, fill_placeholders, listing
 
 DENIED_USER = re.compile(r"not (?:writ|read)able by (?:user )?([a-z_][\w-]*)$")
 LOGIN_METHOD = re.compile(r"[\w-]+")
@@ -55,7 +55,7 @@ def advise_change(case: Case, harm: Harm, verdicts: Sequence[Verdict], failure: 
         at = max(one.repair.at for one in verdicts if one.repair.by)
         entry = "was-undone" if is_gone else "was-changed-again"
         remedy = make_remedy(entry, about, values | {"time": clock(at), "place": harm.nodes[0]})
-        yield replace(remedy, prevention=get_entry(hits[0].change.kind).get("prevent", ""))
+        yield replace(remedy, prevention=get_entry(hits[0].change.kind).prevent)
     elif is_of_network:
         yield _advise_network(case, harm, verdicts, failure)
     elif failure is None:
@@ -66,28 +66,28 @@ def advise_change(case: Case, harm: Harm, verdicts: Sequence[Verdict], failure: 
         yield advise_restore(change.value, failure.finding, case.load_cib(), is_sure=is_cause and best.end.at == inf)
     elif is_cause and (change.activity.kind == "job" or change.kind == "swept"):
         yield _mark_missed(_advise_sparing(failure, harm, hits[0]), hits[0])
-    elif is_cause and (best.end.at == inf or best.end.by or get_entry(change.kind).get("is_sudden")):
+    elif is_cause and (best.end.at == inf or best.end.by or get_entry(change.kind).is_sudden):
         left = next((one for one in verdicts if one.repair.state != "gone"), best)
         hit = left.hit or hits[0]
         special = get_entry(f"{hit.change.kind}-{harm.name.lower()}")
         for one in _advise_undo(failure, harm, hit):
-            remedy = replace(one, step=special.get("step", one.step), prevention=special.get("prevent", one.prevention))
+            remedy = replace(one, step=special.step or one.step, prevention=special.prevent or one.prevention)
             yield _mention_repair(_mark_missed(remedy, hit), left, harm)
     elif best.end.at == inf and hits[0].strength > Strength.TOUCHES and change.kind != "installed":
         check = make_remedy("check-effect", about, values)
-        yield replace(check, step=get_entry(hits[0].change.kind).get("test", check.step))
+        yield replace(check, step=get_entry(hits[0].change.kind).test or check.step)
 
 
 def _mention_repair(remedy: Remedy, verdict: Verdict, harm: Harm) -> Remedy:
     """Return a step behind the sign that it may not be needed any more."""
     repair, change = verdict.repair, verdict.change
     is_outlived = repair.state == "outlived" and harm.kind != "run"  # a start may work under what ends a run
-    if not (repair.state == "tried" or is_outlived) or get_entry(change.kind).get("is_sudden"):
+    if not (repair.state == "tried" or is_outlived) or get_entry(change.kind).is_sudden:
         return remedy
     act = (repair.by or change).activity
     values = {"later command": act.subject.replace("`", "'"), "there": act.node or "", "user": harm.name}
     values["when"] = "later" if repair.by and act.is_undated else f"at {clock(repair.at)}"
-    step = continue_sentence(get_entry(f"was-{repair.state}")["opening"], remedy.step)
+    step = continue_sentence(get_entry(f"was-{repair.state}").opening, remedy.step)
     return replace(remedy, step=step, values={**values, **remedy.values})
 
 
@@ -162,7 +162,7 @@ def _undo_network(
         if is_exact(undo, values | {"place": place}):
             remedy = make_undo(undo, about, values | {"place": place})
             step = f"{remedy.step}\n{get_step('like-filter')}" if values["others"] else remedy.step
-            return replace(remedy, step=step, look=get_entry(standing[0].kind).get("look", ""))
+            return replace(remedy, step=step, look=get_entry(standing[0].kind).look)
     return make_remedy(entry, about, values)
 
 
@@ -197,7 +197,10 @@ def _advise_undo(failure: Failure, harm: Harm, hit: Hit) -> Iterable[Remedy]:
     )
     if {one.kind for one in own} >= {"mode", "owner"}:
         return [
-            replace(remedy, step=get_step("undo-access").replace("<below>", " and all below" * change.is_recursive))
+            replace(
+                remedy,
+                step=fill_placeholders(get_step("undo-access"), {"below": " and all below" * change.is_recursive}),
+            )
         ]
     return [remedy]
 

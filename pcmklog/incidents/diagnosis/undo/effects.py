@@ -30,7 +30,7 @@ from pcmklog.state.host.commands.splitting import split_logged
 from pcmklog.state.host.peers.peer_files import read_etc_files
 from pcmklog.state.resources.places import find_places
 from pcmklog.store import Store
-from pcmklog.words import listing
+from pcmklog.words import fill_placeholders, listing
 
 FSTAB = "/etc/fstab"
 DROP_IN = re.compile(r"/etc/systemd/system/[^/]+\.d/[^/]+\.conf")
@@ -89,7 +89,8 @@ def advise_undo(store: Store, finding: Finding, damage: Damage) -> Remedy:
         "place": name_place(store, damage),
     }
     remedy = make_undo(undo, finding, values)
-    steps = [remedy.step.replace("<below>", f" and all below {'them' if is_plural else 'it'}" * effect.is_recursive)]
+    below = f" and all below {'them' if is_plural else 'it'}" if effect.is_recursive else ""
+    steps = [fill_placeholders(remedy.step, {"below": below})]
     if effect.kind == "read-only" and damage.need.part == "storage":  # a bind mount keeps the flag of its source
         steps.append(make_undo(Undo("undo-inherited-read-only", "invert-inherited-read-only"), finding, values).step)
     if others:
@@ -103,7 +104,7 @@ def name_place(store: Store, damage: Damage) -> str:
     if mount and mount.resource != damage.user and effect.kind in ON_SHARED_FILES:
         hosts = place.nodes if (place := find_places(store).get(mount.resource)) else ()
         return f"the node that has {mount.resource} mounted" + f" (last: {listing(hosts)})" * bool(hosts)
-    if effect.node and not get_entry(effect.kind).get("restores", True):  # it has left nothing behind
+    if effect.node and not get_entry(effect.kind).restores:  # it has left nothing behind
         return effect.node
     same = [other for other in read_effects(store) if (other.call, other.target) == (effect.call, effect.target)]
     same += list_twins(store, effect._replace(kind="written")) if effect.activity.kind == "file" else ()

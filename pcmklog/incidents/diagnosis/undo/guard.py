@@ -9,8 +9,9 @@ from typing import NamedTuple
 from pcmklog.incidents.diagnosis.catalogue import Remedy, get_step, make_remedy
 from pcmklog.model import Finding
 from pcmklog.rules.advice.arguments import is_valid
-from pcmklog.rules.advice.render import GOAL, PLACEHOLDER, REFERENCE, parse_reference
+from pcmklog.rules.advice.render import GOAL, REFERENCE, parse_reference
 from pcmklog.rules.advice.table import load_commands
+from pcmklog.words import PLACEHOLDER, fill_placeholders
 
 
 class Undo(NamedTuple):
@@ -43,6 +44,6 @@ def _list_unusable(step: str, values: Mapping[str, str]) -> Iterator[str]:
     """Yield the placeholders that would stay in the commands of a step."""
     for reference in map(parse_reference, REFERENCE.findall(step)):
         for name in PLACEHOLDER.findall(" ".join(load_commands()[reference.name].default.run)):
-            value = PLACEHOLDER.sub(lambda found: values.get(found[1], ""), reference.arguments.get(name, f"<{name}>"))
+            value = fill_placeholders(reference.arguments.get(name, f"<{name}>"), lambda key: values.get(key, ""))
             if not is_valid(name, value):
                 yield name

@@ -17,6 +17,7 @@ from typing import Any, NamedTuple
 from pcmklog import packaged
 from pcmklog.ingest.time.sync.sync_points import SyncPoint, SyncPoints
 from pcmklog.store import Row, Store
+from pcmklog.table_keys import read_records
 
 LINES = """
 select e.id, e.node, coalesce(a.node, e.fields->>'node') as other, e.logged, e.digits, e.kind, e.fields
@@ -69,8 +70,8 @@ class CausalBound(NamedTuple):
 @cache
 def load_message_pairs() -> tuple[MessagePair, ...]:
     """Load the entries of `pairs.toml`."""
-    table = packaged.table("pcmklog.ingest.time.sync", "pairs.toml")["pair"]
-    return tuple(MessagePair(**row) for row in table)
+    table = packaged.table("pcmklog.ingest.time.sync", "pairs.toml")
+    return tuple(read_records(MessagePair, table, "pair", "pairs.toml"))
 
 
 def find_causal_bounds(store: Store) -> list[CausalBound]:

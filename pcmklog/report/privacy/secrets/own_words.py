@@ -46,7 +46,7 @@ def list_wordings() -> Iterator[str]:
     for option in (option for scope in SCOPES for option in load_options(scope).values()):
         yield from (option.what, *option.values.values())
     for entry in load_catalogue().values():
-        texts = (entry[key] for key in WORDED_KEYS if isinstance(entry.get(key), str))
+        texts = (getattr(entry, key) for key in WORDED_KEYS)
         yield from (line for text in texts for line in text.splitlines() if not line.startswith("@"))
 
 

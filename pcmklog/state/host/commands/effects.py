@@ -11,7 +11,7 @@ import shlex
 from collections.abc import Iterator, Mapping, Sequence
 from functools import cache
 from itertools import dropwhile
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
 from pcmklog import packaged
 from pcmklog.state.history.change import ANY, Change
@@ -21,6 +21,7 @@ from pcmklog.state.host.commands.operands import SELECTORS, TESTS
 from pcmklog.state.host.commands.options import Call, parse_call
 from pcmklog.state.host.commands.splitting import decode_logged, split_logged, split_script
 from pcmklog.state.host.commands.substitutions import read_sed_texts
+from pcmklog.table_keys import read_record, read_records
 
 ON_SHARED_FILES = (
     "removed", "moved", "written", "created", "filled", "mode", "opened", "owner", "immutable", "mutable",
@@ -35,6 +36,35 @@ PIPED_REMOVAL = re.compile(r"(\bfind [^|;&]*)\| *xargs(?: -\S+)* (?:\S*/)?rm\b[^
 APPENDS = re.compile(r">>|\btee (?:-a|--append) ")
 MAX_DEPTH = 4  # of commands inside of commands
 MAX_COMMAND_CHARS = 2000
+
+
+class CommandEntry(NamedTuple):
+    """A `[[command]]` of `effects.toml`, which describes the keys."""
+
+    programs: Sequence[str]
+    effect: str
+    also: bool = False
+    options: Sequence[str] = ()
+    verb: str = ""
+    when: str = ""
+    test: str = ""
+    targets: str = ""
+    target: str = ""
+    suffix: str = ""
+    names: Sequence[str] = ()
+    setting: str = ""
+    detail: str = ""
+    form: str = ""
+
+
+class EffectsTable(NamedTuple):
+    """The content of `effects.toml`."""
+
+    wrappers: Sequence[str]
+    firewalls: str
+    undone_by: Mapping[str, Sequence[str]]
+    opposite: Mapping[str, str]
+    command: Sequence[CommandEntry]
 
 
 def list_effects(activity: Activity) -> list[Change]:
@@ -65,12 +95,12 @@ def list_commands(activity: Activity) -> list[Change]:
 
 def list_undoing_kinds(kind: str) -> Sequence[str]:
     """Return the kinds of changes that end one of this kind; `boot` is among them if it is not stored."""
-    return tuple(_load_table()["undone_by"].get(kind, ()))
+    return tuple(_load_table().undone_by.get(kind, ()))
 
 
 def is_opposite(later: str, kind: str) -> bool:
     """Return whether a change of one kind leaves nothing of an earlier one on the same target."""
-    return bool(_load_table()["opposite"].get(kind) == later)
+    return _load_table().opposite.get(kind) == later
 
 
 class _Place(NamedTuple):
@@ -115,14 +145,14 @@ def _read_command(words: Sequence[str], place: _Place) -> Iterator[Change]:
     elif call.program == "ssh" and call.operands:
         host, *rest = call.operands
         yield from _read_script(" ".join(rest), inner._replace(node=host.rpartition("@")[2], folder=""))
-    elif call.program in _load_table()["wrappers"]:
+    elif call.program in _load_table().wrappers:
         yield from _read_command(call.operands, inner)
         yield from () if place.lists_commands else _apply_entries(call, place)
     elif call.is_inert:
         return
     elif place.lists_commands:
         yield Change("ran", call.program, place.node, place.activity, call.text, call)
-    elif re.fullmatch(_load_table()["firewalls"], call.program):
+    elif re.fullmatch(_load_table().firewalls, call.program):
         from pcmklog.state.host.filters.commands import list_statements  # noqa: PLC0415 - seldom needed
 
         for statement in list_statements(call):
@@ -142,29 +172,29 @@ def _extract_script(arguments: Sequence[str]) -> str:
 
 def _apply_entries(call: Call, place: _Place) -> Iterator[Change]:
     for entry in _index_entries().get(call.program, ()):
-        verb = re.match(rf"(?:{entry['verb']})(?!\S)" if "verb" in entry else "", " ".join(call.operands))
+        verb = re.match(rf"(?:{entry.verb})(?!\S)" if entry.verb else "", " ".join(call.operands))
         if verb and _meets_conditions(entry, call, place.activity.ts):
             yield from _apply_entry(entry, call, verb[0], place)
-            if not entry.get("also"):
+            if not entry.also:
                 return
 
 
-def _meets_conditions(entry: Mapping[str, Any], call: Call, at: float) -> bool:
+def _meets_conditions(entry: CommandEntry, call: Call, at: float) -> bool:
     return (
-        ("options" not in entry or call.has(*entry["options"]))
-        and ("test" not in entry or TESTS[entry["test"]](call, at))
-        and re.search(entry.get("when", entry.get("setting", "")), " ".join(call.arguments)) is not None
+        (not entry.options or call.has(*entry.options))
+        and (not entry.test or TESTS[entry.test](call, at))
+        and re.search(entry.when or entry.setting, " ".join(call.arguments)) is not None
     )
 
 
-def _apply_entry(entry: Mapping[str, Any], call: Call, verb: str, place: _Place) -> Iterator[Change]:
-    kind, which = entry["effect"], entry.get("detail", "")
+def _apply_entry(entry: CommandEntry, call: Call, verb: str, place: _Place) -> Iterator[Change]:
+    kind, which = entry.effect, entry.detail
     detail = call.text if which == "command" else verb if which == "verb" else call.get_value(which)
-    if found := re.search(entry.get("when", ""), " ".join(call.arguments)):
+    if found := re.search(entry.when, " ".join(call.arguments)):
         detail = found.groupdict().get("detail", detail)
     moves = dict(list_copies(call)) if kind == "moved" else {}
     old, new = read_sed_texts(call) if call.program == "sed" else (ANY, ANY)
-    if "setting" in entry and (setting := re.search(entry["setting"], " ".join(call.arguments))):
+    if entry.setting and (setting := re.search(entry.setting, " ".join(call.arguments))):
         detail, new = setting["name"], f"{setting['value']} {setting['name']}"
     for target in _select_targets(entry, call._replace(operands=call.operands[len(verb.split()) :])):
         remote = REMOTE_PATH.fullmatch(target) if call.program in ("scp", "rsync") else None
@@ -172,27 +202,29 @@ def _apply_entry(entry: Mapping[str, Any], call: Call, verb: str, place: _Place)
         if moves:
             detail = place.resolve(moves[target]) or moves[target]
         if name := place.resolve(path) if kind in ON_PATHS else target.removesuffix(".service"):
-            yield Change(kind, name, node, place.activity, entry.get("form", detail), call, old, new)
+            yield Change(kind, name, node, place.activity, entry.form or detail, call, old, new)
 
 
-def _select_targets(entry: Mapping[str, Any], call: Call) -> Sequence[str]:
-    if "target" in entry:
-        found = re.search(entry["target"], " ".join(call.arguments))
-        return [found[1] + entry.get("suffix", "")] if found else entry.get("names", [])
-    if "names" in entry:
-        return [*entry["names"]]
-    return SELECTORS[entry["targets"]](call) if "targets" in entry else call.operands
+def _select_targets(entry: CommandEntry, call: Call) -> Sequence[str]:
+    if entry.target:
+        found = re.search(entry.target, " ".join(call.arguments))
+        return [found[1] + entry.suffix] if found else entry.names
+    if entry.names:
+        return entry.names
+    return SELECTORS[entry.targets](call) if entry.targets else call.operands
 
 
 @cache
-def _index_entries() -> Mapping[str, list[Mapping[str, Any]]]:
-    entries: dict[str, list[Mapping[str, Any]]] = {}
-    for entry in _load_table()["command"]:
-        for program in entry["programs"]:
+def _index_entries() -> Mapping[str, list[CommandEntry]]:
+    entries: dict[str, list[CommandEntry]] = {}
+    for entry in _load_table().command:
+        for program in entry.programs:
             entries.setdefault(program, []).append(entry)
     return entries
 
 
 @cache
-def _load_table() -> Mapping[str, Any]:
-    return packaged.table("pcmklog.state.host.commands", "effects.toml")
+def _load_table() -> EffectsTable:
+    table = packaged.table("pcmklog.state.host.commands", "effects.toml")
+    commands = read_records(CommandEntry, table, "command", "effects.toml")
+    return read_record(EffectsTable, table | {"command": commands}, "effects.toml")

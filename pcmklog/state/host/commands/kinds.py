@@ -6,6 +6,7 @@ import re
 from functools import cache
 
 from pcmklog import packaged
+from pcmklog.words import fill_placeholders
 
 
 def is_command_of_kind(command: str, *kinds: str) -> bool:
@@ -25,4 +26,4 @@ def list_paths(command: str) -> list[str]:
 @cache
 def _compile_kind(kind: str) -> re.Pattern[str]:
     table = packaged.table("pcmklog.state.host.commands", "kinds.toml")
-    return re.compile("|".join(table[kind]).replace("<unit tool>", table["unit_tool"]))
+    return re.compile(fill_placeholders("|".join(table[kind]), {"unit tool": table["unit_tool"]}))

@@ -9,6 +9,7 @@ from functools import cache
 from typing import NamedTuple
 
 from pcmklog import packaged
+from pcmklog.table_keys import read_records
 
 
 class Call(NamedTuple):
@@ -101,5 +102,6 @@ def _get_syntax(program: str) -> _Syntax:
 
 @cache
 def _load_syntaxes() -> Mapping[str, _Syntax]:
-    entries = packaged.table("pcmklog.state.host.commands", "options.toml")["syntax"]
-    return {program: _Syntax(**entry) for entry in entries for program in entry["programs"]}
+    table = packaged.table("pcmklog.state.host.commands", "options.toml")
+    syntaxes = read_records(_Syntax, table, "syntax", "options.toml")
+    return {program: syntax for syntax in syntaxes for program in syntax.programs}

@@ -22,6 +22,8 @@ from pcmklog.state.host.commands.options import Call
 from pcmklog.state.host.peers.own_values import identify_node
 from pcmklog.state.host.peers.peer_files import read_etc_files
 from pcmklog.store import Store, once
+from pcmklog.table_keys import read_records
+from pcmklog.words import fill_placeholders
 
 FIREWALL_UNIT = re.compile(r"(?i)nftables|ip6?tables|netfilter|firewall|\bufw\b")
 SETS_AT_BOOT = re.compile(r"systemctl (?:-\S+ )*(enable|disable|mask) ")
@@ -83,7 +85,7 @@ def list_lost_changes(store: Store, reboot: Reboot) -> Iterator[LostChange]:
         setting, target = match_setting(one.detail) or (None, "")
         if setting is None:
             continue
-        ending = setting.ended_by.replace("<target>", re.escape(target))
+        ending = fill_placeholders(setting.ended_by, {"target": re.escape(target)})
         # A rule may be made permanent first, and added for the present afterwards.
         others = before if setting.kind == "firewalld-rule" else before[place:]
         if ending and any(re.search(ending, other.detail) for other in others):
@@ -177,6 +179,5 @@ def _read_commands(store: Store) -> list[Change]:
 @cache
 def load_settings() -> list[Setting]:
     """Return the entries of the table."""
-    return [
-        Setting(**entry) for entry in packaged.table("pcmklog.state.host.commands", "runtime_changes.toml")["change"]
-    ]
+    table = packaged.table("pcmklog.state.host.commands", "runtime_changes.toml")
+    return read_records(Setting, table, "change", "runtime_changes.toml")

@@ -17,7 +17,7 @@ from pcmklog.incidents.failures.subjects import describe_subject, is_operation
 def list_host_obstacles(failure: Failure) -> Iterator[Suspect]:
     """Yield the obstacles of an operation; for a fault of the storage, those of the first operation that it hit."""
     subjects = [failure.subject]
-    if failure.finding.code in get_entry("storage-early")["harms"]:
+    if failure.finding.code in get_entry("storage-early").harms:
         hit = [found for found in failure.case.findings if is_operation(found) and found.node == failure.node]
         subjects += filter(None, (describe_subject(failure.store, finding) for finding in hit[:1]))
     elif not failure.is_operation:
@@ -29,5 +29,5 @@ def list_host_obstacles(failure: Failure) -> Iterator[Suspect]:
         support = cite("inferred", obstacle.proof, obstacle.at, failure.node)
         claim = Concluded(kind=obstacle.entry, values=tuple(values.items()), **support)
         fix = make_remedy(obstacle.fix or obstacle.entry, about, values)
-        test = replace(fix, step=get_entry(obstacle.entry).get("test", fix.step), prevention="")
+        test = replace(fix, step=get_entry(obstacle.entry).test or fix.step, prevention="")
         yield Suspect(Ruling(obstacle.role), [claim], fix=[fix], test=[test])

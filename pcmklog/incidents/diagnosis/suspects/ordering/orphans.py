@@ -21,7 +21,7 @@ def explain_listed_orphan(case: Case, question: WhyFound) -> Link | None:
     """Return the last stop of Corosync if no line of pacemakerd tells more; it is proven if both were listed before."""
     store, finding = case.store, question.finding
     listed, node = next(iter(finding.evidence), None), finding.node
-    if finding.code not in get_entry(ENTRY)["harms"] or not (node and isinstance(listed, Line)):
+    if finding.code not in get_entry(ENTRY).harms or not (node and isinstance(listed, Line)):
         return None
     stop = next(reversed([*store.events(*STOPS, "corosync.started", node=node)]), None)
     if not (stop and stop.kind in STOPS) or store.one("select 1 from event where node = ? and role = 'mcp'", node):

@@ -1,0 +1,273 @@
+"""The keys of every kind of TOML table.  The comment at the top of a table explains what its keys mean.
+
+`packaged` checks a table against its form when it parses the file, and not when it reads the cache.  A usual run
+therefore does not import this module.  The forms of users' files are those of the package's files of the same kind.
+"""
+
+from __future__ import annotations
+
+from fnmatch import fnmatchcase
+
+from pcmklog.table_keys import CheckedByLoader, Form, Keys, Names
+
+WORDS = Names()
+"""A map of words to texts, numbers or lists."""
+RECORD = CheckedByLoader()
+
+# ---------------------------------------------------------------------- kinds that users write too
+
+MESSAGES = Keys(
+    "emitter", message=Keys("kind template also emitter level versions sample detail from function anywhere")
+)
+
+_LINE = (
+    "kinds text emitter level title subject priority scope severity why advice extra variant operation daemon "
+    "node_field witness peer_only transient min_burst superseded_by fallback says_why"
+)
+RULE_TABLE = Keys(
+    "code",
+    rule=Keys("name severity summary what why advice"),
+    impact=Keys("text rank without_node at_end blocks_recovery merges_nodes"),
+    line=Keys(_LINE, variant_by_text=WORDS, ignore_near=WORDS, info_near=WORDS),
+    status=Keys("subject state title severity why advice variant name_is unnamed without_logs superseded_by"),
+    variant=Names(Keys("why advice")),
+    stack=Keys(**dict.fromkeys(("heartbeat", "proxmox", "rgmanager"), Keys("why advice"))),
+    statement=Keys("variant role kinds text because"),
+    lesson=Keys("variant prevent repair impact risk phrase silent in_cause blind"),
+)
+
+_CONDITION = Keys("text program agent setting value")
+KNOWN_PROBLEM = Keys(
+    problem=Keys("kind title what remedy check command on sources packages rank is_stated"),
+    releases=Keys("product since fixed only_if_known"),
+    symptom=Keys("text program"),
+    requires=_CONDITION,
+    confirm=_CONDITION,
+    rule_out=_CONDITION,
+    samples=Keys("match no_match"),
+)
+
+USER_CAUSES = Keys(
+    cause=Names(Keys("text because step test prevent check sample pattern error reasons harms of_failed"))
+)
+
+_REASON = "name pattern unless means parameter cause fix prevent is_likely sample also"
+
+
+def _make_service_form(reason: Form) -> Form:
+    return Keys(
+        "agents names tools units configuration login_rules folders logs attributes optional service provider binary "
+        "test parameter monitor_harm source is_infrastructure is_in_kernel needs_monitor provides log_path",
+        account=Keys("parameter default"),
+        settings=Keys("file folder"),
+        measures=Keys("parameter default"),
+        fencing=Keys("kind does"),
+        wordings=Keys(
+            "added found_at_stop last_work log_header no_device no_type not_activated not_released io_failed"
+        ),
+        replication=Keys(
+            "ports by_hand caveat reporter stops_to_demote "
+            "check roles backup former_primary last_primary promote adopt",
+            sign=Keys("shows lines attribute value"),
+        ),
+        ports=WORDS,
+        standby=WORDS,
+        arguments=WORDS,
+        reason=reason,
+    )
+
+
+USER_SERVICE = _make_service_form(Keys(_REASON))
+
+# ---------------------------------------------------------------------- the package
+
+_WHEN = Keys(
+    "stack sysv_stack manager init shell packaging time guest companions property_names fence_agent denied_path "
+    "pacemaker corosync cman pcs crmsh drbd"
+)
+_SPELLING = (
+    "run purpose effect on source label is_harmless recovers log drastic precondition consequence note is_free_form "
+    "only_with edits"
+)
+_CAUTION = Keys("consequence precondition")
+_UNITS = Keys("names descriptions")
+_HOST_STEP = Keys("step kinds text boot")
+_STEP = Keys(
+    "step kinds layer daemon required after before late slow goal quiet goal_of_quiet each_child unexpected",
+    field=WORDS,
+)
+
+FORMS: dict[str, Form] = {
+    "cli/fleet/sections.toml": Keys(section=Keys("id title text question")),
+    "incidents/diagnosis/catalogue/*": Names(
+        CheckedByLoader(**{"if": WORDS, "else": WORDS, "case": Names(WORDS)}),
+        **dict.fromkeys(("grounds", "parts", "mechanisms", "suspicions", "unit-settings"), WORDS),
+    ),
+    "incidents/diagnosis/release_symptoms.toml": Keys(symptom=RECORD, test=WORDS),
+    "incidents/diagnosis/starters.toml": Names(Keys("command files word file cause candidate step prevent")),
+    "incidents/failures/footprints.toml": Keys(
+        "limits firewalls",
+        agent=WORDS,
+        software=Keys("agent_packages programs folders units"),
+        daemon=Names(
+            Keys(["title", "started", "program", "file", "own", "shared memory", "package", "libraries", "account"])
+        ),
+        harms=WORDS,
+    ),
+    "incidents/failures/limits.toml": Keys(limit=Keys("pattern fix item stops_commands")),
+    "incidents/failures/reasons.toml": Keys(
+        reason=Keys(
+            "name pattern wordings unless brought_about_by is_shared is_aftermath "
+            "fix fix_port fix_path fix_name fix_host fix_line"
+        )
+    ),
+    "incidents/failures/vocabulary.toml": Keys(
+        "trouble harmless summary closing survivable lost_peer ready client restated stated obstacle inability results "
+        "specific relayed killing"
+    ),
+    "incidents/leads/leads.toml": Keys(
+        "general_folders general_words logs_changes runs_module symptoms bookkeeping echoes echoing_checks",
+        topics=Names(Keys("signs words")),
+    ),
+    "incidents/lessons.toml": Keys(reason=Names(Keys("cause prevent of_path"))),
+    "incidents/story/story.toml": Keys(
+        "consequences milestones", reactions=Names(Keys("links unless text needs_outage"))
+    ),
+    "ingest/catalog/meanings.toml": Keys(subjects=WORDS, wordings=WORDS, kinds=Names(WORDS)),
+    "ingest/time/sync/pairs.toml": Keys(pair=RECORD),
+    "parsers/daemons/daemons.toml": Keys(family=Names(WORDS), tools=WORDS),
+    "parsers/messages/*": MESSAGES,
+    "parsers/options/*": Names(CheckedByLoader(values=WORDS, before=WORDS)),
+    "parsers/result_codes/contexts.toml": Keys(
+        context=Keys("families patterns offset needs_text program", samples=WORDS)
+    ),
+    "parsers/result_codes/families.toml": Names(Keys("title any_sign by_text", codes=WORDS)),
+    "parsers/software/declared/*": Keys(
+        "release promotable",
+        timeouts=WORDS,
+        parameters=Names(Keys("required type default deprecated obsoletes values")),
+    ),
+    "parsers/software/general.toml": Keys(reason=Keys(_REASON)),
+    "parsers/software/log_names.toml": Keys("script", tools=Keys("agents fence_agents stonith_plugins")),
+    "parsers/software/services/*": _make_service_form(Keys(f"{_REASON} anywhere fix_path is_shared is_aftermath")),
+    "parsers/status/answers.toml": Keys(
+        answer=Keys("tool from texts command", fact=Keys("subject name state action reason")),
+        harmless=Keys("from texts"),
+    ),
+    "parsers/status/marks.toml": Names(Keys("marks alone")),
+    "parsers/timestamps/months.toml": Keys(names=WORDS, whole=WORDS),
+    "parsers/timestamps/zones.toml": Keys(hours=WORDS),
+    "query/notes/phrases.toml": Keys("programs prose empty undecided qualifiers denial agreement"),
+    "query/timeline/topics.toml": WORDS,
+    "report/customer_steps.toml": Keys("guide", commands=WORDS, titles=WORDS),
+    "report/postmortem/paste.toml": Keys(
+        "routine_kinds routine_lines plain_kinds tied_lines starts deaths fence_agent_errors usual_warnings",
+        shows=WORDS,
+        implied_by=WORDS,
+        open=Keys("begins ends text"),
+    ),
+    "report/postmortem/paste_implications.toml": Keys(implication=RECORD, effects=WORDS),
+    "report/privacy/identity/free_text.toml": Keys(
+        "suffixes weak_suffixes second_levels packages public technical",
+        certain=Keys("host user"),
+        likely=Keys("host user"),
+        command=Keys("programs host user"),
+    ),
+    "report/privacy/identity/ordinary.toml": Keys("words users"),
+    "report/privacy/secrets/arguments.toml": Keys("takes_names", wrappers=WORDS),
+    "report/privacy/secrets/own_words.toml": Keys("clauses states"),
+    "report/sequences/faults.toml": Keys(fault=RECORD),
+    "report/upstream.toml": Keys(page=Keys("title book chapter url rules stack")),
+    "rules/advice/commands/*": Names(Keys(_SPELLING, needs=_WHEN, variant=Keys(_SPELLING, when=_WHEN), run_with=WORDS)),
+    "rules/advice/damages.toml": Names(Keys("state signs otherwise check")),
+    "rules/advice/guides.toml": Names(Keys("title safe_if steps")),
+    "rules/advice/hazards.toml": CheckedByLoader(
+        hazard=Names(CheckedByLoader(guide_for=WORDS)),
+        replication=Keys("roles backup rivals writers off stopped"),
+        caution=Keys("stop-fences stop-blocks plug taken monitor split"),
+        withheld=Keys("hazard unseen unseen-note later again unspelled"),
+        standing=WORDS,
+        unmet=WORDS,
+        announcement=WORDS,
+    ),
+    "rules/advice/operations.toml": WORDS,
+    "rules/advice/runbooks/*": CheckedByLoader(
+        form=Names(Keys("aim step repaired")), reach=WORDS, admits=WORDS, instead=WORDS
+    ),
+    "rules/advice/trial.toml": Keys(
+        "untried fences fences-by-logs",
+        completion=WORDS,
+        **dict.fromkeys(("unfencing", "dependents", "moves-back"), _CAUTION),
+    ),
+    "rules/advice/variants.toml": Names(Keys(_SPELLING, when=_WHEN)),
+    "rules/checks/checks.toml": Names(
+        Keys(
+            "holds label otherwise advice source question reads_logs codes", advice_for=WORDS, needs=Keys("files nodes")
+        )
+    ),
+    "rules/engine/causes.toml": CheckedByLoader(
+        edge=RECORD, bystander=CheckedByLoader(effect=RECORD), aftermath=RECORD
+    ),
+    "rules/engine/contexts.toml": CheckedByLoader(context=Names(RECORD)),
+    "rules/engine/general_advice.toml": WORDS,
+    "rules/engine/harmless.toml": CheckedByLoader(
+        harmless=CheckedByLoader(preceded_by=WORDS, followed_by=WORDS, unless_near=WORDS)
+    ),
+    "rules/known/problems/*": KNOWN_PROBLEM,
+    "rules/*/[a-z][a-z][a-z][0-9][0-9][0-9]_*": RULE_TABLE,
+    "state/divergence/jobs.toml": Keys(
+        "begun refused closed cycle invalid default", awaited=WORDS, results=WORDS, reasons=WORDS
+    ),
+    "state/divergence/readings.toml": Keys(
+        steps=WORDS, harms=WORDS, attempts=WORDS, variables=WORDS, reading=Names(RECORD)
+    ),
+    "state/history/witnesses.toml": Keys("network_unit marks ignored", line=Keys("kind of pattern text told_by after")),
+    "state/host/actions/logged_activities.toml": Keys("marks", line=Keys("kind pattern text only_while_up")),
+    "state/host/boots/base_units.toml": Keys(system=_UNITS, scheduled=_UNITS),
+    "state/host/boots/sequence_steps.toml": Keys(
+        step=Keys("units descriptions", startup=_HOST_STEP, shutdown=_HOST_STEP)
+    ),
+    "state/host/changes/ansible.toml": Keys(
+        "reading targets hidden file_identity file_arguments",
+        module=Keys("names targets arguments writes_file"),
+        equivalent=Keys("modules command", when=WORDS),
+    ),
+    "state/host/changes/audit.toml": Keys(types=WORDS, flags=WORDS, calls=WORDS),
+    "state/host/commands/effects.toml": CheckedByLoader(undone_by=WORDS, opposite=WORDS, command=RECORD),
+    "state/host/commands/kinds.toml": Keys(
+        "unit_tool reboots starts_or_stops_unit changes_unit enables_unit clears_failures stops_cluster starts_cluster "
+        "replaces_cib deletes_from_cib fences starts_corosync only_reads changes_network only_looks"
+    ),
+    "state/host/commands/options.toml": Keys(syntax=RECORD),
+    "state/host/commands/runtime_changes.toml": Keys(change=RECORD),
+    "state/host/filters/services.toml": WORDS,
+    "state/host/logs/programs.toml": Keys("bystanders supervisors hardware"),
+    "state/host/peers/known_formats.toml": Names(Keys("path shown")),
+    "state/host/peers/peer_listings.toml": Names(Keys("commands line ignored")),
+    "state/host/peers/plain_values.toml": Keys("switches words"),
+    "state/procedures/procedures.toml": Names(RECORD),
+    "state/procedures/steps.toml": Names(Keys("text ended command command_kinds setting")),
+    "state/reactions/reactions.toml": Names(RECORD),
+    "state/recoveries.toml": Keys(recovery=Keys("kinds then same text")),
+    "state/releases/compatibility.toml": Keys(
+        corosync=Keys("since transports encrypted ciphers source"),
+        pacemaker=Keys("since oldest_peer via source"),
+        remote=Keys("since hosts source"),
+        feature_set=Keys("third_number_ignored_since source", first=WORDS),
+        schema=Keys("dropped_since dropped_names dropped source", first=WORDS),
+        request=Keys("name since from_peer source"),
+    ),
+    "state/sequences/companions.toml": Names(Keys("ready stopping ended")),
+    "state/sequences/models/orders.toml": Keys(order=Keys("parent versions roles")),
+    "state/sequences/models/*": Keys("stacks", startup=_STEP, shutdown=_STEP),
+    "state/storage/layers.toml": Keys(
+        layer=Names(Keys("field came went noun startup shutdown may_not_wait files settings", units=WORDS)),
+        providers=WORDS,
+    ),
+}
+"""The forms by the paths of their files in the package.  The first pattern that matches a path applies."""
+
+
+def find_kind(path: str) -> str | None:
+    """Return the pattern in `FORMS` for the path of a file in the package, or None if there is none."""
+    return next((pattern for pattern in FORMS if fnmatchcase(path, pattern)), None)
