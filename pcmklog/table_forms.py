@@ -6,7 +6,9 @@ therefore does not import this module.  The forms of users' files are those of t
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from fnmatch import fnmatchcase
+from typing import NamedTuple
 
 from pcmklog.table_keys import CheckedByLoader, Form, Keys, Names
 
@@ -54,7 +56,7 @@ USER_CAUSES = Keys(
 _REASON = "name pattern unless means parameter cause fix prevent is_likely sample also"
 
 
-def _make_service_form(reason: Form) -> Form:
+def _make_service_form(reason: Form) -> Keys:
     return Keys(
         "agents names tools units configuration login_rules folders logs attributes optional service provider binary "
         "test parameter monitor_harm source is_infrastructure is_in_kernel needs_monitor provides log_path",
@@ -77,7 +79,27 @@ def _make_service_form(reason: Form) -> Form:
     )
 
 
-USER_SERVICE = _make_service_form(Keys(_REASON))
+class UserFile(NamedTuple):
+    """A kind of file in a user's directory of rules.  A file of that kind has at least one of the keys in `markers`."""
+
+    title: str
+    form: Keys
+    markers: tuple[str, ...]
+
+
+MESSAGE_FILE = UserFile("The message file", MESSAGES, ("message",))
+PROBLEM_FILE = UserFile("The known problem", KNOWN_PROBLEM, ("problem",))
+SERVICE_FILE = UserFile("The service file", _make_service_form(Keys(_REASON)), ("agents", "units", "names"))
+TABLE_FILE = UserFile("The rule table", RULE_TABLE, ("code", "rule", "line", "status", "impact"))
+CAUSE_FILE = UserFile("The file of causes", USER_CAUSES, ("cause",))
+
+
+def classify_user_file(data: Mapping[str, object]) -> UserFile | None:
+    """Return the kind of a user's file; if it has the markers of several kinds, the one that knows most of its keys."""
+    kinds = (MESSAGE_FILE, PROBLEM_FILE, SERVICE_FILE, TABLE_FILE, CAUSE_FILE)
+    marked = [kind for kind in kinds if data.keys() & kind.markers]
+    return max(marked, key=lambda kind: len(data.keys() & kind.form.known), default=None)
+
 
 # ---------------------------------------------------------------------- the package
 

@@ -13,6 +13,7 @@ from typing import Any, NamedTuple, TypeVar
 from pcmklog.model import PcmklogError
 
 Record = TypeVar("Record")
+KEY_IS_IGNORED = "pcmklog ignores the unknown key."
 
 
 class UnknownKey(NamedTuple):
@@ -39,9 +40,13 @@ def refuse_unknown_keys(keys: Iterable[str], known: Collection[str], where: str)
             raise PcmklogError(UnknownKey(where, key, known).describe())
 
 
-def warn_of_unknown_key(unknown: UnknownKey, consequence: str = "pcmklog ignores the unknown key.") -> None:
-    """Report an unknown key in a user's file."""
-    warn_once(f"{unknown.describe()} {consequence}")
+def warn_of_unknown_keys(
+    keys: Iterable[str], known: Collection[str], where: str, consequence: str = KEY_IS_IGNORED
+) -> None:
+    """Log a warning for each key of a user's file that is not known."""
+    for key in keys:
+        if key not in known:
+            warn_once(f"{UnknownKey(where, key, known).describe()} {consequence}")
 
 
 @cache  # `watch` and `fleet` load the files for each analysis
@@ -107,6 +112,8 @@ class Form:
 class Keys(Form):
     """A table with fixed keys: those of `plain`, as a list or separated by spaces, and those of the inner tables."""
 
+    known: frozenset[str]
+
     def __init__(self, plain: str | list[str] = "", /, **inner: Form) -> None:
         keys = plain.split() if isinstance(plain, str) else plain
         self.known, self.inner = frozenset((*keys, *inner)), inner
@@ -146,12 +153,12 @@ def read_user_file(
     found: list[UnknownKey] = []
     known: dict[str, Any] = _select_known(form, data, file, (), found.append)
     for unknown in found:
-        warn_of_unknown_key(unknown)
+        warn_once(f"{unknown.describe()} {KEY_IS_IGNORED}")
     if found:
         try:
             check(known)
         except PcmklogError as error:
-            warn_once(f"{str(error).rstrip('.')}. pcmklog ignores the whole file.")
+            warn_once(f"{file} is incomplete or wrong, so pcmklog ignores the whole file ({str(error).rstrip('.')}).")
             return None
     return known
 

@@ -8,12 +8,12 @@ from __future__ import annotations
 
 import os
 from collections.abc import Collection, Mapping
-from difflib import get_close_matches
 from pathlib import Path
 from typing import Any
 
 from pcmklog.cli.options import SHARED
 from pcmklog.model import PcmklogError
+from pcmklog.table_keys import warn_of_unknown_keys
 
 PREFIX = "PCMKLOG"
 FILE = f"{PREFIX}_CONFIG"
@@ -53,11 +53,14 @@ def parse_defaults(app: Any, said: str) -> dict[str, Any]:
         return {}
     import tomllib
 
+    from pcmklog.cli.log_output import print_warnings
+
     try:
         found = tomllib.loads(said)
         common = {name: value for name, value in found.items() if not isinstance(value, dict)}
-        _check_common(common, app)
-        return _by_command(app, {name: found[name] for name in found.keys() - common}, common)
+        with print_warnings(debug=False):
+            _check_common(common, app)
+            return _by_command(app, {name: found[name] for name in found if name not in common}, common)
     except ValueError as error:  # that of TOML too
         raise PcmklogError(
             f"The configuration file {locate_config_file()} is wrong: {str(error).rstrip('.')}."
@@ -93,6 +96,8 @@ def _by_command(group: Any, tables: Mapping[str, Any], common: Mapping[str, Any]
     found: dict[str, Any] = {}
     for name, command in group.commands.items():
         own = tables.get(name, {})
+        if not isinstance(own, dict):
+            raise ValueError(f"[{place}{name}] must be a table")  # noqa: TRY004 - a mistake in the file, not in a call
         if hasattr(command, "commands"):
             found[name] = _by_command(command, own, common, f"{place}{name}.")
             continue
@@ -114,11 +119,9 @@ def _check_common(names: Collection[str], app: Any) -> None:
 
 
 def _check(names: Collection[str], known: Collection[str], place: str) -> None:
-    """Raises ValueError for a name that is not known."""
-    for name in names:
-        if name not in known:
-            near = "".join(f"; nearest: {other}" for other in get_close_matches(name, known, 1))
-            raise ValueError(f"it has {name}{place and f' in [{place[:-1]}]'}, which means nothing{near}")
+    """Warn of each name that is not known; `place` is the name of its table with a trailing dot, or empty."""
+    file = f"The configuration file {locate_config_file()}"
+    warn_of_unknown_keys(names, known, f"{file}, [{place[:-1]}]" if place else file)
 
 
 def _typed(option: Any, value: Any) -> Any:

@@ -55,12 +55,8 @@ def test_a_folder_of_the_user_can_be_named_from_his_home(configured, tmp_path):
 @pytest.mark.parametrize(
     ("text", "said"),
     [
-        ('dispay-tz = "UTC"', "it has dispay-tz, which means nothing; nearest: display-tz"),
         ('output = "x"', "output is not for all commands: write it below a line [analyze]"),
-        ("[analyse]\njobs = 1", "nearest: analyze"),
-        ("[analyze]\noutptu = 1", "it has outptu in [analyze], which means nothing; nearest: output"),
-        ("[fleet.ad]\njobs = 1", "it has ad in [fleet]"),
-        ("analyze = 1", "it has analyze"),
+        ("[fleet]\nadd = 1", "[fleet.add] must be a table"),
         ("jobs = \n\n", "line 1"),
         ('jobs = "many"', "whole number (from "),
         ("[timeline]\nformat = 'pdf'", "config.toml)"),
@@ -72,6 +68,24 @@ def test_a_wrong_configuration_is_one_sentence_that_names_the_file(configured, t
     assert "config.toml" in done.stderr
     assert said in done.stderr
     assert configured(text, "timeline", "--help").returncode == 0
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("text", "said"),
+    [
+        ('dispay-tz = "UTC"', "config.toml: `dispay-tz` is not a known key. The most similar key is `display-tz`."),
+        ("[analyse]\njobs = 1", "`analyse` is not a known key. The most similar key is `analyze`."),
+        ("[analyze]\noutptu = 1", "[analyze]: `outptu` is not a known key. The most similar key is `output`."),
+        ("[fleet.ad]\njobs = 1", "config.toml, [fleet]: `ad` is not a known key."),
+        ("analyze = 1", "config.toml: `analyze` is not a known key."),
+    ],
+)
+def test_an_unknown_name_gets_a_warning_and_the_other_settings_apply(configured, text, said):
+    done = configured(f"{text}\n[lines]\nnode = 'node2'", "lines", BAD)
+    assert (done.returncode, done.stdout) == (0, configured("", "lines", BAD, "--node", "node2").stdout)
+    [warning] = [line for line in done.stderr.splitlines() if line.startswith("pcmklog: warning: ")]
+    assert said in warning
 
 
 @pytest.mark.slow

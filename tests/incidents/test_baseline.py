@@ -61,7 +61,8 @@ def test_nothing_is_new_beside_the_report_on_the_same_bundle(tmp_path, read_once
         ("[[accepted]]\ncode = 'X'", "wants at least a code and a reason"),
         (LOAD + "until = 'soon'", "has a until that is not understood"),
         ("a = ", "is not understood"),
-        ("a = 1", "neither a list"),
+        ("accepted = 1", "neither a list"),
+        ('{"a": 1}', "neither a list"),
         ('{"schema": "pcmklog.report/1"}', "no whole JSON report"),
     ],
 )

@@ -20,6 +20,7 @@ from typing import Any, NamedTuple
 
 from pcmklog.incidents.grouping import Incident
 from pcmklog.model import Finding, PcmklogError
+from pcmklog.table_keys import warn_of_unknown_keys
 
 KEYS = {"code": str, "node": str, "reason": str, "until": date}
 
@@ -44,24 +45,34 @@ def load_baseline(path: Path) -> list[Accepted]:
     try:
         data = path.read_bytes()
         text = data.decode("utf-8")
-        told = json.loads(text) if text.lstrip().startswith("{") else tomllib.loads(text)
+        is_json = text.lstrip().startswith("{")
+        told = json.loads(text) if is_json else tomllib.loads(text)
     except OSError as error:
         raise PcmklogError(f"The baseline {path} cannot be read: {error.strerror}.") from error
     except ValueError as error:
         raise PcmklogError(f"The baseline {path} is not understood: {error}.") from error
     if str(told.get("schema", "")).startswith("pcmklog.report/"):
         return _of_report(told, path)
-    entries = told.get("accepted")
-    if not isinstance(entries, list) or told.keys() - {"accepted"}:
+    entries = told.get("accepted", [] if told and not is_json else None)
+    if not isinstance(entries, list):
         raise PcmklogError(f"The baseline {path} is neither a list of [[accepted]] findings nor a JSON report.")
-    return [_entry(entry, f"Entry {n} of the baseline {path}") for n, entry in enumerate(entries, 1)]
+    warn_of_unknown_keys(told, ["accepted"], f"The baseline {path}")
+    accepted = []
+    for number, entry in enumerate(entries, 1):
+        name = f"Entry {number} of the baseline {path}"
+        if isinstance(entry, dict) and entry.keys() - KEYS:
+            # Without a misspelled `node` or `until`, the entry would accept more findings than its author meant.
+            warn_of_unknown_keys(entry, KEYS, name, "pcmklog ignores this entry.")
+        else:
+            accepted.append(_entry(entry, name))
+    return accepted
 
 
 def _entry(entry: Any, name: str) -> Accepted:
     if not isinstance(entry, dict) or not {"code", "reason"} <= entry.keys():
         raise PcmklogError(f"{name} wants at least a code and a reason.")
     for key, value in entry.items():
-        if key not in KEYS or not isinstance(value, KEYS[key]):
+        if not isinstance(value, KEYS[key]):
             raise PcmklogError(f"{name} has a {key} that is not understood: it may have {', '.join(KEYS)} (a date).")
     until = entry.get("until")
     # The day is part of it.

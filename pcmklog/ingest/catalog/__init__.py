@@ -36,8 +36,8 @@ from pathlib import Path
 from typing import Any, NoReturn
 
 from pcmklog.model import PcmklogError
-from pcmklog.packaged import USER_ENCODING, USER_TOML, derive_cached
-from pcmklog.parsers.software.facts import is_service_file
+from pcmklog.packaged import USER_ENCODING, USER_TOML, check_table, derive_cached
+from pcmklog.table_keys import read_user_file, warn_once
 
 KIND = re.compile(r"[a-z_]+\.[a-z_0-9]+")
 HOLE = re.compile(r"<([a-z_][a-z_0-9]*)(?::(int|word))?>")
@@ -66,7 +66,6 @@ COMMON = frozenset(
     ("Process", "Resource", "Performing", "Processed", ": Processing", "Received", "Ignoring", "Waiting",
      "CPG message", "not found", "Ignoring constraint")
 )  # fmt: skip
-KNOWN = frozenset({*TEXTS, *LISTS, "anywhere", "function"})
 Index = tuple[list[bytes], list[list[int]], list[bool], list[bool]]
 """The literals, and of each: the places of its templates, the most specific first; whether all begin with it; and
 whether a blank follows it in all."""
@@ -313,16 +312,36 @@ def _parse_file(file: Traversable, ids: Iterator[int], *, user: bool) -> Iterato
         data = tomllib.loads(file.read_text(USER_ENCODING))
     except (OSError, UnicodeDecodeError, tomllib.TOMLDecodeError) as error:
         raise PcmklogError(f"the message file {file.name} cannot be read: {error}") from error
-    if user and (data.keys() & {"code", "problem", "cause"} or is_service_file(data)) and "message" not in data:
-        return  # a rule table, a known problem, a cause or a service, which `pcmklog.rules.engine.tables` reads
-    entries, emitter = data.get("message", []), data.get("emitter", [])
-    tables = isinstance(entries, list) and all(isinstance(entry, dict) for entry in entries)
-    if user and "message" not in data and data.keys() - {"emitter"}:
-        raise PcmklogError(
-            f"the file {file.name} is of no known kind: a service needs `agents`, `units` or `names`, a message file "
-            "[[message]] tables, a rule table `code`, a known problem [problem], and a cause [cause.NAME]"
+    if user:
+        data = _select_user_messages(data, file)
+    else:
+        check_table(f"parsers/messages/{file.name}", data)
+    yield from _parse_entries(data, file, ids, user=user)
+
+
+def _select_user_messages(data: dict[str, Any], file: Traversable) -> dict[str, Any]:
+    """Return the usable part of a user's message file; `pcmklog.rules.engine.tables` reads the other kinds of files."""
+    from pcmklog.table_forms import MESSAGE_FILE, classify_user_file  # noqa: PLC0415 - only for users' files
+
+    kind = classify_user_file(data)
+    if kind is None and (unknown := [key for key in data if key != "emitter"]):
+        warn_once(
+            f"The file {file} is of no known kind, so pcmklog ignores the whole file. It has the keys "
+            f"{', '.join(f'`{key}`' for key in unknown)}. A service needs `agents`, `units` or `names`, a message file "
+            "[[message]] tables, a rule table `code`, a known problem [problem], and a cause [cause.NAME]."
         )
-    if not tables or set(data) - {"message", "emitter"}:
+    if kind is not MESSAGE_FILE:
+        return {}
+
+    def check(known: Mapping[str, Any]) -> list[Template]:
+        return [*_parse_entries(known, file, count(), user=True)]
+
+    return read_user_file(kind.form, data, f"{kind.title} {file}", check) or {}
+
+
+def _parse_entries(data: Mapping[str, Any], file: Traversable, ids: Iterator[int], *, user: bool) -> Iterator[Template]:
+    entries, emitter = data.get("message", []), data.get("emitter", [])
+    if not isinstance(entries, list) or not all(isinstance(entry, dict) for entry in entries):
         raise PcmklogError(f"the message file {file.name} may hold an emitter and [[message]] tables only")
     for number, entry in enumerate(entries, 1):
         yield from _parse_entry({"emitter": emitter, **entry}, f"{file.name}, entry {number}", ids, user=user)
@@ -383,9 +402,7 @@ def _get_list(entry: Mapping[str, object], name: str) -> tuple[str, ...]:
 
 
 def _validate_entry(entry: Mapping[str, object], where: str) -> None:
-    """Raise PcmklogError for an unknown key or a malformed value; users write entries too."""
-    if unknown := sorted(set(entry) - KNOWN):
-        _reject_entry(where, f"unknown key {unknown[0]!r}")
+    """Raise PcmklogError for a malformed value; users write entries too."""
     for name, value in entry.items():
         if name in TEXTS and not isinstance(value, str):
             _reject_entry(where, f"{name} is a text")

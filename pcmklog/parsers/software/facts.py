@@ -150,11 +150,6 @@ def read_reasons(name: str) -> tuple[Table, ...]:
     return (*(_user_files.get(name) or packaged.table(package, file)).get("reason", ()),)
 
 
-def is_service_file(data: Table) -> bool:
-    """Return whether a parsed file in a folder of rules is that of a service."""
-    return bool(data.keys() & {"agents", "units", "names"})
-
-
 class _Cache(Protocol):
     def cache_clear(self) -> None: ...
 

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 import tomllib
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from functools import cache
+from functools import cache, partial
 from importlib.resources import files
 from pathlib import Path
 from typing import Any, NamedTuple
@@ -14,21 +14,20 @@ from pcmklog import packaged
 from pcmklog.model import ONLY_QUOTED, SEVERITIES, Event, PcmklogError
 from pcmklog.packaged import USER_ENCODING, USER_TOML
 from pcmklog.parsers import daemons
-from pcmklog.parsers.software.facts import is_service_file
 from pcmklog.parsers.user_patterns import forget_patterns
 from pcmklog.rules import NO_FAMILIES
 from pcmklog.rules.engine.patterns import Context, EventPattern, read_contexts
 from pcmklog.rules.engine.strict_toml import Section, read_section
-from pcmklog.rules.engine.user_causes import use_user_causes
-from pcmklog.rules.engine.user_services import use_user_services
-from pcmklog.rules.known.table import use_user_problems
+from pcmklog.rules.engine.user_causes import parse_causes, use_user_causes
+from pcmklog.rules.engine.user_services import check_service, use_user_services
+from pcmklog.rules.known.table import parse_problem, use_user_problems
 from pcmklog.state.nodes.stacks import WITHOUT_PACEMAKER
+from pcmklog.table_keys import read_user_file
 
 SCOPES = ("any", "paste", "excerpt", "undated")
 RESTART = ("startup", "shutdown")
 STATUS_FIELDS = ("name", "node", "on", "from_", "at")
 IMPACT_FIELDS = ("nodes", "at", "was")
-TABLE_KEYS = frozenset({"code", "rule", "line", "status", "impact"})
 LOWEST_RANK = 1_000_000
 CLAIMING_KEYS = (
     "title", "why", "advice", "extra", "variant", "variant_by_text", "operation", "daemon", "node_field", "witness",
@@ -204,12 +203,11 @@ def load_user_tables(folders: Sequence[Path], codes: Sequence[str]) -> None:
     _user_tables.clear()
     forget_patterns()
     declared = {*codes, *list_declarations()}
-    parsed = [*_parse_user_files(folders)]
-    use_user_problems((path, data) for path, data in parsed if "problem" in data)
-    use_user_causes((path, data) for path, data in parsed if "cause" in data)
-    use_user_services((path, data) for path, data in parsed if is_service_file(data))
-    own = ((path, data) for path, data in parsed if data.keys() & TABLE_KEYS and "problem" not in data)
-    tables = [(path, parse_table(data, f"The rule table {path}", thorough=True)) for path, data in own]
+    parsed = _read_user_files(folders, declared) if folders else _UserFiles([], [], [], [])
+    use_user_problems(parsed.problems)
+    use_user_causes(parsed.causes)
+    use_user_services(parsed.services)
+    tables = [(path, _parse_user_table(data, path)) for path, data in parsed.tables]
     for path, table in tables:
         if table.declaration and table.code in declared:
             raise PcmklogError(
@@ -217,9 +215,55 @@ def load_user_tables(folders: Sequence[Path], codes: Sequence[str]) -> None:
             )
         declared |= {table.code} if table.declaration else set()
     for path, table in tables:
-        if table.code not in declared:
-            raise PcmklogError(f"The rule table {path}: no module declares a rule {table.code}, and no [rule] section.")
+        _require_declaration(table, path, declared)
         _user_tables[table.code] = find_table(table.code).extended(table)
+
+
+def _parse_user_table(data: Mapping[str, Any], path: Path) -> RuleTable:
+    return parse_table(data, f"The rule table {path}", thorough=True)
+
+
+def _require_declaration(table: RuleTable, path: Path, declared: Container[str]) -> None:
+    if table.code not in declared:
+        raise PcmklogError(f"The rule table {path}: no module declares a rule {table.code}, and no [rule] section.")
+
+
+class _UserFiles(NamedTuple):
+    """The paths and the contents of the user's files, by their kinds."""
+
+    problems: list[tuple[Path, dict[str, Any]]]
+    causes: list[tuple[Path, dict[str, Any]]]
+    services: list[tuple[Path, dict[str, Any]]]
+    tables: list[tuple[Path, dict[str, Any]]]
+
+
+def _read_user_files(folders: Sequence[Path], declared: Iterable[str]) -> _UserFiles:
+    """Return the files without their unknown keys.  The catalogue reads message files, and reports those of no kind."""
+    from pcmklog import table_forms as forms  # noqa: PLC0415 - only for users' files
+
+    parsed, usable = [*_parse_user_files(folders)], _UserFiles([], [], [], [])
+    codes = {*declared, *(str(data.get("code")) for _, data in parsed if "rule" in data)}
+
+    def check_user_service(data: Mapping[str, Any], path: Path) -> None:
+        check_service(data, f"The service file {path}", is_of_user=True)
+
+    def check_user_table(data: Mapping[str, Any], path: Path) -> None:
+        _require_declaration(_parse_user_table(data, path), path, codes)
+
+    readers: dict[forms.UserFile, tuple[Callable[..., object], list[tuple[Path, dict[str, Any]]]]] = {
+        forms.PROBLEM_FILE: (parse_problem, usable.problems),
+        forms.CAUSE_FILE: (parse_causes, usable.causes),
+        forms.SERVICE_FILE: (check_user_service, usable.services),
+        forms.TABLE_FILE: (check_user_table, usable.tables),
+    }
+    for path, data in parsed:
+        kind = forms.classify_user_file(data)
+        if kind is None or kind not in readers:
+            continue
+        check, of_kind = readers[kind]
+        if known := read_user_file(kind.form, data, f"{kind.title} {path}", partial(check, path=path)):
+            of_kind.append((path, known))
+    return usable
 
 
 def _parse_user_files(folders: Sequence[Path]) -> Iterator[tuple[Path, dict[str, Any]]]:

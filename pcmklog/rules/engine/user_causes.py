@@ -28,11 +28,16 @@ def use_user_causes(files: Iterable[tuple[Path, Mapping[str, Any]]]) -> None:
     USER_CAUSES.clear()
     _files.clear()
     for path, data in files:
-        if not isinstance(data["cause"], dict):
-            raise PcmklogError(f"The causes in {path}: write each as a table [cause.NAME].")
-        for name, table in data["cause"].items():
-            USER_CAUSES[PREFIX + name] = parse_cause(table, f"The cause {name} in {path}")
-            _files[PREFIX + name] = path
+        causes = parse_causes(data, path)
+        USER_CAUSES.update(causes)
+        _files.update(dict.fromkeys(causes, path))
+
+
+def parse_causes(data: Mapping[str, Any], path: Path) -> dict[str, CauseEntry]:
+    """Return the causes of a parsed file by their names in `USER_CAUSES`."""
+    if not isinstance(data["cause"], dict):
+        raise PcmklogError(f"The causes in {path}: write each as a table [cause.NAME].")
+    return {PREFIX + name: parse_cause(table, f"The cause {name} in {path}") for name, table in data["cause"].items()}
 
 
 def check_cause_names(known: Mapping[str, Collection[str]]) -> None:

@@ -2,11 +2,9 @@
 
 from __future__ import annotations
 
-import logging
 import re
 from collections.abc import Callable, Iterable, Mapping
 from copy import deepcopy
-from functools import cache
 from pathlib import Path
 from typing import Any
 
@@ -16,6 +14,7 @@ from pcmklog.parsers.software.meanings import SORTS, list_groups
 from pcmklog.parsers.user_patterns import compile_pattern
 from pcmklog.rules.engine.strict_toml import Section, read_section
 from pcmklog.rules.engine.user_steps import check_step
+from pcmklog.table_keys import warn_once
 from pcmklog.words import PLACEHOLDER
 
 LISTS = (
@@ -110,7 +109,7 @@ def _drop_unusable(data: Mapping[str, Any], where: str, *, is_of_user: bool) -> 
         except PcmklogError as error:
             if not is_of_user:
                 raise
-            _warn_once(f"{error} That entry is left out.")
+            warn_once(f"{error} That entry is left out.")
             return False
         return True
 
@@ -126,11 +125,6 @@ def _drop_unusable(data: Mapping[str, Any], where: str, *, is_of_user: bool) -> 
         if not is_usable(sign, place, lambda table: (table.regex("attribute"), table.regex("value"))):
             replication["sign"].remove(sign)
     return usable
-
-
-@cache  # `watch` and `fleet` load the files for each analysis
-def _warn_once(sentence: str) -> None:
-    logging.getLogger(__name__).warning(sentence)
 
 
 def _check_inner_tables(table: Section) -> None:

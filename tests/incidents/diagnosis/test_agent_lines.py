@@ -165,7 +165,6 @@ def test_the_cause_of_a_user_sees_the_error_of_the_service_itself(tell):
     ("text", "problem"),
     [
         ('agents = "shopd"', "`agents` must be a list"),
-        ('agents = ["a"]\nport = 80', "`port` is not a known key"),
         ('agents = ["a"]\nports = { http = [] }', "must be numbers"),
         ('agents = ["a"]\nfolders = ["/srv/{"]', "absolute path"),
         ('agents = ["a"]\ntest = "test-nothing"', "not in the table of commands"),

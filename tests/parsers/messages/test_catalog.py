@@ -179,12 +179,10 @@ def test_entries_of_the_user_go_before_ours(own):
     [
         ("[[message]\n", "own.toml cannot be read"),
         ("message = 3\n", "own.toml may hold"),
-        ("[other]\n", "own.toml is of no known kind"),
         (entry("A fine thing") + "\n" + entry("<text>"), "own.toml, entry 2 .some.event. is wrong: no literal text"),
         (entry("A thing <a> and <a>"), "two holes with the same name"),
         (entry("A thing", kind="nonsense"), "own.toml, entry 1 .nonsense. is wrong: the kind 'nonsense'"),
         (entry("A thing", level="loud"), "unknown level 'loud'"),
-        (entry("A thing", colour="red"), "unknown key 'colour'"),
         ("[[message]]\nkind = 'a.b'\n", "no template"),
         ("[[message]]\nkind = 'a.b'\ntemplate = 3\n", "template is a text"),
         (entry("A thing") + "\nalso = 'x'\n", "also must be a list of strings"),

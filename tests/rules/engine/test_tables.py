@@ -51,9 +51,6 @@ def test_entries_are_superseded_by_rules_that_exist():
 @pytest.mark.parametrize(
     ("table", "problem"),
     [
-        (f"{LINE}says = 'x'", r"\[\[line\]\] 1: `says` is not a known key; known are .*text"),
-        (f"colour = 1\n{LINE}", "`colour` is not a known key"),
-        (f"{LINE}[impact]\nwords = 'x'", r"\[impact\]: `words` is not a known key"),
         (f"{LINE}subject = 'TLS'", "only quotes its line, and cannot have `title`"),
         (f"{LINE}text = '('", "`text` is not a regular expression"),
         (f"{LINE}scope = 'all'", "`scope` must be one of"),

@@ -181,7 +181,6 @@ def test_explain_gives_the_causes_of_a_line_and_the_page_of_a_problem(run, site)
         ('[[confirm]]\nvalue = ["x"]', "one of `text`, `agent` and `setting`"),
         ('[releases]\nproduct = "emacs"', "`product` must be one of"),
         ('[releases]\nproduct = "sbd"\nfixed = "soon"', "`fixed` must be a release"),
-        ("[sample]\nx = 1", "`sample` is not a known key"),
     ],
 )
 def test_a_wrong_file_is_refused_in_one_sentence(tmp_path, more, said):
