@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterable, Mapping
 from functools import cache
-from typing import Any, NamedTuple, TypeVar
+from typing import Any, NamedTuple, TypeVar, cast
 
 from pcmklog.model import PcmklogError
 
@@ -66,7 +66,7 @@ def read_record(record: type[Record], entry: Mapping[str, Any], where: str, /, *
     `given` has the fields that are not keys, such as the name of the entry.  A key that is a keyword of Python goes to
     the field with a trailing underscore: `if` to `if_`.
     """
-    fields = _map_keys_to_fields(record, *given)
+    fields = _map_keys_to_fields(cast("type", record), *given)
     refuse_unknown_keys(entry, fields, where)
     values = {fields[key]: value for key, value in entry.items()}
     try:

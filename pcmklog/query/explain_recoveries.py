@@ -68,8 +68,8 @@ def _list_limits(book: Runbook) -> Iterator[Row]:
             clause += ", if that concerns this resource or one tied to it"
         if kind in book.admits:
             clause += ", unless `pcmklog analyze` advises it"
-        if "guide" in hazard:
-            clause += f"; see `pcmklog explain {hazard['guide']}`"
+        if hazard.guide:
+            clause += f"; see `pcmklog explain {hazard.guide}`"
         yield "not while", clause
     if book.conditions:
         yield "rule out", "Each of these objections also withholds it, where it applies:"

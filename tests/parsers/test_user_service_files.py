@@ -58,10 +58,16 @@ def test_the_ending_may_be_in_capitals(load):
     assert find_software("tilld").name == "site"
 
 
+def test_a_file_of_no_known_kind_gets_a_warning_with_its_keys(load, caplog):
+    load('unit = ["tilld"]')
+    [warning] = caplog.messages
+    assert all(part in warning for part in ("site.toml", "`unit`", "`agents`, `units` or `names`"))
+    assert find_software("tilld").name != "site"
+
+
 @pytest.mark.parametrize(
     ("text", "message"),
     [
-        ('unit = ["tilld"]', "`agents`, `units` or `names`"),
         (write_reason("*a"), "`pattern` is not a regular expression"),
         (f"{AGENT}fencing = {{ kind = 3 }}", "`kind` must be a string"),
         (f"{AGENT}{SIGN}attribute = '[a'\nlines = ['b']", "either `attribute` or `lines`"),

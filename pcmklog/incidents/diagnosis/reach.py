@@ -184,7 +184,7 @@ def _rate(change: Change, need: Need, harm: Harm, siblings: Sequence[Change]) ->
 def _rate_unexplained(change: Change, need: Need, harm: Harm) -> Strength:
     """Return what a change may have done, which no error speaks of."""
     entry = get_entry(change.kind)
-    is_whole = entry.parts or change.kind == "swept" or _covers(change, need)
+    is_whole = bool(entry.parts) or change.kind == "swept" or _covers(change, need)
     is_routine = not entry.parts and (OLD_FILE.search(change.target) or "/log/" in change.target)
     is_anyones = change.kind == "address-added" and all(one.address != need.name for one in harm.endpoints)
     if change.kind == "ran" or is_anyones:

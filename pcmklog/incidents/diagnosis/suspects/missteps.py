@@ -48,7 +48,7 @@ def _outranks(work: Work, misstep: Misstep, fault: Finding) -> bool:
 
 
 def _make_link(work: Work, misstep: Misstep) -> Link:
-    values = {key: describe_misstep(misstep, key) for key in MISSTEP_WORDINGS}
+    values: dict[str, str] = {key: describe_misstep(misstep, key) for key in MISSTEP_WORDINGS}
     values |= {"work": name_work(work), "brief": values["brief"] or values["fact"]}
     cause = Concluded(role="cause", kind=MISSTEP, values=(*values.items(),), **cite("inferred", misstep.proof))
     remedies = () if get_entry(misstep.kind).keeps_advice else (advise_on_misstep(misstep),)
