@@ -212,7 +212,10 @@ FORMS: dict[str, Form] = {
         unmet=WORDS,
         announcement=WORDS,
     ),
-    "rules/advice/operations.toml": WORDS,
+    "rules/advice/operations.toml": Keys(
+        "kept-busy not-installed denied refused-parameters role-change live-migration of-fence-device agent-complained "
+        "agent-waited runs-again"
+    ),
     "rules/advice/runbooks/*": CheckedByLoader(
         form=Names(Keys("aim step repaired")), reach=WORDS, admits=WORDS, instead=WORDS
     ),
@@ -231,7 +234,7 @@ FORMS: dict[str, Form] = {
         edge=RECORD, bystander=CheckedByLoader(effect=RECORD), aftermath=RECORD
     ),
     "rules/engine/contexts.toml": CheckedByLoader(context=Names(RECORD)),
-    "rules/engine/general_advice.toml": WORDS,
+    "rules/engine/general_advice.toml": Keys("quoted-line unread-action"),
     "rules/engine/harmless.toml": CheckedByLoader(
         harmless=CheckedByLoader(preceded_by=WORDS, followed_by=WORDS, unless_near=WORDS)
     ),

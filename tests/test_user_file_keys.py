@@ -1,6 +1,7 @@
 """An unknown key in a user's file gets a warning with the file and the key, and the analysis goes on."""
 
 import json
+import tomllib
 
 import pytest
 
@@ -9,9 +10,11 @@ from pcmklog.ingest.catalog import Catalog
 from pcmklog.model import PcmklogError
 from pcmklog.parsers.software import facts
 from pcmklog.pipeline import load_messages, load_rules
+from pcmklog.rules.engine import strict_toml
 from pcmklog.rules.engine.tables import find_table
 from pcmklog.rules.engine.user_causes import USER_CAUSES
 from pcmklog.rules.known.table import list_problems
+from pcmklog.table_forms import classify_user_file
 from tests.support.paths import ROOT
 
 FILES = {
@@ -156,6 +159,35 @@ def test_a_key_of_another_kind_of_file_does_not_change_the_kind(load, caplog, ki
     expected = load(kind, FILES[kind])
     assert load(kind, f'{key} = "x"\n{FILES[kind]}') == expected
     assert [message.split("`")[1] for message in caplog.messages] == [key]
+
+
+def list_form_keys(form):
+    inner = [*form.inner.values(), *filter(None, [form.other])]
+    return {*(form.known or ()), *(key for each in inner for key in list_form_keys(each))}
+
+
+@pytest.mark.parametrize(
+    ("kind", "more", "names"),
+    [
+        (
+            "table",
+            (
+                "[[status]]\nsubject = 'node'\nstate = 'x'\ntitle = 'x'\n"
+                "[[statement]]\nrole = 'cause'\ntext = 'x'\n[[lesson]]"
+            ),
+            {"heartbeat", "proxmox", "rgmanager"},
+        ),
+        ("problem", "[[requires]]\nsetting = 'a:b'\nvalue = ['c']", set()),
+        ("causes", "", {"cause"}),
+        ("service", "", set()),
+    ],
+)
+def test_the_form_has_exactly_the_keys_that_the_reader_asks_for(load, monkeypatch, kind, more, names):
+    load_rules()
+    asked = set()
+    monkeypatch.setattr(strict_toml, "refuse_unknown_keys", lambda _data, known, _where: asked.update(known))
+    load(kind, FILES[kind] + more)
+    assert asked | names == list_form_keys(classify_user_file(tomllib.loads(FILES[kind])).form)
 
 
 def test_a_key_that_only_the_package_may_use_has_no_effect(load, caplog):

@@ -48,6 +48,7 @@ def test_a_runbook_names_only_the_hazards_that_withhold_it_and_its_conditions():
     limits = " ".join(text for label, text in rows if label == "not while")
     named = {kind for kind, hazard in words.hazard.items() if hazard.clause in limits}
     assert named == {"unfenced", "copies", "dlm", "partition", "nodelists"}
+    assert f"`pcmklog explain {words.hazard['dlm'].guide}`" in limits
     assert words.unmet["cannot-act-alone"] in read_page("node-runs")
 
 
